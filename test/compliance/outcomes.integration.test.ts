@@ -236,7 +236,7 @@ test("N-155 every submission error says whether the transaction may still execut
     expect((await node.api.batch([{ bytes }])).transactions[0]?.mayExecute).toBe(body["mayExecute"]);
     return body["mayExecute"];
   };
-  for (const code of ["OUTSIDE_WINDOW", "CODEC_UNKNOWN_KIND", "busy"])
+  for (const code of ["OUTSIDE_WINDOW", "VERSION_NOT_ACTIVE", "busy"])
     expect(await mayExecute(code), code).toBe(true);
   for (const code of ["BAD_SIGNATURE", "NO_TRANSACTION", "CODEC_TYPE"])
     expect(await mayExecute(code), code).toBe(false);

@@ -3,6 +3,7 @@ export { type BodyFormats, jsonBytesMax } from "./declaration/body.ts";
 export {
   BYTES_TYPE,
   type CallInput,
+  CHAIN_HEADER,
   type Endpoint,
   JSON_TYPE,
   type JsonResponse,

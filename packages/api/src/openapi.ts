@@ -83,6 +83,7 @@ function componentNames(routes: readonly Route[]): ShapeNames {
 const COMMON_PROBLEMS = [
   "REQUEST_MALFORMED",
   "HOST_NOT_ALLOWED",
+  "CHAIN_MISMATCH",
   "TOKEN_INVALID",
   "API_KEY_INVALID",
   "PARAMETER_UNKNOWN",

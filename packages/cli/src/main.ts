@@ -5,7 +5,8 @@ import { homedir } from "node:os";
 import { dirname, extname, join } from "node:path";
 
 // The compile cache halves startup time. It is kept in the user's home because other users can write to /tmp.
-enableCompileCache(join(homedir(), ".cache/touchmark"));
+// Under sudo, that can still be the calling user's home, where root must create nothing.
+if (process.env["SUDO_UID"] === undefined) enableCompileCache(join(homedir(), ".cache/touchmark"));
 const { runCliMain } = await import("./process.ts");
 
 const scriptPath = realpathSync(process.argv[1] ?? "");

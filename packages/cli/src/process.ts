@@ -27,6 +27,7 @@ export async function runCliMain(nodeBinary: string): Promise<void> {
     promptHidden: (question) => promptHidden(question, process.stdin, process.stderr),
     confirm: (question) => confirm(question, process.stdin, process.stderr),
     openScreen: hasScreen ? (listener) => openScreen(process.stdin, process.stdout, listener) : undefined,
+    isRoot: process.geteuid?.() === 0,
     nodeBinary,
     interrupted: interrupted.signal,
   });

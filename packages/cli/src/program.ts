@@ -7,7 +7,7 @@ import { type GlobalOptions, Session, type SessionOf } from "./session/session.t
 import { withFix } from "./session/suggestions.ts";
 import { checkCsvFlag } from "./terminal/csv.ts";
 import { CliError, DOCTOR_UNKNOWN, EXIT, toCliError, usageError } from "./terminal/errors.ts";
-import { checkRequiredOptions, commandPath } from "./terminal/flags.ts";
+import { acceptYesFlag, checkRequiredOptions, commandPath } from "./terminal/flags.ts";
 import type { Io } from "./terminal/io.ts";
 import { printable } from "./terminal/output.ts";
 import { paint } from "./terminal/terminal.ts";
@@ -42,10 +42,11 @@ function parseGlobalFlags(argv: readonly string[]) {
 export async function createProgram(argv: readonly string[], io: Io, hooks: ProgramHooks): Promise<Command> {
   const { err, setExit } = hooks;
   const program = rootCommand(io.out, err);
-  const sessionOf: SessionOf = (command) => {
+  const sessionOf: SessionOf = (command, { keepsRoot = false } = {}) => {
     const options = command.optsWithGlobals<GlobalOptions>();
     const channel = channelOf(commandPath(command).slice("touchmark ".length), options, io);
     const session = new Session(io, { ...options, channel });
+    if (!keepsRoot) session.leaveRoot();
     hooks.onSession?.(session);
     return session;
   };
@@ -57,6 +58,7 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
     const names = isComplete ? [...TOP_LEVEL_SUMMARIES.keys()] : [name];
     await addTopLevelCommands(program, names, { sessionOf, setExit, needsVerbs });
   } else withOverview(program);
+  acceptYesFlag(program);
   checkCsvFlag(program);
   checkRequiredOptions(program);
   addUsageHints(program);
@@ -106,7 +108,9 @@ export async function runCommand(argv: readonly string[], io: Io): Promise<numbe
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
     const cliError =
-      error instanceof CommanderError ? fromCommanderError(error, commanderOutput) : toCliError(error);
+      error instanceof CommanderError
+        ? ((await misplacedCommand(error, argv, io)) ?? fromCommanderError(error, commanderOutput))
+        : toCliError(error);
     if (cliError === undefined) throw error;
     const explained = await withFix(cliError, error, session?.options.as);
     printError(
@@ -118,6 +122,35 @@ export async function runCommand(argv: readonly string[], io: Io): Promise<numbe
       ? DOCTOR_UNKNOWN
       : cliError.exit;
   }
+}
+
+const SUGGESTIONS_MAX = 4;
+
+function pathsUnder(command: Command): readonly string[] {
+  return command.commands.flatMap((it) => (it.name() === "op" ? [] : [commandPath(it), ...pathsUnder(it)]));
+}
+
+/** The error for a command that was given without its group, such as `status` for `chain status`. */
+async function misplacedCommand(
+  { code }: CommanderError,
+  argv: readonly string[],
+  io: Io,
+): Promise<CliError | undefined> {
+  const [name] = parseGlobalFlags(argv)?.words ?? [];
+  if (code !== "commander.unknownCommand" || name === undefined || TOP_LEVEL_SUMMARIES.has(name))
+    return undefined;
+  const ignore = () => undefined;
+  const paths = pathsUnder(await createProgram(["completion"], io, { err: ignore, setExit: ignore }))
+    .filter((it) => it.endsWith(` ${name}`))
+    .toSorted((a, b) => a.length - b.length)
+    .slice(0, SUGGESTIONS_MAX);
+  if (paths.length === 0) return undefined;
+  const advice = [
+    "Did you mean:",
+    ...paths.map((it) => `  ${it}`),
+    "Run `touchmark --help` for all commands.",
+  ];
+  return usageError(`unknown command '${name}'`, advice.join("\n"));
 }
 
 /** Converts an error from the commander library. If a subcommand is missing, the advice is the help text. */

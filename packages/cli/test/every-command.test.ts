@@ -67,6 +67,19 @@ test("every command's help ends with examples of that command, which parse", asy
   }
 });
 
+test("every command accepts -y", () => {
+  expect(
+    ALL_COMMANDS.filter((it) => !it.options.some(({ short }) => short === "-y")).map(commandPath),
+  ).toEqual([]);
+});
+
+test("every flag for a deadline accepts a date", () => {
+  const isPeriodOnly = /^--(?:due|expires|ends|closes|valid|deadline) <duration>/;
+  expect(
+    ALL_COMMANDS.filter((it) => it.options.some(({ flags }) => isPeriodOnly.test(flags))).map(commandPath),
+  ).toEqual([]);
+});
+
 test("no command redefines a global flag", () => {
   const globalFlags = program.options.map((it) => it.long).filter((it) => it !== "--version");
   const result = LOCAL_COMMANDS.flatMap((command) =>

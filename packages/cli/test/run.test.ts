@@ -1,4 +1,8 @@
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { createServer, type Socket } from "node:net";
+import { join } from "node:path";
+import { writeDurably } from "@touchmark/client/native";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type RunResult, TestUser } from "./support/test-io.ts";
 
@@ -41,6 +45,33 @@ describe("the command line", () => {
     expect({ code, out }).toEqual({ code: 2, out: "" });
     expect(err).toContain("unknown command 'ordre'");
     expect(err).toContain("Did you mean order?");
+  });
+
+  test("a command without its group fails with the full command", async () => {
+    expect((await runWith("status")).err).toMatch(/Did you mean:\s+touchmark chain status\n/);
+  });
+
+  test.each<[string, string, (socket: Socket) => void]>([
+    ["https", "use http://127.0.0.1:", (it) => it.end("HTTP/1.1 400 Bad Request\r\n\r\n")],
+    ["http", "7701 is for peers", (it) => it.resetAndDestroy()],
+  ])("%s on a port with another protocol advises: %s", async (scheme, advice, respond) => {
+    const server = createServer((it) => it.on("error", () => undefined).once("data", () => respond(it)));
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const { err } = await runWith(
+      "chain",
+      "status",
+      "--node",
+      `${scheme}://127.0.0.1:${Object(server.address()).port}`,
+    );
+    server.close();
+    expect(err).toContain(advice);
+  });
+
+  test("the home of a node that has never run does not fall back to the default port", async () => {
+    writeDurably(join(user.directory, ".touchmark/config/config.toml"), "");
+    expect((await user.runIn({ env: { TOUCHMARK_NODE: undefined } }, "chain", "status")).err).toContain(
+      "has not started yet",
+    );
   });
 
   test("an unknown flag fails with a suggestion", async () => {

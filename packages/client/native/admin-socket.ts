@@ -22,6 +22,11 @@ export function findNodeHome(defaultHome: string, serviceHome = SERVICE_HOME): s
   return !isNodeHome(defaultHome) && existsSync(serviceHome) ? serviceHome : defaultHome;
 }
 
+/** The file to which a node writes the URL of its API when it starts. */
+export function apiUrlPath(home: string): string {
+  return join(home, "data", "api.url");
+}
+
 export function adminSocketPath(home: string): string {
   return join(home, "data", "admin.sock");
 }

@@ -3,6 +3,7 @@
 export { nativeSigner } from "@touchmark/core/native";
 export {
   adminSocketPath,
+  apiUrlPath,
   findNodeHome,
   isNodeHome,
   readLine,
@@ -26,6 +27,7 @@ export {
 } from "./encryption-key-file.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "./home.ts";
+export { becomeUser, type User, unprivilegedOwnerOf } from "./home-owner.ts";
 export { type HsmKeyOrigin, probeSigner } from "./hsm-key.ts";
 export { Journal } from "./journal.ts";
 export {

@@ -179,7 +179,7 @@ export class InputError extends Error {
   override readonly name = "InputError";
   readonly code: string;
   /** What to do next. It may have several lines. */
-  readonly advice: string;
+  advice: string;
   /** The task that removes the cause, or the command that explains it. */
   fix: Suggestion | undefined;
   /** The name of the task's field whose value is invalid. */

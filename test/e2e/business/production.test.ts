@@ -95,14 +95,14 @@ test("a serial number that two makers use needs --maker", async () => {
   await run("production job start Pin --stock --as mia");
   await run("production job finish Pin --as mia");
   expect(await errorOf("unit verify PIN-1")).toMatch(/AMBIGUOUS.*maker mia.*maker max/s);
-  expect(await errorOf("unit verify PIN-1 --maker max")).toMatch(/^UNVERIFIED.*^maker +max$/ms);
+  expect(await errorOf("unit verify PIN-1 --maker max")).toMatch(/^NO SEAL.*^maker +max$/ms);
 });
 
 test("a scan that the ledger refuses for the sender is not a result about the item", async () => {
   await run("key create unregistered --insecure-plain-keys");
   const output = await errorOf("unit seal scan HUB-1 --as unregistered");
   expect(output).toContain("UNKNOWN_SENDER");
-  expect(output).not.toMatch(/UNVERIFIED|again|pay/i);
+  expect(output).not.toMatch(/NO SEAL|UNVERIFIED|again|pay/i);
 });
 
 test("activating a cloned chip fails, although the ledger records its response", async () => {

@@ -31,6 +31,8 @@ test("a mistake or a declined summary moves no money, and the error names the fi
   const terms = scratchFile("terms.yaml", "bond: 5%\nreview-window: 400d\n");
   for (const [flags, expected] of [
     ["", /no open offer.*unit price.*trade rfq create/s],
+    [" --price 5 --due 2020-02-01", /2020-02-01 is in the past.*--due/],
+    [" --price 5 --due 2090-02-30", /or a date such as/],
     [" --price 1", /The minimum is 1.02 EUR/],
     [" --price 5 --terms inspected", /need an inspector/],
     [` --price 5 --terms ${terms}`, /terms.yaml:2: review-window: 400d is outside/],
@@ -40,12 +42,15 @@ test("a mistake or a declined summary moves no money, and the error names the fi
   ] as const)
     expect(await devnet.failure(`${place}${flags}`)).toMatch(expected);
   expect((await devnet.attempt(`${place} --price 5`, { typed: ["n"] })).err).toContain("CANCELLED");
+  expect(await devnet.failure("pay transfer 5 ada --as cy")).toContain("arguments: <to> <amount>");
   expect(await free("cy")).toBe(before);
 });
 
 test("an order whose output was lost is not placed again", async () => {
   const before = await free("cy");
-  const line = "order create Gear --maker max --price 20 --as cy";
+  const date = new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10);
+  const line = `order create Gear --maker max --price 20 --due ${date} --as cy`;
+  expect(await devnet.run(`${line} --dry-run`)).toContain(`Due ${date} 23:59:59 UTC`);
   expect((await devnet.attempt(line, { outputError: new Error("broken pipe") })).code).not.toBe(0);
   await devnet.run(line);
   expect(await free("cy")).toBe(before - 2_100);
@@ -70,7 +75,13 @@ test("a firm offer with a carrier and seals pays each party what the summary sho
     "carl must run `touchmark order deliver",
   );
   await devnet.run("order deliver Gear --as carl");
-  expect(await devnet.run("order receive Gear --as cy")).toContain("SETTLED");
+  expect(await devnet.failure("order accept Gear --as cy")).toMatch(
+    /NOT_YOURS.*not the maker.*but its buyer.*Only mia.*touchmark order receive/s,
+  );
+  expect(await devnet.attempt("order receive Gear --as cy")).toMatchObject({
+    out: expect.stringContaining("SETTLED"),
+    err: expect.not.stringContaining("started earlier"),
+  });
   const after = await Promise.all(["mia", "ada", "ben"].map(free));
   expect(after.map((it, at) => it - (before[at] ?? 0))).toEqual([1_770, 200, 300]);
 });

@@ -7,6 +7,7 @@ import { LightClient, memoryTrustStore, trustGenesis } from "@touchmark/client/l
 import { addEncryptionKey } from "@touchmark/client/native";
 import { runNode } from "@touchmark/node";
 import { afterEach, expect, test, vi } from "vitest";
+import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { PARTIES, TestNetwork } from "../../support/network.ts";
 import { prepareNetwork } from "./support/fault-network.ts";
 import { TEST_PARAMS } from "./support/test-params.ts";
@@ -63,10 +64,49 @@ class Operators {
     );
   }
 
+  /** Backs up a stopped node, and restores the backup to a new home. */
+  async restoreCopy(from: number, identity: string, recipient: string) {
+    const node = this.network.addHome();
+    const { backup, sha256 } = await this.run(
+      from,
+      "backup",
+      "--to",
+      this.path("old"),
+      "--recipient",
+      recipient,
+    );
+    const { key } = await this.run(
+      node,
+      "restore",
+      "--backup",
+      backup,
+      "--sha256",
+      sha256,
+      "--identity",
+      identity,
+      PLAIN,
+    );
+    await this.run(node, "config", "set", "port-base", `${this.network.portOf(node)}`);
+    return { node, key };
+  }
+
   async retire(node: number) {
     const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() - BACKDATED_MS);
     return await this.quorum(node, "--retire-key", PLAIN).finally(() => clock.mockRestore());
   }
+}
+
+/** The status that the CLI shows if it is given only a node's home. */
+async function statusIn(home: string): Promise<unknown> {
+  const user = new TestUser();
+  const command = user.runIn(
+    { env: { TOUCHMARK_HOME: home, TOUCHMARK_NODE: undefined } },
+    "chain",
+    "status",
+    "--json",
+  );
+  const { out, err } = await command.finally(() => user.stop());
+  return JSON.parse(out + err);
 }
 
 /** Pays through the validators that will be lost, until they are killed. Returns what they reported as final. */
@@ -89,7 +129,7 @@ async function payUntilLoss(network: TestNetwork): Promise<readonly SignedTransa
   return final;
 }
 
-test("K-5 two of four validators lose their disks under load, and the chain continues with every final payment", async () => {
+test("K-5 K-8 two of four validators lose their disks under load, and the chain continues with every final payment", async () => {
   const network = await prepareNetwork({ validators: 4 });
   const { validators } = network;
   const operators = new Operators(network);
@@ -125,6 +165,7 @@ test("K-5 two of four validators lose their disks under load, and the chain cont
   const identity = operators.path("identity.txt");
   const recipient = recipientToText((await addEncryptionKey(identity)).publicKey);
   await operators.run(0, "recover", "export", "--to", operators.path("backup"), "--recipient", recipient);
+  const restored = await operators.restoreCopy(1, identity, recipient);
   for (const node of LOST) {
     rmSync(network.homeOf(node), { recursive: true });
     await network.initNode(node, { peers: SURVIVORS });
@@ -158,13 +199,18 @@ test("K-5 two of four validators lose their disks under load, and the chain cont
     { status: "complete" },
   );
 
-  await network.startNodes(validators, ...allowed);
-  await network.startNodes([follower]);
+  await network.startNodes(
+    validators,
+    "--p2p-allowed-followers",
+    `${network.keyOf(follower)},${restored.key}`,
+  );
+  await network.startNodes([follower, restored.node]);
   network.start(oldDisk, "--port-base", `${network.portOf(oldDisk)}`);
   await network.pay(3);
   // Sending a final payment again must not repeat it.
   for (const payment of final.slice(-LOST.length)) await network.pay(2, payment);
-  await network.expectAtHead([follower]);
+  await network.expectAtHead([follower, restored.node]);
+  expect(await statusIn(network.homeOf(restored.node))).toMatchObject({ key: restored.key, epoch: 1 });
   const txids = await network.expectOneChain([...validators, follower].map((it) => network.api(it)));
   expect(new Set(txids).size).toBe(txids.length);
   expect(txids).toEqual(expect.arrayContaining(final.map((it) => Buffer.from(it.txid).toString("hex"))));

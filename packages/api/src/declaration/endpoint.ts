@@ -6,6 +6,9 @@ import type { InputsOf, Parameters } from "./parameters.ts";
 import type { ApiCode } from "./problems.ts";
 
 export const JSON_TYPE = "application/json";
+/** N-140: the optional request header that names the chain that the client expects. */
+export const CHAIN_HEADER = "touchmark-chain";
+
 export const BYTES_TYPE = "application/octet-stream";
 export const STREAM_TYPE = "text/event-stream";
 

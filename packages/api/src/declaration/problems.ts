@@ -35,6 +35,11 @@ const API_PROBLEMS = {
     "A batch must have 1 to 1000 transactions",
     "Split large batches and do not send empty ones.",
   ],
+  CHAIN_MISMATCH: [
+    421,
+    "The node belongs to another chain",
+    "Use a node of the chain in the Touchmark-Chain header.",
+  ],
   HOST_NOT_ALLOWED: [
     421,
     "The Host header is not a name of this node",
@@ -256,7 +261,7 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   CODEC_TRAILING: ["There are extra bytes after the transaction", "Send exactly one transaction."],
   CODEC_TYPE: ["A field has the wrong type", "Encode the transaction with the schemas of this chain."],
   CODEC_NON_CANONICAL: ["A value is not canonically encoded", "Use the shortest encoding of each value."],
-  CODEC_RANGE: ["A number is out of range", SEE_OPERATION_FIELDS],
+  CODEC_RANGE: ["A number is out of range", `Choices count from 1. ${SEE_OPERATION_FIELDS}`],
   CODEC_LENGTH: ["A string, byte string or list has an invalid length", SEE_OPERATION_FIELDS],
   CODEC_TEXT: ["A string is not valid UTF-8", "Encode strings as UTF-8."],
   CODEC_UNKNOWN_KIND: [
@@ -273,16 +278,20 @@ const LOCAL_REJECTIONS: readonly string[] = [
   "NODE_CLOCK_WRONG",
   "BUDGET_EXCEEDED",
   "OUTCOME_PRUNED",
+  "VERSION_NOT_ACTIVE",
+];
+
+/** W-31: a later ledger version can add an operation, a field, a list item or a choice. */
+const VERSION_REJECTIONS: readonly string[] = [
   "CODEC_UNKNOWN_KIND",
   "CODEC_UNKNOWN_FIELD",
-  "VERSION_NOT_ACTIVE",
-  // W-31: a later ledger version can add a field, a list item or a choice.
   "CODEC_LENGTH",
   "CODEC_RANGE",
 ];
 
-/** N-155: False only if the code means that no node of this chain can ever accept the submitted bytes. */
-export function mayExecuteAfter(code: string): boolean {
+/** N-155: False only if no node of this chain can ever accept the submitted bytes. */
+export function mayExecuteAfter(code: string, mayUpgradeInTime: () => boolean): boolean {
+  if (VERSION_REJECTIONS.includes(code)) return mayUpgradeInTime();
   return !Object.hasOwn(SUBMIT_ADVICE, code) || LOCAL_REJECTIONS.includes(code);
 }
 
@@ -357,10 +366,13 @@ export class Problem {
 export class SubmitRejection implements Problem {
   readonly code: string;
   readonly status: number = SUBMIT_STATUS;
-  readonly detail = "";
+  readonly detail: string;
+  readonly mayExecute: boolean;
   readonly headers: Problem["headers"] = {};
 
-  constructor(code: string) {
+  constructor(code: string, detail: string, mayExecute: boolean) {
+    this.detail = detail;
+    this.mayExecute = mayExecute;
     this.code = code;
   }
 }

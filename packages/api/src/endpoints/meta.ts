@@ -3,7 +3,7 @@
 import { list, text, toJson, tuple } from "@touchmark/core";
 import { get, JSON_TYPE, jsonResponse, urlOf } from "../declaration/endpoint.ts";
 import { requiredText } from "../declaration/parameters.ts";
-import { mayExecuteAfter, PROBLEMS, type Problem, problemDocument } from "../declaration/problems.ts";
+import { PROBLEMS, type Problem, problemDocument, SubmitRejection } from "../declaration/problems.ts";
 
 export const getOpenApi = get("/v1/openapi.json", {
   visibility: "public",
@@ -27,9 +27,10 @@ export const getProblem = get("/v1/problems/{code}", {
   problems: ["PROBLEM_NOT_FOUND"],
 });
 
-export function problemText({ code, status, detail }: Problem, isSubmission = false): string {
+export function problemText(problem: Problem, isSubmission = false): string {
+  const { code, status, detail } = problem;
   const { title = code, advice = "" } = PROBLEMS.get(code) ?? {};
-  const mayExecute = isSubmission ? mayExecuteAfter(code) : undefined;
+  const mayExecute = problem instanceof SubmitRejection ? problem.mayExecute : isSubmission || undefined;
   const document = { type: urlOf(getProblem, { code }), title, status, detail, code, advice, mayExecute };
   return JSON.stringify(toJson(problemDocument, document));
 }

@@ -17,7 +17,7 @@ export function addDoctorCommand(
     .allowUnknownOption()
     .helpOption(false)
     .action(async (args: readonly string[], _: object, command: Command) => {
-      const { io, options, channel, nodeHome, isJson } = sessionOf(command);
+      const { io, options, channel, nodeHome, isJson } = sessionOf(command, { keepsRoot: true });
       // Without --home, the binary also looks for the service's home.
       const home = options.home === undefined && channel === undefined ? [] : ["--home", nodeHome];
       const code = await runNodeBinary(io, ["doctor", ...home, ...(isJson ? ["--json"] : []), ...args]);

@@ -36,7 +36,7 @@ function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: S
     .allowUnknownOption()
     .helpOption(false)
     .action(async (args: readonly string[], _: object, command: Command) => {
-      const { io, nodeHome, channel, isJson } = sessionOf(command);
+      const { io, nodeHome, channel, isJson } = sessionOf(command, { keepsRoot: true });
       const words = commandPath(command).split(" ").slice(2);
       const flags = ["--home", nodeHome, ...(isJson ? ["--json"] : [])];
       const { passphraseFile } = command.optsWithGlobals<GlobalOptions>();

@@ -63,12 +63,15 @@ export const addValidatorCommands = command("node validator replace [key-file]",
     "node validator replace --channel supply",
   ],
   flags: TRANSACTION_FLAGS,
+  keepsRoot: true,
 }).onSession(async (session, given: string | undefined, options: SubmitFlags) => {
   const { channel } = session;
   const file = given ?? (channel && new ChannelNode(session, channel).keyFile);
   if (file === undefined)
     throw usageError("no key file given", "Pass the new node's config/validator_key.json.");
+  // The key can belong to the service's user, and the home to the operator.
   const signer = await session.keys.validatorSigner(file);
+  session.leaveRoot();
   if (channel === undefined) await rotate(session, signer, options);
   else await replaceInChannel(session, channel, signer, options);
 });

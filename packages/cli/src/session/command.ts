@@ -5,11 +5,11 @@ import { withCsv } from "../terminal/csv.ts";
 import { type Flag, withExample, withFlags } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { type Invocation, type SigningFlags, withInvocation } from "./invocation.ts";
-import type { Session, SessionOf } from "./session.ts";
+import type { Privileges, Session, SessionOf } from "./session.ts";
 
 export type AddCommands = (program: Command, sessionOf: SessionOf) => void;
 
-export interface CommandDeclaration {
+export interface CommandDeclaration extends Privileges {
   /** One line, without a full stop. */
   readonly summary: string;
   /** Further sentences for the command's own help. */
@@ -47,7 +47,7 @@ export function command(usage: string, declaration: CommandDeclaration) {
     onSession<Args extends unknown[]>(handler: Handler<Session, Args>): AddCommands {
       return (program, sessionOf) => {
         const added = addCommand(program, usage, declaration);
-        added.action(async (...args: Args) => void (await handler(sessionOf(added), ...args)));
+        added.action(async (...args: Args) => void (await handler(sessionOf(added, declaration), ...args)));
       };
     },
     /** For a command that reads with proofs. */

@@ -43,6 +43,7 @@ export class KeyStore {
   private readonly directory: string;
   private readonly io: Io;
   private readonly passphraseFile: string | undefined;
+  private filePassphrase: string | undefined;
   private readonly isDryRun: boolean;
   /** A command can both sign in and sign a transaction, but asks for the passphrase only once. */
   private readonly unlocked = new Map<string, Promise<SecretKey>>();
@@ -201,11 +202,13 @@ export class KeyStore {
     return first;
   }
 
-  private configuredPassphrase(): string | undefined {
+  /** The file is read only once, because it can be a pipe, or be readable only by root. */
+  configuredPassphrase(): string | undefined {
     if (this.passphraseFile === undefined) return this.io.env[PASSPHRASE_VARIABLE];
     try {
       // Editors usually add a final newline.
-      return readFileSync(this.passphraseFile, "utf8").replace(/\r?\n$/, "");
+      this.filePassphrase ??= readFileSync(this.passphraseFile, "utf8").replace(/\r?\n$/, "");
+      return this.filePassphrase;
     } catch (cause) {
       const message = `cannot read passphrase file ${this.passphraseFile}`;
       throw usageError(message, "Check the path given to --passphrase-file.", cause);

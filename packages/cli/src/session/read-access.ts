@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TokenResponse } from "@touchmark/api";
-import { Api, ApiError, type Credentials, type TokenNeed } from "@touchmark/client";
+import { CHAIN_HEADER, type TokenResponse } from "@touchmark/api";
+import { Api, ApiError, type Credentials, type Fetch, type TokenNeed } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import { nodeFetch, writeDurably } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
@@ -51,13 +51,20 @@ export class ReadAccess {
   }
 
   /** An API key belongs to one node, so only the first node receives it. The others could use it themselves. */
-  apisFor(urls: readonly string[]): readonly Api[] {
+  apisFor(urls: readonly string[], chainId: () => Promise<string | undefined>): readonly Api[] {
     const { timeoutMs } = this.options;
     const apiKey = this.apiKey();
+    const fetch: Fetch = async (url, options) => {
+      const expected = await chainId();
+      return await nodeFetch(url, {
+        ...options,
+        headers: { ...options.headers, ...(expected && { [CHAIN_HEADER]: expected }) },
+      });
+    };
     return urls.map((url, index) => {
       const credentials: Credentials =
         apiKey !== undefined && index === 0 ? { apiKey } : { tokens: (need) => this.token(api, need) };
-      const api: Api = new Api({ url, timeoutMs, credentials, fetch: nodeFetch });
+      const api: Api = new Api({ url, timeoutMs, credentials, fetch });
       return api;
     });
   }

@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type Api, Submitter, TransactionBuilder } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
@@ -10,12 +10,18 @@ import {
   type TrustPoint,
   trustGenesis,
 } from "@touchmark/client/light";
-import { NATIVE_CRYPTO } from "@touchmark/client/native";
+import {
+  apiUrlPath,
+  becomeUser,
+  isNodeHome,
+  NATIVE_CRYPTO,
+  unprivilegedOwnerOf,
+} from "@touchmark/client/native";
 import { HOUR, MILLISECOND, SECOND } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
-import { usageError } from "../terminal/errors.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
 import { parseDuration } from "../terminal/flags.ts";
 import type { Io } from "../terminal/io.ts";
@@ -114,8 +120,7 @@ export class Session {
     this.keys = main?.keys ?? new KeyStore(io, { home: this.home, passphraseFile, isDryRun: this.isDryRun });
     // The variable names main-chain nodes.
     const fromEnv = this.channel === undefined ? io.env["TOUCHMARK_NODE"] : undefined;
-    const configured = node ?? fromEnv?.split(",").filter((it) => it !== "") ?? this.network?.nodes ?? [];
-    this.urls = configured.length === 0 ? [DEFAULT_NODE_URL] : configured;
+    this.urls = node ?? fromEnv?.split(",").filter((it) => it !== "") ?? this.network?.nodes ?? [];
     if (this.urls.length > NODES_MAX)
       throw usageError(`more than ${NODES_MAX} nodes given`, "Pass fewer --node flags.");
     this.timeoutMs = Number(
@@ -143,8 +148,32 @@ export class Session {
   }
 
   get apis(): readonly Api[] {
-    this.cachedApis ??= this.readAccess.apisFor(this.urls);
+    // An invalid genesis is reported by the commands that need it, and not as a network error.
+    const chainId = async () => (await this.trusted().catch(() => undefined))?.chainId;
+    this.cachedApis ??= this.readAccess.apisFor(
+      this.urls.length > 0 ? this.urls : [this.defaultUrl()],
+      chainId,
+    );
     return this.cachedApis;
+  }
+
+  private defaultUrl(): string {
+    const { root } = this;
+    if (!isNodeHome(root)) return DEFAULT_NODE_URL;
+    if (existsSync(apiUrlPath(root))) return readFileSync(apiUrlPath(root), "utf8").trim();
+    const advice =
+      "Run `touchmark node start` with the same --home, or choose a running node with --node URL.";
+    throw new CliError("NODE_STOPPED", EXIT.unreachable, `the node in ${root} has not started yet`, advice);
+  }
+
+  /** N-597: continues as the home's owner, who could not use the files that root would create there. */
+  leaveRoot(): void {
+    if (this.io.isRoot !== true) return;
+    const owner = unprivilegedOwnerOf(this.root) ?? unprivilegedOwnerOf(this.home);
+    if (owner === undefined) return;
+    // Only root can read a service's passphrase file.
+    this.keys.configuredPassphrase();
+    becomeUser(owner);
   }
 
   /** The first node, which serves queries. */
@@ -204,8 +233,8 @@ export class Session {
 
   private async readGenesis(): Promise<unknown> {
     if (this.trustFile === undefined && this.network !== undefined) return this.network.genesis;
-    const homeGenesis = join(this.home, "genesis.json");
-    const file = this.trustFile ?? (existsSync(homeGenesis) ? homeGenesis : undefined);
+    const inHome = ["genesis.json", "config/genesis.json"].map((it) => join(this.home, it));
+    const file = this.trustFile ?? inHome.find(existsSync);
     return file === undefined ? undefined : await readJson(this.io, file);
   }
 
@@ -279,4 +308,9 @@ export interface SigningOptions
   readonly chain: string | undefined;
 }
 
-export type SessionOf = (command: Command) => Session;
+export interface Privileges {
+  /** The command stays root under sudo. It must write nothing to the home before it calls `leaveRoot`. */
+  readonly keepsRoot?: boolean;
+}
+
+export type SessionOf = (command: Command, privileges?: Privileges) => Session;

@@ -13,7 +13,7 @@ import {
 import { Argument, type Command, Option } from "commander";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput, readFileOrInput } from "../terminal/files.ts";
-import { collect, type Flag, requiredOption, withFlags } from "../terminal/flags.ts";
+import { collect, type Flag, requiredOption, withFlags, YES_FLAG } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { chipOption } from "./chips.ts";
 import { type AddCommands, addCommand, type CommandDeclaration, FOR_FLAG, KEY_FLAG } from "./command.ts";
@@ -23,13 +23,7 @@ import type { SessionOf } from "./session.ts";
 import { commandOf, flagOf } from "./suggestions.ts";
 import { ONCE_FLAG } from "./transaction-flags.ts";
 
-const WRITE_FLAGS: readonly Flag[] = [
-  KEY_FLAG,
-  FOR_FLAG,
-  ["-y, --yes", "Do not ask for confirmation"],
-  ONCE_FLAG,
-  DRY_RUN_FLAG,
-];
+const WRITE_FLAGS: readonly Flag[] = [KEY_FLAG, FOR_FLAG, YES_FLAG, ONCE_FLAG, DRY_RUN_FLAG];
 
 function helpOf({ kind: { control }, options }: AnyField): string {
   const { label, hint = label, defaultText, isList, isPositional } = options;
@@ -80,6 +74,11 @@ function flagTextOf(name: string, field: AnyField | undefined): string | undefin
   if (control.kind === "provided") return undefined;
   const flags = control.kind === "choice" && control.isFlags ? control.choices : [flagOf(name, field)];
   return flags.map((it) => `--${it}`).join(" or ");
+}
+
+function mayBeMisplaced(command: Command, field: AnyField | undefined, { code }: InputError): boolean {
+  const hasSeveral = command.registeredArguments.length > 1 && command.args.length > 1;
+  return hasSeveral && field?.options.isPositional === true && (code === "USAGE" || code === "NOT_FOUND");
 }
 
 async function entryOf(cli: Invocation, name: string, field: AnyField, word: string): Promise<Entry> {
@@ -135,6 +134,9 @@ export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSt
         if (!(error instanceof InputError) || error.field === undefined) throw error;
         const flag = flagTextOf(error.field, task.input[error.field]);
         if (flag !== undefined) error.message += ` (${flag})`;
+        else if (mayBeMisplaced(added, task.input[error.field], error))
+          error.advice =
+            `${error.advice}\nCheck the order of the arguments: ${added.usage().replace("[options] ", "")}\nExample: touchmark ${example(first)}`.trim();
         throw error;
       }
     };

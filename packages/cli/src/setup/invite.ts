@@ -12,7 +12,7 @@ import type { Invocation } from "../session/invocation.ts";
 import { SECRET_ROTATED } from "../session/rotated-secret.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readJson, writeJson } from "../terminal/files.ts";
-import { collect } from "../terminal/flags.ts";
+import { collect, YES_FLAG } from "../terminal/flags.ts";
 import { OperatorDirectory } from "./operator-directory.ts";
 import { fileStemOf } from "./request.ts";
 
@@ -83,6 +83,6 @@ export const addInviteCommand = command("node setup invite <request>", {
   flags: [
     ["--peer <key@address>", "A validator's address, if it has moved since you joined (repeatable)", collect],
     KEY_FLAG,
-    ["--yes", "Do not ask for confirmation"],
+    YES_FLAG,
   ],
 }).onRead(invite);

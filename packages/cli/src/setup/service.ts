@@ -93,6 +93,7 @@ async function install(session: Session, extra: readonly string[], flags: Instal
 export const addServiceCommand = command("node service install [flags...]", {
   summary: "Install the node in --home as a systemd service, and start it",
   details: `Run it as root. It creates the user ${NODE.name}, moves the node to ${homeOf(NODE)}, and stores the validator key's passphrase. It can be repeated.`,
+  keepsRoot: true,
   argument: "Further flags for the node or the signer, after --",
   examples: ["node service install --home ~/.touchmark", "node service install --signer --dry-run"],
   flags: [

@@ -1,4 +1,4 @@
-import { getProblem, urlOf } from "@touchmark/api";
+import { getProblem, PROBLEMS, urlOf } from "@touchmark/api";
 import { ApiError, ClientError, type ClientErrorCode, InputError, TransactionError } from "@touchmark/client";
 import { KeyFileError, ModuleError } from "@touchmark/client/native";
 import { closestMatch } from "@touchmark/core";
@@ -102,7 +102,8 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
 };
 
 const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
-  NODE_UNREACHABLE: "Start a local network with `touchmark devnet`, or choose a node with --node URL.",
+  NODE_UNREACHABLE:
+    "Check that the node is running, or choose another with --node URL. To start a local network, run `touchmark devnet`.",
   NODE_TIMEOUT: "Raise the limit, such as with --timeout 2m, or choose another node with --node URL.",
   OUTCOME_PENDING:
     "It may still execute, so do not pay in another way. Repeat this exact command, which resends the same transaction, or run `touchmark chain tx resolve`.",
@@ -119,7 +120,26 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   EVENTS_WITHHELD: "Sign in as a reader who may see them, use another node, or leave out --complete.",
 };
 
+const PORT_ADVICE =
+  "Check that the URL has the API's port. By default that is 7702, while 7701 is for peers and 7703 for metrics.";
+
+/** Advice for a port that accepts connections, but does not speak the URL's protocol. */
+function protocolAdvice({ code, subject: url, cause }: ClientError): string | undefined {
+  if (code !== "NODE_UNREACHABLE" || !(cause instanceof Error)) return undefined;
+  const reason = String(Object(cause.cause).code);
+  if (/^EPROTO$|^ERR_SSL_/.test(reason))
+    return `The TLS handshake failed. If the node has no certificate, use ${url.replace("https:", "http:")}.`;
+  if (!/^ECONNRESET$|^HPE_/.test(reason)) return undefined;
+  const tls = url.startsWith("http:") ? "\nIf the node has a TLS certificate, use https://." : "";
+  return `The port is open, but sent no HTTP response.\n${PORT_ADVICE}${tls}`;
+}
+
 const API_ADVICE: ReadonlyMap<string, string> = new Map([
+  ["ROUTE_NOT_FOUND", `${PORT_ADVICE}\nIf it has, the node may run an older release.`],
+  [
+    "CHAIN_MISMATCH",
+    "Choose a node of your chain with --node URL. To use this node's chain, pass --network, --channel or --trust GENESIS.",
+  ],
   [
     "ACCESS_DENIED",
     "Pass --as with the key of one of its parties. The node's operator can pass an API key with --api-key-file.",
@@ -184,12 +204,14 @@ export function toCliError(error: unknown): CliError | undefined {
     return new CliError(error.code, EXIT.refused, error.message, advice, error);
   }
   if (error instanceof ClientError) {
-    const advice = CLIENT_ADVICE[error.code] ?? error.advice;
+    const advice = protocolAdvice(error) ?? CLIENT_ADVICE[error.code] ?? error.advice;
     return new CliError(error.code, CLIENT_EXITS[error.code], error.message, advice);
   }
   if (error instanceof ApiError) {
     const advice =
-      API_ADVICE.get(error.code) ?? `See ${urlOf(getProblem, { code: error.code })} on the node for details.`;
+      API_ADVICE.get(error.code) ??
+      PROBLEMS.get(error.code)?.advice ??
+      `See ${urlOf(getProblem, { code: error.code })} on the node for details.`;
     return new CliError(error.code, exitCodeFor(error), error.message, advice);
   }
   if (error instanceof DevnetError)
@@ -203,7 +225,7 @@ export function toCliError(error: unknown): CliError | undefined {
   if (error instanceof Error && "code" in error && error.code === "EACCES" && "path" in error)
     return usageError(
       `this user cannot access ${String(error.path)}`,
-      "Check its owner and its permissions. If a command under sudo created it, take it back with chown.",
+      "Check its owner and its permissions. Under sudo, a command runs as the owner of its --home.",
       error,
     );
   return undefined;

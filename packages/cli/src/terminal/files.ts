@@ -17,6 +17,7 @@ export async function readFileOrInput(io: Pick<Io, "readInput">, file: string): 
   try {
     bytes = file === "-" ? await io.readInput() : readFileSync(file);
   } catch (cause) {
+    if (hasCode(cause, "EACCES")) throw cause;
     throw usageError(`cannot read ${file}`, "Check the path, or use - for standard input.", cause);
   }
   if (bytes.length > FILE_BYTES_MAX)

@@ -103,3 +103,12 @@ export function checkBaseUrl(url: string | undefined): void {
 export function isLoopbackUrl(url: string): boolean {
   return /^(?:localhost|\[::1\]|127(?:\.\d+){3})$/.test(URL.parse(url)?.hostname ?? "");
 }
+
+export const YES_FLAG = ["-y, --yes", "Do not ask for confirmation"] as const;
+
+/** A script can then pass --yes to any command, without knowing which ones ask. */
+export function acceptYesFlag(command: Command): void {
+  for (const it of command.commands) acceptYesFlag(it);
+  if (command.commands.length === 0 && !command.options.some((it) => it.long === "--yes"))
+    command.addOption(new Option(...YES_FLAG).hideHelp());
+}

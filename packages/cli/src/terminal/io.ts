@@ -22,6 +22,8 @@ export interface Io extends NodeHost {
   promptHidden(question: string): Promise<string | undefined>;
   /** Asks a yes-or-no question. Resolves to undefined if there is no terminal. */
   confirm(question: string): Promise<boolean | undefined>;
+  /** Whether the process was started as root. A command may then change the user of the whole process. */
+  readonly isRoot?: boolean;
   /** Takes over the terminal. Absent unless standard input and output are one. */
   readonly openScreen?: ((listener: ScreenListener) => Screen) | undefined;
 }

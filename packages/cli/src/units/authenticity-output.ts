@@ -51,7 +51,7 @@ export async function passportName(client: TaskClient, id: Id<"acct">): Promise<
 function headline(authenticity: Authenticity): string {
   const { result, isPresent, challenge } = authenticity;
   if (isOnlyUnsealed(authenticity))
-    return "UNVERIFIED: the records are verified, but the item has no seal to check";
+    return "NO SEAL: the records are verified, but only a seal can show that an item is genuine";
   if (result === "unverified" && challenge?.kind === "replayed") return "REPLAYED";
   if (result !== "genuine") return result.toUpperCase();
   if (isTap(challenge)) return "GENUINE: the record is sound, and the tap is fresh";

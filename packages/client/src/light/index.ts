@@ -125,7 +125,7 @@ export {
   type VerifiedRight,
   verifyRightOfUse,
 } from "./right-of-use.ts";
-export type { LightSource } from "./set-changes.ts";
+export { followSetChanges, type LightSource } from "./set-changes.ts";
 export {
   STATIC_CONFIG_ID,
   STATIC_NODES_MAX,
@@ -148,6 +148,7 @@ export {
   witnesses,
 } from "./trust-point.ts";
 export type { LightCrypto } from "./trusted-set.ts";
+export { TrustedSet } from "./trusted-set.ts";
 export {
   designTitle,
   disclosureUrl,

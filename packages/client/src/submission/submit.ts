@@ -140,6 +140,7 @@ const LASTING_ERRORS: ReadonlySet<string> = new Set([
   "SIGN_IN_REQUIRED",
   "SIGN_IN_DENIED",
   "API_KEY_INVALID",
+  "CHAIN_MISMATCH",
 ]);
 
 function isDenial(attempt: Attempt): boolean {

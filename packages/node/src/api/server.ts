@@ -1,4 +1,4 @@
-import { busy, getLedgerVersions, getStatus } from "@touchmark/api";
+import { busy, CHAIN_HEADER, getLedgerVersions, getStatus, Problem } from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import type { Duration, Hasher, Height } from "@touchmark/core";
 import type { SecretHolder } from "@touchmark/state";
@@ -237,6 +237,10 @@ export class ApiServer {
   private admit(route: Route, request: FastifyRequest, done: HookHandlerDoneFunction): void {
     const { source, isLocal } = request.origin;
     if (!isLocal) this.rateLimiter.admit(source, routeClassOf(route));
+    const { chainId } = this.service.salts;
+    const expected = request.headers[CHAIN_HEADER] ?? chainId;
+    if (expected !== chainId)
+      throw new Problem("CHAIN_MISMATCH", `${request.headers.host} serves ${chainId}, not ${expected}.`);
     this.acquireSlot(route, request, source);
     done();
   }

@@ -25,6 +25,7 @@ import { DownloadSlots } from "./http/download-slots.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
 import type { WaitResult } from "./outcome-waiters.ts";
+import { mayUpgradeBy } from "./rejections.ts";
 
 export interface ServiceOptions {
   readonly access: AccessMode;
@@ -148,11 +149,18 @@ export class Service {
       ) {
         if (this.finality.coversValidity(validUntil))
           return this.finalOutcome({ txid, validUntil }) ?? this.markExpired(txid, validUntil);
-        return rejectionOf(txid, "OUTCOME_PRUNED");
+        return this.rejectionOf(txid, validUntil, "OUTCOME_PRUNED");
       }
-      return rejectionOf(txid, admission.code);
+      return this.rejectionOf(txid, validUntil, admission.code);
     }
     return itemOf("received", txid);
+  }
+
+  private rejectionOf(txid: Txid, validUntil: Nanos | undefined, code: string): BatchItem {
+    // A ledger version changes only operations, so it cannot make an unreadable header valid.
+    const mayUpgrade = () =>
+      validUntil !== undefined && mayUpgradeBy(this.chain.view, this.finality.horizon, validUntil);
+    return { ...itemOf("rejected", txid, undefined, code), mayExecute: mayExecuteAfter(code, mayUpgrade) };
   }
 
   private async admit(pending: readonly Submission[], address: string): Promise<readonly BatchItem[]> {
@@ -216,10 +224,6 @@ function itemOf(status: BatchItem["status"], txid?: Txid, height?: Height, code?
 }
 
 const BUSY: BatchItem = { ...itemOf("busy"), mayExecute: true };
-
-function rejectionOf(txid: Txid, code: string): BatchItem {
-  return { ...itemOf("rejected", txid, undefined, code), mayExecute: mayExecuteAfter(code) };
-}
 
 function outcomeOf(txid: Txid, height: Height, { refusal }: ReceiptStatus): BatchItem {
   return itemOf(statusOfCode(refusal?.code), txid, height, refusal?.code);

@@ -19,6 +19,7 @@ import { ApiThread } from "../api/api-thread.ts";
 import { API_REQUESTS, type NodeStatus, type ValidatorClocks } from "../api/node-link.ts";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
+import { publishApiUrl } from "../config/api-url.ts";
 import { splitList } from "../config/config.ts";
 import { type OpenedHome, readForks } from "../config/home.ts";
 import type { ConsensusLoop, LoopStart, ReplicaFactory } from "../consensus/loop.ts";
@@ -473,6 +474,7 @@ export class TouchmarkNode {
       verifier: nativeVerifier,
       signer,
       requests: [...REQUESTS, ...MEMBER_REQUESTS, ...API_REQUESTS],
+      keyChanges: () => this.membership?.configured,
       followersMax: config["p2p.max-followers"],
       isListed: (key) => this.membership?.isPermitted(key) === true,
       onRejection: ({ code, by, address }) =>
@@ -490,6 +492,7 @@ export class TouchmarkNode {
     replayHeight: Height,
   ): Promise<ApiThread> {
     const { loop, mempool, follower, submit } = sources.protocol;
+    publishApiUrl(sources.home);
     return ApiThread.start({
       ...apiConfigOf(sources.home, process.env),
       finalHeight: this.finalHeights.latest,

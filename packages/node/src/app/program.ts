@@ -1,7 +1,14 @@
 /** The `touchmark-node` command line. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { KeyFileError, ModuleError, readPublicKey } from "@touchmark/client/native";
+import {
+  becomeUser,
+  KeyFileError,
+  ModuleError,
+  readPublicKey,
+  type User,
+  unprivilegedOwnerOf,
+} from "@touchmark/client/native";
 import { bytesToHex, Height } from "@touchmark/core";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { pino } from "pino";
@@ -17,9 +24,15 @@ import { importSnapshot } from "../admin/snapshot.ts";
 import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
 import { formatIndexSummary, verifyIndex } from "../admin/verify-index.ts";
 import { parsePeerFlag } from "../config/config.ts";
-import { createHome, generateKeyFile, openHome, resolveHome, toHomeError } from "../config/home.ts";
+import {
+  createHome,
+  generateKeyFile,
+  openHome,
+  requireHomeAccess,
+  resolveHome,
+  toHomeError,
+} from "../config/home.ts";
 import { loadHomeModules } from "../config/home-modules.ts";
-import { becomeUser, requireHomeAccess, type User, unprivilegedOwnerOf } from "../config/home-owner.ts";
 import { flagOf, SETTING_NAMES, SETTINGS, type SettingName } from "../config/settings.ts";
 import { recoverQuorum } from "../recovery/quorum.ts";
 import { RecoveryKey } from "../recovery/recovery-key.ts";
@@ -58,10 +71,10 @@ const BASE_SNAPSHOT = [
   "replay from this snapshot if early blocks have been pruned",
 ] as const;
 
-/** N-597: These commands use no home, create one, or only read it. Root may run them as itself. */
-const SAFE_AS_ROOT = ["init", "hsm", "diff", "new-key", "doctor"];
+/** N-597: These commands use no home, or only read it. Root may run them as itself. */
+const SAFE_AS_ROOT = ["hsm", "diff", "new-key", "doctor"];
 /** These commands do not read the chain in the home directory, so they do not need its custom modules. */
-const WITHOUT_OWN_CHAIN = [...SAFE_AS_ROOT, "signer", "restore", "set", "secret"];
+const WITHOUT_OWN_CHAIN = [...SAFE_AS_ROOT, "init", "signer", "restore", "set", "secret"];
 
 type GlobalFlags = { readonly home?: string; readonly json?: true; readonly passphraseFile?: string };
 

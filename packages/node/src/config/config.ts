@@ -41,7 +41,7 @@ interface RawValue {
 }
 
 const FILE_BYTES_MAX = 1_048_576;
-const PEERS_MAX = 256;
+export const PEERS_MAX = 256;
 export const ADDRESSES_MAX = 8;
 export const ADDRESS_CHARS_MAX = 256;
 

@@ -1,5 +1,7 @@
 import { randomBytes } from "node:crypto";
 import {
+  accessSync,
+  constants,
   copyFileSync,
   existsSync,
   mkdirSync,
@@ -338,4 +340,13 @@ export async function openHome(
     (await signerEndpointOf(home, config)) ?? (await openSigner(paths.validatorKey, passphrase));
   const encryptionKeys = await decrypting;
   return { paths, config, genesis, secrets, nodeKey, encryptionKeys, validatorKey, tls };
+}
+
+/** Without this check, the home of another user looks empty, and the advice would be to create one. */
+export function requireHomeAccess(home: string): void {
+  try {
+    if (existsSync(home)) accessSync(home, constants.X_OK);
+  } catch (cause) {
+    throw new NodeError("HOME_IO", { at: home, detail: "run the command as its owner, or with sudo", cause });
+  }
 }

@@ -70,10 +70,6 @@ const REJECTIONS: Readonly<Record<string, readonly [reason: string, advice: stri
     "Compare the chain id with its operator, and use the same genesis file.",
   ],
   WRONG_VERSION: ["it speaks another protocol version", `Run compatible releases. ${UPGRADE}`],
-  WRONG_KEY: [
-    "the node at its address has another key",
-    "Ask its operator whether the key was replaced. If not, correct the address.",
-  ],
   OWN_KEY: [
     "the node at its address has this node's key",
     "Correct the address. Never run two nodes with one key.",
@@ -96,6 +92,11 @@ function whyAbsent(
     const advice = `Ask its operator to add ${bytesToHex(status.key)} to p2p.allowed-followers, or to lift its ban.`;
     const restored = "If this node is a restored validator, run `touchmark node validator replace` instead.";
     return ["it does not accept this node's key", fix(`${advice} ${restored}`)];
+  }
+  if (failure === "WRONG_KEY") {
+    const advice =
+      "If this node's data is older than a quorum recovery or a key replacement, it normally verifies the new key within a minute. Otherwise get the current key and address from that operator, and put them in the [[peer]] table. After a fork, also copy a validator's config/forks.txt.";
+    return ["the node at its address has another key", shell.andRestart(advice, shell.edit(paths.config))];
   }
   const known = failure === undefined ? undefined : REJECTIONS[failure];
   if (known !== undefined) return [known[0], fix(known[1])];
@@ -198,7 +199,9 @@ export const checkLag = withNode(({ overview, report }, { limits, shell }) => {
   const ageMs = Number((time - (status.horizon ?? report.genesisTime)) / MILLISECOND);
   if (!report.isClockWrong && ageMs > 1_000 * limits["doctor.stall-seconds"]) {
     const advice =
-      "More than two thirds of the validators must be running and connected. This shows which are missing:";
+      status.peers === 0 && otherValidators(overview).length > 0
+        ? "This node has no peers, so the chain may be running without it. Fix its connections first. This shows them:"
+        : "More than two thirds of the validators must be running and connected. This shows which are missing:";
     return [
       critical(
         "CHAIN_STALLED",

@@ -1,9 +1,8 @@
 /** Writes the commands of fixes, so that they work in the shell from which the doctor was run. */
 import { spawnSync } from "node:child_process";
-import { SERVICE_HOME } from "@touchmark/client/native";
+import { SERVICE_HOME, type User } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
 import type { ConfigSources } from "../config/config.ts";
-import type { User } from "../config/home-owner.ts";
 import type { SettingName } from "../config/settings.ts";
 import { type Fix, fix } from "./finding.ts";
 

@@ -2,13 +2,12 @@
 import { statSync } from "node:fs";
 import { devNull } from "node:os";
 import { type Overview, overviewResponse } from "@touchmark/api";
-import { sendAdminRequest } from "@touchmark/client/native";
+import { sendAdminRequest, type User, unprivilegedOwnerOf } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
 import { fromJson, isRejection, type Json, type Schema } from "@touchmark/core";
 import { type NodeReport, nodeReport } from "../admin/node-report.ts";
 import { type Config, type ConfigSources, readConfig } from "../config/config.ts";
 import { type HomePaths, homePaths } from "../config/home.ts";
-import { type User, unprivilegedOwnerOf } from "../config/home-owner.ts";
 import { SETTING_NAMES, type Settings } from "../config/settings.ts";
 import { type FileHealth, fileHealth } from "../files/file-admin.ts";
 import { NodeError } from "../runtime/errors.ts";

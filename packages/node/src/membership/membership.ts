@@ -6,12 +6,12 @@
 import { join } from "node:path";
 import type { ValidatorVersion } from "@touchmark/api";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
-import { assert, equalBytes, type Hasher, hexToBytes, must, type Signer } from "@touchmark/core";
+import { assert, bytesToHex, equalBytes, type Hasher, hexToBytes, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
 import { splitList } from "../config/config.ts";
-import type { OpenedHome } from "../config/home.ts";
+import { type OpenedHome, readForks } from "../config/home.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
 import { DIAL_BACK_REQUEST, DialBackServer } from "../p2p/dial-back.ts";
@@ -19,6 +19,7 @@ import type { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import type { PeerAddress, TransportHandlers } from "../p2p/transport.ts";
 import type { SigningGuard } from "../signer/signing-guard.ts";
 import { AddressBook } from "./address-book.ts";
+import { ConfiguredPeers } from "./configured-peers.ts";
 import { FollowerSet, type FollowerSetOptions } from "./follower-set.ts";
 import { DIRECTORY_REQUEST } from "./peer-directory.ts";
 import { ADDRESSES_REQUEST, membersIn, PeerSet } from "./peer-set.ts";
@@ -67,6 +68,7 @@ export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" |
 export class Membership {
   private readonly options: MembershipOptions;
   private readonly addresses: AddressBook;
+  readonly configured: ConfiguredPeers;
   private readonly members: PeerSet;
   private readonly followers: FollowerSet;
   private readonly versions: PeerVersions;
@@ -101,10 +103,11 @@ export class Membership {
       path: join(home.paths.data, "addresses"),
       isMember: (peer) => membersIn(view).some((it) => equalBytes(it, peer)),
     });
+    this.configured = this.createConfiguredPeers();
     this.members = new PeerSet({
       ownKey: key,
       view,
-      configured: home.config.peers,
+      configured: () => this.configured.all,
       dialsValidators: home.config["p2p.dial-validators"],
       transport: {
         admit: (peers) => options.admit(peers),
@@ -148,6 +151,28 @@ export class Membership {
       isCaughtUp,
       submit,
       log,
+    });
+  }
+
+  private createConfiguredPeers(): ConfiguredPeers {
+    const { home, executor, log } = this.options;
+    const { chainId, reader } = executor;
+    const forks = readForks(home.paths);
+    return new ConfiguredPeers({
+      peers: home.config.peers,
+      path: join(home.paths.data, "peer-keys"),
+      chain: reader,
+      trusted() {
+        const { epoch, current } = must(
+          reader.view.get(validatorSet, SINGLETON_KEY),
+          "L-19: the validator set",
+        );
+        return { chainId, forks, epoch, validators: toValidatorKeys(current) };
+      },
+      onNewKey: ({ key, addresses }) => {
+        log(`the peer at ${addresses.join(", ")} has proved its new validator key ${bytesToHex(key)}`);
+        this.members.admit();
+      },
     });
   }
 

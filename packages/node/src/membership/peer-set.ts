@@ -21,7 +21,7 @@ export interface PeerSetOptions {
   readonly ownKey: PeerKey;
   /** The latest executed state. */
   readonly view: StateView;
-  readonly configured: readonly ConfiguredPeer[];
+  configured(): readonly ConfiguredPeer[];
   /** N-422: whether a follower dials the members that are not configured. A member always does. */
   readonly dialsValidators: boolean;
   readonly transport: Pick<Transport, "admit" | "request" | "peers">;
@@ -126,8 +126,10 @@ export class PeerSet {
     this.leaving.set(name, { key, timer });
   }
 
-  private admit(): void {
-    const { configured, addresses, transport } = this.options;
+  /** Call when the configured peers have changed. */
+  admit(): void {
+    const { addresses, transport } = this.options;
+    const configured = this.options.configured();
     const configuredAddresses = new Map(configured.map((it) => [bytesToKey(it.key), it.addresses]));
     const configuredKeys = configured.filter(({ key }) => !this.hasLeft(key)).map(({ key }) => key);
     const leaving = [...this.leaving.values()].map(({ key }) => key);

@@ -43,7 +43,16 @@ export function protocolOf(streamName: StreamName): string {
   return `/touchmark/stream/${streamName}/1`;
 }
 
+/** K-8: lets a dialler that has missed changes of the validator set verify a listener's new key. */
+export interface KeyChangeHandler {
+  /** The encoded changes of the validator set from this epoch onwards. */
+  serve(from: Epoch): Promise<Uint8Array>;
+  /** The node at the address of `dialled` has signed its hello with `found`. `fetch` calls its `serve`. */
+  examine(dialled: PeerKey, found: PeerKey, fetch: (from: Epoch) => Promise<Uint8Array>): Promise<void>;
+}
+
 export interface HandshakeHost {
+  keyChanges(): KeyChangeHandler | undefined;
   readonly ownKey: PeerKey;
   readonly limits: TransportLimits;
   readonly signer: HandshakeSigner;
@@ -116,13 +125,11 @@ export class Handshaker {
     try {
       const localHello = signer.createHello(connection.remotePeer.toString());
       const [consensus, remoteHello] = await this.exchange(connection, "consensus", localHello, signal);
-      const isPeer = (key: PeerKey) => equalBytes(key, peer.key);
-      const result = signer.verifyHello(remoteHello, connection.remotePeer.toString(), isPeer);
-      if (isRejection(result)) {
-        if (result.code === "UNKNOWN_KEY") return this.close(connection, "WRONG_KEY", "us", peer.key);
-        return this.reject(connection, consensus, result.code);
-      }
+      const result = signer.verifyHello(remoteHello, connection.remotePeer.toString(), () => true);
+      if (isRejection(result)) return this.reject(connection, consensus, result.code);
       if (result.kind === "rejected") return this.close(connection, result.code, "them", peer.key);
+      if (!equalBytes(result.hello.key, peer.key))
+        return await this.onWrongKey(connection, peer.key, result.hello.key, signal);
       const localProof = signer.createProof(remoteHello, localHello);
       const [content, proof] = await this.exchange(connection, "content", localProof, signal);
       const rejection = signer.verifyProof(proof, { key: peer.key, remoteHello, localHello });
@@ -132,6 +139,24 @@ export class Handshaker {
       this.host.connected(peer, { connection, hello: result.hello, streams: { consensus, content } });
     } finally {
       if (peer.outboundHandshake === connection) peer.outboundHandshake = undefined;
+    }
+  }
+
+  private async onWrongKey(
+    connection: Connection,
+    dialled: PeerKey,
+    found: PeerKey,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { host } = this;
+    const fetch = async (from: Epoch) => {
+      const request = encode(handshakeMessage, { kind: "changes", from });
+      return (await this.exchange(connection, "content", request, signal, host.limits.responseBytesMax))[1];
+    };
+    try {
+      await host.keyChanges()?.examine(dialled, found, fetch);
+    } finally {
+      await this.close(connection, "WRONG_KEY", "us", dialled);
     }
   }
 
@@ -167,6 +192,12 @@ export class Handshaker {
     const inbound = this.inbound.get(connection);
     if (inbound === undefined) return this.reject(connection, content, "HELLO_MALFORMED");
     const { peer, hello, remoteHello, localHello, consensus } = inbound;
+    const request = decode(handshakeMessage, proof);
+    if (!isRejection(request) && request.kind === "changes" && peer.inboundHandshake === connection) {
+      // This ends the handshake, so one hello permits one request.
+      peer.inboundHandshake = undefined;
+      return content.write((await this.host.keyChanges()?.serve(request.from)) ?? new Uint8Array());
+    }
     const rejection = this.host.signer.verifyProof(proof, { key: hello.key, remoteHello, localHello });
     if (rejection !== undefined) return this.reject(connection, content, rejection.code);
     if (peer.inboundHandshake !== connection)
@@ -193,10 +224,11 @@ export class Handshaker {
     streamName: StreamName,
     frame: Uint8Array,
     signal: AbortSignal,
+    bytesMax = HANDSHAKE_BYTES_MAX,
   ): Promise<readonly [FrameStream, Uint8Array]> {
     const stream = new FrameStream(await connection.newStream([protocolOf(streamName)], { signal }));
     stream.write(frame);
-    return [stream, await stream.next(HANDSHAKE_BYTES_MAX, signal)];
+    return [stream, await stream.next(bytesMax, signal)];
   }
 
   private async reject(connection: Connection, stream: FrameStream, code: RejectionCode): Promise<void> {
@@ -258,6 +290,8 @@ const handshakeMessage = variant({
   /** `code` is an index into `WIRE_CODES`. */
   rejection: [2, { code: integer(0, WIRE_CODES.length - 1) }],
   proof: [3, { signature: binary(SIGNATURE_BYTES) }],
+  /** K-8: sent instead of a proof. */
+  changes: [4, { from: Epoch.schema }],
 });
 
 const HANDSHAKE_BYTES_MAX: number = handshakeMessage.maxBytes;
@@ -365,7 +399,7 @@ export class HandshakeSigner {
     if (isRejection(decoded)) return reject("HELLO_MALFORMED");
     if (decoded.kind === "rejection")
       return { kind: "rejected", code: WIRE_CODES[decoded.code] ?? "HELLO_MALFORMED" };
-    if (decoded.kind === "proof") return reject("HELLO_MALFORMED");
+    if (decoded.kind !== "hello") return reject("HELLO_MALFORMED");
     const { hello } = decoded;
     if (hello.chainId !== chainId) return reject("WRONG_CHAIN");
     if (hello.version !== PROTOCOL_VERSION) return reject("WRONG_VERSION");

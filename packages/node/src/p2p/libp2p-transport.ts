@@ -64,6 +64,7 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly isListed?: (key: PeerKey) => boolean;
   /** N-65: how many other peers may connect as followers. Defaults to 0. */
   readonly followersMax?: number;
+  readonly keyChanges?: HandshakeHost["keyChanges"];
   readonly limits?: Partial<TransportLimits>;
 }
 
@@ -243,6 +244,7 @@ export class Libp2pTransport implements Transport {
       ownKey: this.ownKey,
       limits: this.limits,
       signer: new HandshakeSigner({ chainId, hasher, verifier, signer, nodeId, session }),
+      keyChanges: () => this.options.keyChanges?.(),
       isAllowed: (key) => this.byKey.has(bytesToKey(key)) || this.acceptsFollower(key),
       peerOf: (key) => this.byKey.get(bytesToKey(key)) ?? this.newFollower(key),
       connected: (peer, established) => this.up(peer, established),

@@ -12,8 +12,8 @@ import {
 import { dirname, join } from "node:path";
 
 /** Atomically and durably writes a file with mode 0600, replacing any existing file. */
-export function writePrivateFile(path: string, text: string): void {
-  writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
+export function writePrivateFile(path: string, contents: string | Uint8Array): void {
+  writeFileSync(`${path}.new`, contents, { mode: 0o600, flush: true });
   renameSync(`${path}.new`, path);
   syncDirectoryOf(path);
 }

@@ -1,5 +1,8 @@
-import { bytesToHex, must, packList } from "@touchmark/core";
+import { bytesToHex, DAY, Height, must, Nanos, packList } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { pass } from "../../../state/test/modules/governance/support.ts";
+import { Ledger } from "../../../state/test/support/ledger.ts";
+import { mayUpgradeBy } from "../../src/api/rejections.ts";
 import { advanceTime, call, hexTxid, payment, post, postJson, problem, startNode } from "./node.ts";
 
 const SUBMIT = "/v1/transactions";
@@ -210,4 +213,51 @@ test("N-71 an unknown txid returns 404 and a malformed one 400", async () => {
   for (const txid of ["00", "zz".repeat(32), "00".repeat(33), "AB".repeat(32)]) {
     expect(await problem(call(url, `${SUBMIT}/${txid}`))).toBe("400 PARAMETER_INVALID");
   }
+});
+
+test("N-155 every codec error locates the fault, and says that the bytes never execute", async () => {
+  const { loop, url } = await startNode();
+  await advanceTime(loop, 1);
+  const valid = bytesToHex(payment(loop));
+  // The list header and the number of pay.transfer, and the string "EUR".
+  const [start, currency] = ["94cd0208", "a3455552"];
+  for (const [code, path, transaction] of [
+    ["CODEC_TRUNCATED", ".signature", valid.slice(0, -2)],
+    ["CODEC_TRAILING", "", `${valid}00`],
+    ["CODEC_TYPE", ".ops[0].currency", valid.replace(currency, "c3")],
+    ["CODEC_TEXT", ".ops[0].currency", valid.replace(currency, "a1ff")],
+    ["CODEC_REFUSED", ".ops[0].currency", valid.replace(currency, "a165")],
+    ["CODEC_RANGE", ".ops[0].amount", valid.replace(currency, `${currency}ff`)],
+    ["CODEC_NON_CANONICAL", ".ops[0]", valid.replace(start, "94ce00000208")],
+    ["CODEC_LENGTH", ".ops[0]", valid.replace(start, "95cd0208")],
+    ["CODEC_UNKNOWN_KIND", ".ops[0]", valid.replace(start, "94cd02ff")],
+  ]) {
+    const { body } = await postJson(url, SUBMIT, { transaction });
+    expect(body).toMatchObject({
+      code,
+      detail: expect.stringContaining(`in transaction${path}.`),
+      mayExecute: false,
+    });
+  }
+});
+
+test("N-155 an unknown ledger version can apply once it is proposed or scheduled, or after seven days", () => {
+  const ledger = new Ledger();
+  const mayUpgradeIn = (days: bigint) => mayUpgradeBy(ledger.view, Nanos.min, Nanos.of(days * DAY));
+  expect([mayUpgradeIn(6n), mayUpgradeIn(7n)]).toEqual([false, true]);
+  pass(ledger, { kind: "version.activate", version: 2, height: Height.of(1_000) });
+  expect(mayUpgradeIn(0n)).toBe(true);
+  ledger.wait(7n * DAY);
+  expect(mayUpgradeIn(0n)).toBe(true);
+});
+
+test("N-140 a request that names another chain is rejected", async () => {
+  const { url } = await startNode();
+  const { chainId } = (await call(url, "/v1/status")).body;
+  const statusOn = (chain: string) => call(url, "/v1/status", { headers: { "touchmark-chain": chain } });
+  expect((await statusOn(`${chainId}`)).status).toBe(200);
+  expect((await statusOn("other")).body).toMatchObject({
+    code: "CHAIN_MISMATCH",
+    detail: expect.stringContaining(`serves ${chainId}, not other`),
+  });
 });

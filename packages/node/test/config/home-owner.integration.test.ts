@@ -12,6 +12,7 @@ import { CHANNEL_SECRET } from "../api/channel-node.ts";
 import { run } from "./run.ts";
 
 const NODE_BINARY = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
+const CLI = join(dirname(NODE_BINARY), "touchmark.ts");
 const NODE_USER = 64_123;
 const REPORT_USER = `process.stderr.write("module runs as " + process.geteuid() + ":" + process.getegid() + "\\n");`;
 
@@ -44,6 +45,14 @@ describe.runIf(process.getuid?.() === 0)("a command that root runs in another us
     const output = await asRoot("backup", ...flags);
     expect(output).toContain(`module runs as ${NODE_USER}:${NODE_USER}\n`);
     expect(output).toContain("STORE_EMPTY");
+  });
+
+  test("N-597 leaves no file of root there if it is a command of the CLI", async () => {
+    const { paths, at } = await serviceHome();
+    const flags = ["--home", paths.home, "--passphrase-file", at("passphrase")];
+    for (const line of ["key create mine", "node custodian rotate"])
+      execFileSync(process.execPath, [CLI, ...line.split(" "), ...flags]);
+    expect(execFileSync("find", [paths.home, "-user", "root"], { encoding: "utf8" })).toBe("");
   });
 
   test("N-597 refuses that user's modules if it stays root, as the CLI does with --channel", async () => {

@@ -298,3 +298,19 @@ test("the peers check does not ask a restored node to connect to the key that it
   };
   expect([await codesWith("Acme"), await codesWith("Echo")]).toEqual([["ok"], ["PEER_DISCONNECTED"]]);
 });
+
+test("a node whose peers have new keys is told about the recovery, and not that the validators are down", async () => {
+  const { overview, report, ...rest } = must(nodeWith([], { time: Nanos.of(600n * SECOND) }).node, "a node");
+  const absentPeers = toValidatorKeys([signerOf(1).publicKey]).map((key) => ({
+    key,
+    addresses: ["/ip4/192.0.2.7/tcp/7701"],
+    failure: "WRONG_KEY",
+  }));
+  const node = {
+    ...rest,
+    overview: { ...overview, status: { ...overview.status, peers: 0 } },
+    report: { ...report, absentPeers },
+  };
+  const results = await runChecks({ ...(await examine(home, { flags: {}, env: {} })), node });
+  expect(JSON.stringify(results)).toMatch(/older than a quorum recovery.*may be running without it/);
+});

@@ -64,7 +64,7 @@ function start(dialsValidators = true, connected: readonly number[] = []): void 
   members = new PeerSet({
     ownKey: keyOf(1),
     view: chain.view,
-    configured: [2, 6].map((n) => ({ key: keyOf(n), addresses: [BOOTSTRAP] })),
+    configured: () => [2, 6].map((n) => ({ key: keyOf(n), addresses: [BOOTSTRAP] })),
     transport: {
       admit: (list) => {
         admitted = list;

@@ -19,6 +19,7 @@ import type { FoundTransaction } from "../../execution/chain-reader.ts";
 import { customKindsField } from "../custom-kinds.ts";
 import { cursorFromText } from "../event-feed.ts";
 import { recentTransactions } from "../recent-transactions.ts";
+import { rejectionDetail } from "../rejections.ts";
 import { type Route, rawRoute, reply, route } from "../router.ts";
 import { type Service, titleOf } from "../service.ts";
 
@@ -26,7 +27,14 @@ export const SUBMIT_ROUTES: readonly Route[] = [
   rawRoute(submitTransaction, async (service, { query, body, client }) => {
     const [result] = await service.submit([body], query.wait, client.address);
     if (result === undefined || result.status === "busy" || result.txid === undefined) throw busy();
-    if (result.status === "rejected") throw new SubmitRejection(result.failure?.code ?? "");
+    if (result.status === "rejected") {
+      const code = result.failure?.code ?? "";
+      throw new SubmitRejection(
+        code,
+        rejectionDetail(code, body, service.salts.chainId),
+        result.mayExecute ?? true,
+      );
+    }
     const { txid, status, height, failure } = result;
     return reply(submitResponse, { txid, status, height, failure }, status === "received" ? 202 : 200);
   }),

@@ -1,0 +1,92 @@
+import { readFileSync } from "node:fs";
+import { SET_CHANGES_PAGE, setChangesResponse } from "@touchmark/api";
+import { followSetChanges, TrustedSet, type TrustPoint } from "@touchmark/client/light";
+import { NATIVE_CRYPTO } from "@touchmark/client/native";
+import { type PeerKey, validatorKey } from "@touchmark/consensus";
+import {
+  decode,
+  type Epoch,
+  encode,
+  equalBytes,
+  isRejection,
+  list,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { type ConfiguredPeer, PEERS_MAX } from "../config/config.ts";
+import type { ChainReader } from "../execution/chain-reader.ts";
+import type { KeyChangeHandler } from "../p2p/handshake.ts";
+import { writePrivateFile } from "../runtime/durable-file.ts";
+
+const newKeys = list(tuple({ configured: validatorKey, key: validatorKey }), 0, PEERS_MAX);
+type NewKeys = ValueOf<typeof newKeys>;
+
+interface ConfiguredPeersOptions {
+  /** From config.toml. */
+  readonly peers: readonly ConfiguredPeer[];
+  /** The file in which the new keys survive a restart, such as the one after state sync. */
+  readonly path: string;
+  readonly chain: Pick<ChainReader, "setChanges">;
+  /** The validators of the latest executed state. */
+  trusted(): TrustPoint;
+  onNewKey(peer: ConfiguredPeer): void;
+}
+
+function readNewKeys(path: string): NewKeys {
+  try {
+    const stored = decode(newKeys, readFileSync(path));
+    return isRejection(stored) ? [] : stored;
+  } catch {
+    // No peer has changed its key yet.
+    return [];
+  }
+}
+
+/**
+ * K-8: the configured peers, and the validator keys that have since taken over their addresses. A recovery
+ * replaces every key at once, so a node with older data could otherwise connect to nobody.
+ */
+export class ConfiguredPeers implements KeyChangeHandler {
+  private readonly options: ConfiguredPeersOptions;
+  private newKeys: NewKeys;
+
+  constructor(options: ConfiguredPeersOptions) {
+    this.options = options;
+    this.newKeys = readNewKeys(options.path).filter((it) => this.find(it.configured) && !this.find(it.key));
+  }
+
+  get all(): readonly ConfiguredPeer[] {
+    const added = this.newKeys.map((it) => ({
+      key: it.key,
+      addresses: this.find(it.configured)?.addresses ?? [],
+    }));
+    return [...this.options.peers, ...added];
+  }
+
+  async serve(from: Epoch): Promise<Uint8Array> {
+    const items = (await this.options.chain.setChanges(from, SET_CHANGES_PAGE)) ?? [];
+    return encode(setChangesResponse, { items });
+  }
+
+  async examine(
+    dialled: PeerKey,
+    found: PeerKey,
+    fetch: (from: Epoch) => Promise<Uint8Array>,
+  ): Promise<void> {
+    const peer = this.find(this.newKeys.find((it) => equalBytes(it.key, dialled))?.configured ?? dialled);
+    if (peer === undefined || this.all.some((it) => equalBytes(it.key, found))) return;
+    const set = new TrustedSet(this.options.trusted(), NATIVE_CRYPTO);
+    const changes = decode(setChangesResponse, await fetch(set.trusted.epoch));
+    if (isRejection(changes) || isRejection(followSetChanges(set, changes.items))) return;
+    const isValidator = (key: PeerKey) => set.trusted.validators.some((it) => equalBytes(it, key));
+    if (!isValidator(found) || isValidator(dialled)) return;
+    const others = this.newKeys.filter((it) => !equalBytes(it.configured, peer.key));
+    this.newKeys = [...others, { configured: peer.key, key: found }];
+    this.options.onNewKey({ key: found, addresses: peer.addresses });
+    writePrivateFile(this.options.path, encode(newKeys, this.newKeys));
+  }
+
+  private find(key: PeerKey): ConfiguredPeer | undefined {
+    return this.options.peers.find((it) => equalBytes(it.key, key));
+  }
+}

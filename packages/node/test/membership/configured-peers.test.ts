@@ -1,0 +1,47 @@
+import { join } from "node:path";
+import type { SetChange } from "@touchmark/consensus";
+import { Epoch, must } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { CHAIN, changeOf, keysOf, validatorsOf } from "../../../client/test/light/signed-chain.ts";
+import { ConfiguredPeers } from "../../src/membership/configured-peers.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
+
+const [OLD, NEW] = [validatorsOf(1, 2, 3, 4), validatorsOf(5, 6, 7, 8)];
+const HANDOVER = { epoch: 0, height: 10, by: OLD, next: NEW };
+
+function peerOf(number: number) {
+  return { key: must(keysOf(validatorsOf(number))[0], "a key"), addresses: ["/ip4/192.0.2.7/tcp/7701"] };
+}
+
+function open(changes: readonly SetChange[] = [], directory = temporaryDirectory()): ConfiguredPeers {
+  return new ConfiguredPeers({
+    peers: [peerOf(1)],
+    path: join(directory, "peer-keys"),
+    chain: { setChanges: () => Promise.resolve(changes) },
+    trusted: () => ({ chainId: CHAIN.chainId, epoch: Epoch.of(0), validators: keysOf(OLD) }),
+    onNewKey: () => undefined,
+  });
+}
+
+test("K-8 a peer's newest proven key gets its address, also after a restart", async () => {
+  const directory = temporaryDirectory();
+  const peers = open([], directory);
+  const first = changeOf(HANDOVER);
+  await peers.examine(peerOf(1).key, peerOf(5).key, (from) => open([first]).serve(from));
+  expect(peers.all).toEqual([peerOf(1), peerOf(5)]);
+  const second = changeOf({ epoch: 1, height: 20, by: NEW, next: validatorsOf(6, 7, 8, 9) });
+  await peers.examine(peerOf(5).key, peerOf(9).key, (from) => open([first, second]).serve(from));
+  expect(open([], directory).all).toEqual([peerOf(1), peerOf(9)]);
+});
+
+test.each([
+  ["there is no change", 1, 5, []],
+  ["the new keys signed the change themselves", 1, 5, [changeOf({ ...HANDOVER, by: NEW })]],
+  ["it is not in the new set", 1, 9, [changeOf(HANDOVER)]],
+  ["the dialled key is still a validator", 1, 2, []],
+  ["the dialled key is not configured", 2, 5, [changeOf(HANDOVER)]],
+])("K-8 another key is not accepted if %s", async (_, dialled, found, changes) => {
+  const peers = open();
+  await peers.examine(peerOf(dialled).key, peerOf(found).key, (from) => open(changes).serve(from));
+  expect(peers.all).toEqual([peerOf(1)]);
+});
