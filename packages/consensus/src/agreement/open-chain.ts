@@ -14,6 +14,7 @@ import type { Extension, LaneAdvance, OrderPoint } from "../order/point.ts";
 import { isAnyBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type { BatchId, Cut, Tip } from "../protocol/messages.ts";
+import { CATCH_UP_FRACTION } from "../protocol/params.ts";
 import { cutDigest } from "../protocol/signing.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
 
@@ -401,9 +402,6 @@ interface Advances {
   readonly farthest: number;
   readonly bytes: number;
 }
-
-/** V-3: an empty block is allowed if it advances some lane by this fraction of the per-cut limit. */
-const CATCH_UP_FRACTION = 1 / 4;
 
 /** P-8: whether the cut works off a backlog in f + 1 lanes. Byzantine lanes alone cannot make it so. */
 export function coversBacklog({ committee, params }: ReplicaState, { cut, from }: OpenCut): boolean {

@@ -2,7 +2,7 @@ import { assert, type Digest, type Epoch, Nanos, Seq, ZERO_DIGEST } from "@touch
 import type { TransactionRecord } from "../order/transaction-table.ts";
 import { isValidatorKey, type ValidatorKey } from "../protocol/committee.ts";
 import type { LaneBatch } from "../protocol/messages.ts";
-import type { Params } from "../protocol/params.ts";
+import { type Params, sightingsPerBatch } from "../protocol/params.ts";
 import { batchDigest, type Chain, type DigestSigner } from "../protocol/signing.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 
@@ -10,8 +10,6 @@ export interface ReadySighting {
   readonly record: TransactionRecord;
   readonly timestamp: Nanos;
 }
-
-const SIGHTING_BYTES_MAX = 45;
 
 /**
  * Builds and signs this replica's lane: the record of when it first held each transaction.
@@ -24,6 +22,7 @@ export class OwnLane {
   private readonly chain: Chain;
   private readonly params: Params;
   private readonly signer: DigestSigner;
+  private readonly sightingsMax: number;
   readonly key: ValidatorKey;
   /** S-1: every future timestamp must be greater than this. */
   private last: Nanos;
@@ -42,6 +41,7 @@ export class OwnLane {
     this.chain = chain;
     this.params = params;
     this.signer = signer;
+    this.sightingsMax = sightingsPerBatch(params);
     this.key = key;
     this.last = genesisTime;
     this.head = genesisTime;
@@ -128,13 +128,6 @@ export class OwnLane {
 
   get isFull(): boolean {
     return this.ready.length >= this.sightingsMax;
-  }
-
-  private get sightingsMax(): number {
-    return Math.min(
-      this.params.batchSightingsMax,
-      Math.floor(this.params.batchBytesMax / SIGHTING_BYTES_MAX),
-    );
   }
 
   get pendingCount(): number {

@@ -68,6 +68,22 @@ export const BATCH_SIGHTINGS_FORMAT_MAX = 1_024;
 /** The wire format's limit on `window`, and so on the cuts in a VIEW-CHANGE. */
 export const WINDOW_FORMAT_MAX = 16;
 
+/** V-3: an empty block is allowed if it advances some lane by this fraction of the per-cut limit. */
+export const CATCH_UP_FRACTION = 1 / 4;
+
+/** Upper bounds on the encoded size of one sighting, and of the rest of a batch with its signature. */
+const SIGHTING_BYTES_MAX = 45;
+const BATCH_OVERHEAD_BYTES_MAX = 168;
+
+/**
+ * S-4: the number of sightings in a full batch. If the batch does not fit in a cut (C-3), the batches before it
+ * must be enough for an empty block (V-3). Otherwise no cut could ever reach it.
+ */
+export function sightingsPerBatch({ batchSightingsMax, batchBytesMax, laneAheadBytes }: Params): number {
+  const bytes = Math.min(batchBytesMax, (1 - CATCH_UP_FRACTION) * laneAheadBytes);
+  return Math.min(batchSightingsMax, Math.floor((bytes - BATCH_OVERHEAD_BYTES_MAX) / SIGHTING_BYTES_MAX));
+}
+
 /** The default parameters for `n` validators. */
 export function defaultParams(n: number): Params {
   const params: Params = {
@@ -137,6 +153,10 @@ export function checkParams(params: Params): void {
   );
   assert(params.blockTransactionsMax >= 1, "C-2: blockTransactionsMax must be at least 1");
   assert(params.laneAheadBytes >= params.batchBytesMax, "C-3: laneAheadBytes must be at least batchBytesMax");
+  assert(
+    sightingsPerBatch(params) >= 1,
+    "S-4: batchSightingsMax, batchBytesMax and laneAheadBytes must allow a batch with one sighting",
+  );
   assert(params.laneAheadBatches >= 4, "V-3: laneAheadBatches must be at least 4");
   assert(params.batchSightingsMax <= params.liveMax, "S-6: batchSightingsMax must be at most liveMax");
   assert(

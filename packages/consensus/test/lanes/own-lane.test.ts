@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { OwnLane } from "../../src/lanes/own-lane.ts";
 import { TransactionTable } from "../../src/order/transaction-table.ts";
 import type { LaneBatch } from "../../src/protocol/messages.ts";
-import { defaultParams, type Params } from "../../src/protocol/params.ts";
-import { batchDigest } from "../../src/protocol/signing.ts";
+import { checkParams, defaultParams, type Params } from "../../src/protocol/params.ts";
+import { batchDigest, batchInfo } from "../../src/protocol/signing.ts";
 import { at, CHAIN, EPOCH, laneViolations, signerOf, T0, txidOf } from "./lane-world.ts";
 
 const NO_HEAD = core.Nanos.of(0n);
@@ -132,16 +132,24 @@ describe("heads", () => {
     expect(laneViolations(rig.batches)).toEqual([]);
   });
 
-  test("S-4 a full batch stays within the byte limit", () => {
-    const rig = new Rig({ batchBytesMax: 1_000 });
+  test.each([
+    ["batchBytesMax", { batchBytesMax: 900 }],
+    ["three quarters of laneAheadBytes", { batchBytesMax: 1_200, laneAheadBytes: 1_200 }],
+  ])("S-4 a full batch, with its header and signature, stays within %s", (_, params) => {
+    const rig = new Rig(params);
     for (let ref = 0; ref < 100; ref++) {
       rig.lane.arrived(ref, at(ref + 1));
       rig.accept(ref);
     }
-    const count = rig.seal(200)?.sightings.length ?? 0;
-    expect(count).toBeGreaterThan(10);
-    // A sighting is a one-byte list header, a 34-byte txid and a timestamp of up to 9 bytes.
-    expect(count * 44).toBeLessThanOrEqual(1_000);
+    const largest = { ...core.must(rig.seal(200), "a batch"), epoch: core.Epoch.max, seq: core.Seq.max };
+    const { bytes } = batchInfo(CHAIN, largest);
+    expect(bytes).toBeGreaterThan(800);
+    expect(bytes).toBeLessThanOrEqual(900);
+  });
+
+  test("S-4 limits that leave no space for a sighting are rejected", () => {
+    for (const limits of [{ batchBytesMax: 200 }, { batchBytesMax: 256, laneAheadBytes: 256 }])
+      expect(() => checkParams({ ...defaultParams(4), ...limits })).toThrow("a batch with one sighting");
   });
 
   test("S-3 every batch is signed and links to its predecessor", () => {

@@ -17,7 +17,7 @@ const FORKS_MAX = 4;
 /** The batches of one lane that a host received since its last start, by sequence number. */
 type ReceivedLane = Map<number, Received[]>;
 
-function follows({ head }: LaneBatch, batch: LaneBatch): boolean {
+function follows(head: bigint, batch: LaneBatch): boolean {
   const first = batch.sightings[0]?.timestamp ?? batch.head;
   return batch.head > head && first > head;
 }
@@ -109,14 +109,15 @@ export class EvidenceIsReported implements Property {
     let { seen, at } = received;
     for (;;) {
       const { seq, prev } = seen.batch;
-      if (seq === 1) return equalBytes(prev, ZERO_DIGEST) ? at : undefined;
-      const before = batches.get(seq - 1)?.find((it) => equalBytes(it.seen.digest, prev));
-      // S-1: a replica discards a batch whose times are not after its predecessor's head.
-      if (before !== undefined && !follows(before.seen.batch, seen.batch)) return undefined;
-      // It also discards a batch whose `prev` names a tip of another lane or sequence number.
-      const isPredecessor = this.log.batches.find(seen.lane, seq - 1, prev) !== undefined;
-      const committedAt = isPredecessor ? this.committedAt(prev) : undefined;
+      if (seq === 1)
+        return equalBytes(prev, ZERO_DIGEST) && follows(this.log.setup.genesis.time, seen.batch) ? at : undefined;
+      // S-5: a batch that is inconsistent with its predecessor is not evidence. The predecessor need not be in
+      // `batches`, because the host may have it from its WAL or from a block.
+      const predecessor = this.log.batches.find(seen.lane, seq - 1, prev);
+      if (predecessor === undefined || !follows(predecessor.batch.head, seen.batch)) return undefined;
+      const committedAt = this.committedAt(prev);
       if (committedAt !== undefined) return latest(at, committedAt);
+      const before = batches.get(seq - 1)?.find((it) => equalBytes(it.seen.digest, prev));
       if (before === undefined) return undefined;
       seen = before.seen;
       at = latest(at, before.at);
