@@ -111,8 +111,10 @@ export class Instances {
     for (const known of this.byHeight.keys()) if (known <= height) this.byHeight.delete(known);
   }
 
+  /** P-7: keeps the heights whose FINAL was restored from the WAL, or replay would sign them again. */
   forgetBetween(lower: number, upper: number): void {
-    for (const known of this.byHeight.keys()) if (known > lower && known < upper) this.byHeight.delete(known);
+    for (const [known, { hasSentFinal }] of this.byHeight)
+      if (known > lower && known < upper && !hasSentFinal) this.byHeight.delete(known);
   }
 
   clear(): void {

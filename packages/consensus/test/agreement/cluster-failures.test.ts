@@ -137,6 +137,27 @@ describe("restart from the WAL", () => {
     }
   });
 
+  test("P-7, Y-1 a replica that learns of a new final height far ahead of its replay signs no FINAL again", () => {
+    const cluster = new SmallCluster(4, { params: { window: 1, blockTransactionsMax: 1 } });
+    const node = cluster.at(3);
+    // More heights than the 64 for which a replica stores certificates from its peers.
+    const count = 72;
+    submitMany(cluster, count, T0 + 10n * MS, MS);
+    cluster.run(T0 + 500n * MS);
+    expect(orderOf(node).length).toBe(count);
+    cluster.crash(node);
+    cluster.submit(cluster.now, "missed");
+    cluster.run(T0 + 600n * MS);
+    node.sent.length = 0;
+    cluster.execution = () => 10n * MS;
+    // Fetched blocks would supply the certificates again.
+    cluster.drops = (_from, _to, { kind }) => kind === "block";
+    cluster.restart(node);
+    cluster.run(T0 + 2_000n * MS);
+    expect(orderOf(node).length).toBe(count + 1);
+    expect(node.sent.filter(({ message }) => message.kind === "final").length).toBe(0);
+  });
+
   test("P-7 after all replicas restart, the chain continues and delivered blocks are unchanged", () => {
     const cluster = new SmallCluster(4);
     submitMany(cluster, 30, T0 + 10n * MS, 3n * MS);
