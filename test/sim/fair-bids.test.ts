@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { sampleSize } from "../support/sample-size.ts";
 import { countBids } from "./fair-bids.ts";
 
-const SEEDS = sampleSize({ quick: 20, full: 300 });
+const SEEDS = sampleSize({ quick: 6, full: 300 });
 const SIZES = sampleSize({ quick: [4], full: [4, 7] });
 
 test.each(SIZES)(

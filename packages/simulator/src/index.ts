@@ -44,6 +44,7 @@ export { RARE_STATES } from "./search/protocol-states.ts";
 export { type RandomRun, runSeed, Search, type SearchOptions } from "./search/search.ts";
 export { shrink } from "./search/shrink.ts";
 export type { Adversary, AdversaryContext, CreateAdversary } from "./world/adversary.ts";
+export { SimSignatures } from "./world/crypto.ts";
 export { NO_HOST, type RunEvent, type RunListener } from "./world/events.ts";
 export type { CreateReplica, Host } from "./world/host.ts";
 export { MemoryArchive } from "./world/memory-archive.ts";

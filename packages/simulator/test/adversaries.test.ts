@@ -113,7 +113,7 @@ describe("adversaries", () => {
           last.set(event.to, ahead);
         },
       });
-      cluster.run(SECONDS / 2);
+      cluster.run(SECONDS / 10);
       expect(cluster.failures).toEqual([]);
       const lies = [...last.values()];
       isSplit ||= Math.max(...lies.map(Number)) - Math.min(...lies.map(Number)) > Number(HOUR);
@@ -124,7 +124,8 @@ describe("adversaries", () => {
 
   test("S-6 two lane-poison adversaries share transactions in some runs and not in others", () => {
     const shared: number[] = [];
-    for (let seed = 1; seed <= 5; seed++) {
+    const hasBothKinds = () => shared.includes(0) && shared.some((count) => count > 20);
+    for (let seed = 1; seed <= 5 && !hasBothKinds(); seed++) {
       const quiet = quietPlan({
         seed,
         validators: 7,

@@ -1,10 +1,12 @@
 import { must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../test/support/sample-size.ts";
 import { measureProtocol } from "../src/fairness/fairness.ts";
 import { PROTOCOLS, type Protocol, TOUCHMARK } from "../src/run/run.ts";
 
 const BASELINE = must(PROTOCOLS.get("leader-ordered"), "the baseline");
 const PAIRS = 12;
+const SIZES = sampleSize({ quick: [4], full: [4, 7] });
 
 function measure(protocol: Protocol, validators: number) {
   const options = { seed: 3, pairs: PAIRS, validators };
@@ -15,14 +17,14 @@ function measure(protocol: Protocol, validators: number) {
 }
 
 describe("a Byzantine leader that tries to reverse concurrent transactions", () => {
-  test.each([4, 7])("O-3 always succeeds against leader-ordered PBFT with %i validators", (n) => {
+  test.each(SIZES)("O-3 always succeeds against leader-ordered PBFT with %i validators", (n) => {
     const { honest, byzantine } = measure(BASELINE, n);
     expect(honest).toMatchObject({ pairs: PAIRS, unfair: 0 });
     expect(byzantine).toMatchObject({ pairs: PAIRS, flipped: PAIRS });
     expect(byzantine.unfair).toBeGreaterThan(0);
   });
 
-  test.each([4, 7])(
+  test.each(SIZES)(
     "O-1, C-2 succeeds against Touchmark with %i validators only where correct timestamps overlap",
     (n) => {
       const { honest, byzantine } = measure(TOUCHMARK, n);

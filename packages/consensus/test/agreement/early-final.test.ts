@@ -1,7 +1,6 @@
 import * as core from "@touchmark/core";
-import { nativeVerifier } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
-import { Committee, type FinalityCertificate, finalVoteDigest, MessageVerifier } from "../../src/index.ts";
+import { type FinalityCertificate, finalVoteDigest } from "../../src/index.ts";
 import { assertOneChain, eventsOf, MS, signedTwice, submitMany } from "../support/cluster-checks.ts";
 import { CHAIN, SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
 
@@ -68,11 +67,9 @@ describe("attacks on early FINAL votes", () => {
 
   test("P-11 a certificate is invalid if its view is changed or removed", () => {
     const cluster = oneTransaction(() => undefined);
-    const { validators } = cluster.config.genesis;
-    const verifier = new MessageVerifier(CHAIN, (epoch) => new Committee(epoch, validators), nativeVerifier);
     const finality = core.must(certificatesOf(cluster.at(0))[0], "a certificate");
     const isValid = (view: core.View | undefined) =>
-      !core.isRejection(verifier.verify({ kind: "finality", finality: { ...finality, view } }));
+      !core.isRejection(cluster.verifier.verify({ kind: "finality", finality: { ...finality, view } }));
     expect([core.View.of(0), core.View.of(1), undefined].map(isValid)).toEqual([true, false, false]);
   });
 

@@ -1,5 +1,6 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { Params } from "../../src/protocol/params.ts";
 import { assertOneChain, eventsOf, MS } from "../support/cluster-checks.ts";
 import { SmallCluster, T0 } from "../support/small-cluster.ts";
@@ -26,6 +27,7 @@ function expectLatencies(all: readonly string[], delivered: bigint, final: bigin
 
 /** After the first round trip, in which the validators confirm their clocks (S-7). */
 const SENT_AT = T0 + 150n * MS;
+const LOADED_SIZES = sampleSize({ quick: [4], full: [4, 7] });
 
 describe("an idle chain", () => {
   const cases = [4, 7].flatMap((n) =>
@@ -43,7 +45,7 @@ describe("an idle chain", () => {
 });
 
 describe("a loaded chain", () => {
-  const cases = [4, 7].flatMap((n) =>
+  const cases = LOADED_SIZES.flatMap((n) =>
     [1_013_000n, 7_117_000n, 9_973_000n, 23_003_000n].map((md) => ({ n, md })),
   );
   test.each(cases)(
@@ -115,7 +117,7 @@ describe("with a crashed validator other than the leader", () => {
 });
 
 describe("with a crashed first leader", () => {
-  test.each([4, 7])(
+  test.each(LOADED_SIZES)(
     "P-5 %i validators change view once per epoch, and latency is otherwise unchanged",
     (n) => {
       const md = 10n * MS;

@@ -1,5 +1,6 @@
 import { SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { eventsOf, MS, orderOf, submitMany } from "../support/cluster-checks.ts";
 import { SmallCluster, T0 } from "../support/small-cluster.ts";
 
@@ -11,12 +12,14 @@ interface Stalls {
   readonly at: readonly number[];
 }
 
+const PER_SECOND = sampleSize({ quick: 10, full: 20 });
+
 /** Blocks event loops under a steady load. Every input takes time, so a backlog does not vanish at once. */
 function runWith({ of, ms, at }: Stalls): SmallCluster {
   const cluster = new SmallCluster(4, { delay: 5n * MS });
   cluster.cost = () => MS / 4n;
-  const count = 20 * (Math.max(...at) + 1);
-  submitMany(cluster, count, T0 + SECOND, 50n * MS);
+  const count = PER_SECOND * (Math.max(...at) + 1);
+  submitMany(cluster, count, T0 + SECOND, SECOND / BigInt(PER_SECOND));
   for (const second of at) {
     cluster.run(T0 + BigInt(second) * SECOND + 7n * MS);
     for (const index of of) cluster.at(index).busyUntil = cluster.now + BigInt(ms) * MS;

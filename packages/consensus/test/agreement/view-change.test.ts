@@ -1,5 +1,6 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import {
   chooseForView,
   highestFinality,
@@ -154,7 +155,8 @@ describe("random VIEW-CHANGE messages", () => {
   test("P-4 the choice matches the reference implementation and is independent of message order", () => {
     const prng = new core.Prng(4);
     const lengths = new Map<number, number>();
-    for (let i = 0; i < 10_000; i++) {
+    const runs = sampleSize({ quick: 2_000, full: 10_000 });
+    for (let i = 0; i < runs; i++) {
       const changes = drawChanges(prng);
       // With at most f faults, finality certificates for one height agree.
       const finals = new Map(changes.map((it) => [it.finality?.height ?? 0, it.finality]));
@@ -168,7 +170,7 @@ describe("random VIEW-CHANGE messages", () => {
         throw new Error(`run ${i} depends on message order`);
       lengths.set(expected.length, (lengths.get(expected.length) ?? 0) + 1);
     }
-    for (const length of [0, 1, 2, 3, 4]) expect(lengths.get(length) ?? 0).toBeGreaterThan(50);
+    for (const length of [0, 1, 2, 3, 4]) expect(lengths.get(length) ?? 0).toBeGreaterThan(runs / 200);
   });
 });
 

@@ -1,6 +1,7 @@
 import { isRejection, must, Prng } from "@touchmark/core";
 import { JOINER_LANE_RESET } from "@touchmark/simulator";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { OrderPoint } from "../../src/order/point.ts";
 import { plain } from "./fixtures.ts";
 import { allLanes, HandChain, type HandCut } from "./hand-chain.ts";
@@ -92,7 +93,7 @@ test("C-1 the same cut on the same parent returns the same point", () => {
 
 test("O-3 the block does not depend on the order of lanes or of body arrivals", () => {
   const prng = new Prng(23);
-  for (let round = 0; round < 50; round++) {
+  for (let round = 0; round < sampleSize({ quick: 10, full: 50 }); round++) {
     const lanes = prng.between(1, 10);
     const cuts = drawCuts(prng, lanes, 4, NAMES);
     const blocks = Array.from({ length: 4 }, () => {

@@ -11,7 +11,7 @@ import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
 import { Difference, drawShape, RandomWorld, type WorldShape } from "./random-world.ts";
 
-const WORLDS = sampleSize({ quick: 120, full: 2_000 });
+const WORLDS = sampleSize({ quick: 40, full: 2_000 });
 const WORLDS_PER_FAULT = 100;
 const DETECTIONS = 2;
 
@@ -33,7 +33,8 @@ function runWorlds(from: number, count: number, shapeOf: ShapeOf): ReadonlyMap<s
 }
 
 test("O-1 to O-4, C-2, C-3, S-6, V-1, Y-1 the engine matches the oracle on random trees of cuts", () => {
-  const coverage = runWorlds(0, WORLDS, (drawn) => ({ ...drawn, epochs: false }));
+  // Expired transactions are rare, so this test needs more worlds.
+  const coverage = runWorlds(0, 3 * WORLDS, (drawn) => ({ ...drawn, epochs: false }));
   for (const event of [
     "several",
     "full",
@@ -49,15 +50,15 @@ test("O-1 to O-4, C-2, C-3, S-6, V-1, Y-1 the engine matches the oracle on rando
 });
 
 test("E-1 the engine matches the oracle while lanes join, start counting, die and leave", () => {
-  const coverage = runWorlds(WORLDS, WORLDS, (drawn) => ({ ...drawn, epochs: true }));
+  const coverage = runWorlds(3 * WORLDS, WORLDS, (drawn) => ({ ...drawn, epochs: true }));
   for (const event of ["joiner", "joiner counts", "lane dies", "lane leaves"]) {
-    expect([event, (coverage.get(event) ?? 0) > 24]).toEqual([event, true]);
+    expect([event, (coverage.get(event) ?? 0) > WORLDS / 5]).toEqual([event, true]);
   }
 });
 
 test("S-6, O-2 if correct lanes follow S-2, dropping dead and old transactions changes no block", () => {
-  const coverage = runWorlds(2 * WORLDS, WORLDS, (drawn) => ({ ...drawn, epochs: false, followsS2: true }));
-  expect(coverage.get("ordered") ?? 0).toBeGreaterThan(480);
+  const coverage = runWorlds(4 * WORLDS, WORLDS, (drawn) => ({ ...drawn, epochs: false, followsS2: true }));
+  expect(coverage.get("ordered") ?? 0).toBeGreaterThan(4 * WORLDS);
 });
 
 test.each<[string, OrderRules]>([

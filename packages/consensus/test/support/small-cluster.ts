@@ -1,7 +1,7 @@
 import * as core from "@touchmark/core";
 import { must } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import { executedOf, MemoryArchive } from "@touchmark/simulator";
+import { executedOf, MemoryArchive, SimSignatures } from "@touchmark/simulator";
 import * as consensus from "../../src/index.ts";
 
 interface QueuedEvent<T> {
@@ -67,7 +67,7 @@ export const CHAIN: consensus.Chain = { chainId: "small-cluster", hasher: native
 
 export interface SmallNode {
   readonly index: number;
-  readonly signer: core.Signer;
+  readonly signer: consensus.DigestSigner;
   readonly config: consensus.ReplicaConfig;
   readonly archive: MemoryArchive;
   readonly key: consensus.ValidatorKey;
@@ -145,6 +145,8 @@ export interface Options {
   readonly queueDelay?: bigint;
   /** Y-1: the indexes of the archive nodes. */
   readonly archives?: readonly number[];
+  /** Signs with Ed25519, which costs more than the rest of a run. The default is the simulator's keyed hash. */
+  readonly hasRealSignatures?: boolean;
 }
 
 /** A deterministic cluster of real replicas in virtual time, on a network with one fixed delay. */
@@ -162,7 +164,7 @@ export class SmallCluster {
   cost: (node: SmallNode, input: consensus.Input) => bigint = () => 0n;
   /** A node in place of an event means that the node handles the oldest event of its backlog. */
   private readonly queue = new EventQueue<Event | SmallNode>();
-  private readonly verifier: consensus.MessageVerifier;
+  readonly verifier: consensus.MessageVerifier;
   /** All recipients share one message object, so it is verified once. */
   private readonly verified = new WeakMap<consensus.Message, consensus.Verified>();
   readonly bodies = new Map<string, consensus.TransactionMetadata>();
@@ -172,8 +174,13 @@ export class SmallCluster {
   private refs = 0;
 
   constructor(n: number, options: Options = {}) {
-    const seeds = Array.from({ length: n }, (_, i) => new Uint8Array(32).fill(i + 1));
-    const signers = seeds.map((seed) => nativeSigner(core.secretKeyFromSeed("ed25519", seed)));
+    const prng = new core.Prng(1);
+    const simulated = options.hasRealSignatures === true ? undefined : new SimSignatures();
+    const signers = Array.from({ length: n }, () =>
+      simulated === undefined
+        ? nativeSigner(core.secretKeyFromSeed("ed25519", prng.bytes(32)))
+        : simulated.signerOf(simulated.createKey(prng)),
+    );
     signers.sort((a, b) => core.compareBytes(a.publicKey, b.publicKey));
     const keys = signers.map((signer) => signer.publicKey).filter(consensus.isValidatorKey);
     const digest = nativeHasher.sha256(core.utf8ToBytes("genesis"));
@@ -185,7 +192,7 @@ export class SmallCluster {
     this.queueDelay = options.queueDelay ?? 0n;
     this.execution = () => options.execution ?? 0n;
     const committeeOf = (epoch: core.Epoch) => new consensus.Committee(epoch, keys);
-    this.verifier = new consensus.MessageVerifier(CHAIN, committeeOf, nativeVerifier);
+    this.verifier = new consensus.MessageVerifier(CHAIN, committeeOf, simulated ?? nativeVerifier);
     this.nodes = signers.map((signer, index) =>
       createNode(index, core.must(keys[index], "key"), {
         ...this.config,
@@ -213,7 +220,7 @@ export class SmallCluster {
     node.incarnation++;
   }
 
-  /** Restarts a node from its WAL. `blocks` then lists only value the new incarnation delivers. */
+  /** Restarts a node from its WAL. `blocks` then lists only the blocks that the new incarnation delivers. */
   restart(node: SmallNode, observeOnly = false): void {
     this.crash(node);
     node.isDown = false;

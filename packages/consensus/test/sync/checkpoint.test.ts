@@ -1,5 +1,6 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { WalRecord } from "../../src/index.ts";
 import { assertOneChain, MS, orderOf, signedTwice, submitMany } from "../support/cluster-checks.ts";
 import { SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
@@ -46,12 +47,10 @@ describe("restart from a checkpoint", () => {
     expect(retained.length).toBeLessThan(before / 2);
   });
 
-  test.each([
-    ["the leader", 0],
-    ["another validator", 1],
-  ])(
-    "P-7, S-3 %s recovers the same chain without equivocating after a crash between any two records",
-    (_, index) => {
+  // Validator 0 is the leader, which writes every kind of record.
+  test.each(sampleSize({ quick: [0], full: [0, 1] }))(
+    "P-7, S-3 validator %i recovers the same chain without equivocating after a crash between any two records",
+    (index) => {
       const records = recordsOf(index);
       const from = records.findIndex((it) => it.kind === "checkpoint");
       const tried = new Set<string>();

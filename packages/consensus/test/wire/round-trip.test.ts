@@ -1,10 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import * as consensus from "../../src/index.ts";
 import { readPlain } from "./plain-messagepack.ts";
 import { RandomMessages } from "./random-messages.ts";
 import { SAMPLES } from "./signed-world.ts";
+
+const MESSAGES = sampleSize({ quick: 600, full: 3_000 });
+const MUTATIONS = sampleSize({ quick: 10_000, full: 50_000 });
 
 const KIND_NUMBERS = [
   "batch preprepare prepare commit final viewChange newView complaint evidence",
@@ -30,7 +34,7 @@ describe("random messages", () => {
   test("W-1 round-trip through their encoding", () => {
     const messages = new RandomMessages(new core.Prng(1));
     const kinds = new Set<string>();
-    for (let i = 0; i < 3_000; i++) {
+    for (let i = 0; i < MESSAGES; i++) {
       const message = messages.draw();
       kinds.add(message.kind);
       const bytes = core.encode(consensus.message, message);
@@ -82,13 +86,13 @@ function mutate(prng: core.Prng, original: Uint8Array, other: Uint8Array): Uint8
 }
 
 describe("mutated bytes", () => {
-  test("W-1 50,000 mutations never throw: each is rejected or is a canonical encoding", () => {
+  test("W-1 mutations never throw: each is rejected or is a canonical encoding", () => {
     const prng = new core.Prng(3);
     const messages = new RandomMessages(prng);
     const random = Array.from({ length: 100 }, () => messages.draw());
     const originals = [...Object.values(SAMPLES), ...random].map((it) => core.encode(consensus.message, it));
     let decoded = 0;
-    for (let i = 0; i < 50_000; i++) {
+    for (let i = 0; i < MUTATIONS; i++) {
       const input = mutate(prng, prng.pick(originals), prng.pick(originals));
       const value = core.decode(consensus.message, input);
       if (core.isRejection(value)) continue;
@@ -96,6 +100,6 @@ describe("mutated bytes", () => {
       if (!core.equalBytes(core.encode(consensus.message, value), input))
         throw new Error(`not canonical: ${core.bytesToHex(input)}`);
     }
-    expect(decoded).toBeGreaterThan(5_000);
+    expect(decoded).toBeGreaterThan(MUTATIONS / 10);
   });
 });

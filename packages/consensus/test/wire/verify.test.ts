@@ -1,6 +1,7 @@
 import * as core from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import * as consensus from "../../src/index.ts";
 import { CHAIN, committeeOf, digestOf, EPOCH, SAMPLES, signerAt, verifierOf } from "./signed-world.ts";
 
@@ -106,10 +107,11 @@ describe("tampering", () => {
 
   test("M-1, M-2 flipping a bit of a signed message makes it invalid", () => {
     const prng = new core.Prng(5);
+    const flips = sampleSize({ quick: 80, full: 400 });
     let checked = 0;
     for (const [name, message] of SIGNED) {
       const bytes = core.encode(consensus.message, message);
-      for (let i = 0; i < 400; i++) {
+      for (let i = 0; i < flips; i++) {
         const at = prng.below(bytes.length);
         const flipped = bytes.slice();
         flipped[at] = core.byteAt(flipped, at) ^ (1 << prng.below(8));
@@ -119,7 +121,7 @@ describe("tampering", () => {
         if (verifyCode(value) === "verified") throw new Error(`${name}: byte ${at}`);
       }
     }
-    expect(checked).toBeGreaterThan(3_000);
+    expect(checked).toBeGreaterThan(7.5 * flips);
   });
 
   test("M-1 a PREPARE signature is not valid for COMMIT", () => {

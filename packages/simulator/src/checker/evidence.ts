@@ -110,7 +110,9 @@ export class EvidenceIsReported implements Property {
     for (;;) {
       const { seq, prev } = seen.batch;
       if (seq === 1)
-        return equalBytes(prev, ZERO_DIGEST) && follows(this.log.setup.genesis.time, seen.batch) ? at : undefined;
+        return equalBytes(prev, ZERO_DIGEST) && follows(this.log.setup.genesis.time, seen.batch)
+          ? at
+          : undefined;
       // S-5: a batch that is inconsistent with its predecessor is not evidence. The predecessor need not be in
       // `batches`, because the host may have it from its WAL or from a block.
       const predecessor = this.log.batches.find(seen.lane, seq - 1, prev);

@@ -101,14 +101,20 @@ test("S-3 conflicting batches must be reported once a batch or a delivered cut c
 test.each([
   [33, []],
   [34, ["evidence"]],
-])("S-5 after a restart, a batch with head %i is evidence only if it follows the settled batch", (head, expected) => {
-  const run = new RunBuilder({ byzantine: [3] });
-  run.send(3, asMessage(run.lanes.make(3, ms(33))));
-  for (const lane of [0, 1, 2]) run.batch(lane, ms(30 + lane));
-  run.block({ horizon: ms(31) }).crash(0, ms(100)).start(0, "restart", ms(101));
-  for (const it of [head, 40]) run.receive(0, asMessage(run.lanes.make(3, ms(it), {}, { isTip: false })));
-  expect(run.violated(ms(5_000))).toEqual(expected);
-});
+])(
+  "S-5 after a restart, a batch with head %i is evidence only if it follows the settled batch",
+  (head, expected) => {
+    const run = new RunBuilder({ byzantine: [3] });
+    run.send(3, asMessage(run.lanes.make(3, ms(33))));
+    for (const lane of [0, 1, 2]) run.batch(lane, ms(30 + lane));
+    run
+      .block({ horizon: ms(31) })
+      .crash(0, ms(100))
+      .start(0, "restart", ms(101));
+    for (const it of [head, 40]) run.receive(0, asMessage(run.lanes.make(3, ms(it), {}, { isTip: false })));
+    expect(run.violated(ms(5_000))).toEqual(expected);
+  },
+);
 
 test("S-5 a first batch whose head is the genesis time is not evidence", () => {
   const run = new RunBuilder({ byzantine: [3] });

@@ -43,13 +43,14 @@ function expectGood({ violations, counts }: RunResult): void {
 }
 
 /** All f Byzantine validators run the same adversary. */
-export function singleAdversaryTests(sizes: readonly number[], seeds: readonly number[]): void {
+export function singleAdversaryTests(sizes: readonly number[], seeds: number): void {
   const cases = sizes.flatMap((validators) => KINDS.map((kind) => ({ validators, kind })));
   test.each(cases)(
     "with f of $validators validators running $kind, all properties hold and the chain advances",
     ({ validators, kind }) => {
       let attacks = 0;
-      for (const seed of seeds) {
+      // Some adversaries do not attack while they lead, and need the next seed.
+      for (let seed = 0; seed < seeds + (attacks === 0 ? 1 : 0); seed++) {
         const result = runChecked(planOf(seed, validators, () => kind));
         expectGood(result);
         attacks += result.counts.attacks.get(kind) ?? 0;

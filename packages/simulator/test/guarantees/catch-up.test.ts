@@ -3,8 +3,8 @@ import { catchUpTests, wipeTests } from "./catch-up.ts";
 import { range } from "./plans.ts";
 
 catchUpTests(
-  sampleSize({ quick: 200, full: 1_000 }),
+  sampleSize({ quick: 80, full: 1_000 }),
   sampleSize({ quick: 1, full: Number.POSITIVE_INFINITY }),
 );
 // Regression: seed 79 once sent a FINAL that was in the restored WAL but had never been sent before.
-wipeTests([...range(sampleSize({ quick: 2, full: 79 })), 79]);
+wipeTests([...range(sampleSize({ quick: 0, full: 79 })), 79]);

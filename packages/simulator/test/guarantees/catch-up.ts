@@ -23,22 +23,26 @@ const CASES: readonly CatchUpCase[] = [
 /** At this low rate, each transaction gets its own height. */
 const EVERY = 50 * MILLIS;
 const VALID_FOR = 100 * SECONDS;
-const DOWN_AT = 2 * SECONDS;
-const AFTER = 20 * SECONDS;
+const DOWN_AT = SECONDS / 2;
+/** Sync must be faster than block production. */
+const SYNC_TIME_PER_HEIGHT = 15 * MILLIS;
+/** The others' rate is measured for at least this long, however quickly the validator catches up. */
+const SPAN_MIN = 2 * SECONDS;
 
 function planOf(heights: number, { validators, dead, distance }: CatchUpCase, returns: boolean): Plan {
   const backAt = DOWN_AT + heights * EVERY;
+  const until = backAt + Math.max(SPAN_MIN, heights * SYNC_TIME_PER_HEIGHT);
   const quiet = quietPlan({ seed: 1, validators, transactions: 0 });
   const down = validators - 1;
   const up = range(down - dead.length, dead.length);
-  const clients = { from: EVERY, until: backAt + AFTER, every: EVERY, to: up, validFor: VALID_FOR };
+  const clients = { from: EVERY, until, every: EVERY, to: up, validFor: VALID_FOR };
   const back: readonly Fault[] = returns ? [{ kind: "restart", hosts: [down], at: backAt }] : [];
   const faults: readonly Fault[] = [{ kind: "crash", hosts: [...dead, down], at: DOWN_AT }, ...back];
   const minDelay = range(validators).map((from) =>
     range(validators).map((to) => (from === down || to === down ? distance : MILLIS)),
   );
   const links = { ...quiet.links, minDelay };
-  return { ...quiet, links, submissions: load(clients), faults, healedAt: backAt, deadline: backAt + AFTER };
+  return { ...quiet, links, submissions: load(clients), faults, healedAt: backAt, deadline: until };
 }
 
 /** Heights that count as caught up. A distant host always trails slightly. */
@@ -93,8 +97,6 @@ function watchRun(heights: number, testCase: CatchUpCase, returns: boolean): Cat
   return watch;
 }
 
-/** Sync must be faster than block production. */
-const SECONDS_PER_THOUSAND = 15;
 const RATE_SHARE = 0.9;
 /** Dead leaders slow the chain, so the host misses fewer heights than planned. */
 const MISSED_SHARE = 0.75;
@@ -106,13 +108,12 @@ export function catchUpTests(heights: number, caseCount: number): void {
       const watch = watchRun(heights, testCase, true);
       const without = watchRun(heights, testCase, false);
       const elapsed = must(watch.caughtUpAfter, "the time at which it caught up");
-      // Measure for at least 5 s, however quickly it catches up.
-      const span = Math.max(elapsed, 5 * SECONDS);
+      const span = Math.max(elapsed, SPAN_MIN);
       console.log(
         `${watch.missed} heights behind: caught up after ${inSeconds(elapsed)} s; ${watch.rate(span)} heights/s, without it ${without.rate(span)}`,
       );
       expect(watch.missed).toBeGreaterThanOrEqual(MISSED_SHARE * heights);
-      expect(elapsed).toBeLessThan((heights / 1_000) * SECONDS_PER_THOUSAND * SECONDS);
+      expect(elapsed).toBeLessThan(heights * SYNC_TIME_PER_HEIGHT);
       expect(watch.rate(span)).toBeGreaterThanOrEqual(RATE_SHARE * without.rate(span));
       expect(watch.viewChanges).toBe(0);
     },

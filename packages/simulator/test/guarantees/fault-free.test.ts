@@ -1,9 +1,10 @@
 import { Replica } from "@touchmark/consensus";
 import { Cluster, quietPlan } from "@touchmark/simulator";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 
 test.each([1, 4, 7])("V-3, P-5 %i validators never change view in a fault-free run", (validators) => {
-  for (const seed of [1, 2, 3]) {
+  for (const seed of sampleSize({ quick: [1], full: [1, 2, 3] })) {
     const plan = quietPlan({ seed, validators });
     const cluster = new Cluster({ plan, createReplica: (config, rules) => new Replica(config, rules) });
     const changes: string[] = [];

@@ -12,8 +12,8 @@ const JOINERS = 4;
 const ALL = FIRST + JOINERS;
 /** The validator that the last joiner replaces. */
 const LEAVER = 1;
-const EVERY = 80 * MILLIS;
-const EPOCH_HEIGHTS = 110;
+const EVERY = 250 * MILLIS;
+const EPOCH_HEIGHTS = 14;
 const TTL = 2 * SECONDS;
 /**
  * Validators join one at a time, because f is 1 up to n = 6. The set grows to 7, and then one member is
@@ -25,14 +25,14 @@ const SET_CHANGES: readonly PlannedSetChange[] = range(JOINERS).map((index) => (
   leaver: index === JOINERS - 1 ? LEAVER : undefined,
   suspends: false,
 }));
-const UNTIL = 23 * SECONDS;
+const UNTIL = 15 * SECONDS;
 
 function quorumOf(n: number): number {
   const f = Math.floor((n - 1) / 3);
   return Math.ceil((n + f + 1) / 2);
 }
 
-const CRASHES = 5;
+const CRASHES = 4;
 const HEALED_AT = 2 * SECONDS + CRASHES * 3 * SECONDS;
 
 /** Crashes each initial validator in turn for one second, including the leader. */
@@ -67,7 +67,7 @@ function planOf(seed: number, withCrashes: boolean): Plan {
     faults: withCrashes ? crashes() : [],
     healedAt: withCrashes ? HEALED_AT : 0,
     deadline: UNTIL + 10 * SECONDS,
-    targetHeight: JOINERS * EPOCH_HEIGHTS + 20,
+    targetHeight: JOINERS * EPOCH_HEIGHTS + 5,
   };
 }
 

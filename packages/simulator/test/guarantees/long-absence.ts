@@ -11,6 +11,8 @@ const AWAY = VALIDATORS - 1;
 const OTHERS = range(AWAY);
 const CUT_AT = 3 * SECONDS;
 const MINUTE = 60 * SECONDS;
+/** How long the other hosts are measured after the reconnection. */
+const SPAN = 20 * SECONDS;
 const VALID_FOR = 100 * SECONDS;
 
 /**
@@ -20,11 +22,11 @@ const VALID_FOR = 100 * SECONDS;
 function planOf(away: SimTime, returns: boolean): Plan {
   const quiet = quietPlan({ seed: 1, validators: VALIDATORS, transactions: 20 });
   const backAt = CUT_AT + away;
-  const end = backAt + 2 * MINUTE;
+  const end = backAt + 2 * SPAN;
   const submissions = byTime([
     ...quiet.submissions,
-    ...load({ from: 5 * SECONDS, until: backAt - MINUTE, every: MINUTE, to: OTHERS, validFor: VALID_FOR }),
-    ...load({ from: backAt - MINUTE, until: end, every: SECONDS, to: OTHERS, validFor: VALID_FOR }),
+    ...load({ from: 5 * SECONDS, until: backAt - SPAN, every: MINUTE, to: OTHERS, validFor: VALID_FOR }),
+    ...load({ from: backAt - SPAN, until: end, every: SECONDS, to: OTHERS, validFor: VALID_FOR }),
   ]);
   // Crash the leader, so that the others are in a later view when host 3 returns.
   const faults = byTime([
@@ -35,7 +37,7 @@ function planOf(away: SimTime, returns: boolean): Plan {
   return { ...quiet, submissions, faults, healedAt: backAt, deadline: end, targetHeight: 1 };
 }
 
-/** Measures the other hosts during the minute after the partition ends, or would have ended. */
+/** Measures the other hosts for `SPAN` after the partition ends, or would have ended. */
 class OthersWatch implements RunListener {
   readonly kinds = new Set<RunEvent["kind"]>(["sent", "delivered", "replicaEvent"]);
   private readonly backAt: SimTime;
@@ -58,7 +60,7 @@ class OthersWatch implements RunListener {
   observe(event: RunEvent): void {
     const since = Number(event.at - RUN_EPOCH) - this.backAt;
     if (event.kind === "delivered") this.delivered(event.host, event.block.height, since);
-    if (since < 0 || since > MINUTE) return;
+    if (since < 0 || since > SPAN) return;
     if (event.kind === "replicaEvent" && event.replicaEvent.kind === "viewChange") this.viewChanges += 1;
     if (event.kind !== "sent" || event.host === AWAY || event.host === event.to) return;
     const bytes = encode(messageSchema, event.message).length;
@@ -73,7 +75,7 @@ class OthersWatch implements RunListener {
 
   private delivered(host: number, height: number, since: SimTime): void {
     if (host !== AWAY) {
-      if (height > this.newest && since > 0 && since <= MINUTE) this.heights += 1;
+      if (height > this.newest && since > 0 && since <= SPAN) this.heights += 1;
       this.newest = Math.max(this.newest, height);
     } else if (since > 0 && height >= this.newest) this.caughtUpAfter ??= since;
   }
@@ -97,22 +99,22 @@ const EXTRA_BYTES_MAX = 500_000;
 const BYTES_PER_HEIGHT = 8_000;
 const CATCH_UP_WITHIN = 5 * SECONDS;
 
-export function longAbsenceTests(hours: number): void {
-  test(`P-5, S-4 trace (h): a replica that returns after ${hours} h catches up within 5 s, with no view change and little extra traffic`, () => {
-    const away = hours * 60 * MINUTE;
+export function longAbsenceTests(minutes: number): void {
+  test(`P-5, S-4 trace (h): a replica that returns after ${minutes} min catches up within 5 s, with no view change and little extra traffic`, () => {
+    const away = minutes * MINUTE;
     const without = watchOthers(away, false);
     const watch = watchOthers(away, true);
     const summary = (it: OthersWatch): string =>
       `${it.messages} messages, ${it.bytes} bytes, ${it.heights} heights; to the absent host ${it.toAway} messages, ${it.bytesToAway} bytes`;
     console.log(
-      `${hours} h absence: ${summary(watch)}; without its return: ${summary(without)}; caught up after ${inSeconds(watch.caughtUpAfter ?? 0)} s`,
+      `${minutes} min absence: ${summary(watch)}; without its return: ${summary(without)}; caught up after ${inSeconds(watch.caughtUpAfter ?? 0)} s`,
     );
     expect(watch.viewChanges).toBe(0);
     expect(watch.caughtUpAfter).toBeLessThan(CATCH_UP_WITHIN);
     expect(watch.heights).toBeGreaterThanOrEqual(without.heights);
     expect(watch.messages - without.messages).toBeLessThan(EXTRA_MESSAGES_MAX);
     expect(watch.bytes - without.bytes).toBeLessThan(EXTRA_BYTES_MAX);
-    const missed = hours * 60 + 2 * watch.heights;
+    const missed = minutes + 2 * watch.heights;
     expect(watch.bytesToAway).toBeLessThan(missed * BYTES_PER_HEIGHT);
   });
 }

@@ -1,13 +1,14 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { PLANTED_FAULTS } from "../../src/planted-faults/planted-faults.ts";
 import { parseScenario } from "../../src/scenario/parse.ts";
 import { runScenario } from "../../src/scenario/run.ts";
 import { ScenarioError } from "../../src/scenario/tokens.ts";
 import { firstFailure } from "./plans.ts";
 
-/** Faults that random search detects within seconds, each with one of the properties that it then violates. */
+/** Faults that random search detects, each with one of the properties that it then violates. */
 const BY_SEARCH = [
   ["median-timestamp", "deterministic-order"],
   ["short-horizon-quorum", "deterministic-order"],
@@ -23,9 +24,6 @@ const BY_SEARCH = [
   ["no-deduplication", "at-most-once"],
 ] as const;
 
-/** Violates no checker property. The randomized order test in the consensus package detects it. */
-const BY_ORDER_TEST = "forget-at-expiry";
-
 const SCENARIOS = join(import.meta.dirname, "../scenarios");
 const SPEC = join(import.meta.dirname, "../../../../docs/spec/agreement.md");
 
@@ -37,7 +35,14 @@ function byScenario(): readonly string[] {
   });
 }
 
-test.each(BY_SEARCH)(
+const BY_SCENARIO = byScenario();
+/** A search can take a minute, and a saved scenario takes milliseconds. */
+const SEARCHED = sampleSize({
+  quick: BY_SEARCH.filter(([name]) => !BY_SCENARIO.includes(name)),
+  full: [...BY_SEARCH],
+});
+
+test.each(SEARCHED)(
   "random search detects %s by %s, and the same scenario passes without it",
   (name, property) => {
     const { violations, lines } = firstFailure(name, property);
@@ -48,7 +53,7 @@ test.each(BY_SEARCH)(
 );
 
 test("every planted fault is detected by random search or a scenario, and is listed in the specification", () => {
-  const found = new Set([BY_ORDER_TEST, ...BY_SEARCH.map(([name]) => name), ...byScenario()]);
+  const found = new Set([...SEARCHED.map(([name]) => name), ...BY_SCENARIO]);
   expect([...PLANTED_FAULTS.keys()].filter((plantedFault) => !found.has(plantedFault))).toEqual([]);
   const spec = readFileSync(SPEC, "utf8");
   expect([...PLANTED_FAULTS.keys()].filter((plantedFault) => !spec.includes(`\`${plantedFault}\``))).toEqual(

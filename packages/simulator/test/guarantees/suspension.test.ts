@@ -1,6 +1,7 @@
 import { type Block, Replica } from "@touchmark/consensus";
 import { bytesToKey, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { type Plan, quietPlan } from "../../src/plan/plan.ts";
 import { Cluster } from "../../src/run/cluster.ts";
 import { PROTOCOLS, runPlan } from "../../src/run/run.ts";
@@ -40,13 +41,18 @@ class SuspensionRecorder implements RunListener {
 }
 
 describe("an equivocating lane", () => {
-  test.each([
-    [1, 4],
-    [2, 4],
-    [3, 7],
-  ])(
-    "S-5, E-1 is suspended, stops advancing in the next epoch, and the chain continues (seed %i, n = %i)",
-    (seed, n) => {
+  test.each(
+    sampleSize({
+      quick: [{ seed: 1, n: 4 }],
+      full: [
+        { seed: 1, n: 4 },
+        { seed: 2, n: 4 },
+        { seed: 3, n: 7 },
+      ],
+    }),
+  )(
+    "S-5, E-1 is suspended, stops advancing in the next epoch, and the chain continues (seed $seed, n = $n)",
+    ({ seed, n }) => {
       const plan = byzantinePlan(seed, n);
       const protocol = must(PROTOCOLS.get("touchmark"), "protocol");
       const world = new Cluster({ plan, createReplica: (config, rules) => new Replica(config, rules) }).world;

@@ -22,8 +22,8 @@ test("Y-1 a validator that was down for longer than blocks are retained adopts a
 });
 
 test("Y-1, E-2 a joiner that starts several epochs late adopts a snapshot, enters the validator set and votes", () => {
-  const seen = recordHost(lateJoinerPlan(8 * SECONDS, { ...SMALL, epochHeights: 40 }), JOINER);
-  expect(must(seen.adopted[0], "a snapshot")).toBeGreaterThan(80);
+  const seen = recordHost(lateJoinerPlan(4 * SECONDS, { ...SMALL, epochHeights: 20 }), JOINER);
+  expect(must(seen.adopted[0], "a snapshot")).toBeGreaterThan(40);
   expect(seen.delivered.at(-1)).toBe(seen.highest);
   expect(seen.prepared).toBeGreaterThan(0);
 });

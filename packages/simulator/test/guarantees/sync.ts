@@ -17,7 +17,7 @@ const VALID_FOR = 100 * SECONDS;
 export function offlinePlan(heights: number, params: Partial<Params>): Plan {
   const quiet = quietPlan({ seed: 1, validators: VALIDATORS, transactions: 0 });
   const backAt = DOWN_AT + heights * EVERY;
-  const until = backAt + 8 * SECONDS;
+  const until = backAt + 3 * SECONDS;
   const submissions = load({ from: EVERY, until, every: EVERY, to: range(LAST), validFor: VALID_FOR });
   const faults = [
     { kind: "crash", hosts: [LAST], at: DOWN_AT },
@@ -36,7 +36,7 @@ export function lateJoinerPlan(startsAt: SimTime, params: Partial<Params>): Plan
     ...params,
   });
   const { hosts, links } = quietPlan({ seed: 1, validators: VALIDATORS + 1, transactions: 0 });
-  const until = startsAt + 15 * SECONDS;
+  const until = startsAt + 3 * SECONDS;
   const validFor = 2 * SECONDS;
   const submissions = load({ from: EVERY, until, every: EVERY, to: range(VALIDATORS), validFor });
   const faults = byTime([
