@@ -3,6 +3,8 @@ packages:
   - examples/*
   - bench
   - test
+# Scripts run on the `node` package of package.json, so engines are checked against it instead of the system's Node.
+nodeVersion: 24.21.0
 verifyDepsBeforeRun: install
 # `node` unpacks its own binary; msgpackr's accelerator is not needed by the tests that use msgpackr;
 # classic-level and koffi bring their binaries along and find the right one when they are loaded.

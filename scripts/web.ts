@@ -99,6 +99,7 @@ function digestOfInputs(): string {
 async function buildIfChanged(outDir: string): Promise<void> {
   const [digest, digestFile] = [digestOfInputs(), join(outDir, "inputs.sha256")];
   if (existsSync(digestFile) && readFileSync(digestFile, "utf8") === digest) return;
+  console.error("Building the web app");
   await buildAll(outDir, true);
   writeFileSync(digestFile, digest);
 }

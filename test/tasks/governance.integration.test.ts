@@ -36,7 +36,7 @@ taskStories("governance", {
     await enact(story, governance.proposeDisabling, "Disable the operation lot.merge");
     await enact(story, governance.proposeEnabling, "Enable the operation lot.merge");
 
-    await story.run("pay transfer fund 1.00 --as sue");
+    await story.run("pay transfer 'Community fund' 1.00 --as sue");
     const changes = await story.watchBalances("ada");
     await enact(story, governance.proposeSpending, "Pay ada 1.00 EUR from the community fund");
     expect(await changes()).toEqual({ ada: 100 });

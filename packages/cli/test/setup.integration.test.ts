@@ -19,7 +19,7 @@ async function setup(line: string, ...typed: readonly string[]) {
 }
 
 async function combine(file: string): Promise<string> {
-  const { out } = await setup(`combine acme.request.json --out ${file} --json`);
+  const { out } = await setup(`combine acme.request.json --allow-incomplete --out ${file} --json`);
   const { chainId, genesisDigest, fingerprint } = JSON.parse(out);
   expect(genesisDigest).toMatch(new RegExp(`^${chainId.slice(-16)}[0-9a-f]{48}$`));
   return `join ${file} --fingerprint ${fingerprint}`;
@@ -36,10 +36,19 @@ test("N-513 joining needs the fingerprint, resumes after a crash, and never copi
   const request = "request mint --name Acme --country DE --legal-id 1 --host 127.0.0.1 --insecure-plain-keys";
   expect((await setup(request)).err).toBe("");
   const key = readFileSync(at("operator/validator_key.json"), "utf8");
+  const { err } = await setup("combine acme.request.json");
+  expect(err).toMatch(
+    /^NETWORK_INCOMPLETE.*--issues EUR.*--role arbiter.*--role registrar.*--role sealIssuer/s,
+  );
+  expect((await setup("combine acme.request.json --currency EUR:2")).err).toContain("no founder issues EUR");
+  expect(existsSync("mint.network.json")).toBe(false);
   const [first, second] = [await combine("first.json"), await combine("second.json")];
 
   expect((await setup(first.replace("first", "second"))).code).toBe(EXIT.unproven);
-  expect((await setup("join first.json", "n")).err).toContain("CONFIRMATION_REQUIRED");
+  expect(await setup("join first.json", "n")).toMatchObject({
+    out: expect.stringContaining("cannot take a sealed order"),
+    err: expect.stringContaining("CONFIRMATION_REQUIRED"),
+  });
   expect((await setup("join first.json")).err).toContain("CONFIRMATION_REQUIRED");
   expect(["config", "networks.json"].filter((it) => existsSync(at(it)))).toEqual([]);
 

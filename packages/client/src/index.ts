@@ -21,6 +21,7 @@ export {
   type CurrencyDuties,
   type DraftPlan,
   type DraftSignature,
+  defaultGenesisTime,
   GenesisDraft,
   genesisParameter,
 } from "./genesis/genesis-draft.ts";

@@ -1,13 +1,14 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
-import { Api, InputError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
 import { bytesSource, type FileInput } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { type TrustPoint, trustGenesis } from "@touchmark/client/light";
 import { Journal, NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { equalBytes, type Id, idFromText, isRejection, type SecretKey, type Signer } from "@touchmark/core";
 import { memoryStore, TaskClient } from "@touchmark/tasks";
-import { apiUrl, type Devnet } from "./devnet-home.ts";
+import type { Devnet } from "./devnet-home.ts";
+import { BUSY_HOST_TIMEOUT_MS, nodeApi } from "./node-api.ts";
 
 /** Runs public tasks as a devnet's participants, with verified submissions and without confirmation. */
 export class Actors {
@@ -72,9 +73,8 @@ export class Actors {
     const { devnet, trusted, signal, store } = this;
     const key = await this.signer(name);
     const credentials = devnet.access === "members" ? { signer: key } : undefined;
-    const apis = Array.from(
-      { length: devnet.validators },
-      (_, offset) => new Api({ url: apiUrl(devnet, (node + offset) % devnet.validators), credentials }),
+    const apis = Array.from({ length: devnet.validators }, (_, offset) =>
+      nodeApi(devnet, (node + offset) % devnet.validators, credentials),
     );
     const localKey = (publicKey: Uint8Array) => this.printerKey(publicKey);
     return new TaskClient({
@@ -86,6 +86,7 @@ export class Actors {
       store,
       crypto: NATIVE_CRYPTO,
       preview: false,
+      timeoutMs: BUSY_HOST_TIMEOUT_MS,
     });
   }
 }

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { genesisParameter, InputError } from "@touchmark/client";
-import { newKey, signerOf } from "@touchmark/client/keys";
+import { signerOf } from "@touchmark/client/keys";
 import {
   CHANNEL_FILE,
   channelsDirectory,
@@ -148,14 +148,12 @@ export class DevnetChannel {
       access: "members",
       operators: members,
     } as const;
-    const fund = { name: "fund", roles: [], secret: newKey() };
     return await createChain(
       nodeInitialiser(this.host),
-      { ...plan, people: [...people, fund] },
-      (signerNamed) => ({
+      { ...plan, people },
+      {
         name: CHANNEL_NAME,
         currencies: [],
-        arbiters: members.map(signerNamed),
         parameters: [...devnetParameters(), genesisParameter("fundBps", "0", true)],
         channel: {
           main: {
@@ -167,10 +165,12 @@ export class DevnetChannel {
           arbiter: main.account("arbiter"),
           anchorTimeout: Duration.of(DAY),
           currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
-          members: members.map((name) => ({ key: signerNamed(name).publicKey, account: main.account(name) })),
+          members: people
+            .slice(0, members.length)
+            .map(({ name, secret }) => ({ key: signerOf(secret).publicKey, account: main.account(name) })),
           modules: [],
         },
-      }),
+      },
     );
   }
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildGenesis, type GenesisPlan, genesisParameter, InputError } from "@touchmark/client";
+import { type DraftPlan, defaultGenesisTime, genesisParameter, InputError } from "@touchmark/client";
 import { newEncryptionKeyPair } from "@touchmark/client/files";
 import { newKey, newLedgerSecret, signerOf } from "@touchmark/client/keys";
 import {
@@ -15,8 +15,15 @@ import {
   runNodeCommand,
   writeKeyFile,
 } from "@touchmark/client/native";
-import { bytesToHex, idToText, must, Nanos, type SecretKey, type Signer } from "@touchmark/core";
+import { bytesToHex, idToText, type Json, must, type SecretKey } from "@touchmark/core";
 import { ledgerSecretToText, type Role } from "@touchmark/state";
+import {
+  draftFromRequests,
+  hasValidator,
+  parseFounderRequest,
+  signFounderRequest,
+  signOperatorRequest,
+} from "@touchmark/tasks/governance";
 import { DevnetError } from "./errors.ts";
 import { PARTICIPANTS } from "./participants.ts";
 
@@ -37,7 +44,7 @@ export interface Devnet {
   /** The validators' public keys in hex. */
   readonly keys: readonly string[];
   readonly followerKey: string;
-  /** Account ids by key name. */
+  /** Account ids by key name, and that of the community fund as `fund`. */
   readonly accounts: Readonly<Record<string, string>>;
 }
 
@@ -49,7 +56,6 @@ export interface DevnetPlan {
 }
 
 const FOLLOWER = "follower";
-const IDLE_INTERVAL_MS = 60_000;
 const SECRET_FILE = "genesis.secret";
 const DEFAULT_VALIDATORS = 4;
 const DEFAULT_PORT_BASE = 7_700;
@@ -212,82 +218,91 @@ export async function createDevnet(
     ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles, secret: newKey() })),
     ...operators.map((name) => ({ name, roles: [], secret: newKey() })),
   ];
-  return await createChain(initialise, { directory, portBase, access, people, operators }, (signerNamed) => ({
-    name: "devnet",
-    currencies: [
-      {
-        code: CURRENCY,
-        decimals: CURRENCY_DECIMALS,
-        issuer: signerNamed("bank"),
-        attestor: signerNamed("attestor"),
-      },
-    ],
-    arbiters: [signerNamed("arbiter"), signerNamed("backup")],
-    parameters: [...devnetParameters(), ...parameters],
-  }));
+  return await createChain(
+    initialise,
+    { directory, portBase, access, people, operators },
+    {
+      name: "devnet",
+      currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
+      parameters: [...devnetParameters(), ...parameters],
+    },
+  );
 }
 
 interface ChainPlan extends Pick<Devnet, "directory" | "portBase" | "access"> {
-  /** One of them is named `fund`. */
   readonly people: readonly {
     readonly name: string;
     readonly roles: readonly Role[];
     readonly secret: SecretKey;
   }[];
-  /** The names of the participants that operate the validators. */
+  /** The names of the participants that operate the validators, in the order of `people`. */
   readonly operators: readonly string[];
 }
 
-type GenesisTerms = Omit<GenesisPlan, "secret" | "time" | "participants" | "validators" | "fund">;
+type GenesisTerms = Omit<DraftPlan, "secret" | "time">;
+
+/** Saves a participant's keys, and signs its request as `touchmark node setup request` would. */
+async function requestOf(
+  { name, roles, secret }: ChainPlan["people"][number],
+  { directory, portBase, operators }: ChainPlan,
+  terms: GenesisTerms,
+): Promise<Json> {
+  await writePlain(join(directory, "keys", name), secret);
+  const currenciesAs = (role: Role) => (roles.includes(role) ? terms.currencies.map((it) => it.code) : []);
+  const offices = { issues: currenciesAs("issuer"), attests: currenciesAs("attestor") };
+  const details = { network: terms.name, name, country: "DE", legalId: `devnet ${name}`, roles, ...offices };
+  const [account, index] = [signerOf(secret), operators.indexOf(name)];
+  if (index < 0) return signFounderRequest(details, account);
+  const [path, validator, encryption] = [
+    join(directory, "validators", `${index}`),
+    newKey(),
+    newEncryptionKeyPair(),
+  ];
+  await writePlain(path, validator);
+  await addEncryptionKey(encryptionKeyPathOf(`${path}.json`), encryption);
+  // A devnet's nodes register no recovery key, so this one is not saved.
+  const keys = { account, validator: signerOf(validator), recovery: signerOf(newKey()) };
+  return signOperatorRequest(
+    { ...details, address: loopbackAddress(portBase, index) },
+    { ...keys, encryptionKey: encryption.publicKey },
+  );
+}
+
+function loopbackAddress(portBase: number, index: number): string {
+  return peerAddressOf("127.0.0.1", portBase + PORT_STRIDE * index + 1);
+}
 
 /** Creates the keys, the genesis and the node homes of a devnet or of its channel. */
 export async function createChain(
   initialise: NodeInitialiser,
-  { directory, portBase, access, people, operators }: ChainPlan,
-  termsOf: (signerNamed: (name: string) => Signer) => GenesisTerms,
+  plan: ChainPlan,
+  terms: GenesisTerms,
 ): Promise<Devnet> {
+  const { directory, portBase, access, people, operators } = plan;
   const marker = join(directory, "nodes.new");
   for (const name of ["keys", "validators", "logs"]) createDirectory(join(directory, name));
   writeFileSync(marker, "");
-  const nodes = operators.map((name) => ({ name, validator: newKey(), encryption: newEncryptionKeyPair() }));
-  for (const { name, secret } of people) await writePlain(join(directory, "keys", name), secret);
-  for (const [index, { validator, encryption }] of nodes.entries()) {
-    await writePlain(join(directory, "validators", `${index}`), validator);
-    await addEncryptionKey(encryptionKeyPathOf(join(directory, "validators", `${index}.json`)), encryption);
-  }
-
-  const all = people.map(({ name, roles, secret }) => ({ name, roles, signer: signerOf(secret) }));
-  const signerNamed = (name: string) => {
-    const found = all.find((it) => it.name === name);
-    if (found === undefined) throw new Error(`unknown participant ${name}`);
-    return found.signer;
-  };
-  const ledgerSecret = newLedgerSecret();
-  writeFileSync(join(directory, SECRET_FILE), ledgerSecretToText(ledgerSecret), { mode: 0o600 });
-  const genesis = buildGenesis({
-    secret: ledgerSecret,
-    ...termsOf(signerNamed),
-    // V-3: the first block is then due at once. Nothing can be proven before it.
-    time: Nanos.of(BigInt(Date.now() - IDLE_INTERVAL_MS) * 1_000_000n),
-    participants: all,
-    validators: nodes.map(({ name, validator, encryption }) => ({
-      encryptionKey: encryption.publicKey,
-      signer: signerOf(validator),
-      participant: signerNamed(name),
-    })),
-    fund: signerNamed("fund"),
-  });
-  writeFileSync(join(directory, "genesis.json"), `${JSON.stringify(genesis.json)}\n`);
-  const keys = nodes.map(({ validator }) => bytesToHex(signerOf(validator).publicKey));
+  const requests = await Promise.all(
+    people.map(async (it) => parseFounderRequest(await requestOf(it, plan, terms), it.name)),
+  );
+  const secret = newLedgerSecret();
+  writeFileSync(join(directory, SECRET_FILE), ledgerSecretToText(secret), { mode: 0o600 });
+  const draft = draftFromRequests(requests, { ...terms, secret, time: defaultGenesisTime() });
+  const genesis = draft.inspect();
+  writeFileSync(join(directory, "genesis.json"), `${JSON.stringify(draft.json)}\n`);
+  const keys = requests.filter(hasValidator).map((it) => bytesToHex(it.validatorKey));
   // The validators list this key from the start, so that a follower can also join in members mode.
   const follower = newKey();
   await writePlain(join(directory, "validators", FOLLOWER), follower);
   const followerKey = bytesToHex(signerOf(follower).publicKey);
   const network = { directory, portBase, access, keys, followerKey };
-  for (const index of nodes.keys()) initialise(network, index);
+  for (const index of keys.keys()) initialise(network, index);
 
   const accounts = Object.fromEntries(
-    all.map(({ name, signer }) => [name, idToText("acct", genesis.idOf(signer))]),
+    genesis.accounts.map(({ id, record }) => [
+      record.status === "FUND" ? "fund" : `${record.name}`,
+      idToText("acct", id),
+    ]),
   );
   const validators = operators.length;
   const devnet = { chainId: genesis.chainId, portBase, validators, access, keys, followerKey, accounts };
@@ -365,7 +380,7 @@ function initNode(
 ): void {
   const { directory, portBase, access, keys, followerKey } = network;
   const peers = keys.flatMap((key, i) => {
-    const address = addresses[i] ?? peerAddressOf("127.0.0.1", portBase + PORT_STRIDE * i + 1);
+    const address = addresses[i] ?? loopbackAddress(portBase, i);
     return i === index ? [] : ["--peer", `${key}@${address}`];
   });
   const current = join(nodeHome({ directory }, 0), "config", "ledger.secret");

@@ -24,7 +24,7 @@ export {
   webUrl,
 } from "./devnet-home.ts";
 export { giveMoney } from "./faucet.ts";
-export { emailedCode, mailTo } from "./mail.ts";
+export { emailedCode, mailTo, startMail } from "./mail.ts";
 export { NodeProcesses } from "./node-processes.ts";
 export { withOperatorApis } from "./operator-apis.ts";
 export { listedParticipants } from "./participants.ts";

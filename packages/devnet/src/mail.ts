@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { must } from "@touchmark/core";
-import type { Actors } from "./actors.ts";
 import { type Devnet, mailViewerUrl, servicePort } from "./devnet-home.ts";
 import { DevnetError } from "./errors.ts";
 
@@ -11,6 +10,10 @@ export const MAIL_HOST = "127.0.0.1";
 const MAILS_MAX = 200;
 const MAIL_BYTES_MAX = 262_144;
 const REFRESH_SECONDS = 3;
+
+interface Mailbox {
+  readonly devnet: Pick<Devnet, "portBase">;
+}
 
 interface DevnetMail {
   readonly to: string;
@@ -61,7 +64,7 @@ function respond(
 }
 
 /** The mail stays in memory, so that the devnet's directory never holds an address. Returns the stop function. */
-export async function startMail(devnet: Devnet): Promise<() => void> {
+export async function startMail(devnet: Mailbox["devnet"]): Promise<() => void> {
   const [{ SMTPServer }, { default: PostalMime }] = await Promise.all([
     import("smtp-server"),
     import("postal-mime"),
@@ -106,7 +109,7 @@ export async function startMail(devnet: Devnet): Promise<() => void> {
 }
 
 /** The mail to this address, newest first. */
-export async function mailTo({ devnet }: Actors, email: string): Promise<readonly DevnetMail[]> {
+export async function mailTo({ devnet }: Mailbox, email: string): Promise<readonly DevnetMail[]> {
   const mails: readonly DevnetMail[] = JSON.parse(
     await (await fetch(`${mailViewerUrl(devnet)}/mail.json`)).text(),
   );
@@ -114,7 +117,7 @@ export async function mailTo({ devnet }: Actors, email: string): Promise<readonl
 }
 
 /** The newest code. The mail has arrived once the request that sent it has returned. */
-export async function emailedCode(actors: Actors, email: string): Promise<string> {
-  const [newest] = await mailTo(actors, email);
+export async function emailedCode(mailbox: Mailbox, email: string): Promise<string> {
+  const [newest] = await mailTo(mailbox, email);
   return must(/\b\d{6}\b/.exec(newest?.text ?? "")?.[0], `a code for ${email}`);
 }

@@ -2,14 +2,13 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { StatusResponse } from "@touchmark/api";
-import { Api, type Credentials } from "@touchmark/client";
+import type { Api, Credentials } from "@touchmark/client";
 import { type NodeHost, stopSignal } from "@touchmark/client/native";
 import { MILLISECOND } from "@touchmark/core";
-import { apiUrl, type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";
+import { type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";
 import { DevnetError } from "./errors.ts";
+import { BUSY_HOST_TIMEOUT_MS, nodeApi } from "./node-api.ts";
 
-/** Long, because startup is slow on a busy host. A crash is reported without waiting for this timeout. */
-const STARTUP_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 100;
 const STOP_TIMEOUT_MS = 60_000;
 const STATUS_TIMEOUT_MS = 2_000;
@@ -55,10 +54,7 @@ export class NodeProcesses {
     this.devnet = devnet;
     this.host = host;
     const indexes = Array.from({ length: devnet.validators }, (_, at) => at);
-    this.apis = indexes.map(
-      (at) =>
-        new Api({ url: apiUrl(devnet, at), timeoutMs: STATUS_TIMEOUT_MS, credentials: channel?.credentials }),
-    );
+    this.apis = indexes.map((at) => nodeApi(devnet, at, channel?.credentials));
     this.running = indexes.map((at) => this.start(at));
   }
 
@@ -99,10 +95,10 @@ export class NodeProcesses {
 
   /** Waits until every node responds with the right chain id, is connected to all the others and is not stale. */
   async waitUntilHealthy(signal: AbortSignal): Promise<void> {
-    const timeout = AbortSignal.timeout(STARTUP_TIMEOUT_MS);
+    const timeout = AbortSignal.timeout(BUSY_HOST_TIMEOUT_MS);
     const end = AbortSignal.any([signal, timeout, this.failed]);
     while (!end.aborted) {
-      const all = await this.statuses();
+      const all = await this.statuses(end);
       const halted = all.find((it) => it?.halted !== undefined)?.halted;
       if (halted !== undefined) {
         const advice = `Use the same --protocol as at the first start, or delete ${this.devnet.directory}.`;
@@ -122,9 +118,11 @@ export class NodeProcesses {
     throw new DevnetError("DEVNET_SLOW", "the network did not start within five minutes", advice);
   }
 
-  /** Each node's status, or undefined if it does not respond. */
-  async statuses(): Promise<readonly (StatusResponse | undefined)[]> {
-    return await Promise.all(this.apis.map((api) => api.status().catch(() => undefined)));
+  /** Each node's status, or undefined if it has not responded when the signal aborts. */
+  async statuses(
+    signal = AbortSignal.timeout(STATUS_TIMEOUT_MS),
+  ): Promise<readonly (StatusResponse | undefined)[]> {
+    return await Promise.all(this.apis.map((api) => api.status({ signal }).catch(() => undefined)));
   }
 
   /** Stops all nodes gracefully, and kills any that exceed the timeout. */

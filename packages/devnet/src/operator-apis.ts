@@ -1,12 +1,13 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Api } from "@touchmark/client";
+import type { Api } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
-import { apiUrl, type Devnet, nodeHome } from "./devnet-home.ts";
+import { type Devnet, nodeHome } from "./devnet-home.ts";
 import { DevnetError } from "./errors.ts";
+import { nodeApi } from "./node-api.ts";
 
 const SOCKET_RETRY_MS = 100;
-const SOCKET_RETRIES_MAX = 100;
+const SOCKET_RETRIES_MAX = 600;
 
 /**
  * N-169: the demo reports on every participant, so in members mode it reads as each node's operator. The API
@@ -28,7 +29,7 @@ export async function withOperatorApis<T>(
       response = await send(index, "apiKeyIssue");
     }
     const apiKey: unknown = Object(response).result?.apiKey;
-    if (typeof apiKey === "string") return new Api({ url: apiUrl(devnet, index), credentials: { apiKey } });
+    if (typeof apiKey === "string") return nodeApi(devnet, index, { apiKey });
     const advice =
       "See the node's log. If its admin socket is unavailable, choose a shorter path with --home.";
     throw new DevnetError("DEMO_FAILED", `node ${index} did not issue an API key`, advice);

@@ -30,7 +30,6 @@ export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   },
   bank: { roles: ["issuer"], about: "issues EUR" },
   attestor: { roles: ["attestor"], about: "attests the bank's reserves" },
-  fund: { roles: [] },
   otto: { roles: ["maker"] },
   moe: { roles: ["maker"], about: "maker in the United Kingdom, with no registered machine" },
   alice: { roles: [] },

@@ -159,6 +159,7 @@ export {
   priceCoversDues,
   royaltiesAndKitFee,
 } from "./modules/orders/terms.ts";
+export { findTradeGaps, TRADE_GAP_CODES, type TradeGap, tradeGap } from "./modules/readiness.ts";
 export { codeUseDigest } from "./modules/recalls/codes.ts";
 export { machineRecallCovers, targetOfLink } from "./modules/recalls/links.ts";
 export { isRefundable } from "./modules/recalls/remedies.ts";

@@ -161,7 +161,11 @@ test("a second demo adds no duplicates, and keeps the user's changes to its desi
   const before = await titles();
   await devnet.stop();
   const output = await devnet.start("--demo");
-  expect(output).toMatch(/^RECORDS VERIFIED, .*Verified all \d+ events/ms);
+  expect(output.split("\n").length).toBeLessThan(40);
+  expect(output).toMatch(/^Open the shop: (?:.*\n){1,22}.*Press Ctrl-C/m);
+  expect(readFileSync(join(devnet.home, "logs/demo.txt"), "utf8")).toMatch(
+    /^RECORDS VERIFIED, .*Verified all \d+ events/ms,
+  );
   expect(output).toContain(`Passport     ${url.replace("127.0.0.1", "localhost")}/p/unit1`);
   expect(await titles()).toEqual(before);
   expect(await devnet.json("design show 'Long cabinet hinge'")).toMatchObject({ record: { seq: 2 } });

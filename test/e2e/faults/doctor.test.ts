@@ -159,7 +159,12 @@ test("N-532 the doctor names each mistake in a running network, and is silent on
   const [problems, banned, others] = await Promise.all([
     operator.expectProblems(careless, mistakes),
     operator.expectProblems(early, ["CLOCK_WRONG", "PEER_BANNED"]),
-    operator.expectProblems(healthy, ["PEER_CLOCK_SKEW", "RECOVERY_KEY_MISSING"]),
+    operator.expectProblems(healthy, [
+      "PEER_CLOCK_SKEW",
+      "RECOVERY_KEY_MISSING",
+      "ARBITER_MISSING",
+      "SEAL_ISSUER_MISSING",
+    ]),
     operator.expectProblems(3, ["PEER_DISCONNECTED"]),
   ]);
   expect(problems.find((it) => it.code === "PORT_UNREACHABLE")?.message).toContain(unforwarded);
@@ -173,7 +178,7 @@ test("N-532 the doctor names each mistake in a running network, and is silent on
   await network.kill(healthy, "SIGTERM");
   await network.startNodes([healthy], "--files-min-free-mib", "0");
   await vi.waitFor(
-    async () => expect(await operator.doctor(healthy)).toEqual({ code: 0, out: "" }),
+    async () => expect(await operator.doctor(healthy, "--doctor-skip trade")).toEqual({ code: 0, out: "" }),
     PATIENTLY,
   );
 

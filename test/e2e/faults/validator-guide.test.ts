@@ -1,6 +1,7 @@
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+/** Runs the operators' guides. The words after `sh` name who runs a block, and each has its own home and ports. */
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import {
-  chmodSync,
   copyFileSync,
   mkdirSync,
   mkdtempSync,
@@ -9,167 +10,161 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { get } from "node:https";
 import { tmpdir } from "node:os";
-import { basename, delimiter, dirname, join } from "node:path";
-import { json } from "node:stream/consumers";
-import { afterAll, expect, test } from "vitest";
+import { join } from "node:path";
+import { getCACertificates, setDefaultCACertificates } from "node:tls";
+import { Api } from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { emailedCode, startMail } from "@touchmark/devnet";
+import { afterAll, expect, test, vi } from "vitest";
+import { readGuide, runMarkdown } from "../../support/guides/run-page.ts";
 import { claimPorts } from "../../support/ports.ts";
 
-const ROOT = join(import.meta.dirname, "../../..");
-const guide = (name: string) => readFileSync(join(ROOT, "docs/guide", name), "utf8");
-const [GUIDE, JOINING_GUIDE] = [guide("validator.md"), guide("validator-set.md")];
-/** The only files that the organisations send to each other. */
-const PUBLIC_FILE = /\.(?:request|network|invitation)\.json$/;
-const VOTES_NEEDED = 3;
+const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
+const GUIDE = readGuide("validator.md");
+const ROLES = new Map(
+  [...GUIDE.matchAll(/^\| (\w+) \| `(--[^`]+)` \|$/gm)].map(([, name = "", it]) => [name, it]),
+);
+const FOUNDERS = [...ROLES.keys()];
+const NAMES = [...FOUNDERS, "echo", "fair", "mia", "cy", "visitor"];
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  each: FOUNDERS,
+  voters: ["acme", "bolt", "dome"],
+};
+/** Each use of a passphrase takes a second of CPU time, so only this organisation encrypts its keys. */
+const ENCRYPTING = "dome";
+const PASSPHRASE = "the passphrase of dome";
+const CREATES_KEY = /(?:setup|participant) request|(?:machine|session) create|sign-up/g;
+const PORTS = { api: 2, server: 4, smtp: 6 };
+const PATIENTLY = { timeout: 240_000, interval: 200 };
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-guide-"));
-const [CERTIFICATE, TLS_KEY] = [join(directory, "fullchain.pem"), join(directory, "privkey.pem")];
-const started: ChildProcess[] = [];
+const portBase = await claimPorts();
+const cleanups: (() => unknown)[] = [];
+const at = (...path: readonly string[]) => join(directory, ...path);
+const portOf = (name: string) => portBase + 10 * NAMES.indexOf(name);
+const urlOf = (name: string) => `https://127.0.0.1:${portOf(name) + PORTS.api}`;
+let transcript = "";
 
 afterAll(async () => {
-  await Promise.all(
-    started.map(
-      (child) =>
-        new Promise((resolve) => {
-          if (child.exitCode !== null) return resolve(undefined);
-          child.once("exit", resolve);
-          process.kill(-(child.pid ?? 0), "SIGTERM");
-        }),
-    ),
-  );
+  await Promise.all(cleanups.map((it) => it()));
   rmSync(directory, { recursive: true, force: true });
 });
 
-interface Organisation {
-  readonly name: string;
-  readonly cwd: string;
-  readonly portBase: number;
-  readonly env: NodeJS.ProcessEnv;
+function sendToAll(from: string, file: string): void {
+  for (const name of NAMES) if (name !== from) copyFileSync(at(from, file), at(name, file));
 }
 
-const passphraseOf = (name: string) => `the passphrase of ${name}`;
-
-/** Simulates five hosts: each has its own home, working directory and ports, and `touchmark` on the PATH. */
-function organisations(portBase: number): readonly Organisation[] {
-  const bin = join(directory, "bin");
-  mkdirSync(bin);
-  const main = join(ROOT, "scripts/touchmark.ts");
-  writeFileSync(join(bin, "touchmark"), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`);
-  chmodSync(join(bin, "touchmark"), 0o755);
+function prepareHosts(): void {
+  for (const name of NAMES) mkdirSync(at(name));
   const request = "req -x509 -newkey ed25519 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1";
-  execFileSync("openssl", [...request.split(" "), "-out", CERTIFICATE, "-keyout", TLS_KEY], {
-    stdio: "pipe",
-  });
-  const founders = [...GUIDE.matchAll(/^\| (\w+) \| `(--[^`]+)` \|$/gm)].map((it) => it.slice(1));
-  return [...founders, ["echo"]].map(([name = "", roles = ""], i) => {
-    const cwd = join(directory, name);
-    mkdirSync(cwd);
-    for (const file of [CERTIFICATE, TLS_KEY]) copyFileSync(file, join(cwd, basename(file)));
-    writeFileSync(join(cwd, "reserves.pdf"), `reserves of ${name}`);
-    writeFileSync(join(cwd, "passphrase.txt"), `${passphraseOf(name)}\n`);
-    const env = {
-      ...process.env,
-      ...{ HOME: cwd, ORG: name, ROLES: roles, HOST: "127.0.0.1", LEGAL_ID: `HRB ${i}` },
-      PATH: [bin, dirname(process.execPath), process.env["PATH"]].join(delimiter),
-      ...{ TOUCHMARK_PASSPHRASE: passphraseOf(name), NODE_EXTRA_CA_CERTS: CERTIFICATE },
-    };
-    return { name, cwd, env, portBase: portBase + 10 * i };
-  });
+  const args = `${request} -out fullchain.pem -keyout privkey.pem`.split(" ");
+  execFileSync("openssl", args, { cwd: directory, stdio: "pipe" });
+  writeFileSync(at("passphrase.txt"), `${PASSPHRASE}\n`);
+  for (const file of ["fullchain.pem", "privkey.pem", "passphrase.txt"]) sendToAll(".", file);
+  const trusted = getCACertificates();
+  setDefaultCACertificates([readFileSync(at("fullchain.pem"), "utf8")]);
+  cleanups.push(() => setDefaultCACertificates(trusted));
 }
 
-function run({ cwd, env }: Organisation, script: string): Promise<string> {
-  return new Promise((resolve, fail) => {
-    const child = spawn("bash", ["-euo", "pipefail", "-c", script], {
-      cwd,
-      env,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    let out = "";
-    for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding("utf8").on("data", (text: string) => {
-        out += text;
-      });
-    child.once("error", fail);
-    child.once("close", (code) => (code === 0 ? resolve(out) : fail(new Error(`${script}\n${out}`))));
-  });
-}
-
-function statusOf({ portBase }: Organisation): Promise<unknown> {
-  const url = `https://127.0.0.1:${portBase + 2}/v1/status`;
-  return new Promise((resolve) => {
-    get(url, { ca: readFileSync(CERTIFICATE) }, (it) => resolve(json(it))).on("error", resolve);
-  });
-}
-
-/** Starts the nodes, and waits until each has this many peers and a block. */
-async function start(nodes: readonly Organisation[], peers: number): Promise<void> {
-  const script = blocksOf(GUIDE)
-    .find((it) => it.actor === "start")
-    ?.script.trim();
-  for (const { cwd, env: own } of nodes) {
-    // The node must read its passphrase from the file, not from the environment.
-    const { TOUCHMARK_PASSPHRASE: _, ...env } = own;
-    started.push(
-      spawn("bash", ["-c", `${script} > node.log 2>&1`], { cwd, env, stdio: "ignore", detached: true }),
-    );
-  }
-  for (const node of nodes) {
-    for (;;) {
-      const status = await statusOf(node);
-      const isConnected =
-        typeof status === "object" && status !== null && "peers" in status && status.peers === peers;
-      if (isConnected && "finalHeight" in status && Number(status.finalHeight) > 0) break;
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-  }
-}
-
-function blocksOf(text: string) {
-  const blocks = [...text.matchAll(/^ *```sh (\w+)\n([^`]*)```$/gm)];
-  return blocks.map(([, actor = "", script = ""]) => ({ actor, script }));
-}
-
-test("N-514 the guides found a network of four with TLS, finalize a payment and admit a fifth validator", async () => {
-  const all = organisations(await claimPorts());
-  expect(all).toHaveLength(5);
-  const [founders, newcomers] = [all.slice(0, 4), all.slice(4)];
-  const outputs: string[] = [];
-  const latest = (name: string) =>
-    outputs.flatMap((it) => new RegExp(`^${name} +(\\S+)`, "m").exec(it)?.[1] ?? []).at(-1);
-  /** Adds the host's ports and the answers to prompts, and then sends the public files to everyone. */
-  const perform = async (actors: readonly Organisation[], script: string) => {
-    const answered = script
-      .replace("$CHAIN", `${latest("chainId")}`)
-      .replace("setup join", `setup join --fingerprint ${latest("fingerprint")}`)
-      .replace("setup invite", "setup invite --yes");
-    // Each use of a passphrase takes a second of CPU time, so only one organisation encrypts its keys.
-    const keysOf = (it: Organisation) => (it === all[0] ? "" : "--insecure-plain-keys");
-    const scriptOf = (it: Organisation) =>
-      answered.replace("--host", `${keysOf(it)} --port-base ${it.portBase} --host`);
-    outputs.push(...(await Promise.all(actors.map((it) => run(it, scriptOf(it))))));
-    for (const { cwd } of actors)
-      for (const file of readdirSync(cwd).filter((it) => PUBLIC_FILE.test(it)))
-        for (const other of all) if (other.cwd !== cwd) copyFileSync(join(cwd, file), join(other.cwd, file));
+/** Expands what a shell would, and gives each host its own ports. It changes no ledger parameter. */
+function expand(name: string, script: string): string {
+  const variables: Readonly<Record<string, string | undefined>> = {
+    ...{ ORG: name, ROLES: ROLES.get(name), LEGAL_ID: `HRB ${name}`, HOST: "127.0.0.1", NODE: urlOf("acme") },
+    ...{ SMTP_HOST: "127.0.0.1", SMTP_PORT: `${portBase + PORTS.smtp}` },
+    CHAIN: /^chainId +(\S+)/m.exec(transcript)?.[1],
   };
+  const requests = readdirSync(at(name)).filter((it) => it.endsWith(".request.json"));
+  return script
+    .replaceAll(/\b7800\b/g, `${portOf(name) + PORTS.server}`)
+    .replaceAll(/\$(\w+)/g, (_, it: string) => must(variables[it], it))
+    .replace("*.request.json", requests.join(" "))
+    .replace("~", at(name))
+    .replace("--host", `--port-base ${portOf(name)} --host`)
+    .replaceAll(CREATES_KEY, name === ENCRYPTING ? "$&" : "$& --insecure-plain-keys");
+}
 
-  for (const { actor, script } of blocksOf(GUIDE))
-    if (actor === "start") await start(founders, 3);
-    else
-      await perform(
-        founders.filter((it) => actor === "each" || actor === it.name),
-        script,
-      );
-  expect(outputs.at(-2)).toMatch(/EUR +50000\.00/);
+/** Runs commands, and sends their JSON files to everyone. Keys are in the home, which is never sent. */
+async function run(name: string, script: string, expected = ""): Promise<string> {
+  const passphrase = name === ENCRYPTING ? `export TOUCHMARK_PASSPHRASE="${PASSPHRASE}"` : "";
+  const page = ["```sh", passphrase, expand(name, script), "```", "```text", expected, "```"].join("\n");
+  const output = await runMarkdown({ home: at(name, ".touchmark"), directory: at(name) }, page);
+  transcript += output;
+  for (const file of readdirSync(at(name))) if (file.endsWith(".json")) sendToAll(name, file);
+  return output;
+}
 
-  for (const { actor, script } of blocksOf(JOINING_GUIDE)) {
-    if (actor !== "voters") await perform(newcomers, script);
-    for (const voter of actor === "voters" ? founders.slice(0, VOTES_NEEDED) : []) {
-      expect(readdirSync(voter.cwd)).not.toContain("echo.invitation.json");
-      await perform([voter], script);
-    }
+/** Starts a node or a server, and waits until it works. */
+async function start(name: string, script: string): Promise<void> {
+  const env = { ...process.env, HOME: at(name), NODE_EXTRA_CA_CERTS: at("fullchain.pem") };
+  const child = spawn(process.execPath, [TOUCHMARK, ...script.trim().split(" ").slice(1)], {
+    cwd: at(name),
+    env,
+  });
+  let log = "";
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (text) => {
+      log += text;
+    });
+  const closed = once(child, "close");
+  cleanups.push(() => child.kill() && closed);
+  await vi.waitFor(async () => {
+    if (child.exitCode !== null) return;
+    if (!script.includes("node start")) return expect(log).toContain("is running");
+    const { peers, finalHeight } = await new Api({ url: urlOf(name) }).status();
+    expect(peers).toBe(FOUNDERS.filter((it) => it !== name).length);
+    expect(finalHeight).toBeGreaterThan(0);
+  }, PATIENTLY);
+  expect(child.exitCode, log).toBeNull();
+}
+
+function blocksOf(page: string) {
+  const blocks = page.matchAll(/^ *```sh ([\w ]+?)( background)?\n([^`]*)```(?:\n\n```text\n([^`]*)```)?$/gm);
+  return [...blocks].map(([, actors = "", background, script = "", expected]) => ({
+    ...{ actors: GROUPS[actors] ?? actors.split(" "), script, expected },
+    isBackground: background !== undefined,
+  }));
+}
+
+async function foundNetwork(): Promise<void> {
+  for (const { actors, isBackground, script, expected } of blocksOf(GUIDE)) {
+    if (script.includes("--trust genesis.json")) sendToAll("acme/.touchmark/operator", "genesis.json");
+    if (isBackground) await Promise.all(actors.map((it) => start(it, script)));
+    else for (const name of actors) await run(name, script, expected);
   }
-  await start(newcomers, 4);
-  await perform(founders.slice(0, 1), "touchmark chain validators");
-  expect(outputs.at(-1)).toContain("JOINING");
+}
+
+async function buyAsNewCustomer(): Promise<void> {
+  const signUp = "touchmark participant sign-up --name Dana --email dana@example.org --country DE";
+  const ticket = /--ticket (\w+)/.exec(await run("visitor", signUp))?.[1];
+  const code = await emailedCode({ devnet: { portBase } }, "dana@example.org");
+  const account = /acct1\w+/.exec(
+    await run("visitor", `${signUp} --ticket ${ticket} --code ${code} --json`),
+  )?.[0];
+  await run("visitor", "touchmark pay add-money", "Acme GmbH");
+  await run("acme", `touchmark pay currency mint ${account} 50 EUR`);
+  const address = "--name Dana --street Torstr. --town Berlin --country DE";
+  await run("visitor", `touchmark shop buy "Wheel hub" ${address}`, "Placed the order");
+}
+
+test("N-514 N-516 the guides lead from founding to a verified unit, a shop and a fifth validator, with default parameters", async () => {
+  prepareHosts();
+  cleanups.push(await startMail({ portBase }));
+  await foundNetwork();
+  expect(transcript).toMatch(/^ledger +private\n.*\nparameters +the defaults$/m);
+  expect(transcript).toContain("GENUINE");
+  expect(transcript).not.toMatch(/governance|Optional:/);
+  await buyAsNewCustomer();
+  // The certificate lasts 30 days, so the exit code does not depend on the host.
+  const doctor =
+    "touchmark doctor --verbose --doctor-timeout-seconds 120 --doctor-certificate-days 60 # fails";
+  expect((await run("acme", doctor)).match(/^\w+ +trade:/gm)).toEqual(["OK       trade:"]);
+
+  for (const { actors, script } of blocksOf(readGuide("validator-set.md")))
+    for (const name of actors) {
+      expect(readdirSync(at(name)).includes("echo.invitation.json")).toBe(script.includes("setup join"));
+      await run(name, script);
+    }
+  await start("echo", "touchmark node start");
+  await run("acme", "touchmark chain validators", "JOINING");
 });

@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { systemTimer } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
@@ -31,9 +31,9 @@ import { withInvocation } from "../session/invocation.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../session/session.ts";
 import { toCliError, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
-import type { Output } from "../terminal/output.ts";
+import { Output } from "../terminal/output.ts";
 import { ThreadFormatter } from "../units/thread-formatter.ts";
-import { printWelcome, saveNetwork } from "./welcome.ts";
+import { demoReportPath, printWelcome, saveNetwork } from "./welcome.ts";
 
 const VALIDATORS_MAX = 31;
 const PORT_BASE_MIN = 1_024;
@@ -148,6 +148,7 @@ async function runDevnet(
   const { io, out } = session;
   checkDemoNames(demo);
   const nodeIo = withProtocol(io, protocol);
+  out.note(`Starting a local network in ${directory}`);
   const devnet = await openDevnet(io, {
     directory,
     access,
@@ -155,9 +156,8 @@ async function runDevnet(
       validators === undefined ? undefined : parseInteger("--validators", validators, 1, VALIDATORS_MAX),
     portBase: parsePortBase(portBase),
   });
-  out.note(`Starting a local network of ${devnet.validators} validators.`);
-  out.note(`  Chain id:   ${devnet.chainId}`, `  Directory:  ${directory}`);
-  if (protocol !== undefined) out.note(`  Protocol:   ${protocol}`);
+  if (protocol !== undefined) out.note(`  Use the consensus protocol in ${protocol}`);
+  out.note(`  Start ${devnet.validators} ${devnet.validators === 1 ? "validator" : "validators"}`);
   const nodes = new NodeProcesses(nodeIo, devnet);
   const actors = new Actors(devnet, AbortSignal.any([io.interrupted, nodes.failed]));
   const channel = new DevnetChannel(io, actors);
@@ -169,23 +169,21 @@ async function runDevnet(
   try {
     await nodes.waitUntilHealthy(signal);
     await service.listen();
-    out.note(...nodes.apis.map(({ url }, index) => `  Node ${index} API: ${url}`));
+    out.note("  Give the participants money, machines and seals");
     const selection = saveNetwork(session, devnet);
     if (!signal.aborted) await setUp(actors);
     if (!signal.aborted && channel.exists) await channel.start();
-    const unit = await runDemos({ actors, out: demoOutput(out), channel, servers }, nodes, demo).catch(
-      (error: unknown) => {
-        // Users may have changed what the demo needs, and their network must still start.
-        const failure = exit === true || signal.aborted ? undefined : toCliError(error);
-        if (failure === undefined) throw error;
-        out.note(
-          "",
-          `The demo stopped: ${failure.message}.`,
-          `To start again from an empty ledger, delete ${directory}.`,
-        );
-        return undefined;
-      },
-    );
+    const unit = await runDemos(out, { actors, channel, servers }, nodes, demo).catch((error: unknown) => {
+      // Users may have changed what the demo needs, and their network must still start.
+      const failure = exit === true || signal.aborted ? undefined : toCliError(error);
+      if (failure === undefined) throw error;
+      out.note(
+        "",
+        `The demo stopped: ${failure.message}.`,
+        `To start again from an empty ledger, delete ${directory}.`,
+      );
+      return undefined;
+    });
     if (hasServers && exit !== true && !signal.aborted) await servers.start();
     printWelcome(session, devnet, { selection, unit, hasServers: hasServers === true && exit !== true });
     if (exit !== true) await watch(session, nodes, signal);
@@ -218,18 +216,28 @@ function demoOutput(out: Output): DemoOutput {
   };
 }
 
-/** Returns the unit that the manufacturing demo made, if it ran. */
+/** Returns the unit that the manufacturing demo made, if it ran. Only demos that the user names print their reports. */
 async function runDemos(
-  context: Omit<Demo, "apis">,
+  out: Output,
+  context: Omit<Demo, "apis" | "out">,
   nodes: NodeProcesses,
   demo: DevnetOptions["demo"],
 ): Promise<Id<"unit"> | undefined> {
   const { devnet, signal } = context.actors;
   if (demo === undefined || signal.aborted) return undefined;
   return await withOperatorApis(devnet, nodes.apis, async (apis) => {
-    const runner = { ...context, apis };
-    for (const name of demo === true ? ["payments"] : demo) if (!signal.aborted) await DEMOS[name]?.(runner);
-    return demo === true && !signal.aborted ? await runManufacturingDemo(runner) : undefined;
+    if (demo !== true) {
+      for (const name of demo)
+        if (!signal.aborted) await DEMOS[name]?.({ ...context, apis, out: demoOutput(out) });
+      return undefined;
+    }
+    const path = demoReportPath(devnet);
+    writeFileSync(path, "");
+    const report = new Output({ out: (text) => appendFileSync(path, text) }, false);
+    const runner = { ...context, apis, out: demoOutput(report) };
+    out.note("  Send payments through every node, and compare the results");
+    await DEMOS["payments"]?.(runner);
+    return signal.aborted ? undefined : await runManufacturingDemo(runner, (step) => out.note(`  ${step}`));
   });
 }
 

@@ -15,6 +15,8 @@ import type { Session } from "../session/session.ts";
 import { objectOf } from "../terminal/output.ts";
 
 const NETWORK = "devnet";
+/** The tutorial's participants. The whole list would not fit on one screen. */
+const FIRST_PARTICIPANTS = ["ada", "mia", "ivo", "cy"];
 
 /**
  * Saves the devnet as a network, so that other commands need no flags. It never displaces the user's own
@@ -40,33 +42,41 @@ interface Welcome {
   readonly hasServers: boolean;
 }
 
-/** Lists the participants, the first commands to try and the pages to open. */
+export function demoReportPath({ directory }: Devnet): string {
+  return join(directory, "logs", "demo.txt");
+}
+
+/** One screen, with the pages to open and the first commands to try. */
 export function printWelcome(
-  { out }: Session,
+  { io, out }: Session,
   devnet: Devnet,
   { selection, unit, hasServers }: Welcome,
 ): void {
   const url = webUrl(devnet, 0);
+  // A checkout has no `touchmark` on the PATH.
+  const prefix = io.env["npm_package_name"] === "touchmark" ? "npx -y pnpm " : "";
+  const commands = [
+    ...(selection === undefined ? [] : [selection]),
+    "touchmark pay balance --as cy",
+    "touchmark participant list --as cy",
+  ];
   out.note(
     "",
-    "Participants. Act as one of them with --as NAME:",
-    ...listedParticipants(devnet.validators).map(({ name, about }) => `  ${name.padEnd(12)}${about}`),
+    `Open the shop: ${url}/`,
     "",
-    "In another terminal, try:",
-    ...(selection === undefined ? [] : [`  ${selection}`]),
-    "  touchmark pay balance --as cy",
-    "",
-    "To run a follower:",
-    "  touchmark devnet follow",
-    "",
-    "In a browser, open:",
-    `  Marketplace  ${url}/`,
     ...(unit === undefined ? [] : [`  Passport     ${passportUrl(url, unit)}`]),
     `  Explorer     ${url}/explorer`,
     ...(hasServers
       ? [`  Test mailbox ${mailViewerUrl(devnet)}/`, `  Test bank    ${testBankUrl(devnet)}/`]
       : []),
+    ...(unit === undefined ? [] : [`  Demo report  ${demoReportPath(devnet)}`]),
+    "",
+    "In another terminal, try:",
+    ...commands.map((it) => `  ${it.startsWith("touchmark") ? prefix : ""}${it}`),
+    "",
+    "--as chooses the participant that signs and reads, such as:",
+    ...listedParticipants(devnet.validators)
+      .filter((it) => FIRST_PARTICIPANTS.includes(it.name))
+      .map(({ name, about }) => `  ${name.padEnd(5)}${about}`),
   );
-  if (devnet.access === "members")
-    out.note("", "Private records need sign-in: pass --as NAME when you read.");
 }

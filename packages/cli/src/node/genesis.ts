@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { type DraftPlan, GenesisDraft, genesisParameter } from "@touchmark/client";
+import { type DraftPlan, defaultGenesisTime, GenesisDraft, genesisParameter } from "@touchmark/client";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { writeDurably } from "@touchmark/client/native";
 import { timeFromText } from "@touchmark/client/text";
@@ -13,6 +13,7 @@ import type { Session } from "../session/session.ts";
 import { notFoundError, usageError } from "../terminal/errors.ts";
 import { readJson, writeJson } from "../terminal/files.ts";
 import { collect, type Flag, requiredOption } from "../terminal/flags.ts";
+import { foundingGaps, printGaps } from "./trade-gaps.ts";
 
 /** N-120: commands that build a genesis entry by entry, for scripts. Organisations use `node setup` (N-510). */
 
@@ -62,14 +63,14 @@ function secretNotes(secretFile: string): readonly string[] {
 
 export const GENESIS_FLAGS: readonly Flag[] = [
   ["--currency <code:decimals>", "Initial currency, such as EUR:2 (repeatable)", collect],
-  ["--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m", "+0s"],
+  ["--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m (default: a minute ago)"],
   ["--parameter <name=value>", "Override a ledger parameter (repeatable)", collect],
   ["--fast-periods", "Allow waiting periods as short as one second. For test chains only"],
   ["--public", "Create no ledger secret. Nodes then cannot restrict who reads the ledger"],
 ];
 
 export function draftPlanOf(name: string, options: GenesisFlags): DraftPlan {
-  const time = timeFromText(options.time, Date.now());
+  const time = options.time === undefined ? defaultGenesisTime() : timeFromText(options.time, Date.now());
   if (time === undefined)
     throw usageError(`invalid --time ${options.time}`, "Use 2027-01-31T12:00:00Z or +30m.");
   const isFast = options.fastPeriods === true;
@@ -111,7 +112,7 @@ const createCommand = command("node genesis create <file>", {
 
 export interface GenesisFlags {
   readonly currency?: readonly string[];
-  readonly time: string;
+  readonly time?: string;
   readonly parameter?: readonly string[];
   readonly fastPeriods?: true;
   readonly public?: true;
@@ -228,6 +229,7 @@ const showCommand = command("node genesis show [file]", {
   const channel = channelGenesisOf(draft.json);
   const rows = draft.signatures.map((it) => ({ ...it, key: bytesToHex(it.key) }));
   const { chainId, ledgerVersion } = draft;
+  const gaps = channel || isRejection(chainId) ? undefined : foundingGaps(draft.inspect().tradeGaps);
   if (session.isJson) {
     const error = isRejection(chainId) ? chainId.code : undefined;
     session.out.record({
@@ -237,6 +239,7 @@ const showCommand = command("node genesis show [file]", {
       ledgerVersion,
       channel: channel && idToText("chan", channel.id),
       signatures: rows,
+      gaps,
     });
     return;
   }
@@ -249,6 +252,7 @@ const showCommand = command("node genesis show [file]", {
       ? `Incomplete (${chainId.code}): ${explainGenesisError(chainId.code)}.`
       : `Complete. Chain id: ${chainId}. Check that every organisation sees this id.`,
   );
+  if (gaps !== undefined) printGaps(session.out, gaps);
 });
 
 const signCommand = command("node genesis sign <file>", {

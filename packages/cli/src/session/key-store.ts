@@ -49,6 +49,7 @@ export class KeyStore {
   private readonly unlocked = new Map<string, Promise<SecretKey>>();
   /** The passphrases given for key files, which also protect their encryption keys. */
   private readonly passphrases = new Map<string, string>();
+  private firstNames: readonly string[] | undefined;
 
   constructor(io: Io, { home, passphraseFile, isDryRun = false }: KeyStoreOptions) {
     this.isDryRun = isDryRun;
@@ -74,6 +75,12 @@ export class KeyStore {
       if (error instanceof Error && "code" in error && error.code === "ENOENT") return [];
       throw new KeyFileError("KEY_FILE_IO", { path: this.directory, cause: error });
     }
+  }
+
+  /** A command that creates a key still signs and reads with the key that was the only one before. */
+  namesAtStart(): readonly string[] {
+    this.firstNames ??= this.names();
+    return this.firstNames;
   }
 
   async publicKey(name: string): Promise<string> {

@@ -118,7 +118,7 @@ export class ReadAccess {
 
   private keyName(): string {
     const { as, keys, home } = this.options;
-    const names = keys.names();
+    const names = keys.namesAtStart();
     const name = as ?? this.preferred ?? (names.length === 1 ? names[0] : undefined);
     if (name !== undefined) return name;
     const advice =

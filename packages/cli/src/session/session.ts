@@ -89,7 +89,6 @@ export class Session {
   private readonly main: Session | undefined;
   readonly options: GlobalOptions;
   private readonly urls: readonly string[];
-  private keysAtStart: readonly string[] | undefined;
   private cachedApis: readonly Api[] | undefined;
   private readonly trustFile: string | undefined;
   private readonly network: Network | undefined;
@@ -273,9 +272,7 @@ export class Session {
 
   /** The given key name, or the only key if no name is given. */
   keyName(name: string | undefined): string {
-    // A command that creates a key still signs with the key that was the only one before.
-    this.keysAtStart ??= this.keys.names();
-    const names = this.keysAtStart;
+    const names = this.keys.namesAtStart();
     const [only] = names;
     const chosen = name ?? this.io.env["TOUCHMARK_AS"] ?? (names.length === 1 ? only : undefined);
     if (chosen !== undefined) return chosen;

@@ -1,8 +1,17 @@
-import { checkNetworkFile, isJoining, type NetworkFile, parseNetworkFile } from "@touchmark/tasks/governance";
+import { Api } from "@touchmark/client";
+import {
+  checkNetworkFile,
+  type FounderRequest,
+  hasValidator,
+  isJoining,
+  type NetworkFile,
+  parseNetworkFile,
+} from "@touchmark/tasks/governance";
 import { command } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
-import { CliError, EXIT } from "../terminal/errors.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
+import { objectOf } from "../terminal/output.ts";
 import { endpointOf, NodeHome } from "./node-home.ts";
 import { OperatorDirectory } from "./operator-directory.ts";
 import { printNetwork } from "./review.ts";
@@ -35,6 +44,30 @@ async function confirm({ io }: Session, question: string): Promise<void> {
   throw new CliError("CONFIRMATION_REQUIRED", EXIT.usage, message, advice);
 }
 
+async function review(session: Session, network: NetworkFile, request: FounderRequest, flags: JoinFlags) {
+  printNetwork(session, network, isJoining(request));
+  if (flags.fingerprint === undefined)
+    await confirm(session, isJoining(request) ? NEWCOMER_QUESTION : FOUNDER_QUESTION);
+}
+
+async function joinWithoutValidator(
+  session: Session,
+  network: NetworkFile,
+  request: FounderRequest,
+  flags: JoinFlags,
+): Promise<void> {
+  const nodes = (session.options.node ?? []).map((url) => new Api({ url }).url);
+  if (nodes.length === 0)
+    throw usageError(
+      "your request has no validator, so you need another member's node",
+      "Pass its API with --node, such as --node https://node.acme.example:7702. It need not be running yet.",
+    );
+  await review(session, network, request, flags);
+  session.networks.put(request.network, { nodes, genesis: objectOf(network.genesisJson) });
+  session.networks.use(request.network);
+  session.out.note("", `Saved the network ${request.network}. Back up your account key.`);
+}
+
 async function joinNetwork(session: Session, file: string, flags: JoinFlags): Promise<void> {
   const { io, out, root } = session;
   const directory = new OperatorDirectory(session);
@@ -42,11 +75,10 @@ async function joinNetwork(session: Session, file: string, flags: JoinFlags): Pr
   const network = parseNetworkFile(await readJson(io, file));
   if (flags.fingerprint !== undefined) requireFingerprint(network, flags.fingerprint);
   checkNetworkFile(network, request);
+  if (!hasValidator(request)) return await joinWithoutValidator(session, network, request, flags);
   const tls = await readTls(io, flags, endpointOf(request).host);
   const secret = await directory.openSecret(network);
-  printNetwork(session, network);
-  if (flags.fingerprint === undefined)
-    await confirm(session, isJoining(request) ? NEWCOMER_QUESTION : FOUNDER_QUESTION);
+  await review(session, network, request, flags);
   const plan = { network, request, secret, tls, hasNewKey: flags.newKey === true };
   const isNew = await new NodeHome(session, directory).create(plan);
   out.note(
@@ -60,7 +92,8 @@ async function joinNetwork(session: Session, file: string, flags: JoinFlags): Pr
 
 export const addJoinCommand = command("node setup join <file>", {
   summary: "Verify a network file or an invitation, create your node's home, and save the network",
-  details: "If the command is interrupted, repeat it.",
+  details:
+    "If the command is interrupted, repeat it. A founder without a validator passes another member's API with --node.",
   examples: ["node setup join mint.network.json --tls-cert fullchain.pem --tls-key privkey.pem"],
   flags: [
     [

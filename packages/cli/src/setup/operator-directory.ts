@@ -2,11 +2,11 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { LedgerSecret } from "@touchmark/state";
 import {
+  type FounderRequest,
   type NetworkFile,
-  type OperatorRequest,
   openLedgerSecret,
+  parseFounderRequest,
   parseNetworkFile,
-  parseOperatorRequest,
 } from "@touchmark/tasks/governance";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
@@ -41,9 +41,9 @@ export class OperatorDirectory {
     this.apiKeyFile = join(this.path, "api.key");
   }
 
-  readRequest(): OperatorRequest {
+  readRequest(): FounderRequest {
     if (existsSync(this.requestFile))
-      return parseOperatorRequest(readObjectFile(this.requestFile, RESTORE), this.requestFile);
+      return parseFounderRequest(readObjectFile(this.requestFile, RESTORE), this.requestFile);
     throw usageError(
       `there is no request in ${this.path}`,
       "Use the home in which you ran `touchmark node setup request`.",

@@ -2,7 +2,13 @@ import { existsSync } from "node:fs";
 import { newKey } from "@touchmark/client/keys";
 import { peerAddressOf } from "@touchmark/client/native";
 import { bytesToHex, type Signer } from "@touchmark/core";
-import { checkOperatorDetails, isJoining, signOperatorRequest } from "@touchmark/tasks/governance";
+import {
+  checkOperatorDetails,
+  hasValidator,
+  isJoining,
+  signFounderRequest,
+  signOperatorRequest,
+} from "@touchmark/tasks/governance";
 import { command } from "../session/command.ts";
 import type { NewKeyFlags } from "../session/new-keys.ts";
 import { checkHost, PORT_BASE_FLAG, PORTS, parsePortBase } from "../session/node-address.ts";
@@ -19,7 +25,8 @@ interface RequestFlags extends NewKeyFlags {
   readonly name: string;
   readonly country: string;
   readonly legalId: string;
-  readonly host: string;
+  readonly host?: string;
+  readonly validator: boolean;
   readonly portBase: string;
   readonly role?: readonly string[];
   readonly issues?: readonly string[];
@@ -35,18 +42,23 @@ export function fileStemOf(name: string): string {
 
 function detailsOf(network: string, flags: RequestFlags) {
   const { name, country, legalId, host } = flags;
-  checkHost(host);
+  if (flags.validator === (host === undefined))
+    throw usageError(
+      "a request needs either --host or --no-validator",
+      "Pass your validator's host name with --host, or --no-validator if you will run no node.",
+    );
+  if (host !== undefined) checkHost(host);
   const [issues, attests] = [[...new Set(flags.issues)], [...new Set(flags.attests)]];
   const offices = [...issues.map(() => "issuer"), ...attests.map(() => "attestor")];
   const roles = [...new Set([...(flags.role ?? []), ...offices].map(parseRole))];
-  const address = peerAddressOf(host, parsePortBase(flags.portBase) + PORTS.p2p);
+  const address = host && peerAddressOf(host, parsePortBase(flags.portBase) + PORTS.p2p);
   return checkOperatorDetails({ network, name, country, legalId, roles, issues, attests, address });
 }
 
 async function request(session: Session, network: string, flags: RequestFlags): Promise<void> {
   const { keys, out } = session;
   const directory = new OperatorDirectory(session);
-  const details = detailsOf(network, flags);
+  const { address, ...details } = detailsOf(network, flags);
   const { requestFile, validatorKeyFile, recoveryKeyFile } = directory;
   if (existsSync(directory.networkFile))
     throw usageError(
@@ -54,7 +66,7 @@ async function request(session: Session, network: string, flags: RequestFlags): 
       "Use another --home for another network, or for a new request.",
     );
   // A second recovery key would make the copy that is kept offline useless.
-  if (existsSync(requestFile) && !existsSync(recoveryKeyFile))
+  if (existsSync(requestFile) && !existsSync(recoveryKeyFile) && hasValidator(directory.readRequest()))
     throw usageError(`${recoveryKeyFile} is missing`, "Put the file back, and repeat the command.");
   const openOrCreate = async (path: string, label: string): Promise<Signer> => {
     const isPlain = flags.insecurePlainKeys === true;
@@ -63,26 +75,33 @@ async function request(session: Session, network: string, flags: RequestFlags): 
   };
   const stem = fileStemOf(details.name);
   const account = await openOrCreate(keys.path(flags.as ?? stem), "your account key");
-  const validator = await openOrCreate(validatorKeyFile, "the validator key");
-  const recovery = await openOrCreate(recoveryKeyFile, "the recovery key");
-  const { publicKey: encryptionKey } = await keys.custodianKey(validatorKeyFile);
-  const json = signOperatorRequest(details, { account, validator, recovery, encryptionKey });
+  const nodeKeys = async () => ({
+    validator: await openOrCreate(validatorKeyFile, "the validator key"),
+    recovery: await openOrCreate(recoveryKeyFile, "the recovery key"),
+    encryptionKey: (await keys.custodianKey(validatorKeyFile)).publicKey,
+  });
+  const json =
+    address === undefined
+      ? signFounderRequest(details, account)
+      : signOperatorRequest({ ...details, address }, { account, ...(await nodeKeys()) });
   const file = `${stem}.request.json`;
   writeJson(requestFile, json);
   writeJson(file, json);
-  out.record({ file, address: details.address, accountKey: bytesToHex(account.publicKey) });
+  out.record({ file, address, accountKey: bytesToHex(account.publicKey) });
   out.note(
     "",
     isJoining(details)
       ? `Send ${file} to the members. It holds no secret. Confirm the account key to them by phone.`
       : `Send ${file} to the member that combines the requests. It holds no secret.`,
-    `When you get the ${isJoining(details) ? "invitation" : "network file"}, run: touchmark node setup join FILE`,
+    `When you get the ${isJoining(details) ? "invitation" : "network file"}, run: touchmark node setup join FILE${address === undefined ? " --node URL" : ""}`,
   );
 }
 
 export const addRequestCommand = command("node setup request <network>", {
-  summary: "Create your organisation's keys, and a public request to operate a validator",
-  details: "To change the request, repeat the command. It keeps the keys.",
+  summary:
+    "Create your organisation's keys, and a public request to found a network or to operate a validator",
+  details:
+    "A new network needs a currency's issuer and attestor, a registrar, a sealIssuer and two arbiters among its founders. To change the request, repeat the command. It keeps the keys.",
   argument: "The name of a new network, or the chain id of a running one",
   examples: [
     'node setup request mint --name Acme --country DE --legal-id "HRB 1234" --host node.acme.example --issues EUR',
@@ -91,7 +110,8 @@ export const addRequestCommand = command("node setup request <network>", {
     requiredOption("--name <name>", "Your organisation's name"),
     requiredOption("--country <code>", "ISO country code, such as DE"),
     requiredOption("--legal-id <number>", "Your number in the commercial register"),
-    requiredOption("--host <host>", "Host name or IP address at which the other validators reach yours"),
+    ["--host <host>", "Host name or IP address at which the other validators reach yours"],
+    ["--no-validator", "Be a founder without running a node, for example as an arbiter"],
     PORT_BASE_FLAG,
     ["--role <role>", "Role in a new network, such as registrar (repeatable)", collect],
     ["--issues <currency>", "Currency that you issue in a new network (repeatable)", collect],

@@ -1,8 +1,10 @@
 /** N-512: what a member reads before it accepts a network file. */
+import { GenesisDraft } from "@touchmark/client";
 import { formatParameter, timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, portableHasher } from "@touchmark/core";
 import { genesisDigest, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
 import { type NetworkFile, parseNetworkFile } from "@touchmark/tasks/governance";
+import { foundingGaps, printGaps } from "../node/trade-gaps.ts";
 import { command } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { readJson } from "../terminal/files.ts";
@@ -26,7 +28,17 @@ function membersOf({ genesis: { body }, peers }: NetworkFile) {
   return [...founders, ...later];
 }
 
-export function printNetwork({ out, isJson }: Session, network: NetworkFile): void {
+/** An invitation is for a running network, whose genesis no longer shows what it lacks. */
+function isInvitation({ genesis: { body }, envelopes }: NetworkFile): boolean {
+  const founders = body.validators.flatMap((it) => (it.encryptionKey ? [it.encryptionKey] : []));
+  return envelopes.some(({ recipient }) => !founders.some((it) => equalBytes(it, recipient)));
+}
+
+export function printNetwork(
+  { out, isJson }: Session,
+  network: NetworkFile,
+  isRunning = isInvitation(network),
+): void {
   const { chainId, fingerprint, genesis } = network;
   const { body } = genesis;
   const nameOf = (key: Uint8Array) => body.participants.find((it) => equalBytes(it.key, key))?.name;
@@ -39,10 +51,15 @@ export function printNetwork({ out, isJson }: Session, network: NetworkFile): vo
       `${PARAMETER_NAMES.find((it) => parameterOf(it).number === number)} = ${formatParameter(value.value)}`,
   );
   const members = membersOf(network);
+  const gaps = isRunning
+    ? undefined
+    : foundingGaps(GenesisDraft.parse(network.genesisJson).inspect().tradeGaps);
   if (!isJson) out.list(["name", "country", "roles", "address"], members, "");
+  if (gaps !== undefined) printGaps(out, gaps);
   out.note("");
   out.record({
     members: isJson ? members : undefined,
+    gaps: isJson ? gaps : undefined,
     validators: body.validators.length,
     ledger: body.secretDigest === undefined ? "PUBLIC: anyone can read every record" : "private",
     currencies: currencies.length > 0 || isJson ? currencies : "none",

@@ -13,11 +13,14 @@ import {
   encode,
   equalBytes,
   fromJson,
+  type Id,
   integer,
   isRegistrableKey,
   isRejection,
   type Json,
   list,
+  MILLISECOND,
+  MINUTE,
   Nanos,
   optional,
   portableHasher,
@@ -35,6 +38,7 @@ import {
 import {
   chainName,
   currencies,
+  findTradeGaps,
   type GenesisChannel,
   type GenesisCode,
   type GenesisParticipant,
@@ -43,12 +47,19 @@ import {
   genesisParticipant,
   genesisSchema,
   genesisValidator,
+  type InitialState,
   initialStateOf,
   type LedgerSecret,
   ledgerSecretDigest,
+  MemoryStore,
+  type Participant,
   parameterOf,
   parameterValueSchema,
+  participants,
+  readAll,
   SUPPORTED_VERSION,
+  type TradeGap,
+  viewOf,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import { newKey, signerOf } from "../keys/keys.ts";
@@ -118,6 +129,12 @@ export interface DraftPlan extends Pick<DraftBody, "name" | "time" | "parameters
   readonly secret?: LedgerSecret | undefined;
   /** H-1: makes the chain a channel. */
   readonly channel?: GenesisChannel | undefined;
+}
+
+interface GenesisSummary {
+  readonly chainId: string;
+  readonly accounts: readonly { readonly id: Id<"acct">; readonly record: Participant }[];
+  readonly tradeGaps: readonly TradeGap[];
 }
 
 interface RequiredSignature {
@@ -249,16 +266,36 @@ export class GenesisDraft {
 
   /** The chain id, or the reason why the draft is not yet a valid genesis. */
   get chainId(): Result<string, GenesisCode> {
+    const state = this.initialState();
+    return isRejection<GenesisCode>(state) ? state : state.chainId;
+  }
+
+  /** Reads the state with which the chain starts. Throws unless the draft is a valid genesis. */
+  inspect(): GenesisSummary {
+    const initial = this.initialState();
+    if (isRejection<GenesisCode>(initial)) throw invalid(`${initial}`);
+    const store = new MemoryStore();
+    store.write(initial.writes);
+    const accounts = [...readAll(store, participants)].map(([id, record]) => ({ id, record }));
+    const tradeGaps = findTradeGaps({
+      state: viewOf(store),
+      now: initial.time,
+      currencies: [...readAll(store, currencies)].map(([, record]) => record),
+      accounts: accounts.map((it) => it.id),
+    });
+    return { chainId: initial.chainId, accounts, tradeGaps };
+  }
+
+  private initialState(): Result<InitialState, GenesisCode> {
     const genesis = fromJson(genesisSchema, this.json);
     if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { detail: `${genesis}` });
-    const state = initialStateOf(CRYPTO, encode(genesisSchema, genesis));
-    return isRejection<GenesisCode>(state) ? state : state.chainId;
+    return initialStateOf(CRYPTO, encode(genesisSchema, genesis));
   }
 
   /** The required signatures, in the order in which the genesis file lists them under `proofs` (L-20). */
   private requiredSignatures(): readonly RequiredSignature[] {
-    const { name, participants, validators } = this.body;
-    const entries = participants.map((value) => {
+    const { name, validators } = this.body;
+    const entries = this.body.participants.map((value) => {
       const digest = genesisEntryDigest(CRYPTO, name, { kind: "participant", value });
       return { participant: value.key, recoveryKey: value.recoveryKey, digest };
     });
@@ -282,6 +319,11 @@ export class GenesisDraft {
 function upsert<T extends { readonly key: Uint8Array }>(all: readonly T[], entry: T): readonly T[] {
   const at = all.findIndex((it) => equalBytes(it.key, entry.key));
   return at < 0 ? [...all, entry] : all.with(at, entry);
+}
+
+/** V-3: one idle interval ago, so that the first block is due at once. Nothing can be proven before that block. */
+export function defaultGenesisTime(now = BigInt(Date.now()) * MILLISECOND): Nanos {
+  return Nanos.of(now - MINUTE);
 }
 
 /** Parses a parameter override for a genesis. `isFast` is `fastPeriods` (L-39). */

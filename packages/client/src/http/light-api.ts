@@ -110,7 +110,7 @@ function parseOrigin(url: string): string {
 
 export class LightApi {
   readonly url: string;
-  protected readonly timeoutMs: number;
+  readonly timeoutMs: number;
   private readonly fetch: Fetch;
 
   constructor(options: LightApiOptions) {

@@ -27,7 +27,10 @@ const STARTING_BALANCE = 30_000;
  * The manufacturing demo. It follows an order from design to delivery, then checks the payouts and
  * verifies one unit's digital thread. Returns that unit.
  */
-export async function runManufacturingDemo({ actors, apis, out }: Demo): Promise<Id<"unit">> {
+export async function runManufacturingDemo(
+  { actors, apis, out }: Demo,
+  onStep?: (description: string) => void,
+): Promise<Id<"unit">> {
   out.note(
     "",
     "== Manufacturing ==",
@@ -36,6 +39,7 @@ export async function runManufacturingDemo({ actors, apis, out }: Demo): Promise
   );
   const run = Date.now().toString(36);
   const step = async <T>(description: string, action: () => Promise<T>): Promise<T> => {
+    onStep?.(description);
     const start = performance.now();
     const result = await action();
     out.note(`${((performance.now() - start) / 1_000).toFixed(1).padStart(5)} s  ${description}`);

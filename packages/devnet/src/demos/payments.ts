@@ -5,18 +5,18 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { balancesResponse } from "@touchmark/api";
-import { type Api, ApiError, ClientError } from "@touchmark/client";
+import { type Api, ApiError } from "@touchmark/client";
 import { Amount, bytesToHex, Height, type Txid, toJson } from "@touchmark/core";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { CURRENCY, type Devnet, metricsUrl } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";
 import { fund } from "../faucet.ts";
+import { BUSY_HOST_TIMEOUT_MS } from "../node-api.ts";
 import { type Demo, formatCents, itemOf, mismatchError, type Row } from "./demo.ts";
 
 const PAYERS = ["alice", "bob", "carol", "dave"];
 const ROUNDS = 3;
 const MINTED = 100_000;
-const EXECUTION_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 50;
 const TIMESTAMP_POLLS_MAX = 40;
 
@@ -92,7 +92,7 @@ async function describePayment({ apis, actors }: Demo, { txid, node, label, ms }
 }
 
 async function waitForExecution(api: Api, txid: Txid, signal: AbortSignal) {
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(EXECUTION_TIMEOUT_MS)]);
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(BUSY_HOST_TIMEOUT_MS)]);
   let cause: unknown;
   let polls = 0;
   while (!deadline.aborted) {
@@ -102,8 +102,7 @@ async function waitForExecution(api: Api, txid: Txid, signal: AbortSignal) {
       const isExecuted = response.status !== "received";
       if (isExecuted && (response.timestamps.length > 0 || ++polls > TIMESTAMP_POLLS_MAX)) return response;
     } catch (error) {
-      const isUnknown = error instanceof ApiError && error.code === "TRANSACTION_NOT_FOUND";
-      if (!isUnknown && !(error instanceof ClientError && error.code === "NODE_TIMEOUT")) throw error;
+      if (!(error instanceof ApiError && error.code === "TRANSACTION_NOT_FOUND")) throw error;
       cause = error;
     }
     await sleep(POLL_INTERVAL_MS);

@@ -51,11 +51,13 @@ async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
   const { apis, trusted, crypto } = options;
   const key = await new TaskClient(options).signer();
   // If signing in fails, reads must fail too. Anonymous reads would silently skip the organisation's events.
-  const signedIn = apis.map(({ url }) => new Api({ url, credentials: { signer: key } }));
+  const signedIn = apis.map(
+    ({ url, timeoutMs }) => new Api({ url, timeoutMs, credentials: { signer: key } }),
+  );
   const clientWith = (more: Partial<TaskClientOptions>) =>
     new TaskClient({ ...options, apis: signedIn, key, signal, preview: false, ...more });
   const anonymous = new TaskClient({
-    apis: apis.map(({ url }) => new Api({ url })),
+    apis: apis.map(({ url, timeoutMs }) => new Api({ url, timeoutMs })),
     trusted,
     crypto,
     signal,

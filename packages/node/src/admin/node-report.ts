@@ -1,6 +1,7 @@
 /** N-531: what a running node tells `touchmark doctor` in addition to its overview. */
 import { validatorKey } from "@touchmark/consensus";
 import { boolean, integer, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
+import { TRADE_GAP_CODES, tradeGap } from "@touchmark/state";
 import { dialBackResult } from "../p2p/dial-back.ts";
 
 const [SETTINGS_MAX, PEERS_MAX, ADDRESSES_MAX, BANS_MAX] = [256, 512, 16, 4_096];
@@ -21,6 +22,7 @@ export const nodeReport = tuple({
   /** The certificate chain that the node loaded when it started. */
   certificate: optional(text(0, 1_048_576)),
   genesisTime: Nanos.schema,
+  tradeGaps: list(tradeGap, 0, TRADE_GAP_CODES.length),
   quorum: anyInteger,
   isConsensusRunning: boolean,
   /** Why the remote signer failed, if it has. */

@@ -271,7 +271,7 @@ export class TouchmarkNode {
     this.membership = resources.add(members);
     await this.startNetwork(protocol, members, listener);
     const apiKeys = new ApiKeyStore(paths.apiKeys);
-    const facts = { key, home, params, view: executor.reader.view, clock, clocks: this.clocks };
+    const facts = { key, home, params, reader: executor.reader, clock, clocks: this.clocks };
     const diagnostics = { ...facts, protocol, transport, peerManager, members };
     const api = resources.add(await this.startApi(diagnostics, apiKeys, replayHeight));
     this.api = api;

@@ -23,6 +23,7 @@ import { checkSecret } from "./secret-check.ts";
 import { checkSigner } from "./signer-check.ts";
 import { type Check, examine, type Sources, type Subject } from "./subject.ts";
 import { checkTls } from "./tls-check.ts";
+import { checkTrade } from "./trade-check.ts";
 
 const CHECKS: Readonly<Record<string, Check>> = {
   node: checkNode,
@@ -41,6 +42,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   files: checkFiles,
   backup: checkBackup,
   "recovery-key": checkRecoveryKey,
+  trade: checkTrade,
 };
 
 export type Result = Finding & { readonly check: string };

@@ -1,19 +1,9 @@
 /** Builds a channel's genesis from its founders' requests. `createChannel` then registers it. */
 
-import { GenesisDraft, genesisParameter, InputError } from "@touchmark/client";
+import { defaultGenesisTime, GenesisDraft, genesisParameter, InputError } from "@touchmark/client";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { formatParameter } from "@touchmark/client/text";
-import {
-  bytesToKey,
-  DAY,
-  Duration,
-  durationToText,
-  equalBytes,
-  type Id,
-  type Json,
-  MINUTE,
-  Nanos,
-} from "@touchmark/core";
+import { bytesToKey, DAY, Duration, durationToText, equalBytes, type Id, type Json } from "@touchmark/core";
 import {
   ANCHOR_TIMEOUT_MAX,
   arbiterRoster,
@@ -57,8 +47,7 @@ export async function planChannel(main: TaskClient, plan: ChannelPlan): Promise<
   const secret = newLedgerSecret();
   const draft = GenesisDraft.create({
     name,
-    // V-3: the first block is then due at once. Nothing can be proven before it.
-    time: Nanos.of(main.now() - MINUTE),
+    time: defaultGenesisTime(main.now()),
     secret,
     currencies: [],
     parameters: await parametersOf(main, plan),

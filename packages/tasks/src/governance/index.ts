@@ -4,10 +4,14 @@ export * from "./arbitration.ts";
 export * from "./network-file.ts";
 export {
   checkOperatorDetails,
+  type FounderRequest,
+  hasValidator,
   isJoining,
   networkNameOf,
   type OperatorRequest,
+  parseFounderRequest,
   parseOperatorRequest,
+  signFounderRequest,
   signOperatorRequest,
 } from "./operator-request.ts";
 export { listParameters, type ParameterRow, readParameter } from "./parameters.ts";

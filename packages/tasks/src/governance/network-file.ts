@@ -34,7 +34,14 @@ import {
   peerList,
   sealEnvelopes,
 } from "../records/node-access.ts";
-import { genesisEntriesOf, isJoining, type OperatorRequest } from "./operator-request.ts";
+import {
+  type FounderRequest,
+  hasValidator,
+  isJoining,
+  type OperatorRequest,
+  participantEntryOf,
+  validatorEntryOf,
+} from "./operator-request.ts";
 
 const FORMAT_VERSION = 1;
 const ADVICE = "Do not use this file. Tell the other members, and ask its author for a correct one.";
@@ -107,7 +114,7 @@ function firstDuplicate(values: readonly string[]): string | undefined {
   return values.find((it, at) => values.indexOf(it) < at);
 }
 
-function requireCompatible(requests: readonly OperatorRequest[], network: string): void {
+function requireCompatible(requests: readonly FounderRequest[], network: string): void {
   for (const it of requests)
     if (it.network !== network || isJoining(it))
       throw new InputError(
@@ -117,8 +124,10 @@ function requireCompatible(requests: readonly OperatorRequest[], network: string
       );
   const claims = requests.flatMap((it) => [
     `the name ${it.name.toLowerCase()}`,
-    `the address ${it.address}`,
-    ...[it.accountKey, it.recoveryKey, it.encryptionKey].map((key) => `the key ${bytesToHex(key)}`),
+    ...(hasValidator(it) ? [`the address ${it.address}`] : []),
+    ...[it.accountKey, ...(hasValidator(it) ? [it.recoveryKey, it.encryptionKey] : [])].map(
+      (key) => `the key ${bytesToHex(key)}`,
+    ),
     ...it.issues.map((code) => `the issuer of ${code}`),
     ...it.attests.map((code) => `the attestor of ${code}`),
   ]);
@@ -128,15 +137,15 @@ function requireCompatible(requests: readonly OperatorRequest[], network: string
 }
 
 /** The draft is incomplete if, for example, a currency has no issuer. */
-export function draftFromRequests(requests: readonly OperatorRequest[], plan: DraftPlan): GenesisDraft {
+export function draftFromRequests(requests: readonly FounderRequest[], plan: DraftPlan): GenesisDraft {
   requireCompatible(requests, plan.name);
   const draft = GenesisDraft.create(plan);
   for (const request of requests.toSorted((a, b) => compareBytes(a.accountKey, b.accountKey))) {
-    const { accountKey, validatorKey, encryptionKey, proofs } = request;
-    draft.putParticipant(genesisEntriesOf(request).participant, request);
-    draft.putValidator(validatorKey, accountKey, encryptionKey);
-    draft.putSignature(accountKey, proofs.account);
-    draft.putSignature(validatorKey, proofs.validator);
+    draft.putParticipant(participantEntryOf(request), request);
+    draft.putSignature(request.accountKey, request.proofs.account);
+    if (!hasValidator(request)) continue;
+    draft.putValidator(request.validatorKey, request.accountKey, request.encryptionKey);
+    draft.putSignature(request.validatorKey, request.proofs.validator);
   }
   return draft;
 }
@@ -145,13 +154,11 @@ function isSameSet(a: readonly string[], b: readonly string[]): boolean {
   return a.toSorted().join() === b.toSorted().join();
 }
 
-/** The founders can then account for every participant, peer and recipient by reading the list of validators. */
+/** The founders can then account for every participant, peer and recipient by reading the list of members. */
 function requireOnlyFounders({ genesis: { body }, peers, envelopes }: NetworkFile): void {
   const hex = (keys: readonly (Uint8Array | undefined)[]) => keys.map((it) => (it ? bytesToHex(it) : ""));
-  const { participants, validators, fund } = body;
-  const founders = hex([fund, ...validators.map((it) => it.participant)]);
-  if (!isSameSet(hex(participants.map((it) => it.key)), founders))
-    throw invalid("the genesis has a participant that operates no validator");
+  const { participants, validators } = body;
+  if (participants.some((it) => it.name === undefined)) throw invalid("a participant has no name");
   const names = participants.map((it) => nameKey({ hasher: portableHasher }, it.name ?? ""));
   if (firstDuplicate(hex(names)) !== undefined) throw invalid("two participants have the same name");
   if (!isSameSet(hex(peers.map((it) => it.key)), hex(validators.map((it) => it.key))))
@@ -161,13 +168,13 @@ function requireOnlyFounders({ genesis: { body }, peers, envelopes }: NetworkFil
     throw invalid("the ledger secret is not encrypted to exactly the validators of the genesis");
 }
 
-function requireOwnEntry({ genesis: { body }, peers }: NetworkFile, request: OperatorRequest): void {
-  const { participant, validator } = genesisEntriesOf(request);
-  const ownParticipant = encode(genesisParticipant, participant);
-  if (!body.participants.some((it) => equalBytes(encode(genesisParticipant, it), ownParticipant)))
-    throw invalid(`the genesis lacks the account key and details that ${request.name} requested`);
-  // Only the validator's key signs its entry, so anyone can name this organisation as the operator of another.
-  const ownValidator = encode(genesisValidator, validator);
+/** Only the validator's key signs its entry, so anyone can name this organisation as the operator of another. */
+function requireOwnValidator({ genesis: { body }, peers }: NetworkFile, request: FounderRequest): void {
+  if (!hasValidator(request)) {
+    if (!body.validators.some((it) => equalBytes(it.participant, request.accountKey))) return;
+    throw invalid(`the genesis has a validator in the name of ${request.name}, which requested none`);
+  }
+  const ownValidator = encode(genesisValidator, validatorEntryOf(request));
   if (!body.validators.some((it) => equalBytes(encode(genesisValidator, it), ownValidator)))
     throw invalid(`the genesis lacks the validator key of ${request.name}`);
   const addresses = peers.find((it) => equalBytes(it.key, request.validatorKey))?.addresses ?? [];
@@ -175,6 +182,14 @@ function requireOwnEntry({ genesis: { body }, peers }: NetworkFile, request: Ope
     throw invalid(
       `your address in the file is ${addresses.join(", ")}, but you requested ${request.address}`,
     );
+}
+
+function requireOwnEntry({ genesis: { body } }: NetworkFile, request: FounderRequest): void {
+  const ownParticipant = encode(genesisParticipant, participantEntryOf(request));
+  if (!body.participants.some((it) => equalBytes(encode(genesisParticipant, it), ownParticipant)))
+    throw invalid(`the genesis lacks the account key and details that ${request.name} requested`);
+  if (equalBytes(body.fund, request.accountKey))
+    throw invalid("the genesis uses your account as the community fund");
   for (const [office, requested] of [
     ["issuer", request.issues],
     ["attestor", request.attests],
@@ -192,7 +207,7 @@ function requireOwnEntry({ genesis: { body }, peers }: NetworkFile, request: Ope
  * N-512: throws unless the file answers this request. A member can verify only its own entry. Comparing the
  * fingerprint extends every member's check to all the others.
  */
-export function checkNetworkFile(file: NetworkFile, request: OperatorRequest): void {
+export function checkNetworkFile(file: NetworkFile, request: FounderRequest): void {
   const network = isJoining(request) ? file.chainId : file.genesis.body.name;
   if (network !== request.network)
     throw new InputError(
@@ -203,6 +218,7 @@ export function checkNetworkFile(file: NetworkFile, request: OperatorRequest): v
   if (isJoining(request)) return;
   requireOnlyFounders(file);
   requireOwnEntry(file, request);
+  requireOwnValidator(file, request);
 }
 
 /** Undefined on a public chain. `keys` is called only if there is a secret to decrypt. */

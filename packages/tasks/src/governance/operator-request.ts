@@ -1,4 +1,4 @@
-/** N-510: an organisation's request to operate a validator of a main chain. It holds no secret. */
+/** N-510: an organisation's request to found a main chain, or to operate one of its validators. It holds no secret. */
 
 import { InputError } from "@touchmark/client";
 import {
@@ -37,13 +37,14 @@ const KEY_BYTES = 32;
 const ROLES_MAX = 16;
 const CURRENCIES_MAX = 64;
 const CHAIN_ID = /^(.+)-[0-9a-f]{16}$/;
+const ADVICE = "Ask the organisation for its request file.";
 const HASHING = { hasher: portableHasher };
 
 const publicKey = binary(KEY_BYTES);
 const signature = binary(SIGNATURE_BYTES);
 const currencyCodes = list(currencies.key, 0, CURRENCIES_MAX);
 
-const requestFields = {
+const founderFields = {
   /** The name of a new network, or the chain id of a running one. */
   network: text(3, 64),
   name: text(1, 64),
@@ -52,6 +53,22 @@ const requestFields = {
   roles: list(roleSchema, 0, ROLES_MAX),
   issues: currencyCodes,
   attests: currencyCodes,
+} as const;
+const founderBody = tuple({ ...founderFields, accountKey: publicKey });
+type FounderTerms = ValueOf<typeof founderBody>;
+
+/** The request of a founder that operates no validator. */
+const founderFile = tuple({
+  version: integer(FORMAT_VERSION, FORMAT_VERSION),
+  request: founderBody,
+  proofs: tuple({ account: signature }),
+  signatures: tuple({ account: signature }),
+});
+/** Every `OperatorRequest` is also one of these. */
+export type FounderRequest = FounderTerms & Pick<ValueOf<typeof founderFile>, "proofs">;
+
+const requestFields = {
+  ...founderFields,
   address: peerAddress,
   accountKey: publicKey,
   validatorKey: publicKey,
@@ -72,6 +89,10 @@ const requestFile = tuple({
 });
 export type OperatorRequest = OperatorTerms & Pick<ValueOf<typeof requestFile>, "proofs">;
 
+export function hasValidator(request: FounderRequest): request is OperatorRequest {
+  return "validatorKey" in request;
+}
+
 export function isJoining({ network }: Pick<OperatorTerms, "network">): boolean {
   return CHAIN_ID.test(network);
 }
@@ -80,11 +101,13 @@ export function networkNameOf({ network }: Pick<OperatorTerms, "network">): stri
   return CHAIN_ID.exec(network)?.[1] ?? network;
 }
 
-export function genesisEntriesOf(request: OperatorTerms) {
-  const { accountKey: key, name, country, roles, validatorKey, encryptionKey } = request;
-  const legalDigest = legalDigestOf(country, request.legalId);
-  const participant: GenesisParticipant = { key, recoveryKey: undefined, legalDigest, name, country, roles };
-  return { participant, validator: { key: validatorKey, participant: key, encryptionKey } };
+export function participantEntryOf(request: FounderTerms): GenesisParticipant {
+  const { accountKey: key, name, country, roles, legalId } = request;
+  return { key, recoveryKey: undefined, legalDigest: legalDigestOf(country, legalId), name, country, roles };
+}
+
+export function validatorEntryOf({ validatorKey, accountKey, encryptionKey }: OperatorTerms) {
+  return { key: validatorKey, participant: accountKey, encryptionKey };
 }
 
 function newOperatorOf({ accountKey: key, name, country, legalId, validatorKey }: OperatorTerms) {
@@ -104,26 +127,48 @@ function digestsOf(request: OperatorTerms) {
     const digest = newOperatorDigest(chain, newOperatorOf(request));
     return { whole, account: digest, validator: digest };
   }
-  const { participant, validator } = genesisEntriesOf(request);
   return {
     whole,
-    account: genesisEntryDigest(HASHING, network, { kind: "participant", value: participant }),
-    validator: genesisEntryDigest(HASHING, network, { kind: "validator", value: validator }),
+    account: participantDigestOf(request),
+    validator: genesisEntryDigest(HASHING, network, { kind: "validator", value: validatorEntryOf(request) }),
   };
 }
 
+function participantDigestOf(request: FounderTerms) {
+  return genesisEntryDigest(HASHING, request.network, {
+    kind: "participant",
+    value: participantEntryOf(request),
+  });
+}
+
+function founderDigestOf(request: FounderTerms) {
+  return chainDigest(
+    { ...HASHING, chainId: request.network },
+    "founder-request",
+    encode(founderBody, request),
+  );
+}
+
+type FounderDetails = Omit<FounderTerms, "accountKey">;
 export type OperatorDetails = Omit<OperatorTerms, `${string}Key`>;
 
 /** Returns the details in their stored form. Call it before any key is created. */
-export function checkOperatorDetails(input: OperatorDetails): OperatorDetails {
+export function checkOperatorDetails<T extends FounderDetails & { readonly address?: string | undefined }>(
+  input: T,
+): T {
   if (isRejection(fromJson(chainName, networkNameOf(input))))
     throw new InputError(
       `invalid network ${JSON.stringify(input.network)}`,
       "Name a new network with 3 to 32 lowercase letters, digits and hyphens, or a running one with its chain id.",
     );
   for (const field of ["legalId", "roles", "issues", "attests", "address"] as const)
-    if (isRejection(fromJson<unknown>(requestFields[field], input[field])))
+    if (input[field] !== undefined && isRejection(fromJson<unknown>(requestFields[field], input[field])))
       throw new InputError(`invalid ${field} ${JSON.stringify(input[field])}`, "Check the value.");
+  if (isJoining(input) && input.address === undefined)
+    throw new InputError(
+      "a request to join a running network needs a validator",
+      "To take part without one, apply to one of its registrars.",
+    );
   if (isJoining(input) && input.roles.length + input.issues.length + input.attests.length > 0)
     throw new InputError(
       "a request to join a running network cannot ask for roles or currencies",
@@ -162,23 +207,51 @@ export function signOperatorRequest(details: OperatorDetails, keys: OperatorKeys
   });
 }
 
+/** Returns the contents of the request file of a founder that operates no validator. */
+export function signFounderRequest(details: FounderDetails, account: Signer): Json {
+  const request = { ...details, accountKey: account.publicKey };
+  return toJson(founderFile, {
+    version: FORMAT_VERSION,
+    request,
+    proofs: { account: account.sign(participantDigestOf(request)) },
+    signatures: { account: account.sign(founderDigestOf(request)) },
+  });
+}
+
+type Signed = readonly [key: Uint8Array, message: Uint8Array, signature: Uint8Array];
+
+function requireSigned(source: string, signed: readonly Signed[]): void {
+  for (const [key, message, proof] of signed)
+    if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
+      throw new InputError(`${source} was changed after it was signed`, ADVICE, "POSSESSION_UNPROVEN");
+}
+
+/** Like `parseOperatorRequest`, but also accepts a founder that operates no validator. */
+export function parseFounderRequest(json: unknown, source: string): FounderRequest {
+  const file = fromJson(founderFile, json);
+  if (isRejection(file)) return parseOperatorRequest(json, source);
+  const { request, proofs, signatures } = file;
+  requireSigned(source, [
+    [request.accountKey, founderDigestOf(request), signatures.account],
+    [request.accountKey, participantDigestOf(request), proofs.account],
+  ]);
+  checkOperatorDetails(request);
+  return { ...request, proofs };
+}
+
 /** Parses a request, and verifies its signatures. `source` names the file in errors. */
 export function parseOperatorRequest(json: unknown, source: string): OperatorRequest {
-  const advice = "Ask the organisation for its request file.";
   const file = fromJson(requestFile, json);
-  if (isRejection(file)) throw new InputError(`${source} is not an operator's request (${file})`, advice);
+  if (isRejection(file)) throw new InputError(`${source} is not an operator's request (${file})`, ADVICE);
   const { request, proofs, signatures } = file;
   const digests = digestsOf(request);
-  const signed = [
+  requireSigned(source, [
     [request.accountKey, digests.whole, signatures.account],
     [request.validatorKey, digests.whole, signatures.validator],
     [request.recoveryKey, digests.whole, signatures.recovery],
     [request.accountKey, digests.account, proofs.account],
     [request.validatorKey, digests.validator, proofs.validator],
-  ] as const;
-  for (const [key, message, proof] of signed)
-    if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
-      throw new InputError(`${source} was changed after it was signed`, advice, "POSSESSION_UNPROVEN");
+  ]);
   checkOperatorDetails(request);
   return { ...request, proofs };
 }

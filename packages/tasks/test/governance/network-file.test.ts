@@ -2,6 +2,7 @@ import { GenesisDraft } from "@touchmark/client";
 import { newEncryptionKeyPair } from "@touchmark/client/files";
 import { newKey, newLedgerSecret, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, type Json, Nanos } from "@touchmark/core";
+import type { Role } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
   checkNetworkFile,
@@ -12,10 +13,12 @@ import {
 } from "../../src/governance/network-file.ts";
 import {
   checkOperatorDetails,
-  genesisEntriesOf,
   type OperatorDetails,
   type OperatorRequest,
+  parseFounderRequest,
   parseOperatorRequest,
+  participantEntryOf,
+  signFounderRequest,
   signOperatorRequest,
 } from "../../src/governance/operator-request.ts";
 
@@ -161,7 +164,7 @@ test("N-512 a founder refuses a file that changes its address or office, or repl
 
 test("N-512 a founder refuses a file in which someone else's validator runs in its name", async () => {
   const draft = draftFromRequests([acme.request, bolt.request], PLAN);
-  draft.putParticipant(genesisEntriesOf(cast.request).participant);
+  draft.putParticipant(participantEntryOf(cast.request));
   draft.putSignature(cast.request.accountKey, cast.request.proofs.account);
   draft.putValidator(mallory.request.validatorKey, cast.request.accountKey, mallory.request.encryptionKey);
   draft.sign(mallory.validator);
@@ -169,18 +172,70 @@ test("N-512 a founder refuses a file in which someone else's validator runs in i
   expect(() => checkNetworkFile(file, cast.request)).toThrow("lacks the validator key");
 });
 
-test("N-512 every founder refuses an extra peer, recipient or participant", async () => {
+test("N-512 every founder refuses an extra peer or recipient, and a participant without a name", async () => {
   const draft = GenesisDraft.parse(honest.genesisJson);
-  draft.putParticipant({ ...genesisEntriesOf(mallory.request).participant, roles: ["registrar"] });
+  draft.putParticipant({ ...participantEntryOf(mallory.request), name: undefined });
   draft.sign(mallory.account);
   const all = [...FOUNDERS, mallory.request];
   const cases = [
     [await sealNetworkFile({ ...CONTENTS, peers: peersOf(all) }, FOUNDERS), "peers are not exactly"],
     [await sealNetworkFile(CONTENTS, all), "not encrypted to exactly"],
-    [await combine(FOUNDERS, draft.json), "operates no validator"],
+    [await combine(FOUNDERS, draft.json), "has no name"],
   ] as const;
   for (const [file, message] of cases)
     for (const request of FOUNDERS) expect(() => checkNetworkFile(file, request)).toThrow(message);
+});
+
+function withoutValidator(name: string, roles: readonly Role[], legalId = name) {
+  const details = { network: "mint", name, country: "DE", legalId, roles, issues: [], attests: [] };
+  const json = signFounderRequest(details, newSigner());
+  return { json, request: parseFounderRequest(json, name) };
+}
+
+test("N-512 a founder without a validator refuses a validator in its name, and being the fund", async () => {
+  const { json, request } = withoutValidator("fair", []);
+  expect(() => parseFounderRequest(edited(json, '"issues":[]', '"issues":["EUR"]'), "fair")).toThrow(
+    "changed after",
+  );
+  const draft = draftFromRequests([...FOUNDERS, request], PLAN);
+  const file = await combine(FOUNDERS, draft.json);
+  for (const it of [...FOUNDERS, request]) checkNetworkFile(file, it);
+  const asFund = edited(
+    file.json,
+    `"fund":"${bytesToHex(file.genesis.body.fund)}`,
+    `"fund":"${bytesToHex(request.accountKey)}`,
+  );
+  expect(() => checkNetworkFile(parseNetworkFile(asFund), request)).toThrow("community fund");
+  draft.putValidator(mallory.request.validatorKey, request.accountKey, mallory.request.encryptionKey);
+  draft.sign(mallory.validator);
+  const forged = await combine([...FOUNDERS, mallory.request], draft.json);
+  expect(() => checkNetworkFile(forged, request)).toThrow("requested none");
+});
+
+const arbiter = withoutValidator("arbiter", ["arbiter"]);
+const offices = withoutValidator("offices", ["registrar", "sealIssuer", "arbiter"]);
+const maker = withoutValidator("maker", ["maker", "arbiter"]);
+
+test.for([
+  [
+    "one arbiter and no other office",
+    [arbiter],
+    ["ARBITER_MISSING", "REGISTRAR_MISSING", "SEAL_ISSUER_MISSING"],
+  ],
+  [
+    "two arbiters of one legal entity",
+    [offices, withoutValidator("twin", ["arbiter"], "offices")],
+    ["ARBITER_MISSING"],
+  ],
+  ["a maker among two arbiters", [offices, maker], ["ARBITER_MISSING"]],
+  ["a maker among three arbiters", [offices, maker, arbiter], []],
+  ["two independent arbiters", [offices, arbiter], []],
+] as const)("N-516 the required gaps of a genesis with %s", ([, others, expected]) => {
+  const { tradeGaps } = draftFromRequests([...FOUNDERS, ...others.map((it) => it.request)], PLAN).inspect();
+  expect(tradeGaps.filter((it) => it.isRequired).map((it) => it.code)).toEqual([
+    "ATTESTATION_MISSING",
+    ...expected,
+  ]);
 });
 
 test("N-512 a secret that does not match the genesis is refused", async () => {
