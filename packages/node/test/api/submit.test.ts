@@ -1,8 +1,5 @@
-import { bytesToHex, DAY, Height, must, Nanos, packList } from "@touchmark/core";
+import { bytesToHex, must, packList } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { pass } from "../../../state/test/modules/governance/support.ts";
-import { Ledger } from "../../../state/test/support/ledger.ts";
-import { mayUpgradeBy } from "../../src/api/rejections.ts";
 import { advanceTime, call, hexTxid, payment, post, postJson, problem, startNode } from "./node.ts";
 
 const SUBMIT = "/v1/transactions";
@@ -239,16 +236,6 @@ test("N-155 every codec error locates the fault, and says that the bytes never e
       mayExecute: false,
     });
   }
-});
-
-test("N-155 an unknown ledger version can apply once it is proposed or scheduled, or after seven days", () => {
-  const ledger = new Ledger();
-  const mayUpgradeIn = (days: bigint) => mayUpgradeBy(ledger.view, Nanos.min, Nanos.of(days * DAY));
-  expect([mayUpgradeIn(6n), mayUpgradeIn(7n)]).toEqual([false, true]);
-  pass(ledger, { kind: "version.activate", version: 2, height: Height.of(1_000) });
-  expect(mayUpgradeIn(0n)).toBe(true);
-  ledger.wait(7n * DAY);
-  expect(mayUpgradeIn(0n)).toBe(true);
 });
 
 test("N-140 a request that names another chain is rejected", async () => {

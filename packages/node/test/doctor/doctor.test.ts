@@ -299,7 +299,7 @@ test("the peers check does not ask a restored node to connect to the key that it
   expect([await codesWith("Acme"), await codesWith("Echo")]).toEqual([["ok"], ["PEER_DISCONNECTED"]]);
 });
 
-test("a node whose peers have new keys is told about the recovery, and not that the validators are down", async () => {
+test("if all peers have new keys, the advice names a recovery and not stopped validators", async () => {
   const { overview, report, ...rest } = must(nodeWith([], { time: Nanos.of(600n * SECOND) }).node, "a node");
   const absentPeers = toValidatorKeys([signerOf(1).publicKey]).map((key) => ({
     key,
