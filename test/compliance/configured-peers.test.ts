@@ -3,8 +3,8 @@ import type { SetChange } from "@touchmark/consensus";
 import { Epoch, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { CHAIN, changeOf, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
-import { ConfiguredPeers } from "../../packages/node/src/membership/configured-peers.ts";
 import { temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
+import { ConfiguredPeers } from "../../packages/node/test/membership/support.ts";
 
 const [OLD, NEW] = [validatorsOf(1, 2, 3, 4), validatorsOf(5, 6, 7, 8)];
 const HANDOVER = { epoch: 0, height: 10, by: OLD, next: NEW };

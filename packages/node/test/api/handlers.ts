@@ -11,6 +11,7 @@ import { attachLevel } from "../../src/storage/open-level.ts";
 import type { TestNode } from "./node.ts";
 
 export { ANONYMOUS, type Caller } from "../../src/access/caller.ts";
+export { mayUpgradeBy } from "../../src/api/rejections.ts";
 
 export type Query = Readonly<Record<string, string>>;
 type Json = Readonly<Record<string, unknown>>;

@@ -1,0 +1,1 @@
+export { ConfiguredPeers } from "../../src/membership/configured-peers.ts";
