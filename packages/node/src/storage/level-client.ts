@@ -15,6 +15,27 @@ import {
 
 /** A call that takes longer than this is treated as a disk failure. */
 const CALL_TIMEOUT_MS = 60_000;
+/** How long a thread waits for another database after its own has closed. A new thread costs 0.1 s of CPU time. */
+const IDLE_THREAD_MS = 2_000;
+
+const idleThreads = new Map<Worker, NodeJS.Timeout>();
+
+function takeThread(): Worker {
+  const [idle] = idleThreads.keys();
+  if (idle === undefined) return startWorker(new URL("./level-worker.ts", import.meta.url), "database", {});
+  clearTimeout(idleThreads.get(idle));
+  idleThreads.delete(idle);
+  idle.ref();
+  return idle;
+}
+
+function releaseThread(worker: Worker): void {
+  const stop = () => {
+    idleThreads.delete(worker);
+    void worker.terminate();
+  };
+  idleThreads.set(worker, setTimeout(stop, IDLE_THREAD_MS).unref());
+}
 
 /**
  * A synchronous client for LevelDB's asynchronous API. A worker thread makes each call while this thread
@@ -35,7 +56,8 @@ export class BlockingLevelClient {
     const data: LevelThreadData = { ...options, port, signal: this.signal };
     this.path = options.path;
     this.port = port1;
-    this.worker = startWorker(new URL("./level-worker.ts", import.meta.url), "database", data, [port]);
+    this.worker = takeThread();
+    this.worker.postMessage(data, [port]);
   }
 
   static async start(options: LevelClientOptions): Promise<BlockingLevelClient> {
@@ -45,7 +67,8 @@ export class BlockingLevelClient {
       const [opened]: LevelReply[] = await once(worker, "message");
       if (opened?.kind === "failed") throw toStoreError(path, opened.error, opened.codes);
     } catch (error) {
-      await client.terminate();
+      await worker.terminate();
+      client.port.close();
       throw toStoreError(path, error);
     }
     // The worker need not keep the process alive, because exiting without `close` loses no data.
@@ -94,17 +117,14 @@ export class BlockingLevelClient {
     throw this.failure;
   }
 
-  /** Terminates the thread even after a failure. */
+  /** Call this once. A thread that has failed is terminated instead of reused. */
   async close(): Promise<void> {
     try {
       if (this.failure === undefined) this.call({ kind: "close" });
     } finally {
-      await this.terminate();
+      this.port.close();
+      if (this.failure === undefined) releaseThread(this.worker);
+      else await this.worker.terminate();
     }
-  }
-
-  private async terminate(): Promise<void> {
-    await this.worker.terminate();
-    this.port.close();
   }
 }

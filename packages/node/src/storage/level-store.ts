@@ -68,6 +68,15 @@ export function firstKeyOf(number: number): Uint8Array {
   return Uint8Array.of(number >> 8, number & 255);
 }
 
+/** A database that cannot be read is not empty. The read that needs the data reports the failure. */
+async function isEmptyDatabase(db: Database, path: string): Promise<boolean> {
+  try {
+    return (await new LevelReader(db, path).range({ limit: 1 })).length === 0;
+  } catch {
+    return false;
+  }
+}
+
 /**
  * L-1: the state store on LevelDB. Point reads run on this thread. Writes and iteration run on a worker
  * thread while this one blocks.
@@ -84,8 +93,15 @@ export class LevelStore implements SnapshotStore {
   private readonly writeBehind: boolean;
   private isOpen = true;
   private writes = 0;
+  /** Listing every keyspace of a new store would otherwise take hundreds of requests to the database thread. */
+  private readonly wasEmpty: boolean;
 
-  private constructor(options: LevelStoreOptions, db: Database, client: BlockingLevelClient) {
+  private constructor(
+    options: LevelStoreOptions,
+    db: Database,
+    client: BlockingLevelClient,
+    wasEmpty: boolean,
+  ) {
     const { path, cacheEntries = false, writeBehind = false } = options;
     this.cache = cacheEntries ? new EntryCache(ENTRY_CACHE_BYTES) : undefined;
     this.writeBehind = writeBehind;
@@ -94,6 +110,7 @@ export class LevelStore implements SnapshotStore {
     // N-401: too slow for execution. A wrong read there gives a state root that no quorum signs.
     this.reader = new LevelReader(db, path, { checksTables: false });
     this.client = client;
+    this.wasEmpty = wasEmpty;
   }
 
   static async open(options: LevelStoreOptions): Promise<LevelStore> {
@@ -104,8 +121,9 @@ export class LevelStore implements SnapshotStore {
     let db: Database | undefined;
     try {
       db = await openLevel({ path, format: FORMAT, cacheBytes });
+      const wasEmpty = await isEmptyDatabase(db, path);
       const client = await BlockingLevelClient.start({ path, sync, scrubs });
-      return new LevelStore({ ...options, path }, db, client);
+      return new LevelStore({ ...options, path }, db, client, wasEmpty);
     } catch (error) {
       await db?.close();
       openPaths.delete(path);
@@ -126,7 +144,9 @@ export class LevelStore implements SnapshotStore {
 
   /** Reads lazily, so the store must not be written during the iteration. */
   *entries(number: number, from: Uint8Array = firstKeyOf(number)): Iterable<StoredEntry> {
+    this.checkUsable();
     const { writes } = this;
+    if (this.wasEmpty && writes === 0) return;
     for (const entry of this.list(number, from)) {
       assert(this.writes === writes, "the store must not be written during an iteration");
       yield entry;

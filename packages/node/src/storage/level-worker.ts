@@ -1,5 +1,5 @@
 /** Entry point of the database thread. Only `BlockingLevelClient` starts it. */
-import { parentPort, workerData } from "node:worker_threads";
+import { parentPort } from "node:worker_threads";
 import { assert, concatBytes, equalBytes } from "@touchmark/core";
 import type { Write } from "@touchmark/state";
 import { syncPath } from "../runtime/durable-file.ts";
@@ -139,6 +139,7 @@ async function handle(
       await previous?.page?.catch(() => undefined);
       await scrubber?.close();
       await db.close();
+      pinned.clear();
       return { kind: "done" };
   }
 }
@@ -168,6 +169,9 @@ async function serve({ path, sync, scrubs, port, signal }: LevelThreadData): Pro
   });
 }
 
-const data: LevelThreadData = workerData;
-const opened = await serve(data).then((): LevelReply => ({ kind: "done" }), failureOf);
-parentPort?.postMessage(opened);
+// The next database arrives only after the previous one has closed.
+parentPort?.on("message", (data: LevelThreadData) => {
+  void serve(data)
+    .then((): LevelReply => ({ kind: "done" }), failureOf)
+    .then((opened) => parentPort?.postMessage(opened));
+});

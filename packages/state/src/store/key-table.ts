@@ -9,8 +9,8 @@ import { assert, copyBytes, encodeTo, type Schema, Writer } from "@touchmark/cor
  * Senders choose keys, so the hash (HalfSipHash-1-3 mixing) is seeded with a secret to prevent hash flooding.
  * The secret does not affect results.
  */
-const INITIAL_BUCKETS = 64;
-const INITIAL_WORDS = 1_024;
+const INITIAL_BUCKETS = 8;
+const INITIAL_WORDS = 64;
 const BYTES_PER_WORD = 4;
 /** Each key is stored as a row of 32-bit words. The first two hold its index and its length in bytes. */
 const HEADER_WORDS = 2;
