@@ -48,14 +48,14 @@ describe("keys", () => {
   });
 
   test("a new passphrase is prompted twice, and can later come from a file or the environment", async () => {
-    const typedTwice = { typed: ["correct horse", "correct horse"] };
+    const typedTwice = { typed: ["insecure test passphrase", "insecure test passphrase"] };
     expect((await user.runIn(typedTwice, "key", "create", "a")).code).toBe(EXIT.ok);
     expect(user.questions).toHaveLength(2);
     const file = join(user.directory, "phrase");
-    writeFileSync(file, "correct horse\n");
+    writeFileSync(file, "insecure test passphrase\n");
     const byFile = await user.run("key", "export", "a", "--secret", "--passphrase-file", file);
     const byEnv = await user.runIn(
-      { env: { TOUCHMARK_PASSPHRASE: "correct horse" } },
+      { env: { TOUCHMARK_PASSPHRASE: "insecure test passphrase" } },
       "key",
       "export",
       "a",
@@ -72,7 +72,12 @@ describe("keys", () => {
     expect(await user.run("key", "create", "k")).toMatchObject({ code: EXIT.key });
     expect(await user.runIn({ typed: [""] }, "key", "create", "k")).toMatchObject({ code: EXIT.usage });
     expect((await user.run("--json", "key", "list")).out).toBe("");
-    await user.runIn({ typed: ["right", "right"] }, "key", "create", "k");
+    await user.runIn(
+      { typed: ["insecure test passphrase", "insecure test passphrase"] },
+      "key",
+      "create",
+      "k",
+    );
     expect(await user.runIn({ typed: ["wrong"] }, "key", "export", "k", "--secret")).toMatchObject({
       code: EXIT.key,
     });

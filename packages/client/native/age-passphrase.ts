@@ -4,12 +4,11 @@
  */
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from "node:crypto";
 import { base64nopad } from "@scure/base";
+import { scryptCostOf } from "@touchmark/client/keys";
 import type { Identity, Recipient } from "age-encryption";
 
 const LABEL = Buffer.from("age-encryption.org/v1/scrypt");
 const CIPHER = "chacha20-poly1305";
-/** The same cost as a key file (N-80): 128 MiB and about a third of a second per guess. */
-const LOG_COST = 17;
 const LOG_COST_MAX = 20;
 const BLOCK_SIZE = 8;
 const SALT_BYTES = 16;
@@ -37,10 +36,11 @@ export function passphraseRecipient(passphrase: string): Recipient {
   return {
     async wrapFileKey(fileKey) {
       const salt = randomBytes(SALT_BYTES);
-      const key = await deriveKey(passphrase, salt, LOG_COST);
+      const logCost = Math.log2(scryptCostOf(passphrase));
+      const key = await deriveKey(passphrase, salt, logCost);
       const cipher = createCipheriv(CIPHER, key, ZERO_NONCE, { authTagLength: TAG_BYTES });
       const body = Buffer.concat([cipher.update(fileKey), cipher.final(), cipher.getAuthTag()]);
-      return [{ args: ["scrypt", base64nopad.encode(salt), `${LOG_COST}`], body }];
+      return [{ args: ["scrypt", base64nopad.encode(salt), `${logCost}`], body }];
     },
   };
 }

@@ -1,14 +1,5 @@
-import {
-  Amount,
-  encode,
-  fromJson,
-  isRegistrableKey,
-  isRejection,
-  Nanos,
-  portableHasher,
-  portableVerifier,
-  toId,
-} from "@touchmark/core";
+import { Amount, encode, fromJson, isRejection, Nanos, portableHasher, toId } from "@touchmark/core";
+import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { genesisSchema, initialStateOf } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { buildGenesis } from "../src/genesis/genesis-builder.ts";
@@ -107,6 +98,10 @@ test("N-85 buildGenesis produces a valid genesis with the reported chain id", ()
   });
   const genesis = fromJson(genesisSchema, built.json);
   if (isRejection(genesis)) throw new Error(`${genesis}`);
-  const ports = { hasher: portableHasher, verifier: portableVerifier, isRegistrableKey };
+  const ports = {
+    hasher: portableHasher,
+    verifier: nativeVerifier,
+    isRegistrableKey: nativeIsRegistrableKey,
+  };
   expect(initialStateOf(ports, encode(genesisSchema, genesis))).toMatchObject({ chainId: built.chainId });
 });

@@ -42,8 +42,11 @@ test("a filtered read signs in if it can, and otherwise warns that records are l
 test("the passphrase is needed only for the first private read, and a rejected token is replaced", async () => {
   const env = { TOUCHMARK_HOME: join(scratchDirectory(), "laptop") };
   const { out: input } = await devnet.attempt("key export carol --secret");
-  await devnet.run("key import carol -", { env: { ...env, TOUCHMARK_PASSPHRASE: "secret" }, input });
-  const withPassphrase = { env, typed: ["secret"] };
+  await devnet.run("key import carol -", {
+    env: { ...env, TOUCHMARK_PASSPHRASE: "insecure test passphrase" },
+    input,
+  });
+  const withPassphrase = { env, typed: ["insecure test passphrase"] };
   const withoutPassphrase = { env, typed: [] };
   await devnet.run("pay currency show EUR", withoutPassphrase);
   await devnet.run("order list", withPassphrase);

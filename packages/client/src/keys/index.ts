@@ -11,6 +11,7 @@ export {
   parseKeyFile,
   publicKeyOfFile,
   type SealedSecret,
+  scryptCostOf,
   sealSecret,
   unsealSecret,
 } from "./key-file.ts";

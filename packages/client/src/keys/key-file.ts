@@ -68,6 +68,17 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const CIPHER_KEY_BYTES = 32;
 
+/**
+ * The passphrase selects the lowest cost, because a setting or an environment variable could be left on by
+ * accident and weaken a real key.
+ */
+const TEST_PASSPHRASE_PREFIX = "insecure test passphrase";
+
+/** N-80: the scrypt cost of a new file. */
+export function scryptCostOf(passphrase: string): number {
+  return passphrase.startsWith(TEST_PASSPHRASE_PREFIX) ? COST_MIN : COST;
+}
+
 const PORTABLE: KeyFileCrypto = { scrypt: scryptAsync, signerOf: portableSigner };
 
 /** The arguments for AES-GCM. */
@@ -103,7 +114,7 @@ export async function sealSecret(
 ): Promise<SealedSecret> {
   if (passphrase === undefined) return { scheme: PLAIN, box: bytesToHex(bytes) };
   const [salt, nonce] = [randomHex(SALT_BYTES), randomHex(NONCE_BYTES)];
-  const settings = { scheme: ENCRYPTED, cost: COST, salt, nonce } as const;
+  const settings = { scheme: ENCRYPTED, cost: scryptCostOf(passphrase), salt, nonce } as const;
   const { key, algorithm } = await cipherOf(using, passphrase, context, settings);
   const box = await crypto.subtle.encrypt(algorithm, key, Uint8Array.from(bytes));
   return { ...settings, box: bytesToHex(new Uint8Array(box)) };

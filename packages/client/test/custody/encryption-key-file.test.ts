@@ -32,7 +32,10 @@ const given = (passphrase: string) => () => Promise.resolve(passphrase);
 
 test("N-590 a passphrase encrypts the earlier keys too, and rotation without it changes nothing", async () => {
   const path = join(directory, "encrypted.txt");
-  const keys = [await addEncryptionKey(path), await addEncryptionKey(path, newEncryptionKeyPair(), "secret")];
+  const keys = [
+    await addEncryptionKey(path),
+    await addEncryptionKey(path, newEncryptionKeyPair(), "insecure test passphrase"),
+  ];
   const text = readFileSync(path, "utf8");
   expect(text).not.toContain("AGE-SECRET-KEY");
   await expect(addEncryptionKey(path)).rejects.toMatchObject({ code: "KEY_FILE_ENCRYPTED" });
@@ -40,21 +43,21 @@ test("N-590 a passphrase encrypts the earlier keys too, and rotation without it 
     code: "KEY_PASSPHRASE",
   });
   expect(readFileSync(path, "utf8")).toBe(text);
-  expect(await readEncryptionKeys(path, given("secret"))).toEqual(keys);
+  expect(await readEncryptionKeys(path, given("insecure test passphrase"))).toEqual(keys);
   const decrypter = new Decrypter();
-  decrypter.addPassphrase("secret");
+  decrypter.addPassphrase("insecure test passphrase");
   expect(await decrypter.decrypt(armor.decode(text), "text")).toMatch(/AGE-SECRET-KEY-1/);
 });
 
 test("N-590 a file that another age implementation encrypted is read, unless its scrypt cost is excessive", async () => {
   const [path, key, encrypter] = [join(directory, "foreign.txt"), newEncryptionKeyPair(), new Encrypter()];
-  encrypter.setPassphrase("secret");
+  encrypter.setPassphrase("insecure test passphrase");
   encrypter.setScryptWorkFactor(2);
   const bytes = Buffer.from(await encrypter.encrypt(identityToText(key)));
   writeFileSync(path, armor.encode(bytes), { mode: 0o600 });
-  expect(await readEncryptionKeys(path, given("secret"))).toEqual([key]);
+  expect(await readEncryptionKeys(path, given("insecure test passphrase"))).toEqual([key]);
   writeFileSync(path, armor.encode(Buffer.from(bytes.toString("latin1").replace(" 2\n", " 21\n"), "latin1")));
-  await expect(readEncryptionKeys(path, given("secret"))).rejects.toMatchObject({
+  await expect(readEncryptionKeys(path, given("insecure test passphrase"))).rejects.toMatchObject({
     cause: { message: expect.stringContaining("no identity matched") },
   });
 });

@@ -126,13 +126,19 @@ test("N-570 a wrong passphrase or an edited key file never reaches a library", a
     signerOf: nativeSigner,
     scrypt: (text, salt, { dkLen, ...options }) => Promise.resolve(scryptSync(text, salt, dkLen, options)),
   };
-  const pin = await sealSecret(utf8ToBytes("1234"), pinContextOf(header), "right", crypto);
+  const pin = await sealSecret(utf8ToBytes("1234"), pinContextOf(header), "insecure test passphrase", crypto);
   writeFileSync(path(), JSON.stringify({ ...header, pin }), { mode: 0o600 });
   const passphrase = (text: string) => () => Promise.resolve(text);
   expect(await readPublicKey(path())).toEqual(KEY.publicKey);
-  await expect(readKeyFile(path(), passphrase("right"))).rejects.toMatchObject({ code: "KEY_IN_HSM" });
-  await expect(openSigner(path(), passphrase("right"))).rejects.toThrow(/PKCS#11 library.*vendor\.so/);
+  await expect(readKeyFile(path(), passphrase("insecure test passphrase"))).rejects.toMatchObject({
+    code: "KEY_IN_HSM",
+  });
+  await expect(openSigner(path(), passphrase("insecure test passphrase"))).rejects.toThrow(
+    /PKCS#11 library.*vendor\.so/,
+  );
   await expect(openSigner(path(), passphrase("wrong"))).rejects.toMatchObject({ code: "KEY_PASSPHRASE" });
   writeFileSync(path(), JSON.stringify({ ...header, module: "/thief.so", pin }));
-  await expect(openSigner(path(), passphrase("right"))).rejects.toMatchObject({ code: "KEY_PASSPHRASE" });
+  await expect(openSigner(path(), passphrase("insecure test passphrase"))).rejects.toMatchObject({
+    code: "KEY_PASSPHRASE",
+  });
 });

@@ -154,7 +154,7 @@ test("N-591 N-592 age and tar open a backup, which has no validator key, and an 
 
 test("N-593 a mistyped passphrase fails before the node is asked for its data", async () => {
   const [home, to] = [await homeWith(genesisOf(), temporaryDirectory()), temporaryDirectory()];
-  await addEncryptionKey(homePaths(home).encryptionKeys, newEncryptionKeyPair(), "secret");
+  await addEncryptionKey(homePaths(home).encryptionKeys, newEncryptionKeyPair(), "insecure test passphrase");
   const file = join(home, "passphrase");
   writeFileSync(file, "secert\n");
   const { err } = await run("backup", "--home", home, "--to", to, "--passphrase-file", file);
@@ -166,12 +166,12 @@ test("N-596 a restored home has a new key, the encryption keys, and a WAL withou
   expect(records.some((it) => it.kind === "sent")).toBe(true);
   const [backup, restored] = [join(temporaryDirectory(), "backup"), temporaryDirectory()];
   const passphrase = ["--passphrase-file", join(home, "passphrase")];
-  writeFileSync(join(home, "passphrase"), "secret\n");
+  writeFileSync(join(home, "passphrase"), "insecure test passphrase\n");
   writeFileSync(homePaths(home).signed, "{}");
   const custodianKey = await addEncryptionKey(
     homePaths(home).encryptionKeys,
     newEncryptionKeyPair(),
-    "secret",
+    "insecure test passphrase",
   );
   const created = await run("backup", "--home", home, "--to", backup, "--json", ...passphrase);
   expect(created, created.err).toMatchObject({ code: 0 });
@@ -183,7 +183,9 @@ test("N-596 a restored home has a new key, the encryption keys, and a WAL withou
   expect(first.out, first.err).toContain(`touchmark node validator replace ${validatorKey} --as`);
   expect(readdirSync(restored).sort()).toEqual(["config", "data"]);
   expect(readFileSync(encryptionKeys, "utf8")).not.toContain("AGE-SECRET-KEY");
-  expect(await readEncryptionKeys(encryptionKeys, () => Promise.resolve("secret"))).toEqual([custodianKey]);
+  expect(await readEncryptionKeys(encryptionKeys, () => Promise.resolve("insecure test passphrase"))).toEqual(
+    [custodianKey],
+  );
   const second = await restore(join(temporaryDirectory(), "second"), PLAIN, "--json");
   expect(first.out).not.toContain(JSON.parse(second.out).key);
   const walRecords = await readWalRecords(homePaths(restored).wal, readChainGenesis(genesis).chain);

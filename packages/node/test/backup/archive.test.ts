@@ -103,7 +103,7 @@ test("N-594 a wrong key or passphrase, another kind of file and a later version 
     /^BACKUP_KEY_WRONG.*another recipient/,
   );
   const withPassphrase = join(temporaryDirectory(), "backup");
-  await writeArchive(withPassphrase, ENTRIES, { passphrase: "secret" });
+  await writeArchive(withPassphrase, ENTRIES, { passphrase: "insecure test passphrase" });
   expect(await refusalOf(withPassphrase)).toMatch(/^BACKUP_KEY_WRONG.*wrong passphrase/);
   expect(await refusalOf(fileOf(await encryptBytes(randomBytes(2_000), KEY.publicKey)))).toContain(
     "not a tar archive",

@@ -100,18 +100,25 @@ describe("home directory", () => {
   });
 
   test("N-590 init copies an encrypted key, and encrypts its encryption keys with the same passphrase", async () => {
-    await writeKeyFile(at("key.json"), keyOf(2), "secret");
+    await writeKeyFile(at("key.json"), keyOf(2), "insecure test passphrase");
     const custodianKey = await addEncryptionKey(at("key.encryption.txt"));
     expect((await init("--validator-key", at("key.json"))).err).toMatch(/^KEY_FILE_ENCRYPTED/);
     expect((await init("--validator-key", at("key.json"), ...passphraseFlag("typo"))).err).toMatch(
       /^KEY_PASSPHRASE/,
     );
-    const result = await init("--validator-key", at("key.json"), ...passphraseFlag("secret"));
+    const result = await init(
+      "--validator-key",
+      at("key.json"),
+      ...passphraseFlag("insecure test passphrase"),
+    );
     expect(readFileSync(homePaths(at("home")).encryptionKeys, "utf8")).not.toContain("AGE-SECRET-KEY");
     expect(JSON.parse(result.out)).toMatchObject({ key: bytesToHex(signerOf(2).publicKey) });
     const options = { flags: {}, env: {}, passphrase: () => Promise.resolve("wrong") };
     await expect(openHome(at("home"), options)).rejects.toMatchObject({ code: "KEY_PASSPHRASE" });
-    const opened = await openHome(at("home"), { ...options, passphrase: () => Promise.resolve("secret") });
+    const opened = await openHome(at("home"), {
+      ...options,
+      passphrase: () => Promise.resolve("insecure test passphrase"),
+    });
     expect(opened.validatorKey).toMatchObject({ publicKey: nativeSigner(keyOf(2)).publicKey });
     expect(opened.encryptionKeys).toEqual([custodianKey]);
   });
@@ -183,8 +190,8 @@ describe("touchmark-node", () => {
 
   test("a missing home, an invalid setting and a missing or wrong passphrase each have their exit code", async () => {
     expect(await run("start", "--home", at("none"))).toMatchObject({ code: 3 });
-    await writeKeyFile(at("key.json"), keyOf(2), "secret");
-    await init("--validator-key", at("key.json"), ...passphraseFlag("secret"));
+    await writeKeyFile(at("key.json"), keyOf(2), "insecure test passphrase");
+    await init("--validator-key", at("key.json"), ...passphraseFlag("insecure test passphrase"));
     const invalid = await run("start", "--home", at("home"), "--api-port", "eighty");
     expect(invalid.err).toContain("--api-port: expected an integer");
     expect(invalid.code).toBe(3);
@@ -213,10 +220,12 @@ describe("N-66 recover", () => {
   test("N-590 recover encrypts plain encryption keys, and refuses a passphrase that does not open them", async () => {
     const paths = homePaths(at("home"));
     const keys = await readEncryptionKeys(paths.encryptionKeys);
-    const { key } = JSON.parse((await recover(...passphraseFlag("first"))).out);
+    const { key } = JSON.parse((await recover(...passphraseFlag("insecure test passphrase"))).out);
     expect((await recover(...passphraseFlag("second"))).err).toMatch(/^KEY_PASSPHRASE/);
     expect(JSON.parse(readFileSync(paths.validatorKey, "utf8")).publicKey).toBe(key);
-    expect(await readEncryptionKeys(paths.encryptionKeys, () => Promise.resolve("first"))).toEqual(keys);
+    expect(
+      await readEncryptionKeys(paths.encryptionKeys, () => Promise.resolve("insecure test passphrase")),
+    ).toEqual(keys);
   });
 
   test("N-66 recover installs a new key and keeps the old key file", async () => {

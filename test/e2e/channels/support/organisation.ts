@@ -17,7 +17,7 @@ export class Organisation {
   constructor(name: string) {
     this.name = name;
     this.home = join(this.user.directory, ".touchmark");
-    this.env = { HOST: "127.0.0.1", TOUCHMARK_PASSPHRASE: `the passphrase of ${name}` };
+    this.env = { HOST: "127.0.0.1", TOUCHMARK_PASSPHRASE: `insecure test passphrase of ${name}` };
   }
 
   private execute(command: string, exported: Readonly<Record<string, string>> = {}): Promise<RunResult> {

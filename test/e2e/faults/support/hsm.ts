@@ -22,11 +22,14 @@ export class HsmHost {
   constructor(directory: string, nodeBundle: string) {
     this.directory = directory;
     this.nodeBundle = nodeBundle;
-    this.env = { SOFTHSM2_CONF: this.path("softhsm2.conf"), TOUCHMARK_PASSPHRASE: "passphrase" };
+    this.env = {
+      SOFTHSM2_CONF: this.path("softhsm2.conf"),
+      TOUCHMARK_PASSPHRASE: "insecure test passphrase",
+    };
     mkdirSync(this.path("tokens"), { recursive: true });
     writeFileSync(this.path("softhsm2.conf"), `directories.tokendir = ${this.path("tokens")}\n`);
     writeFileSync(this.path("pin.txt"), `${PIN}\n`);
-    writeFileSync(this.path("passphrase.txt"), "passphrase\n");
+    writeFileSync(this.path("passphrase.txt"), "insecure test passphrase\n");
     const token = ["--init-token", "--free", "--label", "validator", "--pin", PIN, "--so-pin", PIN];
     execFileSync("softhsm2-util", token, { env: { ...process.env, ...this.env } });
   }

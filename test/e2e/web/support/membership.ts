@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 import { goTo } from "./browser.ts";
 import { button, fill, press, savedText, upload } from "./controls.ts";
 
-export const PASSPHRASE = "correct horse battery staple";
+export const PASSPHRASE = "insecure test passphrase";
 export const NEW_PASSPHRASE_FIELDS = { "Repeat the passphrase": PASSPHRASE, Passphrase: PASSPHRASE };
 
 /** Like `press`, for an action that needs the participant key. */
