@@ -8,7 +8,7 @@ import {
   type SnapshotStore,
 } from "@touchmark/state";
 import { expect } from "vitest";
-import { CHAIN, type History, Ledger, makeHistory } from "./history.ts";
+import { CHAIN, createLedger, type History, type Ledger, makeHistory, openLedger } from "./history.ts";
 import { importAll, SnapshotCopier } from "./storage/snapshots.ts";
 import { openLevelStore, temporaryDirectory } from "./temporary.ts";
 
@@ -88,7 +88,7 @@ async function runFromGenesis(
   cacheSize: number,
   middle: number,
 ): Promise<SnapshotCopier> {
-  let ledger = Ledger.create(await stores.open(), cacheSize);
+  let ledger = createLedger(await stores.open(), cacheSize);
   let copy: SnapshotCopier | undefined;
   const restarts = new Set([middle - 1, middle + ((blocks.length - middle) >> 1)]);
   for (const [i, block] of blocks.entries()) {
@@ -96,7 +96,7 @@ async function runFromGenesis(
     copy?.step();
     if (block.height === middle) copy = new SnapshotCopier(ledger, await stores.other());
     if (!restarts.has(i + 1) || copy?.isCopying === true) continue;
-    ledger = Ledger.open(await stores.reopen(), cacheSize);
+    ledger = openLedger(await stores.reopen(), cacheSize);
     expect(ledger.root, `root after reopening at block ${block.height}`).toBe(roots[i]);
   }
   return must(copy, "a snapshot");
@@ -110,7 +110,7 @@ async function runFromSnapshot(
 ): Promise<void> {
   const store = await stores.open();
   importAll(CHAIN, store, snapshot);
-  const ledger = Ledger.open(await stores.reopen(), cacheSize);
+  const ledger = openLedger(await stores.reopen(), cacheSize);
   expect(ledger.engine.height).toBe(snapshot.head.height);
   for (const block of blocks.slice(snapshot.head.height)) expectRoot(ledger, block, roots);
 }

@@ -1,13 +1,11 @@
 /** Compares previews with the engine's results for the transactions of random walks. */
 
-import { Duration, Height, isRejection, must, Nanos, SECOND, toTxid } from "@touchmark/core";
+import { Duration, isRejection, must, Nanos, SECOND } from "@touchmark/core";
 import {
   allows,
   decodeStored,
   decodeTransaction,
-  Engine,
   envelopeSchema,
-  initialStateOf,
   KEYSPACE_DEFINITIONS,
   keyOf,
   MemoryStore,
@@ -17,19 +15,17 @@ import {
   registry,
   resolveReader,
   type Transaction,
-  TreeCommitment,
   viewOf,
 } from "@touchmark/state";
 import { previewByReading, type ReadEntries } from "@touchmark/tasks";
 import { describe, expect, test } from "vitest";
 import { recordWalk } from "../../packages/state/test/replay/record-walk.ts";
-import { SECRET } from "../../packages/state/test/support/genesis.ts";
-import { digestOf } from "../../packages/state/test/support/parties.ts";
-import { PORTS } from "../../packages/state/test/walk/ledger.ts";
+import { replayOf } from "../../packages/state/test/replay/recording.ts";
+import { PORTS } from "../../packages/state/test/support/ledger.ts";
 import { sampleSize } from "../support/sample-size.ts";
 
 const SEEDS = Array.from({ length: sampleSize({ quick: 1, full: 14 }) }, (_, i) => i + 1);
-const OPS = 1_200;
+const OPS = sampleSize({ quick: 600, full: 1_200 });
 const VALID_FOR = Duration.of(30n * SECOND);
 /** A preview does not check the envelope, quotas or budgets. */
 const UNCHECKED_CODES =
@@ -49,35 +45,28 @@ const OLDER_BY_BLOCKS = 20;
 
 /** Yields each transaction that no timer, no new epoch and no successful transaction precedes in its block. */
 function* casesOf(seed: number): Iterable<Case> {
-  const { genesis, blocks } = recordWalk(seed, OPS);
-  const initial = initialStateOf(PORTS, genesis);
-  if (isRejection(initial)) throw new Error(`${initial}`);
-  const { chainId } = initial;
-  const chain = { ...PORTS, chainId, secret: SECRET };
-  const [store, olderStore, commitment] = [new MemoryStore(), new MemoryStore(), new TreeCommitment(chain)];
-  const history = [initial.writes];
-  for (const it of [store, olderStore]) it.write(initial.writes);
-  commitment.update(initial.writes);
-  const engine = new Engine({ registry, chain, reader: store, commitment, recentList: () => undefined });
+  const { ledger, genesisWrites, blocks } = replayOf({ ...recordWalk(seed, OPS), blockTimersMax: undefined });
+  const {
+    store,
+    chain: { chainId },
+  } = ledger;
+  const olderStore = new MemoryStore();
+  olderStore.write(genesisWrites);
+  const history = [genesisWrites];
   const envelope = envelopeSchema(registry);
   for (const [index, block] of blocks.entries()) {
-    const height = Height.of(index + 1);
-    const transactions = block.transactions.map((it) => ({
-      ...it,
-      txid: toTxid(PORTS.hasher.sha256(it.body)),
-    }));
-    const blockHash = digestOf(`block ${height}`);
-    const { receipts, writes } = engine.applyBlock({ ...block, height, blockHash, transactions });
+    const applied = ledger.engine.applyBlock(block);
+    const { receipts, writes } = applied;
     for (const [at, receipt] of block.epoch === blocks[index - 1]?.epoch ? receipts.entries() : []) {
       if (receipt.kind === "timer") break;
-      const { body, time } = must(transactions[at], "a transaction");
+      const { body, time } = must(block.transactions[at], "a transaction");
       const transaction = decodeTransaction(envelope, PORTS.hasher, body);
       if (isRejection(transaction)) throw new Error(`${transaction}`);
       if (!UNCHECKED_CODES.test(receipt.refusal?.code ?? ""))
         yield { chainId, transaction, receipt, time, store, olderStore };
       if (receipt.refusal === undefined) break;
     }
-    store.write(writes);
+    ledger.state.write(applied);
     history.push(writes.map(({ key, value }) => ({ key: key.slice(), value: value?.slice() })));
     olderStore.write(history.at(-OLDER_BY_BLOCKS) ?? []);
   }

@@ -41,8 +41,6 @@ import {
   type AppliedBlock,
   balances,
   type CertificateVerifier,
-  type Chain,
-  Engine,
   envelopeSchema,
   genesisSchema,
   type InitialState,
@@ -58,12 +56,12 @@ import {
   type Registry,
   readAll,
   registry,
-  StateStore,
   viewOf,
   votersOf,
   ZERO_SECRET,
 } from "@touchmark/state";
 import { certify, type TestValidator } from "../../packages/client/test/light/signed-chain.ts";
+import { MerkleLedger } from "../../packages/state/test/support/merkle-ledger.ts";
 
 export const NATIVE_CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
 
@@ -138,21 +136,17 @@ interface FinalBlock extends Pick<AppliedBlock, "stateRoot" | "validators"> {
 /** Longer than the time for which a joining validator's lane must run (E-2). */
 const JOINING_WAIT = 6n * MINUTE;
 
-export class MemoryChain implements LightSource, ProvableState {
+export class MemoryChain extends MerkleLedger implements LightSource, ProvableState {
   readonly url: string;
   readonly genesis: Json;
   readonly start: InitialState;
-  readonly chain: Chain;
   readonly clock: TestClock;
-  readonly store = new MemoryStore();
   readonly view = viewOf(this.store);
   /** Every validator set change so far, oldest first. */
   readonly changes: SetChange[] = [];
   /** How far this chain's consensus time is ahead of the clock. Consensus time never goes back. */
   skew = 0n;
   private readonly options: MemoryChainOptions;
-  private readonly state: StateStore;
-  private readonly engine: Engine;
   private readonly envelope: ReturnType<typeof envelopeSchema>;
   private last: AppliedBlock;
   private readonly finalBlocks: FinalBlock[] = [];
@@ -165,27 +159,21 @@ export class MemoryChain implements LightSource, ProvableState {
     if (isRejection(start)) throw new Error(`invalid genesis: ${start}`);
     const { secret = ZERO_SECRET, certificates = certificateVerifier(NATIVE_CRYPTO) } = options;
     const modules = options.registry ?? registry;
+    const chain = { ...ports, chainId: start.chainId, secret, certificates };
+    super({ chain, store: new MemoryStore(), writes: start.writes, registry: modules });
     this.options = options;
     this.genesis = options.genesis;
     this.clock = options.clock;
     this.start = start;
     this.url = `memory://${start.name}`;
-    this.chain = { ...ports, chainId: start.chainId, secret, certificates };
-    this.state = StateStore.create(this.chain, this.store, start.writes);
-    const { store: reader, commitment, recentList } = this.state;
-    this.engine = new Engine({ registry: modules, chain: this.chain, reader, commitment, recentList });
     this.envelope = envelopeSchema(modules);
     this.lastTime = start.time;
     // The genesis state has no certificate.
-    this.last = this.apply([]);
+    this.last = this.applyNext([]);
   }
 
   get chainId(): string {
     return this.chain.chainId;
-  }
-
-  get height(): Height {
-    return this.engine.height;
   }
 
   /** The epoch of the next block. */
@@ -372,25 +360,24 @@ export class MemoryChain implements LightSource, ProvableState {
 
   /** A block after which the validator set changes ends its epoch. */
   private commit(bodies: readonly Uint8Array[], sent?: Sent): AppliedBlock {
-    this.last = this.apply(bodies);
+    this.last = this.applyNext(bodies);
     if (this.last.nextValidators !== undefined)
       this.changes.push({ finality: this.certificate, validators: this.validators.map((it) => it.key) });
     this.options.onBlock?.(this, this.last, sent);
     return this.last;
   }
 
-  private apply(bodies: readonly Uint8Array[]): AppliedBlock {
+  private applyNext(bodies: readonly Uint8Array[]): AppliedBlock {
     const [height, time] = [Height.of(this.height + 1), this.now];
     const transactions = bodies.map((body) => ({ txid: toTxid(nativeHasher.sha256(body)), time, body }));
     const blockHash = nativeHasher.sha256(utf8ToBytes(`${this.chainId} ${height} ${time}`));
-    const block = this.engine.applyBlock({
+    const block = this.apply({
       height,
       epoch: this.epoch,
       blockHash,
       timersUntil: time,
       transactions,
     });
-    this.state.write(block);
     this.lastTime = time;
     const { stateRoot, validators, nextValidators: next } = block;
     this.finalBlocks.push({ epoch: this.epoch, stateRoot, validators, next });

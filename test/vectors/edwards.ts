@@ -30,7 +30,7 @@ export function power(base: bigint, exponent: bigint, modulus: bigint): bigint {
 
 /** The modular inverse. The modulus must be prime. */
 export function inverse(value: bigint, prime: bigint): bigint {
-  return power(value, prime - 2n, prime);
+  return value === 1n ? 1n : power(value, prime - 2n, prime);
 }
 
 export function bytesToLittle(bytes: Uint8Array): bigint {

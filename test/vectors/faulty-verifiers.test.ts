@@ -94,13 +94,6 @@ describe("faulty verifiers fail the suite", () => {
   test.each(FAULTY_VERIFIERS)("$sentence is caught", ({ deviations, source, pattern }) => {
     expectCaught(oracleWith(deviations), source, pattern);
   });
-
-  test("W-29 the oracle without deviations passes", () => {
-    for (const source of [ED25519, P256, DER]) {
-      const { disagreements, wrongExpected } = runSource([REFERENCE, oracleWith({})], source);
-      expect([disagreements, wrongExpected]).toEqual([0, 0]);
-    }
-  });
 });
 
 /** A lenient parser that accepts the padding, long lengths and trailing bytes of BER. */

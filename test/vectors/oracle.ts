@@ -21,7 +21,7 @@ export interface Deviations {
 
 const { TORSION } = edwards;
 
-/** Remembers a result that no deviation changes. The suite verifies each item many times, and bigints are slow. */
+/** Remembers a result. The suite verifies each item many times, and bigints are slow. */
 function oncePerItem<T>(): (item: SignedItem, compute: () => T) => T {
   const results = new WeakMap<SignedItem, T>();
   return (item, compute) => {
@@ -32,6 +32,7 @@ function oncePerItem<T>(): (item: SignedItem, compute: () => T) => T {
 }
 
 const ed25519Point = oncePerItem<edwards.EdwardsPoint>();
+const decodedPoints = oncePerItem<readonly (edwards.EdwardsPoint | undefined)[]>();
 const p256Point = oncePerItem<weierstrass.WeierstrassPoint>();
 
 function sha512(...parts: readonly Uint8Array[]): Uint8Array {
@@ -78,8 +79,7 @@ function verifyEd25519(item: SignedItem, deviations: Deviations): boolean {
   const { publicKey, message, signature } = item;
   if (publicKey.length !== 32 || signature.length !== 64) return false;
   const encodedR = signature.subarray(0, 32);
-  const key = edwards.decode(publicKey);
-  const r = edwards.decode(encodedR);
+  const [key, r] = decodedPoints(item, () => [edwards.decode(publicKey), edwards.decode(encodedR)]);
   const s = edwards.bytesToLittle(signature.subarray(32));
   if (key === undefined || r === undefined || !checkKey(key, publicKey, deviations)) return false;
   if (s >= edwards.ORDER && deviations.reducesS !== true) return false;
@@ -124,9 +124,10 @@ function verifyP256(item: SignedItem, deviations: Deviations): boolean {
 }
 
 export function createOracle(deviations: Deviations = {}): SignatureVerifier {
+  const result = oncePerItem<boolean>();
   const verify = (item: SignedItem): boolean => {
     if (deviations.throwsOnLength === true && item.signature.length !== 64) throw new Error("bad length");
-    return item.algorithm === "ed25519" ? verifyEd25519(item, deviations) : verifyP256(item, deviations);
+    return result(item, () => (item.algorithm === "ed25519" ? verifyEd25519 : verifyP256)(item, deviations));
   };
   return { verify, verifyBatch: (items) => Uint8Array.from(items, (item) => Number(verify(item))) };
 }

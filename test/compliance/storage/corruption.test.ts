@@ -4,22 +4,24 @@ import { bytesToHex, must, Prng } from "@touchmark/core";
 import { NodeError, openState } from "@touchmark/node";
 import { MemoryStore } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { CHAIN, Ledger, makeHistory } from "../history.ts";
+import { sampleSize } from "../../support/sample-size.ts";
+import { CHAIN, createLedger, makeHistory } from "../history.ts";
 import { openLevelStore, temporaryDirectory } from "../temporary.ts";
 import { beginImport, importNext, SnapshotCopier, unwrap } from "./snapshots.ts";
+
+const history = makeHistory(4, 120);
 
 /**
  * Writes a history to a store, closes it and appends each root to `roots`. LevelDB keeps the data in its log
  * file until the store is opened again, and in a table file after that.
  */
 async function writeStore(roots: string[]): Promise<string> {
-  const history = makeHistory(4, 120);
   const path = join(temporaryDirectory(), "chain");
   const store = await openLevelStore({ path });
-  const ledger = Ledger.create(store, 100);
+  const ledger = createLedger(store, 100);
   for (const block of history.blocks) ledger.apply(block);
   await store.close();
-  roots.push(Ledger.create(new MemoryStore(), 100).root, ...history.roots);
+  roots.push(createLedger(new MemoryStore(), 100).root, ...history.roots);
   return path;
 }
 
@@ -73,7 +75,7 @@ test.each([".log", ".ldb"])(
     if (extension === ".ldb") await tryOpen(path);
     const prng = new Prng(8);
     let refused = 0;
-    for (let i = 0; i < 10; i++) {
+    for (let i = 0; i < sampleSize({ quick: 4, full: 10 }); i++) {
       const copy = join(temporaryDirectory(), "damaged");
       cpSync(path, copy, { recursive: true });
       damage(copy, extension, (size) => prng.below(size), prng.between(1, 255));
@@ -90,7 +92,7 @@ test.each([".log", ".ldb"])(
 test("L-23 an empty store and an unfinished import are rejected with distinct codes", async () => {
   const path = join(temporaryDirectory(), "chain");
   expect(await tryOpen(path)).toMatchObject({ code: "STORE_EMPTY", at: path });
-  const ledger = Ledger.create(new MemoryStore(), 100);
+  const ledger = createLedger(new MemoryStore(), 100);
   const { snapshot } = new SnapshotCopier(ledger, new MemoryStore());
   const store = await openLevelStore({ path });
   unwrap(importNext(beginImport(CHAIN, store, snapshot), snapshot));

@@ -1,7 +1,7 @@
 import { bytesToHex } from "@touchmark/core";
 import { MemoryStore, type SnapshotStore, type Write } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { CHAIN, type History, Ledger } from "../history.ts";
+import { CHAIN, type History, openLedger } from "../history.ts";
 import { beginImport, importNext, nameOfNext, shortHistory, unwrap } from "./snapshots.ts";
 
 const { history, snapshot } = shortHistory();
@@ -38,7 +38,7 @@ function expectChainContinues(
   store: SnapshotStore,
   { blocks, roots }: Pick<History, "blocks" | "roots">,
 ): void {
-  const ledger = Ledger.open(store, 100);
+  const ledger = openLedger(store, 100);
   for (const block of blocks.slice(snapshot.head.height))
     expect(bytesToHex(ledger.apply(block).stateRoot)).toBe(roots[block.height - 1]);
 }

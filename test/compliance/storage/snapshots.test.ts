@@ -12,7 +12,7 @@ import {
   ZERO_SECRET,
 } from "@touchmark/state";
 import { beforeAll, describe, expect, test } from "vitest";
-import { CHAIN, type History, Ledger, makeHistory } from "../history.ts";
+import { CHAIN, createLedger, type History, makeHistory, openLedger } from "../history.ts";
 import {
   beginImport,
   importAll,
@@ -40,14 +40,14 @@ describe("T-12 snapshots", () => {
 
   beforeAll(() => {
     history = makeHistory(5, LENGTH, SHORT_STEP);
-    const ledger = Ledger.create(new MemoryStore(), CACHE_SIZE);
+    const ledger = createLedger(new MemoryStore(), CACHE_SIZE);
     for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
     source = new SnapshotCopier(ledger, new MemoryStore());
     expect(source.chunks.length).toBeGreaterThan(5);
   });
 
   function expectChainContinues(store: SnapshotStore): void {
-    const ledger = Ledger.open(store, CACHE_SIZE);
+    const ledger = openLedger(store, CACHE_SIZE);
     const { blocks, roots } = history;
     expect(ledger.root).toBe(roots[MIDDLE - 1]);
     for (const block of blocks.slice(MIDDLE))
@@ -55,7 +55,7 @@ describe("T-12 snapshots", () => {
   }
 
   test("T-11 a copy reflects the height at which it started, although blocks execute during the copy", () => {
-    const ledger = Ledger.create(new MemoryStore(), CACHE_SIZE);
+    const ledger = createLedger(new MemoryStore(), CACHE_SIZE);
     const { blocks, roots } = history;
     for (const block of blocks.slice(0, MIDDLE)) ledger.apply(block);
     const copy = new SnapshotCopier(ledger, new MemoryStore());
@@ -68,7 +68,7 @@ describe("T-12 snapshots", () => {
   });
 
   test("T-11 an incomplete copy cannot be opened as a snapshot", () => {
-    const ledger = Ledger.create(new MemoryStore(), CACHE_SIZE);
+    const ledger = createLedger(new MemoryStore(), CACHE_SIZE);
     for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
     const into = new MemoryStore();
     const copy = new SnapshotCopier(ledger, into);
@@ -106,7 +106,7 @@ describe("T-12 snapshots", () => {
   });
 
   test("T-12 valid chunks of different sizes from two sources can be mixed", () => {
-    const ledger = Ledger.create(new MemoryStore(), CACHE_SIZE);
+    const ledger = createLedger(new MemoryStore(), CACHE_SIZE);
     for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
     const smaller = { limits: { leaves: 5, bytes: 3_000 }, entriesPerStep: 16 };
     const other = new SnapshotCopier(ledger, new MemoryStore(), smaller).snapshot;

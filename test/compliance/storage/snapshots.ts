@@ -8,7 +8,7 @@ import {
   type SnapshotStore,
   type Store,
 } from "@touchmark/state";
-import { CHAIN, type History, Ledger, makeHistory } from "../history.ts";
+import { CHAIN, createLedger, type History, makeHistory } from "../history.ts";
 
 /** Short block intervals keep many blocks inside the replay window (L-4). */
 export const SHORT_STEP = Nanos.of(SECOND);
@@ -80,7 +80,7 @@ export function importAll(chain: Chain, store: Store, from: Snapshot): void {
 /** A short, deterministic history and a snapshot at its midpoint. */
 export function shortHistory(): { readonly history: History; readonly snapshot: Snapshot } {
   const history = makeHistory(6, 16, SHORT_STEP);
-  const ledger = Ledger.create(new MemoryStore(), 100);
+  const ledger = createLedger(new MemoryStore(), 100);
   for (const block of history.blocks.slice(0, 8)) ledger.apply(block);
   return { history, snapshot: new SnapshotCopier(ledger, new MemoryStore()).snapshot };
 }

@@ -2,10 +2,11 @@ import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { join } from "node:path";
-import { describeTransaction, readTransaction } from "@touchmark/client";
+import { readTransaction } from "@touchmark/client";
 import { keyFromSeed, signerOf } from "@touchmark/client/keys";
-import { bytesToHex, idToText, isRejection, toId } from "@touchmark/core";
-import { SUPPORTED_VERSION } from "@touchmark/state";
+import { bytesToHex, idToText, isRejection, toId, toJson } from "@touchmark/core";
+import { nativeHasher } from "@touchmark/core/native";
+import { decodeTransaction, envelopeSchema, registry, SUPPORTED_VERSION } from "@touchmark/state";
 
 const ZERO = "00".repeat(32);
 const HORIZON = "1800000000000000000";
@@ -43,6 +44,7 @@ function linesOf(options: StubOptions): readonly string[] {
   return existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1) : [];
 }
 
+const envelope = envelopeSchema(registry);
 const entries = new Map<string, Entry>();
 
 function entryOf(hex: string): Entry {
@@ -53,9 +55,9 @@ function entryOf(hex: string): Entry {
 
 function readEntry(hex: string): Entry {
   const bytes = Uint8Array.from(Buffer.from(hex, "hex"));
-  const [described, read] = [describeTransaction(bytes), readTransaction(bytes)];
-  if (isRejection(described) || isRejection(read)) throw new Error("invalid transaction in the stub ledger");
-  const { sender, ops } = described.body as object as Entry;
+  const read = decodeTransaction(envelope, nativeHasher, bytes);
+  if (isRejection(read)) throw new Error("invalid transaction in the stub ledger");
+  const { sender, ops } = toJson(envelope, read) as object as Entry;
   return { txid: bytesToHex(read.txid), sender, ops };
 }
 

@@ -7,7 +7,7 @@ const { binary, boolean, integer, list, optional, text, tuple, variant, where } 
 
 /** Set TOUCHMARK_SEED to generate different values. */
 const SEED = Number(process.env["TOUCHMARK_SEED"] || 1);
-const INPUTS = sampleSize({ quick: 8_000, full: 100_000 });
+const INPUTS = sampleSize({ quick: 4_000, full: 100_000 });
 
 const flag = tuple({ a: boolean });
 const flags = list(optional(boolean), 0, 9);

@@ -1,5 +1,6 @@
 import { isRejection, must, Prng, packList } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { FrameReader } from "../../src/p2p/frames.ts";
 import { FrameChunker, SendQueue } from "../../src/p2p/send-queue.ts";
 import type { StreamName } from "../../src/p2p/transport.ts";
@@ -17,7 +18,7 @@ function takeAll(reader: FrameReader, lengthMax: number): readonly Uint8Array[] 
 
 test("N-50 frames are reassembled however the byte stream is split", () => {
   const prng = new Prng(51);
-  for (let round = 0; round < 120; round++) {
+  for (let round = 0; round < sampleSize({ quick: 30, full: 120 }); round++) {
     const longest = prng.pick([1, 5, 300, 20_000]);
     const sent = Array.from({ length: prng.between(1, 40) }, () => prng.bytes(prng.between(1, longest)));
     const bytes = packList(sent);

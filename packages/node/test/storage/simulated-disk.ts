@@ -11,6 +11,7 @@ interface FileChange {
 }
 
 function applyChanges(content: Uint8Array, changes: readonly FileChange[]): Uint8Array {
+  if (changes.length === 0) return content;
   const endOf = ({ position, bytes }: FileChange) => position + (bytes?.length ?? 0);
   const result = new Uint8Array(changes.reduce((max, it) => Math.max(max, endOf(it)), content.length));
   result.set(content);
@@ -27,7 +28,7 @@ function splitIntoSectors(bytes: Uint8Array, position: number): readonly FileCha
   const changes: FileChange[] = [];
   for (let at = 0; at < bytes.length; ) {
     const end = at + SECTOR_BYTES - ((position + at) % SECTOR_BYTES);
-    changes.push({ position: position + at, bytes: Uint8Array.from(bytes.subarray(at, end)) });
+    changes.push({ position: position + at, bytes: new Uint8Array(bytes.subarray(at, end)) });
     at = end;
   }
   return changes;

@@ -1,14 +1,5 @@
-import {
-  Duration,
-  encode,
-  equalBytes,
-  isRegistrableKey,
-  isRejection,
-  must,
-  Nanos,
-  portableHasher,
-  portableVerifier,
-} from "@touchmark/core";
+import { Duration, encode, equalBytes, isRejection, must, Nanos, portableHasher } from "@touchmark/core";
+import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { expect, test } from "vitest";
 import { type GenesisBody, genesisSchema, initialStateOf } from "../../src/engine/genesis.ts";
 import { participants } from "../../src/records/identity.ts";
@@ -16,7 +7,7 @@ import { MemoryStore, readAll } from "../../src/store/store.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 
-const ports = { hasher: portableHasher, verifier: portableVerifier, isRegistrableKey };
+const ports = { hasher: portableHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
 
 function codeFor(bytes: Uint8Array): string {
   const state = initialStateOf(ports, bytes);

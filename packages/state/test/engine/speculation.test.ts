@@ -1,25 +1,20 @@
-import { Height, isRejection, MINUTE, must, Nanos, Prng, SECOND, toId, toTxid } from "@touchmark/core";
+import { Height, MINUTE, must, Nanos, Prng, SECOND, toId } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
-import { type AppliedBlock, type BlockInput, Engine } from "../../src/engine/engine.ts";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
+import type { AppliedBlock, BlockInput } from "../../src/engine/engine.ts";
 import { FatalError } from "../../src/engine/fault.ts";
-import { initialStateOf } from "../../src/engine/genesis.ts";
 import { QuotaUsage } from "../../src/engine/limits/quota.ts";
 import { createRegistry, type Named, type TimerKey } from "../../src/engine/registry.ts";
 import { ReplayMarkers, SEGMENT_MARKERS } from "../../src/engine/replay-markers.ts";
-import { StateStore } from "../../src/engine/state-store.ts";
 import { TimerQueue } from "../../src/engine/timers/timer-queue.ts";
-import { registry } from "../../src/modules/all.ts";
 import { PARAMETERS, parameters as parameterSpace } from "../../src/records/parameters.ts";
 import { NO_SECRET } from "../../src/store/key-table.ts";
-import { MemoryStore } from "../../src/store/store.ts";
 import { UndoLog } from "../../src/store/undo-log.ts";
 import { recordWalk } from "../replay/record-walk.ts";
-import { ROOT_PREFIX_BYTES } from "../replay/recording.ts";
-import { SECRET } from "../support/genesis.ts";
+import { ROOT_PREFIX_BYTES, replayOf } from "../replay/recording.ts";
 import { codeOf, Ledger, type LedgerOptions, type Sent } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 import { rings, toyRegistry } from "../support/toy.ts";
-import { PORTS } from "../walk/ledger.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -99,7 +94,7 @@ test.each([
   const [ledger, reference] = [toyLedger(options), toyLedger(options)];
   const earlier: Sent[] = [];
   const seen = new Set<string>();
-  for (let height = 1; height <= 200; height++) {
+  for (let height = 1; height <= sampleSize({ quick: 120, full: 200 }); height++) {
     const candidates = Array.from({ length: prng.between(1, 3) }, () => randomBlock(prng, ledger, earlier));
     const block = prng.pick(candidates);
     const roots = new Map<BlockInput, Uint8Array | undefined>();
@@ -122,24 +117,12 @@ test.each([
   expect([...seen]).toEqual(expect.arrayContaining([...codes, "timer ok", "timer SAME_PARTY"]));
 });
 
-test.each([1, 2])(
+test.each(sampleSize({ quick: [1], full: [1, 2] }))(
   "N-397 discarded blocks do not change the roots of a walk through all modules (seed %i)",
   (seed) => {
     const prng = new Prng(seed);
-    const { genesis, blockTimersMax, blocks } = recordWalk(seed, 300);
-    const initial = initialStateOf(PORTS, genesis);
-    if (isRejection(initial)) throw new Error(initial.code);
-    const chain = { ...PORTS, chainId: initial.chainId, secret: SECRET };
-    const state = StateStore.create(chain, new MemoryStore(), initial.writes);
-    const { store: reader, commitment, recentList } = state;
-    const limits = blockTimersMax === undefined ? {} : { blockTimersMax };
-    const engine = new Engine({ registry, chain, reader, commitment, recentList, ...limits });
-    const inputs = blocks.map(({ transactions, ...block }, index) => ({
-      ...block,
-      height: Height.of(index + 1),
-      blockHash: digestOf(`block ${index + 1}`),
-      transactions: transactions.map((it) => ({ ...it, txid: toTxid(PORTS.hasher.sha256(it.body)) })),
-    }));
+    const { ledger, blocks: inputs } = replayOf(recordWalk(seed, 300));
+    const { engine, state } = ledger;
     for (const [index, block] of inputs.entries()) {
       const ahead = inputs.slice(index, index + prng.between(1, 4));
       const delay = prng.pick([1n, 10n * MINUTE, 100_000n * MINUTE]);

@@ -1,4 +1,4 @@
-/** State access for the invariants. A random walk checks them after every block, so its store caches decoded entries. */
+/** State access for the invariants. Tests check them after every block, so their store caches decoded entries. */
 import type { Keyspace, StateView } from "../../src/store/keyspace.ts";
 import * as store from "../../src/store/store.ts";
 

@@ -1,16 +1,15 @@
 import {
   concatBytes,
   encode,
-  isRegistrableKey,
   isRejection,
   must,
   Nanos,
   portableHasher,
-  portableVerifier,
   type Result,
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
+import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { expect, test } from "vitest";
 import {
   type GenesisBody,
@@ -31,7 +30,7 @@ import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts"
 import { keyOf, signerOf } from "../support/parties.ts";
 
 const hasher = portableHasher;
-const ports = { hasher, verifier: portableVerifier, isRegistrableKey };
+const ports = { hasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
 const schema = envelopeSchema(registry);
 
 /** The record type forces exactly one case per code. */

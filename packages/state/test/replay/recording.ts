@@ -19,15 +19,12 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { Engine } from "../../src/engine/engine.ts";
 import { initialStateOf } from "../../src/engine/genesis.ts";
 import { TRANSACTION_BYTES_MAX } from "../../src/engine/transaction.ts";
-import { registry } from "../../src/modules/all.ts";
-import { TreeCommitment } from "../../src/store/commitment.ts";
 import { MemoryStore } from "../../src/store/store.ts";
-import { LATER_SECRETS, SECRET } from "../support/genesis.ts";
+import { chainOf, PORTS } from "../support/ledger.ts";
+import { MerkleLedger } from "../support/merkle-ledger.ts";
 import { digestOf } from "../support/parties.ts";
-import { PORTS } from "../walk/ledger.ts";
 
 /** A prefix of each state root is enough to detect a change, and keeps the files small. */
 export const ROOT_PREFIX_BYTES = 8;
@@ -86,28 +83,28 @@ export function readRecording(path: string): Recording {
   return { ...start, blocks };
 }
 
-/** Executes the blocks from genesis. Returns the first height whose state root differs from the recorded one. */
-export function firstDivergence({ genesis, blockTimersMax, blocks }: Recording): number | undefined {
+/** A ledger at the recording's genesis, and the recorded blocks as the engine takes them. */
+export function replayOf({ genesis, blockTimersMax, blocks }: Recording) {
   const initial = initialStateOf(PORTS, genesis);
-  if (isRejection(initial)) return 0;
-  const chain = { ...PORTS, chainId: initial.chainId, secret: SECRET, laterSecrets: LATER_SECRETS };
-  const [store, commitment] = [new MemoryStore(), new TreeCommitment(chain)];
-  store.write(initial.writes);
-  commitment.update(initial.writes);
-  const limits = blockTimersMax === undefined ? {} : { blockTimersMax };
-  const recentList = () => undefined;
-  const engine = new Engine({ registry, chain, reader: store, commitment, recentList, ...limits });
-  for (const [index, { epoch, timersUntil, transactions, root }] of blocks.entries()) {
-    const height = Height.of(index + 1);
-    const { stateRoot, writes } = engine.applyBlock({
-      height,
-      epoch,
-      blockHash: digestOf(`block ${height}`),
-      timersUntil,
-      transactions: transactions.map((it) => ({ ...it, txid: toTxid(PORTS.hasher.sha256(it.body)) })),
-    });
-    if (!equalBytes(stateRoot.subarray(0, ROOT_PREFIX_BYTES), root)) return height;
-    store.write(writes);
-  }
+  if (isRejection(initial)) throw new Error(`the recorded genesis is invalid: ${initial}`);
+  const { chainId, writes } = initial;
+  return {
+    ledger: new MerkleLedger({ chain: chainOf(chainId), store: new MemoryStore(), writes, blockTimersMax }),
+    genesisWrites: writes,
+    blocks: blocks.map((block, index) => ({
+      ...block,
+      height: Height.of(index + 1),
+      blockHash: digestOf(`block ${index + 1}`),
+      transactions: block.transactions.map((it) => ({ ...it, txid: toTxid(PORTS.hasher.sha256(it.body)) })),
+    })),
+  };
+}
+
+/** Executes the blocks from genesis. Returns the first height whose state root differs from the recorded one. */
+export function firstDivergence(recording: Recording): number | undefined {
+  const { ledger, blocks } = replayOf(recording);
+  for (const block of blocks)
+    if (!equalBytes(ledger.apply(block).stateRoot.subarray(0, ROOT_PREFIX_BYTES), block.root))
+      return block.height;
   return undefined;
 }

@@ -33,7 +33,7 @@ function drawLeaves(prng: Prng) {
   const keys: string[] = [];
   // In half of the trees, keys share long prefixes.
   const isDeep = prng.chance(0.5);
-  for (let i = prng.pick([0, 1, 2, 5, 60, 300]); i > 0; i--)
+  for (let i = prng.pick([0, 1, 2, 5, 60, sampleSize({ quick: 80, full: 300 })]); i > 0; i--)
     keys.push(isDeep ? drawKey(prng, keys) : drawHash(prng));
   const tree = treeOf([...new Set(keys)].map((key): Change => [key, drawHash(prng)]));
   return { tree, leaves: [...tree.leaves()] };

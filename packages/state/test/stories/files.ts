@@ -14,10 +14,17 @@ export function readStoryText(file: string): string {
   return readFileSync(join(import.meta.dirname, must(PATH_BY_NAME.get(file), `the story ${file}`)), "utf8");
 }
 
+const parsed = new Map<string, Story>();
+
 /** With `stopAt`, the story ends before the first line that contains that text. */
 export function load(file: string, stopAt?: string): Story {
+  if (stopAt === undefined) {
+    const story = parsed.get(file) ?? parseStory(file, readStoryText(file));
+    parsed.set(file, story);
+    return story;
+  }
   const lines = readStoryText(file).split("\n");
-  const end = stopAt === undefined ? lines.length : lines.findIndex((it) => it.includes(stopAt));
+  const end = lines.findIndex((it) => it.includes(stopAt));
   if (end < 0) throw new Error(`${file} does not contain ${stopAt}`);
   return parseStory(file, lines.slice(0, end).join("\n"));
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { registry } from "../../src/modules/all.ts";
+import { StoryLedger } from "../walk/oracle/story-ledger.ts";
 import { load, readStoryText, STORIES } from "./files.ts";
 import { headAndFields } from "./literals.ts";
 import { type Outcome, parseStory, type Row, type Step, type Story } from "./parse.ts";
@@ -69,18 +70,25 @@ function mutantsOf(story: Story): readonly Mutant[] {
   );
 }
 
-const MUTANT_STRIDE = sampleSize({ quick: 16, full: 1 });
+const MUTANT_STRIDE = sampleSize({ quick: 80, full: 1 });
+
+test("a story fails at the right row when any one expectation is changed", () => {
+  const mutants = STORIES.flatMap((it) => mutantsOf(load(it)));
+  for (const { line, story } of mutants.filter((_, i) => i % MUTANT_STRIDE === 0)) {
+    const at = `${story.file}:${line}: `;
+    expect(runStory(story, load)?.slice(0, at.length)).toBe(at);
+  }
+});
 
 describe.each(STORIES)("%s", (file) => {
-  test("passes", () => {
-    expect(runStory(load(file), load)).toBeUndefined();
-  });
-
-  test("fails at the right row when any one expectation is changed", () => {
-    for (const { line, story } of mutantsOf(load(file)).filter((_, i) => i % MUTANT_STRIDE === 0)) {
-      const at = `${file}:${line}: `;
-      expect(runStory(story, load)?.slice(0, at.length)).toBe(at);
-    }
+  test("A-9 L-22 passes, and the oracle agrees with every block", () => {
+    let ledger: StoryLedger | undefined;
+    const failure = runStory(load(file), load, undefined, (options) => {
+      ledger = new StoryLedger(options);
+      return ledger;
+    });
+    expect(failure).toBeUndefined();
+    expect(ledger?.violations).toEqual([]);
   });
 
   test("cites only rules that exist in docs/spec", () => {

@@ -16,7 +16,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { type AppliedBlock, type BlockInput, Engine } from "../../src/engine/engine.ts";
-import { type GenesisBody, initialStateOf } from "../../src/engine/genesis.ts";
+import { type GenesisBody, type InitialState, initialStateOf } from "../../src/engine/genesis.ts";
 import type { Chain } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
@@ -25,8 +25,9 @@ import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
 import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
 import { keys } from "../../src/records/identity.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
-import { MemoryStore, viewOf, type Write } from "../../src/store/store.ts";
+import { viewOf, type Write } from "../../src/store/store.ts";
 import { referenceCertificates } from "./certificates.ts";
+import { DecodedStore } from "./decoded-store.ts";
 import { genesisBytesOf, genesisName, LATER_SECRETS, SECRET } from "./genesis.ts";
 import { digestOf, keyOf } from "./parties.ts";
 import { SumCommitment } from "./sum-commitment.ts";
@@ -62,15 +63,26 @@ export interface Sent {
 const STEP = SECOND;
 const VALID_FOR = Duration.of(60n * SECOND);
 
-const initial = new Map<string, ReturnType<typeof initialStateOf>>();
+export const PORTS = {
+  hasher: nativeHasher,
+  verifier: nativeVerifier,
+  isRegistrableKey: nativeIsRegistrableKey,
+  certificates: referenceCertificates,
+};
+
+const initialStates = new Map<string, InitialState>();
 
 /** Cached, because building a genesis takes forty signatures. */
-function initialOf(ports: Omit<Chain, "chainId" | "secret">, genesis: Partial<GenesisBody>) {
+export function cachedInitialState(genesis: Partial<GenesisBody>): InitialState {
   const name = genesisName(genesis);
-  const state = initial.get(name) ?? initialStateOf(ports, genesisBytesOf(genesis));
-  initial.set(name, state);
+  const state = initialStates.get(name) ?? initialStateOf(PORTS, genesisBytesOf(genesis));
   if (isRejection(state)) throw new Error(`genesis: ${state}`);
+  initialStates.set(name, state);
   return state;
+}
+
+export function chainOf(chainId: string, secret = SECRET): Chain {
+  return { ...PORTS, chainId, secret, laterSecrets: LATER_SECRETS };
 }
 
 /**
@@ -78,7 +90,7 @@ function initialOf(ports: Omit<Chain, "chainId" | "secret">, genesis: Partial<Ge
  * default each transaction gets its own block, one second after the previous one.
  */
 export class Ledger {
-  readonly store = new MemoryStore();
+  readonly store = new DecodedStore();
   readonly genesisWrites: readonly Write[];
   readonly lists = new Map<number, Uint8Array>();
   readonly chain: Chain;
@@ -104,14 +116,8 @@ export class Ledger {
     preverifies = true,
     ...limits
   }: LedgerOptions = {}) {
-    const ports = {
-      hasher: nativeHasher,
-      verifier: nativeVerifier,
-      isRegistrableKey: nativeIsRegistrableKey,
-      certificates: referenceCertificates,
-    };
-    const { chainId, writes, time } = initialOf(ports, genesis);
-    this.chain = { ...ports, chainId, secret, laterSecrets: LATER_SECRETS };
+    const { chainId, writes, time } = cachedInitialState(genesis);
+    this.chain = chainOf(chainId, secret);
     this.registry = registry;
     this.limits = limits;
     this.preverifies = preverifies;

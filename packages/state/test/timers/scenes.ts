@@ -4,7 +4,7 @@ import { allEntries } from "../../src/engine/all-entries.ts";
 import type { Named, TimerKey } from "../../src/engine/registry.ts";
 import { registry } from "../../src/modules/all.ts";
 import { ENTITIES } from "../../src/records/all.ts";
-import { readAll, type StoredEntry } from "../../src/store/store.ts";
+import type { StoredEntry } from "../../src/store/store.ts";
 import { load, STORIES } from "../stories/files.ts";
 import { runStory } from "../stories/run.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
@@ -29,7 +29,7 @@ function nameOf(ledger: Ledger, timer: Named): string {
   const [field, schema] = Object.entries(registry.timer(timer.kind).fields)[0] ?? [];
   const shape = schema?.shape;
   const entity = ENTITIES.find((it) => shape?.kind === "id" && it.idKind === shape.of);
-  const record = entity && ledger.view.get(entity, timer[field ?? ""]);
+  const record = entity && ledger.store.find(entity, timer[field ?? ""]);
   const hasStatus = typeof record === "object" && record !== null && "status" in record;
   return hasStatus ? `${timer.kind} ${record.status}` : timer.kind;
 }
@@ -52,7 +52,7 @@ function collectScenes(): readonly Scene[] {
     const applyBlock = ledger.block.bind(ledger);
     ledger.block = (...args) => {
       const applied = applyBlock(...args);
-      for (const [key, { timer }] of readAll(ledger.store, registry.timerSpace)) {
+      for (const [key, { timer }] of ledger.store.all(registry.timerSpace)) {
         const name = nameOf(ledger, timer);
         if (found.has(name)) continue;
         const { now, epoch } = ledger;

@@ -3,6 +3,7 @@ import type { Thread } from "../../src/engine/digital-thread.ts";
 import type { Registry } from "../../src/engine/registry.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { units } from "../../src/records/units.ts";
+import type { DecodedStore } from "../support/decoded-store.ts";
 import {
   type Block,
   type Entry,
@@ -12,7 +13,6 @@ import {
   threadWith,
 } from "../support/threads.ts";
 import { secretAt } from "./secrets.ts";
-import type { WalkStore } from "./store.ts";
 
 /** U-1, J-2: recomputes the digital thread of every unit and job from the emitted events. */
 export class DigitalThreadChecker {
@@ -26,7 +26,7 @@ export class DigitalThreadChecker {
   }
 
   /** Call once per block, in order. Reports stored digital threads that differ from the recomputed ones. */
-  observe(block: Block, store: WalkStore): readonly string[] {
+  observe(block: Block, store: DecodedStore): readonly string[] {
     const { chainId } = this.chain;
     this.chain = { chainId, secret: secretAt(chainId, store, block.height) };
     for (const entry of entriesOf([block])) {
@@ -44,7 +44,7 @@ export class DigitalThreadChecker {
     this.threads.set(name, threadWith(this.registry, this.chain, before, entry));
   }
 
-  private violations(store: WalkStore): readonly string[] {
+  private violations(store: DecodedStore): readonly string[] {
     const entries = [...store.all(units), ...store.all(jobs)];
     return entries.flatMap(([id, { head, seq }]) => {
       const recomputed = this.threads.get(bytesToHex(id)) ?? INITIAL_THREAD;

@@ -34,7 +34,7 @@ import { sealActions } from "./actions/seals.ts";
 import { unitActions } from "./actions/units.ts";
 import { warrantyActions } from "./actions/warranties.ts";
 import { delegatedRoute, keyOwner, mutateOp, type Route, wrongRoute } from "./mutations.ts";
-import { type ActionTable, isSame, type WalkAction, type World } from "./world.ts";
+import { type ActionTable, type Focus, isSame, type WalkAction, type World } from "./world.ts";
 
 /** The type requires an entry for every operation of every module. */
 const ALL_ACTIONS: ActionTable<Op["kind"]> = {
@@ -135,6 +135,21 @@ const THEMES: readonly ActionPicker[] = [
 ];
 const THEME_CHANCE = 0.7;
 
+function actionsMatching(kinds: RegExp): Partial<typeof ALL_ACTIONS> {
+  return Object.fromEntries(Object.entries(ALL_ACTIONS).filter(([kind]) => kinds.test(kind)));
+}
+
+/** A focused walk draws nothing else, so a short one reaches the rare operations of its module. */
+const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
+  identity: new ActionPicker(identityActions),
+  governance: new ActionPicker(governanceActions),
+  materials: new ActionPicker(
+    materialActions,
+    actionsMatching(/^(?:programme\.|audit\.|certificate\.|accreditation\.grant)/),
+  ),
+  payments: new ActionPicker(paymentActions),
+};
+
 /** The first operations of every walk. They create standards, accreditations, money and programmes. */
 export const PRELUDE: readonly Op["kind"][] = [
   "standard.publish",
@@ -165,6 +180,7 @@ function themeOf(world: World): ActionPicker {
 }
 
 function pickAction(world: World): WeightedAction {
+  if (world.focus !== undefined) return FOCUSED[world.focus].draw(world);
   return (world.chance(THEME_CHANCE) ? themeOf(world) : ANY_ACTION).draw(world);
 }
 
@@ -231,13 +247,17 @@ function advanceSeal(world: World): WalkAction | undefined {
   return found === undefined ? undefined : ALL_ACTIONS[world.pick(NEXT_FOR_SEAL[wanted])][1](world);
 }
 
+function advanceWorkflow(world: World): WalkAction | undefined {
+  const advance = ADVANCE_BY_THEME.get(themeOf(world)) ?? advanceOrder;
+  return world.chance(0.45) ? advance(world) : world.chance(0.1) ? advanceSeal(world) : undefined;
+}
+
 /**
  * Draws an action of the given kind, if possible. Retries with random kinds until one applies to the current
  * state.
  */
 function drawAction(world: World, kind?: Op["kind"]): WalkAction {
-  const advance = ADVANCE_BY_THEME.get(themeOf(world)) ?? advanceOrder;
-  const next = world.chance(0.45) ? advance(world) : world.chance(0.1) ? advanceSeal(world) : undefined;
+  const next = world.focus === undefined ? advanceWorkflow(world) : undefined;
   const wanted = kind === undefined ? next : ALL_ACTIONS[kind][1](world);
   for (let action = wanted; ; action = pickAction(world)[1](world)) if (action !== undefined) return action;
 }

@@ -1,14 +1,13 @@
 import { bytesToHex, type Nanos } from "@touchmark/core";
 import type { AppliedBlock, BlockInput } from "../../src/engine/engine.ts";
 import type { Chain } from "../../src/engine/module.ts";
-import { LATER_SECRETS, SECRET } from "../support/genesis.ts";
-import { cachedInitialState, PORTS } from "./ledger.ts";
+import { cachedInitialState, chainOf } from "../support/ledger.ts";
 import { record, SELF_REGISTRATION, SMALL_QUOTAS } from "./walk.ts";
 
 const GENESIS = { parameters: [SELF_REGISTRATION, ...SMALL_QUOTAS] };
 /** The genesis state of every history. */
 export const START = cachedInitialState(GENESIS);
-export const CHAIN: Chain = { ...PORTS, chainId: START.chainId, secret: SECRET, laterSecrets: LATER_SECRETS };
+export const CHAIN: Chain = chainOf(START.chainId);
 
 export interface History {
   readonly blocks: readonly BlockInput[];

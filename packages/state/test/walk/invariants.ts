@@ -55,7 +55,7 @@ import { rewardViolations } from "../invariants/rewards.ts";
 import { rfqViolations } from "../invariants/rfqs.ts";
 import { sealViolations } from "../invariants/seals.ts";
 import { unitViolations } from "../invariants/units.ts";
-import type { WalkStore } from "./store.ts";
+import type { DecodedStore } from "../support/decoded-store.ts";
 
 export interface Violation {
   /** A short name, such as `money` or `timers`. */
@@ -68,7 +68,7 @@ export function violationsNamed(invariant: string, details: readonly string[]): 
 }
 
 /** Checks all invariants that depend only on the current state. */
-export function violationsOf(store: WalkStore, registry: Registry): readonly Violation[] {
+export function violationsOf(store: DecodedStore, registry: Registry): readonly Violation[] {
   return [
     ...violationsNamed("money", moneyViolations(store)),
     ...violationsNamed("materials", materialViolations(store)),
@@ -115,12 +115,12 @@ function isOpen({ status }: Order): boolean {
   return status !== "SETTLED" && status !== "CANCELLED";
 }
 
-function openFileRequests(store: WalkStore) {
+function openFileRequests(store: DecodedStore) {
   return store.all(fileRequests).filter(([, it]) => ["OPEN", "PENDING", "CHALLENGED"].includes(it.status));
 }
 
 /** Counts each participant's open entities by scanning the state. */
-function countOpenEntities(store: WalkStore): Tally {
+function countOpenEntities(store: DecodedStore): Tally {
   const open = new Tally();
   for (const [, { owner, status }] of store.all(machines)) if (status !== "RETIRED") open.add(owner);
   for (const [, { grantor: of, revoked }] of store.all(sessions)) if (!revoked) open.add(of);
@@ -174,7 +174,7 @@ function partiesOf(
 }
 
 /** I-12: counts the entities that pay a participant or depend on it. */
-function countDependents(store: WalkStore): Tally {
+function countDependents(store: DecodedStore): Tally {
   const dependents = new Tally();
   for (const [, { owner }] of store.all(holds)) if (owner.kind === "parties") dependents.add(owner.payee);
   for (const [, { issuer, attestor, bridged }] of store.all(currencies))
@@ -202,7 +202,7 @@ function countDependents(store: WalkStore): Tally {
 }
 
 /** I-12: each participant's stored counters match a recount from the state. */
-function counterViolations(store: WalkStore): readonly string[] {
+function counterViolations(store: DecodedStore): readonly string[] {
   const [open, dependents] = [countOpenEntities(store), countDependents(store)];
   return store.all(participants).flatMap(([id]) => {
     const { openObjects, dependents: counted } = store.find(accountUsage, id) ?? NO_USAGE;
@@ -244,7 +244,7 @@ function timerName(kind: string, due: Nanos, ...ids: readonly Uint8Array[]): str
 }
 
 /** L-10: the timers that must exist, derived from the entities that have deadlines. */
-function* expectedTimers(store: WalkStore): Iterable<string> {
+function* expectedTimers(store: DecodedStore): Iterable<string> {
   for (const [id, it] of store.all(participants)) {
     if (it.suspendedUntil !== undefined) yield timerName("participant.suspensionEnds", it.suspendedUntil, id);
     if (it.previousKeyUntil !== undefined)
@@ -318,7 +318,7 @@ function* expectedTimers(store: WalkStore): Iterable<string> {
 }
 
 /** Every deadline has a timer, and every timer has a deadline. */
-function timerViolations(store: WalkStore, { timerSpace }: Registry): readonly string[] {
+function timerViolations(store: DecodedStore, { timerSpace }: Registry): readonly string[] {
   const actual = new Set<string>();
   const joining = new Set<string>();
   for (const [{ due }, { timer }] of store.all(timerSpace)) {

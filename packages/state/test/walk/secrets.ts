@@ -1,12 +1,12 @@
 import { equalBytes } from "@touchmark/core";
 import { secretRotations } from "../../src/engine/secret-rotation.ts";
 import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
+import type { DecodedStore } from "../support/decoded-store.ts";
 import { LATER_SECRETS, SECRET } from "../support/genesis.ts";
 import { digest } from "../support/threads.ts";
-import type { WalkStore } from "./store.ts";
 
 /** L-59: the ledger secret of a height, written from the specification. */
-export function secretAt(chainId: string, store: WalkStore, height: number): LedgerSecret {
+export function secretAt(chainId: string, store: DecodedStore, height: number): LedgerSecret {
   const rotations = store.all(secretRotations).flatMap(([, all]) => all);
   const latest = rotations.findLast((it) => it.from <= height)?.digest ?? new Uint8Array();
   return LATER_SECRETS.find((it) => equalBytes(digest("ledger-secret", chainId, it), latest)) ?? SECRET;

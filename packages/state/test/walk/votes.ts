@@ -2,7 +2,7 @@ import { bytesToHex, must } from "@touchmark/core";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { validators } from "../../src/engine/validators.ts";
-import type { WalkStore } from "./store.ts";
+import type { DecodedStore } from "../support/decoded-store.ts";
 
 /** G-5: proposal kinds that need a quorum of validators. The others need a simple majority. */
 const BY_QUORUM: ReadonlySet<string> = new Set([
@@ -44,7 +44,7 @@ export class VoteChecker {
   private readonly suspended = new Set<string>();
   private violations: string[] = [];
 
-  constructor(genesis: WalkStore) {
+  constructor(genesis: DecodedStore) {
     for (const [key, { participant }] of genesis.all(validators))
       this.holders.set(bytesToHex(key), bytesToHex(participant));
   }

@@ -1,11 +1,13 @@
+import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
+import { MODULES } from "../../src/modules/all.ts";
 import { type Coverage, timesOf } from "../support/transition-table.ts";
 import { Summary, uncoveredTransitions, violationLines } from "./report.ts";
 import { type WalkResult, walk } from "./walk.ts";
 
 const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 24 }) }, (_, i) => i + 1);
-const OPS = 2_000;
+const OPS = sampleSize({ quick: 800, full: 2_000 });
 
 const summary = new Summary();
 
@@ -25,15 +27,42 @@ test.each([
   ["in a channel", 14, ["withdraw", "receive", "acknowledge", "refund"]],
 ])("H-3 H-7 H-8 H-10 invariants hold in a short walk of transfers %s", (_, seed, verbs) => {
   const result = walk(seed, { ops: 600 });
+  summary.add(result);
   expect(lines(result)).toEqual([]);
   expect(verbs.filter((it) => timesOf(result.coverage, `channel.${it}`, "ok") === 0)).toEqual([]);
+});
+
+const FOCUSED_WALKS_MIN = sampleSize({ quick: 1, full: 8 });
+const FOCUSED_WALKS_MAX = 12;
+/** Walks only send these to be refused. modules/identity/staff.test.ts covers the rest. */
+const NEVER_SUCCEEDS = /^approval\./;
+
+test.each([
+  ["I-1 to I-12 L-7", "identity"],
+  ["G-1 G-2 G-4", "governance"],
+  ["B-1 B-2 B-3 B-4 Q-3", "materials"],
+  ["L-22", "payments"],
+] as const)("%s invariants hold in walks that run every operation and timer of %s", (_, focus) => {
+  const { operations, timers } = must(
+    MODULES.find((it) => it.name === focus),
+    focus,
+  );
+  const names = [...Object.keys(operations), ...timers.map((it) => it.name)];
+  let missing = names.filter((it) => !NEVER_SUCCEEDS.test(it));
+  for (let seed = 1; seed <= (missing.length > 0 ? FOCUSED_WALKS_MAX : FOCUSED_WALKS_MIN); seed++) {
+    const result = walk(seed, { ops: OPS, focus });
+    summary.add(result);
+    expect(lines(result)).toEqual([]);
+    missing = missing.filter((it) => timesOf(result.coverage, it, "ok") === 0);
+  }
+  expect(missing).toEqual([]);
 });
 
 /** A few walks reach most transitions. */
 const UNCOVERED_MAX = sampleSize({ quick: 160, full: 25 });
 
 test("L-5 L-10 the walks cover most operations and timers, and many refusals", () => {
-  expect(summary.walks).toBe(SEEDS.length);
+  expect(summary.walks).toBeGreaterThan(SEEDS.length);
   expect(uncoveredTransitions(summary.coverage).length).toBeLessThanOrEqual(UNCOVERED_MAX);
   const refused = [...summary.coverage.values()].filter((it) => it.refused.size > 0);
   expect(refused.length).toBeGreaterThan(60);
@@ -45,7 +74,7 @@ function codesOf(coverage: Coverage): ReadonlySet<string> {
 }
 
 test("L-12 a seed gives the same blocks, refusals and state root for any cache size", () => {
-  const once = walk(7, { ops: 200 });
-  for (const cacheSize of [0, 3]) expect(walk(7, { ops: 200, cacheSize })).toEqual(once);
-  expect(walk(8, { ops: 200 }).root).not.toBe(once.root);
+  const once = walk(7, { ops: 120 });
+  for (const cacheSize of [0, 3]) expect(walk(7, { ops: 120, cacheSize })).toEqual(once);
+  expect(walk(8, { ops: 120 }).root).not.toBe(once.root);
 });

@@ -13,6 +13,7 @@ import {
   Duration,
   Epoch,
   encode,
+  Height,
   HOUR,
   isRejection,
   MINUTE,
@@ -20,31 +21,59 @@ import {
   Nanos,
   Prng,
   SECOND,
+  type Txid,
 } from "@touchmark/core";
+import { allEntries } from "../../src/engine/all-entries.ts";
 import { type AppliedBlock, BLOCK_TIMERS_MAX, type BlockInput } from "../../src/engine/engine.ts";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
-import { decodeTransaction, type Envelope, type Transaction } from "../../src/engine/transaction.ts";
+import {
+  decodeTransaction,
+  type Envelope,
+  envelopeSchema,
+  type Transaction,
+} from "../../src/engine/transaction.ts";
 import { readValidatorSet } from "../../src/engine/validators.ts";
+import { ChangeList } from "../../src/merkle/changes.ts";
+import { keyHashOf, valueHashOf } from "../../src/merkle/digest.ts";
+import { entrySalt } from "../../src/merkle/entry-hasher.ts";
+import { StateTree } from "../../src/merkle/tree.ts";
 import { proposals } from "../../src/records/governance.ts";
 import type { Role } from "../../src/records/identity.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
+import { DecodedStore } from "../support/decoded-store.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
+import { cachedInitialState, chainOf } from "../support/ledger.ts";
+import { type EngineSettings, MerkleLedger } from "../support/merkle-ledger.ts";
+import { digestOf } from "../support/parties.ts";
 import { type Coverage, noteBlock, noteRefused, noteTaken } from "../support/transition-table.ts";
 import { DigitalThreadChecker } from "./digital-threads.ts";
 import { drawTransaction, isChannelWalk, PRELUDE, repeatFlood } from "./generator.ts";
 import { type Violation, violationsNamed, violationsOf } from "./invariants.ts";
-import { type LedgerSettings, type OrderedTransaction, WalkLedger } from "./ledger.ts";
 import { lifecycleViolations } from "./lifecycles.ts";
 import { tryMalformed } from "./malformed.ts";
 import { Oracle } from "./oracle/oracle.ts";
 import { NO_PLANTED_FAULT, type PlantedFault } from "./planted-faults/faults.ts";
+import { secretAt } from "./secrets.ts";
 import { VoteChecker } from "./votes.ts";
-import { isSame, World } from "./world.ts";
+import { type Focus, isSame, World } from "./world.ts";
+
+interface LedgerSettings extends EngineSettings {
+  readonly genesis: Partial<GenesisBody>;
+}
+
+/** A transaction with its consensus timestamp. */
+interface OrderedTransaction {
+  readonly txid: Txid;
+  readonly time: Nanos;
+  readonly bytes: Uint8Array;
+}
 
 export interface WalkOptions {
   readonly ops: number;
+  /** Replaces the seed's theme with the operations of one module and those that it depends on. */
+  readonly focus?: Focus;
   readonly plantedFault?: PlantedFault | undefined;
   /** L-12: overrides the cache size drawn from the seed. */
   readonly cacheSize?: number;
@@ -56,6 +85,7 @@ export interface WalkOptions {
 export interface Recorder {
   readonly genesis: Partial<GenesisBody>;
   readonly blocks: number;
+  readonly focus?: Focus;
   /** The maximum gap between transactions or blocks. Undefined uses the walk's normal gaps. */
   readonly maxStep: Nanos | undefined;
   onBlock(block: BlockInput, applied: AppliedBlock): void;
@@ -155,11 +185,13 @@ class Walk {
   private readonly registry: Registry;
   private readonly recorder: Recorder | undefined;
   private readonly prng: Prng;
-  private readonly ledger: WalkLedger;
+  private readonly ledger: MerkleLedger<DecodedStore>;
+  private readonly envelope: ReturnType<typeof envelopeSchema>;
   private readonly world: World;
   private readonly oracle: Oracle;
   private readonly votes: VoteChecker;
   private readonly threads: DigitalThreadChecker;
+  private now: Nanos;
   private epoch = 0;
   private ops = 0;
   private transactions = 0;
@@ -174,7 +206,7 @@ class Walk {
   private readonly succeeded = new Set<string>();
   private readonly pendingViolations: Violation[] = [];
 
-  constructor(seed: number, { plantedFault = NO_PLANTED_FAULT, cacheSize, recorder }: WalkOptions) {
+  constructor(seed: number, { plantedFault = NO_PLANTED_FAULT, cacheSize, recorder, focus }: WalkOptions) {
     this.registry = plantedFault.registry;
     this.recorder = recorder;
     const drawn = settingsOf(seed, plantedFault);
@@ -184,10 +216,14 @@ class Walk {
       ...(recorder === undefined ? {} : { genesis: recorder.genesis, blockTimersMax: undefined }),
     };
     this.prng = new Prng(seed).fork("walk");
-    this.ledger = new WalkLedger(settings);
-    const { store, chain, now } = this.ledger;
+    const { chainId, writes, time: now } = cachedInitialState(settings.genesis);
+    const [store, chain] = [new DecodedStore(), chainOf(chainId)];
+    this.ledger = new MerkleLedger({ ...settings, chain, store, writes });
+    this.envelope = envelopeSchema(this.registry);
+    this.now = now;
     this.world = new World(this.prng, store, chain, now);
     this.world.theme = seed;
+    this.world.focus = focus ?? recorder?.focus;
     const blockTimersMax = settings.blockTimersMax ?? BLOCK_TIMERS_MAX;
     this.votes = new VoteChecker(store);
     this.threads = new DigitalThreadChecker(this.registry, chain);
@@ -199,7 +235,7 @@ class Walk {
     while (this.ops < ops && violations.length === 0) violations = catchAssertion(() => this.block(ops));
     if (violations.length === 0) violations = this.rootViolations();
     const { coverage, ledger, transactions, timers } = this;
-    const root = bytesToHex(ledger.root);
+    const { root } = ledger;
     return { seed, ops: this.ops, blocks: ledger.height, transactions, timers, coverage, violations, root };
   }
 
@@ -235,8 +271,8 @@ class Walk {
 
   /** Draws the time of the block's first transaction: soon, much later, or right at a timer's due time. */
   private firstTime(): Nanos {
-    const { prng, ledger } = this;
-    const soonest = addNanos(ledger.now, Duration.of(1n));
+    const { prng } = this;
+    const soonest = addNanos(this.now, Duration.of(1n));
     if (this.recorder?.maxStep !== undefined) return this.soon(soonest, this.recorder.maxStep);
     // Run the prelude quickly, before anything it creates expires.
     if (this.prelude < PRELUDE.length) return addNanos(soonest, SECOND);
@@ -279,7 +315,7 @@ class Walk {
     const envelope = repetition ?? drawTransaction(world, registry, left, kind);
     this.flood = repetition === undefined ? envelope : undefined;
     this.ops += envelope.ops.length;
-    const bytes = encode(this.ledger.envelope, envelope);
+    const bytes = encode(this.envelope, envelope);
     return prng.chance(0.03) ? this.malformed(time, bytes) : this.decoded(time, bytes);
   }
 
@@ -292,7 +328,7 @@ class Walk {
 
   private malformed(time: Nanos, valid: Uint8Array) {
     const { prng, ledger, coverage } = this;
-    const { code, bytes, violation } = tryMalformed(prng, ledger.envelope, ledger.chain.hasher, valid);
+    const { code, bytes, violation } = tryMalformed(prng, this.envelope, ledger.chain.hasher, valid);
     if (violation !== undefined) this.pendingViolations.push(...violationsNamed("decoding", [violation]));
     if (code !== undefined) noteRefused(coverage, MALFORMED, code);
     else noteTaken(coverage, MALFORMED);
@@ -300,8 +336,7 @@ class Walk {
   }
 
   private decoded(time: Nanos, bytes: Uint8Array): { ordered: OrderedTransaction; transaction: Transaction } {
-    const { envelope, chain } = this.ledger;
-    const transaction = decodeTransaction(envelope, chain.hasher, bytes);
+    const transaction = decodeTransaction(this.envelope, this.ledger.chain.hasher, bytes);
     if (isRejection(transaction))
       throw new Error(`a generated transaction failed to decode: ${transaction.code}`);
     const ordered = { txid: transaction.txid, time, bytes };
@@ -315,16 +350,23 @@ class Walk {
     horizon: Nanos,
   ): readonly Violation[] {
     const { ledger, oracle, registry, pendingViolations } = this;
-    const { block, applied, changes } = ledger.block(
-      Epoch.of(this.epoch),
-      drawn.map((it) => it.ordered),
-      horizon,
-    );
+    const height = Height.of(ledger.height + 1);
+    const block = {
+      height,
+      epoch: Epoch.of(this.epoch),
+      blockHash: digestOf(`block ${height}`),
+      timersUntil: horizon,
+      transactions: drawn.map(({ ordered: { txid, time, bytes } }) => ({ txid, time, body: bytes })),
+    };
+    const applied = ledger.engine.applyBlock(block);
+    const changes = applied.writes.map((write) => ({ write, before: ledger.store.get(write.key) }));
+    ledger.state.write(applied);
+    this.now = horizon;
     if (this.recorder !== undefined) {
       this.recorder.onBlock(block, applied);
       return [];
     }
-    const { receipts, height } = applied;
+    const { receipts } = applied;
     this.noteReceipts(receipts, drawn);
     const transactions = drawn.map(({ transaction, ordered: { time } }) => ({ transaction, time }));
     const disagreements = [
@@ -344,10 +386,14 @@ class Walk {
 
   /** T-3: the incrementally updated tree has the same root as one built from scratch. */
   private rootViolations(): readonly Violation[] {
-    const [root, fresh] = [this.ledger.root, this.ledger.freshRoot()];
-    return isSame(root, fresh)
-      ? []
-      : violationsNamed("root", [`state root is ${bytesToHex(root)}, expected ${bytesToHex(fresh)}`]);
+    const { chain, store, height, root } = this.ledger;
+    const { hasher, chainId } = chain;
+    const keying = { hasher, secret: secretAt(chainId, store, height) };
+    const leaves = new ChangeList();
+    for (const { key, value } of allEntries(store))
+      leaves.put(keyHashOf(hasher, key), valueHashOf(hasher, entrySalt(keying, key, value), value));
+    const fresh = bytesToHex(StateTree.fromLeaves(hasher, leaves).root);
+    return root === fresh ? [] : violationsNamed("root", [`state root is ${root}, expected ${fresh}`]);
   }
 
   private noteReceipts(

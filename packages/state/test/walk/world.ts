@@ -29,11 +29,13 @@ import {
 } from "../../src/records/parameters.ts";
 import { currencies } from "../../src/records/payments.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
+import type { DecodedStore } from "../support/decoded-store.ts";
 import { signerOf } from "./keys.ts";
-import type { WalkStore } from "./store.ts";
 
 type Acct = Id<"acct">;
 export type Entry<K, V> = readonly [key: K, value: V];
+
+export type Focus = "identity" | "governance" | "materials" | "payments";
 
 /** An operation and the key that sends it. */
 export interface WalkAction {
@@ -64,7 +66,7 @@ const INVALID_KEY = Uint8Array.of(1, ...new Uint8Array(31));
  */
 export class World {
   readonly prng: Prng;
-  readonly store: WalkStore;
+  readonly store: DecodedStore;
   readonly chain: Chain;
   now: Nanos;
   /** The height and epoch of the block being generated. */
@@ -72,11 +74,12 @@ export class World {
   epoch = 0;
   /** Selects the modules that the walk concentrates on. */
   theme = 0;
+  focus: Focus | undefined;
   /** Sealed quotes by commitment, saved for the reveal. */
   readonly sealedQuotes = new Map<string, SealedQuote>();
   private keyCount = 0;
 
-  constructor(prng: Prng, store: WalkStore, chain: Chain, now: Nanos) {
+  constructor(prng: Prng, store: DecodedStore, chain: Chain, now: Nanos) {
     this.prng = prng;
     this.store = store;
     this.chain = chain;

@@ -48,8 +48,10 @@ function check({ disk, operation, acknowledged }: Crash): void {
   if (last < acknowledged) throw new Error(`a crash after "${operation}" lost entry ${acknowledged}`);
 }
 
+type RestartShare = Readonly<Record<"inCommit" | "elsewhere", number>>;
+
 /** Checks a crash at every boundary. After a share of them, restarts and does the same again. */
-async function explore(seed: number, restartShare: number, skipsSync?: SimulatedDisk["skipsSync"]) {
+async function explore(seed: number, restartShare: RestartShare, skipsSync?: SimulatedDisk["skipsSync"]) {
   const prng = new Prng(seed);
   const seen = new Set<string>();
   const run = async (start: Crash, entries: number): Promise<readonly Crash[]> => {
@@ -61,7 +63,8 @@ async function explore(seed: number, restartShare: number, skipsSync?: Simulated
   };
   for (const crash of await run({ disk: new SimulatedDisk(), operation: "", acknowledged: 0 }, ENTRIES)) {
     const isInCommit = /^write .*\d\.segment$/.test(crash.operation);
-    if (isInCommit || prng.chance(restartShare)) await run(crash, ENTRIES_AFTER_RESTART);
+    if (prng.chance(isInCommit ? restartShare.inCommit : restartShare.elsewhere))
+      await run(crash, ENTRIES_AFTER_RESTART);
   }
   return seen;
 }
@@ -69,7 +72,10 @@ async function explore(seed: number, restartShare: number, skipsSync?: Simulated
 test.each(Array.from({ length: sampleSize({ quick: 1, full: 30 }) }, (_, seed) => seed))(
   "N-381, N-382, N-384, N-385 a crash at any write boundary, even in recovery, loses no acknowledged vote or body (seed %i)",
   async (seed) => {
-    const seen = await explore(seed, sampleSize({ quick: 5, full: 300 }) / 100);
+    const seen = await explore(
+      seed,
+      sampleSize({ quick: { inCommit: 0.1, elsewhere: 0.01 }, full: { inCommit: 1, elsewhere: 1 } }),
+    );
     const files = ["rename", "remove"].flatMap((it) => [`${it} N.segment`, `${it} N.chunks`]);
     expect([...seen]).toEqual(expect.arrayContaining([...files, "write N.segment", "torn tail"]));
   },
@@ -87,6 +93,8 @@ const PLANTED: Readonly<Record<string, SimulatedDisk["skipsSync"]>> = {
 test.each(Object.entries(PLANTED))(
   "N-381 the crash test catches a missing sync of %s",
   async (_, skipsSync) => {
-    await expect(explore(0, 0, skipsSync)).rejects.toThrow(/lost entry|The WAL is corrupt/);
+    await expect(explore(0, { inCommit: 1, elsewhere: 0 }, skipsSync)).rejects.toThrow(
+      /lost entry|The WAL is corrupt/,
+    );
   },
 );

@@ -19,6 +19,7 @@ function createEntry(number: number): WalRecord {
 }
 
 const entries: WalRecord[] = [];
+const bodySizes: number[] = [];
 
 function entryOf(number: number): WalRecord {
   entries[number] ??= createEntry(number);
@@ -27,7 +28,8 @@ function entryOf(number: number): WalRecord {
 
 /** Mostly zeros, which recovery must not mistake for unwritten space. */
 export function bodyOf(number: number): Uint8Array {
-  const body = new Uint8Array(new Prng(number).between(4, BODY_BYTES_MAX));
+  bodySizes[number] ??= new Prng(number).between(4, BODY_BYTES_MAX);
+  const body = new Uint8Array(bodySizes[number]);
   body.set(u32ToBytes(number));
   return body;
 }

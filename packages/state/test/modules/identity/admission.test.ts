@@ -1,15 +1,18 @@
-import { bytesToKey, encode, must } from "@touchmark/core";
+import { bytesToKey, encode } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { acceptsSender, admissionChanges, allowanceOfSender } from "../../../src/engine/admission.ts";
 import type { Allowance } from "../../../src/engine/limits/budgets.ts";
 import { keys, participants } from "../../../src/records/identity.ts";
 import { parameterOf, parameters } from "../../../src/records/parameters.ts";
-import { type StateView, storeKey } from "../../../src/store/keyspace.ts";
-import { MemoryStore, readAll, viewOf } from "../../../src/store/store.ts";
+import { numberOfKey, type StateView, storeKey } from "../../../src/store/keyspace.ts";
+import { MemoryStore, viewOf } from "../../../src/store/store.ts";
+import { DecodedStore } from "../../support/decoded-store.ts";
+import { cachedInitialState } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
-import { Walk } from "./walk.ts";
+import { type Recorder, record, SELF_REGISTRATION } from "../../walk/walk.ts";
 
-const STEPS = 400;
+const BLOCKS = 200;
 const UNKNOWN_KEY = keyOf("unregistered key");
 
 interface Admission {
@@ -28,27 +31,24 @@ function admissionOf(view: StateView, sender: Uint8Array): Admission {
   return { allowance: allowanceOfSender(recordingView, sender), entriesRead };
 }
 
-test.each([1, 2, 3])(
+test.each(sampleSize({ quick: [1], full: [1, 2, 3] }))(
   "S-2 a cached sender admission result changes only when admissionChanges lists an entry it read (seed %i)",
   (seed) => {
-    const walk = new Walk(seed);
-    const { ledger } = walk;
+    const genesis = { parameters: [SELF_REGISTRATION] };
+    const store = new DecodedStore();
+    store.write(cachedInitialState(genesis).writes);
     const cache = new Map<string, Admission>();
     let flips = 0;
     let irrelevantWrites = 0;
-    for (let step = 0; step < STEPS; step++) {
-      const before = ledger.store.pin();
-      walk.step();
-      const { writes } = must(ledger.blocks.at(-1), "a block");
-      const changed = new Set(admissionChanges(before, writes).map(bytesToKey));
-      const participantPrefix = bytesToKey(storeKey(participants, ledger.id("Reg"))).slice(0, 2);
-      irrelevantWrites += writes.filter(({ key }) => {
-        const text = bytesToKey(key);
-        return text.startsWith(participantPrefix) && !changed.has(text);
-      }).length;
-      const senders = [UNKNOWN_KEY, ...[...readAll(ledger.store, keys)].map(([key]) => key)];
+    const onBlock: Recorder["onBlock"] = (_, { writes }) => {
+      const changed = new Set(admissionChanges(store, writes).map(bytesToKey));
+      store.write(writes);
+      irrelevantWrites += writes.filter(
+        ({ key }) => numberOfKey(key) === participants.number && !changed.has(bytesToKey(key)),
+      ).length;
+      const senders = [UNKNOWN_KEY, ...store.all(keys).map(([key]) => key)];
       for (const sender of senders.filter((it) => it.length === 32)) {
-        const fresh = admissionOf(ledger.view, sender);
+        const fresh = admissionOf(store.view, sender);
         const cached = cache.get(bytesToKey(sender));
         const isInvalidated =
           cached !== undefined && [...cached.entriesRead].some((entry) => changed.has(entry));
@@ -58,7 +58,8 @@ test.each([1, 2, 3])(
           flips++;
         cache.set(bytesToKey(sender), cached === undefined || isInvalidated ? fresh : cached);
       }
-    }
+    };
+    record(seed, { genesis, blocks: BLOCKS, focus: "identity", maxStep: undefined, onBlock });
     expect(flips).toBeGreaterThan(10);
     // Most writes to a participant do not affect admission and must not invalidate the cache.
     expect(irrelevantWrites).toBeGreaterThan(10);

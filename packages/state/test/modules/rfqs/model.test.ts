@@ -1,5 +1,6 @@
 import { bytesToHex, DAY, type Id, must, Prng } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { createRegistry, type Registry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
 import { revealingEnds } from "../../../src/modules/rfqs/lifecycle.ts";
@@ -85,7 +86,7 @@ class Scenario {
 }
 
 const MORE_SEEDS = Array.from({ length: 300 }, (_, i) => i + 1);
-const SEEDS = MORE_SEEDS.slice(0, 60);
+const SEEDS = MORE_SEEDS.slice(0, sampleSize({ quick: 20, full: 300 }));
 
 test.each(SEEDS)("R-1 R-5 final balances match the reference model, seed %i", (seed) => {
   const { actual, expected } = new Scenario(seed, createRegistry(MODULES)).run();

@@ -1,6 +1,7 @@
 import { Amount, must, Nanos, Quantity } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { holds } from "../../../src/records/payments.ts";
@@ -107,7 +108,7 @@ test("L-10 B-3 L-22 the ledger matches the oracle when hold and offer deadlines 
   const codes = new Set<string>();
   fc.assert(
     fc.property(plan, (blocks) => run(blocks, 1_000, codes)),
-    { numRuns: 120, seed: 3 },
+    { numRuns: sampleSize({ quick: 50, full: 120 }), seed: 3 },
   );
   const expected = [
     "ok",
@@ -126,7 +127,7 @@ test("L-11 deadlines apply even when the timer limit delays or prevents their ti
   const codes = new Set<string>();
   fc.assert(
     fc.property(plan, fc.nat(2), (blocks, budget) => run(blocks, budget, codes)),
-    { numRuns: 120, seed: 4 },
+    { numRuns: sampleSize({ quick: 50, full: 120 }), seed: 4 },
   );
   const expected = ["ok", "DEADLINE_PASSED", "WRONG_STATUS", "HOLD_NOT_DUE", "NOT_YOURS"];
   expect([...codes]).toEqual(expect.arrayContaining(expected.map((it) => `transaction ${it}`)));

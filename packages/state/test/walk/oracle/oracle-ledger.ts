@@ -2,7 +2,6 @@ import { Amount, addNanos, DAY, Duration, must, type Nanos, Quantity } from "@to
 import { expect } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
-import { readAll } from "../../../src/store/store.ts";
 import { codeOf, Ledger, type LedgerOptions, type Sent } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import type { ObservedBlock, StateEntries } from "./model.ts";
@@ -10,7 +9,7 @@ import { Oracle } from "./oracle.ts";
 
 /** A test ledger with an oracle attached. */
 export class OracleLedger extends Ledger {
-  readonly state: StateEntries = { all: (space) => readAll(this.store, space) };
+  readonly state: StateEntries = this.store;
   readonly oracle: Oracle;
   readonly codes = new Set<string>();
   private created: Transaction[] = [];

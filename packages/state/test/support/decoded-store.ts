@@ -7,7 +7,7 @@ import {
   type StateView,
   storeKey,
 } from "../../src/store/keyspace.ts";
-import type { Store, StoredEntry, Write } from "../../src/store/store.ts";
+import { MemoryStore, type StoredEntry, type Write } from "../../src/store/store.ts";
 
 interface CachedEntry extends StoredEntry {
   /** Filled in on first use. */
@@ -28,10 +28,10 @@ class Table {
 }
 
 /**
- * An in-memory store that caches decoded entries, because the generator scans whole keyspaces many times per
- * block. The engine reads raw bytes, as from any store.
+ * An in-memory store that caches decoded entries, because walks, invariants and the oracle scan whole
+ * keyspaces many times. The engine reads raw bytes, as from any store.
  */
-export class WalkStore implements Store {
+export class DecodedStore extends MemoryStore {
   readonly view: StateView = { get: (space, key) => this.find(space, key) };
   private readonly tables = new Map<number, Table>();
 
@@ -43,17 +43,13 @@ export class WalkStore implements Store {
     return created;
   }
 
-  get(key: Uint8Array): Uint8Array | undefined {
-    return this.table(numberOfKey(key)).entries.get(bytesToKey(key))?.value;
-  }
-
   find<K, V>(space: Keyspace<K, V>, key: K): V | undefined {
     const entry = this.table(space.number).entries.get(bytesToKey(storeKey(space, key)));
     return entry === undefined ? undefined : decodedOf(space, entry)[1];
   }
 
-  entries(number: number): Iterable<StoredEntry> {
-    return this.table(number).inOrder;
+  override entries(number: number, from?: Uint8Array): Iterable<StoredEntry> {
+    return from === undefined ? this.table(number).inOrder : super.entries(number, from);
   }
 
   /** All decoded entries of a keyspace, sorted by key bytes. */
@@ -63,12 +59,8 @@ export class WalkStore implements Store {
     return table.decoded as readonly (readonly [K, V])[];
   }
 
-  /** All entries of all keyspaces. */
-  *allEntries(): Iterable<StoredEntry> {
-    for (const table of this.tables.values()) yield* table.inOrder;
-  }
-
-  write(batch: readonly Write[]): void {
+  override write(batch: readonly Write[]): void {
+    super.write(batch);
     for (const { key, value } of batch) {
       const table = this.table(numberOfKey(key));
       if (value === undefined) table.entries.delete(bytesToKey(key));

@@ -1,0 +1,77 @@
+import { bytesToHex, type Height, isRejection } from "@touchmark/core";
+import { type AppliedBlock, type BlockInput, Engine, type EngineOptions } from "../../src/engine/engine.ts";
+import type { Chain } from "../../src/engine/module.ts";
+import type { Registry } from "../../src/engine/registry.ts";
+import { StateStore } from "../../src/engine/state-store.ts";
+import { registry } from "../../src/modules/all.ts";
+import type { MemoryStore, SnapshotStore, Write } from "../../src/store/store.ts";
+
+export interface EngineSettings {
+  readonly registry?: Registry | undefined;
+  readonly createEngine?: (options: EngineOptions) => Engine;
+  readonly cacheSize?: number | undefined;
+  readonly blockTimersMax?: number | undefined;
+}
+
+interface MerkleLedgerOptions<S> extends EngineSettings {
+  readonly chain: Chain;
+  readonly store: S;
+  /** The genesis state. Without it, the store must already have a state. */
+  readonly writes?: readonly Write[];
+}
+
+/** The engine on a store and a real Merkle tree, as in a node. Every test chain in memory that needs both uses it. */
+export class MerkleLedger<S extends SnapshotStore = MemoryStore> {
+  readonly chain: Chain;
+  readonly store: S;
+  readonly state: StateStore;
+  engine: Engine;
+  private readonly settings: EngineSettings;
+
+  constructor({ chain, store, writes, ...settings }: MerkleLedgerOptions<S>) {
+    const state =
+      writes === undefined ? StateStore.open(chain, store) : StateStore.create(chain, store, writes);
+    if (isRejection(state)) throw new Error(state.toString());
+    this.chain = chain;
+    this.store = store;
+    this.state = state;
+    this.settings = settings;
+    this.engine = this.newEngine();
+  }
+
+  get height(): Height {
+    return this.engine.height;
+  }
+
+  /** The state root in hexadecimal. */
+  get root(): string {
+    return bytesToHex(this.state.head.root);
+  }
+
+  apply(block: BlockInput): AppliedBlock {
+    const applied = this.engine.applyBlock(block);
+    this.state.write(applied);
+    return applied;
+  }
+
+  /** Replaces the engine with one that knows only the stored data. */
+  restart(): void {
+    this.engine = this.newEngine();
+  }
+
+  private newEngine(): Engine {
+    const { createEngine = (options) => new Engine(options), cacheSize, blockTimersMax } = this.settings;
+    const { store: reader, commitment, recentList } = this.state;
+    return createEngine({
+      registry: this.settings.registry ?? registry,
+      chain: this.chain,
+      reader,
+      commitment,
+      recentList,
+      // L-24: enabled as in a node, so that tests check that preverification does not affect results.
+      preverify: () => undefined,
+      ...(cacheSize !== undefined && { cacheSize }),
+      ...(blockTimersMax !== undefined && { blockTimersMax }),
+    });
+  }
+}
