@@ -6,6 +6,12 @@ import { DevnetChannel } from "@touchmark/devnet";
 import { createDesign } from "@touchmark/tasks/designs";
 import { createMachine, finishJob, startJob } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
+import { linkClients, requestChannelMembership } from "@touchmark/tasks/channels";
+import { DOMAINS } from "@touchmark/tasks/domains";
+import { TASK_PAGES } from "../../../packages/web/src/views/task-pages.ts";
+import { answersFor } from "../../../packages/web/test/forms/answers.ts";
+import { Screen } from "../../../packages/web/test/forms/screen.ts";
+import { checkGeneratedForm } from "../../../packages/web/test/forms/variants.ts";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
@@ -170,4 +176,16 @@ test("a channel's own node shows a passport only after a member signs in with it
   await button(page, "Sign in").click();
   await press(page, "Sign");
   await page.getByText(SERIAL).filter({ visible: true }).first().waitFor();
+});
+
+test("the generated forms of the channel tasks produce inputs that their tasks accept", async () => {
+  const membership = { channel: "supply", roles: [], node: undefined };
+  const { json } = await requestChannelMembership(await devnet.actors.as("dave"), membership);
+  const answers = answersFor({ chan: "supply" }, {
+    ...{ Subject: SERIAL, Maker: "mia", Member: "mia", "Proposal of": "mia" },
+    Request: new File([JSON.stringify(json)], "request.json"),
+  });
+  const screen = await Screen.open(linkClients({ main, channel: mia }));
+  for (const task of await DOMAINS.channels.load())
+    if (TASK_PAGES[task.name] === undefined) await checkGeneratedForm(screen, task, answers);
 });

@@ -1,4 +1,4 @@
-/** The generated forms. The stories in test/tasks run the tasks themselves. */
+/** The generated forms in a browser. packages/web/test/forms submits every form without one. */
 import { join } from "node:path";
 import { Amount, idToText } from "@touchmark/core";
 import { loadAllTasks } from "@touchmark/tasks/domains";
@@ -6,34 +6,22 @@ import { cancelHold, createHold } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { goTo, openTab, settled, visit } from "./support/browser.ts";
 import { fill, press } from "./support/controls.ts";
-import { clientOf } from "./support/devnet.ts";
+import { acceptedOrder, clientOf, newDesign, produce, uniqueName } from "./support/devnet.ts";
 
 const tasks = await loadAllTasks();
 
-test("every task is listed, and its form has a labelled control for each field or links to its own page", async () => {
-  const page = await visit("/tasks", "cy");
-  await expect.poll(() => page.locator("main .items a").count()).toBe(tasks.length);
-  for (const { name, title, input } of tasks) {
-    await goTo(page, `/tasks/${name}`);
-    await page.getByRole("heading", { name: title, exact: true, level: 1 }).waitFor();
-    const texts = await page.locator("main :is(label, legend, a)").allTextContents();
-    const fields = Object.values(input);
-    if (texts.includes("This task has its own page.")) continue;
-    const labels = fields
-      .filter(
-        ({ kind, options }) => !["provided", "currency"].includes(kind.control.kind) && !options.condition,
-      )
-      .map((it) => it.options.label);
-    expect.soft(new Set(labels).size, `${name} has two fields with one label`).toBe(labels.length);
-    expect
-      .soft(
-        labels.filter((label) => !texts.some((it) => it.startsWith(label))),
-        name,
-      )
-      .toEqual([]);
-    const unobtainable = fields.filter((it) => it.kind.control.kind === "provided" && it.options.isRequired);
-    expect.soft(unobtainable, `${name} needs a page of its own`).toEqual([]);
-  }
+test("every task is listed, and the form of a certificate issues one for a unit", async () => {
+  const serial = uniqueName("SPACER");
+  await produce((await acceptedOrder(await newDesign())).order, [serial]);
+  const page = await visit("/tasks", "certifier");
+  await page.locator("main .items").first().waitFor({ state: "attached" });
+  expect(await page.locator("main .items a").count()).toBe(tasks.length);
+  await goTo(page, "/tasks/certification.certificate.create");
+  await page.getByLabel("Kind").selectOption("unit");
+  await fill(page, { Subject: serial, Maker: "max" });
+  await page.getByLabel("Verdict").selectOption("pass");
+  await press(page, "Issue a certificate");
+  await page.locator("main").getByText(`Issued a PASS certificate for the unit ${serial}.`).waitFor();
 });
 
 test("the first page loads no task, and another page loads only the tasks that it needs", async () => {

@@ -66,9 +66,11 @@ export class TaskInput implements FieldContext {
 
   valueOf<V>(field: Field<V, boolean>): Promise<V>;
   valueOf(field: AnyField): Promise<unknown> {
-    const name = Object.keys(this.fields).find((it) => this.fields[it] === field);
-    assert(name !== undefined, `the task has no field "${field.options.label}"`);
-    return this.value(name, field);
+    const fields = Object.entries(this.fields);
+    // A method such as `onlyIf` returns a copy of the field, which keeps the same `kind` object.
+    const declared = fields.find(([, it]) => it === field) ?? fields.find(([, it]) => it.kind === field.kind);
+    assert(declared !== undefined, `the task has no field "${field.options.label}"`);
+    return this.value(...declared);
   }
 
   async lookUp(name: string, find: () => Promise<string>): Promise<string> {

@@ -99,6 +99,7 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
       parents: parent && idToText("vers", parent.id),
       ...(parent && { currency: parent.record.currency }),
     },
+    required: values.policy === "open" ? [] : ["price"],
     choices: { remix: REMIX_RULES, licence: LICENCES },
   });
   const choose = (file: File): void => {

@@ -26,6 +26,7 @@ export function CreateRecall() {
       icon={TriangleAlert}
       task={createRecall}
       fixed={Object.fromEntries(unused.map((name) => [name, ""]))}
+      required={SOURCES[source]?.filter((it) => it !== "maker")}
       note={<Select label="What to recall" options={OPTIONS} value={source} onChange={setSource} />}
       onDone={({ fields }) => route(`/recalls/${fields?.["recall"]}`)}
     />

@@ -12,7 +12,7 @@ import {
   type TaskReport,
   viewerOf,
 } from "@touchmark/tasks";
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
@@ -70,7 +70,17 @@ interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
   readonly note?: ComponentChildren;
 }
 
+/** A task ignores an entry with an unknown name, so the compiler checks the names. */
+type EntriesOf<T extends AnyTask> = { readonly [Name in keyof T["input"]]?: Entries[string] };
+
+interface CheckedProps<T extends AnyTask> extends Omit<TaskButtonProps, "task" | "fixed" | "initial"> {
+  readonly task: T | readonly [T, ...AnyTask[]];
+  readonly fixed?: EntriesOf<T> | undefined;
+  readonly initial?: EntriesOf<T> | undefined;
+}
+
 /** Opens the task's form in a dialog, or starts the task if the form would be empty. */
+export function TaskButton<T extends AnyTask>(props: CheckedProps<T>): VNode;
 export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];

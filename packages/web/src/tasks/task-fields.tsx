@@ -21,6 +21,7 @@ interface ControlProps {
   /** The currency of the amounts, if the page knows it. */
   readonly currency: string | undefined;
   readonly choices?: readonly ControlOption[] | undefined;
+  readonly required?: boolean | undefined;
 }
 
 function hintOf({ kind: { control }, options: { hint, isList } }: AnyField, isChosen = false): string {
@@ -90,7 +91,8 @@ function optionsOf(words: readonly string[]): readonly ControlOption[] {
 function FieldControl(props: ControlProps) {
   const { field, entries, onChange, currency } = props;
   const { control } = field.kind;
-  const { label, isRequired: required, isList, defaultText = "" } = field.options;
+  const { label, isRequired, isList, defaultText = "" } = field.options;
+  const required = isRequired || props.required === true;
   const codes = valueOfLoad(useCurrencyCodes()) ?? [];
   const shared = { label, hint: hintOf(field), required };
   const value = entries.filter((it) => typeof it === "string").join("\n");
@@ -143,6 +145,8 @@ export interface TaskFieldsOptions {
   /** The entries that the form starts with. */
   readonly initial?: Entries | undefined;
   readonly currency?: string | undefined;
+  /** Optional fields that the task needs, given the entries that the page fixes. */
+  readonly required?: readonly string[] | undefined;
   /** By field name, the values that the page offers instead of a text input. */
   readonly choices?: Readonly<Record<string, readonly ControlOption[]>> | undefined;
 }
@@ -165,7 +169,7 @@ export function isShown(task: AnyTask, name: string, fixed: Entries): boolean {
 /** Holds the entries of a task's form. */
 export function useTaskFields(
   task: AnyTask,
-  { fixed = {}, initial = {}, currency, choices }: TaskFieldsOptions = {},
+  { fixed = {}, initial = {}, currency, choices, required }: TaskFieldsOptions = {},
 ): TaskFields {
   const [entered, setEntered] = useState(initial);
   const all = { ...entered, ...fixed };
@@ -185,6 +189,7 @@ export function useTaskFields(
           entries={listOf(name)}
           currency={unit}
           choices={choices?.[name]}
+          required={required?.includes(name)}
           onChange={(it) => set(name, it)}
         />
       );

@@ -1,0 +1,118 @@
+/** What a user would enter in each control, on a devnet with the manufacturing demo. */
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { bytesToHex, equalBytes, type IdKind, idToText, toId } from "@touchmark/core";
+import { TaskClient } from "@touchmark/tasks";
+import { vi } from "vitest";
+import { BOX_TRIANGLES, binaryStl } from "../../../client/test/catalogue/models.ts";
+import { TaskInput } from "../../../tasks/src/runtime/input.ts";
+import type { Answers, Question } from "./variants.ts";
+
+/** The name or id of a record, by the kind of its id. */
+export type Records = Readonly<Partial<Record<IdKind, string>>>;
+/** By label. A key can start with the first words of a task's name and a colon. */
+export type Samples = Readonly<Record<string, string | File | undefined>>;
+
+const MODEL = new File([Uint8Array.from(binaryStl(BOX_TRIANGLES))], "box.stl");
+const PICTURE = new File([Buffer.from("\x89PNG\r\n\x1a\n0000", "latin1")], "box.png");
+
+const BY_ARGUMENT: Samples = {
+  amount: "5",
+  "amount|percent": "5%",
+  duration: "7d",
+  file: MODEL,
+  "meter=value": "hours=120",
+  "name=value": "mass=20g",
+  number: "2",
+  participant: "max",
+  percent: "5%",
+  quantity: "20g",
+  url: "https://example.org",
+};
+
+/** Only the controls whose hint has no usable example. */
+const BY_LABEL: Samples = {
+  "Design file": MODEL,
+  "Device key": bytesToHex(signerOf(newKey()).publicKey),
+  "Encryption key": "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
+  "Company prefix": "9521234",
+  Country: "DE",
+  "New value": "200",
+  Market: "EU",
+  GTIN: "09521234000013",
+  IBAN: "DE89370400440532013000",
+  Inspector: "ivo",
+  Arbiter: "arbiter",
+  "Payments to others": "1 to sue on delivery",
+  Pictures: PICTURE,
+  "production.job.inspect: Units": "in,deg",
+  "production.lot.create: Programme": "none",
+  "Tag UID": "04A1B2C3D4E5F6",
+  "Terms file": new File(["market: EU"], "terms.yaml"),
+  Tolerances: "mass=18g..22g",
+  "service.recall.create: To": "2026-04-01T12:00Z",
+  Town: "Potsdam",
+  "Tracking link": "https://example.org",
+  "Your own pictures": PICTURE,
+};
+
+const ABSENT = new Uint8Array(20);
+
+function absentId(kind: IdKind): string {
+  return idToText(kind, toId(kind, ABSENT));
+}
+
+/** Skips the lookup of a kind of record that the demo lacks, so that the task still reads its other fields. */
+export function acceptAbsentRecords(): void {
+  const [{ lookUp }, { get }] = [TaskInput.prototype, TaskClient.prototype];
+  // A node in members mode denies the read of a private record that does not exist.
+  vi.spyOn(TaskClient.prototype, "get").mockImplementation(async function (this: TaskClient, space, key) {
+    return key instanceof Uint8Array && equalBytes(key, ABSENT) ? undefined : await get.call(this, space, key);
+  });
+  vi.spyOn(TaskInput.prototype, "lookUp").mockImplementation(async function (this: TaskInput, name, find) {
+    return / ([a-z]+1q{32}\w+)$/.exec(name)?.[1] ?? (await lookUp.call(this, name, find));
+  });
+}
+
+function recordSamples(records: Records, { chosen }: Question): Samples {
+  const { vers, kit, lot, unit, mach, ordr } = records;
+  const subjects: Samples = { design: vers, stock: vers, test: vers, kit, lot, unit, machine: mach };
+  const subject = chosen.map((it) => subjects[it]).find((it) => it !== undefined);
+  return {
+    Case: vers,
+    "Design's title or id": vers,
+    "Eligible designs": vers,
+    Lots: lot,
+    "Only these records": ordr,
+    Order: ordr,
+    "Order or design": subject ?? "Gear",
+    "design: Parts": `${vers}=2`,
+    "Parts to install": `rotor=${unit}`,
+    "Remix of": vers,
+    Subject: subject,
+    "Unit or seal": records.seal,
+    "Units or kits": subject ?? unit,
+    "Unpaid units": unit,
+    Withdrawal: absentId("hold"),
+  };
+}
+
+function defaultAnswer(records: Records, { field, placeholder }: Question): string | File {
+  if (field === undefined) return placeholder || "20";
+  const { control, argument } = field.kind;
+  const { hint = "", defaultText } = field.options;
+  const idKind = control.kind === "record" ? control.entity.idKind : undefined;
+  if (idKind !== undefined) return records[idKind] ?? absentId(idKind);
+  if (control.kind === "file") return MODEL;
+  const example = /(?:such as|for example) (\S+?)[.,]?(?: |$)/i.exec(hint)?.[1];
+  return defaultText ?? BY_ARGUMENT[argument] ?? example ?? "200";
+}
+
+export function answersFor(records: Records, samples: Samples): Answers {
+  return (question) => {
+    const { task, label } = question;
+    const all = { ...BY_LABEL, ...recordSamples(records, question), ...samples };
+    const words = task.name.split(".");
+    const specific = words.map((_, at) => all[`${words.slice(0, at + 1).join(".")}: ${label}`]);
+    return [all[label], ...specific].findLast((it) => it !== undefined) ?? defaultAnswer(records, question);
+  };
+}

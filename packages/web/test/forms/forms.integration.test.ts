@@ -1,0 +1,116 @@
+/** Each form, in each of its variants, produces an input that its task accepts. */
+import { must } from "@touchmark/core";
+import type { Entries } from "@touchmark/tasks";
+import { DOMAINS } from "@touchmark/tasks/domains";
+import { checkCode, createCodes } from "@touchmark/tasks/units";
+import { h } from "preact";
+import { afterAll, expect, test } from "vitest";
+import { inProcessDevnet } from "../../../../test/support/devnet.ts";
+import { ProposalPrompt } from "../../src/governance/proposal-prompt.tsx";
+import { Pages } from "../../src/shell/pages.tsx";
+import { TASK_PAGES } from "../../src/views/task-pages.ts";
+import { acceptAbsentRecords, answersFor } from "./answers.ts";
+import { prepareRecords } from "./records.ts";
+import { Screen } from "./screen.ts";
+import { checkGeneratedForm, expectAccepted, FormVariants } from "./variants.ts";
+
+const devnet = await inProcessDevnet("manufacturing");
+afterAll(() => devnet.stop());
+const { records, samples, ids, planter } = await prepareRecords(devnet);
+const answers = answersFor(records, samples);
+
+/** The chain has no parked timer to choose, so its number comes from a link. */
+const LINKED: Readonly<Record<string, Entries>> = { "governance.proposal.create.refund-timer": { number: "1" } };
+
+async function openAs(name: string): Promise<Screen> {
+  acceptAbsentRecords();
+  return await Screen.open(await devnet.actors.as(name));
+}
+
+// The channel tasks need a channel, so test/e2e/web/channels.test.ts checks their forms.
+test.each(Object.entries(DOMAINS).filter(([name]) => name !== "channels"))(
+  "the generated forms of %s produce inputs that their tasks accept",
+  async (_, { load }) => {
+    const screen = await openAs("mia");
+    for (const task of await load())
+      if (TASK_PAGES[task.name] === undefined) await checkGeneratedForm(screen, task, answers, LINKED[task.name]);
+  },
+);
+
+async function openPage(name: string, pattern: string): Promise<Screen> {
+  const screen = await openAs(name);
+  await screen.show(h(Pages, {}), pattern.replace(/:(\w+)/, (_, key) => must(ids[key], key)));
+  return screen;
+}
+
+test.each([
+  ["/publish", "ada"],
+  ["/publish?remix=:vers", "ben"],
+  ["/designs/:vers/order", "cy"],
+  ["/rfqs/new?design=:vers", "cy"],
+  ["/workshop/offers/new?design=:vers", "mia"],
+  ["/workshop/rate-card/new", "otto"],
+  ["/rewards/new", "cy"],
+  ["/contracts/new", "mia"],
+  ["/orders/:received", "cy"],
+])("the form on %s produces inputs that its task accepts", async (pattern, name) => {
+  const screen = await openPage(name, pattern);
+  await new FormVariants(screen, screen.body.querySelector("form"), answers).submitAll();
+});
+
+test.each([createCodes, checkCode])("the form of $name on /labels produces inputs that its task accepts", async (task) => {
+  await checkGeneratedForm(await openAs("mia"), task, answers);
+});
+
+test("the form of each kind of proposal produces inputs that its task accepts", async () => {
+  const screen = await openAs("operator-0");
+  await screen.show(h(ProposalPrompt, {}));
+  screen.body.querySelector("button")?.click();
+  await screen.settle();
+  const kinds = screen.body.querySelector("select") ?? expect.unreachable();
+  for (const { value } of kinds.options) {
+    Object.assign(kinds, { value }).dispatchEvent(new screen.window.Event("change"));
+    await screen.settle();
+    expect(screen.task?.name).toBe(value);
+    if (value in LINKED) continue;
+    await new FormVariants(screen, screen.body.querySelector("form"), answers).submitAll({ runsTasks: false });
+  }
+});
+
+/** These pages fix some fields of a task, or add their own controls. The last column is one of the buttons. */
+test.each([
+  ["/orders/:ordr", "mia", "Start a job"],
+  ["/orders/:ordr", "ivo", "Record an inspection"],
+  ["/orders/:disputed", "cy", "Propose a solution"],
+  ["/orders/:disputed", "arbiter", "Rule on the dispute"],
+  ["/rfqs/:rfq", "mia", "Place a bid"],
+  ["/workshop", "mia", "Update the machine"],
+  ["/workshop/jobs", "mia", "Start a stock job"],
+  ["/workshop/materials", "sue", "Register a lot"],
+  ["/workshop/seals", "sealer", "Issue seals"],
+  ["/units", "mia", "Remanufacture"],
+  ["/units", "sue", "Recycle"],
+  ["/maintenance/:unit", "mia", "Record service"],
+  ["/warranties/licences", "ada", "Grant a licence"],
+  ["/recalls", "mia", "Open a recall"],
+  ["/balances", "cy", "Send money"],
+  ["/files", "mia", "Store a file"],
+  ["/files/:file", "mia", "Grant access"],
+  ["/labels", "mia", "Assign a market"],
+])("the buttons on %s for %s produce inputs that their tasks accept", async (pattern, name, expected) => {
+  const screen = await openPage(name, pattern);
+  for (const details of screen.body.querySelectorAll("details")) details.open = true;
+  await screen.settle();
+  const buttons = [...screen.body.querySelectorAll("button")].filter((it) => it.closest(".task-buttons"));
+  const byText = new Map(buttons.map((it) => [it.textContent, it]));
+  expect([...byText.keys()]).toContain(expected);
+  const ofOrder = answersFor(records, { ...samples, ...(pattern.endsWith(":disputed") && { "Unpaid units": planter }) });
+  for (const [text, button] of byText) {
+    button.click();
+    await screen.settle();
+    const [dialog, outcome] = [screen.body.querySelector("dialog"), screen.outcomes.pop()];
+    if (outcome !== undefined) expectAccepted(await outcome, text);
+    else await new FormVariants(screen, screen.body.querySelector("dialog form"), ofOrder).submitAll();
+    dialog?.dispatchEvent(new screen.window.Event("cancel"));
+  }
+});
