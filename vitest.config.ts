@@ -93,7 +93,9 @@ export default defineConfig({
       // The browser tests that have a sample size, with every page and every form.
       project("web-long", 900_000, {
         ...BROWSER,
-        include: ["test/e2e/web/{channels,governance,members,pages}.test.ts"],
+        include: [
+          "test/e2e/web/{channels,governance,members,pages,passport,rate-card,shop,site,staff}.test.ts",
+        ],
         env: { TOUCHMARK_FULL_SAMPLES: "1" },
       }),
     ],

@@ -8,6 +8,7 @@ const HELP = `Usage: pnpm site [DIR]   builds the documentation site (default: i
        pnpm site --serve builds it, and serves it on this host
 
 To publish the site under a path, set SITE_BASE, such as SITE_BASE=/touchmark/.
+For a quick preview, set SITE_PAGES to a regular expression. Only pages whose path matches it are built.
 `;
 
 /** VitePress resolves Vue from the pages, so they must be inside the checkout. */
@@ -16,7 +17,9 @@ const PROJECT = join(ROOT, "out/site-source");
 function writeProject(): void {
   rmSync(PROJECT, { recursive: true, force: true });
   writeReference(ROOT);
+  const wanted = new RegExp(process.env["SITE_PAGES"] ?? "");
   for (const [path, content] of siteFiles()) {
+    if (path.endsWith(".md") && !wanted.test(path)) continue;
     mkdirSync(dirname(join(PROJECT, path)), { recursive: true });
     writeFileSync(join(PROJECT, path), content);
   }

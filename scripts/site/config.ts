@@ -36,7 +36,8 @@ export const config = defineConfig({
   description: manifest.description,
   base: process.env["SITE_BASE"] ?? "/",
   metaChunk: true,
-  ignoreDeadLinks: "localhostLinks",
+  // A preview of some pages links to pages that it leaves out.
+  ignoreDeadLinks: process.env["SITE_PAGES"] ? true : "localhostLinks",
   markdown: {
     html: false,
     attrs: { disable: true },

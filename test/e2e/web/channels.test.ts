@@ -3,17 +3,17 @@ import { join } from "node:path";
 import { bytesSource } from "@touchmark/client/files";
 import { Amount, bytesToHex, idToText, must, toId } from "@touchmark/core";
 import { DevnetChannel } from "@touchmark/devnet";
+import { linkClients, requestChannelMembership } from "@touchmark/tasks/channels";
 import { createDesign } from "@touchmark/tasks/designs";
+import { DOMAINS } from "@touchmark/tasks/domains";
 import { createMachine, finishJob, startJob } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
-import { linkClients, requestChannelMembership } from "@touchmark/tasks/channels";
-import { DOMAINS } from "@touchmark/tasks/domains";
+import type { Page } from "playwright-core";
+import { afterAll, expect, test } from "vitest";
 import { TASK_PAGES } from "../../../packages/web/src/views/task-pages.ts";
 import { answersFor } from "../../../packages/web/test/forms/answers.ts";
 import { Screen } from "../../../packages/web/test/forms/screen.ts";
 import { checkGeneratedForm } from "../../../packages/web/test/forms/variants.ts";
-import type { Page } from "playwright-core";
-import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { silentIo } from "../channels/support/channel-network.ts";
@@ -109,7 +109,7 @@ test("a member deposits money, uses the channel's pages and discloses a unit, an
   await submitForm(page, "Deposit EUR", { Amount: "12.50" });
   expect((await balanceOf(main)).free).toBe(before.free - 1_250);
   expect((await balanceOf(mia)).free).toBe(beforeInChannel.free + 1_250);
-  await checkLayout(page, "channel", sampleSize({ quick: [VIEWS[1]], full: [...VIEWS] }));
+  await checkLayout(page, "channel", VIEWS[1]);
 
   await switchChain(page, "supply");
   // A Digital Link leads to the main chain, and the channel has no record for some parameters.
@@ -181,10 +181,13 @@ test("a channel's own node shows a passport only after a member signs in with it
 test("the generated forms of the channel tasks produce inputs that their tasks accept", async () => {
   const membership = { channel: "supply", roles: [], node: undefined };
   const { json } = await requestChannelMembership(await devnet.actors.as("dave"), membership);
-  const answers = answersFor({ chan: "supply" }, {
-    ...{ Subject: SERIAL, Maker: "mia", Member: "mia", "Proposal of": "mia" },
-    Request: new File([JSON.stringify(json)], "request.json"),
-  });
+  const answers = answersFor(
+    { chan: "supply" },
+    {
+      ...{ Subject: SERIAL, Maker: "mia", Member: "mia", "Proposal of": "mia" },
+      Request: new File([JSON.stringify(json)], "request.json"),
+    },
+  );
   const screen = await Screen.open(linkClients({ main, channel: mia }));
   for (const task of await DOMAINS.channels.load())
     if (TASK_PAGES[task.name] === undefined) await checkGeneratedForm(screen, task, answers);

@@ -51,12 +51,7 @@ test.each(Object.entries(sampleSize({ quick: SAMPLE, full: PAGES })))(
     for (const [at, pattern] of patterns.entries()) {
       await readPage(page, await pathOf(pattern));
       await checkCsvDownloads(page, pattern);
-      const oneView = VIEWS.filter((_, index) => index === at % VIEWS.length);
-      await checkLayout(
-        page,
-        `${name || "visitor"} ${pattern}`,
-        sampleSize({ quick: oneView, full: [...VIEWS] }),
-      );
+      await checkLayout(page, `${name || "visitor"} ${pattern}`, VIEWS[at % VIEWS.length]);
     }
   },
 );

@@ -13,7 +13,7 @@ import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { scratchDirectory } from "../../support/devnet.ts";
 import { startSuccessorNode } from "../../support/successor-node.ts";
-import { checkLayout, VIEWS } from "./support/accessibility.ts";
+import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, openBrowser, openTab, settled } from "./support/browser.ts";
 import { button, savedText, upload } from "./support/controls.ts";
 import { clientOf, memoryChip, uniqueName, webDevnet } from "./support/devnet.ts";
@@ -87,7 +87,7 @@ test("a visitor sees the verified product on an accessible page of at most 150 K
   const bytes = files.reduce((sum, it) => sum + gzipSync(readFileSync(join(BUILT_APP, it))).length, 0);
   expect(files.join()).toMatch(/\.js/);
   expect(bytes).toBeLessThanOrEqual(PAGE_BYTES_MAX);
-  await checkLayout(page, "passport", [VIEWS[0]]);
+  await checkLayout(page, "passport");
 
   const label = join(scratchDirectory(), "label.svg");
   await devnet.run(`unit label ${gear.unit} --out ${label}`);
@@ -187,7 +187,7 @@ test("N-157 an expired static passport verifies nothing, and a local file stores
   await page.reload();
   expect(await resultOf(page)).toBe("Not verified");
   await page.getByText("list of validators has expired").waitFor();
-  await checkLayout(page, "expired passport", VIEWS.slice(0, 1));
+  await checkLayout(page, "expired passport");
   await page.getByLabel("Proof file").setInputFiles(upload("proof.json", proof));
   await page.getByRole("region", { name: "Authenticity" }).waitFor({ state: "detached" });
   await page.getByText("list of validators has expired").waitFor();

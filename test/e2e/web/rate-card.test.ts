@@ -1,7 +1,7 @@
 import { DAY } from "@touchmark/core";
 import { ownRateCards } from "@touchmark/tasks/shop";
 import { expect, test } from "vitest";
-import { checkLayout, VIEWS } from "./support/accessibility.ts";
+import { checkLayout } from "./support/accessibility.ts";
 import { visit } from "./support/browser.ts";
 import { button, card, fill, press } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
@@ -19,7 +19,7 @@ test("a maker sets up a rate card with a price preview, changes it and withdraws
   await fill(zone, { Countries: "EU", Price: "9.90", "Time in transit": "4" });
   // 25 cm³ at 0.40 and a set-up fee of 3.00, then the network's 1.5% and 5.00 for shipping.
   await card(page, "Example price").getByText("18.20 EUR").waitFor();
-  await checkLayout(page, "rate card form", VIEWS);
+  await checkLayout(page, "rate card form");
   await press(page, "Publish your prices");
 
   await card(page, process).getByRole("link", { name: "Change prices" }).click();

@@ -5,19 +5,23 @@ import { readAddress, readPartDetails } from "@touchmark/tasks/messages";
 import { expect, test } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
+import { sampleSize } from "../../support/sample-size.ts";
 import { actAs, goTo, openBrowser, recordRequests, settled, visit } from "./support/browser.ts";
 import { button, fill, upload } from "./support/controls.ts";
 import { balanceOf, clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
-const PLATE = outsideData("cad", "nist_mtc_crada_plate.STEP");
+const PLATE = outsideData(
+  "cad",
+  sampleSize({ quick: "featuretype.STEP", full: "nist_mtc_crada_plate.STEP" }),
+);
 const ADDRESS = { "Full name": "Cy Quillfeather", "Street address": "Lindenallee 7", Town: "Potsdam" };
 
 function centsIn(text: string): readonly number[] {
   return [...text.matchAll(/(\d+)\.(\d\d) EUR/g)].map(([, euros, cents]) => Number(`${euros}${cents}`));
 }
 
-test.runIf(hasOutsideData(PLATE, "a price for the NIST plate"))(
-  "a visitor gets prices for the NIST plate, and no request carries the file",
+test.runIf(hasOutsideData(PLATE, "a price for a STEP file"))(
+  "a visitor gets prices for a STEP file, and no request carries the file",
   async () => {
     const page = await visit("/upload");
     const sent = recordRequests(page);

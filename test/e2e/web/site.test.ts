@@ -6,13 +6,16 @@ import { expect, onTestFinished, test } from "vitest";
 import { ROOT } from "../../../scripts/site/pages.ts";
 import { launchChromium } from "../../support/chromium.ts";
 import { scratchDirectory } from "../../support/devnet.ts";
+import { sampleSize } from "../../support/sample-size.ts";
 
 const ORIGIN = "http://localhost";
 const BASE = "/manual/";
+/** `pnpm test:long` builds every page. test/gates/links.test.ts checks the links of all pages. */
+const SITE_PAGES = sampleSize({ quick: "^/(index|start/|guide/followers)", full: "" });
 
 test("the documentation site has starting pages, search and diagrams, and loads nothing from elsewhere", async () => {
   const directory = scratchDirectory();
-  const env = { PATH: process.env["PATH"], SITE_BASE: BASE };
+  const env = { PATH: process.env["PATH"], SITE_BASE: BASE, SITE_PAGES };
   await promisify(execFile)(process.execPath, [join(ROOT, "scripts/site.ts"), directory], { env });
 
   const browser = await launchChromium();

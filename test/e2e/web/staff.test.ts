@@ -10,8 +10,8 @@ import {
 import { transferMoney } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
-import { checkLayout, VIEWS } from "./support/accessibility.ts";
-import { goTo, openBrowser } from "./support/browser.ts";
+import { checkLayout } from "./support/accessibility.ts";
+import { goTo, openBrowser, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText } from "./support/controls.ts";
 import { balanceOf, clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 import { NEW_PASSPHRASE_FIELDS, pressWithPassphrase, restoreKey } from "./support/membership.ts";
@@ -37,13 +37,13 @@ async function newcomer(prefix: string) {
 test("a staff member pays with a session, and a payment above the limit waits for an approver", async () => {
   const [company, clerk] = [await clientOf("financier"), await newcomer("Sam")];
   const before = (await balanceOf(company)).free;
-  const owner = await openBrowser(url, "/account/staff", "financier");
+  const owner = await visit("/account/staff", "financier");
   await button(owner, "Invite a staff member").click();
   const form = owner.locator("dialog");
   await form.getByLabel("Person").fill(clerk.name);
   await form.getByLabel("Role").selectOption("finance");
   await form.getByLabel("Limit").fill("100");
-  await checkLayout(owner, "staff invite", VIEWS);
+  await checkLayout(owner, "staff invite");
   await press(form, "Continue");
 
   const { page } = clerk;
@@ -64,14 +64,14 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   await enterPayment();
   await button(page, transferMoney.title).click();
   await page.getByRole("heading", { name: "Ask for approval" }).waitFor();
-  await checkLayout(page, "staff request", VIEWS);
+  await checkLayout(page, "staff request");
   await button(page, "Sign").click();
   await page.getByText("Sent for approval").waitFor();
   expect((await balanceOf(company)).free).toBe(before - 6_000);
 
   const waiting = card(owner, "Waiting for approval");
   await waiting.getByRole("heading", { name: "Pay 60.00 EUR to dave" }).waitFor();
-  await checkLayout(owner, "staff page", VIEWS);
+  await checkLayout(owner, "staff page");
   await press(waiting, "Approve");
   await owner.getByRole("cell", { name: `${clerk.name}, approved by financier` }).waitFor();
   expect((await balanceOf(company)).free).toBe(before - 12_000);
@@ -87,12 +87,12 @@ test("a visitor asks for a recovery, and the owner sees it on any page and stops
   await fill(visitor, NEW_PASSPHRASE_FIELDS);
   await button(visitor, "Create a new key").click();
   await button(visitor, "Download the request").waitFor();
-  await checkLayout(visitor, "recover", VIEWS);
+  await checkLayout(visitor, "recover");
   const file = await savedText(button(visitor, "Download the request"));
   await recoverAccount(registrar, { request: parseKeyRequest("recovery", JSON.parse(file)) });
 
   await button(page, "Stop the recovery").waitFor();
-  await checkLayout(page, "recovery warning", VIEWS);
+  await checkLayout(page, "recovery warning");
   await pressWithPassphrase(page, "Stop the recovery");
   expect(await client.require(participants, await client.me())).toMatchObject({ recovery: undefined });
 });

@@ -75,11 +75,13 @@ const rfqFields = {
   revealWithin: field
     .duration("Time to reveal bids", "How long makers have to reveal sealed bids. Default: up to 1d")
     .optional()
-    .under(BIDDING).onlyIf("isSealed", "true"),
+    .under(BIDDING)
+    .onlyIf("isSealed", "true"),
   tick: field
     .money("Smallest step", "The smallest step by which a maker lowers an open bid")
     .optional()
-    .under(BIDDING).onlyIf("isSealed", "false"),
+    .under(BIDDING)
+    .onlyIf("isSealed", "false"),
   bonus: field
     .money(
       "Bonus for an early bid",

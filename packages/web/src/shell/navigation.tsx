@@ -1,8 +1,9 @@
 /** The sidebar has the pages that the viewer needs, and the footer has all the others. */
-import { useEffect } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
+import { ledgerRevision } from "../network/updates.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Tabs } from "../ui/tabs.tsx";
@@ -25,12 +26,15 @@ interface TraitProps {
   readonly traits: readonly Trait[];
 }
 
-/** Reads again on each new page, which is far less often than on each new block. */
+/** Reads again on the first new page after a new block, which is far less often than on each block. */
 export function useTraits(): readonly Trait[] {
   const [me, { path }] = [useMe(), useLocation()];
   const load = useRead((client) => readTraits(client, me), [me?.idText, me?.isVerified]);
+  const readAt = useRef(ledgerRevision.peek());
   useEffect(() => {
-    if (load.status !== "loading") load.reload();
+    if (load.status === "loading" || readAt.current === ledgerRevision.peek()) return;
+    readAt.current = ledgerRevision.peek();
+    load.reload();
   }, [path]);
   return [...traitsOf(me), ...(valueOfLoad(load) ?? [])];
 }

@@ -66,7 +66,9 @@ export function acceptAbsentRecords(): void {
   const [{ lookUp }, { get }] = [TaskInput.prototype, TaskClient.prototype];
   // A node in members mode denies the read of a private record that does not exist.
   vi.spyOn(TaskClient.prototype, "get").mockImplementation(async function (this: TaskClient, space, key) {
-    return key instanceof Uint8Array && equalBytes(key, ABSENT) ? undefined : await get.call(this, space, key);
+    return key instanceof Uint8Array && equalBytes(key, ABSENT)
+      ? undefined
+      : await get.call(this, space, key);
   });
   vi.spyOn(TaskInput.prototype, "lookUp").mockImplementation(async function (this: TaskInput, name, find) {
     return / ([a-z]+1q{32}\w+)$/.exec(name)?.[1] ?? (await lookUp.call(this, name, find));

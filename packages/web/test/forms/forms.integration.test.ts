@@ -20,7 +20,9 @@ const { records, samples, ids, planter } = await prepareRecords(devnet);
 const answers = answersFor(records, samples);
 
 /** The chain has no parked timer to choose, so its number comes from a link. */
-const LINKED: Readonly<Record<string, Entries>> = { "governance.proposal.create.refund-timer": { number: "1" } };
+const LINKED: Readonly<Record<string, Entries>> = {
+  "governance.proposal.create.refund-timer": { number: "1" },
+};
 
 async function openAs(name: string): Promise<Screen> {
   acceptAbsentRecords();
@@ -33,13 +35,17 @@ test.each(Object.entries(DOMAINS).filter(([name]) => name !== "channels"))(
   async (_, { load }) => {
     const screen = await openAs("mia");
     for (const task of await load())
-      if (TASK_PAGES[task.name] === undefined) await checkGeneratedForm(screen, task, answers, LINKED[task.name]);
+      if (TASK_PAGES[task.name] === undefined)
+        await checkGeneratedForm(screen, task, answers, LINKED[task.name]);
   },
 );
 
 async function openPage(name: string, pattern: string): Promise<Screen> {
   const screen = await openAs(name);
-  await screen.show(h(Pages, {}), pattern.replace(/:(\w+)/, (_, key) => must(ids[key], key)));
+  await screen.show(
+    h(Pages, {}),
+    pattern.replace(/:(\w+)/, (_, key) => must(ids[key], key)),
+  );
   return screen;
 }
 
@@ -58,9 +64,12 @@ test.each([
   await new FormVariants(screen, screen.body.querySelector("form"), answers).submitAll();
 });
 
-test.each([createCodes, checkCode])("the form of $name on /labels produces inputs that its task accepts", async (task) => {
-  await checkGeneratedForm(await openAs("mia"), task, answers);
-});
+test.each([createCodes, checkCode])(
+  "the form of $name on /labels produces inputs that its task accepts",
+  async (task) => {
+    await checkGeneratedForm(await openAs("mia"), task, answers);
+  },
+);
 
 test("the form of each kind of proposal produces inputs that its task accepts", async () => {
   const screen = await openAs("operator-0");
@@ -73,7 +82,9 @@ test("the form of each kind of proposal produces inputs that its task accepts", 
     await screen.settle();
     expect(screen.task?.name).toBe(value);
     if (value in LINKED) continue;
-    await new FormVariants(screen, screen.body.querySelector("form"), answers).submitAll({ runsTasks: false });
+    await new FormVariants(screen, screen.body.querySelector("form"), answers).submitAll({
+      runsTasks: false,
+    });
   }
 });
 
@@ -104,7 +115,10 @@ test.each([
   const buttons = [...screen.body.querySelectorAll("button")].filter((it) => it.closest(".task-buttons"));
   const byText = new Map(buttons.map((it) => [it.textContent, it]));
   expect([...byText.keys()]).toContain(expected);
-  const ofOrder = answersFor(records, { ...samples, ...(pattern.endsWith(":disputed") && { "Unpaid units": planter }) });
+  const ofOrder = answersFor(records, {
+    ...samples,
+    ...(pattern.endsWith(":disputed") && { "Unpaid units": planter }),
+  });
   for (const [text, button] of byText) {
     button.click();
     await screen.settle();

@@ -2,20 +2,26 @@
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { idToText, must } from "@touchmark/core";
 import { kits, orders } from "@touchmark/state";
-import { resolveUnit } from "../../../tasks/src/records/production-names.ts";
 import { resolve } from "@touchmark/tasks";
 import { requestValidator } from "@touchmark/tasks/governance";
 import { keyRequestToJson, requestRecovery, requestRegistration } from "@touchmark/tasks/identity";
 import { type DevnetCli, scratchFile } from "../../../../test/support/devnet.ts";
+import { resolveUnit } from "../../../tasks/src/records/production-names.ts";
 import type { Records, Samples } from "./answers.ts";
 
-const PURCHASE = '"Faceted planter" --maker mia --name Cy --street "Lindenallee 7" --town Potsdam --country DE';
+const PURCHASE =
+  '"Faceted planter" --maker mia --name Cy --street "Lindenallee 7" --town Potsdam --country DE';
 
 async function requestFiles({ actors }: DevnetCli): Promise<Samples> {
   const [client, signer] = [await actors.as("dave"), signerOf(newKey())];
   const fileOf = (request: Parameters<typeof keyRequestToJson>[0]) =>
     new File([JSON.stringify(keyRequestToJson(request))], "request.json");
-  const profile = { name: "Nia", country: "DE", registrar: actors.account("registrar"), signer: async () => signer };
+  const profile = {
+    name: "Nia",
+    country: "DE",
+    registrar: actors.account("registrar"),
+    signer: async () => signer,
+  };
   return {
     "participant.approve: Application": fileOf(await requestRegistration(client, profile)),
     "Recovery request": fileOf(await requestRecovery(client, { participant: await client.me(), signer })),
@@ -24,10 +30,17 @@ async function requestFiles({ actors }: DevnetCli): Promise<Samples> {
 }
 
 export async function prepareRecords(devnet: DevnetCli) {
-  const create = async (key: string, line: string) => must((await devnet.json(line))[key], `the ${key} of ${line}`);
+  const create = async (key: string, line: string) =>
+    must((await devnet.json(line))[key], `the ${key} of ${line}`);
   const terms = "--price 1 --policy open --material PLA=18g..22g --tolerance mass=18g..22g";
-  const vers = await create("version", `design create ${scratchFile("gear.dwg", "gear")} --title Gear ${terms} --as ada`);
-  const ordr = await create("order", "order create Gear --maker mia --qty 4 --price 5 --terms inspected --inspector ivo --as cy");
+  const vers = await create(
+    "version",
+    `design create ${scratchFile("gear.dwg", "gear")} --title Gear ${terms} --as ada`,
+  );
+  const ordr = await create(
+    "order",
+    "order create Gear --maker mia --qty 4 --price 5 --terms inspected --inspector ivo --as cy",
+  );
   await devnet.run("service plan Gear --max-rate hours=1/1h --as ada");
   await devnet.run(`order accept ${ordr} --as mia`);
   await devnet.run("production job start Gear --stock --qty 2 --machine mia-printer --as mia");
@@ -69,5 +82,15 @@ export async function prepareRecords(devnet: DevnetCli) {
   await devnet.run("service meter bind STOCK-1 --device counter --as certifier");
   const { out: reading } = await devnet.attempt(`service meter sign ${ids["unit"]} hours=0 --device counter`);
   const [planter] = (await resolve(mia, orders, `${ids["disputed"]}`)).record.units;
-  return { records, ids, planter: idToText("unit", must(planter, "the disputed unit")), samples: { ...(await requestFiles(devnet)), Readings: new File([reading], "readings.jsonl"), Maker: "mia", "unit.seal: Slot": "body" } };
+  return {
+    records,
+    ids,
+    planter: idToText("unit", must(planter, "the disputed unit")),
+    samples: {
+      ...(await requestFiles(devnet)),
+      Readings: new File([reading], "readings.jsonl"),
+      Maker: "mia",
+      "unit.seal: Slot": "body",
+    },
+  };
 }

@@ -9,11 +9,11 @@ import { Window } from "happy-dom";
 import { type ComponentChild, h, options, render } from "preact";
 import { LocationProvider } from "preact-iso";
 import { onTestFinished, vi } from "vitest";
+import { memoryChip } from "../../../../test/e2e/web/support/devnet.ts";
+import { TaskInput } from "../../../tasks/src/runtime/input.ts";
 import * as account from "../../src/account/account.ts";
 import * as actions from "../../src/account/action.tsx";
 import * as chips from "../../src/account/chips.ts";
-import { TaskInput } from "../../../tasks/src/runtime/input.ts";
-import { memoryChip } from "../../../../test/e2e/web/support/devnet.ts";
 import * as machineKeys from "../../src/account/machine-keys.ts";
 import * as models from "../../src/models/examine-model.ts";
 import { selectChain, servedChain } from "../../src/network/chains.ts";
@@ -74,7 +74,10 @@ export class Screen {
     options.requestAnimationFrame = (effect) => this.effects.push(effect);
     // These need a worker and IndexedDB.
     vi.spyOn(models, "useModel").mockImplementation((file) =>
-      useLoad(async () => file && { model: { ...(await readModel(file)), mesh: undefined }, picture: undefined }, [file]),
+      useLoad(
+        async () => file && { model: { ...(await readModel(file)), mesh: undefined }, picture: undefined },
+        [file],
+      ),
     );
     vi.spyOn(chips, "chipNamed").mockImplementation(async () => memoryChip().chip);
     vi.spyOn(machineKeys, "hasMachineKey").mockResolvedValue(true);
@@ -121,8 +124,16 @@ export class Screen {
   private async signIn(client: TaskClient): Promise<void> {
     const id = await client.me();
     const { name = "", roles } = await client.require(participants, id);
-    const me = { id, idText: idToText("acct", id), name, roles: roles.map((it) => it.role), isVerified: true };
-    vi.spyOn(network, "network").mockReturnValue(Object({ trusted: client.options.trusted, access: "members" }));
+    const me = {
+      id,
+      idText: idToText("acct", id),
+      name,
+      roles: roles.map((it) => it.role),
+      isVerified: true,
+    };
+    vi.spyOn(network, "network").mockReturnValue(
+      Object({ trusted: client.options.trusted, access: "members" }),
+    );
     selectChain(servedChain());
     vi.spyOn(account, "useMe").mockReturnValue(me);
     vi.spyOn(account, "useClient").mockReturnValue(client);

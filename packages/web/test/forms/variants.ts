@@ -37,7 +37,8 @@ function isToggle(control: Control): control is HTMLInputElement & { type: "chec
 }
 
 /** These tasks need any one of several optional values, which a form cannot mark as required. */
-const NEEDS_ONE_VALUE = /proposal is empty|nothing to (?:record|change)|has no outcome|a note or a report|units or their order/;
+const NEEDS_ONE_VALUE =
+  /proposal is empty|nothing to (?:record|change)|has no outcome|a note or a report|units or their order/;
 
 /** A task may refuse because of the ledger's state. It must not reject its input, or fail in any other way. */
 export function expectAccepted(outcome: unknown, description: string): void {
@@ -115,7 +116,9 @@ export class FormVariants {
         }
         if (control.value !== before) await this.change(control, { value: before });
       } else if (isToggle(control) && !control.checked) {
-        const selected = this.controls().find((it) => isToggle(it) && it.type === "radio" && it.name === control.name && it.checked);
+        const selected = this.controls().find(
+          (it) => isToggle(it) && it.type === "radio" && it.name === control.name && it.checked,
+        );
         await this.change(control, { checked: true });
         await visit(labelOf(control));
         await this.change(selected ?? control, { checked: selected !== undefined });
@@ -125,14 +128,16 @@ export class FormVariants {
 
   private async fill(isWanted: (control: Control) => boolean): Promise<void> {
     const task = must(this.screen.task, "the form's task");
-    const fieldOf = (label: string | undefined) => Object.values(task.input).find((it) => it.options.label === label);
+    const fieldOf = (label: string | undefined) =>
+      Object.values(task.input).find((it) => it.options.label === label);
     const controls = this.controls();
     for (const control of controls) {
       if (control instanceof HTMLSelectElement) {
         if (control.required && control.value === "") await this.change(control, { selectedIndex: 1 });
       } else if (isToggle(control)) {
         const group = control.closest("fieldset");
-        const isRequired = control.type === "radio" || fieldOf(group?.firstChild?.textContent)?.options.isRequired;
+        const isRequired =
+          control.type === "radio" || fieldOf(group?.firstChild?.textContent)?.options.isRequired;
         if (isRequired && ![...(group?.querySelectorAll("input") ?? [])].some((it) => it.checked))
           await this.change(control, { checked: true });
       } else if (isWanted(control) && (control.value === "" || this.entered.has(control))) {
@@ -160,7 +165,10 @@ export class FormVariants {
     form.dispatchEvent(new screen.window.Event("submit"));
     await screen.settle();
     const problem = form.querySelector("[role=alert]")?.textContent;
-    expectAccepted(await (screen.outcomes.pop() ?? new Error(`no task was started: ${problem}`)), description);
+    expectAccepted(
+      await (screen.outcomes.pop() ?? new Error(`no task was started: ${problem}`)),
+      description,
+    );
   }
 }
 
@@ -168,7 +176,12 @@ export class FormVariants {
  * Checks that a task's generated form has one labelled control for each field, and submits its variants.
  * The stories in test/tasks run the tasks themselves.
  */
-export async function checkGeneratedForm(screen: Screen, task: AnyTask, answers: Answers, initial: Entries = {}): Promise<void> {
+export async function checkGeneratedForm(
+  screen: Screen,
+  task: AnyTask,
+  answers: Answers,
+  initial: Entries = {},
+): Promise<void> {
   await screen.show(h(TaskForm, { task, initial }));
   const shown = [...screen.body.querySelectorAll(".field > label, legend, .choice > span")];
   for (const { kind, options } of Object.values(task.input)) {

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
+import { sampleSize } from "../../../support/sample-size.ts";
 import { DESKTOP, overflowOf, PHONE } from "./browser.ts";
 
 /** Together they cover both widths and both themes. */
@@ -18,14 +19,17 @@ export async function seriousViolations(page: Page): Promise<readonly string[]> 
     .flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
 }
 
-/** Checks for serious axe violations and sideways scrolling. SCREENSHOTS names a directory for a picture of each view. */
+/**
+ * Checks for serious axe violations and sideways scrolling, in one view. `pnpm test:long` checks both.
+ * SCREENSHOTS names a directory for a picture of each view.
+ */
 export async function checkLayout(
   page: Page,
   name: string,
-  views: readonly (typeof VIEWS)[number][],
+  quickView: (typeof VIEWS)[number] = VIEWS[0],
 ): Promise<void> {
   const { SCREENSHOTS } = process.env;
-  for (const view of views) {
+  for (const view of sampleSize({ quick: [quickView], full: [...VIEWS] })) {
     const label = `${name} ${view.name}`;
     await page.setViewportSize(view.size);
     await page.emulateMedia({ colorScheme: view.colorScheme });
@@ -39,4 +43,6 @@ export async function checkLayout(
       fullPage: true,
     });
   }
+  await page.setViewportSize(DESKTOP);
+  await page.emulateMedia({ colorScheme: "light" });
 }
