@@ -10,10 +10,9 @@ import { createMachine, finishJob, startJob } from "@touchmark/tasks/production"
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
-import { TASK_PAGES } from "../../../packages/web/src/views/task-pages.ts";
 import { answersFor } from "../../../packages/web/test/forms/answers.ts";
 import { Screen } from "../../../packages/web/test/forms/screen.ts";
-import { checkGeneratedForm } from "../../../packages/web/test/forms/variants.ts";
+import { checkGeneratedForm, hasGeneratedForm } from "../../../packages/web/test/forms/variants.ts";
 import { privateDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { silentIo } from "../channels/support/channel-network.ts";
@@ -190,5 +189,5 @@ test("the generated forms of the channel tasks produce inputs that their tasks a
   );
   const screen = await Screen.open(linkClients({ main, channel: mia }));
   for (const task of await DOMAINS.channels.load())
-    if (TASK_PAGES[task.name] === undefined) await checkGeneratedForm(screen, task, answers);
+    if (hasGeneratedForm(task)) await checkGeneratedForm(screen, task, answers);
 });

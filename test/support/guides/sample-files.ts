@@ -14,7 +14,7 @@ const PNG = Buffer.from(
 const JPEG_START = Buffer.from("ffd8ffe000104a46494600", "hex");
 
 /** A tetrahedron of 40 × 40 × 20 mm. */
-function stl(name: string): string {
+export function stl(name: string): string {
   const [o, x, y, z] = ["0 0 0", "40 0 0", "0 40 0", "0 0 20"];
   const facets = [
     [o, y, x],

@@ -1,10 +1,9 @@
 /** What a user would enter in each control, on a devnet with the manufacturing demo. */
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, equalBytes, type IdKind, idToText, toId } from "@touchmark/core";
-import { TaskClient } from "@touchmark/tasks";
+import { TaskClient, TaskInput } from "@touchmark/tasks";
 import { vi } from "vitest";
-import { BOX_TRIANGLES, binaryStl } from "../../../client/test/catalogue/models.ts";
-import { TaskInput } from "../../../tasks/src/runtime/input.ts";
+import { stl } from "../../../../test/support/guides/sample-files.ts";
 import type { Answers, Question } from "./variants.ts";
 
 /** The name or id of a record, by the kind of its id. */
@@ -12,13 +11,14 @@ export type Records = Readonly<Partial<Record<IdKind, string>>>;
 /** By label. A key can start with the first words of a task's name and a colon. */
 export type Samples = Readonly<Record<string, string | File | undefined>>;
 
-const MODEL = new File([Uint8Array.from(binaryStl(BOX_TRIANGLES))], "box.stl");
+const MODEL = new File([stl("box")], "box.stl");
 const PICTURE = new File([Buffer.from("\x89PNG\r\n\x1a\n0000", "latin1")], "box.png");
 
 const BY_ARGUMENT: Samples = {
   amount: "5",
   "amount|percent": "5%",
   duration: "7d",
+  "duration|date": "7d",
   file: MODEL,
   "meter=value": "hours=120",
   "name=value": "mass=20g",
@@ -76,7 +76,7 @@ export function acceptAbsentRecords(): void {
 }
 
 function recordSamples(records: Records, { chosen }: Question): Samples {
-  const { vers, kit, lot, unit, mach, ordr } = records;
+  const { vers, kit, lot, unit, mach, ordr, seal } = records;
   const subjects: Samples = { design: vers, stock: vers, test: vers, kit, lot, unit, machine: mach };
   const subject = chosen.map((it) => subjects[it]).find((it) => it !== undefined);
   return {
@@ -91,7 +91,7 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
     "Parts to install": `rotor=${unit}`,
     "Remix of": vers,
     Subject: subject,
-    "Unit or seal": records.seal,
+    "Unit or seal": seal,
     "Units or kits": subject ?? unit,
     "Unpaid units": unit,
     Withdrawal: absentId("hold"),

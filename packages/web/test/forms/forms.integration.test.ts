@@ -8,11 +8,10 @@ import { afterAll, expect, test } from "vitest";
 import { inProcessDevnet } from "../../../../test/support/devnet.ts";
 import { ProposalPrompt } from "../../src/governance/proposal-prompt.tsx";
 import { Pages } from "../../src/shell/pages.tsx";
-import { TASK_PAGES } from "../../src/views/task-pages.ts";
 import { acceptAbsentRecords, answersFor } from "./answers.ts";
 import { prepareRecords } from "./records.ts";
 import { Screen } from "./screen.ts";
-import { checkGeneratedForm, expectAccepted, FormVariants } from "./variants.ts";
+import { checkGeneratedForm, expectAccepted, FormVariants, hasGeneratedForm } from "./variants.ts";
 
 const devnet = await inProcessDevnet("manufacturing");
 afterAll(() => devnet.stop());
@@ -35,8 +34,7 @@ test.each(Object.entries(DOMAINS).filter(([name]) => name !== "channels"))(
   async (_, { load }) => {
     const screen = await openAs("mia");
     for (const task of await load())
-      if (TASK_PAGES[task.name] === undefined)
-        await checkGeneratedForm(screen, task, answers, LINKED[task.name]);
+      if (hasGeneratedForm(task)) await checkGeneratedForm(screen, task, answers, LINKED[task.name]);
   },
 );
 

@@ -5,14 +5,13 @@ import { kits, orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { requestValidator } from "@touchmark/tasks/governance";
 import { keyRequestToJson, requestRecovery, requestRegistration } from "@touchmark/tasks/identity";
-import { type DevnetCli, scratchFile } from "../../../../test/support/devnet.ts";
-import { resolveUnit } from "../../../tasks/src/records/production-names.ts";
+import { scratchFile, type TestDevnet } from "../../../../test/support/devnet.ts";
 import type { Records, Samples } from "./answers.ts";
 
 const PURCHASE =
   '"Faceted planter" --maker mia --name Cy --street "Lindenallee 7" --town Potsdam --country DE';
 
-async function requestFiles({ actors }: DevnetCli): Promise<Samples> {
+async function requestFiles({ actors }: TestDevnet): Promise<Samples> {
   const [client, signer] = [await actors.as("dave"), signerOf(newKey())];
   const fileOf = (request: Parameters<typeof keyRequestToJson>[0]) =>
     new File([JSON.stringify(keyRequestToJson(request))], "request.json");
@@ -29,7 +28,7 @@ async function requestFiles({ actors }: DevnetCli): Promise<Samples> {
   };
 }
 
-export async function prepareRecords(devnet: DevnetCli) {
+export async function prepareRecords(devnet: TestDevnet) {
   const create = async (key: string, line: string) =>
     must((await devnet.json(line))[key], `the ${key} of ${line}`);
   const terms = "--price 1 --policy open --material PLA=18g..22g --tolerance mass=18g..22g";
@@ -71,15 +70,14 @@ export async function prepareRecords(devnet: DevnetCli) {
     rfq: await create("rfq", "trade rfq create Gear --max-price 5 --as cy"),
     file: await create("file", `file create ${scratchFile("notes.txt", "notes")} --as mia`),
   };
+  await devnet.run("key create counter --insecure-plain-keys");
+  await devnet.run("service authorise STOCK-1 --to certifier --as mia");
   const ids: Readonly<Record<string, string>> = {
     ...records,
-    unit: idToText("unit", (await resolveUnit(mia, "STOCK-1")).id),
+    unit: await create("unit", "service meter bind STOCK-1 --device counter --as certifier"),
     received: await purchase("receive"),
     disputed: await purchase("report --reason Cracked"),
   };
-  await devnet.run("key create counter --insecure-plain-keys");
-  await devnet.run("service authorise STOCK-1 --to certifier --as mia");
-  await devnet.run("service meter bind STOCK-1 --device counter --as certifier");
   const { out: reading } = await devnet.attempt(`service meter sign ${ids["unit"]} hours=0 --device counter`);
   const [planter] = (await resolve(mia, orders, `${ids["disputed"]}`)).record.units;
   return {

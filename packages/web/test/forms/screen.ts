@@ -1,16 +1,15 @@
 /** Renders the app's components without a browser. An action runs its real task, up to the first signature. */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { DEFAULT_CHIP_TYPE, newChipRecord, SoftwareChip } from "@touchmark/client";
 import { readModel } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
-import { type AnyTask, DryRunStop, TaskClient } from "@touchmark/tasks";
+import { type AnyTask, DryRunStop, TaskClient, TaskInput } from "@touchmark/tasks";
 import { Window } from "happy-dom";
-import { type ComponentChild, h, options, render } from "preact";
+import { type ComponentChild, Fragment, h, options, render } from "preact";
 import { LocationProvider } from "preact-iso";
 import { onTestFinished, vi } from "vitest";
-import { memoryChip } from "../../../../test/e2e/web/support/devnet.ts";
-import { TaskInput } from "../../../tasks/src/runtime/input.ts";
 import * as account from "../../src/account/account.ts";
 import * as actions from "../../src/account/action.tsx";
 import * as chips from "../../src/account/chips.ts";
@@ -79,7 +78,10 @@ export class Screen {
         [file],
       ),
     );
-    vi.spyOn(chips, "chipNamed").mockImplementation(async () => memoryChip().chip);
+    vi.spyOn(chips, "chipNamed").mockImplementation(() => {
+      const record = newChipRecord(DEFAULT_CHIP_TYPE);
+      return Promise.resolve(new SoftwareChip(record, async (change) => change(record)));
+    });
     vi.spyOn(machineKeys, "hasMachineKey").mockResolvedValue(true);
     vi.spyOn(machineKeys, "newMachineKey").mockResolvedValue(signerOf(newKey()));
     onTestFinished(async () => {
@@ -96,7 +98,8 @@ export class Screen {
       this.task = task;
       return useTaskFields(task, given);
     });
-    const marked = (content: ComponentChild) => h("span", { class: "task-buttons" }, content);
+    const marked = (content: ComponentChild) =>
+      h(Fragment, null, h("span", { class: "task-buttons" }, content));
     vi.spyOn(controls, "TaskButton").mockImplementation((props) => marked(TaskButton(props)));
     vi.spyOn(controls, "RecordTasks").mockImplementation((props) => marked(RecordTasks(props)));
   }
@@ -138,8 +141,9 @@ export class Screen {
     vi.spyOn(account, "useMe").mockReturnValue(me);
     vi.spyOn(account, "useClient").mockReturnValue(client);
     const dryRun = new TaskClient({ ...client.options, dryRun: true });
-    vi.spyOn(actions, "useAction").mockReturnValue(async ({ run }) => {
+    vi.spyOn(actions, "useAction").mockReturnValue(({ run }) => {
       this.outcomes.push(run(dryRun).catch((error: unknown) => error));
+      return Promise.resolve();
     });
   }
 }

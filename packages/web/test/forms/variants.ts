@@ -3,10 +3,11 @@ import { setImmediate } from "node:timers/promises";
 import { InputError, TransactionError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { type AnyField, type AnyTask, DryRunStop, type Entries } from "@touchmark/tasks";
-import { type Element, HTMLInputElement, HTMLSelectElement, type HTMLTextAreaElement } from "happy-dom";
+import { type Element, type HTMLInputElement, HTMLSelectElement, type HTMLTextAreaElement } from "happy-dom";
 import { h } from "preact";
 import { expect } from "vitest";
 import { TaskForm } from "../../src/tasks/task-controls.tsx";
+import { TASK_PAGES } from "../../src/views/task-pages.ts";
 import type { Screen } from "./screen.ts";
 
 type Control = HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement;
@@ -170,6 +171,10 @@ export class FormVariants {
       description,
     );
   }
+}
+
+export function hasGeneratedForm({ name }: AnyTask): boolean {
+  return TASK_PAGES[name] === undefined;
 }
 
 /**
