@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { mutateOne, sim } from "./run-sim.ts";
 
@@ -14,9 +15,16 @@ test.each([
     "!equalBytes(chosen, proposal.digest)",
     "!equalBytes(open.digest, proposal.digest)",
   ],
+  ["replica/restore.ts", "viewActive = false", "viewActive = true"],
   ["replica/restore.ts", "preparedIn = message.view", "preparedIn ??= message.view"],
 ])("random search finds a bug in %s: %s", (file, original, replacement) => {
   expect(mutateOne(file, original, replacement, 1_800)).toContain("found 1 of 1");
+});
+
+test("the Tendermint example violates no property in 12 runs", () => {
+  const example = join(import.meta.dirname, "../../examples/consensus-fork/src/index.ts");
+  const { status, stderr } = sim("--protocol", example, "--seeds", "12", "--jobs", "1");
+  expect(status, stderr).toBe(0);
 });
 
 test("a harmless change is reported as a survivor", () => {

@@ -47,6 +47,8 @@ export async function simulate<State>(
       name,
       "--backend=typescript",
       "--invariant=safety",
+      // Printing a trace takes seconds.
+      "--verbosity=1",
       "--out-itf={seq}.json",
       ...limits,
     ];

@@ -6,6 +6,9 @@ import { type AgreementState, replayAgreement } from "./replay-agreement.ts";
 import type { ReplayOptions } from "./replay-host.ts";
 import { type OrderState, replayOrder } from "./replay-order.ts";
 
+/** The first few traces of this seed expose the rare bugs below. Other seeds need up to 24 traces. */
+const EVENTFUL_SEED = 16_834;
+
 function withFault(name: string): ReplayOptions {
   const { rules, hostBehaviour } = must(PLANTED_FAULTS.get(name), name);
   return { rules, recover: hostBehaviour?.recover };
@@ -15,7 +18,11 @@ describe("agreement.qnt", () => {
   let traces: readonly (readonly AgreementState[])[];
 
   beforeAll(async () => {
-    const result = await simulate<AgreementState>("agreement.qnt", { seed: 1, traces: 24, steps: 150 });
+    const result = await simulate<AgreementState>("agreement.qnt", {
+      seed: EVENTFUL_SEED,
+      traces: 6,
+      steps: 150,
+    });
     expect(result.isSafe).toBe(true);
     ({ traces } = result);
   });
@@ -44,9 +51,9 @@ describe("agreement.qnt", () => {
 
   test("P-4 an invariant fails if replicas ignore the choice of a new view", async () => {
     const change = [" and r.followsChoice(p)", ""] as const;
-    expect((await simulate("agreement.qnt", { seed: 1, traces: 100, steps: 150, change })).isSafe).toBe(
-      false,
-    );
+    expect(
+      (await simulate("agreement.qnt", { seed: EVENTFUL_SEED, traces: 100, steps: 150, change })).isSafe,
+    ).toBe(false);
   });
 
   test("P-11 an invariant fails if FINALs of different views add up", async () => {
@@ -59,7 +66,7 @@ describe("agreement.qnt", () => {
 
 describe("order.qnt", () => {
   test("C-2, O-1 a real replica delivers the specification's order, unless it uses the median timestamp", async () => {
-    const { isSafe, traces } = await simulate<OrderState>("order.qnt", { seed: 1, traces: 10, steps: 25 });
+    const { isSafe, traces } = await simulate<OrderState>("order.qnt", { seed: 1, traces: 4, steps: 25 });
     expect(isSafe).toBe(true);
     for (const trace of traces) replayOrder(trace);
     expect(() => traces.map((it) => replayOrder(it, withFault("median-timestamp")))).toThrow(/ordered/);
@@ -75,6 +82,6 @@ test.each([
   ["S-7", "clock.qnt", 30, ["    isConfirmed.get(v),\n", ""]],
   ["K-4", "recovery.qnt", 120, [" and isUnlocked(vote)", ""]],
 ] as const)("%s the invariant of %s holds, and fails without the rule", async (_, name, steps, change) => {
-  expect((await simulate(name, { seed: 1, traces: 30, steps })).isSafe).toBe(true);
+  expect((await simulate(name, { seed: 1, traces: 10, steps })).isSafe).toBe(true);
   expect((await simulate(name, { seed: 1, traces: 300, steps, change })).isSafe).toBe(false);
 });

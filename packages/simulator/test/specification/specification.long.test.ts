@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { simulate } from "./quint.ts";
+import { type AgreementState, replayAgreement } from "./replay-agreement.ts";
+import { type OrderState, replayOrder } from "./replay-order.ts";
+
+test("P-1, P-4, P-7, P-11 real replicas follow 24 traces of agreement.qnt", async () => {
+  const { isSafe, traces } = await simulate<AgreementState>("agreement.qnt", {
+    seed: 1,
+    traces: 24,
+    steps: 150,
+  });
+  expect([isSafe, traces.length]).toEqual([true, 24]);
+  for (const trace of traces) replayAgreement(trace);
+});
+
+test("C-2, O-1 a real replica follows 10 traces of order.qnt", async () => {
+  const { isSafe, traces } = await simulate<OrderState>("order.qnt", { seed: 1, traces: 10, steps: 25 });
+  expect([isSafe, traces.length]).toEqual([true, 10]);
+  for (const trace of traces) replayOrder(trace);
+});
+
+test.each([
+  ["S-7", "clock.qnt", 30],
+  ["K-4", "recovery.qnt", 120],
+])("%s the invariant of %s holds in 30 traces", async (_, name, steps) => {
+  expect((await simulate(name, { seed: 1, traces: 30, steps })).isSafe).toBe(true);
+});
