@@ -20,6 +20,10 @@ const MESSAGES = {
     "the transaction's outcome is not known yet",
     "It may still execute, so do not sign it again. Submit the same bytes later.",
   ],
+  BUDGET_EXCEEDED: [
+    "the nodes report that the sender's storage budget is used up",
+    "The transaction may still execute, so do not sign it again. Submit the same bytes after the wait. The validators can raise the budget with a storage.set proposal.",
+  ],
   IDEMPOTENCY_KEY_REUSED: [
     "the idempotency key belongs to a different request",
     "Use a new key for a new request.",
@@ -98,6 +102,13 @@ const TRUST_CODES: readonly ClientErrorCode[] = [
 /** N-157: whether the client cannot rely on the validators. The data may be true, and another node will not help. */
 export function isTrustError(error: unknown): boolean {
   return error instanceof ClientError && TRUST_CODES.includes(error.code);
+}
+
+/** N-83: whether a submission ended without an outcome, so that its transaction may still execute. */
+export function isOutcomeUnknown(error: unknown): error is ClientError {
+  return (
+    error instanceof ClientError && (error.code === "OUTCOME_PENDING" || error.code === "BUDGET_EXCEEDED")
+  );
 }
 
 /** N-81: an error response from a node, parsed from RFC 9457 problem details. */

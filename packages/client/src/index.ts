@@ -8,6 +8,7 @@ export {
   InputError,
   ignoreDenial,
   inputErrorFrom,
+  isOutcomeUnknown,
   isTrustError,
   type Suggestion,
 } from "./errors.ts";
@@ -63,7 +64,14 @@ export {
   tapResponse,
 } from "./seals/taps/protocol.ts";
 export { findTappedSeal, requestAttestation, requestPeerAttestation } from "./seals/taps/verifier-api.ts";
-export { type FailureDetails, failureDetails, previewError, TransactionError } from "./submission/failure.ts";
+export {
+  type FailureDetails,
+  failureDetails,
+  previewError,
+  TransactionError,
+  unsignedError,
+} from "./submission/failure.ts";
+export { readProvenEntries } from "./submission/proven-entries.ts";
 export {
   equalEntries,
   hasEntries,
@@ -73,6 +81,13 @@ export {
   type RunOutbox,
   type RunStore,
 } from "./submission/run-store.ts";
+export {
+  budgetPercentOf,
+  budgetWaitText,
+  readSenderStorage,
+  type SenderStorage,
+  statePercentOf,
+} from "./submission/sender-storage.ts";
 export {
   isSafeToSignAgain,
   type Outcome,

@@ -10,8 +10,9 @@ import {
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
+import { ApiError, isOutcomeUnknown } from "../src/errors.ts";
 import { Api } from "../src/http/api.ts";
 import { keyFromSeed, signerOf } from "../src/keys/keys.ts";
 import { type Outcome, Submitter } from "../src/submission/submit.ts";
@@ -116,4 +117,33 @@ test("N-83 waiting for received returns as soon as one node has the transaction"
   });
   const outcome = await submitter.submit(builder.build(transfer()), { wait: "received", spread: 3 });
   expect(outcome.kind).toBe("received");
+});
+
+/** Each node gives one error to its first 20 requests. The next request ends the submission. */
+async function submitToFailingNodes(...codes: readonly string[]) {
+  const stop = new AbortController();
+  const apis = codes.map((code) => {
+    const api = new Api({ url: "http://127.0.0.1:1" });
+    const error = new ApiError({ code, status: code === "NODE_BUSY" ? 503 : 422, title: code, detail: "" });
+    const submit = vi.spyOn(api, "submit").mockImplementation(() => {
+      if (submit.mock.calls.length > 20) stop.abort();
+      return Promise.reject(error);
+    });
+    return api;
+  });
+  const submitter = new Submitter({ apis, retryTimer: { sleep: () => Promise.resolve(), random: () => 0 } });
+  const builder = new TransactionBuilder({ chainId: "c", signer: countingSigner(1).signer });
+  return await submitter
+    .submit(builder.build(transfer()), { signal: stop.signal })
+    .catch((it: unknown) => it);
+}
+
+test.each([
+  [["BUDGET_EXCEEDED"], "BUDGET_EXCEEDED"],
+  [["BUDGET_EXCEEDED", "NODE_BUSY", "BUDGET_EXCEEDED"], "BUDGET_EXCEEDED"],
+  [["BUDGET_EXCEEDED", "NODE_BUSY"], "OUTCOME_PENDING"],
+])("N-83 if the nodes respond with %j, submit fails with %s and reports no outcome", async (codes, code) => {
+  const error = await submitToFailingNodes(...codes);
+  expect(error).toMatchObject({ code, advice: expect.stringContaining("may still execute") });
+  expect(isOutcomeUnknown(error)).toBe(true);
 });

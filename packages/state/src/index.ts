@@ -1,4 +1,4 @@
-export { resolveActor, resolveReader } from "./engine/actor.ts";
+export { payerOf, resolveActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/channel-genesis.ts";
@@ -17,7 +17,7 @@ export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
 export { blocks } from "./engine/limits/block-ring.ts";
 export * from "./engine/limits/budgets.ts";
-export { isEssentialBody } from "./engine/limits/essential-operations.ts";
+export { reserveShareOf, reserveShareOfBody } from "./engine/limits/essential-operations.ts";
 export * from "./engine/module.ts";
 export { nameKey } from "./engine/participant-names.ts";
 export { type Preview, type PreviewRequest, previewOperations } from "./engine/preview.ts";

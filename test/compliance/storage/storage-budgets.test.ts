@@ -3,11 +3,11 @@ import { DAY, encode, HOUR, MINUTE, must, Nanos, SECOND, SIGNATURE_BYTES } from 
 import { SenderBudgets } from "@touchmark/node";
 import {
   allowanceOfSender,
-  budgetUsage,
+  budgetLevel,
   envelopeSchema,
-  levelAt,
   type Named,
   registry,
+  storageLimits,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
@@ -44,7 +44,7 @@ class Network {
       params: defaultParams(4),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(ledger.view, sender),
-        budgetLevel: (id) => levelAt(ledger.view.get(budgetUsage, id), ledger.now),
+        budgetLevel: (it) => budgetLevel(ledger.view, it, ledger.now),
       },
       now: () => Nanos.of(ledger.now + this.clockError),
       elapsed: () => ledger.now,
@@ -89,7 +89,7 @@ test("N-650 a participant that floods every validator for a day, with all its ke
     const validators = Array.from({ length: 4 }, () => network.startValidator());
     const sent: Omit<Sent, "time">[] = [];
     for (const by of ["Cy", ...sessions, ...machines])
-      for (const op of [ORDINARY, ESSENTIAL]) {
+      for (const op of [ORDINARY, sample("pay.transfer"), ESSENTIAL]) {
         const body = network.body(by, [op], { bytes: LARGE });
         const count = validators.reduce((sum, it) => sum + flood(it, body), 0);
         sent.push(...Array.from({ length: count }, () => ({ by, ops: [op], bytes: LARGE })));
@@ -109,6 +109,27 @@ test("N-650 pending transactions count, and peers may add only a second hour's s
   expect((fromClients * LARGE) / MIB).toBeCloseTo(7.5, 0);
   expect(validator.check(body)).toEqual({ status: "rejected", code: "BUDGET_EXCEEDED" });
   expect(Math.abs(flood(validator, body, "peer") - fromClients)).toBeLessThanOrEqual(1);
+});
+
+test("N-650 a used-up budget still allows single payments, and a flood of them leaves half of the reserve", () => {
+  const network = new Network();
+  const [validator, payment] = [network.startValidator(), sample("pay.transfer")];
+  flood(validator, network.body("Cy", [ORDINARY], { bytes: LARGE }));
+  const accepted = (...ops: Named[]) => flood(validator, network.body("Cy", ops));
+  expect([accepted(payment, payment), accepted(payment, ORDINARY)]).toEqual([0, 0]);
+  expect([accepted(payment), accepted(ESSENTIAL)]).toEqual([expect.closeTo(27, -1), expect.closeTo(27, -1)]);
+});
+
+test("N-650 a raised budget applies at once, and still counts the bytes that were used", () => {
+  const network = new Network();
+  const { ledger } = network;
+  const validator = network.startValidator();
+  const body = () => network.body("Cy", [ORDINARY], { bytes: LARGE });
+  // Six hours' share of the default budget.
+  ledger.sendAny({ by: "Cy", ops: [ORDINARY], bytes: 48 * MIB });
+  expect(flood(validator, body())).toBe(0);
+  ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB: 8 * 192, stateQuotaMiB: 0 });
+  expect((flood(validator, body()) * LARGE) / MIB).toBeCloseTo(15, 0);
 });
 
 test("N-650 a refund returns the charge", () => {

@@ -73,8 +73,8 @@ describe("a new devnet", () => {
     expect(await inNewTerminal("devnet --validators 1 --exit")).toMatchObject({ code: EXIT.usage });
   });
 
-  test(`runs the commands in ${GOVERNANCE_PAGE}`, async () => {
-    await runGuide({ home: join(user.directory, ".touchmark/devnet") }, GOVERNANCE_PAGE);
+  test.each([GOVERNANCE_PAGE, "load-testing.md"])("runs the commands in %s", async (page) => {
+    await runGuide({ home: join(user.directory, ".touchmark/devnet") }, page);
   });
 
   test("serves a follower", async () => {

@@ -1,10 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { buildTransaction, op, Submitter } from "@touchmark/client";
+import { Amount, HOUR } from "@touchmark/core";
+import { OPS_MAX } from "@touchmark/state";
 import { afterAll, expect, test } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
 
-/** The how-to pages cover the usual paths with public access. These tests use members mode, and change parameters. */
+/** The how-to pages cover the usual paths. These tests change parameters. */
 const devnet = await inProcessDevnet();
 const directory = scratchDirectory();
 
@@ -133,7 +136,7 @@ test("a raised quota takes effect, and an invalid proposal is refused", async ()
     action: "Activate ledger version 99 at height 9000000",
   });
   expect(await ok("participant storage --as dave")).toMatchObject({
-    state: expect.stringMatching(/ of 2 GiB$/),
+    stateQuotaBytes: 2 * 2 ** 30,
   });
   expect(await errorOf("governance proposal create set holdMax 1s --as operator-0")).toBe("USAGE");
   expect(await errorOf("governance proposal create set fastPeriods 0 --as operator-0")).toBe(
@@ -158,4 +161,36 @@ test("a misleading name is not registered, and a name in another alphabet is sho
   expect((await run(`pay transfer ${cyrillic} 1 EUR --as ada`)).err).toContain(
     `Transfer to ${cyrillic} (acct1`,
   );
+});
+
+test("a participant that has used up its budget is warned, still pays, and continues as soon as it is raised", async () => {
+  await ok("pay transfer ivo 10 EUR --as cy");
+  await ok("governance proposal create set dailyBudgetMiB 16 --wait --as operator-0");
+  const ivo = await devnet.actors.as("ivo");
+  const payee = devnet.actors.account("bob");
+  const hold = op("pay.hold", {
+    payee,
+    releaser: payee,
+    currency: "EUR",
+    amount: Amount.of(1),
+    until: ivo.after(HOUR),
+  });
+  // Each batch uses more than half of the burst.
+  for (const batch of [1, 2])
+    await ivo.submit("hold", batch, () => Array.from({ length: OPS_MAX }, () => hold));
+  expect((await ok("participant storage --as ivo")).budgets.key.waitSeconds).toBeGreaterThan(300);
+
+  const { apis, trusted } = ivo.options;
+  const retryTimer = { sleep: () => Promise.resolve(), random: () => 0 };
+  const signed = await buildTransaction({ chainId: ivo.chainId, signer: await ivo.signer() }, [hold]);
+  await expect(new Submitter({ apis, trusted, retryTimer }).submit(signed)).rejects.toMatchObject({
+    code: "BUDGET_EXCEEDED",
+    message: expect.stringMatching(/try again in \d\d minutes$/),
+  });
+  expect(await devnet.run("pay transfer bob 1 EUR --as ivo")).toContain("100% of your storage budget");
+  const blocked = "pay hold create bob 1 EUR --releaser bob --expires 1d --as ivo";
+  const error = await devnet.failure(blocked);
+  expect(error).toMatch(/DAILY_BUDGET.*Try again in \d\d minutes.*was not signed/s);
+  await ok(`${/`touchmark (.*set-storage.*)`/.exec(error)?.[1]} --wait --as operator-0`);
+  expect(await devnet.run(blocked)).not.toContain("Warning");
 });

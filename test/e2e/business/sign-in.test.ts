@@ -96,8 +96,9 @@ test("a cached token is not sent to another node", async () => {
   expect(new Set(received)).toEqual(new Set([undefined]));
 });
 
-test("a load test runs against a node in members mode", async () => {
-  await devnet.run(
-    "load --as sue,financier --currency EUR --seconds 1 --rate 10 --mix pay,read --failed 100",
-  );
+test("every payment and read of a load test succeeds on a node in members mode", async () => {
+  const load = "load --as sue,financier --currency EUR --seconds 1 --concurrency 2 --mix pay,read --failed 0";
+  const report = await devnet.json<{ results: object; latencies: object }>(load);
+  expect(Object.keys(report.results)).toEqual(["ok"]);
+  expect(Object.keys(report.latencies).sort()).toEqual(["pay", "read"]);
 });

@@ -1,4 +1,4 @@
-import { ClientError, describeTransaction, type Outcome, readTransaction } from "@touchmark/client";
+import { describeTransaction, isOutcomeUnknown, type Outcome, readTransaction } from "@touchmark/client";
 import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
 import { isStepKey } from "@touchmark/tasks";
@@ -53,7 +53,7 @@ async function resolveAll(session: Session): Promise<void> {
         if (run === undefined) resolved.set(key, outcome);
         return { ...outcomeRow(outcome), ...about, isProven: outcome.isVerified };
       } catch (error) {
-        if (!(error instanceof ClientError) || error.code !== "OUTCOME_PENDING") throw error;
+        if (!isOutcomeUnknown(error)) throw error;
         return { txid, ...about, status: "unknown", isProven: false };
       }
     }),

@@ -92,10 +92,13 @@ const approveRegistrationCommand = taskCommand(approveRegistration, {
 const storageCommand = command("participant storage", {
   summary: "Show your state quota and your daily storage budgets",
   details:
-    "Each budget allows a burst of one hour's share. At 100%, validators accept transactions only as fast as it refills.",
+    "Each budget allows a burst of one hour's share. Above 100%, validators accept only payments and essential transactions until it has refilled.",
   examples: ["participant storage --as mia"],
 }).onRead(async (cli) => {
-  cli.out.record(describeLedgerStorage(await readLedgerStorage(cli.client, await cli.client.me())));
+  const storage = await readLedgerStorage(cli.client, await cli.client.me());
+  const { warnings, ...described } = describeLedgerStorage(storage);
+  cli.out.record(cli.session.isJson ? { ...storage, isProven: true } : described);
+  for (const it of warnings) cli.warn(it);
   cli.out.verification(true);
 });
 

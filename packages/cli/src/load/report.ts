@@ -49,6 +49,11 @@ export function warningsOf(
     ...(results.has(NOT_SENT)
       ? [`${results.get(NOT_SENT)} requests were never sent. The latencies leave them out, and are too low.`]
       : []),
+    ...(results.has("BUDGET_EXCEEDED") || results.has("DAILY_BUDGET")
+      ? [
+          "A storage budget limited the test. Raise it with `touchmark governance proposal create set-storage`.",
+        ]
+      : []),
     ...(openOrders > 0
       ? [`Orders not completed: ${openOrders}. Their escrow is held until they expire.`]
       : []),

@@ -81,6 +81,7 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   MODEL_INVALID: EXIT.usage,
   TRANSACTION_INVALID: EXIT.usage,
   OUTCOME_PENDING: EXIT.pending,
+  BUDGET_EXCEEDED: EXIT.pending,
   IDEMPOTENCY_KEY_REUSED: EXIT.usage,
   MEASUREMENT_INVALID: EXIT.usage,
   CURSOR_INVALID: EXIT.usage,
@@ -107,6 +108,8 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   NODE_TIMEOUT: "Raise the limit, such as with --timeout 2m, or choose another node with --node URL.",
   OUTCOME_PENDING:
     "It may still execute, so do not pay in another way. Repeat this exact command, which resends the same transaction, or run `touchmark chain tx resolve`.",
+  BUDGET_EXCEEDED:
+    "The transaction may still execute, so do not pay in another way. Repeat this exact command after the wait. A validator's operator can raise the budget with `touchmark governance proposal create set-storage NAME --daily-mib MIB`.",
   FILE_UNDER_REPLICATED:
     "Repeat this exact command. It waits for the copies, runs any remaining steps, and signs nothing twice. If the node is a follower with no connection to a validator, choose another with --node URL.",
   TRUST_EXPIRED:

@@ -43,12 +43,17 @@ export class TransactionError extends Error {
 
 /** The error for a refusal that a preview of these operations found. */
 export function previewError(ops: readonly Op[], { code, opIndex, data }: RefusalRecord): TransactionError {
+  return unsignedError(code, {
+    operation: opIndex === undefined ? undefined : ops[opIndex]?.kind,
+    details: Object.fromEntries(data.map((it) => [it.name, detailText(it)])),
+  });
+}
+
+/** The error for a refusal that proven state shows before anything is signed. */
+export function unsignedError(code: string, details: FailureDetails): TransactionError {
   return new TransactionError(
     { kind: "failed", txid: undefined, code, title: refusalTitle(code), height: undefined, isVerified: true },
-    {
-      operation: opIndex === undefined ? undefined : ops[opIndex]?.kind,
-      details: Object.fromEntries(data.map((it) => [it.name, detailText(it)])),
-    },
+    details,
   );
 }
 

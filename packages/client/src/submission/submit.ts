@@ -7,14 +7,15 @@
  */
 
 import type { TransactionStatus } from "@touchmark/api";
-import { bytesToHex, type Height, must, type Txid } from "@touchmark/core";
-import { REFUSALS } from "@touchmark/state";
+import { bytesToHex, decode, type Height, isRejection, must, type Txid } from "@touchmark/core";
+import { envelopeSchema, REFUSALS, registry } from "@touchmark/state";
 import { ApiError, ClientError, isTrustError } from "../errors.ts";
 import type { Api, Wait } from "../http/api.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import { LightClient, type LightOptions } from "../light/light-client.ts";
 import { proveOutcome } from "../light/outcomes.ts";
 import { type TrustPoint, withSharedStore } from "../light/trust-point.ts";
+import { budgetWaitText, readSenderStorage } from "./sender-storage.ts";
 import { type Defect, defectOf, type SignedTransaction } from "./transaction.ts";
 
 export interface Outcome {
@@ -52,6 +53,8 @@ export interface SubmitterOptions {
 }
 
 const TIMEOUT_MS = 120_000;
+/** These take about five seconds, in which the default budget earns a small transaction. */
+const OVER_BUDGET_ROUNDS = 6;
 
 export function refusalTitle(code: string | undefined): string | undefined {
   return REFUSALS.find((it) => it.code === code)?.message;
@@ -106,6 +109,7 @@ export class Submitter {
     /** Consecutive failed rounds, and consecutive claims that the bytes can never execute. */
     let [failures, denials] = [0, 0];
     let cause: Error | undefined;
+    const overBudget = new Set<Node>();
     for (let from = 0; !submission.signal.aborted && denials < nodes.length; from += width) {
       const selected = Array.from({ length: width }, (_, i) =>
         must(nodes[(from + i) % nodes.length], "node"),
@@ -118,6 +122,12 @@ export class Submitter {
       // A node that responded with "still pending" has not failed, so reset the backoff.
       failures = errors.length === attempts.length ? failures + 1 : 0;
       denials = attempts.every(isDenial) ? denials + width : 0;
+      for (const [i, node] of selected.entries())
+        if (isOverBudget(attempts[i])) overBudget.add(node);
+        else overBudget.delete(node);
+      // A minority of the nodes cannot end the retries, and every node is tried first.
+      if (2 * overBudget.size > nodes.length && failures >= Math.max(OVER_BUDGET_ROUNDS, nodes.length))
+        throw await budgetError(must([...overBudget][0], "a node"), submission);
       if (denials < nodes.length) await this.backOff(submission, failures, errors);
     }
     throw new ClientError("OUTCOME_PENDING", bytesToHex(transaction.txid), cause?.message, { cause });
@@ -146,6 +156,19 @@ const LASTING_ERRORS: ReadonlySet<string> = new Set([
 function isDenial(attempt: Attempt): boolean {
   if (isTrustError(attempt)) return true;
   return attempt instanceof ApiError && (!attempt.mayExecute || LASTING_ERRORS.has(attempt.code));
+}
+
+function isOverBudget(attempt: Attempt | undefined): boolean {
+  return attempt instanceof ApiError && attempt.code === "BUDGET_EXCEEDED";
+}
+
+/** The wait comes from proven state, which lacks the transactions that a node has accepted but not executed. */
+async function budgetError({ api, light }: Node, { transaction, signal }: Submission): Promise<ClientError> {
+  const request = decode(envelopeSchema(registry), transaction.bytes);
+  const storage =
+    light && !isRejection(request) ? await readSenderStorage({ api, light, signal }, request) : undefined;
+  const wait = storage && `try again in ${budgetWaitText(storage.waitSeconds)}`;
+  return new ClientError("BUDGET_EXCEEDED", bytesToHex(transaction.txid), wait);
 }
 
 function isSufficient(attempt: Attempt, wait: Wait): attempt is Outcome {

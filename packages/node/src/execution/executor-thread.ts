@@ -13,10 +13,9 @@ import {
 import { type Digest, encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
 import {
   type Allowance,
-  type BudgetId,
-  budgetUsage,
+  type Budget,
+  budgetLevel,
   ledgerHead,
-  levelAt,
   SINGLETON_KEY,
   type StateProof,
   SUPPORTED_VERSION,
@@ -241,12 +240,9 @@ export class ExecutorThread implements ExecutorPort {
   }
 
   /** L-55: a budget's level at the time of the latest executed block. */
-  budgetLevel(id: BudgetId): bigint {
+  budgetLevel(budget: Budget): bigint {
     const { view } = this.reader;
-    const emptyAt = view.get(budgetUsage, id);
-    return emptyAt === undefined
-      ? 0n
-      : levelAt(emptyAt, view.get(ledgerHead, SINGLETON_KEY)?.header.time ?? 0n);
+    return budgetLevel(view, budget, view.get(ledgerHead, SINGLETON_KEY)?.header.time ?? 0n);
   }
 
   /** N-370: the ledger version of the latest executed block. */

@@ -8,15 +8,13 @@ import { bytesToKey, MINUTE, must, type Nanos } from "@touchmark/core";
 import {
   type Allowance,
   type Budget,
-  type BudgetId,
   budgetUsage,
   CLIENT_LEVEL_MAX,
   envelopeSchema,
-  isEssentialBody,
   LEVEL_MAX,
-  levelAt,
   levelOfBytes,
   registry,
+  reserveShareOfBody,
   SMALL_BUDGET_BYTES,
   selectBudgets,
   senderOf,
@@ -30,7 +28,7 @@ export interface BudgetLedger {
   /** Undefined if the state does not accept the sender. */
   allowanceOf(sender: Uint8Array): Allowance | undefined;
   /** The budget's level at the time of the latest block. */
-  budgetLevel(id: BudgetId): bigint;
+  budgetLevel(budget: Budget): bigint;
 }
 
 export interface SenderBudgetsOptions {
@@ -69,12 +67,16 @@ const envelope = envelopeSchema(registry);
 /** What a transaction adds to the level of each bucket that pays for it. */
 type Costs = readonly { readonly bucket: Bucket; readonly level: bigint }[];
 
+function levelAt({ emptyAt }: Bucket, now: bigint): bigint {
+  return emptyAt > now ? emptyAt - now : 0n;
+}
+
 export class SenderBudgets implements BudgetPort<Uint8Array> {
   private readonly options: SenderBudgetsOptions;
   private readonly chainPrefix: Uint8Array;
   private readonly buckets = new Map<string, Bucket>();
-  /** The ledger returns the same ids for each transaction of a sender, and encoding one is slow. */
-  private readonly names = new WeakMap<BudgetId, string>();
+  /** The ledger returns the same budgets for each transaction of a sender, and encoding an id is slow. */
+  private readonly names = new WeakMap<Budget, string>();
   /** Keys cost nothing to create, so all unknown senders share one budget. */
   private readonly unknown: Bucket = { emptyAt: 0n, chargedSinceRead: 0n };
   private evictedAt = 0n;
@@ -98,7 +100,7 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
     const costs = this.costsOf(body, source === "client" ? CLIENT_LEVEL_MAX : LEVEL_MAX, now);
     if ("status" in costs) return costs;
     for (const { bucket, level } of costs) {
-      bucket.emptyAt = now + levelAt(bucket.emptyAt, now) + level;
+      bucket.emptyAt = now + levelAt(bucket, now) + level;
       bucket.chargedSinceRead += level;
     }
     const refund = (): void => {
@@ -109,18 +111,17 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
 
   private costsOf(body: Uint8Array, levelMax: bigint, now: bigint): Costs | Denial {
     this.evictEmpty(now);
-    const hasCapacity = ({ emptyAt }: Bucket): boolean => levelAt(emptyAt, now) <= levelMax;
     const sender = must(senderOf(this.chainPrefix, body), "the sender of a queued transaction");
     const allowance = this.options.ledger.allowanceOf(sender);
     if (allowance === undefined) {
       const level = levelOfBytes(UNKNOWN_SENDERS, body.length + WAL_RECORD_BYTES);
-      return hasCapacity(this.unknown) ? [{ bucket: this.unknown, level }] : BUSY;
+      return levelAt(this.unknown, now) <= levelMax ? [{ bucket: this.unknown, level }] : BUSY;
     }
-    const budgets = selectBudgets(
-      allowance,
-      (it) => hasCapacity(this.bucketOf(it, now)),
-      () => isEssentialBody(registry, envelope, body),
-    );
+    const budgets = selectBudgets(allowance, {
+      levelMax,
+      levelOf: (it) => levelAt(this.bucketOf(it, now), now),
+      reserveShare: () => reserveShareOfBody(registry, envelope, body),
+    });
     const bytes = body.length + allowance.overhead;
     return (
       budgets?.map((it) => ({ bucket: this.bucketOf(it, now), level: levelOfBytes(it, bytes) })) ??
@@ -128,16 +129,18 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
     );
   }
 
-  private bucketOf({ id }: Budget, now: bigint): Bucket {
-    const name = this.names.get(id) ?? bytesToKey(storeKey(budgetUsage, id));
-    this.names.set(id, name);
+  /** A budget whose size has changed gets a new bucket, which starts at the ledger's level. */
+  private bucketOf(budget: Budget, now: bigint): Bucket {
+    const name =
+      this.names.get(budget) ?? `${budget.bytesPerDay} ${bytesToKey(storeKey(budgetUsage, budget.id))}`;
+    this.names.set(budget, name);
     let bucket = this.buckets.get(name);
     if (bucket === undefined) {
       bucket = { emptyAt: now, chargedSinceRead: LEDGER_READ_INTERVAL };
       this.buckets.set(name, bucket);
     }
     if (bucket.chargedSinceRead >= LEDGER_READ_INTERVAL) {
-      const emptyAt = now + this.options.ledger.budgetLevel(id);
+      const emptyAt = now + this.options.ledger.budgetLevel(budget);
       if (emptyAt > bucket.emptyAt) bucket.emptyAt = emptyAt;
       bucket.chargedSinceRead = 0n;
     }

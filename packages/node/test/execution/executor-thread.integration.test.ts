@@ -256,7 +256,7 @@ test("N-42 sender acceptance follows the latest state, and is cached until a rel
   expect(await run(builder.transfer("session", "Ben", 10, builder.nextTime))).toEqual([true, true, false]);
   // L-55: the mempool reads the level to which the ledger has charged a budget.
   const { regular, reserve } = must(thread.allowanceOf(key), "the session's budgets");
-  expect([...regular, reserve].map(({ id }) => thread.budgetLevel(id) > 0n)).toEqual([true, true, false]);
+  expect([...regular, reserve].map((it) => thread.budgetLevel(it) > 0n)).toEqual([true, true, false]);
   expect(await run(revoke(builder.nextTime, idOfSession(thread)))).toEqual([true, false, true]);
 });
 

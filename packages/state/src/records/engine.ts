@@ -49,7 +49,11 @@ export const engineManifest = {
       "Sign a new transaction. If that one also expires, compare your clock with the chain's time.",
     ],
     VALID_TOO_LONG: [5, "Validity period is too long", "Move `validUntil` closer to `at`."],
-    QUOTA: [6, "Sender's quota is used up", "Wait up to 20 seconds and sign a new transaction."],
+    QUOTA: [
+      6,
+      "Sender's quota is used up",
+      "Wait up to 20 seconds and sign a new transaction. The validators can raise the parameter quotaOps.",
+    ],
     UNKNOWN_SENDER: [
       7,
       "Signing key is not registered or not active",
@@ -64,7 +68,7 @@ export const engineManifest = {
     DAILY_BUDGET: [
       18,
       "Sender's daily storage budget is used up",
-      "The budget refills continuously, so wait and sign a new transaction.",
+      "The budget refills continuously, so wait and sign a new transaction. The validators can raise it with a proposal.",
     ],
     STATE_QUOTA: [
       19,

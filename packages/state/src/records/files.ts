@@ -389,7 +389,11 @@ export const filesManifest = {
     custodian: "Hold shares of the keys of encrypted files",
   },
   refusals: {
-    STORAGE_QUOTA: [1100, "Storage quota is used up", "Remove files that you no longer need."],
+    STORAGE_QUOTA: [
+      1100,
+      "Storage quota is used up",
+      "Remove files that you no longer need. The validators can raise the parameter storageQuotaMiB.",
+    ],
     CUSTOMER_STORAGE_FULL: [
       3200,
       "The storage for customers' files is full",
@@ -450,7 +454,7 @@ export const filesManifest = {
     MACHINE_STORAGE_QUOTA: [
       2160,
       "Machine has used up its share of the storage quota",
-      "The machine's owner must remove files, such as old telemetry.",
+      "The machine's owner must remove files, such as old telemetry. The validators can raise the parameter machineStorageMiB.",
     ],
   },
 } as const satisfies Manifest;

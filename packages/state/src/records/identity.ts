@@ -1,4 +1,5 @@
 /** Identity records. The engine also reads them to determine who is acting (L-7). */
+
 import {
   Amount,
   binary,
@@ -22,6 +23,7 @@ import { STAFF_ROLES } from "../store/staff-roles.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { entity, type Manifest } from "./manifest.ts";
+import { rateUsage } from "./rate-usage.ts";
 
 export const acct = idSchema("acct");
 export const publicKey = binary(32);
@@ -150,12 +152,12 @@ export function limitFor(
   return isAdmitted(participant) ? Math.min(value, CUSTOMER_LIMITS[name]) : value;
 }
 
-/** I-16: for each registrar, the time at which its recent admissions stop counting against its rate. */
+/** I-16: each registrar's recent admissions. */
 export const admissionUsage = keyspace(
   "admissionUsage",
   730,
   acct,
-  Nanos.schema,
+  rateUsage,
   keyParties("The registrar", (id) => [id]),
 );
 

@@ -1,7 +1,7 @@
 import { DAY, HOUR, MILLISECOND, MINUTE, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { budgetUsage, stateUsage, storageLimits } from "../../src/engine/limits/budgets.ts";
-import { ESSENTIAL_OPERATIONS } from "../../src/engine/limits/essential-operations.ts";
+import { BASIC_OPERATIONS, ESSENTIAL_OPERATIONS } from "../../src/engine/limits/essential-operations.ts";
 import { type Op, registry } from "../../src/modules/all.ts";
 import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
 import { enact } from "../modules/governance/support.ts";
@@ -56,12 +56,12 @@ describe("daily budgets", () => {
     const ledger = fundedLedger({ Cy: 1_000 });
     expect(flood(ledger, "Cy") / MIB).toBeCloseTo(15, 0);
     ledger.restart();
-    expect([code(ledger, "Cy", payment(ledger)), send(ledger, "Mia", ["lot.merge"])]).toEqual([
+    expect([code(ledger, "Cy", hold(ledger)), send(ledger, "Mia", ["lot.merge"])]).toEqual([
       "DAILY_BUDGET",
       "NOT_FOUND",
     ]);
     ledger.wait(2n * MINUTE);
-    sendOk(ledger, "Cy", payment(ledger));
+    sendOk(ledger, "Cy", hold(ledger));
   });
 
   test("L-55 transactions that the budget refuses are charged too, and must be paid off first", () => {
@@ -69,7 +69,7 @@ describe("daily budgets", () => {
     flood(ledger, "Cy");
     for (let i = 0; i < 130; i++) send(ledger, "Cy", ["lot.merge"], LARGE);
     ledger.wait(HOUR);
-    expect(code(ledger, "Cy", payment(ledger))).toBe("DAILY_BUDGET");
+    expect(code(ledger, "Cy", hold(ledger))).toBe("DAILY_BUDGET");
   });
 
   test("L-55 events, new state and timers are charged in addition to the transaction's size", () => {
@@ -81,7 +81,7 @@ describe("daily budgets", () => {
         isReserve: false,
         key: undefined,
       } as const;
-      return must(ledger.view.get(budgetUsage, id), "the budget's entry") - ledger.now;
+      return must(ledger.view.get(budgetUsage, id), "the budget's entry").level;
     };
     const refused = levelAfter((it) => ({
       kind: "pay.transfer",
@@ -114,7 +114,7 @@ describe("daily budgets", () => {
         isReserve: false,
         key: undefined,
       } as const;
-      expect(ledger.view.get(budgetUsage, id)).toBeGreaterThan(later(ledger, 2n * HOUR));
+      expect(ledger.view.get(budgetUsage, id)?.level).toBeGreaterThan(2n * HOUR);
     },
   );
 
@@ -127,6 +127,18 @@ describe("daily budgets", () => {
     expect(send(ledger, "second", ["lot.merge"])).toBe("DAILY_BUDGET");
     sendOk(ledger, "Reg", { kind: "participant.verify", participant: toId("acct", second) });
     expect(send(ledger, "second", ["lot.merge"])).toBe("NOT_FOUND");
+  });
+
+  test("L-55 a raise applies to the next transaction, and ending it blocks nobody for earlier use", () => {
+    const ledger = new Ledger();
+    const set = (dailyBudgetMiB: number) =>
+      ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB, stateQuotaMiB: 0 });
+    send(ledger, "Cy", ["lot.merge"], 48 * MIB);
+    expect(send(ledger, "Cy", ["lot.merge"])).toBe("DAILY_BUDGET");
+    set(2_048);
+    expect(send(ledger, "Cy", ["lot.merge"])).toBe("NOT_FOUND");
+    set(0);
+    expect(send(ledger, "Cy", ["lot.merge"])).toBe("NOT_FOUND");
   });
 
   test("L-55 governance raises one participant's budget, and cannot lower it below the parameter", () => {
@@ -190,8 +202,8 @@ describe("the state quota", () => {
       isReserve: true,
       key: undefined,
     } as const;
-    expect(ledger.view.get(budgetUsage, reserve)).toBeGreaterThan(ledger.now);
-    ledger.plant(budgetUsage, reserve, later(ledger, 3n * HOUR));
+    expect(ledger.view.get(budgetUsage, reserve)?.level).toBeGreaterThan(0n);
+    ledger.plant(budgetUsage, reserve, { level: DAY, at: ledger.now, rate: 8 * MIB });
     expect(redeem()).toBe("STATE_QUOTA");
   });
 });
@@ -199,7 +211,7 @@ describe("the state quota", () => {
 describe("essential transactions", () => {
   test("L-57 every listed operation exists", () => {
     const names = new Set(registry.operations.map((it) => it.name));
-    expect([...ESSENTIAL_OPERATIONS].filter((it) => !names.has(it))).toEqual([]);
+    expect([...ESSENTIAL_OPERATIONS, ...BASIC_OPERATIONS].filter((it) => !names.has(it))).toEqual([]);
   });
 
   test("L-57 a used-up budget blocks no settlement, refund, dispute, recall, reveal, revocation, objection or vote", () => {
@@ -251,6 +263,33 @@ describe("essential transactions", () => {
     flood(ledger, "Cy", "pay.void");
     sendOk(ledger, "Reg", { kind: "participant.recover", participant: cy, ...newKey(ledger, cy, "new") });
     expect(participantOf(ledger, cy).pendingRecoveryKey).toBeUndefined();
+  });
+
+  test("L-57 with its budget and its state quota used up, a participant still pays a new recipient and signs in", () => {
+    const ledger = fundedLedger({ Cy: 1_000 });
+    send(ledger, "Cy", ["lot.merge"], 48 * MIB);
+    ledger.plant(stateUsage, { account: ledger.id("Cy") }, KIB * MIB);
+    sendOk(ledger, "Cy", payment(ledger));
+    sendOk(ledger, "Cy", sessionGrant(ledger, ledger.id("Cy"), "browser"));
+  });
+
+  test("L-57 payments are no way around the budget, and cannot use up the reserve", () => {
+    const ledger = fundedLedger({ Cy: 1_000 });
+    send(ledger, "Cy", ["lot.merge"], 48 * MIB);
+    for (const second of [payment, hold])
+      expect(code(ledger, "Cy", payment(ledger), second(ledger))).toBe("DAILY_BUDGET");
+    const codes = Array.from({ length: 100 }, () => code(ledger, "Cy", payment(ledger)));
+    expect(codes.filter((it) => it === "ok").length).toBeCloseTo(50, -1);
+    expect([codes.at(-1), send(ledger, "Cy", ["pay.void"])]).toEqual(["DAILY_BUDGET", "NOT_FOUND"]);
+  });
+
+  test("L-57 at the limit of open objects, a participant can still make ten withdrawals", () => {
+    const ledger = fundedLedger({ Cy: 1_000 });
+    change(ledger, "Cy", { openObjects: PARAMETERS.openObjectsMax.defaultValue });
+    expect(code(ledger, "Cy", hold(ledger))).toBe("TOO_MANY_OPEN");
+    const ops = [{ ...sample("pay.redeem"), currency: "EUR", amount: 1 }];
+    const codes = Array.from({ length: 11 }, () => codeOf(ledger.sendAny({ by: "Cy", ops })));
+    expect(codes).toEqual([...Array.from({ length: 10 }, () => "ok"), "TOO_MANY_OPEN"]);
   });
 
   test("L-57 the reserve is small, and pays for no large, mixed or routine transaction", () => {

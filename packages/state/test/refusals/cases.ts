@@ -1,4 +1,5 @@
 import { DAY, type Id, must } from "@touchmark/core";
+import { ESSENTIAL_OBJECTS } from "../../src/modules/identity/guards.ts";
 import type { RefusalCode } from "../../src/records/all.ts";
 import type { CustomRefusalCode } from "../../src/records/custom.ts";
 import { participants } from "../../src/records/identity.ts";
@@ -52,7 +53,7 @@ export function dropRoles(ledger: Ledger, name: string): void {
 
 /** Sets the participant's open objects to the maximum. */
 export function exhaustOpenObjects(ledger: Ledger, name: string): void {
-  change(ledger, name, { openObjects: 10_000 });
+  change(ledger, name, { openObjects: 10_000 + ESSENTIAL_OBJECTS });
 }
 
 export function unverify(ledger: Ledger, name: string): void {

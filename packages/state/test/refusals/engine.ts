@@ -52,7 +52,7 @@ const TRANSACTIONS: Readonly<Record<string, (ledger: Ledger) => Partial<Sent>>> 
   DAILY_BUDGET: (it) => {
     const payer = { account: it.id("Mia"), by: "key" } as const;
     for (const isReserve of [false, true])
-      it.plant(budgetUsage, { payer, isReserve, key: undefined }, later(it, DAY));
+      it.plant(budgetUsage, { payer, isReserve, key: undefined }, { level: DAY, at: it.now, rate: 2 ** 30 });
     return {};
   },
   STATE_QUOTA: (it) => {

@@ -112,7 +112,7 @@ const LIFECYCLE = casesOf(setup, {
     ROLE_MISSING: (it) => code(it, "Cy", admission(it, "Pia")),
     NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", admission(it, "Pia"))],
     ADMISSION_LIMIT: (it) => [
-      it.plant(admissionUsage, it.id("Reg"), later(it, DAY)),
+      it.plant(admissionUsage, it.id("Reg"), { level: DAY, at: it.now, rate: 100 }),
       code(it, "Reg", admission(it, "Pia")),
     ],
     ...keyRefusals((it, key) => code(it, "Reg", { ...admission(it, "Pia"), key })),

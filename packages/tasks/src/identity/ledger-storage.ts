@@ -1,70 +1,63 @@
 /** L-55, L-56: a participant's use of the nodes' disks, apart from files. */
 
+import { budgetPercentOf, budgetWaitText, statePercentOf } from "@touchmark/client";
 import { formatSize } from "@touchmark/client/text";
-import type { Id } from "@touchmark/core";
-import {
-  budgetUsage,
-  CLIENT_LEVEL_MAX,
-  dailyBudgetOf,
-  levelAt,
-  limitFor,
-  participants,
-  stateUsage,
-  storageLimits,
-} from "@touchmark/state";
+import { type Id, SECOND } from "@touchmark/core";
+import { budgetLevel, budgetOf, CLIENT_LEVEL_MAX, stateUsage, storageLimitOf } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import { storageWarnings } from "../runtime/storage-watch.ts";
 
-const MIB = 1_048_576;
-const PERCENT = 100;
+interface BudgetUse {
+  /** Of one hour's share. Above 100, validators accept only payments and essential transactions. */
+  readonly usedPercent: number;
+  /** How long it takes until they accept all transactions again. */
+  readonly waitSeconds: number;
+}
 
 export interface LedgerStorage {
   readonly stateBytes: number;
   readonly stateQuotaBytes: number;
   /** The participant's key, its sessions and its machines each have a budget of this size. */
   readonly dailyBudgetBytes: number;
-  /** At 100, validators accept the budget's transactions only as fast as it refills. */
-  readonly usedPercent: Readonly<Record<"key" | "sessions" | "machines", number>>;
+  readonly budgets: Readonly<Record<"key" | "sessions" | "machines", BudgetUse>>;
 }
 
 /** Only the participant itself and a node's operator can read this. */
-export async function readLedgerStorage(client: TaskClient, account: Id<"acct">): Promise<LedgerStorage> {
-  const usedPercentOf = async (by: "key" | "session" | "machine"): Promise<number> => {
-    const emptyAt = await client.get(budgetUsage, {
-      payer: { account, by },
-      isReserve: false,
-      key: undefined,
-    });
-    return Math.min(
-      PERCENT,
-      Math.round((PERCENT * Number(levelAt(emptyAt, client.now()))) / Number(CLIENT_LEVEL_MAX)),
-    );
-  };
-  const [record, raised, stateBytes = 0, dailyBudgetMiB, stateQuotaMiB, key, sessions, machines] =
-    await Promise.all([
-      client.require(participants, account),
-      client.get(storageLimits, account),
-      client.get(stateUsage, { account }),
-      client.parameter("dailyBudgetMiB"),
-      client.parameter("stateQuotaMiB"),
-      usedPercentOf("key"),
-      usedPercentOf("session"),
-      usedPercentOf("machine"),
-    ]);
-  const bytesOf = (name: "dailyBudgetMiB" | "stateQuotaMiB", value: number) =>
-    Math.max(limitFor(record, name, value), raised?.[name] ?? 0) * MIB;
-  return {
-    stateBytes,
-    stateQuotaBytes: bytesOf("stateQuotaMiB", stateQuotaMiB),
-    dailyBudgetBytes: dailyBudgetOf(record.status, bytesOf("dailyBudgetMiB", dailyBudgetMiB)),
-    usedPercent: { key, sessions, machines },
-  };
+export function readLedgerStorage(client: TaskClient, account: Id<"acct">): Promise<LedgerStorage> {
+  return withProvenState(client, (state) => {
+    const readBudget = (by: "key" | "session" | "machine"): BudgetUse => {
+      const level = budgetLevel(state, budgetOf(state, { account, by }), client.now());
+      const waitSeconds = Math.max(0, Math.ceil(Number(level - CLIENT_LEVEL_MAX) / Number(SECOND)));
+      return { usedPercent: budgetPercentOf(level), waitSeconds };
+    };
+    return {
+      stateBytes: state.get(stateUsage, { account }) ?? 0,
+      stateQuotaBytes: storageLimitOf(state, account, "stateQuotaMiB"),
+      dailyBudgetBytes: budgetOf(state, { account, by: "key" }).bytesPerDay,
+      budgets: { key: readBudget("key"), sessions: readBudget("session"), machines: readBudget("machine") },
+    };
+  });
 }
 
-/** The same figures in words. */
-export function describeLedgerStorage({ usedPercent, ...bytes }: LedgerStorage) {
+/** The same figures in words, with a warning for each limit that is nearly used up. */
+export function describeLedgerStorage({
+  budgets,
+  stateBytes,
+  stateQuotaBytes,
+  dailyBudgetBytes,
+}: LedgerStorage) {
+  const used = Object.entries(budgets).map(
+    ([name, { usedPercent, waitSeconds }]) =>
+      `${name} ${usedPercent}%${waitSeconds === 0 ? "" : ` (wait ${budgetWaitText(waitSeconds)})`}`,
+  );
   return {
-    state: `${formatSize(bytes.stateBytes)} of ${formatSize(bytes.stateQuotaBytes)}`,
-    dailyBudget: `${formatSize(bytes.dailyBudgetBytes)} each for the key, the sessions and the machines`,
-    burstUsed: `key ${usedPercent.key}%, sessions ${usedPercent.sessions}%, machines ${usedPercent.machines}%`,
+    state: `${formatSize(stateBytes)} of ${formatSize(stateQuotaBytes)}`,
+    dailyBudget: `${formatSize(dailyBudgetBytes)} each for the key, the sessions and the machines`,
+    burstUsed: used.join(", "),
+    warnings: storageWarnings({
+      budgetPercent: Math.max(...Object.values(budgets).map((it) => it.usedPercent)),
+      statePercent: statePercentOf(stateBytes, stateQuotaBytes),
+    }),
   };
 }

@@ -70,6 +70,7 @@ import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
 import { explainRefusal } from "./refusals.ts";
 import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
+import { StorageWatch } from "./storage-watch.ts";
 import { getOrCreate, memoryStore } from "./store.ts";
 
 /** A key that is unlocked only if something must be signed. */
@@ -156,7 +157,7 @@ export interface TaskClientOptions {
   /** Receives the operations of each signed transaction. A step that has passed `review` can still fail before that. */
   readonly onSigned?: ((ops: readonly Op[]) => void) | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
-  /** Receives problems that do not stop the task. */
+  /** Receives problems that do not stop the task, such as a storage limit that is 80% used. */
   readonly onWarning?: ((message: string) => void) | undefined;
   /** Looks up the user's own names for participants. They take precedence over names on the ledger. */
   readonly alias?: ((name: string) => Promise<Id<"acct"> | undefined>) | undefined;
@@ -216,6 +217,7 @@ export class TaskClient {
   private readonly submitter: Submitter;
   private readonly formats = new Map<string, CurrencyFormat>();
   private readonly questions = new Confirmations();
+  private readonly storage = new StorageWatch(this);
   private account: Id<"acct"> | undefined;
   /** The height of the last step. Reads never return older state. */
   private minHeight = 0;
@@ -522,6 +524,10 @@ export class TaskClient {
       chosen = await review?.({ ops, signer, refusal });
       const sender =
         signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
+      await this.storage.check({
+        ...{ sender: sender.signer.publicKey, ops, account: actor === undefined ? this.account : undefined },
+        isSigned: async () => (await outbox.get(key)) !== undefined,
+      });
       // Unlocking the key can also wait for the user.
       const finished = await finish();
       if (signal.aborted) throw new ClientError("ABORTED", "signing");

@@ -1,9 +1,9 @@
 /** Runs the ledger's own handlers on proven state before a transaction is signed (ADR 102). */
 
 import { EXCERPT_ENTRIES_MAX } from "@touchmark/api";
-import { ApiError, ClientError, DEFAULT_VALIDITY } from "@touchmark/client";
+import { ApiError, ClientError, DEFAULT_VALIDITY, readProvenEntries } from "@touchmark/client";
 import { certificateVerifier, HEAD_KEY, PORTABLE_CRYPTO } from "@touchmark/client/light";
-import { bytesToKey, equalBytes, type Id, isRegistrableKey } from "@touchmark/core";
+import { bytesToKey, type Id, isRegistrableKey } from "@touchmark/core";
 import {
   KEYSPACE_DEFINITIONS,
   keys,
@@ -71,21 +71,10 @@ export async function preview(
   }
 }
 
-async function readProven({ api, light, signal }: TaskClient, wanted: readonly Uint8Array[]) {
-  const minHeight = light.provenHeight;
-  const proofs = await api
-    .proofs(wanted, { signal })
-    .catch((error: unknown) => (isAccessDenied(error) ? undefined : Promise.reject(error)));
-  if (proofs === undefined) return undefined;
-  for (const [index, key] of wanted.entries()) {
-    const proof = proofs[index];
-    if (proof === undefined || proofs.length > wanted.length) throw light.unproven("wrong number of proofs");
-    if (proof.height < minHeight)
-      throw new ClientError("STALE", api.url, `got height ${proof.height}, expected at least ${minHeight}`);
-    if (equalBytes(key, HEAD_KEY)) light.requireFresh((await light.verifyHead(proof)).header.time);
-    else await light.verify(key, proof);
-  }
-  return proofs;
+function readProven(client: TaskClient, wanted: readonly Uint8Array[]) {
+  return readProvenEntries(client, wanted).catch((error: unknown) =>
+    isAccessDenied(error) ? undefined : Promise.reject(error),
+  );
 }
 
 /**

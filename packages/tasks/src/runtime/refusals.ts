@@ -1,10 +1,26 @@
 /** Turns a refusal of the ledger, previewed or executed, into an error that a user can act on. */
 
-import { ApiError, ClientError, InputError, type Suggestion, type TransactionError } from "@touchmark/client";
+import {
+  ApiError,
+  budgetWaitText,
+  ClientError,
+  InputError,
+  type Suggestion,
+  type TransactionError,
+} from "@touchmark/client";
 import { provenName } from "@touchmark/client/light";
 import { shortIdText } from "@touchmark/client/text";
-import { equalBytes, fromBech32m, type Id, idFromText, isRejection, Nanos } from "@touchmark/core";
-import { channelLink, currencies, registry, SINGLETON_KEY, servers, TRADING_ROLES } from "@touchmark/state";
+import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, Nanos } from "@touchmark/core";
+import {
+  channelLink,
+  currencies,
+  registry,
+  SINGLETON_KEY,
+  STORAGE_LIMIT_MIB_MAX,
+  servers,
+  storageLimits,
+  TRADING_ROLES,
+} from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { formatDeadline } from "./summary.ts";
 
@@ -22,10 +38,12 @@ const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min", "max"
 /** Unix nanoseconds between 2001 and 2128. */
 const TIME = /^[1-4]\d{18}$/;
 
+/** How much higher a suggested storage limit is than the current one. */
+const RAISE_FACTOR = 4;
+
 /** The task or command that helps with a code. */
 const FIXES: ReadonlyMap<string, string> = new Map([
   ["EXPIRED", "chain.status"],
-  ["DAILY_BUDGET", "participant.storage"],
   ["IN_DEFAULT", "finance.invoice.pay"],
   ["MACHINE_STORAGE_QUOTA", "file.list"],
   ["RECALL_UNACKNOWLEDGED", "unit.verify"],
@@ -75,7 +93,7 @@ async function readableDetails(client: TaskClient, { currency, ...rest }: Detail
 
 async function explanationOf(
   client: TaskClient,
-  { code, operation, details: { currency } }: TransactionError,
+  { code, operation, details: { currency, waitSeconds } }: TransactionError,
   { participant, role, parameter, latest, until, amount, free, record }: Details,
 ): Promise<Explanation> {
   switch (code) {
@@ -98,8 +116,10 @@ async function explanationOf(
     }
     case "STILL_WAITING":
       return until === undefined ? {} : { advice: `Try again after ${until}.` };
+    case "DAILY_BUDGET":
+      return { ...usedUpBudget(waitSeconds), fix: await storageRaise(client, "dailyBudgetMiB") };
     case "STATE_QUOTA":
-      return { fix: { task: "governance.proposal.create.set-storage", by: "A validator's operator" } };
+      return { fix: await storageRaise(client, "stateQuotaMiB") };
     case "FEE_NOT_AGREED":
       return { advice: "The fee has changed. Start again to see it. A machine key cannot pay a fee." };
     case "DEADLINE_OUT_OF_BOUNDS":
@@ -115,6 +135,29 @@ async function explanationOf(
       return { fix: task === undefined ? undefined : { task } };
     }
   }
+}
+
+function usedUpBudget(waitSeconds = ""): Explanation {
+  if (!/^\d{1,9}$/.test(waitSeconds)) return {};
+  const advice = `Try again in ${budgetWaitText(Number(waitSeconds))}, or have the budget raised.`;
+  return { reason: "your storage budget is used up", advice };
+}
+
+/** The proposal replaces both limits, so it repeats the other one. Under a delegation, the sender's limits apply. */
+async function storageRaise(
+  client: TaskClient,
+  name: "dailyBudgetMiB" | "stateQuotaMiB",
+): Promise<Suggestion> {
+  const account = (await client.holderOf(await client.publicKey())) ?? (await client.me());
+  const raised = await client.get(storageLimits, account);
+  const current = Math.max(await client.parameter(name), raised?.[name] ?? 0);
+  const limits = { ...raised, [name]: Math.min(RAISE_FACTOR * current, STORAGE_LIMIT_MIB_MAX) };
+  const values = Object.fromEntries(Object.entries(limits).map(([field, value]) => [field, `${value}`]));
+  return {
+    task: "governance.proposal.create.set-storage",
+    values: { participant: idToText("acct", account), ...values },
+    by: "A validator's operator",
+  };
 }
 
 function missingRole(participant: string, role: string): Explanation {

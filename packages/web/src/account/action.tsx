@@ -1,6 +1,6 @@
 /** Runs a task. `ActionDialog` shows what will be signed, the progress and any error. */
 import { signal } from "@preact/signals";
-import { InputError, ignoreDenial } from "@touchmark/client";
+import { ClientError, InputError, ignoreDenial } from "@touchmark/client";
 import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
@@ -222,6 +222,10 @@ class Task {
     const code = error instanceof Error && "code" in error ? error.code : undefined;
     if (code === "OUTCOME_PENDING")
       return new InputError("the network has not confirmed the last step yet", HOW_TO_RESUME, code);
+    if (error instanceof ClientError && error.code === "BUDGET_EXCEEDED") {
+      const advice = `The last step may still take effect. ${HOW_TO_RESUME} A validator's operator can propose a higher budget.`;
+      return new InputError(error.message.replace(`: ${error.subject}`, ""), advice, error.code);
+    }
     if (!isStopped && code !== "CANCELLED") return error;
     return this.signed.length === 0
       ? new InputError("cancelled", "", "CANCELLED")

@@ -3,6 +3,7 @@ import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
+import { Notice } from "../ui/notice.tsx";
 
 export function StorageCard({ me }: { readonly me: Me }) {
   return (
@@ -11,14 +12,19 @@ export function StorageCard({ me }: { readonly me: Me }) {
       description="Every node stores your transactions. Each budget allows a burst of one hour's share, and the validators can raise your limits."
     >
       <Read read={async (client) => describeLedgerStorage(await readLedgerStorage(client, me.id))} inline>
-        {({ state, dailyBudget, burstUsed }) => (
-          <Details
-            items={[
-              ["Ledger state", state],
-              ["Daily budget", dailyBudget],
-              ["Burst used", burstUsed],
-            ]}
-          />
+        {({ state, dailyBudget, burstUsed, warnings }) => (
+          <>
+            {warnings.map((it) => (
+              <Notice tone="warning">{it}</Notice>
+            ))}
+            <Details
+              items={[
+                ["Ledger state", state],
+                ["Daily budget", dailyBudget],
+                ["Burst used", burstUsed],
+              ]}
+            />
+          </>
         )}
       </Read>
     </Card>

@@ -1,14 +1,21 @@
-/**
- * L-55, L-56: limits on the bytes that a participant adds to each node's disk (ADR 95).
- *
- * A budget is a leaky bucket whose level is measured in time. A charge adds the time that the budget needs to
- * earn those bytes, and the level then falls by one second per second.
- */
-import { binary, boolean, DAY, HOUR, type Id, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
+/** L-55, L-56: limits on the bytes that a participant adds to each node's disk (ADR 95, ADR 122). */
+
+import {
+  binary,
+  boolean,
+  DAY,
+  HOUR,
+  type Id,
+  type Nanos,
+  optional,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct, limitFor, type Participant, participants } from "../../records/identity.ts";
 import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../../records/parameters.ts";
+import { levelAt, rateUsage, withCharge } from "../../records/rate-usage.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties } from "../../store/visibility.ts";
 import { readValidatorSet, type StateWriter } from "../validators.ts";
@@ -52,12 +59,12 @@ const budgetId = tuple({
 });
 export type BudgetId = ValueOf<typeof budgetId>;
 
-/** The time at which each budget's level reaches zero. */
+/** Each budget's level. Its rate is in bytes per day. */
 export const budgetUsage = keyspace(
   "budgetUsage",
   ENGINE_KEYSPACES.budgetUsage,
   budgetId,
-  Nanos.schema,
+  rateUsage,
   keyParties("the participant", ({ payer }) => [payer?.account]),
 );
 
@@ -128,7 +135,7 @@ export interface Allowance {
 const BUSINESS_KEYS: ReadonlySet<Payer["by"]> = new Set(["key", "session", "machine"]);
 
 /** The daily budget that applies to a participant with this status, whose limit is `limit` bytes. */
-export function dailyBudgetOf(status: Participant["status"] | undefined, limit: number): number {
+function dailyBudgetOf(status: Participant["status"] | undefined, limit: number): number {
   return status === "SUSPENDED" || status === "CLOSED" ? SMALL_BUDGET_BYTES : limit;
 }
 
@@ -136,6 +143,11 @@ function bytesPerDayOf(state: StateView, payer: Charged): number {
   if (payer !== undefined && !BUSINESS_KEYS.has(payer.by)) return SMALL_BUDGET_BYTES;
   const status = payer && state.get(participants, payer.account)?.status;
   return dailyBudgetOf(status, storageLimitOf(state, payer?.account, "dailyBudgetMiB"));
+}
+
+/** The budget that all keys of one kind share. */
+export function budgetOf(state: StateView, payer: Charged): Budget {
+  return { id: { payer, isReserve: false, key: undefined }, bytesPerDay: bytesPerDayOf(state, payer) };
 }
 
 function blockOverhead(state: StateView): number {
@@ -147,13 +159,13 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
   const participant = charged && state.get(participants, charged.account);
   const wasAccepted = participant?.memberSince !== undefined || participant?.registrar !== undefined;
   const payer = wasAccepted ? charged : undefined;
-  const bytesPerDay = bytesPerDayOf(state, payer);
-  const regular: Budget[] = [{ id: { payer, isReserve: false, key: undefined }, bytesPerDay }];
+  const budget = budgetOf(state, payer);
+  const regular = [budget];
   // ADR 39: one stolen key must not be able to stop the others.
   if (payer !== undefined && isShared(payer))
     regular.push({
       id: { payer, isReserve: false, key: sender },
-      bytesPerDay: bytesPerDay / KEYS_PER_SHARED_QUOTA,
+      bytesPerDay: budget.bytesPerDay / KEYS_PER_SHARED_QUOTA,
     });
   const registrar = sharingRegistrarOf(participant);
   const stage = payer && registrar ? allowanceStageOf(state.get(allowanceUsage, payer) ?? 0) : "any";
@@ -184,18 +196,53 @@ export function chargeAllowance(
   bytes: number,
 ): void {
   if (payer === undefined || sharingRegistrarOf(state.get(participants, payer.account)) === undefined) return;
-  if (paid.some(({ id }) => id.payer?.by === "customers")) return;
+  if (paid.some(isSharedByCustomers)) return;
   state.put(allowanceUsage, payer, (state.get(allowanceUsage, payer) ?? 0) + bytes);
 }
 
+export function isSharedByCustomers({ id }: Budget): boolean {
+  return id.payer?.by === "customers";
+}
+
+/** L-57: how much of the reserve a transaction may use. */
+export type ReserveShare = "all" | "half" | "none";
+
+/** The levels and the limit that the ledger, a validator or a client applies to one transaction. */
+export interface BudgetCheck {
+  readonly levelMax: bigint;
+  levelOf(budget: Budget): bigint;
+  /** Called only if the reserve is needed, because it may decode the transaction. */
+  reserveShare(): ReserveShare;
+}
+
+/** How far the reserve's level is above its limit. Undefined if the reserve never pays for the transaction. */
+function reserveExcess({ regular, reserve }: Allowance, check: BudgetCheck): bigint | undefined {
+  const share = check.reserveShare();
+  // I-26: the rest of a customer's allowance does not refill, so it is kept for essential transactions.
+  if (share === "none" || (share === "half" && regular.some(isSharedByCustomers))) return undefined;
+  return check.levelOf(reserve) - (share === "half" ? check.levelMax / 2n : check.levelMax);
+}
+
+export function mayUseReserve(allowance: Allowance, check: BudgetCheck): boolean {
+  if (check.levelOf(allowance.reserve) > check.levelMax) return false;
+  const excess = reserveExcess(allowance, check);
+  return excess !== undefined && excess <= 0n;
+}
+
 /** The budgets that pay for a transaction, or undefined if they are used up. */
-export function selectBudgets(
-  { regular, reserve }: Allowance,
-  isAvailable: (budget: Budget) => boolean,
-  isEssential: () => boolean,
-): readonly Budget[] | undefined {
-  if (regular.every(isAvailable)) return regular;
-  return isAvailable(reserve) && isEssential() ? [reserve] : undefined;
+export function selectBudgets(allowance: Allowance, check: BudgetCheck): readonly Budget[] | undefined {
+  if (allowance.regular.every((it) => check.levelOf(it) <= check.levelMax)) return allowance.regular;
+  return mayUseReserve(allowance, check) ? [allowance.reserve] : undefined;
+}
+
+/** How long it takes until `selectBudgets` accepts the transaction, if nothing else is charged. */
+export function budgetWait(allowance: Allowance, check: BudgetCheck): bigint {
+  const regular = allowance.regular
+    .map((it) => check.levelOf(it) - check.levelMax)
+    .reduce((max, it) => (it > max ? it : max), 0n);
+  const reserve = reserveExcess(allowance, check) ?? regular;
+  if (reserve <= 0n) return 0n;
+  return reserve < regular ? reserve : regular;
 }
 
 /** How much a charge of this many bytes raises the budget's level. */
@@ -203,20 +250,22 @@ export function levelOfBytes({ bytesPerDay }: Pick<Budget, "bytesPerDay">, bytes
   return (BigInt(bytes) * DAY) / BigInt(bytesPerDay);
 }
 
-/** The level at `now` of a budget whose level reaches zero at `emptyAt`. */
-export function levelAt(emptyAt: bigint | undefined, now: bigint): bigint {
-  return emptyAt === undefined || emptyAt < now ? 0n : emptyAt - now;
+export function budgetLevel(state: StateView, { id, bytesPerDay }: Budget, now: bigint): bigint {
+  return levelAt(state.get(budgetUsage, id), bytesPerDay, now);
+}
+
+function raiseLevel(state: StateWriter, { id, bytesPerDay }: Budget, charge: bigint, now: Nanos): void {
+  state.put(budgetUsage, id, withCharge(state.get(budgetUsage, id), bytesPerDay, charge, now));
 }
 
 export function chargeBudget(state: StateWriter, budget: Budget, bytes: number, now: Nanos): void {
-  const emptyAt = now + levelAt(state.get(budgetUsage, budget.id), now) + levelOfBytes(budget, bytes);
-  state.put(budgetUsage, budget.id, emptyAt < Nanos.max ? Nanos.of(emptyAt) : Nanos.max);
+  raiseLevel(state, budget, levelOfBytes(budget, bytes), now);
 }
 
 /** A transaction pays for only one run of a timer. Each further run is charged to a participant's key. */
 export function chargeRepeatedTimer(state: StateWriter, account: Id<"acct">, now: Nanos): void {
-  const id = { payer: { account, by: "key" }, isReserve: false, key: undefined } as const;
   // The small budget of a suspension would turn these charges into a debt that lasts long after it.
   const bytesPerDay = storageLimitOf(state, account, "dailyBudgetMiB");
-  chargeBudget(state, { id, bytesPerDay }, blockOverhead(state) + TIMER_OUTPUT_BYTES, now);
+  const charge = levelOfBytes({ bytesPerDay }, blockOverhead(state) + TIMER_OUTPUT_BYTES);
+  raiseLevel(state, budgetOf(state, { account, by: "key" }), charge, now);
 }

@@ -1,8 +1,9 @@
 /** L-57: the operations that a participant can still send when its storage budget or quota is used up. */
-import { decode, isRejection, type Schema } from "@touchmark/core";
+import { decode, isRejection, must, type Schema } from "@touchmark/core";
 import type { Operation } from "../module.ts";
 import type { Registry } from "../registry.ts";
 import { type Envelope, operationsHeaderOf, type Transaction } from "../transaction.ts";
+import type { ReserveShare } from "./budgets.ts";
 
 /** Always allowed, but sent by programs so often that they would use up the reserve. Anyone can send them. */
 const ROUTINE_OPERATIONS: ReadonlySet<string> = new Set(["meter.submit", "channel.anchor"]);
@@ -74,6 +75,16 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "pay.freeze",
 ]);
 
+/**
+ * A participant must be able to pay and to sign in to the web app. A program can send these without end, so they
+ * get only half of the reserve, and only one at a time. The other half remains for disputes and revocations.
+ */
+export const BASIC_OPERATIONS: ReadonlySet<string> = new Set([
+  "pay.transfer",
+  "contract.fund",
+  "session.grant",
+]);
+
 /** The size limit of an essential transaction with several operations. A single one is limited by its format. */
 const ESSENTIAL_BYTES_MAX = 8 * 1_024;
 
@@ -81,18 +92,31 @@ function isEssentialOperation({ name, alwaysAllowed }: Operation): boolean {
   return ESSENTIAL_OPERATIONS.has(name) || (alwaysAllowed === true && !ROUTINE_OPERATIONS.has(name));
 }
 
-export function isEssential(registry: Registry, { ops, bytes }: Pick<Transaction, "ops" | "bytes">): boolean {
-  const isSmall = ops.length === 1 || bytes <= ESSENTIAL_BYTES_MAX;
-  return isSmall && ops.every(({ kind }) => isEssentialOperation(registry.operation(kind)));
+function shareOfSingle(operation: Operation): ReserveShare {
+  if (isEssentialOperation(operation)) return "all";
+  return BASIC_OPERATIONS.has(operation.name) ? "half" : "none";
 }
 
-/** `isEssential` for unverified bytes. It decodes no large transaction, so a flood of them costs little time. */
-export function isEssentialBody(registry: Registry, envelope: Schema<Envelope>, body: Uint8Array): boolean {
+export function reserveShareOf(
+  registry: Registry,
+  { ops, bytes }: Pick<Transaction, "ops" | "bytes">,
+): ReserveShare {
+  const operations = ops.map(({ kind }) => registry.operation(kind));
+  if (operations.length === 1) return shareOfSingle(must(operations[0], "the only operation"));
+  return bytes <= ESSENTIAL_BYTES_MAX && operations.every(isEssentialOperation) ? "all" : "none";
+}
+
+/** `reserveShareOf` for unverified bytes. It decodes no large transaction, so a flood of them costs little time. */
+export function reserveShareOfBody(
+  registry: Registry,
+  envelope: Schema<Envelope>,
+  body: Uint8Array,
+): ReserveShare {
   const header = operationsHeaderOf(body);
   const first = registry.operations.find((it) => it.number === header?.first);
-  if (first === undefined || !isEssentialOperation(first)) return false;
-  if (header?.count === 1) return true;
-  if (body.length > ESSENTIAL_BYTES_MAX) return false;
+  if (first === undefined) return "none";
+  if (header?.count === 1) return shareOfSingle(first);
+  if (!isEssentialOperation(first) || body.length > ESSENTIAL_BYTES_MAX) return "none";
   const decoded = decode(envelope, body);
-  return !isRejection(decoded) && isEssential(registry, { ops: decoded.ops, bytes: body.length });
+  return isRejection(decoded) ? "none" : reserveShareOf(registry, { ops: decoded.ops, bytes: body.length });
 }

@@ -1,5 +1,5 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
-import { encodeTo, type Nanos, Writer } from "@touchmark/core";
+import { encodeTo, type Nanos, SECOND, Writer } from "@touchmark/core";
 import type { Overlay } from "../../store/overlay.ts";
 import { Refusal } from "../refusal.ts";
 import type { Named, Registry } from "../registry.ts";
@@ -8,16 +8,19 @@ import {
   type Allowance,
   allowanceOf,
   type Budget,
-  budgetUsage,
+  type BudgetCheck,
+  budgetLevel,
+  budgetWait,
+  CLIENT_LEVEL_MAX,
   chargeAllowance,
   chargeBudget,
   LEVEL_MAX,
-  levelAt,
+  mayUseReserve,
   selectBudgets,
   stateUsage,
   storageLimitOf,
 } from "./budgets.ts";
-import { isEssential } from "./essential-operations.ts";
+import { reserveShareOf } from "./essential-operations.ts";
 import type { Charged } from "./quota.ts";
 
 /** The index stores events and records a second time, as text and with several keys. */
@@ -28,7 +31,7 @@ const writer = new Writer();
 export class StorageMeter {
   private readonly overlay: Overlay;
   private readonly registry: Registry;
-  private readonly transaction: Transaction;
+  private readonly check: BudgetCheck;
   private readonly payer: Charged;
   private readonly now: Nanos;
   private readonly allowance: Allowance;
@@ -44,21 +47,23 @@ export class StorageMeter {
   ) {
     this.overlay = overlay;
     this.registry = registry;
-    this.transaction = transaction;
     this.payer = payer;
     this.now = now;
     this.allowance = allowanceOf(overlay, payer, transaction.sender);
-    this.budgets = selectBudgets(
-      this.allowance,
-      (it) => this.isAvailable(it),
-      () => isEssential(registry, transaction),
-    );
+    this.check = {
+      levelMax: LEVEL_MAX,
+      levelOf: (it) => budgetLevel(overlay, it, now),
+      reserveShare: () => reserveShareOf(registry, transaction),
+    };
+    this.budgets = selectBudgets(this.allowance, this.check);
     this.bytes = transaction.bytes + this.allowance.overhead;
   }
 
   /** L-3: refuses a transaction whose budgets are used up. */
   checkBudget(): Refusal | undefined {
-    return this.budgets === undefined ? new Refusal("DAILY_BUDGET", {}) : undefined;
+    if (this.budgets !== undefined) return undefined;
+    const wait = budgetWait(this.allowance, { ...this.check, levelMax: CLIENT_LEVEL_MAX });
+    return new Refusal("DAILY_BUDGET", { waitSeconds: Number(wait / SECOND) });
   }
 
   /** Counts the writes since `mark`, the events and the new timers, unless they exceed the state quota. */
@@ -90,16 +95,11 @@ export class StorageMeter {
     const max = storageLimitOf(overlay, key.account, "stateQuotaMiB");
     if (growth > 0 && used + growth > max) {
       // L-57: above the quota, the reserve limits how fast essential transactions add state.
-      if (!isEssential(this.registry, this.transaction) || !this.isAvailable(allowance.reserve))
-        return new Refusal("STATE_QUOTA", { used, max });
+      if (!mayUseReserve(allowance, this.check)) return new Refusal("STATE_QUOTA", { used, max });
       chargeBudget(overlay, allowance.reserve, growth, this.now);
     }
     if (used + growth > 0) overlay.put(stateUsage, key, used + growth);
     else overlay.remove(stateUsage, key);
     return undefined;
-  }
-
-  private isAvailable({ id }: Budget): boolean {
-    return levelAt(this.overlay.get(budgetUsage, id), this.now) <= LEVEL_MAX;
   }
 }

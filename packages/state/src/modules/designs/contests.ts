@@ -50,6 +50,7 @@ import {
 import {
   addDependent,
   closeObject,
+  ESSENTIAL_OBJECTS,
   openObject,
   removeDependent,
   requireIndependent,
@@ -243,7 +244,7 @@ export const contest = operation({
     };
     const terms = drawTermsOf(ctx, id, filed);
     requireEligibleArbiter(ctx, terms);
-    openObject(ctx, contester);
+    openObject(ctx, contester, ESSENTIAL_OBJECTS);
     const { currency } = version;
     const bond = takeHold(ctx, { payer: contester, currency, amount, owner: { kind: "object", id } });
     const until = startDraw(ctx, terms);

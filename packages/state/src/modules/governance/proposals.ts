@@ -54,7 +54,7 @@ import {
   type StoredParameter,
 } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
-import { closeObject, openObject } from "../identity/guards.ts";
+import { closeObject, ESSENTIAL_OBJECTS, openObject } from "../identity/guards.ts";
 import { recoveryStopped, stopRecovery } from "../identity/participant-keys.ts";
 import {
   confirmSuspension,
@@ -449,7 +449,7 @@ export const openProposal = operation({
     const refusal = ctx.attempt(() => execute(ctx, action), "dryRun");
     if (refusal !== undefined) refuse(refusal.code, refusal.data);
     const proposer = ctx.acting;
-    openObject(ctx, proposer);
+    openObject(ctx, proposer, ESSENTIAL_OBJECTS);
     const id = ctx.newId("prop");
     ctx.put(openProposals, indexKey, id);
     ctx.setTimer(proposalCloses, closesAt, { proposal: id });

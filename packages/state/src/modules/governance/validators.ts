@@ -48,7 +48,7 @@ import { choice } from "../../records/fields.ts";
 import { deposits } from "../../records/governance.ts";
 import { acct, hasRole, participants, publicKey } from "../../records/identity.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { closeObject, openObject, requireVerified } from "../identity/guards.ts";
+import { closeObject, ESSENTIAL_OBJECTS, openObject, requireVerified } from "../identity/guards.ts";
 import { claimKey } from "../identity/key-registry.ts";
 import {
   batchDigest,
@@ -358,7 +358,7 @@ export const depositEvidence = operation({
     requireSignatures(ctx, [signedItem(ctx, batch)]);
     const depositKey = { lane, by: ctx.acting };
     const before = ctx.get(deposits, depositKey);
-    if (before === undefined) openObject(ctx, ctx.acting);
+    if (before === undefined) openObject(ctx, ctx.acting, ESSENTIAL_OBJECTS);
     else ctx.cancelTimer(depositEnds, before.until, depositKey);
     const until = addNanos(ctx.now, DEPOSIT_TERM);
     ctx.put(deposits, depositKey, { epoch, seq, digest: batchDigest(ctx.chain, batch), until });

@@ -1,11 +1,11 @@
 /** I-16: a registrar admits private customers, usually with a session key on its integration server. */
 
-import { digestSchema, HOUR, Nanos } from "@touchmark/core";
-import { levelAt } from "../../engine/limits/budgets.ts";
+import { digestSchema, HOUR } from "@touchmark/core";
 import { type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { countryCode } from "../../records/fields.ts";
 import { admissionUsage, newParticipant, participants, publicKey } from "../../records/identity.ts";
+import { withCharge } from "../../records/rate-usage.ts";
 import { requireRole } from "./guards.ts";
 import { claimKey, firstKeyBinding, proofSchema } from "./key-registry.ts";
 import { participantRegistered } from "./participants.ts";
@@ -14,9 +14,9 @@ import { participantRegistered } from "./participants.ts";
 function countAdmission(ctx: Context): void {
   const max = ctx.parameter("admissionsPerHour");
   check(max > 0, "ADMISSION_LIMIT", { max });
-  const level = levelAt(ctx.get(admissionUsage, ctx.acting), ctx.now) + HOUR / BigInt(max);
-  check(level <= HOUR, "ADMISSION_LIMIT", { max });
-  ctx.put(admissionUsage, ctx.acting, Nanos.of(ctx.now + level));
+  const usage = withCharge(ctx.get(admissionUsage, ctx.acting), max, HOUR / BigInt(max), ctx.now);
+  check(usage.level <= HOUR, "ADMISSION_LIMIT", { max, until: ctx.now + usage.level - HOUR });
+  ctx.put(admissionUsage, ctx.acting, usage);
 }
 
 export const admitCustomer = operation({

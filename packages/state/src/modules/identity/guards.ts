@@ -61,10 +61,13 @@ export function requireCustomer(ctx: Context, id: Id<"acct">): Participant {
   return participant;
 }
 
+/** L-57: how far a withdrawal, a proposal or a dispute may exceed `openObjectsMax`. */
+export const ESSENTIAL_OBJECTS = 10;
+
 /** Counts one more unfinished record, such as a lot or a hold, against the `openObjectsMax` limit. */
-export function openObject(ctx: Context, id: Id<"acct">): void {
+export function openObject(ctx: Context, id: Id<"acct">, headroom = 0): void {
   const max = limitFor(requireNotClosed(ctx, id), "openObjectsMax", ctx.parameter("openObjectsMax"));
-  check(usageOf(ctx, id).openObjects < max, "TOO_MANY_OPEN");
+  check(usageOf(ctx, id).openObjects < max + headroom, "TOO_MANY_OPEN", { parameter: "openObjectsMax", max });
   changeUsage(ctx, id, "openObjects", 1);
 }
 

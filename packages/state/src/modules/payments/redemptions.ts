@@ -9,7 +9,7 @@ import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies, currencyIssuer, holds, lockId } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
-import { closeObject, openObject } from "../identity/guards.ts";
+import { closeObject, ESSENTIAL_OBJECTS, openObject } from "../identity/guards.ts";
 import { lowerSupply } from "./currency.ts";
 import { burnHold, DEBIT_CODES, moneyFields, releaseHold, takeHold } from "./money.ts";
 
@@ -69,7 +69,7 @@ export const redeem = operation({
     check(bridged !== true, "BRIDGED_CURRENCY");
     const until = fromNow(ctx, "redemptionTerm");
     const holder = ctx.acting;
-    openObject(ctx, holder);
+    openObject(ctx, holder, ESSENTIAL_OBJECTS);
     const owner = { kind: "redemption", issuer, payout } as const;
     const hold = takeHold(ctx, { payer: holder, currency, amount, owner, until });
     ctx.setTimer(redemptionExpires, until, { hold });

@@ -42,6 +42,7 @@ import { type Unit, units } from "../../records/units.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import {
   closeObject,
+  ESSENTIAL_OBJECTS,
   isIndependent,
   openObject,
   requireIndependent,
@@ -481,7 +482,7 @@ export const report = operation({
     const by = ctx.acting;
     const amount = Amount.of(ctx.parameter("reportBond"));
     const until = fromNow(ctx, "caseTerm");
-    openObject(ctx, by);
+    openObject(ctx, by, ESSENTIAL_OBJECTS);
     const owner = { kind: "object", id } as const;
     const bond = amount === 0 ? undefined : takeHold(ctx, { payer: by, currency, amount, owner });
     ctx.put(sealCases, id, { by, bond, digest, until });

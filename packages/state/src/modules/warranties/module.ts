@@ -39,7 +39,7 @@ import {
   startDraw,
 } from "../arbitration/draws.ts";
 import { canArbitrate } from "../identity/arbiters.ts";
-import { closeObject, openObject, requireRole } from "../identity/guards.ts";
+import { closeObject, ESSENTIAL_OBJECTS, openObject, requireRole } from "../identity/guards.ts";
 import { payPrice } from "../materials/module.ts";
 import { DEBIT_CODES, HOLDING_CODES, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
@@ -212,7 +212,7 @@ const claim = operation({
     const { warrantor, arbiters, fee } = warranty;
     check(!equalBytes(warrantor, claimant), "SAME_PARTY");
     check(ctx.get(openWarrantyClaims, { unit, claimant }) === undefined, "DUPLICATE");
-    openObject(ctx, claimant);
+    openObject(ctx, claimant, ESSENTIAL_OBJECTS);
     const id = ctx.newId("wclm");
     ctx.put(openWarrantyClaims, { unit, claimant }, id);
     const record: WarrantyClaim = {

@@ -1,6 +1,6 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { budgetUsage } from "../../../src/engine/limits/budgets.ts";
+import { budgetLevel, budgetOf } from "../../../src/engine/limits/budgets.ts";
 import { holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { change } from "../../refusals/cases.ts";
@@ -41,12 +41,9 @@ describe("billing", () => {
 
   test("L-55 each further period is charged to the provider's storage budget", () => {
     it.passDeadline(it.started());
-    const id = {
-      payer: { account: it.ledger.id("Mia"), by: "key" },
-      isReserve: false,
-      key: undefined,
-    } as const;
-    expect(it.ledger.view.get(budgetUsage, id)).toBeGreaterThan(it.ledger.now);
+    const { view, now } = it.ledger;
+    const budget = budgetOf(view, { account: it.ledger.id("Mia"), by: "key" });
+    expect(budgetLevel(view, budget, now)).toBeGreaterThan(0n);
   });
 
   test("SC-4 periods without readings cost the minimum, and late usage is spread over them", () => {

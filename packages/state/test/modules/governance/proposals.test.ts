@@ -1,6 +1,7 @@
 import { addNanos, DAY, Duration, HOUR, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { validatorSet } from "../../../src/engine/validators.ts";
+import { ESSENTIAL_OBJECTS } from "../../../src/modules/identity/guards.ts";
 import { firstKeyBinding, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type Action, openProposals, proposals } from "../../../src/records/governance.ts";
 import { usageOf } from "../../../src/records/identity.ts";
@@ -103,7 +104,7 @@ test("G-1 open proposals count towards openObjectsMax until they close", () => {
     }),
   );
   const codes = ops.map((op) => codeOf(ledger.sendAny({ by: "Reg", ops: [op] })));
-  expect(codes.filter((it) => it === "ok")).toHaveLength(100);
+  expect(codes.filter((it) => it === "ok")).toHaveLength(100 + ESSENTIAL_OBJECTS);
   expect(codes.at(-1)).toBe("TOO_MANY_OPEN");
   ledger.wait(HOUR);
   expect(usageOf(ledger.view, ledger.id("Reg")).openObjects).toBe(0);

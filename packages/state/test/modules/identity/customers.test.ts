@@ -75,6 +75,10 @@ test("I-16 all keys of a registrar share one rate, which refills over the hour",
   ]);
   ledger.wait(HOUR / 2n);
   expect([admit("server", "C"), admit("server", "D")]).toEqual(["ok", "ADMISSION_LIMIT"]);
+  // A raise applies at once, and the two recent admissions still count.
+  limitAdmissions(ledger, 4);
+  expect([admit("Reg", "G", "H"), admit("Reg", "D")]).toEqual(["ok", "ADMISSION_LIMIT"]);
+  limitAdmissions(ledger, 2);
   // An idle day saves up no more than one hour's admissions.
   ledger.wait(DAY);
   expect(admit("Reg", "D", "E", "F")).toBe("ADMISSION_LIMIT");
