@@ -37,7 +37,7 @@ taskStories("contracts", {
     await story.interrupted("trade contract terminate BIKE-1 --as mia");
     story.advance("1d");
     await story.example(contracts.returnContractUnit);
-    expect(await story.example(contracts.closeContract)).toMatchObject({ refunded: "148.00 EUR" });
+    expect(await story.example(contracts.closeContract)).toMatchObject({ refunded: 14_800, currency: "EUR" });
     expect(await changes()).toMatchObject({ cy: 14_800 });
   },
 

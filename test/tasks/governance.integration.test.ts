@@ -24,7 +24,7 @@ taskStories("governance", {
     await story.run("governance proposal vote holdMax no --as operator-0");
     expect(await story.example(governance.voteOnProposal, { "operator-1": "operator-0" })).toMatchObject({
       action: "Set holdMax to 365d",
-      inFavour: "operator-0",
+      votes: { inFavour: 1 },
     });
     await enact(
       story,

@@ -57,16 +57,16 @@ taskStories("identity", {
   ...SIGN_UP_STORIES,
   async "a registrar admits a participant, and manages roles, affiliations and suspensions"(story) {
     await admitDana(story);
-    expect(await show(story, "dana")).toMatchObject({ status: "VERIFIED", roles: "designer" });
+    expect(await show(story, "dana")).toMatchObject({ status: "VERIFIED", roles: [{ role: "designer" }] });
     await story.example(identity.grantRoles);
-    expect(await show(story, "cy")).toMatchObject({ roles: "designer" });
+    expect(await show(story, "cy")).toMatchObject({ roles: [{ role: "designer" }] });
     await story.example(identity.revokeRoles);
-    expect(await show(story, "cy")).toMatchObject({ roles: "" });
+    expect(await show(story, "cy")).toMatchObject({ roles: [] });
 
     const { other } = await story.example(identity.affiliateParticipants);
-    expect(await show(story, "alice")).toMatchObject({ affiliates: other });
+    expect(await show(story, "alice")).toMatchObject({ affiliates: [other] });
     await story.example(identity.separateParticipants);
-    expect(await show(story, "alice")).not.toHaveProperty("affiliates");
+    expect(await show(story, "alice")).toMatchObject({ affiliates: [] });
 
     await story.example(identity.suspendParticipant);
     expect(await show(story, "dana")).toMatchObject({ status: "SUSPENDED" });

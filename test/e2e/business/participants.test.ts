@@ -64,7 +64,7 @@ test("an altered request registers nothing, and the original registers once", as
   expect(await ok("participant show Erik")).toMatchObject({
     status: "VERIFIED",
     country: "SE",
-    roles: "maker, designer",
+    roles: [{ role: "maker" }, { role: "designer" }],
   });
   expect(await approve({})).toBe("KEY_USED");
 });
@@ -104,7 +104,7 @@ test("a session and a delegate act only within their scope, and not after it is 
   await ok("pay transfer bob 2 EUR --as carol --for cy");
   expect(await ok("participant delegation show cy --as carol")).toMatchObject({
     status: "ACCEPTED",
-    spending: "1.00 EUR",
+    record: { limits: [{ currency: "EUR", left: 100 }] },
   });
   await ok("participant delegation revoke cy --as carol");
   expect(await errorOf("pay transfer bob 1 EUR --as carol --for cy")).toBe("NOT_DELEGATED");

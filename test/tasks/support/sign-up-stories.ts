@@ -118,7 +118,7 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     await story.example(identity.approveApplication, { "3f9c…": identity.applicationId(first) });
     expect(await story.json("participant show Tools --as tools")).toMatchObject({
       status: "VERIFIED",
-      roles: "maker",
+      roles: [{ role: "maker" }],
     });
     await story.uninterruptedExample(identity.rejectApplication, { "3f9c…": identity.applicationId(second) });
     expect(await identity.listApplications(registrar)).toEqual([]);

@@ -124,7 +124,7 @@ async function writeRequest(cli: Invocation, name: string, flags: JoinFlags): Pr
   writeJson(file, json);
   cli.done({
     message: `Wrote your request. It holds no secret. Send it to the creator of ${name}, or to its members if it exists.`,
-    fields: { file, address: request.node?.address, roles: request.participant.roles.join(", ") },
+    fields: { file, address: request.node?.address, roles: cli.out.items(request.participant.roles) },
     next: [`channel join ${name} --invitation FILE${request.node === undefined ? " --api URL" : ""}`],
   });
 }

@@ -132,7 +132,7 @@ const rightCommand = command("trade contract right <contract>", {
   const answered = challenge === undefined ? "" : ` --challenge ${challenge}`;
   cli.done({
     message: `Wrote ${flags.out}.`,
-    fields: { unit, usableUntil: formatDeadline(right.until) },
+    fields: { unit, usableUntil: cli.out.time(right.until, formatDeadline) },
     next: [`trade contract verify ${shellQuote(flags.out)} --unit ${unit}${answered}`],
   });
 });
@@ -167,7 +167,7 @@ const verifyCommand = command("trade contract verify <file>", {
   session.out.record({
     holder: idToText("acct", right.holder),
     contract: idToText("ctrt", right.contract),
-    usableUntil: formatDeadline(right.until),
+    usableUntil: session.out.time(right.until, formatDeadline),
     height: right.height,
   });
 });

@@ -62,13 +62,14 @@ function exportCommand(
     const xml = ublInvoice(charge, parties, flags.number);
     if (flags.out === undefined) return isJson ? cli.out.record({ id: charge.id, xml }) : io.out(xml);
     saveOutput(flags.out, xml);
-    const money = (amount: number) => cli.client.money(amount, charge.currency.code);
+    const money = (amount: number) => cli.amount(amount, charge.currency.code);
     cli.done({
       message: `Wrote the invoice to ${flags.out}.`,
       fields: {
         number: flags.number ?? charge.id,
         total: await money(charge.total),
         due: await money(charge.total - charge.paid),
+        currency: isJson ? charge.currency.code : undefined,
       },
     });
   });

@@ -1,7 +1,8 @@
 /** The commands that read proposals, parameters and parked timers. */
 
 import { timeToText } from "@touchmark/client/text";
-import { idToText } from "@touchmark/core";
+import { idToText, toJson } from "@touchmark/core";
+import { proposals } from "@touchmark/state";
 import {
   describeAction,
   findProposal,
@@ -24,12 +25,12 @@ const showCommand = command("governance proposal show <proposal>", {
   flags: [["--wait", "If the proposal has passed, wait until it is executed"]],
 }).onRead(async (cli, text: string, { wait }: { readonly wait?: boolean }) => {
   const { id, record } = await findProposal(cli.client, text);
-  const fields = await proposalDetails(
+  const { fields, json } = await proposalDetails(
     cli.client,
     id,
     wait === true ? await waitForProposal(cli.client, id) : record,
   );
-  cli.out.record({ ...fields, isProven: cli.session.isJson || undefined });
+  cli.out.record({ ...fields, ...(cli.session.isJson && { ...json, isProven: true }) });
   cli.out.verification(true);
 });
 
@@ -46,6 +47,7 @@ const proposalListCommand = command("governance proposal list", {
       status: record.status,
       opened: cli.out.time(record.openedAt),
       action,
+      record: toJson(proposals.value, record),
     });
   }
   cli.out.list(["id", "status", "opened", "action"], rows, "No proposals found.");

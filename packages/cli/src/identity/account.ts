@@ -42,6 +42,20 @@ function participantFields(id: Id<"acct">, record: Participant): Row {
   };
 }
 
+/** Replaces the fields that are written for people. */
+function participantJson({ roles, affiliates, pendingRecoveryKey: pending, recovery }: Participant): Row {
+  return {
+    roles: roles.map(({ role, until }) => ({ role, until: until && timeToText(until) })),
+    affiliates: affiliates.map((it) => idToText("acct", it)),
+    pendingRecoveryKey: pending && { key: bytesToHex(pending.key), due: timeToText(pending.due) },
+    recovery: recovery && {
+      key: bytesToHex(recovery.key),
+      due: timeToText(recovery.due),
+      isConfirmed: recovery.second !== undefined,
+    },
+  };
+}
+
 const reputationCommand = command("participant reputation <account>", {
   summary: "Show a participant's reputation, as counts of distinct trading partners",
   examples: ["participant reputation mia"],
@@ -72,7 +86,7 @@ const showCommand = command("participant show <account>", {
   if (record === undefined) throw notFoundError(`${text} not found`);
   session.out.record({
     ...participantFields(id, record),
-    ...(session.isJson ? { isProven: light !== undefined } : {}),
+    ...(session.isJson ? { ...participantJson(record), isProven: light !== undefined } : {}),
   });
   printVerification(session, light, height);
 });

@@ -1,5 +1,6 @@
 import { shortIdText, timeToText } from "@touchmark/client/text";
-import { idToText } from "@touchmark/core";
+import { idToText, toJson } from "@touchmark/core";
+import { delegations } from "@touchmark/state";
 import { participantName, performTask } from "@touchmark/tasks";
 import { acceptDelegation, delegationsWith, describeScope } from "@touchmark/tasks/identity";
 import { command, commands } from "../session/command.ts";
@@ -17,7 +18,9 @@ const showCommand = command("participant delegation show <participant>", {
       from: await participantName(client, from),
       to: await participantName(client, to),
       status: record.accepted ? "ACCEPTED" : "OFFERED",
-      ...{ operations, spending, only },
+      ...(cli.session.isJson
+        ? { record: toJson(delegations.value, record) }
+        : { operations, spending, only }),
       expires: timeToText(record.until),
     });
   }

@@ -121,7 +121,7 @@ const listCommand = command("participant application list", {
 }).onRead(async (cli) => {
   const rows = (await listApplications(cli.client)).map((it) => {
     const { name, country, legalId, email } = it;
-    const [roles, received] = [it.roles.join(" "), timeToText(it.receivedAt)];
+    const [roles, received] = [cli.out.items(it.roles, " "), timeToText(it.receivedAt)];
     return { id: applicationId(it), name, country, legalId, roles, email, received };
   });
   cli.out.list(

@@ -21,8 +21,9 @@ const listStaffCommand = command("participant staff list", {
       company: await participantName(client, company),
       member: await participantName(client, member),
       role: staff.role,
-      limit: await limitText(client, staff),
-      used: staff.limit && (await client.money(spentBy(staff, client.now()), staff.limit.currency)),
+      limit: cli.session.isJson ? staff.limit : await limitText(client, staff),
+      used: staff.limit && (await cli.amount(spentBy(staff, client.now()), staff.limit.currency)),
+      currency: staff.limit?.currency,
       status: accepted ? "ACTIVE" : "INVITED",
       expires: cli.out.time(until),
     }),
@@ -31,6 +32,7 @@ const listStaffCommand = command("participant staff list", {
     ["company", "member", "role", "limit", "used", "status", "expires"],
     await Promise.all(rows),
     "No staff.",
+    { csvColumns: ["currency"] },
   );
 });
 
@@ -46,13 +48,15 @@ const listApprovalsCommand = command("participant approval list", {
     id: idToText("aprq", id),
     requester: await participantName(client, record.requester),
     request: (await describeApproval(client, record)).title,
-    cost: record.cost && (await client.money(record.cost.amount, record.cost.currency)),
+    cost: record.cost && (await cli.amount(record.cost.amount, record.cost.currency)),
+    currency: record.cost?.currency,
     expires: cli.out.time(record.until),
   }));
   cli.out.list(
     ["id", "requester", "request", "cost", "expires"],
     await Promise.all(rows),
     "No request is waiting.",
+    { csvColumns: ["currency"] },
   );
 });
 

@@ -35,6 +35,7 @@ const reviewCommand = databaseCommand("integrations bank review", {
       date: it.bookingDate,
       type: it.kind,
       amount: it.shownAmount,
+      minorUnits: it.amount,
       reason: it.reason,
       bankReference: it.bankReference,
       party: [it.partyName, it.partyAccount].join(" ").trim(),

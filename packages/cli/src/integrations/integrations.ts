@@ -86,7 +86,7 @@ const listCommand = databaseCommand("integrations key list", {
   const jobs = new library.CaptureJobs(db);
   const rows = new library.ApiKeys(db)
     .list()
-    .map((it) => ({ ...it, scopes: it.scopes.join(" "), capturedBytes: jobs.usedBytes(it.name) }));
+    .map((it) => ({ ...it, scopes: cli.out.items(it.scopes, " "), capturedBytes: jobs.usedBytes(it.name) }));
   cli.out.list(
     ["name", "scopes", "created", "capturedBytes", "captureQuotaBytes"],
     rows,

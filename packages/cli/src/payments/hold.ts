@@ -2,6 +2,7 @@ import { idToText } from "@touchmark/core";
 import { holds } from "@touchmark/state";
 import { formatDeadline, participantName, resolve } from "@touchmark/tasks";
 import { command } from "../session/command.ts";
+import { recordJson } from "../terminal/output.ts";
 
 export const addHoldCommands = command("pay hold show <hold>", {
   summary: "Show a hold or a withdrawal",
@@ -10,6 +11,7 @@ export const addHoldCommands = command("pay hold show <hold>", {
 }).onRead(async (cli, name: string) => {
   const { client } = cli;
   const { id, record } = await resolve(client, holds, name);
+  if (cli.session.isJson) return cli.out.record({ ...recordJson(holds, { id, record }), isProven: true });
   const { payer, left, currency, owner, until } = record;
   cli.out.record({
     hold: idToText("hold", id),

@@ -1,6 +1,6 @@
 import { getFleetMaintenance, getUnitMaintenance, type MaintenanceItem } from "@touchmark/api";
 import { formatTotals, timeToText } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { type Id, idToText, toJson } from "@touchmark/core";
 import { publicUnits, servicePlans } from "@touchmark/state";
 import { participantName, resolveVersion } from "@touchmark/tasks";
 import { describePlan, readServiceHistory } from "@touchmark/tasks/service";
@@ -15,6 +15,8 @@ const showPlanCommand = command("service show-plan <design>", {
   csv: true,
 }).onRead(async (cli, design: string) => {
   const found = await cli.client.get(servicePlans, (await resolveVersion(cli.client, design)).id);
+  if (cli.session.isJson)
+    return cli.out.record({ plan: found && toJson(servicePlans.value, found), isProven: true });
   const lines = found === undefined ? [] : await describePlan(cli.client, found);
   const rows = lines.map(({ label, value }) => ({ term: label, value }));
   cli.out.list(["term", "value"], rows, "This version has no service plan.");
@@ -80,7 +82,9 @@ const historyCommand = command("service history <unit>", {
     limit,
   );
   const serials = async (ids: readonly Id<"unit">[]) =>
-    (await Promise.all(ids.map(async (id) => (await client.get(publicUnits, id))?.serial))).join(", ");
+    cli.out.items(
+      await Promise.all(ids.map(async (id) => (await client.get(publicUnits, id))?.serial ?? "")),
+    );
   const rows: Row[] = [];
   for (const { id, record } of items)
     rows.push({
@@ -91,7 +95,7 @@ const historyCommand = command("service history <unit>", {
         summary: record.summary,
       },
       by: await participantName(client, record.organisation),
-      usage: formatTotals(record.totals),
+      usage: cli.session.isJson ? record.totals : formatTotals(record.totals),
       removed: await serials(record.removed),
       installed: await serials(record.installed.map((it) => it.unit)),
     });

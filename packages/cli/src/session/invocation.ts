@@ -160,8 +160,9 @@ export class Invocation {
     return { amount: parseMoney(number, format), currency: format };
   }
 
-  /** An amount for a table cell. CSV has only the number, and the currency in a column of its own. */
-  async amount(minorUnits: number, currency: string): Promise<string> {
+  /** An amount for a table cell. JSON has minor units and CSV a decimal, so the row also needs the currency. */
+  async amount(minorUnits: number, currency: string): Promise<string | number> {
+    if (this.session.isJson) return minorUnits;
     const format = await this.client.currency(currency);
     return this.session.isCsv ? formatDecimal(minorUnits, format.decimals) : formatMoney(minorUnits, format);
   }
@@ -205,13 +206,13 @@ export class Invocation {
   }
 
   /** Prints the report of a task. */
-  async report({ next = [], table, ...report }: TaskReport): Promise<void> {
+  async report({ next = [], table, json, ...report }: TaskReport): Promise<void> {
     const commands = (this.session.io.isTerminal ? next : []).map(
       async (it) =>
         `${await commandFor(it, this.flags.as)}${it.by === undefined ? "" : `  ${shellComment(`by ${it.by}`)}`}`,
     );
     const { isJson, isCsv } = this.session;
-    this.done({ ...report, fields: { ...report.fields, ...(isJson && table?.json) } });
+    this.done({ ...report, fields: { ...report.fields, ...(isJson && { ...json, ...table?.json }) } });
     if (table !== undefined && !isJson && (isCsv || table.rows.length > 0 || table.empty !== undefined))
       this.out.list(table.columns, table.rows, table.empty ?? "", { csvColumns: table.csvColumns ?? [] });
     this.hint(...(await Promise.all(commands)));

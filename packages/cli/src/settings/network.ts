@@ -74,7 +74,9 @@ function printTrust(session: Session, light: LightClient, status: "trusted" | "n
     epoch,
     validators: validators.length,
     expiresAt: expiry && timeToText(Nanos.of(expiry.confirmedAt + expiry.period)),
-    witnesses: witnesses && `${witnesses.quorum} of ${witnesses.urls.join(", ")}`,
+    witnesses: session.isJson
+      ? witnesses
+      : witnesses && `${witnesses.quorum} of ${witnesses.urls.join(", ")}`,
     conflict: session.isJson ? conflict : undefined,
   });
 }
@@ -106,7 +108,7 @@ const addCommand = command("network add <name>", {
     genesis: isObject(genesis) ? genesis : undefined,
     witnesses: witnessesOf(flags),
   });
-  session.out.record({ name, nodes: nodes.join(" "), chainId });
+  session.out.record({ name, nodes: session.out.items(nodes, " "), chainId });
 });
 
 const trustCommand = command("network trust [fingerprint]", {
@@ -123,13 +125,13 @@ const listCommand = command("network list", {
   summary: "List saved networks; * marks the current one",
   examples: ["network list"],
   csv: true,
-}).onSession(({ networks, out }) => {
+}).onSession(({ networks, out, isJson }) => {
   const { inUse } = networks;
   const rows = networks.all.map(([name, { nodes, genesis }]) => ({
-    inUse: name === inUse ? "*" : "",
+    inUse: isJson ? name === inUse : name === inUse ? "*" : "",
     name,
     chainId: genesis === undefined ? "" : trustGenesis(genesis).chainId,
-    nodes: nodes.join(" "),
+    nodes: out.items(nodes, " "),
   }));
   out.list(
     ["inUse", "name", "chainId", "nodes"],

@@ -91,7 +91,7 @@ export const addQuoteCommand = command("shop quote <part>", {
       ),
       town: it.card.location.town,
       km: it.distanceKm,
-      rating: rating && ratingText(rating),
+      rating: cli.session.isJson ? rating : rating && ratingText(rating),
       currency: it.currency,
       card: idToText("card", it.cardId),
     };

@@ -89,9 +89,15 @@ export class Output {
     return this.isJson || this.csv !== undefined ? idToText(kind, id) : shortId(kind, id);
   }
 
-  /** A time for a table cell. CSV has it to the nanosecond. */
+  /** A time for a table cell. JSON and CSV always have ISO 8601, and CSV has it to the nanosecond. */
   time(time: Nanos, format = timeToText): string {
-    return this.csv === undefined ? format(time) : exactTimeText(time);
+    if (this.csv !== undefined) return exactTimeText(time);
+    return this.isJson ? timeToText(time) : format(time);
+  }
+
+  /** A list for one cell. JSON keeps it as an array. */
+  items(items: readonly string[], separator = ", "): string | readonly string[] {
+    return this.isJson ? items : items.join(separator);
   }
 
   record(row: Row): void {

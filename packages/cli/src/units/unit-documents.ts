@@ -108,7 +108,7 @@ const passportPageCommand = command("unit passport-page", {
   saveOutput(file, staticPassportHtml({ trusted, nodes }));
   cli.done({
     message: "Saved the static passport. Add # and the id of a unit, seal or disclosure to its address.",
-    fields: { file, chain: trusted.chainId, nodes: nodes.join(", ") },
+    fields: { file, chain: trusted.chainId, nodes: cli.out.items(nodes) },
   });
 });
 

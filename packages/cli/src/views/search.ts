@@ -185,7 +185,7 @@ async function showDesigns(cli: Invocation, text: string, flags: SearchFlags): P
       currency: it.currency,
       policy: it.policy,
       licence: it.licence,
-      tags: cli.session.isJson ? it.tags : it.tags.join(", "),
+      tags: cli.out.items(it.tags),
       version: cli.out.id("vers", it.version),
       design: idToText("dsgn", it.design),
       designerId: idToText("acct", it.designer),
@@ -205,6 +205,10 @@ function machineText({ model, region, tags }: FoundMachine): string {
     (it) => it !== "",
   );
   return details.length === 0 ? model : `${model} (${details.join(", ")})`;
+}
+
+function machineJson({ model, region, tags }: FoundMachine): Row {
+  return { model, region, tags };
 }
 
 function makerRow(
@@ -242,7 +246,7 @@ async function showMakers(cli: Invocation, flags: SearchFlags): Promise<void> {
   );
   const rows = found.items.map((it) => ({
     ...makerRow(cli, it),
-    machines: it.machines.map(machineText).join("; "),
+    machines: cli.session.isJson ? it.machines.map(machineJson) : it.machines.map(machineText).join("; "),
   }));
   const columns = ["maker", "country", "completed", "late", "disputed", "machines", "id"];
   cli.out.list(columns, rows, "No makers match. Try fewer filters.");
@@ -272,7 +276,7 @@ async function showMatches(
     return {
       ...makerRow(cli, it),
       eligible: cli.session.isJson ? it.isEligible : it.isEligible ? "yes" : "no",
-      machine: it.machine && machineText(it.machine),
+      machine: it.machine && (cli.session.isJson ? machineJson : machineText)(it.machine),
       reasons: cli.session.isJson
         ? it.reasons
         : [...listed("Lacks", false), ...listed("Has", true)].join(". ") || "The RFQ is open to every maker",

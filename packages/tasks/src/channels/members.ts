@@ -128,6 +128,7 @@ async function reportVotes(
       proposal: idToText("prop", proposal),
       notVoted: names.toSorted((a, b) => a.localeCompare(b)).join(", "),
     },
+    json: { notVoted: tally.notVoted.map((it) => idToText("acct", it)) },
   };
 }
 

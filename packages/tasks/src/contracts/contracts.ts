@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { fetchRightOfUse, type VerifiedRight, verifyRightOfUse } from "@touchmark/client/light";
-import { shortId } from "@touchmark/client/text";
+import { shortId, timeToText } from "@touchmark/client/text";
 import { Amount, type Id, idToText, type Json, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
   CONTRACT_PERIODS_MAX,
@@ -94,6 +94,12 @@ export async function contractReport(
       usableUntil,
       toProvider: outcome && (await money(outcome.toProvider)),
       refunded: outcome && (await money(outcome.refunded)),
+    },
+    json: {
+      usableUntil: right && timeToText(right.until),
+      toProvider: outcome?.toProvider,
+      refunded: outcome?.refunded,
+      currency: terms.currency,
     },
     next: [nextContractTask(id, contract)],
   };

@@ -129,11 +129,11 @@ export const proposeSpending = task({
     return { ...opened, file: (await storeFile(client, { ...document, digest, isPublic: true }, run)).id };
   },
   async report({ client, input, result }) {
-    const { fields, next } = await reportProposal(client, result.proposal, input.wait);
+    const { fields, ...rest } = await reportProposal(client, result.proposal, input.wait);
     return {
       message: "Opened the proposal.",
       fields: { ...fields, file: idToText("file", result.file) },
-      next,
+      ...rest,
     };
   },
 });

@@ -1,7 +1,7 @@
 /** The state of a proposal, as the tasks and the `show` command report it. */
 
 import { timeToText } from "@touchmark/client/text";
-import { bytesToHex, type Id, idToText } from "@touchmark/core";
+import { bytesToHex, type Id, idToText, toJson } from "@touchmark/core";
 import { type Proposal, proposals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { describeCustodyImpact } from "../files/custodians.ts";
@@ -17,7 +17,7 @@ export async function proposalDetails(client: TaskClient, id: Id<"prop">, record
   const names = async (ids: readonly Id<"acct">[]) =>
     (await Promise.all(ids.map((it) => participantName(client, it)))).sort().join(", ") || undefined;
   const { status, closesAt, executesAt, membersFor, membersAgainst } = record;
-  return {
+  const fields = {
     proposal: idToText("prop", id),
     action: await describeAction(client, record.action),
     status,
@@ -32,6 +32,16 @@ export async function proposalDetails(client: TaskClient, id: Id<"prop">, record
     executes: status === "PASSED" && executesAt !== undefined ? timeToText(executesAt) : undefined,
     ...(await describeActivation(client, record)),
   };
+  const idsOf = (ids: readonly Id<"acct">[]) => ids.map((it) => idToText("acct", it));
+  const json = {
+    votes: { inFavour: inFavour.length, needed },
+    inFavour: idsOf(inFavour),
+    against: idsOf(against),
+    notVoted: isPendingProposal(record) ? idsOf(notVoted) : undefined,
+    members: isVetoable ? { inFavour: membersFor, against: membersAgainst } : undefined,
+    record: toJson(proposals.value, record),
+  };
+  return { fields, json };
 }
 
 /** N-375: shown until the version is active. */
@@ -61,7 +71,7 @@ export async function reportProposal(client: TaskClient, id: Id<"prop">, shouldW
       ? suggest("governance.proposal.vote", text, { approves: "yes" })
       : suggest("governance.proposal.show", text);
   return {
-    fields: await proposalDetails(client, id, record),
+    ...(await proposalDetails(client, id, record)),
     next: isPendingProposal(record) ? [next] : [],
   };
 }

@@ -20,6 +20,8 @@ export interface TaskReport {
   readonly message: string;
   /** New ids and other results, which are the output with --json. The id of the task's record is added. */
   readonly fields?: Readonly<Record<string, Json | undefined>>;
+  /** With --json, these replace the fields that are written for people, such as "2.50 EUR". */
+  readonly json?: Readonly<Record<string, Json | undefined>>;
   /** Needs `hasTable` in the declaration. */
   readonly table?: ReportTable;
   readonly next?: readonly Suggestion[];
