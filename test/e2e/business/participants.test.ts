@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildTransaction, op, Submitter } from "@touchmark/client";
+import { buildTransaction, op, readSenderStorage, Submitter } from "@touchmark/client";
 import { Amount, HOUR } from "@touchmark/core";
 import { OPS_MAX } from "@touchmark/state";
 import { afterAll, expect, test } from "vitest";
@@ -161,6 +161,12 @@ test("a misleading name is not registered, and a name in another alphabet is sho
   expect((await run(`pay transfer ${cyrillic} 1 EUR --as ada`)).err).toContain(
     `Transfer to ${cyrillic} (acct1`,
   );
+});
+
+test("a machine reads its own storage budget, but not that of its owner's key", async () => {
+  const [printer, mia] = [await devnet.actors.as("mia-printer"), await devnet.actors.as("mia")];
+  const read = async (of: typeof mia) => readSenderStorage(printer, { sender: await of.publicKey(), ops: [] });
+  expect([await read(printer), await read(mia)]).toMatchObject([{ waitSeconds: 0 }, undefined]);
 });
 
 test("a participant that has used up its budget is warned, still pays, and continues as soon as it is raised", async () => {

@@ -56,7 +56,7 @@ export function addRecordCommands(program: Command, sessionOf: SessionOf, topLev
 
 const addBestPrice = command("trade rfq best-price <rfq>", {
   summary: "Show the lowest open bid, without the bidder",
-  examples: ['trade rfq best-price "Wheel hub"'],
+  examples: ['trade rfq best-price "Wheel hub" --as mia'],
 }).onSession(async (session, id: string) => {
   const { api, out } = session;
   const best = await api.call(getBestPrice, { id: parseId("rfq", await fullId(session, "rfq", id)) });
@@ -68,7 +68,7 @@ const addBestPrice = command("trade rfq best-price <rfq>", {
 
 const addShowOffer = command("design sale show <design>", {
   summary: "Show the pending offer to transfer a design",
-  examples: ['design sale show "Wheel hub"'],
+  examples: ['design sale show "Wheel hub" --as ada'],
 }).onSession(async (session, text: string) => {
   const id = await fullId(session, "dsgn", text);
   await showEntry(session, id, storeKey(designOffers, parseId("dsgn", id)), `${text} has no pending offer`);
@@ -88,7 +88,7 @@ function showCommand(path: string, { noun: name, idKind }: Entity): AddCommands 
   return command(`${path} show <${name}>`, {
     summary: `Show one ${name}`,
     details: "Give its name, id or id prefix. The current record is verified if a genesis is known.",
-    examples: [`${path} show ${sample}`],
+    examples: [`${path} show ${sample} --as mia`],
   }).onSession(async (session, text: string) => {
     const id = idKind === undefined ? text.toUpperCase() : await fullId(session, idKind, text);
     const key = parseEntryKey(id);
@@ -253,7 +253,7 @@ function listCommand(parent: string, entity: ListedEntity): AddCommands {
   const columns = [...(name === orders.noun ? ["buyer", "maker", "total"] : []), ...entity.columns];
   return command(`${parent} list`, {
     summary: `List ${path}`,
-    examples: [`${parent} list${hasFilters ? " --of mia" : ""}`],
+    examples: [`${parent} list${hasFilters ? " --of mia" : ""} --as mia`],
     flags: [...PAGE_FLAGS, ...(hasFilters ? FILTER_FLAGS : [])],
     csv: true,
   }).onSession(async (session, { limit, as: _, ...query }: ListOptions) => {

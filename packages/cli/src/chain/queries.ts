@@ -126,7 +126,7 @@ const validatorsCommand = command("chain validators", {
 
 const peersCommand = command("chain peers", {
   summary: "List the node's peers with their roles and scores, and its bans",
-  examples: ["chain peers"],
+  examples: ["chain peers --api-key-file node.key"],
   csv: ["peers", "bans"],
 }).onSession(async ({ api, out, isCsv }) => {
   const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.call(listPeers)));
@@ -142,7 +142,7 @@ const peersCommand = command("chain peers", {
 
 const clocksCommand = command("chain clocks", {
   summary: "Show each validator's clock offset from the node, in nanoseconds",
-  examples: ["chain clocks"],
+  examples: ["chain clocks --api-key-file node.key"],
   csv: true,
 }).onSession(async ({ api, out }) => {
   const rows = rowsOf(toJson(clocksResponse, await api.call(listClocks)));

@@ -83,7 +83,7 @@ const showCommand = command("service recall show <recall>", {
 const unitsCommand = command("service recall units <recall>", {
   summary: "List the recalled units with their assemblies, holders and remedies",
   details: "If the node restricts reading, it names the holders only of units that you may read.",
-  examples: [`service recall units ${EXAMPLE}`],
+  examples: [`service recall units ${EXAMPLE} --as sue`],
   csv: true,
 }).onRead(listUnits);
 

@@ -6,6 +6,7 @@
 import { listShares, recordPathOf } from "@touchmark/api";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
+  budgetUsage,
   type FileRecord,
   fileCustody,
   fileDigests,
@@ -22,6 +23,8 @@ import {
   type Named,
   routeOf,
   type StateView,
+  stateUsage,
+  storageLimits,
   storageUsage,
 } from "@touchmark/state";
 
@@ -81,6 +84,9 @@ const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
   rule(fileRequests, (it, _, request) => isOwn(it, request?.machine, request?.requester)),
   rule(firstRequests, ({ owner }, key) => isSame(key.requester, owner)),
   rule(storageUsage, ({ owner }, key) => isSame(key, owner)),
+  rule(stateUsage, ({ owner }, key) => isSame(key.account, owner)),
+  rule(storageLimits, ({ owner }, key) => isSame(key, owner)),
+  rule(budgetUsage, ({ owner }, { payer }) => payer?.by === "machine" && isSame(payer.account, owner)),
   rule(machineStorageUsage, (it, key) => isOwn(it, key.machine, key.owner)),
 ]);
 

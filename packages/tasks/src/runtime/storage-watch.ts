@@ -55,7 +55,10 @@ export class StorageWatch {
     const { preview = true, onWarning } = client.options;
     if (!preview && (onWarning === undefined || Date.now() - this.readAt < READ_INTERVAL_MS)) return;
     this.readAt = Date.now();
-    const storage = await readSenderStorage(client, step, step.account);
+    // A machine may not read the entries that are guessed from its owner's account.
+    const storage =
+      (step.account && (await readSenderStorage(client, step, step.account))) ??
+      (await readSenderStorage(client, step));
     if (storage === undefined) return;
     const waitSeconds = preview ? storage.waitSeconds : 0;
     if (waitSeconds > WAIT_SECONDS_MAX) {
