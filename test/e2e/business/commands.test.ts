@@ -1,9 +1,11 @@
 /** The commands that read the ledger, on a public devnet after the default demo. */
 
+import { OPS_MAX } from "@touchmark/state";
+import { buildTransaction, op, Submitter } from "@touchmark/client";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { searchDesigns } from "@touchmark/api";
-import { must } from "@touchmark/core";
+import { must, Amount, HOUR } from "@touchmark/core";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";
@@ -169,4 +171,37 @@ test("a second demo adds no duplicates, and keeps the user's changes to its desi
   expect(output).toContain(`Passport     ${url.replace("127.0.0.1", "localhost")}/p/unit1`);
   expect(await titles()).toEqual(before);
   expect(await devnet.json("design show 'Long cabinet hinge'")).toMatchObject({ record: { seq: 2 } });
+});
+
+test("a participant that has used up its budget is warned, still pays, and continues as soon as it is raised", async () => {
+  await devnet.run("pay transfer ivo 10 EUR --as cy");
+  await devnet.run("governance proposal create set dailyBudgetMiB 16 --wait --as operator-0");
+  const ivo = await devnet.actors.as("ivo");
+  const payee = devnet.actors.account("bob");
+  const hold = op("pay.hold", {
+    payee,
+    releaser: payee,
+    currency: "EUR",
+    amount: Amount.of(1),
+    until: ivo.after(HOUR),
+  });
+  // The last batch starts below the limit, and ends far above it.
+  for (const length of [OPS_MAX, 48, OPS_MAX])
+    await ivo.submit("hold", length, () => Array.from({ length }, () => hold));
+  const [{ budgets }] = await rowsOf("participant storage --as ivo");
+  expect(budgets.key.waitSeconds).toBeGreaterThan(300);
+
+  const { apis, trusted } = ivo.options;
+  const retryTimer = { sleep: () => Promise.resolve(), random: () => 0 };
+  const signed = await buildTransaction({ chainId: ivo.chainId, signer: await ivo.signer() }, [hold]);
+  await expect(new Submitter({ apis, trusted, retryTimer }).submit(signed)).rejects.toMatchObject({
+    code: "BUDGET_EXCEEDED",
+    message: expect.stringMatching(/try again in \d\d minutes$/),
+  });
+  expect(await devnet.run("pay transfer bob 1 EUR --as ivo")).toContain("100% of your storage budget");
+  const blocked = "pay hold create bob 1 EUR --releaser bob --expires 1d --as ivo";
+  const error = await devnet.failure(blocked);
+  expect(error).toMatch(/DAILY_BUDGET.*Try again in \d\d minutes.*was not signed/s);
+  await devnet.run(`${/`touchmark (.*set-storage.*)`/.exec(error)?.[1]} --wait --as operator-0`);
+  expect(await devnet.run(blocked)).not.toContain("Warning");
 });

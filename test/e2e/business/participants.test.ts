@@ -1,8 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildTransaction, op, readSenderStorage, Submitter } from "@touchmark/client";
-import { Amount, HOUR } from "@touchmark/core";
-import { OPS_MAX } from "@touchmark/state";
+import { readSenderStorage } from "@touchmark/client";
 import { afterAll, expect, test } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
@@ -167,36 +165,4 @@ test("a machine reads its own storage budget, but not that of its owner's key", 
   const [printer, mia] = [await devnet.actors.as("mia-printer"), await devnet.actors.as("mia")];
   const read = async (of: typeof mia) => readSenderStorage(printer, { sender: await of.publicKey(), ops: [] });
   expect([await read(printer), await read(mia)]).toMatchObject([{ waitSeconds: 0 }, undefined]);
-});
-
-test("a participant that has used up its budget is warned, still pays, and continues as soon as it is raised", async () => {
-  await ok("pay transfer ivo 10 EUR --as cy");
-  await ok("governance proposal create set dailyBudgetMiB 16 --wait --as operator-0");
-  const ivo = await devnet.actors.as("ivo");
-  const payee = devnet.actors.account("bob");
-  const hold = op("pay.hold", {
-    payee,
-    releaser: payee,
-    currency: "EUR",
-    amount: Amount.of(1),
-    until: ivo.after(HOUR),
-  });
-  // Each batch uses more than half of the burst.
-  for (const batch of [1, 2])
-    await ivo.submit("hold", batch, () => Array.from({ length: OPS_MAX }, () => hold));
-  expect((await ok("participant storage --as ivo")).budgets.key.waitSeconds).toBeGreaterThan(300);
-
-  const { apis, trusted } = ivo.options;
-  const retryTimer = { sleep: () => Promise.resolve(), random: () => 0 };
-  const signed = await buildTransaction({ chainId: ivo.chainId, signer: await ivo.signer() }, [hold]);
-  await expect(new Submitter({ apis, trusted, retryTimer }).submit(signed)).rejects.toMatchObject({
-    code: "BUDGET_EXCEEDED",
-    message: expect.stringMatching(/try again in \d\d minutes$/),
-  });
-  expect(await devnet.run("pay transfer bob 1 EUR --as ivo")).toContain("100% of your storage budget");
-  const blocked = "pay hold create bob 1 EUR --releaser bob --expires 1d --as ivo";
-  const error = await devnet.failure(blocked);
-  expect(error).toMatch(/DAILY_BUDGET.*Try again in \d\d minutes.*was not signed/s);
-  await ok(`${/`touchmark (.*set-storage.*)`/.exec(error)?.[1]} --wait --as operator-0`);
-  expect(await devnet.run(blocked)).not.toContain("Warning");
 });

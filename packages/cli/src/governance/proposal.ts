@@ -21,7 +21,7 @@ import type { Row } from "../terminal/output.ts";
 const showCommand = command("governance proposal show <proposal>", {
   summary: "Show a proposal and its tally",
   details: `${PROPOSAL_HINT}.`,
-  examples: ["governance proposal show holdMax"],
+  examples: ["governance proposal show holdMax --as operator-0"],
   flags: [["--wait", "If the proposal has passed, wait until it is executed"]],
 }).onRead(async (cli, text: string, { wait }: { readonly wait?: boolean }) => {
   const { id, record } = await findProposal(cli.client, text);
@@ -36,7 +36,7 @@ const showCommand = command("governance proposal show <proposal>", {
 
 const proposalListCommand = command("governance proposal list", {
   summary: "List proposals, newest first",
-  examples: ["governance proposal list"],
+  examples: ["governance proposal list --as operator-0"],
   csv: true,
 }).onRead(async (cli) => {
   const rows: Row[] = [];
@@ -56,7 +56,7 @@ const proposalListCommand = command("governance proposal list", {
 
 const timerListCommand = command("governance timer list", {
   summary: "List the parked timers, oldest first",
-  examples: ["governance timer list"],
+  examples: ["governance timer list --as operator-0"],
   flags: [["--after <number>", "Start after the timer with this number"]],
   csv: true,
 }).onRead(async (cli, { after = "0" }: { readonly after?: string }) => {
