@@ -14,7 +14,7 @@ async function search(page: Page, text: string): Promise<void> {
 }
 
 test("a new transaction appears live with its operation and block, and is not shown if a proxy alters it", async () => {
-  const page = await visit("/explorer");
+  const page = await visit("/explorer", "alice");
   await settled(page);
   const transfer = op("pay.transfer", { to: actors.account("bob"), currency: "EUR", amount: Amount.of(123) });
   const { txid, height } = await (await clientOf("alice")).submit("pay", crypto.randomUUID(), () => transfer);

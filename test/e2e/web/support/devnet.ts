@@ -12,9 +12,9 @@ import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
 
 let shared: Promise<TestDevnet> | undefined;
 
-/** A public devnet with the records of the manufacturing demo. The rules of `sharedDevnet` apply to it too. */
+/** A devnet with the records of the manufacturing demo. The rules of `sharedDevnet` apply to it too. */
 export function webDevnet(): Promise<TestDevnet> {
-  shared ??= privateDevnet("manufacturing", "public");
+  shared ??= privateDevnet("manufacturing");
   return shared;
 }
 
