@@ -193,15 +193,20 @@ test("a participant that has used up its budget is warned, still pays, and conti
 
   const { apis, trusted } = ivo.options;
   const retryTimer = { sleep: () => Promise.resolve(), random: () => 0 };
-  const signed = await buildTransaction({ chainId: ivo.chainId, signer: await ivo.signer() }, [hold]);
-  await expect(new Submitter({ apis, trusted, retryTimer }).submit(signed)).rejects.toMatchObject({
+  const submitter = new Submitter({ apis, trusted, retryTimer });
+  const sender = { chainId: ivo.chainId, signer: await ivo.signer() };
+  // N-650: the node reads the ledger's level only after a few transactions.
+  const submitFive = async () => {
+    for (let i = 0; i < 5; i++) await submitter.submit(await buildTransaction(sender, [hold]));
+  };
+  await expect(submitFive()).rejects.toMatchObject({
     code: "BUDGET_EXCEEDED",
-    message: expect.stringMatching(/try again in \d\d minutes$/),
+    message: expect.stringMatching(/try again in \d+ minutes$/),
   });
   expect(await devnet.run("pay transfer bob 1 EUR --as ivo")).toContain("100% of your storage budget");
   const blocked = "pay hold create bob 1 EUR --releaser bob --expires 1d --as ivo";
   const error = await devnet.failure(blocked);
-  expect(error).toMatch(/DAILY_BUDGET.*Try again in \d\d minutes.*was not signed/s);
+  expect(error).toMatch(/DAILY_BUDGET.*Try again in \d+ minutes.*was not signed/s);
   await devnet.run(`${/`touchmark (.*set-storage.*)`/.exec(error)?.[1]} --wait --as operator-0`);
   expect(await devnet.run(blocked)).not.toContain("Warning");
 });

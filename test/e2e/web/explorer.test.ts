@@ -14,10 +14,10 @@ async function search(page: Page, text: string): Promise<void> {
 }
 
 test("a new transaction appears live with its operation and block, and is not shown if a proxy alters it", async () => {
-  const page = await visit("/explorer", "alice");
+  const page = await visit("/explorer", "cy");
   await settled(page);
   const transfer = op("pay.transfer", { to: actors.account("bob"), currency: "EUR", amount: Amount.of(123) });
-  const { txid, height } = await (await clientOf("alice")).submit("pay", crypto.randomUUID(), () => transfer);
+  const { txid, height } = await (await clientOf("cy")).submit("pay", crypto.randomUUID(), () => transfer);
   const hex = bytesToHex(txid);
   await page.locator(`a[href$="${hex}"]`).click();
   await card(page, "Operations").getByText("1.23 EUR").waitFor();

@@ -46,5 +46,5 @@ test("an encrypted upload resumes after a reload, and its owner grants access, c
   const file = idFromText("file", page.url().split("/").at(-1) ?? "");
   if (isRejection(file)) throw new Error(`${page.url()} is not a file's page`);
   const again = fetchFile(await clientOf("ivo"), { file, save: () => Promise.resolve() });
-  await expect(again).rejects.toMatchObject({ code: "NOT_ENTITLED" });
+  await expect(again).rejects.toMatchObject({ code: "ACCESS_DENIED" });
 });

@@ -1,11 +1,11 @@
 /** Every page in these tests also fails on an alert, a blocked script or a request to another host (see `watchForProblems`). */
 import { randomUUID } from "node:crypto";
+import { Api } from "@touchmark/client";
 import { bytesSource, type FileSource } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { Amount, idToText, portableHasher } from "@touchmark/core";
 import { TaskClient, versionFiles } from "@touchmark/tasks";
 import { createDesign } from "@touchmark/tasks/designs";
-import { storeFile } from "@touchmark/tasks/files";
 import { approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
 import { expect, test } from "vitest";
 import { goTo, openTab, overflowOf, PHONE, settled, visit } from "./support/browser.ts";
@@ -40,7 +40,8 @@ async function registerAttacker(): Promise<TaskClient> {
     request: await requestRegistration(registrar, application),
     roles: ["designer"],
   });
-  return new TaskClient({ ...registrar.options, key });
+  const apis = [new Api({ url: registrar.api.url, credentials: { signer: key } })];
+  return new TaskClient({ ...registrar.options, apis, key });
 }
 
 async function plantRecords() {
@@ -60,17 +61,19 @@ async function plantRecords() {
     currency: "EUR",
     price: Amount.of(100),
   });
+  // A visitor can download only the files of a design.
   const svg = { name: "a.svg", mediaType: "image/svg+xml", source: bytesSource(Buffer.from(`${SVG} `)) };
-  const stored = await storeFile(attacker, { ...svg, isPublic: true });
+  const terms = { policy: "open", currency: "EUR", price: Amount.of(100) } as const;
+  const drawing = await createDesign(attacker, { ...terms, file: svg, title: `Drawing ${randomUUID()}` });
   const { order } = await acceptedOrder({ version });
   const unit = await produce(order, [SERIAL]);
-  const files = [stored.id, ...(await versionFiles(attacker, version)).map((it) => it.file)];
+  const files = await Promise.all([version, drawing.version].map((it) => versionFiles(attacker, it)));
   return {
     version: idToText("vers", version),
     account: idToText("acct", await attacker.me()),
     order: idToText("ordr", order),
     unit: idToText("unit", unit),
-    files: files.map((it) => idToText("file", it)),
+    files: files.flat().map((it) => idToText("file", it.file)),
   };
 }
 

@@ -8,8 +8,8 @@ import { actAs, goTo, openTab, recordRequests, settled, visit } from "./support/
 import { button, downloaded, fill, press } from "./support/controls.ts";
 import { balanceOf, clientOf, uniqueName } from "./support/devnet.ts";
 
-test("a visitor searches and sorts the catalogue, and follows a remix to its maker", async () => {
-  const page = await visit("/?q=gear+teeth");
+test("a buyer searches and sorts the catalogue, and follows a remix to its maker", async () => {
+  const page = await visit("/?q=gear+teeth", "cy");
   await page.getByLabel("Sort by").selectOption("Highest royalty");
   const titles = page.locator(".design-card-title");
   await titles.first().filter({ hasText: "Herringbone" }).waitFor();

@@ -63,6 +63,8 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   await press(page, transferMoney.title);
   await enterPayment();
   await button(page, transferMoney.title).click();
+  // The preview may not read the recipient's balance, so only the ledger finds that an approval is needed.
+  await button(page, "Sign").click();
   await page.getByRole("heading", { name: "Ask for approval" }).waitFor();
   await checkLayout(page, "staff request");
   await button(page, "Sign").click();

@@ -77,7 +77,7 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
 
 const showCommand = command("service recall show <recall>", {
   summary: "Show a recall and its completion rate",
-  examples: [`service recall show ${EXAMPLE}`],
+  examples: [`service recall show ${EXAMPLE} --as sue`],
 }).onRead(showRecall);
 
 const unitsCommand = command("service recall units <recall>", {

@@ -53,8 +53,8 @@ export interface SubmitterOptions {
 }
 
 const TIMEOUT_MS = 120_000;
-/** These take about five seconds, in which the default budget earns a small transaction. */
-const OVER_BUDGET_ROUNDS = 6;
+/** These take at least five seconds, in which the default budget earns a small transaction. */
+const OVER_BUDGET_ROUNDS = 7;
 
 export function refusalTitle(code: string | undefined): string | undefined {
   return REFUSALS.find((it) => it.code === code)?.message;

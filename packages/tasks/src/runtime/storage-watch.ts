@@ -9,7 +9,7 @@ import { explainRefusal } from "./refusals.ts";
 const WARNING_PERCENT = 80;
 const FULL_PERCENT = 100;
 /** A task waits this long for its budget instead of failing. */
-const WAIT_SECONDS_MAX = 10;
+const WAIT_SECONDS_MAX = 5;
 /** How often a client without previews reads its usage. */
 const READ_INTERVAL_MS = 60_000;
 const MS_PER_SECOND = 1_000;
