@@ -1,11 +1,11 @@
 /** The commands that read the ledger, on a public devnet after the default demo. */
 
-import { OPS_MAX } from "@touchmark/state";
-import { buildTransaction, op, Submitter } from "@touchmark/client";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { searchDesigns } from "@touchmark/api";
-import { must, Amount, HOUR } from "@touchmark/core";
+import { buildTransaction, op, Submitter } from "@touchmark/client";
+import { Amount, HOUR, must } from "@touchmark/core";
+import { OPS_MAX } from "@touchmark/state";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";

@@ -163,6 +163,7 @@ test("a misleading name is not registered, and a name in another alphabet is sho
 
 test("a machine reads its own storage budget, but not that of its owner's key", async () => {
   const [printer, mia] = [await devnet.actors.as("mia-printer"), await devnet.actors.as("mia")];
-  const read = async (of: typeof mia) => readSenderStorage(printer, { sender: await of.publicKey(), ops: [] });
+  const read = async (of: typeof mia) =>
+    readSenderStorage(printer, { sender: await of.publicKey(), ops: [] });
   expect([await read(printer), await read(mia)]).toMatchObject([{ waitSeconds: 0 }, undefined]);
 });

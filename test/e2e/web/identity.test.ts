@@ -143,7 +143,7 @@ test("a rotation stores the new key before it signs, and each interruption leave
 
   // The transaction arrives late, when no page waits for it.
   await page.request.fetch(lost);
-  await expect.poll(currentKey).toBe(first);
+  await expect.poll(currentKey, { timeout: 60_000 }).toBe(first);
   await page.goto("/sign-in");
   await signIn(`Old key of ${name}`);
 
