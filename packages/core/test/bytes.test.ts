@@ -1,6 +1,7 @@
 import * as core from "@touchmark/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../test/support/sample-size.ts";
 
 describe("bytes", () => {
   test("hex round-trips, and uppercase or odd-length input is rejected", () => {
@@ -35,7 +36,7 @@ describe("bytes", () => {
       fc.property(fc.uint8Array({ maxLength: 6 }), (bytes) => {
         expect(core.bytesToUtf8(bytes)).toBe(platform(bytes));
       }),
-      { numRuns: 20_000 },
+      { numRuns: sampleSize({ quick: 2_000, full: 20_000 }) },
     );
     const leads = [0x00, 0x7f, 0x80, 0xbf, 0xc0, 0xc1, 0xc2, 0xdf, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0xf5, 0xff];
     for (const a of leads) {

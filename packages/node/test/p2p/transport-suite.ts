@@ -270,7 +270,13 @@ export function transportSuite(open: OpenNetwork): void {
       pending += 1;
       return never;
     };
-    await expect(request("echo", Uint8Array.of(1), 50)).rejects.toMatchObject({ code: "REQUEST_TIMED_OUT" });
+    // On a busy host, a request can time out before it is sent. The round trip lets a late one arrive.
+    for (let ms = 50; pending === 0; ms *= 4) {
+      await expect(request("echo", Uint8Array.of(1), ms)).rejects.toMatchObject({
+        code: "REQUEST_TIMED_OUT",
+      });
+      await expect(request("unknown", Uint8Array.of(1))).rejects.toMatchObject({ code: "REQUEST_FAILED" });
+    }
     const waiting = [1, 2].map((n) => request("echo", Uint8Array.of(n)));
     const failures = Promise.allSettled(waiting);
     // The peer is still handling the timed-out request, so it is at its limit.

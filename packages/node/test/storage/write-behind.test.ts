@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { u32ToBytes } from "@touchmark/core";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { LevelStore } from "../../src/index.ts";
+import { workTotals } from "../../src/runtime/work-counters.ts";
 import { BlockingLevelClient } from "../../src/storage/level-client.ts";
 
 let path = "";
@@ -38,4 +39,18 @@ test("a failed write-behind request fails the next call and all later ones", asy
   expect(() => client.call({ kind: "pin" })).toThrow(failure);
   expect(() => client.send({ kind: "pin" })).toThrow(failure);
   await client.close();
+});
+
+test("a new store is listed without its thread, and a reused thread serves only its current store", async () => {
+  const roundTrips = () => new Map(workTotals()).get("thread_round_trip");
+  for (const number of [1, 2]) {
+    const store = await LevelStore.open({ path: `${path}/${number}`, sync: false });
+    const before = roundTrips();
+    expect([...store.entries(1)]).toEqual([]);
+    expect(roundTrips()).toBe(before);
+    const entry = { key: Uint8Array.of(0, 1, number), value: Uint8Array.of(number) };
+    store.write([entry]);
+    expect([...store.entries(1)]).toEqual([entry]);
+    await store.close();
+  }
 });

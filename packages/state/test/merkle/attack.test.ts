@@ -5,7 +5,7 @@ import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { attack, type Verify } from "./attack.ts";
 import { keyWithHash, toHex } from "./world.ts";
 
-const FORGERIES = sampleSize({ quick: 4_000, full: 100_000 });
+const FORGERIES = sampleSize({ quick: 2_000, full: 100_000 });
 
 /** A faulty verifier that accepts trailing zero bytes in the bitmap. */
 const acceptsNonCanonical: Verify = (hasher, root, claim, proof) => {

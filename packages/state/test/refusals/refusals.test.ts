@@ -26,9 +26,13 @@ function totalCoverage(cases: readonly Case[]): Coverage {
   return sum;
 }
 
-test.each(CASES)("L-6 $transition results in $code", (it) => {
-  expect(timesOf(coverageOf(it), it.transition, it.code)).toBeGreaterThan(0);
-});
+test.each([...Map.groupBy(CASES, (it) => it.transition)])(
+  "L-6 each case of %s has its result",
+  (transition, cases) => {
+    const missed = cases.filter((it) => timesOf(coverageOf(it), transition, it.code) === 0);
+    expect(missed.map((it) => it.code)).toEqual([]);
+  },
+);
 
 test("L-6 every transition succeeds, every declared refusal occurs, and no timer refuses", () => {
   expect(gapsOf(totalCoverage(CASES), MODULES)).toEqual([]);

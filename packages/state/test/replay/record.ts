@@ -4,7 +4,8 @@
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { STORIES } from "../stories/files.ts";
+import { load, STORIES } from "../stories/files.ts";
+import { playStory } from "../stories/run.ts";
 import { recordWalk } from "./record-walk.ts";
 import { writeRecording } from "./recording.ts";
 import { STORY_ROOTS_FILE, storyRoot } from "./story-roots.ts";
@@ -18,7 +19,7 @@ if (directory === undefined || existsSync(directory)) {
   process.exit(2);
 }
 mkdirSync(directory, { recursive: true });
-const roots = Object.fromEntries(STORIES.map((it) => [it, storyRoot(it)]));
+const roots = Object.fromEntries(STORIES.map((it) => [it, storyRoot(playStory(load(it), load).ledger)]));
 writeFileSync(join(directory, STORY_ROOTS_FILE), `${JSON.stringify(roots, undefined, 2)}\n`);
 for (let seed = 1; seed <= WALKS; seed++)
   writeRecording(join(directory, `walk-${seed}.br`), recordWalk(seed, OPS_PER_WALK));

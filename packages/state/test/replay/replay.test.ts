@@ -1,15 +1,12 @@
-import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { globSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { recordWalk } from "./record-walk.ts";
 import { firstDivergence, readRecording, writeRecording } from "./recording.ts";
-import { STORY_ROOTS_FILE, storyRoot } from "./story-roots.ts";
 
 const FIXTURES = globSync("fixtures/**/*.br", { cwd: import.meta.dirname });
-
-const STORY_ROOTS = globSync(`fixtures/*/${STORY_ROOTS_FILE}`, { cwd: import.meta.dirname });
 
 test("L-18 every ledger version has recorded chains", () => {
   const versions = Array.from({ length: SUPPORTED_VERSION }, (_, at) => `version-${at + 1}`);
@@ -18,11 +15,6 @@ test("L-18 every ledger version has recorded chains", () => {
 
 test.each(FIXTURES)("L-18 the recorded chain %s replays to the recorded state roots", (file) => {
   expect(firstDivergence(readRecording(join(import.meta.dirname, file)))).toBeUndefined();
-});
-
-test.each(STORY_ROOTS)("L-18 the stories in %s end at the recorded state roots", (file) => {
-  const recorded: Record<string, string> = JSON.parse(readFileSync(join(import.meta.dirname, file), "utf8"));
-  expect(Object.fromEntries(Object.keys(recorded).map((it) => [it, storyRoot(it)]))).toEqual(recorded);
 });
 
 test("L-18 a recorded walk replays to the same roots, and a changed block is reported by its height", () => {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { registry } from "../../src/modules/all.ts";
+import { recordedStoryRoots, storyRoot } from "../replay/story-roots.ts";
 import { StoryLedger } from "../walk/oracle/story-ledger.ts";
 import { load, readStoryText, STORIES } from "./files.ts";
 import { headAndFields } from "./literals.ts";
@@ -80,8 +81,15 @@ test("a story fails at the right row when any one expectation is changed", () =>
   }
 });
 
+const RECORDED_ROOTS = recordedStoryRoots();
+
+test("L-18 every story with a recorded state root still exists", () => {
+  expect(RECORDED_ROOTS).not.toEqual([]);
+  expect(RECORDED_ROOTS.filter(([story]) => !STORIES.includes(story))).toEqual([]);
+});
+
 describe.each(STORIES)("%s", (file) => {
-  test("A-9 L-22 passes, and the oracle agrees with every block", () => {
+  test("A-9 L-18 L-22 passes, agrees with the oracle, and ends at its recorded state root", () => {
     let ledger: StoryLedger | undefined;
     const failure = runStory(load(file), load, undefined, (options) => {
       ledger = new StoryLedger(options);
@@ -89,6 +97,8 @@ describe.each(STORIES)("%s", (file) => {
     });
     expect(failure).toBeUndefined();
     expect(ledger?.violations).toEqual([]);
+    for (const [, root] of RECORDED_ROOTS.filter(([story]) => story === file))
+      expect(ledger && storyRoot(ledger), "the root in replay/fixtures").toBe(root);
   });
 
   test("cites only rules that exist in docs/spec", () => {

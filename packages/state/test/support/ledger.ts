@@ -81,6 +81,15 @@ export function cachedInitialState(genesis: Partial<GenesisBody>): InitialState 
   return state;
 }
 
+const genesisCommitments = new Map<readonly Write[], SumCommitment>();
+
+function genesisCommitment(writes: readonly Write[]): SumCommitment {
+  const commitment = genesisCommitments.get(writes) ?? new SumCommitment();
+  if (!genesisCommitments.has(writes)) commitment.update(writes);
+  genesisCommitments.set(writes, commitment);
+  return commitment.copy();
+}
+
 export function chainOf(chainId: string, secret = SECRET): Chain {
   return { ...PORTS, chainId, secret, laterSecrets: LATER_SECRETS };
 }
@@ -95,7 +104,7 @@ export class Ledger {
   readonly lists = new Map<number, Uint8Array>();
   readonly chain: Chain;
   readonly registry: Registry;
-  readonly commitment = new SumCommitment();
+  readonly commitment: SumCommitment;
   readonly blocks: AppliedBlock[] = [];
   /** L-24: the signatures that the engine reported for preverification. */
   readonly preverified: SignedItem[] = [];
@@ -124,7 +133,7 @@ export class Ledger {
     this.coverage = coverage;
     this.genesisWrites = writes;
     this.store.write(writes);
-    this.commitment.update(writes);
+    this.commitment = genesisCommitment(writes);
     this.now = time;
     this.engine = this.open();
   }
@@ -160,7 +169,7 @@ export class Ledger {
 
   /** The id of the participant that owns the named key. */
   id(name: string): Id<"acct"> {
-    const record = viewOf(this.store).get(keys, keyOf(name));
+    const record = this.store.find(keys, keyOf(name));
     if (record?.kind !== "participant") throw new Error(`${name} is not a participant`);
     return record.id;
   }

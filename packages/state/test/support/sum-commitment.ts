@@ -1,20 +1,12 @@
-import {
-  bytesToHex,
-  bytesToKey,
-  concatBytes,
-  type Digest,
-  hexToBytes,
-  must,
-  toDigest,
-  u32ToBytes,
-} from "@touchmark/core";
-import { nativeHasher } from "@touchmark/core/native";
+import { hash } from "node:crypto";
+import { bytesToKey, type Digest, hexToBytes, must, toDigest, u32ToBytes } from "@touchmark/core";
 import type { Write } from "../../src/store/store.ts";
 
-const MODULUS = 1n << 256n;
+const SUM_BITS = 256;
 
-function number(bytes: Uint8Array): bigint {
-  return BigInt(`0x${bytesToHex(bytes)}`);
+function digestOf({ key, value }: Write): bigint {
+  if (value === undefined) return 0n;
+  return BigInt(`0x${hash("sha256", Buffer.concat([u32ToBytes(key.length), key, value]))}`);
 }
 
 /**
@@ -28,20 +20,25 @@ export class SumCommitment {
   private replaced: (readonly [string, bigint])[] = [];
 
   get root(): Digest {
-    return toDigest(must(hexToBytes(this.sum.toString(16).padStart(64, "0")), "32 bytes"));
+    return toDigest(
+      must(hexToBytes(BigInt.asUintN(SUM_BITS, this.sum).toString(16).padStart(64, "0")), "32 bytes"),
+    );
   }
 
   update(writes: readonly Write[]): Digest {
     this.replaced = [];
-    for (const { key, value } of writes) {
-      const name = bytesToKey(key);
-      const after =
-        value === undefined
-          ? 0n
-          : number(nativeHasher.sha256(concatBytes(u32ToBytes(key.length), key, value)));
-      this.replaced.push([name, this.replace(name, after)]);
+    for (const write of writes) {
+      const name = bytesToKey(write.key);
+      this.replaced.push([name, this.replace(name, digestOf(write))]);
     }
     return this.root;
+  }
+
+  copy(): SumCommitment {
+    const copy = new SumCommitment();
+    copy.sum = this.sum;
+    for (const [name, digest] of this.digests) copy.digests.set(name, digest);
+    return copy;
   }
 
   undo(): void {
@@ -55,7 +52,7 @@ export class SumCommitment {
     const before = this.digests.get(name) ?? 0n;
     if (after === 0n) this.digests.delete(name);
     else this.digests.set(name, after);
-    this.sum = (this.sum - before + after + MODULUS) % MODULUS;
+    this.sum += after - before;
     return before;
   }
 }

@@ -148,6 +148,7 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
     actionsMatching(/^(?:programme\.|audit\.|certificate\.|accreditation\.grant)/),
   ),
   payments: new ActionPicker(paymentActions),
+  channels: MAIN_CHAIN_THEME,
 };
 
 /** The first operations of every walk. They create standards, accreditations, money and programmes. */

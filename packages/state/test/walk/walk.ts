@@ -73,7 +73,7 @@ interface OrderedTransaction {
 export interface WalkOptions {
   readonly ops: number;
   /** Replaces the seed's theme with the operations of one module and those that it depends on. */
-  readonly focus?: Focus;
+  readonly focus?: Focus | undefined;
   readonly plantedFault?: PlantedFault | undefined;
   /** L-12: overrides the cache size drawn from the seed. */
   readonly cacheSize?: number;

@@ -35,7 +35,7 @@ import { signerOf } from "./keys.ts";
 type Acct = Id<"acct">;
 export type Entry<K, V> = readonly [key: K, value: V];
 
-export type Focus = "identity" | "governance" | "materials" | "payments";
+export type Focus = "identity" | "governance" | "materials" | "payments" | "channels";
 
 /** An operation and the key that sends it. */
 export interface WalkAction {
