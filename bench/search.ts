@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { assert, idToText, must, type Prng } from "@touchmark/core";
 import {
+  FakeChainReader,
   IndexedNode,
-  MemoryChain,
   plantDesign,
   plantedDesigner,
   plantedId,
@@ -97,7 +97,7 @@ async function run({ prng, isTiny }: Context): Promise<readonly Measured[]> {
   const size = isTiny ? SIZES.tiny : SIZES.full;
   const directory = makeDirectory();
   const files = new Map<string, Uint8Array>();
-  const chain = new MemoryChain(
+  const chain = new FakeChainReader(
     Array.from({ length: DESIGNERS }, (_, at) => plantedDesigner(`Designer ${at + 1}`)),
   );
   const settings = {

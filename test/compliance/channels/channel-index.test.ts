@@ -4,8 +4,8 @@ import { Amount, DAY, HOUR, idToText, MINUTE, must, Nanos, toId } from "@touchma
 import { type AppliedBlock, channelAnchors, channels } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { CHANNELS_REPORTED_MAX, channelMetricsOf } from "../../../packages/node/test/api/channel-metrics.ts";
+import { entry, FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
 import { inboxesOf } from "../../../packages/node/test/indexer/inboxes.ts";
-import { entry, MemoryChain as IndexedChain } from "../../../packages/node/test/indexer/memory-chain.ts";
 import { confirmClosureOp, refundOp } from "../../support/cross-chain-ops.ts";
 import { startMainChain, TestChannel } from "../../support/linked-chains.ts";
 import type { MemoryChain } from "../../support/memory-chain.ts";
@@ -26,7 +26,7 @@ function openChannel() {
     genesisWrites: chain.start.writes,
     blocks: recorded.get(chain) ?? [],
   });
-  const storedOf = (chain: MemoryChain) => new IndexedChain(chain.start.writes, historyOf(chain).blocks);
+  const storedOf = (chain: MemoryChain) => new FakeChainReader(chain.start.writes, historyOf(chain).blocks);
   /** Every item, as "participant action". */
   const inbox = async (chain: MemoryChain) => {
     const names = chain === main ? [...MEMBERS, "cast", "arbiter"] : MEMBERS;

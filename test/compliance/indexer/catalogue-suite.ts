@@ -1,8 +1,8 @@
 /** Tests of design search and titles. They run on both databases. */
 import { idToText, utf8ToBytes } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
 import type { IndexedNode } from "../../../packages/node/test/indexer/indexed-node.ts";
-import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
 import {
   type PlantedDesign,
   plantDesign,
@@ -29,7 +29,7 @@ async function catalogueNode(
   files = new Map<string, Uint8Array>(),
 ) {
   const designers = ["Ada", "Zoë Müller", "Nul\0"].map(plantedDesigner);
-  const node = await caughtUp(new MemoryChain(designers), await database(), files);
+  const node = await caughtUp(new FakeChainReader(designers), await database(), files);
   for (const it of designs) node.chain.append(plantDesign(it, files));
   await node.catchUp();
   await expect

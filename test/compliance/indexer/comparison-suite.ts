@@ -1,7 +1,7 @@
 /** Tests of the comparison of an index with the ledger. They run on both databases. */
 import { Height } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
+import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
 import { plantDesign, plantedDesigner } from "../../../packages/node/test/indexer/planted-designs.ts";
 import { differenceIn, withWriter } from "./difference.ts";
 import { caughtUp, EVENTUALLY, type NewDatabase, story } from "./indexing-suite.ts";
@@ -12,7 +12,7 @@ const MANY_DESIGNERS = 5_100;
 export function comparisonSuite(database: NewDatabase): void {
   /** Indexes the chain, stops the indexer and runs the statements on its database. */
   async function indexWith(
-    chain: MemoryChain,
+    chain: FakeChainReader,
     statements: readonly string[],
     files = new Map<string, Uint8Array>(),
   ) {
@@ -41,14 +41,14 @@ export function comparisonSuite(database: NewDatabase): void {
 
   test("the comparison reports a changed row beyond the first page of a table", async () => {
     const designers = Array.from({ length: MANY_DESIGNERS }, (_, at) => plantedDesigner(`Designer ${at}`));
-    const chain = new MemoryChain(designers);
+    const chain = new FakeChainReader(designers);
     const change = "UPDATE records SET name = 'Eve' WHERE id = (SELECT MAX(id) FROM records)";
     expect(await differenceIn(await indexWith(chain, [change]), chain)).toMatch(/^table records .*"Eve"/);
   });
 
   test("the comparison reports a changed title and lost search terms, and accepts a file that the node lacks", async () => {
     const files = new Map<string, Uint8Array>();
-    const chain = new MemoryChain(
+    const chain = new FakeChainReader(
       [plantedDesigner("Ada")],
       [plantDesign({ key: "hub", title: "Wheel hub" }, files)],
     );

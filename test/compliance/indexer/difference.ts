@@ -2,13 +2,13 @@ import { join } from "node:path";
 import { bytesToHex } from "@touchmark/core";
 import { vi } from "vitest";
 import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
+import type { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
 import {
   compareIndex,
   type IndexSettings,
   openDatabase,
   type Sql,
 } from "../../../packages/node/test/indexer/indexed-node.ts";
-import type { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
 
 /** PostgreSQL releases the previous writer's lock only after it notices the closed connection. */
 const LOCK_TIMEOUT_MS = 100_000;
@@ -21,7 +21,7 @@ export async function withWriter<T>(settings: IndexSettings, use: (sql: Sql) => 
 /** Compares a stored index with the chain, as `verify` does. `files` holds the node's files by hexadecimal digest. */
 export function differenceIn(
   settings: IndexSettings,
-  chain: MemoryChain,
+  chain: FakeChainReader,
   files: ReadonlyMap<string, Uint8Array> = new Map(),
 ): Promise<string | undefined> {
   const { chainId } = settings;

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Height } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
+import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
 import {
   IndexedNode,
   type IndexSettings,
@@ -10,7 +11,6 @@ import {
   openDatabase,
   type Sql,
 } from "../../../packages/node/test/indexer/indexed-node.ts";
-import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
 import { plantedDesigner } from "../../../packages/node/test/indexer/planted-designs.ts";
 import { differenceIn } from "./difference.ts";
 import { eventCountsIn, PlayedStory, stateRowsIn } from "./stories.ts";
@@ -42,7 +42,7 @@ export async function caughtUp(...args: ConstructorParameters<typeof IndexedNode
 }
 
 /** The rows of an index that is built from the state alone, as on a node that started from a snapshot. */
-async function scannedRows(chain: MemoryChain, database: NewDatabase): Promise<readonly string[]> {
+async function scannedRows(chain: FakeChainReader, database: NewDatabase): Promise<readonly string[]> {
   chain.first = Height.of(chain.height + 1);
   return await stateRowsIn((await caughtUp(chain, await database())).indexer);
 }
@@ -98,7 +98,7 @@ export function indexingSuite(database: NewDatabase): void {
   test("a database of another chain is left unchanged, also by a request to rebuild on PostgreSQL", async () => {
     const settings = await database();
     await (await caughtUp(story().chain(), settings)).indexer.close();
-    const node = startNode(new MemoryChain(), { ...settings, chainId: "other" });
+    const node = startNode(new FakeChainReader(), { ...settings, chainId: "other" });
     expect(await node.get("/v1/search/designs")).toMatchObject({ code: "INDEX_UNAVAILABLE" });
     await expect
       .poll(() => node.warnings.join(), EVENTUALLY)
@@ -134,7 +134,7 @@ export function indexingSuite(database: NewDatabase): void {
     const rolledBack = await caughtUp(story().chain(4), settings);
     expect(await stateRowsIn(rolledBack.indexer)).toEqual(await scannedRows(story().chain(4), database));
     await rolledBack.indexer.close();
-    const fork = new MemoryChain([plantedDesigner("Ada")], Array(9).fill({ writes: [], receipts: [] }));
+    const fork = new FakeChainReader([plantedDesigner("Ada")], Array(9).fill({ writes: [], receipts: [] }));
     fork.fork = "other";
     expect(await stateRowsIn((await caughtUp(fork, settings)).indexer)).toHaveLength(1);
   });

@@ -2,7 +2,7 @@
 import { DAY, HOUR, type Id, idToText, MILLISECOND, type Nanos, SECOND } from "@touchmark/core";
 import { KEYSPACE_NUMBERS } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
+import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
 import {
   HOUR_METER,
   hours,
@@ -32,7 +32,7 @@ export function maintenanceSuite(database: NewDatabase): void {
   async function nodeOf({ ledger }: MeterFixture) {
     // The fixture plants some records without a block, so the chain starts from its final state.
     const state = KEYSPACE_NUMBERS.flatMap((number) => [...ledger.store.entries(number)]);
-    const chain = new MemoryChain(
+    const chain = new FakeChainReader(
       state,
       ledger.blocks.map(({ receipts }) => ({ writes: [], receipts })),
     );

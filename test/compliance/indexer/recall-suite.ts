@@ -4,8 +4,8 @@ import { bytesToHex, fromJson, type Id, idToText, isRejection, must, type Schema
 import { lots, markCountOf, participants } from "@touchmark/state";
 import { followRecallSteps } from "@touchmark/tasks/recalls";
 import { expect, test } from "vitest";
+import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
 import type { IndexedNode, RouteCall } from "../../../packages/node/test/indexer/indexed-node.ts";
-import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
 import {
   REFUND,
   REPAIR,
@@ -30,7 +30,7 @@ class RecallNode {
   }
 
   static async start(fixture: RecallFixture, database: NewDatabase): Promise<RecallNode> {
-    const chain = Object.assign(new MemoryChain(fixture.ledger.genesisWrites), { view: fixture.view });
+    const chain = Object.assign(new FakeChainReader(fixture.ledger.genesisWrites), { view: fixture.view });
     return new RecallNode(fixture, await caughtUp(chain, await database()));
   }
 

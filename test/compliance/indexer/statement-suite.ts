@@ -2,8 +2,8 @@
 import { Height, idToText, must } from "@touchmark/core";
 import { balances, contests, holds, participants, type Write } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { FakeChainReader, type MemoryBlock } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
 import type { IndexedNode } from "../../../packages/node/test/indexer/indexed-node.ts";
-import { type MemoryBlock, MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
 import { caughtUp, type NewDatabase } from "./indexing-suite.ts";
 import { PlayedStory } from "./stories.ts";
 
@@ -26,7 +26,7 @@ function add(sums: Sums, key: string, amount: number): void {
 }
 
 /** Royalties that a contest withholds are in the contester's name, but are not its money yet. */
-function moneyIn(chain: MemoryChain) {
+function moneyIn(chain: FakeChainReader) {
   const [total, held]: [Sums, Sums] = [{}, {}];
   for (const { key, value } of chain.all(balances)) {
     const name = `${idToText("acct", key.account)} ${key.currency}`;
@@ -62,10 +62,10 @@ export async function expectStatementsAddUp(
   { genesisWrites, blocks }: History,
   database: NewDatabase,
 ): Promise<void> {
-  const node = await caughtUp(new MemoryChain(genesisWrites, blocks), await database());
+  const node = await caughtUp(new FakeChainReader(genesisWrites, blocks), await database());
   const { chain } = node;
   const holdsById = new Map(chain.all(holds).map((it) => [idToText("hold", it.key), it.value]));
-  const { total } = moneyIn(new MemoryChain(genesisWrites));
+  const { total } = moneyIn(new FakeChainReader(genesisWrites));
   const [held, earned, received]: [Sums, Sums, Sums] = [{}, {}, {}];
   for (const id of chain.all(participants).map((it) => idToText("acct", it.key))) {
     for (const { currency, amount, reason = "" } of await movementsOf(node, id, 3)) {
@@ -92,8 +92,8 @@ async function expectSameAcrossRanges(
   { genesisWrites, blocks }: History,
   database: NewDatabase,
 ): Promise<void> {
-  const dense = await caughtUp(new MemoryChain(genesisWrites, blocks), await database());
-  const spaced = await caughtUp(new MemoryChain(genesisWrites), await database());
+  const dense = await caughtUp(new FakeChainReader(genesisWrites, blocks), await database());
+  const spaced = await caughtUp(new FakeChainReader(genesisWrites), await database());
   for (const block of blocks) {
     for (let i = 1; i < SPACING; i++) spaced.chain.append({ writes: [], receipts: [] });
     spaced.chain.append(block);

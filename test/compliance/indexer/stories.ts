@@ -1,7 +1,7 @@
 import { type Id, type IdKind, idToText, toId } from "@touchmark/core";
 import type { Caller } from "../../../packages/node/test/api/handlers.ts";
+import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
 import type { Row, Sql } from "../../../packages/node/test/indexer/indexed-node.ts";
-import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";
 import { load } from "../../../packages/state/test/stories/files.ts";
 import { parseStory } from "../../../packages/state/test/stories/parse.ts";
 import { playStory } from "../../../packages/state/test/stories/run.ts";
@@ -22,8 +22,8 @@ export class PlayedStory {
   }
 
   /** A chain with the story's first `height` blocks. */
-  chain(height = this.ledger.blocks.length): MemoryChain {
-    return new MemoryChain(this.ledger.genesisWrites, this.ledger.blocks.slice(0, height));
+  chain(height = this.ledger.blocks.length): FakeChainReader {
+    return new FakeChainReader(this.ledger.genesisWrites, this.ledger.blocks.slice(0, height));
   }
 
   id(kind: IdKind, label: string): string {

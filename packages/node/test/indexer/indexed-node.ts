@@ -7,7 +7,7 @@ import { Viewer } from "../../src/access/viewer.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import type { Service } from "../../src/api/service.ts";
 import { Indexer, type IndexSettings } from "../../src/indexer/indexer.ts";
-import type { MemoryChain } from "./memory-chain.ts";
+import type { FakeChainReader } from "./fake-chain-reader.ts";
 
 export { Changes } from "../../src/indexer/changes.ts";
 export { compareIndex } from "../../src/indexer/compare.ts";
@@ -36,14 +36,14 @@ export interface RouteCall {
 const WAIT_MS = 3_600_000;
 
 export class IndexedNode {
-  readonly chain: MemoryChain;
+  readonly chain: FakeChainReader;
   readonly indexer: Indexer;
   readonly warnings: string[] = [];
   now = Nanos.of(0n);
 
   /** `files` holds the stored files by hexadecimal digest. */
   constructor(
-    chain: MemoryChain,
+    chain: FakeChainReader,
     settings: IndexSettings,
     files: ReadonlyMap<string, Uint8Array> = new Map(),
   ) {

@@ -20,7 +20,7 @@ import {
   type Version,
   type Write,
 } from "@touchmark/state";
-import { digestOf, entry, type MemoryBlock, plantedBlock } from "./memory-chain.ts";
+import { digestOf, entry, type MemoryBlock, plantedBlock } from "./fake-chain-reader.ts";
 
 export interface PlantedDesign extends Partial<Pick<Version, "policy" | "currency" | "status" | "seq">> {
   /** Identifies the design. Another `seq` with the same key is another version. */

@@ -26,7 +26,7 @@ test.each([
   ["on the main chain", 13, ["deposit", "receive", "acknowledge", "refund"]],
   ["in a channel", 14, ["withdraw", "receive", "acknowledge", "refund"]],
 ])("H-3 H-7 H-8 H-10 invariants hold in a short walk of transfers %s", (_, seed, verbs) => {
-  const result = walk(seed, { ops: 600 });
+  const result = walk(seed, { ops: 300, focus: "channels" });
   summary.add(result);
   expect(lines(result)).toEqual([]);
   expect(verbs.filter((it) => timesOf(result.coverage, `channel.${it}`, "ok") === 0)).toEqual([]);

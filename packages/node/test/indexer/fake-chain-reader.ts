@@ -37,8 +37,8 @@ export function plantedBlock(writes: readonly Write[], events: readonly Named[])
   };
 }
 
-/** A chain database in memory. */
-export class MemoryChain implements IndexedChain {
+/** Serves given writes and receipts to the indexer. It executes nothing. */
+export class FakeChainReader implements IndexedChain {
   private readonly store = new MemoryStore();
   private readonly blocks: (readonly Receipt[])[] = [];
   readonly view = viewOf(this.store);
