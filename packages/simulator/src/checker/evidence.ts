@@ -1,4 +1,4 @@
-import type { LaneBatch } from "@touchmark/consensus";
+import type { Block, LaneBatch } from "@touchmark/consensus";
 import { bytesToKey, equalBytes, ZERO_DIGEST } from "@touchmark/core";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
 import { isSigned, type SeenBatch } from "./batches.ts";
@@ -62,8 +62,8 @@ export class EvidenceIsReported implements Property {
   /** When each batch was first delivered as a cut's tip, by digest. Filled up to height `tipsUntil`. */
   private readonly tips = new Map<string, bigint>();
   private tipsUntil = 0;
-  /** The epoch of the last block that each host delivered since it started. */
-  private readonly epochs = new Map<number, number>();
+  /** The last block that each host delivered since it started. */
+  private readonly lastBlocks = new Map<number, Block>();
 
   constructor(log: RunLog) {
     this.log = log;
@@ -77,8 +77,8 @@ export class EvidenceIsReported implements Property {
       for (const key of event.executed.suspended) this.reported.add(bytesToKey(key));
     if (event.kind === "started") {
       this.received.delete(event.host);
-      this.epochs.delete(event.host);
-    } else if (event.kind === "delivered") this.epochs.set(event.host, event.block.epoch);
+      this.lastBlocks.delete(event.host);
+    } else if (event.kind === "delivered") this.lastBlocks.set(event.host, event.block);
     else if (event.kind === "crashed" || event.kind === "halted") this.stopped(event);
     else if (event.kind === "adopted") {
       // Y-1: adopting a snapshot resets the replica, like a restart.
@@ -152,9 +152,9 @@ export class EvidenceIsReported implements Property {
     const host = this.log.hosts.correct(number);
     if (host === undefined || !host.running || this.log.hosts.wipedAt(host.key) !== undefined) return;
     // A replica discards a batch that is more than one epoch ahead.
-    if (batch.epoch > (this.epochs.get(number) ?? 0) + 1) return;
+    if (batch.epoch > (this.lastBlocks.get(number)?.epoch ?? 0) + 1) return;
     const seen = this.log.batches.add(batch);
-    if (!this.byzantine.has(seen.lane)) return;
+    if (!this.byzantine.has(seen.lane) || this.mayBePruned(number, seen)) return;
     const lanes = this.received.get(number) ?? new Map<string, ReceivedLane>();
     this.received.set(number, lanes);
     const batches: ReceivedLane = lanes.get(seen.lane) ?? new Map<number, Received[]>();
@@ -167,6 +167,14 @@ export class EvidenceIsReported implements Property {
       this.conflicts.push({ host: number, key: host.key, lane: seen.lane, batches, first, second });
     }
     others.push(second);
+  }
+
+  /** Y-1: evidence needs the settled batch, which a host may delete after `retainedHeights` heights. */
+  private mayBePruned(host: number, { lane, batch }: SeenBatch): boolean {
+    const { batches, deliveries, setup } = this.log;
+    const height = (this.lastBlocks.get(host)?.height ?? 0) - setup.params.retainedHeights;
+    const tips = deliveries.at(height)?.block.cut.tips ?? [];
+    return tips.some(({ seq, digest }) => seq >= batch.seq && batches.find(lane, seq, digest) !== undefined);
   }
 
   finish(end: RunEnd): readonly string[] {

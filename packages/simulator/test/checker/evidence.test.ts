@@ -122,6 +122,21 @@ test("S-5 a first batch whose head is the genesis time is not evidence", () => {
   expect(run.violated(ms(5_000))).toEqual([]);
 });
 
+test.each([
+  [2, ["evidence"]],
+  [3, []],
+])(
+  "S-5, Y-1 a late conflict must be reported only while the settled batch is retained (height %i)",
+  (heights, expected) => {
+    const run = new RunBuilder({ byzantine: [3], params: { retainedHeights: 2 } });
+    const [late] = forks(run);
+    run.receive(0, asMessage(run.lanes.make(3, ms(5))));
+    for (let height = 1; height <= heights; height++)
+      run.batches(30 * height).block({ horizon: ms(30 * height + 1) });
+    expect(run.receive(0, asMessage(late)).violated(ms(5_000))).toEqual(expected);
+  },
+);
+
 test("a host that is not a validator or has lost its WAL need not report", () => {
   const run = new RunBuilder({ byzantine: [3], joiners: 1 });
   const [first, second] = forks(run);
