@@ -213,10 +213,11 @@ async function preparedChain(
     }
     try {
       if (existsSync(directory)) break;
-      await build(join(lock, "net"));
+      const home = join(scratchDirectory(), "net");
+      await build(home);
       mkdirSync(chains, { recursive: true });
       // TEST_CHAINS can be on another file system. The rename marks the chain as complete.
-      cpSync(join(lock, "net"), `${directory}.new`, { recursive: true });
+      cpSync(home, `${directory}.new`, { recursive: true });
       renameSync(`${directory}.new`, directory);
     } finally {
       rmSync(lock, { recursive: true, force: true });

@@ -4,7 +4,7 @@
  * gets its block at once, at the time `Date.now()`.
  */
 import { mkdirSync } from "node:fs";
-import { finalDigest, isValidatorIndex, type SubmitResult, validatorsHash } from "@touchmark/consensus";
+import { defaultParams, finalDigest, isValidatorIndex, type SubmitResult, validatorsHash } from "@touchmark/consensus";
 import {
   assert,
   Epoch,
@@ -18,7 +18,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { SUPPORTED_VERSION, type Transaction } from "@touchmark/state";
+import { allowanceOfSender, budgetLevel, SUPPORTED_VERSION, type Transaction } from "@touchmark/state";
 import { vi } from "vitest";
 import type { NodeLink, NodeStatus } from "../src/api/node-link.ts";
 import { PEER_REQUESTS } from "../src/api/peer-requests.ts";
@@ -29,6 +29,7 @@ import type { BlockExecutor } from "../src/execution/block-executor.ts";
 import { ChainReader } from "../src/execution/chain-reader.ts";
 import type { OutcomeRecord } from "../src/execution/tables.ts";
 import { Indexer } from "../src/indexer/indexer.ts";
+import { SenderBudgets } from "../src/mempool/sender-budgets.ts";
 import { RELEASE } from "../src/runtime/release.ts";
 import { verifyTransaction } from "../src/verify/verify-transaction.ts";
 import { openExecutor } from "./api/executor.ts";
@@ -71,6 +72,7 @@ export class InProcessChain {
   private readonly executor: BlockExecutor;
   private readonly reader: ChainReader;
   private readonly index: Indexer;
+  private readonly budgets: SenderBudgets;
   /** In the order of `validators`. They share the database, but each stores its own files. */
   private readonly servers: ApiServer[] = [];
   private epoch: Epoch;
@@ -85,6 +87,16 @@ export class InProcessChain {
     this.executor = executor;
     this.reader = reader;
     executor.onFault = (report) => this.failures.push(report);
+    this.budgets = new SenderBudgets({
+      chainId: this.chainId,
+      params: defaultParams(validators.length),
+      ledger: {
+        allowanceOf: (sender) => allowanceOfSender(reader.view, sender),
+        budgetLevel: (budget) => budgetLevel(reader.view, budget, this.time),
+      },
+      now,
+      elapsed: now,
+    });
     this.index = new Indexer({
       path: must(validators[0], "a validator").paths.index,
       url: "",
@@ -220,10 +232,11 @@ export class InProcessChain {
     return bodies.map((bytes) => {
       const transaction = verifyTransaction(bytes, this.chainId, this.reader.versions.active);
       if (typeof transaction === "string") return { status: "rejected", code: transaction };
-      const { txid, validUntil } = transaction;
+      const { txid } = transaction;
       // O-2: consensus orders a txid at most once.
       if (this.reader.receipt(txid) !== undefined) return { status: "received", txid };
-      if (validUntil <= now()) return { status: "rejected", code: "OUTSIDE_WINDOW" };
+      const charge = this.budgets.charge(bytes, "client");
+      if (charge.status !== "charged") return charge;
       this.addBlock([{ transaction, bytes }]);
       const { receipt } = must(this.reader.receipt(txid), "the receipt of an executed transaction");
       if (receipt.refusal === undefined) this.onSuccess(transaction);

@@ -81,6 +81,9 @@ export interface BuilderOptions<Key extends AsyncSigner = Signer> {
 export const DEFAULT_VALIDITY = Duration.of(30n * SECOND);
 const NANOS_IN_A_MILLISECOND = 1_000_000n;
 
+/** After the clock is set back by more than this, `at` follows it. Otherwise every transaction would be NOT_YET_VALID. */
+const CLOCK_STEP_MAX = SECOND;
+
 /** The latest creation time, by chain id. */
 const lastAt = new Map<string, bigint>();
 
@@ -97,7 +100,7 @@ function systemTime(): Nanos {
  */
 function nextAt(chainId: string, now: Nanos): Nanos {
   const last = lastAt.get(chainId) ?? 0n;
-  const at = now > last ? now : Nanos.of(last + 1n);
+  const at = now > last || last - now > CLOCK_STEP_MAX ? now : Nanos.of(last + 1n);
   lastAt.set(chainId, at);
   return at;
 }
