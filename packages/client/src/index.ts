@@ -23,6 +23,7 @@ export {
   type DraftPlan,
   type DraftSignature,
   defaultGenesisTime,
+  fundEntryOf,
   GenesisDraft,
   genesisParameter,
 } from "./genesis/genesis-draft.ts";

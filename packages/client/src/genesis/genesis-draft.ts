@@ -73,6 +73,11 @@ const FUND = "Community fund";
 const NO_COUNTRY = "ZZ";
 const key = binary(KEY_BYTES);
 
+export function fundEntryOf(network: string, fundKey: Uint8Array): GenesisParticipant {
+  const legalDigest = portableHasher.sha256(utf8ToBytes(`community fund of ${network}`));
+  return { key: fundKey, name: FUND, country: NO_COUNTRY, legalDigest, recoveryKey: undefined, roles: [] };
+}
+
 const draftSchema = tuple({
   body: tuple({
     name: chainName,
@@ -177,9 +182,7 @@ export class GenesisDraft {
       channel,
     };
     const draft = GenesisDraft.parse(toJson(draftSchema, { body, proofs: [] }));
-    const legalDigest = portableHasher.sha256(utf8ToBytes(`community fund of ${name}`));
-    const fundEntry = { name: FUND, country: NO_COUNTRY, legalDigest, recoveryKey: undefined, roles: [] };
-    draft.putParticipant({ ...fundEntry, key: fund.publicKey });
+    draft.putParticipant(fundEntryOf(name, fund.publicKey));
     draft.sign(fund);
     return draft;
   }

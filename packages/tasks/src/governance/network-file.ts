@@ -1,6 +1,6 @@
 /** N-511: the public file from which an organisation sets up its node. A newcomer's invitation has the same format. */
 
-import { type DraftPlan, GenesisDraft, InputError } from "@touchmark/client";
+import { type DraftPlan, fundEntryOf, GenesisDraft, InputError } from "@touchmark/client";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { trustGenesis } from "@touchmark/client/light";
 import {
@@ -20,6 +20,7 @@ import {
 } from "@touchmark/core";
 import {
   chainDigest,
+  type GenesisParticipant,
   genesisParticipant,
   genesisSchema,
   genesisValidator,
@@ -27,6 +28,7 @@ import {
   type LedgerSecret,
   nameKey,
 } from "@touchmark/state";
+import { nameDefectOf } from "../identity/registration.ts";
 import {
   envelopeList,
   openEnvelope,
@@ -154,11 +156,23 @@ function isSameSet(a: readonly string[], b: readonly string[]): boolean {
   return a.toSorted().join() === b.toSorted().join();
 }
 
+function hasEntry(participants: readonly GenesisParticipant[], entry: GenesisParticipant): boolean {
+  const expected = encode(genesisParticipant, entry);
+  return participants.some((it) => equalBytes(encode(genesisParticipant, it), expected));
+}
+
 /** The founders can then account for every participant, peer and recipient by reading the list of members. */
 function requireOnlyFounders({ genesis: { body }, peers, envelopes }: NetworkFile): void {
   const hex = (keys: readonly (Uint8Array | undefined)[]) => keys.map((it) => (it ? bytesToHex(it) : ""));
   const { participants, validators } = body;
-  if (participants.some((it) => it.name === undefined)) throw invalid("a participant has no name");
+  for (const { name } of participants) {
+    if (name === undefined) throw invalid("a participant has no name");
+    const defect = nameDefectOf(name);
+    if (defect !== undefined) throw invalid(`the name ${JSON.stringify(name)} ${defect}`);
+  }
+  // The list omits the fund. Under another name, it would receive the payments that are sent to that name.
+  if (!hasEntry(participants, fundEntryOf(body.name, body.fund)))
+    throw invalid("the name or the details of the community fund were changed");
   const names = participants.map((it) => nameKey({ hasher: portableHasher }, it.name ?? ""));
   if (firstDuplicate(hex(names)) !== undefined) throw invalid("two participants have the same name");
   if (!isSameSet(hex(peers.map((it) => it.key)), hex(validators.map((it) => it.key))))
@@ -185,11 +199,8 @@ function requireOwnValidator({ genesis: { body }, peers }: NetworkFile, request:
 }
 
 function requireOwnEntry({ genesis: { body } }: NetworkFile, request: FounderRequest): void {
-  const ownParticipant = encode(genesisParticipant, participantEntryOf(request));
-  if (!body.participants.some((it) => equalBytes(encode(genesisParticipant, it), ownParticipant)))
+  if (!hasEntry(body.participants, participantEntryOf(request)))
     throw invalid(`the genesis lacks the account key and details that ${request.name} requested`);
-  if (equalBytes(body.fund, request.accountKey))
-    throw invalid("the genesis uses your account as the community fund");
   for (const [office, requested] of [
     ["issuer", request.issues],
     ["attestor", request.attests],

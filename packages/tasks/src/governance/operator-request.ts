@@ -174,6 +174,12 @@ export function checkOperatorDetails<T extends FounderDetails & { readonly addre
       "a request to join a running network cannot ask for roles or currencies",
       "Leave them out. A registrar or a proposal can grant them after you have joined.",
     );
+  const selfAttested = input.issues.find((it) => input.attests.includes(it));
+  if (selfAttested !== undefined)
+    throw new InputError(
+      `${input.name} cannot both issue and attest ${selfAttested}`,
+      "Keep one of the two offices. A founder that is another legal entity must hold the other.",
+    );
   return { ...input, ...checkProfile(input) };
 }
 

@@ -189,8 +189,13 @@ const MISLEADING_NAMES = [
   ],
 ] as const;
 
+/** Why the name could be mistaken for another participant's. Undefined for a clear name. */
+export function nameDefectOf(name: string): string | undefined {
+  return MISLEADING_NAMES.find(([pattern]) => pattern.test(name))?.[1];
+}
+
 function requireClearName(name: string): void {
-  const [, defect] = MISLEADING_NAMES.find(([pattern]) => pattern.test(name)) ?? [];
+  const defect = nameDefectOf(name);
   if (defect !== undefined)
     throw new InputError(
       `the name ${JSON.stringify(name)} ${defect}`,

@@ -186,6 +186,31 @@ test("N-512 every founder refuses an extra peer or recipient, and a participant 
     for (const request of FOUNDERS) expect(() => checkNetworkFile(file, request)).toThrow(message);
 });
 
+test.for(["b\u043elt", "bolt\u200b", "bolt "])(
+  "N-512 a founder refuses the lookalike name %j",
+  async (name) => {
+    const draft = GenesisDraft.parse(honest.genesisJson);
+    draft.putParticipant({ ...participantEntryOf(mallory.request), name, roles: ["registrar"] });
+    draft.sign(mallory.account);
+    const file = await combine(FOUNDERS, draft.json);
+    expect(() => checkNetworkFile(file, bolt.request)).toThrow(`the name "${name}"`);
+  },
+);
+
+test("N-512 a founder refuses a file that hides another participant as the community fund", async () => {
+  const [fund, own] = [bytesToHex(honest.genesis.body.fund), bytesToHex(mallory.request.accountKey)];
+  const draft = GenesisDraft.parse(JSON.parse(JSON.stringify(honest.genesisJson).replaceAll(fund, own)));
+  draft.putParticipant(participantEntryOf(mallory.request));
+  draft.sign(mallory.account);
+  const file = await combine(FOUNDERS, draft.json);
+  expect(() => checkNetworkFile(file, acme.request)).toThrow("community fund were changed");
+});
+
+test("N-510 one request cannot both issue and attest a currency", () => {
+  expect(() => checkOperatorDetails({ ...acme.details, attests: ["EUR"] })).toThrow("issue and attest EUR");
+  expect(checkOperatorDetails({ ...acme.details, attests: ["USD"] }).attests).toEqual(["USD"]);
+});
+
 function withoutValidator(name: string, roles: readonly Role[], legalId = name) {
   const details = { network: "mint", name, country: "DE", legalId, roles, issues: [], attests: [] };
   const json = signFounderRequest(details, newSigner());
