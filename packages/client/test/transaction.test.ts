@@ -33,7 +33,7 @@ test("N-82 a signed transaction can be decoded and verified without the secret k
   expect(describeTransaction(changed)).toMatchObject({ isSigned: false });
 });
 
-test("N-82 at strictly increases within a process, across signers and clock jumps", () => {
+test("N-82 at strictly increases within a process, across signers and small clock jumps", () => {
   const times = [5n, 5n, 4n, 1n, 6n].map((it) => Nanos.of(4_000_000_000_000_000_000n + it));
   let call = 0;
   const now = () => times[call++ % times.length] ?? Nanos.of(0n);
@@ -44,6 +44,15 @@ test("N-82 at strictly increases within a process, across signers and clock jump
     atOf(builders[i % 2]?.build(pay).bytes ?? new Uint8Array()),
   );
   for (const [i, at] of ats.entries()) expect(at > (ats[i - 1] ?? 0n)).toBe(true);
+});
+
+test("N-82 at follows a clock that was an hour ahead and has been corrected", () => {
+  const correct = 4_000_000_000_000_000_000n;
+  const times = [correct + 3_600_000_000_000n, correct];
+  const builders = times.map(
+    (it) => new TransactionBuilder({ chainId: "corrected", signer, now: () => Nanos.of(it) }),
+  );
+  expect(builders.map((it) => atOf(it.build(pay).bytes))).toEqual(times);
 });
 
 test("N-82 an invalid operation is not signed", () => {
