@@ -149,9 +149,9 @@ export class TestDevnet {
   }
 }
 
-/** A new directory that is removed at the end of the run. */
+/** A new directory that is removed at the end of the run. Its name is short, because socket paths have a limit. */
 export function scratchDirectory(): string {
-  return mkdtempSync(join(inject("runDirectory"), "scratch-"));
+  return mkdtempSync(join(inject("runDirectory"), "s-"));
 }
 
 /** Writes a file in a new scratch directory, and returns its path. */

@@ -52,6 +52,7 @@ export const PARTIES = 4;
 /** Long enough that transactions do not expire on a slow host. The ledger allows at most 240 s. */
 const VALID_FOR = Duration.of(200n * SECOND);
 const POLL_INTERVAL_MS = 100;
+const LOG_TAIL_CHARACTERS = 3_000;
 const MINTED = 100_000;
 
 /** The txids in hex of a block, given its first page. */
@@ -576,7 +577,9 @@ export class TestNetwork {
   async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
     const deadline = Date.now() + TIMEOUT_MS;
     while (!(await Promise.resolve(condition()).catch(() => false))) {
-      if (Date.now() > deadline) throw new Error(`timed out waiting for ${what}`);
+      if (Date.now() > deadline) {
+const logs = this.nodes.map((it, i) => `Node ${i}:\n${it.output.slice(-LOG_TAIL_CHARACTERS)}`);
+throw new Error(`timed out waiting for ${what}\n${logs.join("\n")}`);}
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
   }
