@@ -143,7 +143,8 @@ const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], s
 };
 
 /** Gives the command a non-zero exit code unless the result is genuine. */
-export function requireGenuine({ result, reasons }: Authenticity): void {
+export function requireGenuine(authenticity: Authenticity): void {
+  const { result, reasons } = authenticity;
   if (result === "genuine") return;
   if (result === "recalled")
     throw new CliError(
@@ -155,5 +156,6 @@ export function requireGenuine({ result, reasons }: Authenticity): void {
   // The reason that ended the check comes last.
   const fixes = result === "unverified" ? reasons.flatMap((it) => ADVICE[it.code] ?? []) : [];
   const advice = fixes.at(-1) ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";
-  throw new CliError("NOT_GENUINE", EXIT.notGenuine, `the result is "${result}"`, advice);
+  const message = isOnlyUnsealed(authenticity) ? "the unit has no seal" : `the result is "${result}"`;
+  throw new CliError("NOT_GENUINE", EXIT.notGenuine, message, advice);
 }

@@ -1,6 +1,6 @@
 /** N-511: the public file from which an organisation sets up its node. A newcomer's invitation has the same format. */
 
-import { type DraftPlan, fundEntryOf, GenesisDraft, InputError } from "@touchmark/client";
+import { type DraftPlan, fundEntryOf, GenesisDraft, ClientError, InputError } from "@touchmark/client";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { trustGenesis } from "@touchmark/client/light";
 import {
@@ -70,6 +70,15 @@ function invalid(message: string): InputError {
   return new InputError(message, ADVICE, "INVITATION_INVALID");
 }
 
+function validatedChainId(genesisJson: Json): string {
+  try {
+    return trustGenesis(genesisJson).chainId;
+  } catch (error) {
+    if (!(error instanceof ClientError) || !error.message.includes("GENESIS_PROOF")) throw error;
+    throw invalid("an entry in the file differs from the request that its owner signed (GENESIS_PROOF)");
+  }
+}
+
 /** Parses the file, and validates its genesis. */
 export function parseNetworkFile(json: unknown): NetworkFile {
   const file = fromJson(networkSchema, json);
@@ -80,7 +89,7 @@ export function parseNetworkFile(json: unknown): NetworkFile {
     );
   if (file.genesis.body.channel !== undefined) throw invalid("the file holds the genesis of a channel");
   const genesisJson = toJson(genesisSchema, file.genesis);
-  const { chainId } = trustGenesis(genesisJson);
+  const chainId = validatedChainId(genesisJson);
   const digest = chainDigest(
     { hasher: portableHasher, chainId },
     "network-file",

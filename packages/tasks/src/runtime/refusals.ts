@@ -139,7 +139,7 @@ async function explanationOf(
 
 function usedUpBudget(waitSeconds = ""): Explanation {
   if (!/^\d{1,9}$/.test(waitSeconds)) return {};
-  const advice = `Try again in ${budgetWaitText(Number(waitSeconds))}, or have the budget raised.`;
+  const advice = `Try again in ${budgetWaitText(Number(waitSeconds))}, or have the budget raised. A raise needs a vote, and applies after roleDelay, which is one day by default.`;
   return { reason: "your storage budget is used up", advice };
 }
 
