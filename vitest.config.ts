@@ -24,7 +24,9 @@ class SlowFilesFirst extends BaseSequencer {
     const isSlow = (it: TestSpecification) => Number(SLOW_FILES.test(it.moduleId));
     // A worker restarts when its next file is in another project, so the files of a project stay together.
     const projects = Map.groupBy(await super.sort(files), (it) => it.project.name);
-    return [...projects.values()].flatMap((it) => it.toSorted((a, b) => isSlow(b) - isSlow(a)));
+    // The browser tests have no short files that could fill the end of a run, so they start first.
+    const groups = [...projects].sort(([a], [b]) => Number(b === "web") - Number(a === "web"));
+    return groups.flatMap(([, it]) => it.toSorted((a, b) => isSlow(b) - isSlow(a)));
   }
 }
 

@@ -135,6 +135,8 @@ export class Delivery {
     const speculated = this.context.instances.find(height)?.speculation?.block;
     const isSpeculated = speculated !== undefined && equalBytes(speculated.digest, open.digest);
     const block = isSpeculated ? speculated : this.nextBlock(open, point);
+    // P-7: a replay must not depend on peers. The validators that served this block may have left by then.
+    if (!open.isPersisted) state.out.persist({ kind: "cut", epoch: block.epoch, cut: open.cut });
     this.context.archive.add(open, point.records);
     this.context.open.settle(open, point);
     state.delivered = { height, digest: open.digest, blockHash: block.blockHash, horizon };

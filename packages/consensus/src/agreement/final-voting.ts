@@ -106,12 +106,11 @@ export class FinalVoting {
   }
 
   /** K-5: others can finalize with this replica's vote, so a recovery needs proof that the height was committed. */
-  private persistCommitCertificate({ committed, committedIn, height }: Instance): void {
+  private persistCommitCertificate({ committed, height }: Instance): void {
     const { state, delivery } = this.context;
-    const cut = delivery.blockAt(height)?.cut;
-    if (committed === undefined || cut === undefined || !state.rules.agreement.persistsCommitCertificates)
+    const isDelivered = delivery.blockAt(height) !== undefined;
+    if (committed === undefined || !isDelivered || !state.rules.agreement.persistsCommitCertificates)
       return;
-    if (committedIn !== committed.view) state.out.persist({ kind: "cut", epoch: committed.epoch, cut });
     state.out.persist({ kind: "committed", certificate: committed });
   }
 }

@@ -36,6 +36,8 @@ export interface OpenCut {
   missing: { readonly since: string; readonly evaluation: Evaluation } | undefined;
   /** The rule that the cut violates. Every correct replica reaches the same result. */
   invalid: string | undefined;
+  /** Whether the WAL has this cut. */
+  isPersisted: boolean;
 }
 
 export type Evaluation =
@@ -93,6 +95,7 @@ export class OpenChain {
       bytes: 0,
       missing: undefined,
       invalid: undefined,
+      isPersisted: false,
     };
     this.cuts.set(key, open);
     this.version++;

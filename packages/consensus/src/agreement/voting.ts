@@ -147,7 +147,7 @@ export class Voting {
       return;
     }
     if (!this.checkProposal(open, proposal, chosen !== undefined)) return;
-    this.persistCut(cut, open.key);
+    this.persistCut(cut, open.digest);
     instance.preparedIn = state.view;
     state.batching.onPrepare(instance.height);
     this.sign("prepare", instance, proposal.digest);
@@ -231,14 +231,16 @@ export class Voting {
 
   private persistCertified(certificate: PrepareCertificate): void {
     const cut = this.cutOf(certificate.height, certificate.digest);
-    if (cut !== undefined) this.persistCut(cut, bytesToKey(certificate.digest));
+    if (cut !== undefined) this.persistCut(cut, certificate.digest);
     const key = `${certificate.view}/${bytesToKey(certificate.digest)}`;
     if (this.persisted.has(key)) return;
     this.persisted.set(key, certificate.height);
     this.context.state.out.persist({ kind: "certificate", certificate });
   }
 
-  private persistCut(cut: Cut, key: string): void {
+  private persistCut(cut: Cut, digest: Digest): void {
+    const [key, open] = [bytesToKey(digest), this.context.open.find(digest)];
+    if (open !== undefined) open.isPersisted = true;
     if (this.persisted.has(key)) return;
     this.persisted.set(key, cut.height);
     this.context.state.out.persist({ kind: "cut", epoch: this.context.state.committee.epoch, cut });

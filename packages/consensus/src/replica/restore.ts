@@ -164,7 +164,7 @@ export class WalRecovery {
       case "evidence":
         return this.parts.lanes.addEvidence(record.evidence);
       case "cut":
-        if (record.epoch === epoch) open.add(record.cut);
+        if (record.epoch === epoch) open.add(record.cut).isPersisted = true;
         return record.epoch <= epoch;
       case "certificate": {
         const { certificate } = record;

@@ -158,6 +158,25 @@ describe("restart from the WAL", () => {
     expect(node.sent.filter(({ message }) => message.kind === "final").length).toBe(0);
   });
 
+  test("P-7, Y-1 a replica replays the blocks that it once fetched, although no peer responds any more", () => {
+    const cluster = new SmallCluster(4);
+    const node = cluster.at(3);
+    cluster.crash(node);
+    submitMany(cluster, 5, T0 + 10n * MS, 50n * MS);
+    cluster.run(T0 + 5_000n * MS);
+    cluster.restart(node);
+    cluster.submit(cluster.now, "after the restart");
+    cluster.run(T0 + 10_000n * MS);
+    expect(orderOf(node).length).toBe(6);
+    for (const it of cluster.nodes) cluster.crash(it);
+    node.blocks.clear();
+    const cutRecords = () => node.records.filter((it) => it.kind === "cut").length;
+    const before = cutRecords();
+    cluster.restart(node);
+    cluster.run(T0 + 11_000n * MS);
+    expect([orderOf(node).length, cutRecords()]).toEqual([6, before]);
+  });
+
   test("P-7 after all replicas restart, the chain continues and delivered blocks are unchanged", () => {
     const cluster = new SmallCluster(4);
     submitMany(cluster, 30, T0 + 10n * MS, 3n * MS);
