@@ -578,8 +578,9 @@ export class TestNetwork {
     const deadline = Date.now() + TIMEOUT_MS;
     while (!(await Promise.resolve(condition()).catch(() => false))) {
       if (Date.now() > deadline) {
-const logs = this.nodes.map((it, i) => `Node ${i}:\n${it.output.slice(-LOG_TAIL_CHARACTERS)}`);
-throw new Error(`timed out waiting for ${what}\n${logs.join("\n")}`);}
+        const logs = this.nodes.map((it, i) => `Node ${i}:\n${it.output.slice(-LOG_TAIL_CHARACTERS)}`);
+        throw new Error(`timed out waiting for ${what}\n${logs.join("\n")}`);
+      }
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
   }

@@ -14,11 +14,13 @@ export interface User {
 
 /** Undefined if root owns the home, or there is none. On a mounted volume, root may own only the top directory. */
 export function unprivilegedOwnerOf(home: string): User | undefined {
-  return [home, join(home, "data"), join(home, "config")]
-    .filter(existsSync)
-    // A user who owns a symbolic link can point it at a directory of root.
-    .flatMap((it) => [statSync(it), lstatSync(it)])
-    .find((it) => it.uid !== 0);
+  return (
+    [home, join(home, "data"), join(home, "config")]
+      .filter(existsSync)
+      // A user who owns a symbolic link can point it at a directory of root.
+      .flatMap((it) => [statSync(it), lstatSync(it)])
+      .find((it) => it.uid !== 0)
+  );
 }
 
 /** Cannot be undone. The user changes last, because only root may change the groups. */

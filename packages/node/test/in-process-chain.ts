@@ -4,7 +4,13 @@
  * gets its block at once, at the time `Date.now()`.
  */
 import { mkdirSync } from "node:fs";
-import { defaultParams, finalDigest, isValidatorIndex, type SubmitResult, validatorsHash } from "@touchmark/consensus";
+import {
+  defaultParams,
+  finalDigest,
+  isValidatorIndex,
+  type SubmitResult,
+  validatorsHash,
+} from "@touchmark/consensus";
 import {
   assert,
   Epoch,

@@ -109,8 +109,7 @@ export class FinalVoting {
   private persistCommitCertificate({ committed, height }: Instance): void {
     const { state, delivery } = this.context;
     const isDelivered = delivery.blockAt(height) !== undefined;
-    if (committed === undefined || !isDelivered || !state.rules.agreement.persistsCommitCertificates)
-      return;
+    if (committed === undefined || !isDelivered || !state.rules.agreement.persistsCommitCertificates) return;
     state.out.persist({ kind: "committed", certificate: committed });
   }
 }

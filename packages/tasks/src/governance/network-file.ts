@@ -1,6 +1,6 @@
 /** N-511: the public file from which an organisation sets up its node. A newcomer's invitation has the same format. */
 
-import { type DraftPlan, fundEntryOf, GenesisDraft, ClientError, InputError } from "@touchmark/client";
+import { ClientError, type DraftPlan, fundEntryOf, GenesisDraft, InputError } from "@touchmark/client";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { trustGenesis } from "@touchmark/client/light";
 import {
