@@ -12,7 +12,7 @@ import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
 
 let shared: Promise<TestDevnet> | undefined;
 
-/** A devnet with the records of the manufacturing demo. The rules of `sharedDevnet` apply to it too. */
+/** A devnet with the records of the manufacturing demo. Files share it, so a test must choose names of its own. */
 export function webDevnet(): Promise<TestDevnet> {
   shared ??= privateDevnet("manufacturing");
   return shared;
