@@ -16,5 +16,8 @@ test("the example workload completes its orders and retires its machines on a no
 });
 
 test("a key that cannot act is rejected before its transactions time out", async () => {
-  expect(await devnet.failure("load --as cy,fund --currency EUR")).toContain("community fund");
+  await devnet.run("key create unregistered --insecure-plain-keys");
+  expect(await devnet.failure("load --as cy,unregistered --currency EUR")).toMatch(
+    /unregistered.*no account/,
+  );
 });
