@@ -3,9 +3,12 @@ import { op } from "@touchmark/client";
 import { Amount, DAY, HOUR, idToText, MINUTE, must, Nanos, toId } from "@touchmark/core";
 import { type AppliedBlock, channelAnchors, channels } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { CHANNELS_REPORTED_MAX, channelMetricsOf } from "../../../packages/node/test/api/channel-metrics.ts";
-import { entry, FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
-import { inboxesOf } from "../../../packages/node/test/indexer/inboxes.ts";
+import {
+  CHANNELS_REPORTED_MAX,
+  channelMetricsOf,
+} from "../../../packages/services/test/api/channel-metrics.ts";
+import { entry, FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
+import { inboxesOf } from "../../../packages/services/test/indexer/inboxes.ts";
 import { confirmClosureOp, refundOp } from "../../support/cross-chain-ops.ts";
 import { startMainChain, TestChannel } from "../../support/linked-chains.ts";
 import type { MemoryChain } from "../../support/memory-chain.ts";

@@ -19,7 +19,7 @@ import {
 } from "@touchmark/state";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/node/test/api/handlers.ts";
+import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/services/test/api/handlers.ts";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";
 import { balanceKeyOf, type Case, casesOf, proofPath } from "./support/access-cases.ts";
 import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "./support/access-world.ts";

@@ -11,7 +11,7 @@ import {
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { issueCertificate } from "../../../packages/node/test/api/http/certificate.ts";
+import { issueCertificate } from "../../../packages/node/test/config/certificate.ts";
 import { TestNetwork } from "../../support/network.ts";
 import { withClockShift } from "./support/clock-shift.ts";
 import { prepareNetwork } from "./support/fault-network.ts";

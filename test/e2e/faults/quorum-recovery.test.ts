@@ -5,7 +5,7 @@ import type { SignedTransaction } from "@touchmark/client";
 import { recipientToText } from "@touchmark/client/files";
 import { LightClient, memoryTrustStore, trustGenesis } from "@touchmark/client/light";
 import { addEncryptionKey } from "@touchmark/client/native";
-import { runNode } from "@touchmark/node";
+import { runNode } from "@touchmark/operator";
 import { afterEach, expect, test, vi } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { PARTIES, TestNetwork } from "../../support/network.ts";

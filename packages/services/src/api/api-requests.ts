@@ -1,0 +1,40 @@
+/** Carries peer requests between the network, on the consensus thread, and the API thread. */
+import type { PeerKey } from "@touchmark/consensus";
+import { equalBytes } from "@touchmark/core";
+import type { PeerStatus, Transport, TransportHandlers } from "@touchmark/node/p2p/transport";
+import type { ApiThread } from "./api-thread.ts";
+import { API_REQUESTS, type NodeLink, PEER_REQUEST_MS } from "./node-link.ts";
+
+/** N-185: a peer with more than this waiting in its send queue gets no file traffic. */
+const BACKLOG_BYTES_MAX = 256 * 1_024;
+
+interface SendQueues {
+  readonly peers: readonly Pick<PeerStatus, "key" | "queuedBytes">[];
+}
+
+function isBacklogged({ peers }: SendQueues, peer: PeerKey): boolean {
+  return peers.some(({ key, queuedBytes }) => queuedBytes > BACKLOG_BYTES_MAX && equalBytes(key, peer));
+}
+
+/** Extends the given handlers. `api` returns undefined until the API thread has started. */
+export function withApiRequests<Handlers extends Pick<TransportHandlers, "request">>(
+  handlers: Handlers,
+  transport: SendQueues,
+  api: () => Pick<ApiThread, "servePeer"> | undefined,
+): Omit<Handlers, "request"> & Pick<TransportHandlers, "request"> {
+  return {
+    ...handlers,
+    async request(from, name, body) {
+      const known = API_REQUESTS.find((it) => it === name);
+      if (known === undefined) return await handlers.request(from, name, body);
+      const mustYield = known === "file" && isBacklogged(transport, from);
+      const response = mustYield ? undefined : await api()?.servePeer(from, known, body);
+      if (response === undefined) throw new Error("the request cannot be served now");
+      return response;
+    },
+  };
+}
+
+export function peerRequester(transport: Pick<Transport, "request">): NodeLink["requestPeer"] {
+  return (to, name, body) => transport.request(to, name, body, PEER_REQUEST_MS).catch(() => undefined);
+}
