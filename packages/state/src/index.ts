@@ -125,6 +125,7 @@ export { readingOf as contractReadingOf, terminatesAtOnce } from "./modules/cont
 export { minContestBond } from "./modules/designs/contests.ts";
 export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
+export * from "./modules/event-types.ts";
 export { jobRequirement } from "./modules/fabrication/job-requirement.ts";
 export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
 export { amountDue } from "./modules/finance/interest.ts";
@@ -177,19 +178,8 @@ export {
 } from "./modules/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/seals/proofs.ts";
-export { isTraceEvent, type TraceEvent } from "./modules/trace-events.ts";
 export { isComplete, matchesBill } from "./modules/unit-lifecycle/bills.ts";
-export {
-  certified as certifiedEvent,
-  inspected as inspectedEvent,
-  THREAD_EVENTS,
-  threadEventSchema,
-} from "./modules/unit-lifecycle/events.ts";
-export { remanufactured as remanufacturedEvent } from "./modules/unit-lifecycle/later-life-events.ts";
-export {
-  meterCertified as meterCertifiedEvent,
-  serviceRecorded as serviceRecordedEvent,
-} from "./modules/unit-lifecycle/meter-events.ts";
+export { THREAD_EVENTS, type ThreadEventName, threadEventSchema } from "./modules/unit-lifecycle/events.ts";
 export {
   hasReachedUnit,
   isAffected,

@@ -1,20 +1,14 @@
 /** Locks withdrawals and writes their payment files. */
 import { op } from "@touchmark/client";
 import { formatDecimal } from "@touchmark/client/text";
-import { Amount, type Digest, equalBytes, type Id, type Nanos, toId } from "@touchmark/core";
+import { type Digest, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { creditTransferXml } from "@touchmark/standards/bank";
-import type { LedgerEvent } from "@touchmark/tasks";
+import { isEvent, type Named } from "@touchmark/state";
 import { paymentIdOf, type WithdrawalStatus } from "@touchmark/tasks/payments";
 import type { Bank } from "./bank.ts";
 import { requireNotPaused } from "./ledger.ts";
 import { newLockId } from "./outbox.ts";
 import type { Withdrawal } from "./withdrawal-store.ts";
-
-const OUTCOMES: ReadonlyMap<string, WithdrawalStatus> = new Map([
-  ["currency.honoured", "paid"],
-  ["currency.refunded", "refunded"],
-  ["currency.issuerDefaulted", "refunded"],
-] as const);
 
 const NO_IBAN = "the server does not have its IBAN";
 
@@ -25,19 +19,13 @@ export function endWithdrawal(bank: Bank, hold: Id<"hold">, status: WithdrawalSt
 }
 
 /** Keeps the list of withdrawals in step with a verified event. */
-export function applyEvent(bank: Bank, event: LedgerEvent, time: Nanos): void {
-  const { kind, currency, hold, holder, amount } = event;
-  if (currency !== bank.account.code || !(hold instanceof Uint8Array) || !(holder instanceof Uint8Array))
+export function applyEvent(bank: Bank, event: Named, time: Nanos): void {
+  if (!isEvent(event, "pay.redeeming", "currency.honoured", "currency.refunded", "currency.issuerDefaulted"))
     return;
-  const [id, outcome] = [toId("hold", hold), OUTCOMES.get(kind)];
-  if (outcome !== undefined) endWithdrawal(bank, id, outcome);
-  if (kind === "pay.redeeming")
-    bank.withdrawals.add({
-      hold: id,
-      account: toId("acct", holder),
-      amount: Amount.of(Number(amount)),
-      requestedAt: time,
-    });
+  const { kind, currency, hold, holder, amount } = event;
+  if (currency !== bank.account.code) return;
+  if (kind === "pay.redeeming") bank.withdrawals.add({ hold, account: holder, amount, requestedAt: time });
+  else endWithdrawal(bank, hold, kind === "currency.honoured" ? "paid" : "refunded");
 }
 
 /** The proven hold, if it is an open withdrawal of this issuer's currency. */

@@ -13,6 +13,7 @@ import {
   fileRequests,
   files,
   firstRequests,
+  isEvent,
   jobs,
   type Keyspace,
   licences,
@@ -99,14 +100,8 @@ export function machineCanRead<K, V>(
   return ENTRY_RULES.get(space.number)?.allows(machine, key, value) ?? false;
 }
 
-/** Tasks read the ids of new records from these events. Each has the field that names its record. */
-const EVENT_SUBJECTS: ReadonlyMap<string, readonly [string, Keyspace<unknown, unknown>]> = new Map([
-  ["file.registered", ["file", files]],
-  ["file.requested", ["request", fileRequests]],
-]);
-
+/** Tasks read the ids of new records from these events. */
 export function machineCanReadEvent(machine: MachineReader, event: Named): boolean {
-  const [field, space] = EVENT_SUBJECTS.get(event.kind) ?? [];
-  const key: unknown = Object.entries(event).find(([name]) => name === field)?.[1];
-  return space !== undefined && key !== undefined && canReadExisting(machine, space, key);
+  if (isEvent(event, "file.registered")) return canReadExisting(machine, files, event.file);
+  return isEvent(event, "file.requested") && canReadExisting(machine, fileRequests, event.request);
 }

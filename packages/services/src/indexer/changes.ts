@@ -1,18 +1,26 @@
 /** Collects the events and the changed records of a group of blocks, and writes their rows. */
 import { bytesToHex, bytesToKey, type Height, idToText, must, toId, toJson } from "@touchmark/core";
 import { idsIn } from "@touchmark/node/execution/block-records";
-import { derived, type Named, type Receipt, registry, type StateView } from "@touchmark/state";
+import {
+  derived,
+  type EventName,
+  isEvent,
+  type Named,
+  type Receipt,
+  registry,
+  type StateView,
+} from "@touchmark/state";
 import { insert, queryEach, type Sql, textIn } from "./database.ts";
 import { refreshDesigns } from "./designs/catalogue.ts";
 import { indexedEntities, storedId } from "./ids.ts";
 import { timeOfReceipt } from "./payments/statement-rows.ts";
-import { isLocatingEvent, locationOf } from "./recalls/rows.ts";
+import { isLocatingEvent, type LocatingEvent, locationOf } from "./recalls/rows.ts";
 import { DETAIL_TABLES, type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
 import { type RecordRows, rowsOf } from "./rows.ts";
 import { nameKey } from "./terms.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
-const COUNTED_ONLY = "pay.transferred";
+const COUNTED_ONLY: EventName = "pay.transferred";
 const eventFields = derived(() => new Map(registry.events.map((it) => [it.name, Object.entries(it.fields)])));
 
 /** A record found by a scan has height 0, until an event names it. */
@@ -34,7 +42,7 @@ export class Changes {
   private readonly mentions = new Map<string, Mention>();
   private readonly events: NewRow[] = [];
   /** The events that show where a unit is, each with its position and time. */
-  private readonly locating: (readonly [Named, NewRow])[] = [];
+  private readonly locating: (readonly [LocatingEvent, NewRow])[] = [];
   /** The designs whose owner has changed. */
   private readonly withNewOwner = new Set<string>();
   private readonly counts = new Map<string, number>();
@@ -123,7 +131,7 @@ export class Changes {
       if (event[name] !== undefined) data[name] = toJson(schema, event[name]);
       for (const it of idsIn(schema.shape, event[name])) this.mention(it, height, position);
     }
-    if (event.kind === "design.accepted") this.withNewOwner.add(String(data["design"]));
+    if (isEvent(event, "design.accepted")) this.withNewOwner.add(idToText("dsgn", event.design));
     const cause = {
       time: toMilliseconds(timeOfReceipt(receipt)),
       txid: receipt.kind === "timer" ? undefined : bytesToHex(receipt.txid),

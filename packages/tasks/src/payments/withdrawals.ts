@@ -73,7 +73,7 @@ export const withdrawMoney = task({
       }
       return redeem;
     });
-    return { hold: receipt.id("hold", "pay.redeeming", "hold") };
+    return { hold: receipt.event("pay.redeeming").hold };
   },
   report: ({ shown, result }) => ({
     message: `${shown.amount} is on its way to your bank.`,

@@ -1,7 +1,9 @@
 /** The rows from which the index answers questions about recalls and diversion. */
 
-import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  type EventOf,
+  isEvent,
   type Named,
   participants,
   type RecallSubject,
@@ -53,27 +55,23 @@ export function unitRecallColumns(state: StateView, id: Id<"unit">, { version, p
   };
 }
 
-const LOCATING_EVENTS: ReadonlyMap<string, readonly [source: string, participantField: string]> = new Map([
-  ["unit.accepted", ["sale", "to"]],
-  ["seal.proven", ["scan", "by"]],
-  ["unit.codeUsed", ["code", "by"]],
-]);
+export type LocatingEvent = EventOf<"unit.accepted" | "seal.proven" | "unit.codeUsed">;
 
-export function isLocatingEvent({ kind, what }: Named): boolean {
-  return LOCATING_EVENTS.has(kind) && what !== "custody";
+export function isLocatingEvent(event: Named): event is LocatingEvent {
+  return isEvent(event, "unit.accepted")
+    ? event.what !== "custody"
+    : isEvent(event, "seal.proven", "unit.codeUsed");
 }
 
 /** Where an event places a unit. The maker's own scans and purchases say nothing about the market. */
-export function locationOf(event: Named, state: StateView) {
-  const [source, field = ""] = LOCATING_EVENTS.get(event.kind) ?? [];
-  const [unitBytes, by] = [event["unit"], event[field]];
-  if (!(unitBytes instanceof Uint8Array && by instanceof Uint8Array)) return undefined;
-  const unit = toId("unit", unitBytes);
-  const maker = state.get(units, unit)?.maker;
+export function locationOf(event: LocatingEvent, state: StateView) {
+  const located = (source: string, country: string | undefined) =>
+    country === undefined ? undefined : { unit: idToText("unit", event.unit), source, country };
   // A relayer can be anywhere, so a code's use has only the country that its holder signed.
-  const country = source === "code" ? event["country"] : state.get(participants, toId("acct", by))?.country;
-  if (typeof country !== "string" || (source !== "code" && maker && equalBytes(maker, by))) return undefined;
-  return { unit: idToText("unit", unit), source, country };
+  if (event.kind === "unit.codeUsed") return located("code", event.country);
+  const [how, by] = event.kind === "unit.accepted" ? ["sale", event.to] : ["scan", event.by];
+  const maker = state.get(units, event.unit)?.maker;
+  return maker && equalBytes(maker, by) ? undefined : located(how, state.get(participants, by)?.country);
 }
 
 export const RECALL_ROWS: readonly RowRule[] = [
