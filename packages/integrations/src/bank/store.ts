@@ -1,6 +1,7 @@
 /** The bank's entries and the state of their processing. The ledger, not this store, prevents a second mint. */
-import type { SQLOutputValue } from "node:sqlite";
+
 import { InputError } from "@touchmark/client";
+import { bytesOf } from "@touchmark/client/native";
 import { type Digest, type Id, must, toDigest, toId } from "@touchmark/core";
 import type { Database, Row } from "../server/database.ts";
 import {
@@ -37,10 +38,6 @@ const TABLES = `
   CREATE INDEX IF NOT EXISTS bank_notices_reference ON bank_notices (reference);
   CREATE TABLE IF NOT EXISTS bank_references (account BLOB PRIMARY KEY, reference TEXT NOT NULL);
   CREATE INDEX IF NOT EXISTS bank_references_reference ON bank_references (reference)`;
-
-export function bytesOf(value: SQLOutputValue | undefined): Uint8Array {
-  return must(value instanceof Uint8Array ? value : undefined, "a BLOB");
-}
 
 function isReason(value: unknown): value is ReviewReason {
   return typeof value === "string" && Object.hasOwn(REVIEW_REASONS, value);

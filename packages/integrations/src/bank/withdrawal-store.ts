@@ -1,9 +1,10 @@
 /** The withdrawals that the ledger's events show, and the bank accounts to which they go. */
+
+import { bytesOf } from "@touchmark/client/native";
 import { Amount, type Digest, type Id, must, Nanos, toId } from "@touchmark/core";
 import type { BankAccount } from "@touchmark/standards/bank";
 import { WITHDRAWAL_STATUSES, type WithdrawalStatus } from "@touchmark/tasks/payments";
 import type { Database, Row } from "../server/database.ts";
-import { bytesOf } from "./store.ts";
 
 export interface Withdrawal {
   readonly hold: Id<"hold">;

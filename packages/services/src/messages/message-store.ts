@@ -1,8 +1,8 @@
 /** A validator's messages, in SQLite. The rows hold signed headers and ciphertext, and no readable content. */
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import type { DatabaseSync, SQLInputValue, StatementSync } from "node:sqlite";
 import { type Envelope, envelope, MAILBOX_PAGE_MAX, type MailboxQuery, type Topic } from "@touchmark/api";
+import { bytesOf, Sqlite, type SqliteParameters, type SqliteRow } from "@touchmark/client/native";
 import { assert, type Digest, decode, encode, type Id, isRejection, type Nanos } from "@touchmark/core";
 import { syncDirectoryOf } from "@touchmark/node/runtime/durable-file";
 import { flush, OWNER_ONLY_DIRECTORY } from "../files/disk.ts";
@@ -36,8 +36,6 @@ export interface StoredMessage {
   readonly envelope: Envelope;
 }
 
-type Row = Readonly<Partial<Record<"seq" | "envelope" | "count" | "bytes", unknown>>>;
-
 export function subjectOf(topic: Topic): Uint8Array {
   return "id" in topic ? topic.id : NO_SUBJECT;
 }
@@ -54,32 +52,27 @@ function timeColumn(time: Nanos): Uint8Array {
   return bytes;
 }
 
-function messageOf(row: Row): StoredMessage {
-  const decoded = row.envelope instanceof Uint8Array ? decode(envelope, row.envelope) : undefined;
-  assert(decoded !== undefined && !isRejection(decoded), "a stored message decodes");
-  return { seq: Number(row.seq), envelope: decoded };
+function messageOf(row: SqliteRow): StoredMessage {
+  const decoded = decode(envelope, bytesOf(row["envelope"]));
+  assert(!isRejection(decoded), "a stored message decodes");
+  return { seq: Number(row["seq"]), envelope: decoded };
 }
 
 /** Leaves out the terms whose values are undefined. */
 function conditionOf(
   kinds: readonly string[],
   terms: Readonly<Record<string, Uint8Array | undefined>>,
-): readonly [sql: string, values: readonly SQLInputValue[]] {
+): readonly [sql: string, values: SqliteParameters] {
   const given = Object.entries(terms).flatMap(([column, value]) => (value ? [{ column, value }] : []));
   const sql = [`kind IN (${kinds.map(() => "?")})`, ...given.map((it) => `${it.column} = ?`)].join(" AND ");
   return [sql, [...kinds, ...given.map((it) => it.value)]];
 }
 
-/** Loaded on first use, because Node 22 prints a warning when it is loaded. */
-function openDatabase(path: string, readOnly: boolean): DatabaseSync {
-  return new (process.getBuiltinModule("node:sqlite").DatabaseSync)(path, { readOnly });
-}
-
 /** Copies a consistent state of the database, also while a node writes to it. */
 export function copyMessages(from: string, to: string): void {
-  const database = openDatabase(from, true);
+  const database = new Sqlite(from, { readOnly: true });
   try {
-    database.prepare("VACUUM INTO ?").run(to);
+    database.run("VACUUM INTO ?", [to]);
   } finally {
     database.close();
   }
@@ -87,38 +80,38 @@ export function copyMessages(from: string, to: string): void {
 
 export class MessageStore {
   private readonly path: string;
-  private readonly database: DatabaseSync;
-  private readonly statements = new Map<string, StatementSync>();
+  private readonly database: Sqlite;
   private lastSeq: number;
 
   constructor(path: string) {
     mkdirSync(dirname(path), OWNER_ONLY_DIRECTORY);
     this.path = path;
-    this.database = openDatabase(path, false);
     // `flush` syncs the log on another thread. With synchronous = FULL, each commit would stall API requests.
-    this.database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON");
-    this.database.exec(SCHEMA);
+    const pragmas = "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON";
+    this.database = new Sqlite(path, { setup: `${pragmas}; ${SCHEMA}` });
     syncDirectoryOf(path);
-    this.lastSeq = Number(this.rows("SELECT max(seq) AS seq FROM messages", [])[0]?.seq ?? 0);
+    this.lastSeq = Number(this.database.get("SELECT max(seq) AS seq FROM messages")?.["seq"] ?? 0);
   }
 
   has(id: Digest): boolean {
-    return this.rows("SELECT 1 FROM messages WHERE id = ?", [id]).length > 0;
+    return this.database.all("SELECT 1 FROM messages WHERE id = ?", [id]).length > 0;
   }
 
   usage({ kinds, ...terms }: MessageFilter): { readonly count: number; readonly bytes: number } {
     const [where, values] = conditionOf(kinds, terms);
-    const [row] = this.rows(
+    const [row] = this.database.all(
       `SELECT count(*) AS count, total(size) AS bytes FROM messages WHERE ${where}`,
       values,
     );
-    return { count: Number(row?.count), bytes: Number(row?.bytes) };
+    return { count: Number(row?.["count"]), bytes: Number(row?.["bytes"]) };
   }
 
   /** For a topic of which only the latest message is kept. */
   find({ kinds, ...terms }: MessageFilter): StoredMessage | undefined {
     const [where, values] = conditionOf(kinds, terms);
-    return this.rows(`SELECT seq, envelope FROM messages WHERE ${where} LIMIT 1`, values).map(messageOf)[0];
+    return this.database
+      .all(`SELECT seq, envelope FROM messages WHERE ${where} LIMIT 1`, values)
+      .map(messageOf)[0];
   }
 
   /** Not durable until `flush` has resolved. */
@@ -128,14 +121,10 @@ export class MessageStore {
     this.lastSeq = Math.max(this.lastSeq + 1, Date.now() * 1_000);
     const row = [this.lastSeq, id, topic.kind, subjectOf(topic), author, from, to, timeColumn(sentAt)];
     const rest = [sizeOf(message), timeColumn(reviewAt), encode(envelope, message)];
-    this.database.exec("BEGIN");
-    try {
+    this.database.transaction(() => {
       if (replaced !== undefined) this.remove(replaced.seq);
-      this.rows("INSERT INTO messages VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", [...row, ...rest]);
-      this.database.exec("COMMIT");
-    } finally {
-      if (this.database.isTransaction) this.database.exec("ROLLBACK");
-    }
+      this.database.run("INSERT INTO messages VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", [...row, ...rest]);
+    });
   }
 
   flush(): Promise<void> {
@@ -150,46 +139,41 @@ export class MessageStore {
       ${before === undefined ? "" : "AND (sent_at, id) < (?, ?)"}
       ORDER BY sent_at DESC, id DESC LIMIT ${MAILBOX_PAGE_MAX}`;
     const sql = `SELECT seq, envelope FROM messages WHERE seq IN (${page}) ORDER BY sent_at DESC, id DESC`;
-    return this.rows(sql, [...sentValues, ...receivedValues, ...cursor]).map((it) => messageOf(it).envelope);
+    return this.database
+      .all(sql, [...sentValues, ...receivedValues, ...cursor])
+      .map((it) => messageOf(it).envelope);
   }
 
   /** In the order in which this node stored them. */
   after(seq: number, limit: number): readonly StoredMessage[] {
-    return this.rows("SELECT seq, envelope FROM messages WHERE seq > ? ORDER BY seq LIMIT ?", [
-      seq,
-      limit,
-    ]).map(messageOf);
+    return this.database
+      .all("SELECT seq, envelope FROM messages WHERE seq > ? ORDER BY seq LIMIT ?", [seq, limit])
+      .map(messageOf);
   }
 
   dueForReview(now: Nanos, limit: number): readonly StoredMessage[] {
     const sql = "SELECT seq, envelope FROM messages WHERE review_at <= ? LIMIT ?";
-    return this.rows(sql, [timeColumn(now), limit]).map(messageOf);
+    return this.database.all(sql, [timeColumn(now), limit]).map(messageOf);
   }
 
   postponeReview(seq: number, reviewAt: Nanos): void {
-    this.rows("UPDATE messages SET review_at = ? WHERE seq = ?", [timeColumn(reviewAt), seq]);
+    this.database.run("UPDATE messages SET review_at = ? WHERE seq = ?", [timeColumn(reviewAt), seq]);
   }
 
   remove(seq: number): void {
-    this.rows("DELETE FROM messages WHERE seq = ?", [seq]);
+    this.database.run("DELETE FROM messages WHERE seq = ?", [seq]);
   }
 
   /** The last of a peer's sequence numbers that this node has copied. */
   cursor(peer: Uint8Array): number {
-    return Number(this.rows("SELECT seq FROM cursors WHERE peer = ?", [peer])[0]?.seq ?? 0);
+    return Number(this.database.get("SELECT seq FROM cursors WHERE peer = ?", [peer])?.["seq"] ?? 0);
   }
 
   setCursor(peer: Uint8Array, seq: number): void {
-    this.rows("INSERT OR REPLACE INTO cursors VALUES (?, ?)", [peer, seq]);
+    this.database.run("INSERT OR REPLACE INTO cursors VALUES (?, ?)", [peer, seq]);
   }
 
   close(): void {
     this.database.close();
-  }
-
-  private rows(sql: string, values: readonly SQLInputValue[]): readonly Row[] {
-    const statement = this.statements.get(sql) ?? this.database.prepare(sql);
-    this.statements.set(sql, statement);
-    return statement.all(...values);
   }
 }
