@@ -24,6 +24,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import type { NodeStatus } from "@touchmark/node/app/node";
 import { type OpenedHome, openHome } from "@touchmark/node/config/home";
 import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
@@ -35,7 +36,7 @@ import { allowanceOfSender, budgetLevel, SUPPORTED_VERSION, type Transaction } f
 import { vi } from "vitest";
 import type { OnFinished } from "../../node/test/execution/threads.ts";
 import { apiConfigOf } from "../src/api/api-config.ts";
-import type { NodeLink, NodeStatus } from "../src/api/node-link.ts";
+import type { NodeLink } from "../src/api/node-link.ts";
 import { PEER_REQUESTS } from "../src/api/peer-requests.ts";
 import { ApiServer } from "../src/api/server.ts";
 import { Indexer } from "../src/indexer/indexer.ts";
@@ -193,20 +194,20 @@ export class InProcessChain {
     const peers = keys.filter((it) => it !== self).map((it) => ({ key: it, ...connection }));
     return {
       submit: async (transactions) => this.submit(transactions.map((it) => it.bytes)),
-      pendingTransaction: async () => undefined,
-      status: async () => this.statusOf(key),
-      peers: async () => ({ peers, bans: [] }),
-      clocks: async () => ({ uncertainty: 0, lanes: [] }),
-      validatorVersions: async () => keys.map((it) => ({ key: it, supported: SUPPORTED_VERSION })),
-      network: async () => ({
-        time: Nanos.of(BigInt(Date.now()) * MILLISECOND),
-        consensus: undefined,
-        mempool: 0,
-        members: [],
+      view: async () => ({
+        status: this.statusOf(key),
+        peers: { peers, bans: [] },
+        clocks: { uncertainty: 0, lanes: [] },
+        versions: keys.map((it) => ({ key: it, supported: SUPPORTED_VERSION })),
+        network: {
+          time: Nanos.of(BigInt(Date.now()) * MILLISECOND),
+          consensus: undefined,
+          mempool: 0,
+          members: [],
+        },
       }),
       metrics: async () => "",
-      prove: async (entry) => executor.prove(entry),
-      proveAll: async (entries) => entries.map((it) => executor.prove(it)),
+      prove: async (entries) => ({ proofs: entries.map((it) => executor.prove(it)), workMs: 0 }),
       requestPeer: async (to, name, body) => {
         const peer = this.servers[this.validators.findIndex((it) => equalBytes(it.signer.publicKey, to))];
         return peer && (await PEER_REQUESTS[name](peer.service, self, body));

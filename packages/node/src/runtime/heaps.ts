@@ -22,8 +22,14 @@ const SPACES_PER_YOUNG_GENERATION = 3;
 
 export type WorkerName = keyof typeof SEMI_SPACE_MIB;
 
+/** N-660: a thread that consensus does not need ends at this heap size, before it uses up the host's memory. */
+const SERVICE_HEAP_MIB = 512;
+
 export function heapLimitsOf(name: WorkerName): ResourceLimits {
-  return { maxYoungGenerationSizeMb: SPACES_PER_YOUNG_GENERATION * SEMI_SPACE_MIB[name] };
+  return {
+    maxYoungGenerationSizeMb: SPACES_PER_YOUNG_GENERATION * SEMI_SPACE_MIB[name],
+    ...((name === "api" || name === "index") && { maxOldGenerationSizeMb: SERVICE_HEAP_MIB }),
+  };
 }
 
 /** Semi-space size of the main thread, in MiB. V8's default of 64 lets its two semi-spaces take 128 MiB. */

@@ -17,7 +17,7 @@ export interface RpcPort<Local> {
   on(event: "message", listener: (message: Request<Local> | Response) => void): unknown;
 }
 
-type Methods<Api> = { readonly [Name in keyof Api]: (...args: never[]) => unknown };
+export type Methods<Api> = { readonly [Name in keyof Api]: (...args: never[]) => unknown };
 type Result<Api extends Methods<Api>, Name extends keyof Api> = Awaited<ReturnType<Api[Name]>>;
 
 /** The implementation of an interface. Any method may be asynchronous, and may wrap its result in `Transfer`. */

@@ -9,7 +9,6 @@ import { createServer, isIP, type Socket } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 import { overviewResponse } from "@touchmark/api";
-import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { formatEncryptionKeys, readLine, sendAdminRequest } from "@touchmark/client/native";
 import {
   assertNever,
@@ -24,21 +23,18 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
+import type { TouchmarkNode } from "@touchmark/node/app/node";
 import { isAddress } from "@touchmark/node/config/config";
-import { type HomePaths, homePaths } from "@touchmark/node/config/home";
-import type { ExecutorThread } from "@touchmark/node/execution/executor-thread";
-import type { Membership } from "@touchmark/node/membership/membership";
+import { homePaths, type OpenedHome } from "@touchmark/node/config/home";
 import type { PeerManager } from "@touchmark/node/p2p/peer-manager";
 import { isKey } from "@touchmark/node/p2p/peer-score";
 import { writePrivateFile } from "@touchmark/node/runtime/durable-file";
 import { isNodeErrorCode, NodeError } from "@touchmark/node/runtime/errors";
 import { profileWithSources } from "@touchmark/node/runtime/source-maps";
 import { onWorkerFailure, startWorker, stopWorker, WorkerRpc } from "@touchmark/node/runtime/worker-rpc";
-import type { DiskStatus } from "@touchmark/node/storage/disk-monitor";
-import { hasReserve } from "@touchmark/node/storage/disk-space";
+import { hasReserve, thresholdsOf } from "@touchmark/node/storage/disk-space";
 import { LOG_LEVELS, type Log } from "@touchmark/node/telemetry/log";
 import type { ApiThread } from "@touchmark/services/api/api-thread";
-import type { NodeStatus } from "@touchmark/services/api/node-link";
 import {
   FILE_ADMIN_REQUESTS,
   type FileAdminRequest,
@@ -48,8 +44,9 @@ import { choice } from "@touchmark/state";
 import { API_KEY_REQUESTS, type ApiKeyRequest, type ApiKeyStore } from "./api-keys.ts";
 import { tempPathOf } from "./backup.ts";
 import { createDump } from "./debug.ts";
+import type { HostMonitor } from "./host-monitor.ts";
 import type { MaintenanceHost, MaintenanceMethods } from "./maintenance-worker.ts";
-import { type NodeReport, nodeReport } from "./node-report.ts";
+import { nodeReport, reportOf } from "./node-report.ts";
 
 const REQUEST_BYTES_MAX = 8_192;
 const SPACE_CHECK_MS = 50;
@@ -125,23 +122,6 @@ export async function callRunningNode(home: string, request: object): Promise<un
   throw new NodeError(code, { at: `${at}`, ...(typeof detail === "string" && { detail }) });
 }
 
-export interface AdminServerOptions {
-  readonly paths: HomePaths;
-  readonly executor: ExecutorThread;
-  readonly admin: Admin;
-  readonly apiKeys: ApiKeyStore;
-  readonly encryptionKeys: readonly EncryptionKeyPair[];
-  readonly api: Pick<ApiThread, "setApiKeys" | "reindex" | "manageFiles" | "overview">;
-  readonly membership: Pick<Membership, "replacements" | "memberAddresses">;
-  readonly log: Log;
-  /** N-551: the free space that backups and exports must leave. */
-  readonly freeBytesMin: number;
-  status(): NodeStatus;
-  disks(): readonly DiskStatus[];
-  metrics(): Promise<string>;
-  report(): Promise<NodeReport>;
-}
-
 function isNearlyFull(to: string, freeBytesMin: number): boolean {
   try {
     return !hasReserve(tempPathOf(to), freeBytesMin);
@@ -158,34 +138,38 @@ async function discard(worker: Worker, to: string): Promise<void> {
 }
 
 /** What the admin socket reports about a running node. A paused node reports only `paused` and `disks`. */
-function statusOf({ status, disks }: AdminServerOptions) {
-  const { key, genesis, ...rest } = status();
-  return { ...rest, key: bytesToHex(key), genesis: bytesToHex(genesis), disks: disks() };
+function statusOf(node: TouchmarkNode, host: HostMonitor) {
+  const { key, genesis, ...rest } = node.status();
+  return {
+    ...rest,
+    key: bytesToHex(key),
+    genesis: bytesToHex(genesis),
+    disks: host.disks.disks,
+    restarts: host.restarts,
+  };
 }
 
 /** N-592: Lets a backup run without the passphrase, unless the file has gained a key since the node read it. */
-function unlockedKeys({ paths, encryptionKeys }: AdminServerOptions): string | undefined {
+function unlockedKeys({ paths, encryptionKeys }: OpenedHome): string | undefined {
   const changedAt = statSync(paths.encryptionKeys, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   return changedAt < performance.timeOrigin ? formatEncryptionKeys(encryptionKeys) : undefined;
 }
 
-type OtherRequest = Exclude<AdminRequest, { readonly kind: "overview" | "report" }>;
-
-/** Adds the requests of `touchmark top` and `touchmark doctor`. */
-function withDiagnostics(
-  { api, report }: AdminServerOptions,
-  handle: (request: OtherRequest) => Promise<unknown>,
-): AdminHandler {
-  return async (request) => {
-    if (request.kind === "overview") return toJson(overviewResponse, await api.overview());
-    if (request.kind === "report") return toJson(nodeReport, await report());
-    return await handle(request);
-  };
-}
-
 /** Serves the admin socket of a running node. If it cannot be created, the node runs without it. */
-export async function startAdminServer(options: AdminServerOptions): Promise<AdminListener> {
-  const { paths, executor, admin, apiKeys, api, log, metrics } = options;
+export async function startAdminServer(
+  node: TouchmarkNode,
+  api: ApiThread,
+  apiKeys: ApiKeyStore,
+  host: HostMonitor,
+): Promise<AdminListener> {
+  const { home, executor, log, peerManager, lifecycle } = node;
+  const { paths, config } = home;
+  const admin = new Admin({
+    log,
+    peers: peerManager,
+    profilePath: paths.profile,
+    stop: () => lifecycle.stop(),
+  });
   /** Each running backup or export worker, and the path that it writes to. */
   const workers = new Map<Worker, string>();
 
@@ -198,7 +182,7 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
     onWorkerFailure(worker, origin, (error) => rpc.abort(error));
     workers.set(worker, to);
     const spaceCheck = setInterval(() => {
-      if (isNearlyFull(to, options.freeBytesMin))
+      if (isNearlyFull(to, thresholdsOf(config).reserve.bytes))
         rpc.abort(new NodeError("DESTINATION_NO_SPACE", { at: to }));
     }, SPACE_CHECK_MS);
     try {
@@ -227,31 +211,37 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
     // A backup copies only what is flushed, and must include every block that clients have seen.
     await executor.flush();
     const result = await runInWorker(kind, to);
-    return kind === "backup" ? { ...result, keys: unlockedKeys(options) } : result;
+    return kind === "backup" ? { ...result, keys: unlockedKeys(home) } : result;
   }
 
-  async function handle(request: OtherRequest): Promise<unknown> {
+  async function handle(request: AdminRequest): Promise<unknown> {
+    if (request.kind === "overview") return toJson(overviewResponse, await api.overview());
+    if (request.kind === "report") return toJson(nodeReport, await reportOf(node, await api.tradeGaps()));
     if (request.kind === "apiKeyIssue" || request.kind === "apiKeyList" || request.kind === "apiKeyRevoke")
       return await manageApiKeys(request);
     if (isFileAdminRequest(request)) return await api.manageFiles(request);
     if (request.kind === "addresses" || request.kind === "allowReplacement")
-      return executeMemberRequest(options, request);
+      return executeMemberRequest(node, request);
     if (request.kind === "backup" || request.kind === "snapshot")
       return await copyData(request.kind, request.to);
     if (request.kind === "reindex")
       return (await api.reindex())
         ? success("The index is being rebuilt. Searches fail until it has caught up.")
         : failure("This node has no index.");
-    if (request.kind === "status") return { ok: true, ...statusOf(options) };
-    if (request.kind !== "dump") return admin.execute(request);
+    if (request.kind === "status") return { ok: true, ...statusOf(node, host) };
+    if (request.kind !== "dump") {
+      const result = admin.execute(request);
+      api.statusChanged();
+      return result;
+    }
     return createDump(paths, executor.reader, {
-      status: statusOf(options),
-      metrics: await metrics(),
+      status: statusOf(node, host),
+      metrics: await host.renderMetrics(node),
       lines: log.lines,
     });
   }
 
-  const listener = await listenOnAdminSocket(paths.adminSocket, withDiagnostics(options, handle)).catch(
+  const listener = await listenOnAdminSocket(paths.adminSocket, handle).catch(
     (error: unknown) => void log.warn("admin socket unavailable", { error: `${error}` }),
   );
   return {
@@ -323,7 +313,7 @@ function failure(message: string): AdminResult {
 }
 
 /** The requests with which `touchmark channel add` invites a node. */
-function executeMemberRequest({ membership, log }: AdminServerOptions, request: MemberRequest): unknown {
+function executeMemberRequest({ membership, log }: TouchmarkNode, request: MemberRequest): unknown {
   if (request.kind === "addresses") {
     const items = membership.memberAddresses.map((it) => ({ ...it, key: bytesToHex(it.key) }));
     return { ok: true, items };

@@ -20,6 +20,7 @@ import {
 } from "./network-checks.ts";
 import { checkPorts } from "./port-check.ts";
 import { checkSecret } from "./secret-check.ts";
+import { checkServices } from "./service-check.ts";
 import { checkSigner } from "./signer-check.ts";
 import { type Check, examine, type Sources, type Subject } from "./subject.ts";
 import { checkTls } from "./tls-check.ts";
@@ -27,6 +28,7 @@ import { checkTrade } from "./trade-check.ts";
 
 const CHECKS: Readonly<Record<string, Check>> = {
   node: checkNode,
+  services: checkServices,
   config: checkConfig,
   permissions: checkPermissions,
   signer: checkSigner,

@@ -11,6 +11,7 @@ import { SETTING_NAMES, type Settings } from "@touchmark/node/config/settings";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import type { DiskStatus } from "@touchmark/node/storage/disk-monitor";
 import { type FileHealth, fileHealth } from "@touchmark/services/files/file-admin";
+import type { Restarts } from "../admin/host-monitor.ts";
 import { type NodeReport, nodeReport } from "../admin/node-report.ts";
 import { critical, type Finding, fix, unknown } from "./finding.ts";
 import { Shell } from "./shell.ts";
@@ -45,6 +46,8 @@ export interface Subject {
   readonly isStopped: boolean;
   /** As a running or paused node measures them. */
   readonly disks: readonly Disk[] | undefined;
+  /** The services that have failed, or undefined if the node does not respond. */
+  readonly restarts: readonly (Restarts & { readonly service: string })[] | undefined;
   /** Milliseconds since the Unix epoch. */
   readonly now: number;
 }
@@ -58,7 +61,7 @@ function tryConfig(sources: ConfigSources): Config | NodeError {
   }
 }
 
-type Failure = "stopped" | "silent" | "incompatible";
+type Failure = "stopped" | "silent" | "restarting" | "incompatible";
 
 async function ask<T extends object>(
   home: string,
@@ -71,6 +74,7 @@ async function ask<T extends object>(
   );
   if (response === undefined) return "stopped";
   if (response === null) return "silent";
+  if (objectOf(objectOf(response)["error"])["code"] === "API_FAILED") return "restarting";
   const result = fromJson(schema, objectOf(response)["result"]);
   return isRejection(result) ? "incompatible" : result;
 }
@@ -90,10 +94,10 @@ async function askNode(home: string, seconds: number): Promise<RunningNode | Fai
 async function askStatus(
   home: string,
   seconds: number,
-): Promise<Pick<Subject, "disks"> & { readonly paused?: string }> {
+): Promise<Pick<Subject, "disks" | "restarts"> & { readonly paused?: string }> {
   const signal = AbortSignal.timeout(1_000 * seconds);
   const { result } = objectOf(await sendAdminRequest(home, { kind: "status" }, signal).catch(() => null));
-  const { paused, disks } = objectOf(result);
+  const { paused, disks, restarts } = objectOf(result);
   const numberOf = (value: Json | undefined) => (typeof value === "number" ? value : undefined);
   const items = (Array.isArray(disks) ? disks : []).map(objectOf).map((it) => ({
     path: `${it["path"]}`,
@@ -102,7 +106,15 @@ async function askStatus(
     freeInodes: numberOf(it["freeInodes"]),
     daysUntilFull: numberOf(it["daysUntilFull"]),
   }));
-  return { disks: items.length > 0 ? items : undefined, ...(typeof paused === "string" && { paused }) };
+  const failed = Object.entries(objectOf(restarts)).map(([service, json]) => {
+    const { count, at, cause } = objectOf(json);
+    return { service, count: Number(count), at: Number(at), cause: `${cause}` };
+  });
+  return {
+    restarts: restarts === undefined ? undefined : failed,
+    disks: items.length > 0 ? items : undefined,
+    ...(typeof paused === "string" && { paused }),
+  };
 }
 
 function objectOf(json: Json | undefined): Readonly<Record<string, Json | undefined>> {
@@ -118,6 +130,14 @@ function absenceOf(failure: Failure, { adminSocket }: HomePaths, shell: Shell): 
   if (failure === "silent") {
     const message = "The node accepts connections on its admin socket, but does not respond.";
     return critical("NODE_UNRESPONSIVE", message, shell.andRestart("Check the node's log.", ...shell.log));
+  }
+  if (failure === "restarting") {
+    const advice = fix("Find the cause in the node's log.", ...shell.log);
+    return critical(
+      "API_RESTARTING",
+      "The node is running, but its API thread has failed and is waiting to restart.",
+      advice,
+    );
   }
   if (failure === "incompatible") {
     const message = "The node did not send a valid report. It may run another release than this command.";
@@ -145,7 +165,10 @@ export async function examine(home: string, { flags, env }: Sources): Promise<Su
   const config = tryConfig({ path: paths.config, flags, env });
   const limits = config instanceof NodeError ? defaults : config;
   const seconds = limits["doctor.timeout-seconds"];
-  const [answer, { disks, paused }] = await Promise.all([askNode(home, seconds), askStatus(home, seconds)]);
+  const [answer, { disks, paused, restarts }] = await Promise.all([
+    askNode(home, seconds),
+    askStatus(home, seconds),
+  ]);
   const node = typeof answer === "string" ? undefined : answer;
   const settings = node === undefined ? config : settingsOf(node.report);
   const owner = node?.report.user ?? unprivilegedOwnerOf(home) ?? statSync(home);
@@ -161,6 +184,7 @@ export async function examine(home: string, { flags, env }: Sources): Promise<Su
     node,
     absence: paused === undefined ? absence : pauseOf(paused),
     disks,
+    restarts,
     isStopped: absence?.status === "critical" && answer === "stopped",
     now: Date.now(),
   };

@@ -10,6 +10,7 @@ import {
   unprivilegedOwnerOf,
 } from "@touchmark/client/native";
 import { bytesToHex, Height } from "@touchmark/core";
+import type { NodeOptions } from "@touchmark/node/app/node";
 import { parsePeerFlag } from "@touchmark/node/config/config";
 import {
   createHome,
@@ -45,7 +46,6 @@ import { connectToPeers } from "../repair/connect.ts";
 import { repairChain } from "../repair/repair.ts";
 import { addBackupCommands, addTransferCommands } from "./backup-commands.ts";
 import { addDoctorCommands } from "./doctor-commands.ts";
-import type { NodeOptions } from "./node.ts";
 import { addSecretCommands } from "./secret-commands.ts";
 import { addSignerCommands } from "./signer-commands.ts";
 import { Supervisor } from "./supervisor.ts";

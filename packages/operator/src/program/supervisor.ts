@@ -1,13 +1,14 @@
 /** Runs a node until it is stopped. Restarts its services in this process, and pauses them on a full disk. */
 import { setTimeout } from "node:timers/promises";
+import { type NodeOptions, TouchmarkNode } from "@touchmark/node/app/node";
 import type { OpenedHome } from "@touchmark/node/config/home";
 import { causeOf, NodeError } from "@touchmark/node/runtime/errors";
 import { isOutOfSpace } from "@touchmark/node/storage/disk-space";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
 import type { Log } from "@touchmark/node/telemetry/log";
-import { HostMonitor } from "./host-monitor.ts";
-import { type NodeOptions, TouchmarkNode } from "./node.ts";
-import { servePausedNode } from "./paused-node.ts";
+import { HostMonitor } from "../admin/host-monitor.ts";
+import { startServices } from "./services.ts";
+import { servePausedNode } from "./standby.ts";
 
 const CHECK_INTERVAL_MS = 500;
 /** N-554: the shortest pause. It doubles with each pause that follows a short run. */
@@ -43,7 +44,7 @@ export class Supervisor {
       while (!this.isStopping) {
         const reason = this.host.disks.shortage("pause") ?? (await this.runServices());
         if (reason !== undefined) await this.pause(reason);
-        else if (this.node?.wantsRestart !== true) break;
+        else if (this.node?.lifecycle.wantsRestart !== true) break;
       }
     } finally {
       this.stopping.abort();
@@ -53,7 +54,7 @@ export class Supervisor {
 
   stop(): void {
     this.stopping.abort();
-    void this.node?.stop();
+    this.node?.lifecycle.stop();
   }
 
   private get isStopping(): boolean {
@@ -70,9 +71,9 @@ export class Supervisor {
     for (await this.sleep(CHECK_INTERVAL_MS); !this.isStopping; await this.sleep(CHECK_INTERVAL_MS)) {
       await disks.update();
       const shortage = disks.shortage("pause");
-      if (shortage === undefined || this.node?.isRunning !== true) continue;
+      if (shortage === undefined || this.node?.lifecycle.isRunning !== true) continue;
       this.shortage = shortage;
-      void this.node.stop();
+      this.node.lifecycle.stop();
     }
   }
 
@@ -81,12 +82,16 @@ export class Supervisor {
     const { home, log, host } = this;
     this.shortage = undefined;
     try {
-      this.node = await TouchmarkNode.start(home, log, { ...this.options, host, previous: this.node });
+      this.node = await TouchmarkNode.start(home, log, {
+        ...this.options,
+        previous: this.node,
+        startServices: (node) => startServices(node, host),
+      });
       this.isResuming = false;
       host.setPaused(false);
       // A signal may have arrived during startup.
-      if (this.isStopping) void this.node.stop();
-      const error = await this.node.ended;
+      if (this.isStopping) this.node.lifecycle.stop();
+      const error = await this.node.lifecycle.ended;
       if (error !== undefined) throw error;
       return this.shortage;
     } catch (error) {

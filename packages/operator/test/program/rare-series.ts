@@ -9,7 +9,7 @@ import { NodeMetrics } from "@touchmark/node/telemetry/node-metrics";
 import { FileTelemetry } from "@touchmark/services/files/file-telemetry";
 import { onTestFinished } from "vitest";
 import { issueCertificate } from "../../../node/test/config/certificate.ts";
-import { HostMonitor } from "../../src/program/host-monitor.ts";
+import { HostMonitor } from "../../src/admin/host-monitor.ts";
 
 /** The series that a healthy node without TLS, peers or a history does not have. */
 export async function rareSeries(): Promise<string> {

@@ -1,20 +1,23 @@
-import type { Worker } from "node:worker_threads";
+import type { MessagePort } from "node:worker_threads";
 import type { Overview } from "@touchmark/api";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
 import { encode, type Height } from "@touchmark/core";
-import type { NodeError } from "@touchmark/node/runtime/errors";
-import { onWorkerFailure, serializeError, startWorker, WorkerRpc } from "@touchmark/node/runtime/worker-rpc";
+import type { ApiRequestName } from "@touchmark/node/app/api-requests";
+import type { NodeServices } from "@touchmark/node/app/node";
+import { serializeError, startWorker } from "@touchmark/node/runtime/worker-rpc";
 import { isDamage } from "@touchmark/node/storage/damage-reports";
+import type { TradeGap } from "@touchmark/state";
 import type { FileAdminRequest } from "../files/file-admin.ts";
 import type { IndexSettings } from "../indexer/indexer.ts";
+import { type ServiceName, SupervisedThread } from "../supervision/supervised-thread.ts";
 import {
   API_ORIGIN,
   type ApiMethods,
-  type ApiRequestName,
   type ListenAddress,
   type NodeLink,
   type NodeMethods,
 } from "./node-link.ts";
+import type { NodeView } from "./node-view.ts";
 import type { ApiSettings } from "./server.ts";
 import { packResults, unpackTransactions } from "./submit-batch.ts";
 
@@ -29,94 +32,128 @@ export interface ApiConfig extends ApiSettings {
   readonly apiKeys?: readonly string[];
 }
 
-export interface ApiThreadOptions extends ApiConfig {
-  readonly host: NodeLink;
-  /** Called with the stack trace of an unexpected error in a request. */
-  readonly onInternalError: (stack: string) => void;
-  /** Called if the thread dies after it has started. */
-  readonly onFailure: (error: NodeError) => void;
+export interface ApiThreadData extends ApiConfig {
+  readonly proofPort: MessagePort;
 }
 
-/** N-70: Runs the API in its own thread, so that requests never delay the timestamping of transactions. */
-export class ApiThread {
-  apiPort = 0;
-  metricsPort = 0;
-  private readonly worker: Worker;
-  private readonly rpc: WorkerRpc<ApiMethods, NodeMethods>;
-  private isRunning = false;
+export interface ApiHost extends Omit<NodeLink, "view" | "prove">, Pick<NodeMethods, "internalError"> {
+  view(): NodeView;
+  openProofPort(): MessagePort;
+  serviceFailed(name: ServiceName, cause: string): void;
+  /** The API's ports are free until `delay` ends. The thread restarts once this call has ended too. */
+  whileApiIsDown(delay: Promise<void>): Promise<void>;
+}
 
-  private constructor({ host, onInternalError, onFailure, ...config }: ApiThreadOptions) {
-    this.worker = startWorker(new URL("./api-worker.ts", import.meta.url), "api", config);
-    const handlers: NodeMethods = {
-      ...host,
-      submit: (packed, client) => host.submit(unpackTransactions(packed), client).then(packResults),
-      internalError: onInternalError,
-    };
-    const onHandlerError = (error: unknown): void => {
-      if (!isDamage(error)) onInternalError(serializeError(error, API_ORIGIN).cause);
-    };
-    this.rpc = new WorkerRpc<ApiMethods, NodeMethods>(this.worker, {
-      handlers,
+const PUBLISH_INTERVAL_MS = 250;
+/** A minute without a response. Counting intervals excludes the time in which the whole process was stopped. */
+const SILENT_INTERVALS_MAX = 240;
+const CLOSE_TIMEOUT_MS = 30_000;
+
+/** N-70, N-660: Runs the API in its own thread, so that requests neither delay nor stop consensus. */
+export class ApiThread implements NodeServices {
+  ports = { api: 0, metrics: 0 };
+  private readonly host: ApiHost;
+  private readonly thread: SupervisedThread<ApiMethods, NodeMethods>;
+  /** The parts of the configuration that change. A new thread starts from them. */
+  private readonly latest: { finalHeight: Height; apiKeys: readonly string[] };
+  private publisher: NodeJS.Timeout | undefined;
+  private silentIntervals = 0;
+
+  private constructor(config: ApiConfig, host: ApiHost) {
+    this.host = host;
+    this.latest = { finalHeight: config.finalHeight, apiKeys: config.apiKeys ?? [] };
+    this.thread = new SupervisedThread<ApiMethods, NodeMethods>({
+      createWorker: () => {
+        const data: ApiThreadData = { ...config, ...this.latest, proofPort: host.openProofPort() };
+        return startWorker(new URL("./api-worker.ts", import.meta.url), "api", data, [data.proofPort]);
+      },
+      handlers: {
+        ...host,
+        submit: (packed, client) => host.submit(unpackTransactions(packed), client).then(packResults),
+        indexFailed: (cause) => host.serviceFailed("index", cause),
+      },
       origin: API_ORIGIN,
-      onHandlerError,
-    });
-    onWorkerFailure(this.worker, API_ORIGIN, (error) => {
-      this.rpc.abort(error);
-      if (!this.isRunning) return;
-      this.isRunning = false;
-      onFailure(error);
+      onHandlerError(error) {
+        if (!isDamage(error)) host.internalError(serializeError(error, API_ORIGIN).cause);
+      },
+      onFailure(cause, delay) {
+        host.serviceFailed("api", cause);
+        return host.whileApiIsDown(delay);
+      },
+      onRestart: () => void this.listen().catch((error: unknown) => this.thread.fail(error)),
     });
   }
 
-  static async start(options: ApiThreadOptions): Promise<ApiThread> {
-    const thread = new ApiThread(options);
+  /** A failure of the first start is thrown, because it usually has a cause that the operator must fix. */
+  static async start(config: ApiConfig, host: ApiHost): Promise<ApiThread> {
+    const api = new ApiThread(config, host);
     try {
-      const ports = await thread.rpc.call("start", []);
-      thread.apiPort = ports.api;
-      thread.metricsPort = ports.metrics;
-      thread.isRunning = true;
-      return thread;
+      await api.listen();
     } catch (error) {
-      await thread.worker.terminate();
+      await api.thread.close(Promise.resolve(), 0);
       throw error;
     }
+    api.supervise();
+    return api;
+  }
+
+  private supervise(): void {
+    this.thread.supervise();
+    this.publisher = setInterval(() => {
+      if (++this.silentIntervals > SILENT_INTERVALS_MAX) this.thread.fail("the thread stopped responding");
+      this.statusChanged();
+    }, PUBLISH_INTERVAL_MS);
+  }
+
+  private async listen(): Promise<void> {
+    this.silentIntervals = 0;
+    this.statusChanged();
+    this.ports = await this.thread.rpc.call("start", []);
+    this.statusChanged();
   }
 
   final(height: Height, finality: FinalityCertificate): void {
-    if (this.isRunning) this.rpc.notify("final", [height, encode(finalityCertificate, finality)]);
+    if (height > this.latest.finalHeight) this.latest.finalHeight = height;
+    this.thread.rpc.notify("final", [height, encode(finalityCertificate, finality)]);
   }
 
-  halted(diagnosis: string): void {
-    if (this.isRunning) this.rpc.notify("halted", [diagnosis]);
+  statusChanged(): void {
+    const onResponse = (): void => {
+      this.silentIntervals = 0;
+    };
+    this.thread.rpc.call("publish", [this.host.view()]).then(onResponse, () => undefined);
   }
 
   /** N-169: Resolves once the API accepts exactly the keys with these digests. */
   async setApiKeys(digests: readonly string[]): Promise<void> {
-    await this.rpc.call("setApiKeys", [digests]);
+    this.latest.apiKeys = digests;
+    // The call fails only if the thread has ended, and the next thread starts with these keys.
+    await this.thread.rpc.call("setApiKeys", [digests]).catch(() => undefined);
   }
 
   servePeer(from: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined> {
-    return this.rpc.call("servePeer", [from, name, body]);
+    return this.thread.rpc.call("servePeer", [from, name, body]);
   }
 
   /** Starts a rebuild of the index. Resolves to false if the index is disabled. */
   reindex(): Promise<boolean> {
-    return this.rpc.call("reindex", []);
+    return this.thread.rpc.call("reindex", []);
   }
 
   overview(): Promise<Overview> {
-    return this.rpc.call("overview", []);
+    return this.thread.rpc.call("overview", []);
   }
 
   manageFiles(request: FileAdminRequest): Promise<object> {
-    return this.rpc.call("manageFiles", [request]);
+    return this.thread.rpc.call("manageFiles", [request]);
   }
 
-  async close(): Promise<void> {
-    if (!this.isRunning) return;
-    this.isRunning = false;
-    // The call fails if the thread dies while closing, which leaves nothing more to close.
-    await this.rpc.call("close", []).catch(() => undefined);
-    await this.worker.terminate();
+  tradeGaps(): Promise<readonly TradeGap[]> {
+    return this.thread.rpc.call("tradeGaps", []);
+  }
+
+  close(): Promise<void> {
+    clearInterval(this.publisher);
+    return this.thread.close(this.thread.rpc.call("close", []), CLOSE_TIMEOUT_MS);
   }
 }

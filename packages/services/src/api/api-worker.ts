@@ -1,19 +1,19 @@
 /** The entry point of the API thread. */
 import { workerData } from "node:worker_threads";
 import { finalityCertificate } from "@touchmark/consensus";
-import { must } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { connectToProver } from "@touchmark/node/execution/prover";
 import { decodeTrusted, serializeError, workerPort } from "@touchmark/node/runtime/worker-rpc";
 import { executeFileAdmin } from "../files/file-admin.ts";
 import type { ReadFile } from "../indexer/designs/metadata-reader.ts";
 import { IndexThread } from "../indexer/index-thread.ts";
-import type { ApiConfig } from "./api-thread.ts";
+import type { ApiThreadData } from "./api-thread.ts";
 import type { HttpServer } from "./http/http-server.ts";
 import { startMetricsServer } from "./http/metrics-server.ts";
 import { API_LIMITS } from "./limits.ts";
 import { API_ORIGIN, connectToNode } from "./node-link.ts";
-import { overviewOf } from "./overview.ts";
+import { overviewOf, tradeGapsOf } from "./overview.ts";
 import { PEER_REQUESTS } from "./peer-requests.ts";
 import { ApiServer } from "./server.ts";
 
@@ -22,20 +22,25 @@ process.removeAllListeners("warning");
 
 const {
   path,
+  proofPort,
   api,
   metrics,
   index: indexSettings,
   apiKeys = [],
   limits = API_LIMITS,
   ...config
-}: ApiConfig = workerData;
-let running: { chain: ChainReader; server: ApiServer; metricsServer: HttpServer } | undefined;
+}: ApiThreadData = workerData;
+/** After a restart, calls arrive before the server has started. They wait here, in order. */
+const { promise: started, resolve: setStarted } = Promise.withResolvers<{
+  chain: ChainReader;
+  server: ApiServer;
+  metricsServer: HttpServer;
+}>();
 let index: IndexThread | undefined;
 const readFile: ReadFile = async (digest, bytesMax) =>
-  await running?.server.service.files.readByDigest(digest, bytesMax);
-const started = () => must(running, "a started API");
+  await (await started).server.service.files.readByDigest(digest, bytesMax);
 
-const link = connectToNode(workerPort(), limits.linkMs, {
+const link = connectToNode(workerPort(), connectToProver(proofPort), limits.linkMs, {
   async start(): Promise<{ api: number; metrics: number }> {
     const chain = await ChainReader.open(path);
     const onFailure = (error: unknown) => link.internalError(serializeError(error, API_ORIGIN).cause);
@@ -43,7 +48,9 @@ const link = connectToNode(workerPort(), limits.linkMs, {
     const onIndexed = (height: number): void => {
       indexedHeight = height;
     };
-    index = indexSettings && new IndexThread(indexSettings, path, { readFile, onIndexed, log: link.log });
+    index =
+      indexSettings &&
+      new IndexThread(indexSettings, path, { readFile, onIndexed, log: link.log }, link.indexFailed);
     index?.final(config.finalHeight);
     const server = await ApiServer.start({
       ...config,
@@ -68,28 +75,30 @@ const link = connectToNode(workerPort(), limits.linkMs, {
       limits,
       onFailure,
     });
-    running = { chain, server, metricsServer };
+    setStarted({ chain, server, metricsServer });
     return { api: server.port, metrics: metricsServer.port };
   },
-  final(height, encodedCertificate) {
-    started().server.finality.final(height, decodeTrusted(finalityCertificate, encodedCertificate));
+  async final(height, encodedCertificate) {
+    (await started).server.finality.final(height, decodeTrusted(finalityCertificate, encodedCertificate));
     index?.final(height);
   },
-  halted(diagnosis) {
-    started().server.finality.halted = diagnosis;
+  async publish({ status }) {
+    (await started).server.finality.halted = status.halted;
   },
-  setApiKeys(digests) {
-    started().server.setApiKeys(digests);
+  async setApiKeys(digests) {
+    (await started).server.setApiKeys(digests);
   },
-  servePeer: (from, name, body) => PEER_REQUESTS[name](started().server.service, from, body),
-  overview: () => overviewOf(started().server.service, true),
+  servePeer: async (from, name, body) => PEER_REQUESTS[name]((await started).server.service, from, body),
+  tradeGaps: async () => tradeGapsOf((await started).server.service),
+  overview: async () => overviewOf((await started).server.service, true),
   async reindex() {
+    await started;
     await index?.rebuild();
     return index !== undefined;
   },
-  manageFiles: (request) => executeFileAdmin(started().server.service.files, request),
+  manageFiles: async (request) => executeFileAdmin((await started).server.service.files, request),
   async close() {
-    const { metricsServer, server, chain } = started();
+    const { metricsServer, server, chain } = await started;
     for (const resource of [metricsServer, server, index, chain]) await resource?.close();
   },
 });

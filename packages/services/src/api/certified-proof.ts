@@ -5,29 +5,17 @@ import type { Service } from "./service.ts";
 
 const ATTEMPTS = 3;
 
-type EntryProof = Omit<ProofResponse, "key" | "finality">;
-
-/** T-7: proves a key in the latest state, and waits for the certificate of exactly that height. */
 export async function certifiedProof(service: Service, key: Uint8Array): Promise<ProofResponse> {
-  const [proof] = await certify(service, [key], async () => [await service.link.prove(key)]);
-  return must(proof, "the proof of one key");
+  return must((await certifiedProofs(service, [key]))[0], "the proof of one key");
 }
 
-/** N-452: proves several keys under one state root. */
-export function certifiedProofs(
-  service: Service,
+/** T-7, N-452: proves keys in the latest state, and waits for the certificate of exactly that height. */
+export async function certifiedProofs(
+  { finality: tracker, limits, link }: Service,
   keys: readonly Uint8Array[],
-): Promise<readonly ProofResponse[]> {
-  return certify(service, keys, () => service.link.proveAll(keys));
-}
-
-async function certify(
-  { finality: tracker, limits }: Service,
-  keys: readonly Uint8Array[],
-  prove: () => Promise<readonly EntryProof[]>,
 ): Promise<readonly ProofResponse[]> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const proofs = await prove();
+    const { proofs } = await link.prove(keys);
     const { height } = must(proofs[0], "a proof");
     // The genesis state has no certificate, so wait for the first block.
     if (!(await tracker.waitForHeight(Height.of(Math.max(1, height)), limits.linkMs))) continue;

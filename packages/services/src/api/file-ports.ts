@@ -1,10 +1,11 @@
 /** Connects the file and message services to the chain database and to the consensus thread. */
 import { concatBytes, digestSchema, encode, must } from "@touchmark/core";
+import type { ApiRequestName } from "@touchmark/node/app/api-requests";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { files, SINGLETON_KEY, storedFiles, validatorSet } from "@touchmark/state";
 import type { FileLedger, FileNetwork } from "../files/ports.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
-import type { ApiRequestName, NodeLink } from "./node-link.ts";
+import type { NodeLink } from "./node-link.ts";
 import { entryPage } from "./state-queries.ts";
 
 /** W-3: A key of `storedFiles` is the array [digest, size]. This byte is the header of a two-element array. */
@@ -40,10 +41,10 @@ export function fileLedgerOf(chain: ChainReader, finality: FinalityTracker): Fil
 
 export function networkOf(link: NodeLink, name: ApiRequestName): FileNetwork {
   return {
-    peers: async () => (await link.peers()).peers.map((it) => it.key),
+    peers: async () => (await link.view()).peers.peers.map((it) => it.key),
     request: (to, body) => link.requestPeer(to, name, body),
     async status() {
-      const { isValidator, finalHeight, networkHeight } = await link.status();
+      const { isValidator, finalHeight, networkHeight } = (await link.view()).status;
       return { isValidator, isCaughtUp: networkHeight !== undefined && finalHeight >= networkHeight };
     },
   };

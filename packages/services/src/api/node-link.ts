@@ -1,67 +1,30 @@
-/** N-70: The calls between the API thread and the consensus thread. */
-
+/** N-70: The calls between the API thread and the threads of the node. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
-import type { Overview, ValidatorHealth, ValidatorVersion } from "@touchmark/api";
-import { Problem, RETRY_AFTER } from "@touchmark/api";
+import { type Overview, Problem, RETRY_AFTER } from "@touchmark/api";
 import type { PeerKey, SubmitResult } from "@touchmark/consensus";
-import { copyBytes, type Epoch, type Height, type Txid } from "@touchmark/core";
-import type { ClockReport, LaneClock } from "@touchmark/node/clock/clock-monitor";
-import type { EntryProof } from "@touchmark/node/execution/executor-thread";
+import type { Height } from "@touchmark/core";
+import type { ApiRequestName, PeerRequestServer } from "@touchmark/node/app/api-requests";
+import type { Prover } from "@touchmark/node/execution/prover";
 import type { HashedTransaction } from "@touchmark/node/mempool/ports";
-import type { PeerReport } from "@touchmark/node/p2p/peer-manager";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { type RpcHandlers, WorkerRpc } from "@touchmark/node/runtime/worker-rpc";
 import { isDamage } from "@touchmark/node/storage/damage-reports";
 import type { LogFields } from "@touchmark/node/telemetry/log";
+import { sharedScrapes } from "@touchmark/node/telemetry/metrics";
+import type { TradeGap } from "@touchmark/state";
 import type { FileAdminRequest } from "../files/file-admin.ts";
+import type { NodeView } from "./node-view.ts";
 import { type PackedResults, packTransactions, unpackResults } from "./submit-batch.ts";
 
-export interface NodeStatus {
-  readonly key: Uint8Array;
-  readonly chainId: string;
-  readonly genesis: Uint8Array;
-  readonly version: string;
-  readonly isValidator: boolean;
-  readonly epoch: Epoch;
-  readonly finalHeight: Height;
-  readonly peers: number;
-  /** The size of the validator set. */
-  readonly validators: number;
-  /** A height that an honest validator reports as final. Undefined until f + 1 have reported. */
-  readonly networkHeight: Height | undefined;
-  /** The reason the node halted, if it has. */
-  readonly halted: string | undefined;
-  /** S-7: why the node's clock cannot be used, and what to do. */
-  readonly clockFault: string | undefined;
-}
-
-/** N-23: the other validators' clocks, and how far each validator is behind this node. */
-export interface ValidatorClocks extends ClockReport {
-  readonly lanes: readonly (LaneClock & { readonly blocksBehind: number | undefined })[];
-}
-
-/** N-535: the part of the overview that only the consensus thread knows. */
-export interface NetworkView extends Pick<Overview, "time" | "consensus" | "mempool"> {
-  readonly members: readonly { readonly key: Uint8Array; readonly health: ValidatorHealth }[];
-}
-
-/** The calls that the API makes to the consensus thread. */
+/** What the API needs from the node. */
 export interface NodeLink {
   /** N-61: Returns one result per transaction, in the same order. `client` is the client's address. */
   submit(transactions: readonly HashedTransaction[], client: string): Promise<readonly SubmitResult[]>;
-  /** The bytes of a transaction that this node has received but that is in no block yet. */
-  pendingTransaction(txid: Txid): Promise<Uint8Array | undefined>;
-  status(): Promise<NodeStatus>;
-  peers(): Promise<PeerReport>;
-  clocks(): Promise<ValidatorClocks>;
-  /** N-373: one item for each current validator. */
-  validatorVersions(): Promise<readonly ValidatorVersion[]>;
-  network(): Promise<NetworkView>;
+  /** The latest status that the consensus thread has published. */
+  view(): Promise<NodeView>;
   metrics(): Promise<string>;
-  /** T-7: Returns a Merkle proof of the key's value, or of its absence, in the latest executed state. */
-  prove(key: Uint8Array): Promise<EntryProof>;
-  /** N-452: Like `prove`, for several keys in one state. */
-  proveAll(keys: readonly Uint8Array[]): Promise<readonly EntryProof[]>;
+  readonly prove: Prover;
   /**
    * N-185: Sends a request to the API thread of a connected peer. Undefined if the peer is busy, fails or does
    * not respond within `PEER_REQUEST_MS`.
@@ -70,11 +33,10 @@ export interface NodeLink {
   log(level: "info" | "warn", message: string, fields: LogFields): void;
 }
 
-/** The peer requests that the API thread sends and serves. Their handlers are in peer-requests.ts. */
-export const API_REQUESTS = ["file", "share", "history", "message"] as const;
-export type ApiRequestName = (typeof API_REQUESTS)[number];
 /** Below the timeout for calls to the consensus thread. */
 export const PEER_REQUEST_MS = 4_500;
+/** With an older status, a request waits for the next one. */
+const VIEW_AGE_MS_MAX = 1_000;
 
 export interface ListenAddress {
   readonly host: string;
@@ -85,19 +47,19 @@ export interface ListenAddress {
 export const API_ORIGIN = { code: "API_FAILED", at: "api" } as const;
 
 /** Served by the consensus thread. */
-export interface NodeMethods extends Omit<NodeLink, "submit"> {
+export interface NodeMethods extends Pick<NodeLink, "metrics" | "requestPeer" | "log"> {
   submit(packedTransactions: Uint8Array, client: string): Promise<PackedResults>;
   internalError(stack: string): void;
+  indexFailed(cause: string): void;
 }
 
 /** Served by the API thread. */
-export interface ApiMethods {
+export interface ApiMethods extends PeerRequestServer {
   start(): Promise<{ readonly api: number; readonly metrics: number }>;
   final(height: Height, encodedCertificate: Uint8Array): void;
-  halted(diagnosis: string): void;
+  publish(view: NodeView): void;
   setApiKeys(digests: readonly string[]): void;
-  /** Undefined fails the request. */
-  servePeer(from: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined>;
+  tradeGaps(): Promise<readonly TradeGap[]>;
   overview(): Promise<Overview>;
   reindex(): Promise<boolean>;
   manageFiles(request: FileAdminRequest): Promise<object>;
@@ -107,11 +69,25 @@ export interface ApiMethods {
 /** Creates the API thread's end of the link. A failed call throws a `Problem` for the client. */
 export function connectToNode(
   port: MessagePort,
+  prove: Prover,
   timeoutMs: number,
   handlers: RpcHandlers<ApiMethods>,
-): NodeLink & Pick<NodeMethods, "internalError"> {
+): NodeLink & Pick<NodeMethods, "internalError" | "indexFailed"> {
+  let latest: { readonly view: NodeView; readonly at: number } | undefined;
+  let next = Promise.withResolvers<NodeView>();
+  let waiting: Promise<NodeView | undefined> | undefined;
+  const publish = (view: NodeView) => {
+    latest = { view, at: performance.now() };
+    next.resolve(view);
+    [next, waiting] = [Promise.withResolvers<NodeView>(), undefined];
+    return handlers.publish(view);
+  };
   const timeout = { ms: timeoutMs, error: (method: string) => new Error(method) };
-  const rpc = new WorkerRpc<NodeMethods, ApiMethods>(port, { handlers, origin: API_ORIGIN, timeout });
+  const rpc = new WorkerRpc<NodeMethods, ApiMethods>(port, {
+    handlers: { ...handlers, publish },
+    origin: API_ORIGIN,
+    timeout,
+  });
   const call: typeof rpc.call = (method, args, transfer) =>
     rpc.call(method, args, transfer).catch((error: unknown) => {
       if (isDamage(error)) throw error;
@@ -126,15 +102,16 @@ export function connectToNode(
       const packed = packTransactions(transactions);
       return unpackResults(await call("submit", [packed, client], [packed.buffer]), transactions);
     },
-    pendingTransaction: (txid) => call("pendingTransaction", [txid]),
-    status: () => call("status", []),
-    peers: () => call("peers", []),
-    clocks: () => call("clocks", []),
-    validatorVersions: () => call("validatorVersions", []),
-    network: () => call("network", []),
-    metrics: () => call("metrics", []),
-    prove: (key) => call("prove", [copyBytes(key, 0, key.length)]),
-    proveAll: (keys) => call("proveAll", [keys.map((key) => copyBytes(key, 0, key.length))]),
+    async view() {
+      if (latest !== undefined && performance.now() - latest.at < VIEW_AGE_MS_MAX) return latest.view;
+      waiting ??= Promise.race([next.promise, sleep(timeoutMs, undefined)]);
+      const view = await waiting;
+      if (view === undefined) throw new Problem("NODE_UNRESPONSIVE", "status", RETRY_AFTER);
+      return view;
+    },
+    metrics: sharedScrapes(() => call("metrics", [])),
+    prove,
+    indexFailed: (cause) => rpc.notify("indexFailed", [cause]),
     requestPeer: (to, name, body) => rpc.call("requestPeer", [to, name, body]).catch(() => undefined),
     log: (level, message, fields) => rpc.notify("log", [level, message, fields]),
     internalError: (stack) => rpc.notify("internalError", [stack]),

@@ -1,9 +1,9 @@
 /** The requests from peers that the API thread serves, so that their work stays off the consensus thread. */
 import type { PeerKey } from "@touchmark/consensus";
+import type { ApiRequestName } from "@touchmark/node/app/api-requests";
 import { serveHistory } from "@touchmark/node/execution/history-protocol";
 import { isBlocksPruned } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
-import type { ApiRequestName } from "./node-link.ts";
 import type { Service } from "./service.ts";
 
 /** The body is untrusted. Undefined fails the request. A thrown error is logged as an internal error. */

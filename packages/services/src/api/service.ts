@@ -25,6 +25,7 @@ import { DownloadSlots } from "./http/download-slots.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
 import type { WaitResult } from "./outcome-waiters.ts";
+import { ReceivedTransactions } from "./received-transactions.ts";
 import { mayUpgradeBy } from "./rejections.ts";
 
 export interface ServiceOptions {
@@ -70,6 +71,7 @@ export class Service {
   readonly limits: ApiLimits;
   readonly salts: SecretHolder;
   readonly shares: ShareRelay;
+  readonly received = new ReceivedTransactions();
   private readonly hasher: Hasher;
   private readonly expired = new Set<string>();
 
@@ -138,7 +140,7 @@ export class Service {
     return { bytes, txid: toTxid(this.hasher.sha256(bytes)), validUntil: validUntilOf(bytes) };
   }
 
-  private resultOf({ txid, validUntil }: Submission, admission: SubmitResult | undefined): BatchItem {
+  private resultOf({ txid, bytes, validUntil }: Submission, admission: SubmitResult | undefined): BatchItem {
     if (admission === undefined || admission.status === "busy") return BUSY;
     if (admission.status === "rejected") {
       // Past `validUntil`, the transaction is either final or expired. Only stored blocks can show which.
@@ -153,6 +155,7 @@ export class Service {
       }
       return this.rejectionOf(txid, validUntil, admission.code);
     }
+    this.received.add({ txid, bytes });
     return itemOf("received", txid);
   }
 

@@ -1,12 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Worker } from "node:worker_threads";
-import {
-  type ErrorOrigin,
-  onWorkerFailure,
-  startWorker,
-  stopWorker,
-  WorkerRpc,
-} from "@touchmark/node/runtime/worker-rpc";
+import { type ErrorOrigin, startWorker } from "@touchmark/node/runtime/worker-rpc";
+import { SupervisedThread } from "../supervision/supervised-thread.ts";
 import type { Dialect, Row, SqlValue } from "./database.ts";
 import {
   dialectOf,
@@ -34,24 +27,31 @@ const GROUP_DELAY_MS = 1_000;
 const CALL_TIMEOUT_MS = 15_000;
 /** A database that does not respond must not delay the node's shutdown. */
 const CLOSE_TIMEOUT_MS = 2_000;
-const RESTART_DELAY_MS = 10_000;
 
 /** Runs the indexer on a thread that belongs to the API thread. Consensus never waits for either. */
 export class IndexThread implements Index {
   readonly dialect: Dialect;
-  private readonly data: IndexThreadData;
-  private readonly host: IndexHost;
-  private thread: { readonly worker: Worker; readonly rpc: WorkerRpc<IndexMethods, IndexHost> };
-  private restartTimer: NodeJS.Timeout | undefined;
+  private readonly thread: SupervisedThread<IndexMethods, IndexHost>;
   private groupTimer: NodeJS.Timeout | undefined;
   private finalHeight = 0;
-  private isClosed = false;
 
-  constructor(settings: IndexSettings, chainPath: string, host: IndexHost) {
+  constructor(
+    settings: IndexSettings,
+    chainPath: string,
+    host: IndexHost,
+    onFailure: (cause: string) => void,
+  ) {
     this.dialect = dialectOf(settings);
-    this.data = { ...settings, chainPath, origin: ORIGIN };
-    this.host = host;
-    this.thread = this.start();
+    const data: IndexThreadData = { ...settings, chainPath, origin: ORIGIN };
+    this.thread = new SupervisedThread<IndexMethods, IndexHost>({
+      createWorker: () => startWorker(new URL("./index-worker.ts", import.meta.url), "index", data),
+      handlers: host,
+      origin: ORIGIN,
+      timeout: { ms: CALL_TIMEOUT_MS, error: () => new Error("the index thread did not respond") },
+      onFailure,
+      onRestart: () => this.final(this.finalHeight),
+    });
+    this.thread.supervise();
   }
 
   final(height: number): void {
@@ -74,38 +74,8 @@ export class IndexThread implements Index {
     return this.thread.rpc.call("rebuild", []);
   }
 
-  async close(): Promise<void> {
-    this.isClosed = true;
-    clearTimeout(this.restartTimer);
+  close(): Promise<void> {
     clearTimeout(this.groupTimer);
-    const { rpc, worker } = this.thread;
-    await Promise.race([
-      rpc.call("close", []).catch(() => undefined),
-      sleep(CLOSE_TIMEOUT_MS, undefined, { ref: false }),
-    ]);
-    await stopWorker(worker);
-  }
-
-  private start(): IndexThread["thread"] {
-    const worker = startWorker(new URL("./index-worker.ts", import.meta.url), "index", this.data);
-    const timeout = { ms: CALL_TIMEOUT_MS, error: () => new Error("the index thread did not respond") };
-    const rpc = new WorkerRpc<IndexMethods, IndexHost>(worker, {
-      handlers: this.host,
-      origin: ORIGIN,
-      timeout,
-    });
-    let hasFailed = false;
-    onWorkerFailure(worker, ORIGIN, (error) => {
-      rpc.abort(error);
-      if (this.isClosed || hasFailed) return;
-      hasFailed = true;
-      this.host.log("warn", "the index thread crashed; restarting it", {
-        error: `${error.cause ?? error.detail}`,
-      });
-      this.restartTimer = setTimeout(() => {
-        this.thread = this.start();
-      }, RESTART_DELAY_MS);
-    });
-    return { worker, rpc };
+    return this.thread.close(this.thread.rpc.call("close", []), CLOSE_TIMEOUT_MS);
   }
 }

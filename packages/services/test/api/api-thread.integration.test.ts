@@ -1,12 +1,13 @@
 import { createServer } from "node:net";
 import { join } from "node:path";
+import { MessageChannel, type Worker } from "node:worker_threads";
 import { Height, must, packList } from "@touchmark/core";
-import { expect, onTestFinished, test } from "vitest";
+import { serveProofs } from "@touchmark/node/execution/prover";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { finalityOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
-import { ApiThread } from "../../src/api/api-thread.ts";
+import { type ApiHost, ApiThread } from "../../src/api/api-thread.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
-import type { NodeLink } from "../../src/api/node-link.ts";
 import { testFileSettings, testMessageSettings } from "../files/settings.ts";
 import { openExecutor } from "./executor.ts";
 import { FeedClient } from "./feed-client.ts";
@@ -21,18 +22,19 @@ interface Started {
   readonly errors: string[];
 }
 
-function hostOf(loop: TestLoop): NodeLink {
+function hostOf(loop: TestLoop, errors: string[] = []): ApiHost {
   return {
     submit: (transactions) => loop.submit(transactions),
-    pendingTransaction: (txid) => loop.pendingTransaction(txid),
-    status: () => loop.status(),
-    peers: () => loop.peers(),
-    clocks: () => loop.clocks(),
-    validatorVersions: () => loop.validatorVersions(),
-    network: () => loop.network(),
+    view: () => loop.currentView(),
     metrics: () => loop.metrics(),
-    prove: (key) => loop.prove(key),
-    proveAll: (keys) => loop.proveAll(keys),
+    openProofPort() {
+      const { port1, port2 } = new MessageChannel();
+      serveProofs(port1, (key) => loop.executor.prove(key));
+      return port2;
+    },
+    internalError: (stack) => errors.push(stack),
+    serviceFailed: (name, cause) => errors.push(`${name}: ${cause}`),
+    whileApiIsDown: (delay) => delay,
     requestPeer: loop.requestPeer,
     log: loop.log,
   };
@@ -43,24 +45,24 @@ function ledgerOf({ builder }: TestLoop) {
   return { chainId, secret };
 }
 
-async function start(overrides: Partial<NodeLink> = {}): Promise<Started> {
+async function start(overrides: Partial<ApiHost> = {}): Promise<Started> {
   const path = join(temporaryDirectory(), "chain");
   const loop = new TestLoop(await openExecutor({ path, genesis: GENESIS }));
   const errors: string[] = [];
-  const thread = await ApiThread.start({
-    path,
-    finalHeight: Height.of(0),
-    access: "public" as const,
-    ledger: ledgerOf(loop),
-    files: testFileSettings(),
-    messages: testMessageSettings(),
-    api: LOCAL,
-    metrics: LOCAL,
-    limits: { ...API_LIMITS, linkMs: 2_000 },
-    host: { ...hostOf(loop), ...overrides },
-    onInternalError: (message) => errors.push(message),
-    onFailure: (error) => errors.push(`${error}`),
-  });
+  const thread = await ApiThread.start(
+    {
+      path,
+      finalHeight: Height.of(0),
+      access: "public" as const,
+      ledger: ledgerOf(loop),
+      files: testFileSettings(),
+      messages: testMessageSettings(),
+      api: LOCAL,
+      metrics: LOCAL,
+      limits: { ...API_LIMITS, linkMs: 2_000 },
+    },
+    { ...hostOf(loop, errors), ...overrides },
+  );
   onTestFinished(() => thread.close());
   loop.final = (height, block) => {
     const { stateRoot } = loop.executor.store.outcome(height);
@@ -68,7 +70,7 @@ async function start(overrides: Partial<NodeLink> = {}): Promise<Started> {
     return Promise.resolve();
   };
   await loop.commit(loop.builder.funding(loop.builder.nextTime));
-  return { loop, thread, url: `http://127.0.0.1:${thread.apiPort}`, errors };
+  return { loop, thread, url: `http://127.0.0.1:${thread.ports.api}`, errors };
 }
 
 test("N-70 the API thread serves submissions, waits, reads, proofs and events", async () => {
@@ -94,11 +96,66 @@ test("N-70 the API thread serves submissions, waits, reads, proofs and events", 
   await client.read(() => client.received.length === 20);
   expect((await call(url, "/v1/proofs/0033ff")).body).toMatchObject({ height, finality: { height } });
   expect((await call(url, "/v1/peers")).body).toMatchObject({ items: [{ direction: "outbound" }] });
-  const metrics = await fetch(`http://127.0.0.1:${thread.metricsPort}/metrics`);
+  const metrics = await fetch(`http://127.0.0.1:${thread.ports.metrics}/metrics`);
   expect(await metrics.text()).toContain("touchmark_api_event_subscribers");
-  thread.halted("state root mismatch");
+  loop.statusOverrides = { halted: "state root mismatch" };
   await expect.poll(async () => (await call(url, "/v1/status")).body["halted"]).toBe("state root mismatch");
   expect(errors).toEqual([]);
+});
+
+/** Stops the timer that publishes the status, and collects the workers that start. */
+function controlThreads(): Worker[] {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  const workers: Worker[] = [];
+  const collect = (worker: Worker) => workers.push(worker);
+  process.on("worker", collect);
+  onTestFinished(() => {
+    vi.useRealTimers();
+    process.off("worker", collect);
+  });
+  return workers;
+}
+
+test("N-661 reads make no call to the consensus thread", async () => {
+  const workers = controlThreads();
+  const { loop, thread, url } = await start();
+  const calls: string[] = [];
+  workers.at(-1)?.on("message", (it) => it.kind === "request" && calls.push(it.method));
+  const pending = payment(loop);
+  await post(url, "/v1/transactions", pending);
+  for (const path of [
+    "status",
+    "overview",
+    "peers",
+    "clocks",
+    "proofs/0033ff",
+    `transactions/${hexTxid(pending)}`,
+  ]) {
+    thread.statusChanged();
+    expect(await call(url, `/v1/${path}`), path).toMatchObject({ status: 200 });
+  }
+  expect(calls).toEqual(["submit"]);
+});
+
+test("N-660 a silent thread is replaced, and the new one knows what happened in between", async () => {
+  controlThreads();
+  const [down, mayRestart] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const { loop, thread, errors } = await start({
+    whileApiIsDown() {
+      down.resolve();
+      return mayRestart.promise;
+    },
+  });
+  // No response can arrive during this call.
+  vi.advanceTimersByTime(61_000);
+  await down.promise;
+  expect(errors).toEqual(["api: the thread stopped responding"]);
+  await expect(thread.overview()).rejects.toMatchObject({ code: "API_FAILED" });
+  const finalHeight = await loop.commit([payment(loop)]);
+  loop.statusOverrides = { halted: "state root mismatch" };
+  mayRestart.resolve();
+  const { status } = await vi.waitFor(() => thread.overview(), { timeout: 60_000, interval: 100 });
+  expect(status).toMatchObject({ finalHeight, halted: "state root mismatch" });
 });
 
 test("N-70 a slow submission does not delay the response to another client", async () => {
@@ -116,9 +173,9 @@ test("N-70 a slow submission does not delay the response to another client", asy
 });
 
 test("N-70 an error on the consensus thread is logged and returned as INTERNAL", async () => {
-  const { url, errors } = await start({ peers: () => Promise.reject(new Error("no peers")) });
-  expect(await problem(call(url, "/v1/peers"))).toBe("500 INTERNAL");
-  expect(errors.join()).toContain("no peers");
+  const { loop, url, errors } = await start({ submit: () => Promise.reject(new Error("no mempool")) });
+  expect(await problem(post(url, "/v1/transactions", payment(loop)))).toBe("500 INTERNAL");
+  expect(errors.join()).toContain("no mempool");
 });
 
 test("N-70 start fails with a specific code when the port is in use or the database is missing", async () => {
@@ -134,20 +191,19 @@ test("N-70 start fails with a specific code when the port is in use or the datab
     access: "public" as const,
     ledger: ledgerOf(loop),
     metrics: LOCAL,
-    host: hostOf(loop),
     files: testFileSettings(),
     messages: testMessageSettings(),
-    onInternalError: () => undefined,
-    onFailure: () => undefined,
   };
-  await expect(ApiThread.start({ ...options, path, api: { host: "127.0.0.1", port } })).rejects.toMatchObject(
-    {
-      code: "API_LISTEN",
-      at: `127.0.0.1:${port}`,
-    },
-  );
+  await expect(
+    ApiThread.start({ ...options, path, api: { host: "127.0.0.1", port } }, hostOf(loop)),
+  ).rejects.toMatchObject({
+    code: "API_LISTEN",
+    at: `127.0.0.1:${port}`,
+  });
   const missingPath = join(temporaryDirectory(), "chain");
-  await expect(ApiThread.start({ ...options, path: missingPath, api: LOCAL })).rejects.toMatchObject({
+  await expect(
+    ApiThread.start({ ...options, path: missingPath, api: LOCAL }, hostOf(loop)),
+  ).rejects.toMatchObject({
     code: expect.stringMatching(/^STORE_/),
   });
 });

@@ -15,11 +15,11 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import type { NodeStatus } from "@touchmark/node/app/node";
 import type { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
-import type { EntryProof } from "@touchmark/node/execution/executor-thread";
+import type { Prover } from "@touchmark/node/execution/prover";
 import type { HashedTransaction } from "@touchmark/node/mempool/ports";
-import type { PeerReport } from "@touchmark/node/p2p/peer-manager";
 import { decodeTransaction, envelopeSchema, type LedgerSecret, registry } from "@touchmark/state";
 import { onTestFinished } from "vitest";
 import {
@@ -36,7 +36,8 @@ import type { HttpSettings } from "../../src/api/http/http-server.ts";
 import { startMetricsServer } from "../../src/api/http/metrics-server.ts";
 import type { WebSettings } from "../../src/api/http/web-app.ts";
 import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
-import type { NodeLink, NodeStatus, ValidatorClocks } from "../../src/api/node-link.ts";
+import type { NodeLink } from "../../src/api/node-link.ts";
+import type { NodeView } from "../../src/api/node-view.ts";
 import { ApiServer } from "../../src/api/server.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
 import { testFileSettings, testMessageSettings } from "../files/settings.ts";
@@ -57,7 +58,6 @@ export class TestLoop implements NodeLink {
   /** Overrides the result of submissions. */
   submitOverride: ((bytes: Uint8Array) => SubmitResult | undefined) | undefined;
   statusOverrides: Partial<NodeStatus> = {};
-  isStalled = false;
   submissions = 0;
   final: (height: Height, block: FullBlock) => Promise<void> = () => Promise.resolve();
 
@@ -68,7 +68,7 @@ export class TestLoop implements NodeLink {
 
   submit(transactions: readonly HashedTransaction[]): Promise<readonly SubmitResult[]> {
     this.submissions += transactions.length;
-    return this.respond(transactions.map(({ bytes }) => this.admit(bytes)));
+    return Promise.resolve(transactions.map(({ bytes }) => this.admit(bytes)));
   }
 
   private admit(bytes: Uint8Array): SubmitResult {
@@ -80,86 +80,67 @@ export class TestLoop implements NodeLink {
     return { status: "received", txid: transaction.txid };
   }
 
-  pendingTransaction(txid: Txid): Promise<Uint8Array | undefined> {
-    return this.respond(this.waiting.get(bytesToKey(txid)));
+  view(): Promise<NodeView> {
+    return Promise.resolve(this.currentView());
   }
 
-  status(): Promise<NodeStatus> {
+  currentView(): NodeView {
     const { chain, genesis } = this.builder.start;
-    return this.respond({
-      key: keyOf(validatorName(0)),
-      chainId: chain.chainId,
-      genesis: genesis.digest,
-      version: "0.1.0",
-      isValidator: true,
-      epoch: Epoch.of(0),
-      finalHeight: Height.of(0),
-      peers: 3,
-      validators: 4,
-      networkHeight: Height.of(0),
-      halted: undefined,
-      clockFault: undefined,
-      ...this.statusOverrides,
-    });
-  }
-
-  peers(): Promise<PeerReport> {
-    const [key] = this.builder.start.genesis.validators;
+    const { validators } = genesis;
     const counts = { bytesIn: 1, bytesOut: 2, framesIn: 3, framesOut: 4, queuedBytes: 0, framesDropped: 0 };
-    return this.respond({
-      peers: [
-        {
-          key: must(key, "a validator"),
-          address: "/ip4/127.0.0.1/tcp/7711",
-          direction: "outbound",
-          since: 1_790_000_000_000.5,
-          score: 60,
-          ...counts,
-        },
-      ],
-      bans: [{ target: "192.0.2.7", reason: "FLOOD", until: 1_790_000_000_000 }],
-    });
-  }
-
-  clocks(): Promise<ValidatorClocks> {
-    const key = must(this.builder.start.genesis.validators[1], "a validator");
-    return this.respond({
-      uncertainty: 1_200_000,
-      lanes: [
-        {
-          key,
-          offset: -35_000,
-          measuredAt: Nanos.of(1_790_000_000_000_000_000n),
-          roundTrip: Duration.of(2_000_000n),
-          blocksBehind: 3,
-        },
-      ],
-    });
-  }
-
-  validatorVersions(): ReturnType<NodeLink["validatorVersions"]> {
-    const { validators } = this.builder.start.genesis;
-    return this.respond(validators.map((key, at) => ({ key, supported: at === 0 ? undefined : at })));
-  }
-
-  network(): ReturnType<NodeLink["network"]> {
     const health = { isConnected: true, release: "7.0.0", supported: 1, ping: undefined };
     const members = this.builder.start.genesis.validators.map((key) => ({ key, health }));
-    return this.respond({ time: Nanos.of(5n), consensus: undefined, mempool: 2, members });
+    return {
+      status: {
+        key: keyOf(validatorName(0)),
+        chainId: chain.chainId,
+        genesis: genesis.digest,
+        version: "0.1.0",
+        isValidator: true,
+        epoch: Epoch.of(0),
+        finalHeight: Height.of(0),
+        peers: 3,
+        validators: 4,
+        networkHeight: Height.of(0),
+        halted: undefined,
+        clockFault: undefined,
+        ...this.statusOverrides,
+      },
+      peers: {
+        peers: [
+          {
+            key: must(validators[0], "a validator"),
+            address: "/ip4/127.0.0.1/tcp/7711",
+            direction: "outbound",
+            since: 1_790_000_000_000.5,
+            score: 60,
+            ...counts,
+          },
+        ],
+        bans: [{ target: "192.0.2.7", reason: "FLOOD", until: 1_790_000_000_000 }],
+      },
+      clocks: {
+        uncertainty: 1_200_000,
+        lanes: [
+          {
+            key: must(validators[1], "a validator"),
+            offset: -35_000,
+            measuredAt: Nanos.of(1_790_000_000_000_000_000n),
+            roundTrip: Duration.of(2_000_000n),
+            blocksBehind: 3,
+          },
+        ],
+      },
+      versions: validators.map((key, at) => ({ key, supported: at === 0 ? undefined : at })),
+      network: { time: Nanos.of(5n), consensus: undefined, mempool: 2, members },
+    };
   }
 
   metrics(): Promise<string> {
-    return this.respond("# HELP touchmark_heights heights\n");
+    return Promise.resolve("# HELP touchmark_heights heights\n");
   }
 
-  prove(key: Uint8Array): Promise<EntryProof> {
-    return new Promise((resolve) => resolve(this.executor.prove(key)));
-  }
-
-  proveAll(keys: readonly Uint8Array[]): Promise<readonly EntryProof[]> {
-    return Promise.all(keys.map((key) => this.prove(key)));
-  }
-
+  prove: Prover = async (keys) => ({ proofs: keys.map((key) => this.executor.prove(key)), workMs: 0 });
   requestPeer: NodeLink["requestPeer"] = () => Promise.resolve(undefined);
   log: NodeLink["log"] = () => undefined;
 
@@ -179,10 +160,6 @@ export class TestLoop implements NodeLink {
     // The server handles its pending input first, as it would while another thread executes.
     await setImmediate();
     this.executor.execute(block, bodies, block.isCheckpoint);
-  }
-
-  private respond<T>(value: T): Promise<T> {
-    return this.isStalled ? new Promise(() => undefined) : Promise.resolve(value);
   }
 }
 

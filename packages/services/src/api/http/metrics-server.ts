@@ -1,6 +1,7 @@
+import type { NodeStatus } from "@touchmark/node/app/node";
 import { METRICS_TYPE, type Metrics } from "@touchmark/node/telemetry/metrics";
 import type { ApiLimits } from "../limits.ts";
-import type { ListenAddress, NodeLink, NodeStatus } from "../node-link.ts";
+import type { ListenAddress, NodeLink } from "../node-link.ts";
 import { HttpServer, type HttpSettings, sendText } from "./http-server.ts";
 
 export interface MetricsServerOptions extends Pick<HttpSettings, "hosts"> {
@@ -46,10 +47,7 @@ function readiness(status: NodeStatus): Page {
     : statusPage(true, "ready");
 }
 
-/**
- * N-74: Serves metrics and health checks on a separate port. Every endpoint calls the consensus thread, so a
- * stalled thread shows up as a failure.
- */
+/** N-74: Serves metrics and health checks on a separate port. They fail if the consensus thread stalls. */
 export async function startMetricsServer(options: MetricsServerOptions): Promise<HttpServer> {
   const { link, metrics } = options;
   const server = await HttpServer.create(options);
@@ -62,8 +60,8 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
   serve("/metrics", async () => {
     return { status: 200, type: METRICS_TYPE, text: `${await link.metrics()}${await metrics.toText()}` };
   });
-  serve("/health", async () => health(await link.status()));
-  serve("/ready", async () => readiness(await link.status()));
+  serve("/health", async () => health((await link.view()).status));
+  serve("/ready", async () => readiness((await link.view()).status));
   await server.listen(options.listen);
   return server;
 }

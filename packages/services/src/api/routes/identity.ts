@@ -25,11 +25,11 @@ async function participantOf({ chain }: Service, idOrKey: string, query: AsOf): 
 
 export const IDENTITY_ROUTES: readonly Route[] = [
   route(getChallenge, async ({ link, authenticator }) => {
-    const { chainId, key } = await link.status();
+    const { chainId, key } = (await link.view()).status;
     return { chainId, node: key, challenge: authenticator.challenge() };
   }),
   route(createToken, async ({ link, authenticator }, { body, client }) => {
-    const { chainId, key } = await link.status();
+    const { chainId, key } = (await link.view()).status;
     return authenticator.signIn(body, { chainId, node: key }, client.host);
   }),
   listRoute(listParticipants, participants),

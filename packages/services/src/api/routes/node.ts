@@ -20,14 +20,14 @@ function nanosOf(ms: number): Nanos {
 }
 
 export const NODE_ROUTES: readonly Route[] = [
-  route(getStatus, async (service) => statusOf(service, await service.link.status())),
+  route(getStatus, async (service) => statusOf(service, (await service.link.view()).status)),
   route(getOverview, (service, { viewer }) => overviewOf(service, viewer.seesEverything)),
   route(getLedgerVersions, async ({ link, chain }) => {
-    const reports = await link.validatorVersions();
+    const { versions } = await link.view();
     return {
       ...chain.versions,
       supported: SUPPORTED_VERSION,
-      validators: reports,
+      validators: versions,
     };
   }),
   route(getActivity, ({ finality }, { query }) => finality.activity.report(query.period)),
@@ -46,7 +46,7 @@ export const NODE_ROUTES: readonly Route[] = [
     return { items };
   }),
   route(listPeers, async ({ link }) => {
-    const { peers, bans } = await link.peers();
+    const { peers, bans } = (await link.view()).peers;
     const items = peers.map((peer) => ({ ...peer, since: nanosOf(peer.since) }));
     return {
       items,
@@ -54,7 +54,7 @@ export const NODE_ROUTES: readonly Route[] = [
     };
   }),
   route(listClocks, async ({ link }) => {
-    const { uncertainty, lanes } = await link.clocks();
+    const { uncertainty, lanes } = (await link.view()).clocks;
     const duration = uncertainty === undefined ? undefined : Duration.of(BigInt(uncertainty));
     return { uncertainty: duration, time: nanosOf(Date.now()), items: lanes };
   }),

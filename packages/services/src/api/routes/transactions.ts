@@ -77,8 +77,8 @@ function includedResponse(
 }
 
 /** The response for a transaction that is in no block. */
-async function pendingResponse(service: Service, txid: Txid): Promise<TransactionResponse> {
-  const bytes = await service.link.pendingTransaction(txid);
+function pendingResponse(service: Service, txid: Txid): TransactionResponse {
+  const bytes = service.received.get(txid);
   const transaction = bytes && service.decode(bytes);
   const isExpired =
     transaction === undefined ? service.isExpired(txid) : service.finality.isPast(transaction.validUntil);
@@ -116,12 +116,10 @@ export const TRANSACTION_ROUTES: readonly Route[] = [
       throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
     return recentTransactions(service, viewer, { ...range, before });
   }),
-  route(getTransaction, async (service, { path: { txid }, viewer }) => {
+  route(getTransaction, (service, { path: { txid }, viewer }) => {
     const found = service.chain.transaction(txid);
     const response =
-      found === undefined
-        ? await pendingResponse(service, txid)
-        : includedResponse(service, viewer, txid, found);
+      found === undefined ? pendingResponse(service, txid) : includedResponse(service, viewer, txid, found);
     const shown = redacted(response, viewer);
     const marker = customKindsField([...shown.events, ...(shown.transaction?.ops ?? [])]);
     return { ...shown, ...marker };

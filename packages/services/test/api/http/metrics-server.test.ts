@@ -42,9 +42,9 @@ test("N-74 health checks and status time out when the consensus thread is stalle
   // Nothing listens on the other end of this channel.
   const { port1 } = new MessageChannel();
   onTestFinished(() => port1.close());
-  const handlers = {} as Parameters<typeof connectToNode>[2];
+  const handlers = {} as Parameters<typeof connectToNode>[3];
   const { url, metricsUrl } = await startNode({
-    link: (_, { linkMs }) => connectToNode(port1, linkMs, handlers),
+    link: (loop, { linkMs }) => connectToNode(port1, loop.prove, linkMs, handlers),
     limits: { linkMs: 50 },
   });
   expect(await problem(call(metricsUrl, "/health"))).toBe("503 NODE_UNRESPONSIVE");

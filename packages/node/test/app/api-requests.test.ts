@@ -1,8 +1,8 @@
 import { isValidatorKey } from "@touchmark/consensus";
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { keyOf } from "../../../node/test/execution/test-chain.ts";
-import { withApiRequests } from "../../src/api/api-requests.ts";
+import { withApiRequests } from "../../src/app/api-requests.ts";
+import { keyOf } from "../execution/test-chain.ts";
 
 test("N-185 file requests bypass the consensus handlers, and fail while the peer's send queue is long", async () => {
   const key = must([keyOf("peer")].find(isValidatorKey), "a key");

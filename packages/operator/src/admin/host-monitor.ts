@@ -1,12 +1,14 @@
 /** What a node reports about its host. It outlives the node's services, so a paused node reports it too. */
 import { X509Certificate } from "node:crypto";
 import { dirname } from "node:path";
+import type { TouchmarkNode } from "@touchmark/node/app/node";
 import type { HomePaths, OpenedHome } from "@touchmark/node/config/home";
 import { DiskMonitor, type DiskStatus, type Volume } from "@touchmark/node/storage/disk-monitor";
 import { thresholdsOf } from "@touchmark/node/storage/disk-space";
 import type { Log } from "@touchmark/node/telemetry/log";
 import { Metrics } from "@touchmark/node/telemetry/metrics";
-import { readLastBackup } from "../admin/last-backup.ts";
+import { SERVICE_NAMES, type ServiceName } from "@touchmark/services/supervision/supervised-thread";
+import { readLastBackup } from "./last-backup.ts";
 
 const MS_PER_SECOND = 1_000;
 
@@ -19,7 +21,16 @@ function volumesOf({ data, wal, chain, files, messages, index, genesis }: HomePa
   ];
 }
 
+/** N-660: how often a service has failed since the process started, and its latest failure. */
+export interface Restarts {
+  readonly count: number;
+  /** Milliseconds since the Unix epoch. */
+  readonly at: number;
+  readonly cause: string;
+}
+
 export class HostMonitor {
+  readonly restarts: Partial<Record<ServiceName, Restarts>> = {};
   readonly disks: DiskMonitor;
   private readonly metrics = new Metrics();
   private readonly pauses = this.metrics.counter("disk_pauses_total", "Pauses for lack of disk space");
@@ -35,6 +46,9 @@ export class HostMonitor {
       now: Date.now,
     });
     metrics.sampledGauge("disk_paused", "1 while the node waits for disk space", () => Number(this.isPaused));
+    metrics.sampledCounter("service_restarts_total", "Restarts of a service thread after a failure", () =>
+      SERVICE_NAMES.map((it) => [it, this.restarts[it]?.count ?? 0] as const),
+    );
     this.diskGauge("size_bytes", "Size of the file system", (it) => it.sizeBytes);
     this.diskGauge("free_bytes", "Free space of the file system", (it) => it.freeBytes);
     this.diskGauge("min_free_bytes", "Free space below which the node pauses", (it) => it.minFreeBytes);
@@ -55,8 +69,13 @@ export class HostMonitor {
     this.isPaused = isPaused;
   }
 
-  renderMetrics(): Promise<string> {
-    return this.metrics.toText();
+  recordRestart(service: ServiceName, stack: string): void {
+    const [cause = ""] = stack.split("\n");
+    this.restarts[service] = { count: (this.restarts[service]?.count ?? 0) + 1, at: Date.now(), cause };
+  }
+
+  async renderMetrics(node?: TouchmarkNode): Promise<string> {
+    return ((await node?.renderMetrics()) ?? "") + (await this.metrics.toText());
   }
 
   private diskGauge(name: string, help: string, read: (disk: DiskStatus) => number | undefined): void {

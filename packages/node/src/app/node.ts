@@ -1,0 +1,488 @@
+import { setTimeout } from "node:timers/promises";
+import {
+  type Chain,
+  checkParams,
+  defaultParams,
+  type FinalityCertificate,
+  isValidatorKey,
+  type Params,
+  startingPoint,
+  type ValidatorKey,
+} from "@touchmark/consensus";
+import { bytesToHex, Epoch, equalBytes, type Height } from "@touchmark/core";
+import { nativeVerifier } from "@touchmark/core/native";
+import { parkingOf } from "@touchmark/state";
+import { NodeClock } from "../clock/clock.ts";
+import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
+import { splitList } from "../config/config.ts";
+import { type OpenedHome, readForks } from "../config/home.ts";
+import type { LoopStart, ReplicaFactory } from "../consensus/loop.ts";
+import type { LoopListener } from "../consensus/ports.ts";
+import { loadProtocol } from "../consensus/protocol-file.ts";
+import { ExecutorThread } from "../execution/executor-thread.ts";
+import { FinalHeights } from "../execution/final-heights.ts";
+import { pruningOf } from "../execution/pruner.ts";
+import { reconcileWithWal } from "../execution/restart.ts";
+import { interruptedImport } from "../execution/state-import.ts";
+import { MEMBER_REQUESTS, Membership } from "../membership/membership.ts";
+import { membersIn } from "../membership/peer-set.ts";
+import { listenAddress } from "../p2p/addresses.ts";
+import { Libp2pTransport } from "../p2p/libp2p-transport.ts";
+import { PeerManager } from "../p2p/peer-manager.ts";
+import { REJECTION_FIXES } from "../p2p/transport.ts";
+import { NodeError } from "../runtime/errors.ts";
+import { RELEASE } from "../runtime/release.ts";
+import { type KeyHolder, openKeyHolder } from "../signer/key-holder.ts";
+import { SigningGuard } from "../signer/signing-guard.ts";
+import { thresholdsOf } from "../storage/disk-space.ts";
+import { Wal } from "../storage/wal/wal.ts";
+import { type ImportNeeds, STATE_REQUEST } from "../sync/snapshot-protocol.ts";
+import { SnapshotUnavailable, StateSync } from "../sync/state-sync.ts";
+import type { Log } from "../telemetry/log.ts";
+import { NodeMetrics } from "../telemetry/node-metrics.ts";
+import { VerifierPool } from "../verify/verifier-pool.ts";
+import { API_REQUESTS, type PeerRequestServer, withApiRequests } from "./api-requests.ts";
+import { logDamage } from "./damage-log.ts";
+import { logFault } from "./fault-log.ts";
+import { Lifecycle } from "./lifecycle.ts";
+import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
+import { watchLedgerVersion } from "./version-watch.ts";
+
+const RETRY_DELAY_MS = 2_000;
+const CHUNK_TIMEOUT_MS = 10_000;
+/** Logged by archive nodes, which need every block and so cannot catch up by state sync. */
+const BLOCK_UNAVAILABLE_WARNING =
+  "no peer serves the next block; set storage.archive = false to continue from the latest snapshot instead";
+
+export interface NodeOptions {
+  /** Replaces the standard replica, to run a consensus fork. Called again on each restart in this process. */
+  readonly createReplica?: ReplicaFactory | undefined;
+  /** Replaces the default intervals of snapshots and pruning. All nodes of a chain need the same values. */
+  readonly params?: Partial<Pick<Params, "snapshotEvery" | "retainedHeights">>;
+}
+
+export interface NodeStatus {
+  readonly key: Uint8Array;
+  readonly chainId: string;
+  readonly genesis: Uint8Array;
+  readonly version: string;
+  readonly isValidator: boolean;
+  readonly epoch: Epoch;
+  readonly finalHeight: Height;
+  readonly peers: number;
+  /** The size of the validator set. */
+  readonly validators: number;
+  /** A height that an honest validator reports as final. Undefined until f + 1 have reported. */
+  readonly networkHeight: Height | undefined;
+  /** The reason the node halted, if it has. */
+  readonly halted: string | undefined;
+  /** S-7: why the node's clock cannot be used, and what to do. */
+  readonly clockFault: string | undefined;
+}
+
+/** What a node tells the services that run beside it. It never waits for them. */
+export interface NodeServices extends PeerRequestServer {
+  final(height: Height, finality: FinalityCertificate): void;
+  /** The peers or the epoch have changed, or the node has halted. */
+  statusChanged(): void;
+}
+
+interface StartOptions extends NodeOptions {
+  /** The node that ran from the same home in this process and stopped in order to restart. */
+  readonly previous: TouchmarkNode | undefined;
+  /** Called before consensus starts. It adds its resources to the node's lifecycle. */
+  startServices(node: TouchmarkNode): Promise<NodeServices>;
+}
+
+type Storage = Awaited<ReturnType<typeof openStorage>>;
+
+/** Opens the key, the chain database and the WAL, and checks that they belong together. */
+async function openStorage(home: OpenedHome, log: Log, lifecycle: Lifecycle, params: Params) {
+  const { paths, config, genesis, secrets } = home;
+  const holder = lifecycle.add(await openKeyHolder(home.validatorKey));
+  const { publicKey: key } = holder.signer;
+  if (!isValidatorKey(key)) throw new NodeError("CONFIG_INVALID", { at: paths.validatorKey });
+
+  const executor = lifecycle.add(
+    await ExecutorThread.start({
+      path: paths.chain,
+      genesis: genesis.bytes,
+      ...secrets,
+      sync: config["storage.sync"],
+      freeBytesMin: thresholdsOf(config).reserve.bytes,
+      keepsHistory: config["storage.history"],
+      ...pruningOf(config["storage.retention-days"], config["storage.archive"], params.retainedHeights),
+    }),
+  );
+  const metrics = new NodeMetrics();
+  lifecycle.add(logDamage(paths.data, log, metrics));
+  executor.onFault = (report) => logFault(report, log, metrics);
+  executor.onFailure = lifecycle.fail;
+
+  const chain: Chain = { chainId: executor.chainId, hasher: holder.hasher, forks: readForks(paths) };
+  const wal = lifecycle.add(await Wal.open({ path: paths.wal, chain, onFailure: lifecycle.fail, log }));
+  const { records: stored, bodies } = wal.takeRecovered();
+  const { records, replayHeight } = await reconcileWithWal(executor, stored);
+  const isValidator = membersIn(executor.reader.view).some((it) => equalBytes(it, key));
+  const guard = new SigningGuard(wal, { path: paths.signed, records, isValidator });
+  holder.signAgain(chain, startingPoint({ records, stateHeight: executor.height }).records);
+  return { holder, key, executor, metrics, chain, params, wal, guard, records, bodies, replayHeight };
+}
+
+/** N-3: everything that a vote depends on. Start-up runs from `start` down to `startConsensus`. */
+export class TouchmarkNode {
+  readonly home: OpenedHome;
+  readonly log: Log;
+  readonly lifecycle: Lifecycle;
+  readonly params: Params;
+  readonly key: ValidatorKey;
+  readonly executor: ExecutorThread;
+  /** N-396: clients may have seen this height before the last crash. */
+  readonly replayHeight: Height;
+  readonly clock: NodeClock;
+  readonly clocks: ClockMonitor;
+  readonly transport: Libp2pTransport;
+  readonly peerManager: PeerManager;
+  readonly protocol: Protocol;
+  readonly membership: Membership;
+  signerFailure: NodeError | undefined;
+  private readonly holder: KeyHolder;
+  private readonly metrics: NodeMetrics;
+  private readonly finalHeights: FinalHeights;
+  private readonly listener: LoopListener;
+  /** The epoch of the latest executed block. The replica's own epoch starts lower, while it replays the WAL. */
+  private epoch: Epoch;
+  private halted: string | undefined;
+  private services: NodeServices | undefined;
+
+  static start(home: OpenedHome, log: Log, options: StartOptions): Promise<TouchmarkNode> {
+    const lifecycle = new Lifecycle(log);
+    return lifecycle.start(async () => {
+      const params = { ...defaultParams(home.genesis.validators.length), ...options.params };
+      checkParams(params);
+      const createReplica = options.createReplica ?? (await loadProtocol(home.config["consensus.protocol"]));
+      const storage = await openStorage(home, log, lifecycle, params);
+      const node = new TouchmarkNode(home, log, lifecycle, storage, { ...options, createReplica });
+      await node.run(storage.records, options);
+      return node;
+    });
+  }
+
+  /** Connects the components. Nothing is sent or received until the network starts. */
+  private constructor(
+    home: OpenedHome,
+    log: Log,
+    lifecycle: Lifecycle,
+    storage: Storage,
+    { createReplica, previous }: StartOptions,
+  ) {
+    const { config } = home;
+    const { holder, key, executor, metrics, chain, params, guard } = storage;
+    const { signer, hasher } = holder;
+    const head = executor.reader.block(executor.height);
+    this.home = home;
+    this.log = log;
+    this.lifecycle = lifecycle;
+    this.params = params;
+    this.key = key;
+    this.executor = executor;
+    this.holder = holder;
+    this.metrics = metrics;
+    this.replayHeight = storage.replayHeight;
+    this.epoch = head?.epoch ?? Epoch.of(0);
+    this.finalHeights = new FinalHeights(executor.height, (height, finality) => {
+      metrics.final(height);
+      this.services?.final(height, finality);
+    });
+    lifecycle.add(watchLedgerVersion(executor.reader.view, log));
+
+    this.clock = lifecycle.add(NodeClock.startWithLog(log, head?.horizon));
+    const pool = lifecycle.add(
+      new VerifierPool({
+        ...chain,
+        threads: config["threads.verifiers"],
+        activeVersion: () => executor.activeVersion(),
+        onFailure: lifecycle.fail,
+      }),
+    );
+    executor.useVerifiers(pool.executorPorts);
+    executor.onStateMissing = (height, needs) => void this.syncState(height, needs);
+
+    this.transport = this.createTransport(chain);
+    this.listener = this.createListener();
+    const { clock, transport, listener } = this;
+    this.protocol = createProtocol({
+      replica: {
+        chain,
+        params,
+        genesis: executor.genesis,
+        signer,
+        ...(config["storage.archive"] && { archives: true }),
+      },
+      createReplica,
+      key,
+      wal: storage.wal,
+      guardedWal: holder.guard(guard),
+      bodies: storage.bodies,
+      executor,
+      outboxPath: home.paths.outbox,
+      clock,
+      isClockWrong: () => this.clocks.fault?.isWrong === true,
+      pool,
+      transport,
+      listener,
+      stages: metrics.stages,
+      log,
+      metrics,
+    });
+    const { loop, mempool, rateLimiter, follower } = this.protocol;
+
+    this.clocks = new ClockMonitor({
+      key,
+      params,
+      now: () => clock.now(),
+      tracking: queryChrony,
+      committee: () => (loop.isRunning ? loop.committees.current : undefined),
+      log,
+      // N-20: timers assume that time never goes back, so a corrected clock needs new services.
+      onFault: () => {
+        if (clock.wasWallClockSet()) this.restart("the system clock was set; continuing with the new time");
+      },
+    });
+    this.peerManager = new PeerManager({
+      transport,
+      allowed: splitList(config["p2p.allow-list"]),
+      // Bans that a wrong clock has timed could last for years.
+      bans: previous?.clocks.fault === undefined ? (previous?.peerManager.report.bans ?? []) : [],
+      committee: () => loop.committees.current,
+      isListed: (peer) => this.membership.isPermitted(peer),
+      log,
+      metrics,
+      now: Date.now,
+    });
+    for (const it of [this.clocks, this.peerManager, mempool, rateLimiter, loop, follower, transport])
+      lifecycle.add(it);
+
+    this.membership = new Membership({
+      executor,
+      guard,
+      clock,
+      home,
+      signer,
+      hasher,
+      transport,
+      admit: (peers) => this.peerManager.admit(peers),
+      isBanned: (peer) => this.peerManager.isBanned(peer),
+      fault: (from, fault) => this.peerManager.fault(from, fault),
+      isCutOff: () => this.networkHeight === undefined,
+      onBecameMember: () => this.restart("this node's key is now a validator key; restarting"),
+      // The mempool drops a transaction that is submitted before the replica runs.
+      isCaughtUp: () =>
+        loop.isRunning &&
+        this.finalHeights.latest >=
+          (loop.peerHeights.networkHeight(loop.committees.current) ?? Number.POSITIVE_INFINITY),
+      submit: (bytes) => void mempool.submit([bytes]),
+      log: (message) => this.log.info(message),
+    });
+    lifecycle.add(this.membership);
+  }
+
+  private async run(records: LoopStart["records"], { startServices, previous }: StartOptions): Promise<void> {
+    await this.finalHeights.restore(this.executor);
+    await this.startNetwork();
+    this.services = await startServices(this);
+    void this.startConsensus(records, previous === undefined);
+  }
+
+  private async startNetwork(): Promise<void> {
+    const { transport, protocol, membership } = this;
+    const { follower } = protocol;
+    const handlers = createPeerHandlers(protocol, this.executor, this.listener, (message, key) => {
+      this.log.info(message, { peers: transport.peers.length });
+      if (message === "peer up") follower.peerUp(key);
+      else follower.peerDown(key);
+      this.services?.statusChanged();
+    });
+    await transport.start(withApiRequests(membership.handlers(handlers), transport, () => this.services));
+    membership.announce();
+    if (!membership.isMember) await follower.startGossip(this.finalHeights.latest);
+  }
+
+  private async startConsensus(records: LoopStart["records"], isFirst: boolean): Promise<void> {
+    const { paths, config } = this.home;
+    const { executor, lifecycle } = this;
+    this.holder.onDisconnect((error) => void this.handleSignerFailure(error));
+    // Resume an interrupted state sync only on the process's first start. If no peer has that snapshot any
+    // more, the node restarts within the process and must then look for a newer snapshot.
+    const mayResume = isFirst && !config["storage.archive"];
+    try {
+      const unfinished = mayResume ? interruptedImport(paths.chain, records, executor.height) : undefined;
+      if (unfinished !== undefined) return executor.adopt(unfinished);
+      // N-64: peers must first confirm that the WAL lacks no batch that this validator signed.
+      await this.membership.maySign;
+      if (lifecycle.isRunning)
+        this.protocol.loop.start({ records, stateHeight: executor.height, observeOnly: false });
+    } catch (error) {
+      if (!(error instanceof NodeError)) throw error;
+      lifecycle.fail(error);
+    }
+  }
+
+  /** Stops the node so that the program starts it again from the same home. */
+  private restart(reason: string): void {
+    this.protocol.loop.stop();
+    this.log.info(reason);
+    this.lifecycle.restart();
+  }
+
+  /** N-47: runs state sync, then restarts from the new state, or from the old one if it failed. */
+  private async syncState(height: Height, needs: ImportNeeds): Promise<void> {
+    const { executor, log, metrics, transport, peerManager } = this;
+    log.info("local state is too far behind; starting state sync", { height, localHeight: executor.height });
+    const sync = new StateSync(height, {
+      peers: () => transport.peers.map((it) => it.key),
+      request: (peer, body) => transport.request(peer, STATE_REQUEST, body, CHUNK_TIMEOUT_MS),
+      importChunk: (chunk) => executor.importChunk(chunk),
+      sleep: (ms) => setTimeout(ms),
+      listener: {
+        progress: (fraction) => metrics.stateFetchProgress(fraction),
+        rejected: (from, code) => {
+          // N-599: one peer's claim cannot stop this node, and may be true.
+          if (code === "CHUNK_SECRET") {
+            const { message } = new NodeError("SECRET_OUTDATED", {
+              at: `snapshot of peer ${bytesToHex(from)}`,
+            });
+            return log.error("cannot use a peer's snapshot", { code: "SECRET_OUTDATED", error: message });
+          }
+          log.warn("a peer sent an invalid snapshot chunk", { from: bytesToHex(from), code });
+          peerManager.fault(from, "CHUNK");
+        },
+      },
+    });
+    this.lifecycle.add(sync);
+    try {
+      await sync.run(needs);
+      this.log.info("state sync complete; restarting", { height });
+    } catch (error) {
+      if (!(error instanceof SnapshotUnavailable)) throw error;
+      this.log.warn("state sync failed; restarting", { height, error: error.message });
+      await setTimeout(RETRY_DELAY_MS);
+    }
+    this.lifecycle.restart();
+  }
+
+  private createListener(): LoopListener {
+    const { config } = this.home;
+    const { metrics } = this;
+    return {
+      event: (event) => {
+        metrics.replicaEvent(event);
+        if (event.kind === "clock") this.clocks.setConfirmed(event.status === "confirmed");
+        if (event.kind === "laneInFuture") this.clocks.reportFutureLane(event.lane, event.head);
+        if (event.kind === "blockUnavailable" && config["storage.archive"])
+          this.log.warn(BLOCK_UNAVAILABLE_WARNING, { height: event.height });
+      },
+      pong: (from, pong) => this.clocks.recordPong(from, pong),
+      sighted: (batch) => metrics.stages.sighted(batch),
+      delivered: (block) => metrics.delivered(block),
+      executed: ({ height, epoch, writeMs }) => {
+        if (epoch > this.epoch) {
+          this.epoch = epoch;
+          this.services?.statusChanged();
+        }
+        metrics.executed(height, writeMs);
+        this.membership.executed();
+        this.finalHeights.executed(height);
+      },
+      final: (height, finality) => this.finalHeights.final(height, finality),
+      rejected: (_from, code) => metrics.messageRejected(code),
+      fault: (from, fault) => this.peerManager.fault(from, fault),
+      signerFailed: (error) => void this.handleSignerFailure(error),
+      evidence: (against, evidence) => {
+        this.log.warn("a validator signed two conflicting batches", { key: bytesToHex(against) });
+        this.membership.reportEvidence(against, evidence);
+      },
+      halted: (diagnosis) => this.halt(diagnosis),
+    };
+  }
+
+  private createTransport(chain: Chain): Libp2pTransport {
+    const { config, nodeKey } = this.home;
+    return new Libp2pTransport({
+      nodeSeed: nodeKey.bytes,
+      listen: [listenAddress(config["p2p.host"], config["p2p.port"])],
+      ...chain,
+      verifier: nativeVerifier,
+      signer: this.holder.signer,
+      requests: [...REQUESTS, ...MEMBER_REQUESTS, ...API_REQUESTS],
+      keyChanges: () => this.membership.configured,
+      followersMax: config["p2p.max-followers"],
+      isListed: (key) => this.membership.isPermitted(key),
+      onRejection: ({ code, by, address }) =>
+        this.log.warn("connection rejected", { code, by, address, ...REJECTION_FIXES[code] }),
+      onUnreachable: (address, error) => this.log.info("peer unreachable", { address, error }),
+      onEveryRejection: (notice) => this.peerManager.connectionRejected(notice),
+      isBarred: (address) => this.peerManager.isBarred(address),
+      isBanned: (key) => this.peerManager.isBanned(key),
+    });
+  }
+
+  renderMetrics(): Promise<string> {
+    const { executor, metrics, clocks } = this;
+    const { loop, follower } = this.protocol;
+    const sample = { ...clocks.report, futureLanes: clocks.futureLaneCount };
+    metrics.updateClocks(sample, (key) => loop.committees.current.indexOf(key));
+    const { first, versions } = executor.reader;
+    metrics.updateStatus(this.status(), first);
+    metrics.updateVersions(versions);
+    metrics.updateParkedTimers(parkingOf(executor.reader.view).count);
+    metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
+    return metrics.toText();
+  }
+
+  /** N-74, N-426: validators report their heights only to each other. */
+  private get networkHeight(): Height | undefined {
+    const { committees, peerHeights } = this.protocol.loop;
+    if (committees.hasLane) return peerHeights.networkHeight(committees.current);
+    return this.protocol.follower.estimateHeight(this.finalHeights.latest);
+  }
+
+  status(): NodeStatus {
+    const { committees } = this.protocol.loop;
+    const { keys } = committees.current;
+    return {
+      key: this.key,
+      chainId: this.executor.chainId,
+      genesis: this.executor.genesis.digest,
+      version: RELEASE,
+      isValidator: keys.some((it) => equalBytes(it, this.key)),
+      epoch: this.epoch,
+      finalHeight: this.finalHeights.latest,
+      peers: this.transport.peers.length,
+      validators: keys.length,
+      networkHeight: this.networkHeight,
+      halted: this.halted,
+      clockFault: this.clocks.fault?.message,
+    };
+  }
+
+  /** N-102: halts the node. If the signer was only unreachable, restarts the node once it is back. */
+  private async handleSignerFailure(error: NodeError): Promise<void> {
+    // A lost connection must not restart a node that has halted for another reason.
+    if (this.halted !== undefined) return;
+    this.protocol.loop.stop();
+    this.signerFailure = error;
+    this.halt(error.message);
+    if (error.code === "SIGNER_REFUSED") return;
+    this.metrics.signerLost();
+    while (this.lifecycle.isRunning && !(await this.holder.isAvailable())) await setTimeout(RETRY_DELAY_MS);
+    if (this.lifecycle.isRunning) this.restart("the signer is reachable again; restarting");
+  }
+
+  /** The replica stops permanently. The API stays up and reports the diagnosis. */
+  private halt(diagnosis: string): void {
+    this.halted = diagnosis;
+    this.log.error("consensus halted; this node sends no more messages", { diagnosis });
+    this.services?.statusChanged();
+  }
+}
