@@ -109,7 +109,9 @@ export {
   isInGoodStanding,
 } from "./modules/certification/standing.ts";
 export { ANCHOR_CHANGES_MAX } from "./modules/channels/anchoring.ts";
+export { moneyOwed } from "./modules/channels/claim.ts";
 export { anchorExpiry } from "./modules/channels/closing.ts";
+export { acceptsClaims } from "./modules/channels/guards.ts";
 export { payoutsByDeposits } from "./modules/channels/payout.ts";
 export { ANCHOR_TIMEOUT_MAX, channelJoinDigest, memberAccounts } from "./modules/channels/registration.ts";
 export { priceConflict } from "./modules/contracts/agreement.ts";

@@ -82,6 +82,7 @@ export const INBOX_ACTIONS = [
   "channel.close",
   "channel.settle",
   "channel.rule",
+  "channel.claim",
   "delegation.accept",
   "participant.verify",
   "participant.object",

@@ -1,12 +1,14 @@
 /** Inbox rules for channels. */
 import { encode, equalBytes, type Id } from "@touchmark/core";
 import {
+  acceptsClaims,
   anchorExpiry,
   type Channel,
   type ChannelLink,
   channelAnchors,
   channelOutboxes,
   channelPayouts,
+  channelPools,
   payoutProposals,
   sentTransfers,
 } from "@touchmark/state";
@@ -22,14 +24,16 @@ export function* channelEntries(ctx: InboxContext, channel: Channel, id: Id<"cha
     return;
   }
   if (channel.status !== "CLOSED") return;
-  const byDeposits = "The pool is paid out in proportion to net deposits.";
+  const byDefault = "The pool is paid out by any claimed balances, or else by net deposits.";
   const mayRule = ctx.now > closure.agreeBy;
   if (isMember && !agreesWithAll(ctx, channel, id))
     yield mayRule
-      ? entry("channel.settle", closure.ruleBy, byDeposits)
+      ? entry("channel.settle", closure.ruleBy, byDefault)
       : entry("channel.settle", closure.agreeBy, "The arbiter can divide the pool.");
+  if (isMember && acceptsClaims(channel) && needsClaim(ctx, channel, id))
+    yield entry("channel.claim", closure.ruleBy, "You may be paid less than your balance.");
   if (mayRule && isMe(ctx, arbiter) && !isMe(ctx, ...channel.accounts))
-    yield entry("channel.rule", closure.ruleBy, byDeposits);
+    yield entry("channel.rule", closure.ruleBy, byDefault);
 }
 
 /** For the channel's own chain. */
@@ -52,6 +56,14 @@ function* overdueEntries(ctx: InboxContext, channel: Id<"chan">, account: Id<"ac
     ctx.get(channelOutboxes, channel)?.pending.filter((it) => equalBytes(it.account, account)) ?? [];
   if (own.some(({ seq }) => ctx.now > ctx.require(sentTransfers, { channel, seq }).deadline))
     yield entry("channel.refund", undefined, "Money that has not arrived is not refunded.");
+}
+
+/** H-17: each member should claim, because another's claim may be of an earlier state that suits it. */
+function needsClaim(ctx: InboxContext, { currencies }: Channel, channel: Id<"chan">): boolean {
+  return currencies.some(({ code }) => {
+    const { amount = 0, claim } = ctx.get(channelPools, { channel, currency: code }) ?? {};
+    return amount > 0 && !isMe(ctx, ...(claim?.by ?? []));
+  });
 }
 
 /** Whether the participant has proposed a division, and no other member has proposed a different one. */

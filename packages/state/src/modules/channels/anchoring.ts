@@ -16,11 +16,11 @@ import { type ChainCertificate, chainCertificate } from "../../engine/certificat
 import { includesId } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { channelAnchors, channelId, validatorKeys } from "../../records/channels.ts";
+import { channelAnchors, channelId, channels, validatorKeys } from "../../records/channels.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
-import { requireSide, type Side } from "./guards.ts";
+import { acceptsClaims, requireSide, type Side } from "./guards.ts";
 import {
   CertifiedState,
   headProof,
@@ -149,6 +149,13 @@ export const anchor = operation({
       : update.changes.reduce((sum, it) => sum + signaturesIn(it), 0),
   objects: ({ channel }) => [channel],
   run(ctx, { channel, update }) {
+    const record = ctx.get(channels, channel);
+    // H-17: a member could otherwise prevent every claim by changing its validator key. The members stay fixed.
+    if (update.kind === "changes" && record !== undefined && acceptsClaims(record)) {
+      for (const change of update.changes)
+        followChange(ctx, channel, { kind: "main", channel: record }, change);
+      return;
+    }
     const side = requireSide(ctx, channel);
     if (update.kind === "block") {
       anchorBlock(ctx, channel, update.certificate, update.head);

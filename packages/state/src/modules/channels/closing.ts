@@ -47,7 +47,7 @@ const CLOSING_EVENTS = [closed, ...PAYOUT_EVENTS] as const;
 
 type Reason = NonNullable<Channel["closure"]>["reason"];
 
-/** From here on, the main chain accepts no certificate of the channel. */
+/** From here on, the main chain accepts the channel's certificates only for a claim (H-17). */
 function closeChannel(ctx: Context, id: Id<"chan">, reason: Reason): void {
   const channel = ctx.require(channels, id);
   if (channel.closesAt !== undefined) ctx.cancelTimer(graceEnds, channel.closesAt, { channel: id });

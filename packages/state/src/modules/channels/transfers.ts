@@ -11,8 +11,10 @@ import { stateProof } from "../../merkle/proof.ts";
 import {
   type ChannelLink,
   channelId,
+  channelInflows,
   channelOutboxes,
   channelParties,
+  channelPools,
   PENDING_TRANSFERS_MAX,
   receivedTransfers,
   type SentTransfer,
@@ -66,11 +68,12 @@ function recordInflow(
 ): void {
   const { account, currency } = transfer;
   if (side.kind === "main") {
-    changePool(ctx, { channel, currency }, account, -change);
+    changePool(ctx, channelPools, { channel, currency }, account, -change);
     return;
   }
   const record = ctx.require(currencies, currency);
   ctx.put(currencies, currency, { ...record, supply: addAmounts(record.supply, change) });
+  changePool(ctx, channelInflows, { channel, currency }, account, change);
 }
 
 function send(ctx: Context, side: Side, channel: Id<"chan">, transfer: Transfer): void {
