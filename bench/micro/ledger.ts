@@ -60,6 +60,7 @@ function participantOf(key: Uint8Array) {
     country: "DE",
     key,
     status: "VERIFIED",
+    memberSince: Nanos.of(GENESIS),
   });
 }
 

@@ -88,6 +88,7 @@ export const DEFAULT_VIA: readonly Via[] = ["key", "session", "delegation"];
 
 /** The state access and execution details available to `run`. */
 export interface Context {
+  /** L-9: its functions charge the quota, as do the methods below. */
   readonly chain: Chain;
   /** L-59: has the ledger secret of this block. */
   readonly salts: SaltSource;
@@ -201,11 +202,9 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   readonly since: number;
   /**
    * L-24: `run` verifies a seal chip's signature and writes nothing before that, so the engine can find the
-   * signature with a dry run and have it verified in parallel. L-9: the operation costs 10 instead of 1.
+   * signature with a dry run and have it verified in parallel. L-9: the operation costs at least 10.
    */
   readonly verifiesChip?: boolean;
-  /** L-9: how many signatures of finality certificates `run` verifies. Each adds to the cost. */
-  signatures?(fields: TupleOf<F>): number;
   /** L-8: the ids that the operation touches. A scope that restricts `objects` must list all of them. */
   objects?(fields: TupleOf<F>): readonly Uint8Array[];
   run(ctx: Context, fields: TupleOf<F>): void;

@@ -61,10 +61,12 @@ export const PARAMETERS = {
   window: duration(1, 4n * MINUTE, [10n * SECOND, 4n * MINUTE]),
   /** How far a sender's clock may be ahead of consensus time. */
   skew: duration(2, 30n * SECOND, [SECOND, 30n * SECOND]),
-  /** L-9: the operations allowed per QUOTA_PERIOD for each kind of key. One session or machine gets half. */
+  /** L-9: the quota units per QUOTA_PERIOD for each kind of key. One session or machine gets half. */
   quotaOps: count(4, 20_000, [100, 1_000_000]),
-  /** L-9: the operations allowed per QUOTA_PERIOD for all unregistered keys together. */
+  /** L-9: the quota units per QUOTA_PERIOD for all unregistered keys together. */
   unregisteredOps: count(5, 1_000, [0, 100_000]),
+  /** L-9: the quota units per QUOTA_PERIOD that the customers of one registrar share. */
+  customerOps: count(9, 10_000, [100, 1_000_000]),
   /** 1 if any key may register itself as an unverified participant. */
   selfRegistration: count(6, 0, [0, 1]),
   openObjectsMax: count(7, 10_000, [100, 1_000_000]),

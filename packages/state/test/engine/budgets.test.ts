@@ -123,7 +123,7 @@ describe("daily budgets", () => {
     ledger.plant(parameters, PARAMETERS.selfRegistration.number, { kind: "number", value: 1 });
     sendOk(ledger, "first", registration(ledger, "first", undefined));
     const second = createdId(ledger.send("second", registration(ledger, "second", undefined)), "participant");
-    flood(ledger, "first");
+    send(ledger, "first", ["lot.merge"], 48 * MIB);
     expect(send(ledger, "second", ["lot.merge"])).toBe("DAILY_BUDGET");
     sendOk(ledger, "Reg", { kind: "participant.verify", participant: toId("acct", second) });
     expect(send(ledger, "second", ["lot.merge"])).toBe("NOT_FOUND");

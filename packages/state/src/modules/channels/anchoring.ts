@@ -21,14 +21,7 @@ import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
 import { acceptsClaims, requireSide, type Side } from "./guards.ts";
-import {
-  CertifiedState,
-  headProof,
-  PROOF_CODES,
-  requireSignedBy,
-  signaturesIn,
-  withProven,
-} from "./proofs.ts";
+import { CertifiedState, headProof, PROOF_CODES, requireSignedBy, withProven } from "./proofs.ts";
 import { MEMBER_EVENTS, updateMembers } from "./registration.ts";
 
 export const ANCHOR_CHANGES_MAX = 8;
@@ -143,10 +136,6 @@ export const anchor = operation({
   codes: [...PROOF_CODES, "ANCHOR_NOT_NEW", "RECOVERY_CONFLICT", "NOT_A_MEMBER"],
   events: [anchored, validatorsChanged, recoveryConfirmed, closeRequestCancelled, ...MEMBER_EVENTS],
   alwaysAllowed: true,
-  signatures: ({ update }) =>
-    update.kind === "block"
-      ? signaturesIn(update)
-      : update.changes.reduce((sum, it) => sum + signaturesIn(it), 0),
   objects: ({ channel }) => [channel],
   run(ctx, { channel, update }) {
     const record = ctx.get(channels, channel);

@@ -20,7 +20,7 @@ import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { acceptsClaims, requireChannel } from "./guards.ts";
 import { requireUnpaid } from "./payout.ts";
 import { netOf } from "./pool.ts";
-import { CertifiedState, PROOF_CODES, signaturesIn } from "./proofs.ts";
+import { CertifiedState, PROOF_CODES } from "./proofs.ts";
 
 const poolFields = { channel: channelId, currency: currencyCode } as const;
 const claimed = event("channel.claimed", 2043, { ...poolFields, height: Height.schema }, channelParties);
@@ -57,7 +57,6 @@ export const claim = operation({
   codes: ["MAIN_CHAIN_ONLY", "NOT_A_MEMBER", "ANCHOR_NOT_NEW", ...PROOF_CODES],
   events: [claimed],
   alwaysAllowed: true,
-  signatures: signaturesIn,
   objects: ({ channel }) => [channel],
   run(ctx, { channel: id, currency, certificate, ...proven }) {
     const channel = requireChannel(ctx, id);

@@ -29,7 +29,7 @@ import { addDependent, removeDependent } from "../identity/guards.ts";
 import { addAmounts, balanceOf, credit, DEBIT_CODES, debit, moneyFields } from "../payments/money.ts";
 import { requireChannel, requireLink, requireMember, requireSide, type Side } from "./guards.ts";
 import { changePool } from "./pool.ts";
-import { CertifiedState, headProof, PROOF_CODES, signaturesIn } from "./proofs.ts";
+import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
 
 type Transfer = TupleOf<typeof transferFields>;
 
@@ -180,7 +180,6 @@ const provenFields = { ...transferKeyFields, certificate: chainCertificate, proo
 const relayed = {
   who: "Any participant, on either chain",
   alwaysAllowed: true,
-  signatures: signaturesIn,
   objects: ({ channel }: TransferKey) => [channel],
 } as const;
 
