@@ -7,7 +7,7 @@ import { expectNoLoss } from "./support/kills.ts";
 const BREAK_API = new URL("./support/break-api.ts", import.meta.url);
 const FAULTS = [
   { signal: "SIGUSR2", cause: "the thread exited" },
-  { signal: "SIGURG", cause: "reaching memory limit" },
+  { signal: "SIGURG", cause: "MiB of memory" },
 ] as const;
 
 afterEach(() => TestNetwork.stopAll());

@@ -22,8 +22,11 @@ const SPACES_PER_YOUNG_GENERATION = 3;
 
 export type WorkerName = keyof typeof SEMI_SPACE_MIB;
 
-/** N-660: a thread that consensus does not need ends at this heap size, before it uses up the host's memory. */
-const SERVICE_HEAP_MIB = 512;
+/**
+ * N-660: V8 aborts the whole process if one large allocation crosses a thread's limit. This limit is therefore
+ * far above the one that the supervisor of a service enforces.
+ */
+const SERVICE_HEAP_MIB = 4_096;
 
 export function heapLimitsOf(name: WorkerName): ResourceLimits {
   return {

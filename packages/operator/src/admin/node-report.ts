@@ -23,7 +23,7 @@ const shortText = text(0, 1_024);
 const longText = text(0, 131_072);
 const anyInteger = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
-export const REPORT_VERSION = 1;
+const REPORT_VERSION = 1;
 /** N-532: the node's port allows only 32 unauthenticated connections at a time (N-53). */
 const DIAL_BACK_PEERS_MAX = 16;
 

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 import { causeOf, NodeError } from "@touchmark/node/runtime/errors";
@@ -15,6 +16,19 @@ export type ServiceName = (typeof SERVICE_NAMES)[number];
 /** The delay before a restart. It doubles with each failure that follows a short run. */
 const DELAY_MS = { min: 250, max: 30_000 };
 const SHORT_RUN_MS = 60_000;
+/** The heap of one thread, including its buffers. */
+const MEMORY_MIB_MAX = 512;
+const MEMORY_CHECK_MS = 200;
+
+/** Resolves when the worker exceeds the limit, even in an endless loop. Rejects if it exits first. */
+async function exceedsMemoryLimit(worker: Worker): Promise<void> {
+  await once(worker, "online");
+  for (;;) {
+    await sleep(MEMORY_CHECK_MS, undefined, { ref: false });
+    const heap = await worker.getHeapStatistics();
+    if (heap.used_heap_size + heap.external_memory > MEMORY_MIB_MAX * 2 ** 20) return;
+  }
+}
 
 export interface SupervisionOptions<Local extends Methods<Local>> extends RpcOptions<Local> {
   createWorker(): Worker;
@@ -69,6 +83,10 @@ export class SupervisedThread<Remote extends Methods<Remote>, Local extends Meth
     const failure = Promise.withResolvers<NodeError>();
     onWorkerFailure(worker, this.options.origin, failure.resolve);
     void failure.promise.then((error) => rpc.abort(error));
+    exceedsMemoryLimit(worker).then(
+      () => this.fail(`the thread used more than ${MEMORY_MIB_MAX} MiB of memory`),
+      () => undefined,
+    );
     return { worker, rpc, failure };
   }
 

@@ -2,8 +2,8 @@
 import { Session } from "node:inspector";
 import type { Worker } from "node:worker_threads";
 
-const FILL_HEAP =
-  "setImmediate(() => { for (const kept = []; ; ) kept.push(new Array(100_000).fill(0.5)); })";
+/** Each array takes 40 MB. At V8's own heap limit, such an allocation would abort the process. */
+const FILL_HEAP = "setImmediate(() => { for (const kept = []; ; ) kept.push(new Array(5_000_000)); })";
 
 let api: Worker | undefined;
 process.on("worker", (worker) => {
