@@ -101,12 +101,18 @@ importers:
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@touchmark/services':
+        specifier: workspace:*
+        version: link:../packages/services
       '@touchmark/simulator':
         specifier: workspace:*
         version: link:../packages/simulator
       '@touchmark/state':
         specifier: workspace:*
         version: link:../packages/state
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../packages/tasks
       classic-level:
         specifier: 3.0.0
         version: 3.0.0

@@ -2,6 +2,7 @@ import { blockBenches } from "./block/block.ts";
 import { scaleBenches } from "./block/scale.ts";
 import { cliStartBench } from "./cli-start.ts";
 import type { Bench } from "./figure.ts";
+import { floodBench } from "./flood/flood.ts";
 import { clockBenches } from "./micro/clock.ts";
 import { codecBenches } from "./micro/codec.ts";
 import { commitBenches } from "./micro/commit.ts";
@@ -52,6 +53,7 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
   ["net", netBenches],
   ["manufacturing", [manufacturingBench]],
   ["fairness", fairnessBenches],
+  ["flood", [floodBench]],
   ["soak", soakBenches],
   ["cli", [cliStartBench]],
   ["search", [searchBench]],

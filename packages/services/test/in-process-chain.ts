@@ -37,7 +37,7 @@ import { vi } from "vitest";
 import type { OnFinished } from "../../node/test/execution/threads.ts";
 import { apiConfigOf } from "../src/api/api-config.ts";
 import type { NodeLink } from "../src/api/node-link.ts";
-import { PEER_REQUESTS } from "../src/api/peer-requests.ts";
+import { servePeer } from "../src/api/peer-requests.ts";
 import { ApiServer } from "../src/api/server.ts";
 import { Indexer } from "../src/indexer/indexer.ts";
 import { openExecutor } from "./api/executor.ts";
@@ -210,7 +210,7 @@ export class InProcessChain {
       prove: async (entries) => ({ proofs: entries.map((it) => executor.prove(it)), workMs: 0 }),
       requestPeer: async (to, name, body) => {
         const peer = this.servers[this.validators.findIndex((it) => equalBytes(it.signer.publicKey, to))];
-        return peer && (await PEER_REQUESTS[name](peer.service, self, body));
+        return peer && (await servePeer(peer.service, self, name, body));
       },
       log: () => undefined,
     };

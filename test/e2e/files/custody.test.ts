@@ -31,8 +31,8 @@ import { memoryStore, resolve, TaskClient, type TaskClientOptions } from "@touch
 import { fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
+import { type RunningDevnet, startDevnet } from "../../support/devnet-process.ts";
 import { pidOfNode } from "../../support/node-pid.ts";
-import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
 
 const VALIDATORS = [0, 1, 2, 3];
 const TITLE = "Impeller";

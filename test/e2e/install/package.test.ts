@@ -19,8 +19,8 @@ import { readKeyFile } from "@touchmark/client/native";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { NATIVE_PACKAGES } from "../../../scripts/bundle.ts";
 import { scratchDirectory, stoppedDevnet } from "../../support/devnet.ts";
+import { startDevnetWith } from "../../support/devnet-process.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { startDevnetWith } from "../devnet-process.ts";
 import { readImage, shellLine } from "./support/image.ts";
 import {
   ARCHIVE,

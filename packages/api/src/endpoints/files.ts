@@ -98,7 +98,6 @@ export const getFileCopies = get("/v1/files/{id}/copies", {
   response: jsonResponse("The number of copies.", copiesResponse),
   problems: ["RECORD_NOT_FOUND", "SIGN_IN_REQUIRED"],
   // The node sends a request to every peer.
-  isExpensive: true,
 });
 
 /** While a validator moves to a new host, its operator runs two nodes, and either may hold the key. */
@@ -144,5 +143,4 @@ export const getCustodyOutlook = get("/v1/custody", {
   query: { without: idParameter("acct") },
   response: jsonResponse("The numbers of files.", custodyOutlook),
   problems: INDEX_PROBLEMS,
-  isExpensive: true,
 });

@@ -115,7 +115,6 @@ export const listHolds = get("/v1/balances/{id}/holds", {
   parameters: { id: idParameter("acct") },
   response: jsonResponse("The holds.", holdsResponse),
   problems: INDEX_PROBLEMS,
-  isExpensive: true,
 });
 
 export const EARNING_SOURCES = ["royalty", "kitFee", "accessFee"] as const;
@@ -223,5 +222,4 @@ export const getEarnings = get("/v1/balances/{id}/earnings", {
   response: jsonResponse("The sums, newest day first.", earningsResponse),
   problems: INDEX_PROBLEMS,
   // The node adds up all of the account's payments.
-  isExpensive: true,
 });

@@ -43,7 +43,6 @@ export const getRecallSteps = get("/v1/recalls/{id}/steps", {
   query: { after: afterId("unit") },
   response: jsonResponse("The next steps.", recallSteps),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
-  isExpensive: true,
 });
 
 const namedUnit = tuple({ id: unitId, serial: serialText });
@@ -101,7 +100,6 @@ export const getRecallProgress = get("/v1/recalls/{id}/progress", {
   parameters: { id: idParameter("rcll") },
   response: jsonResponse("The counts.", recallProgress),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
-  isExpensive: true,
 });
 
 export const LOCATION_SOURCES = ["sale", "scan", "code"] as const;

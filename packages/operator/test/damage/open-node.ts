@@ -61,7 +61,6 @@ export async function openNode(home: string): Promise<OpenNode> {
         chain,
         link,
         finalHeight: chain.height,
-        readsPerSecond: 0,
       },
       onFailure: () => undefined,
     });

@@ -1,4 +1,5 @@
 /** Sign-in, and the check of the credentials on each request. */
+
 import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import {
   type ChallengeResponse,
@@ -28,6 +29,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { participants, resolveActor, resolveReader, type StateView } from "@touchmark/state";
+import type { Payer } from "../scheduling/scheduler.ts";
 import { type AccessMode, ANONYMOUS, type Caller } from "./caller.ts";
 import { isChannel, isOpenOnChannel, resolveChannelKey } from "./channel-access.ts";
 
@@ -141,6 +143,15 @@ export class Authenticator {
   /** N-168: Whether the credentials of an open stream are still valid. */
   accepts(authorization: string | undefined): boolean {
     return !(this.callerOf(authorization) instanceof Problem);
+  }
+
+  /** N-100: all keys of a participant share one budget. Accounts that anyone can open have their own group. */
+  payerOf(authorization: string | undefined, address: string): Payer {
+    const caller = this.callerOf(authorization);
+    if (!("participant" in caller))
+      return { group: caller === OPERATOR ? "member" : "anonymous", id: address };
+    const isVerified = this.state.get(participants, caller.participant)?.status === "VERIFIED";
+    return { group: isVerified ? "member" : "customer", id: bytesToKey(caller.participant) };
   }
 
   /** N-490: the error for a request that a channel's node must not serve. It never depends on the path. */

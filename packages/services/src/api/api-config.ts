@@ -28,7 +28,7 @@ export function apiConfigOf(home: OpenedHome, env: NodeJS.ProcessEnv): Omit<ApiC
     files: fileSettingsOf({ paths, config, genesis }, env),
     messages: messageSettingsOf({ paths, config }),
     web: webSettingsOf({ config, genesis, paths }),
-    readsPerSecond: config["api.reads-per-second"],
+    clientTimePercent: config["api.client-time-percent"],
     transactionsPerSecond: config["api.transactions-per-second"],
     tls,
     hosts: splitList(config["api.hosts"]),

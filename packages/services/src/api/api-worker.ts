@@ -14,7 +14,7 @@ import { startMetricsServer } from "./http/metrics-server.ts";
 import { API_LIMITS } from "./limits.ts";
 import { API_ORIGIN, connectToNode } from "./node-link.ts";
 import { overviewOf, tradeGapsOf } from "./overview.ts";
-import { PEER_REQUESTS } from "./peer-requests.ts";
+import { servePeer } from "./peer-requests.ts";
 import { ApiServer } from "./server.ts";
 
 // Node 22 prints a warning that node:sqlite is experimental, which would corrupt the JSON log.
@@ -88,7 +88,7 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
   async setApiKeys(digests) {
     (await started).server.setApiKeys(digests);
   },
-  servePeer: async (from, name, body) => PEER_REQUESTS[name]((await started).server.service, from, body),
+  servePeer: async (from, name, body) => servePeer((await started).server.service, from, name, body),
   tradeGaps: async () => tradeGapsOf((await started).server.service),
   overview: async () => overviewOf((await started).server.service, true),
   async reindex() {

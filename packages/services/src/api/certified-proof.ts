@@ -1,6 +1,7 @@
 import type { ProofResponse } from "@touchmark/api";
 import { Problem, RETRY_AFTER } from "@touchmark/api";
 import { Height, must } from "@touchmark/core";
+import { currentCharge, inTurn } from "../scheduling/scheduler.ts";
 import type { Service } from "./service.ts";
 
 const ATTEMPTS = 3;
@@ -15,14 +16,18 @@ export async function certifiedProofs(
   keys: readonly Uint8Array[],
 ): Promise<readonly ProofResponse[]> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const { proofs } = await link.prove(keys);
+    const { proofs, workMs } = await inTurn("executor", () => link.prove(keys));
+    currentCharge()?.(workMs);
     const { height } = must(proofs[0], "a proof");
     // The genesis state has no certificate, so wait for the first block.
     if (!(await tracker.waitForHeight(Height.of(Math.max(1, height)), limits.linkMs))) continue;
     const finality = await tracker.certificate(height);
     // The certificate of a later height signs a different state root, so it cannot verify these proofs.
     if (finality !== undefined && proofs.every((it) => it.height === finality.height))
-      return proofs.map((proof, at) => ({ key: must(keys[at], "a key"), ...proof, finality }));
+      // One certificate can release many requests at once.
+      return await inTurn("api", () =>
+        proofs.map((proof, at) => ({ key: must(keys[at], "a key"), ...proof, finality })),
+      );
   }
   throw new Problem("PROOF_PENDING", "", RETRY_AFTER);
 }

@@ -1,4 +1,5 @@
 /** N-48, N-174: lists of entities, filtered by a linked id, by status and by what the viewer may read. */
+
 import { PAGE_MAX, Problem } from "@touchmark/api";
 import {
   bytesToHex,
@@ -22,6 +23,7 @@ import { ENTITIES, isLinked, type Keyspace, type LinkedEntity, units } from "@to
 import type { Viewer } from "../access/viewer.ts";
 import type { Sql } from "../indexer/database.ts";
 import { unitsOfLot } from "../indexer/production/lot-trace.ts";
+import { inTurn } from "../scheduling/scheduler.ts";
 import { type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
 
 export interface EntityQuery extends PageQuery {
@@ -157,9 +159,8 @@ async function linkedPage(
   { after, limit }: PageQuery,
 ): Promise<EntityPage> {
   const afterId = after === undefined ? undefined : idFromCursor(entity, after);
-  const found = await chain.linked(
-    { ...links, kind: entity.linkIndex },
-    { after: afterId, limit: limit + 1 },
+  const found = await inTurn("storage", () =>
+    chain.linked({ ...links, kind: entity.linkIndex }, { after: afterId, limit: limit + 1 }),
   );
   const items = found.slice(0, limit).flatMap((bytes) => {
     const id = toId(entity.idKind, bytes);

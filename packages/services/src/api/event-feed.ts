@@ -8,6 +8,7 @@ import { isBlocksPruned } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
 import type { Named } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
+import type { Payer, Scheduler } from "../scheduling/scheduler.ts";
 import { customKindsField } from "./custom-kinds.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
@@ -131,41 +132,11 @@ export type FeedSink = Pick<Writable, "write" | "once" | "end" | "destroy">;
 /** Maximum number of empty heights to skip before yielding to the event loop. */
 const EMPTY_HEIGHTS_MAX = 1_024;
 const RECONNECT_MS = 1_000;
-/** All subscribers together yield to the event loop after this time. */
-const TURN_MS = 5;
-
-/**
- * Subscribers take turns to read pages. Withheld events fill no connection, so one anonymous client could
- * otherwise occupy the API thread by replaying the history on each of its connections.
- */
-class PageScheduler {
-  private readonly tasks: (() => void)[] = [];
-  private isScheduled = false;
-
-  add(task: () => void): void {
-    this.tasks.push(task);
-    this.schedule();
-  }
-
-  private schedule(): void {
-    if (this.isScheduled || this.tasks.length === 0) return;
-    this.isScheduled = true;
-    setImmediate(() => {
-      const until = performance.now() + TURN_MS;
-      // A task that is added during this turn waits for the next one.
-      for (let left = this.tasks.length; left > 0; left--) {
-        this.tasks.shift()?.();
-        if (performance.now() >= until) break;
-      }
-      this.isScheduled = false;
-      this.schedule();
-    });
-  }
-}
 
 interface EventFeedOptions {
   readonly chain: EventStore;
   readonly finality: FinalityTracker;
+  readonly scheduler: Scheduler;
   readonly limits: ApiLimits;
   /** Called when stored events cannot be read. */
   readonly onFailure: (error: unknown) => void;
@@ -180,7 +151,6 @@ export class EventFeed {
   private readonly pages: EventPageCache;
   private readonly options: EventFeedOptions;
   private readonly subscribers = new Set<Subscriber>();
-  private readonly scheduler = new PageScheduler();
   private readonly heartbeat: NodeJS.Timeout;
 
   constructor(options: EventFeedOptions) {
@@ -188,7 +158,7 @@ export class EventFeed {
     this.options = options;
     this.pages = new EventPageCache(chain);
     finality.onFinal(() => {
-      for (const subscriber of this.subscribers) subscriber.pump();
+      for (const subscriber of this.subscribers) subscriber.pumpInTurn();
     });
     this.heartbeat = setInterval(() => {
       for (const subscriber of this.subscribers) subscriber.heartbeat();
@@ -206,7 +176,7 @@ export class EventFeed {
   }
 
   /** Throws a `Problem` if the subscription cannot be opened. Call this before sending response headers. */
-  check({ height, index }: Cursor, address: string): void {
+  check({ height, index }: Cursor, { address, payer }: Pick<FeedClient, "address" | "payer">): void {
     const { finality, limits } = this.options;
     const { pages } = this;
     if (height > finality.finalHeight) throw new Problem("CURSOR_AHEAD");
@@ -215,16 +185,17 @@ export class EventFeed {
     const isNextPruned = next <= finality.finalHeight && pages.countOf(next) === undefined;
     if (count === undefined || isNextPruned) throw new Problem("CURSOR_PRUNED");
     if (index > count) throw new Problem("CURSOR_AHEAD");
-    const fromAddress = [...this.subscribers].filter((it) => it.address === address).length;
+    const clients = [...this.subscribers].map((it) => it.options);
+    const fromAddress = clients.filter((it) => it.address === address).length;
     if (fromAddress >= limits.subscribersPerClient)
       throw new Problem("TOO_MANY_REQUESTS", "This address has too many event subscriptions.", RETRY_AFTER);
-    if (this.subscribers.size >= limits.subscribers)
+    if (clients.filter((it) => it.payer.group === payer.group).length >= limits.subscribers)
       throw new Problem("TOO_MANY_SUBSCRIBERS", "", RETRY_AFTER);
   }
 
   open(response: FeedSink, cursor: Cursor, client: FeedClient): void {
-    const { options, pages, scheduler, subscribers } = this;
-    const subscriber = new Subscriber({ ...options, ...client, response, pages, scheduler }, cursor);
+    const { options, pages, subscribers } = this;
+    const subscriber = new Subscriber({ ...options, ...client, response, pages }, cursor);
     subscribers.add(subscriber);
     response.once("close", () => {
       subscribers.delete(subscriber);
@@ -243,6 +214,7 @@ type FeedViewer = Pick<Viewer, "canSeeEvent">;
 
 interface FeedClient {
   readonly address: string;
+  readonly payer: Payer;
   readonly viewer: FeedViewer;
   /** N-168: Checked before every write. The stream ends once it returns false. */
   readonly isAllowed: () => boolean;
@@ -251,12 +223,10 @@ interface FeedClient {
 interface SubscriberOptions extends EventFeedOptions, FeedClient {
   readonly response: FeedSink;
   readonly pages: EventPageCache;
-  readonly scheduler: PageScheduler;
 }
 
 class Subscriber {
-  readonly address: string;
-  private readonly options: SubscriberOptions;
+  readonly options: SubscriberOptions;
   private height: Height;
   private index: number;
   private isFull = false;
@@ -266,7 +236,6 @@ class Subscriber {
 
   constructor(options: SubscriberOptions, { height, index }: Cursor) {
     this.options = options;
-    this.address = options.address;
     this.height = height;
     this.index = index;
   }
@@ -276,22 +245,21 @@ class Subscriber {
     this.pumpInTurn();
   }
 
-  /** Writes events until the connection's buffer is full, yielding to the event loop between pages. */
-  pump(): void {
-    if (this.isScheduled || this.isFull || this.hasEnded) return;
+  /** Writes events until the connection's buffer is full, one page in each turn. */
+  private pump(): void {
+    this.isScheduled = false;
+    if (this.isFull || this.hasEnded) return;
     const text = this.read();
     if (text === undefined) return;
     if (text !== "") this.write(text);
     this.pumpInTurn();
   }
 
-  private pumpInTurn(): void {
+  pumpInTurn(): void {
     if (this.isScheduled) return;
     this.isScheduled = true;
-    this.options.scheduler.add(() => {
-      this.isScheduled = false;
-      this.pump();
-    });
+    // If the turn does not come, the client reconnects and continues from its cursor.
+    this.options.scheduler.run(this.options.payer, () => this.pump()).catch(() => this.end());
   }
 
   /** A message with an id and no data advances the client's cursor past heights without events. */

@@ -3,6 +3,7 @@ import { Nanos } from "@touchmark/core";
 import type { Sql } from "../indexer/database.ts";
 import type { Index } from "../indexer/indexer.ts";
 import type { Present } from "../indexer/records.ts";
+import { inTurn } from "../scheduling/scheduler.ts";
 import type { Service } from "./service.ts";
 
 /** With the wait for metadata files, this stays below a client's default timeout. */
@@ -23,12 +24,14 @@ export async function currentIndex({ index, finality, link }: Source): Promise<S
   return {
     dialect: index.dialect,
     query: (statement, parameters) =>
-      index.query(statement, parameters).catch((error: unknown) => {
-        link.log("warn", "an index query failed", {
-          error: `${(error instanceof Error && error.cause) || error}`,
-        });
-        throw new Problem("INDEX_UNAVAILABLE", "", RETRY_AFTER);
-      }),
+      inTurn("index", () =>
+        index.query(statement, parameters).catch((error: unknown) => {
+          link.log("warn", "an index query failed", {
+            error: `${(error instanceof Error && error.cause) || error}`,
+          });
+          throw new Problem("INDEX_UNAVAILABLE", "", RETRY_AFTER);
+        }),
+      ),
   };
 }
 

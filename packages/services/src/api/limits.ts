@@ -2,7 +2,7 @@ import { BATCH_BYTES_MAX, BATCH_MAX, jsonBytesMax } from "@touchmark/api";
 import { assert } from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 
-/** N-73: Size, time and concurrency limits of the API. Request rates are limited in rate-limit.ts. */
+/** N-73: Size, time and concurrency limits of the API. `bodyBytes`, `subscribers` and `downloads` are per group (N-100). */
 export interface ApiLimits {
   readonly connections: number;
   /** N-141: Above `requestsPerClient` plus `subscribersPerClient`, so that a client at those limits gets a 429. */

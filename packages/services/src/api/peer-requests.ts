@@ -1,5 +1,7 @@
 /** The requests from peers that the API thread serves, so that their work stays off the consensus thread. */
+import { Problem } from "@touchmark/api";
 import type { PeerKey } from "@touchmark/consensus";
+import { bytesToKey } from "@touchmark/core";
 import type { ApiRequestName } from "@touchmark/node/app/api-requests";
 import { serveHistory } from "@touchmark/node/execution/history-protocol";
 import { isBlocksPruned } from "@touchmark/node/runtime/errors";
@@ -13,7 +15,7 @@ type PeerRequestHandler = (
   body: Uint8Array,
 ) => Promise<Uint8Array | undefined>;
 
-export const PEER_REQUESTS: Readonly<Record<ApiRequestName, PeerRequestHandler>> = {
+const PEER_REQUESTS: Readonly<Record<ApiRequestName, PeerRequestHandler>> = {
   share: ({ shares }, _, body) => shares.serve(body),
   file: ({ files }, _, body) => files.servePeer(body),
   message: ({ messages }, from, body) => messages.servePeer(from, body),
@@ -24,3 +26,14 @@ export const PEER_REQUESTS: Readonly<Record<ApiRequestName, PeerRequestHandler>>
       return undefined;
     }),
 };
+
+export function servePeer(
+  service: Service,
+  from: PeerKey,
+  name: ApiRequestName,
+  body: Uint8Array,
+): Promise<Uint8Array | undefined> {
+  return service.scheduler
+    .run({ group: "peer", id: bytesToKey(from) }, () => PEER_REQUESTS[name](service, from, body))
+    .catch((error: unknown) => (error instanceof Problem ? undefined : Promise.reject(error)));
+}

@@ -1,4 +1,5 @@
 /** Binds a handler to each endpoint. server.ts registers the routes with Fastify. */
+
 import type { ServerResponse } from "node:http";
 import {
   type Endpoint,
@@ -12,6 +13,7 @@ import {
 import { closestMatch, type Schema, toJson } from "@touchmark/core";
 import type { Caller } from "../access/caller.ts";
 import type { Viewer } from "../access/viewer.ts";
+import type { Payer } from "../scheduling/scheduler.ts";
 import { type CsvReply, csvReply, FORMAT_QUERY, itemShapeOf, prefersCsv } from "./http/csv.ts";
 import type { Service } from "./service.ts";
 
@@ -21,13 +23,15 @@ export type Reply =
   | {
       readonly kind: "stream";
       readonly head: { readonly status: number; readonly headers: Readonly<Record<string, string>> };
-      readonly start: (response: ServerResponse) => void;
+      /** The caller is charged until the result settles. */
+      readonly start: (response: ServerResponse) => void | Promise<void>;
       /** Called instead of `start` if the client has left. */
       readonly abandon?: () => void;
     };
 
 interface Client {
   readonly address: string;
+  readonly payer: Payer;
   /** N-140: The name that the client connected to, from `hostNameOf`. It is always a name of this node. */
   readonly host: string;
   readonly caller: Caller;

@@ -1,4 +1,14 @@
-import { busy, CHAIN_HEADER, getLedgerVersions, getStatus, Problem } from "@touchmark/api";
+import {
+  busy,
+  CHAIN_HEADER,
+  createToken,
+  getChallenge,
+  getLedgerVersions,
+  getStatus,
+  Problem,
+  submitBatch,
+  submitTransaction,
+} from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import type { Duration, Hasher, Height } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
@@ -13,26 +23,27 @@ import { FileService } from "../files/file-service.ts";
 import type { FileSettings } from "../files/file-settings.ts";
 import type { Index } from "../indexer/indexer.ts";
 import { MessageService, type MessageSettings } from "../messages/message-service.ts";
+import { currentCharge, type Payer, Scheduler, type SchedulerSettings } from "../scheduling/scheduler.ts";
 import { ChannelMetrics } from "./channel-metrics.ts";
 import { EventFeed } from "./event-feed.ts";
 import { fileLedgerOf, networkOf } from "./file-ports.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
-import { addRawBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./http/body.ts";
+import { addBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./http/body.ts";
 import { CSV_TYPE } from "./http/csv.ts";
 import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./http/http-server.ts";
 import { allowUnlistedOrigin } from "./http/passport-cors.ts";
-import { RateLimiter, type RateSettings, routeClassOf } from "./http/rate-limit.ts";
+import { TransactionRateLimiter } from "./http/rate-limit.ts";
 import { RequestSlots } from "./http/request-slots.ts";
-import { SearchQueues } from "./http/search-queues.ts";
 import { WebApp, type WebSettings, webFileOf } from "./http/web-app.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
 import { parameterTexts, type Route } from "./router.ts";
-import { PROOF_ROUTES } from "./routes/proofs.ts";
 import { ROUTES } from "./routes/table.ts";
 import { Service } from "./service.ts";
 
-export interface ApiSettings extends HttpSettings, RateSettings {
+export interface ApiSettings extends HttpSettings, SchedulerSettings {
+  /** For each client address. 0 disables the limit. */
+  readonly transactionsPerSecond?: number;
   /** The final height at startup. */
   readonly finalHeight: Height;
   /** N-396: requests wait until this height is final again. */
@@ -64,8 +75,19 @@ export interface ApiServerOptions extends ApiSettings {
 /** Served during a replay too, so that an operator can follow it with `touchmark chain status`. */
 const STATUS_PATHS = [getStatus.path, getLedgerVersions.path];
 
+/** N-100: these requests need no token, so they have their own shares, which anonymous reads cannot take. */
+const ROUTE_GROUPS = new Map<string, Payer["group"]>([
+  [`POST ${submitTransaction.path}`, "submit"],
+  [`POST ${submitBatch.path}`, "batch"],
+  [`GET ${getChallenge.path}`, "signIn"],
+  [`POST ${createToken.path}`, "signIn"],
+]);
+/** The charges for receiving a request, which happens before the scheduler can measure it. */
+const RECEIVE_MS = { request: 0.2, byte: 2e-6 };
+
 type ParsedParameters = Readonly<Record<string, unknown>>;
 interface RouteTypes {
+  readonly Body: Buffer | undefined;
   readonly Params: ParsedParameters;
   readonly Querystring: ParsedParameters;
 }
@@ -76,6 +98,7 @@ declare module "fastify" {
     release: (() => void) | undefined;
     /** N-255: a page of an origin that is not in `api.cors-origins` sent the request. */
     isUnlistedOrigin: boolean;
+    payer: Payer;
   }
 }
 
@@ -84,15 +107,14 @@ function ignoreDamage(error: unknown): void {
   reportDamage(error);
 }
 
-/** N-70: Serves the route table. Rate, concurrency and size limits apply before a body is read. */
+/** N-70: Serves the route table. Concurrency and size limits apply before a body is read. */
 export class ApiServer {
   readonly finality: FinalityTracker;
   readonly metrics: Metrics = new Metrics();
   readonly service: Service;
   private readonly http: HttpServer;
   private readonly slots: RequestSlots;
-  private readonly rateLimiter: RateLimiter;
-  private readonly searches = new SearchQueues();
+  private readonly rateLimiter: TransactionRateLimiter;
   private readonly web: WebApp | undefined;
   private readonly replayHeight: Height;
   private readonly responses;
@@ -102,11 +124,12 @@ export class ApiServer {
     const { access, chain, link, index, finalHeight, hasher, limits = API_LIMITS, onFailure } = options;
     this.http = http;
     this.replayHeight = options.replayHeight ?? finalHeight;
-    this.rateLimiter = new RateLimiter(options);
+    this.rateLimiter = new TransactionRateLimiter(options.transactionsPerSecond ?? 0);
+    const scheduler = new Scheduler(options);
     this.web = options.web && new WebApp(options.web);
     this.slots = new RequestSlots(limits);
     this.finality = new FinalityTracker(chain, finalHeight);
-    const feed = new EventFeed({ chain, finality: this.finality, limits, onFailure });
+    const feed = new EventFeed({ chain, finality: this.finality, scheduler, limits, onFailure });
     const salts = { ...options.ledger, hasher };
     const ledger = fileLedgerOf(chain, this.finality);
     const log: NodeLink["log"] = (level, message, fields) => link.log(level, message, fields);
@@ -135,6 +158,7 @@ export class ApiServer {
       link,
       finality: this.finality,
       feed,
+      scheduler,
       index,
       hasher,
       salts,
@@ -189,9 +213,10 @@ export class ApiServer {
 
   private addRoutes(): void {
     const { app } = this.http;
-    addRawBodyParser(app);
+    addBodyParser(app);
     app.decorateRequest("release", undefined);
     app.decorateRequest("isUnlistedOrigin", false);
+    app.decorateRequest("payer");
     // Unlike onResponse, this hook also runs if the client has disconnected.
     app.addHook("onSend", (request, reply, _, done) => {
       this.finish(request, reply);
@@ -208,46 +233,65 @@ export class ApiServer {
             !this.service.authenticator.isChannel && allowUnlistedOrigin(route, request, reply);
           this.admit(route, request, done);
         },
-        handler: (request, reply) => this.handle(route, request, reply),
+        handler: async (request, reply) => {
+          if (this.finality.finalHeight < this.replayHeight && !STATUS_PATHS.includes(route.path))
+            await this.awaitReplay();
+          await this.schedule(request.payer, request.body?.length ?? 0, () =>
+            this.handle(route, request, reply),
+          );
+        },
       });
     }
   }
 
   private serveWebApp(request: FastifyRequest, reply: FastifyReply): Promise<void> | undefined {
-    const { web, rateLimiter } = this;
+    const { web } = this;
     const path = webFileOf(request);
     if (web === undefined || path === undefined) {
       // A 404 or 405 response would show which routes the channel's custom modules add.
       this.requireChannelAccess(undefined, request);
       return undefined;
     }
-    if (!request.origin.isLocal) rateLimiter.admit(request.origin.source, "read");
-    return web.send(path, request, reply);
+    const payer = this.payerOf(request);
+    const release = this.slots.acquire(request.origin.source, payer.group, 0);
+    return this.schedule(payer, 0, () => web.send(path, request, reply)).finally(release);
+  }
+
+  private payerOf({ origin, headers }: FastifyRequest, route?: Route): Payer {
+    const group = origin.isLocal ? "local" : route && ROUTE_GROUPS.get(`${route.method} ${route.path}`);
+    if (group !== undefined) return { group, id: origin.source };
+    return this.service.authenticator.payerOf(headers.authorization, origin.source);
+  }
+
+  private schedule(payer: Payer, bodyBytes: number, respond: () => Promise<void>): Promise<void> {
+    if (payer.group === "local") return respond();
+    return this.service.scheduler.run(payer, () => {
+      currentCharge()?.(RECEIVE_MS.request + RECEIVE_MS.byte * bodyBytes);
+      return respond();
+    });
   }
 
   /** N-490: precedes every check that depends on the route, so that all denials look the same. */
-  private requireChannelAccess(path: string | undefined, { headers, origin }: FastifyRequest): void {
+  private requireChannelAccess(path: string | undefined, { headers }: FastifyRequest): void {
     const denial = this.service.authenticator.channelDenial(path, headers.authorization);
-    if (denial === undefined) return;
-    if (!origin.isLocal) this.rateLimiter.admit(origin.source, "read");
-    throw denial;
+    if (denial !== undefined) throw denial;
   }
 
   /** Runs before the body is read. It is not async, because the promises would slow down every request. */
   private admit(route: Route, request: FastifyRequest, done: HookHandlerDoneFunction): void {
-    const { source, isLocal } = request.origin;
-    if (!isLocal) this.rateLimiter.admit(source, routeClassOf(route));
     const { chainId } = this.service.salts;
     const expected = request.headers[CHAIN_HEADER] ?? chainId;
     if (expected !== chainId)
       throw new Problem("CHAIN_MISMATCH", `${request.headers.host} serves ${chainId}, not ${expected}.`);
-    this.acquireSlot(route, request, source);
+    request.payer = this.payerOf(request, route);
+    this.acquireSlot(route, request, request.origin.source);
     done();
   }
 
   private acquireSlot(route: Route, request: FastifyRequest, source: string): void {
     const startedAt = performance.now();
-    const releaseSlot = this.slots.acquire(source, checkBodyHeaders(request.headers, route.body));
+    const bodyBytes = checkBodyHeaders(request.headers, route.body);
+    const releaseSlot = this.slots.acquire(source, request.payer.group, bodyBytes);
     request.release = () => {
       releaseSlot();
       this.duration.observe((performance.now() - startedAt) / 1_000);
@@ -259,17 +303,15 @@ export class ApiServer {
     request: FastifyRequest<RouteTypes>,
     reply: FastifyReply,
   ): Promise<void> {
-    if (this.finality.finalHeight < this.replayHeight && !STATUS_PATHS.includes(route.path))
-      await this.awaitReplay();
-    const { headers } = request;
+    const { headers, payer } = request;
     const { authorization } = headers;
-    const { source, isLocal, host } = request.origin;
-    const body = decodeBody(request.body, route.body);
-    // N-100: Each transaction or key of a bulk request counts as one request.
-    if (!isLocal && Array.isArray(body))
-      this.rateLimiter.admitMore(source, routeClassOf(route), body.length - 1);
+    const { source, host } = request.origin;
+    const body = decodeBody(request.body, headers, route.body);
+    if (payer.group === "submit" || payer.group === "batch")
+      this.rateLimiter.admit(source, Array.isArray(body) ? body.length : 1);
     const client = {
       address: source,
+      payer,
       host,
       caller: request.isUnlistedOrigin
         ? UNLISTED_ORIGIN
@@ -280,10 +322,7 @@ export class ApiServer {
       accept: headers.accept,
     };
     const [path, query] = [parameterTexts(request.params), parameterTexts(request.query)];
-    const run = () => route.run(this.service, { path, query, body, client });
-    // A proof mostly waits for a certificate, so queuing proofs would only slow down their clients.
-    const isQueued = !isLocal && routeClassOf(route) === "search" && !PROOF_ROUTES.includes(route);
-    const result = await (isQueued ? this.searches.run(source, run) : run());
+    const result = await route.run(this.service, { path, query, body, client });
     // N-173: tells the SDK that a signed-in caller may get more.
     if (
       route.visibility === "filtered" &&
@@ -313,7 +352,7 @@ export class ApiServer {
     for (const [name, value] of Object.entries(reply.getHeaders()))
       if (value !== undefined) response.setHeader(name, value);
     response.writeHead(status, { ...streamHeaders, ...SECURITY_HEADERS }).flushHeaders();
-    result.start(response);
+    await result.start(response);
   }
 
   /** N-396: the stored state is older than a state that clients may have seen, so it must not be served. */

@@ -18,6 +18,7 @@ import type { ShareRelay } from "../custody/share-relay.ts";
 import type { FileService } from "../files/file-service.ts";
 import type { Index } from "../indexer/indexer.ts";
 import type { MessageService } from "../messages/message-service.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 import { createShareRelay } from "./custody.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
@@ -34,6 +35,7 @@ export interface ServiceOptions {
   readonly link: NodeLink;
   readonly finality: FinalityTracker;
   readonly feed: EventFeed;
+  readonly scheduler: Scheduler;
   readonly index: Index | undefined;
   readonly files: FileService;
   readonly messages: MessageService;
@@ -63,6 +65,7 @@ export class Service {
   readonly link: NodeLink;
   readonly finality: FinalityTracker;
   readonly feed: EventFeed;
+  readonly scheduler: Scheduler;
   /** Undefined if the index is disabled. Routes use it through `currentIndex`. */
   readonly index: Index | undefined;
   readonly files: FileService;
@@ -81,6 +84,7 @@ export class Service {
     link,
     finality,
     feed,
+    scheduler,
     files,
     messages,
     index,
@@ -95,6 +99,7 @@ export class Service {
     this.link = link;
     this.finality = finality;
     this.feed = feed;
+    this.scheduler = scheduler;
     this.index = index;
     this.files = files;
     this.messages = messages;

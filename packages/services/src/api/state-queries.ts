@@ -5,6 +5,7 @@ import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/cor
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { firstKeyOf } from "@touchmark/node/storage/level-store";
 import { decodeStored, KEYSPACE_NUMBER_BYTES, type Keyspace, storeKey } from "@touchmark/state";
+import { inTurn } from "../scheduling/scheduler.ts";
 
 export interface EntryPage<K, V> {
   readonly items: readonly { readonly id: K; readonly record: V }[];
@@ -29,11 +30,13 @@ export async function entryPage<K, V>(
   const afterKey = after === undefined ? undefined : hexToBytes(after);
   if (after !== undefined && afterKey === undefined)
     throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
-  const found = await chain.entries({
-    prefix: concatBytes(number, keyPrefix),
-    after: afterKey && concatBytes(number, afterKey),
-    limit: limit + 1,
-  });
+  const found = await inTurn("storage", () =>
+    chain.entries({
+      prefix: concatBytes(number, keyPrefix),
+      after: afterKey && concatBytes(number, afterKey),
+      limit: limit + 1,
+    }),
+  );
   const page = found.slice(0, limit);
   const last = page.at(-1);
   return {
@@ -63,6 +66,6 @@ export async function recordAt<K, V>(
   const { earliestState } = chain;
   if (height > chain.height) throw new Problem("HEIGHT_NOT_FOUND", `The latest height is ${chain.height}.`);
   if (earliestState === undefined || height < earliestState) throw new Problem("STATE_PRUNED");
-  const bytes = await chain.entryAt(storeKey(space, key), height);
+  const bytes = await inTurn("storage", () => chain.entryAt(storeKey(space, key), height));
   return bytes && decodeStored(space.value, bytes, space.name);
 }

@@ -1,4 +1,5 @@
 import { type ErrorOrigin, startWorker } from "@touchmark/node/runtime/worker-rpc";
+import { currentCharge } from "../scheduling/scheduler.ts";
 import { SupervisedThread } from "../supervision/supervised-thread.ts";
 import type { Dialect, Row, SqlValue } from "./database.ts";
 import {
@@ -67,7 +68,7 @@ export class IndexThread implements Index {
   }
 
   query(statement: string, parameters?: readonly SqlValue[]): Promise<readonly Row[]> {
-    return this.thread.rpc.call("query", [statement, parameters]);
+    return this.thread.rpc.call("query", [statement, parameters], [], currentCharge());
   }
 
   rebuild(): Promise<void> {

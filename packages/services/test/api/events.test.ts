@@ -10,7 +10,12 @@ import { FeedClient } from "./feed-client.ts";
 import { readAllWithDisconnects } from "./feed-scenario.ts";
 import { advanceTime, call, EUR, hexTxid, payment, problem, startNode } from "./node.ts";
 
-const CLIENT = { address: "192.0.2.7", viewer: { canSeeEvent: () => true }, isAllowed: () => true };
+const CLIENT = {
+  address: "192.0.2.7",
+  payer: { group: "anonymous", id: "192.0.2.7" } as const,
+  viewer: { canSeeEvent: () => true },
+  isAllowed: () => true,
+};
 
 test("N-73 subscribers that reconnect at random receive each event exactly once", async () => {
   await readAllWithDisconnects(sampleSize({ quick: 5_000, full: 50_000 }), 3, 7);
@@ -72,7 +77,13 @@ test("N-73 a stalled subscriber is disconnected without affecting the others", a
     },
   });
   const limits = { ...API_LIMITS, slowSubscriberMs: 100 };
-  const feed = new EventFeed({ chain, finality: server.finality, limits, onFailure: () => undefined });
+  const feed = new EventFeed({
+    chain,
+    finality: server.finality,
+    scheduler: server.service.scheduler,
+    limits,
+    onFailure: () => undefined,
+  });
   onTestFinished(() => feed.close());
   let chunks = 0;
   // Accepts one write and never completes it.
@@ -103,7 +114,13 @@ test("N-73 the feed ends at a missing or unreadable height instead of skipping i
     },
   };
   const onFailure = (error: unknown) => failures.push(`${error}`);
-  const feed = new EventFeed({ chain: withGaps, finality: server.finality, limits: API_LIMITS, onFailure });
+  const feed = new EventFeed({
+    chain: withGaps,
+    finality: server.finality,
+    scheduler: server.service.scheduler,
+    limits: API_LIMITS,
+    onFailure,
+  });
   onTestFinished(() => feed.close());
   const read = async (height: number): Promise<string> => {
     const sink = new PassThrough();
@@ -118,7 +135,7 @@ test("N-73 the feed ends at a missing or unreadable height instead of skipping i
   expect(failures).toEqual(["Error: damaged"]);
   for (const height of [3, 4]) {
     const cursor = { height: Height.of(height), index: 0 };
-    expect(() => feed.check(cursor, "192.0.2.7")).toThrow(expect.objectContaining({ code: "CURSOR_PRUNED" }));
+    expect(() => feed.check(cursor, CLIENT)).toThrow(expect.objectContaining({ code: "CURSOR_PRUNED" }));
   }
   expect(feed.size).toBe(0);
 });
@@ -153,6 +170,7 @@ test("N-73 attack: subscribers that replay withheld events do not multiply the t
   const feed = new EventFeed({
     chain,
     finality: server.finality,
+    scheduler: server.service.scheduler,
     limits: API_LIMITS,
     onFailure: () => undefined,
   });
@@ -169,4 +187,13 @@ test("N-73 attack: subscribers that replay withheld events do not multiply the t
     feed.open(new PassThrough().resume(), { height: Height.of(0), index: 0 }, client);
   for (let turn = 0; turn < 3; turn++) await setImmediate();
   expect(pages).toBe(3);
+});
+
+test("N-100 attack: anonymous subscribers cannot take the subscriptions of members", async () => {
+  const { feed } = (await startNode({ limits: { subscribers: 1 } })).server.service;
+  feed.open(new PassThrough().resume(), feed.latest, CLIENT);
+  expect(() => feed.check(feed.latest, CLIENT)).toThrow(
+    expect.objectContaining({ code: "TOO_MANY_SUBSCRIBERS" }),
+  );
+  expect(() => feed.check(feed.latest, { ...CLIENT, payer: { group: "member", id: "" } })).not.toThrow();
 });

@@ -182,10 +182,12 @@ test.each([
 
 test("N-183 one address cannot use all download slots", () => {
   const slots = new DownloadSlots({ ...API_LIMITS, downloads: 2, downloadsPerClient: 1 });
-  const release = slots.acquire("a");
-  expect(() => slots.acquire("a")).toThrow(expect.objectContaining({ code: "TOO_MANY_REQUESTS" }));
-  slots.acquire("b");
-  expect(() => slots.acquire("c")).toThrow(expect.objectContaining({ code: "NODE_BUSY" }));
+  const release = slots.acquire("a", "anonymous");
+  expect(() => slots.acquire("a", "anonymous")).toThrow(
+    expect.objectContaining({ code: "TOO_MANY_REQUESTS" }),
+  );
+  slots.acquire("b", "anonymous");
+  expect(() => slots.acquire("c", "anonymous")).toThrow(expect.objectContaining({ code: "NODE_BUSY" }));
   release();
-  slots.acquire("c");
+  slots.acquire("c", "anonymous");
 });

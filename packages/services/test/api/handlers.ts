@@ -53,6 +53,7 @@ export async function get(
     host: "",
     caller,
     authorization: undefined,
+    payer: { group: "local", id: "" } as const,
     lastEventId: undefined,
     range: undefined,
   };

@@ -40,6 +40,7 @@ import type { NodeLink } from "../../src/api/node-link.ts";
 import type { NodeView } from "../../src/api/node-view.ts";
 import { ApiServer } from "../../src/api/server.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
+import type { SchedulerSettings } from "../../src/scheduling/scheduler.ts";
 import { testFileSettings, testMessageSettings } from "../files/settings.ts";
 import { lazyIndex } from "../indexer/lazy-index.ts";
 import { openExecutor } from "./executor.ts";
@@ -174,13 +175,12 @@ export interface TestNode {
   readonly failures: unknown[];
 }
 
-export interface TestNodeOptions extends HttpSettings {
+export interface TestNodeOptions extends HttpSettings, SchedulerSettings {
   readonly access?: AccessMode;
   readonly genesis?: Uint8Array;
   readonly secret?: LedgerSecret;
   readonly files?: FileSettings;
   readonly web?: WebSettings;
-  readonly readsPerSecond?: number;
   readonly transactionsPerSecond?: number;
   readonly limits?: Partial<ApiLimits>;
   readonly link?: (loop: TestLoop, limits: ApiLimits) => NodeLink;

@@ -151,6 +151,23 @@ test("N-166 neither anonymous callers nor another member can use up a member's s
   expect(signIn("Ben")).toBe("ok");
 });
 
+test("N-100 a member pays from one budget at every address, and free accounts and invalid tokens cannot use its group", async () => {
+  const node = await startMembersNode();
+  const payerOf = (text: string, address = "192.0.2.7") =>
+    node.server.service.authenticator.payerOf(`Bearer ${text}`, address);
+  const token = await tokenOf(node, "Ada");
+  expect(payerOf(await tokenOf(node, "Ada"), "192.0.2.8")).toEqual({ ...payerOf(token), group: "member" });
+  expect(payerOf("00")).toEqual({ group: "anonymous", id: "192.0.2.7" });
+  const { view } = node.chain;
+  const get = view.get.bind(view);
+  vi.spyOn(view, "get").mockImplementation((space, key) =>
+    space.name === "participants"
+      ? Object.assign({}, get(space, key), { status: "ADMITTED" })
+      : get(space, key),
+  );
+  expect(payerOf(token).group).toBe("customer");
+});
+
 test("N-167 a validator key cannot sign in", async () => {
   const node = await startMembersNode();
   await expect(tokenOf(node, validatorName(0))).rejects.toMatchObject({

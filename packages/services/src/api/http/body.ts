@@ -6,12 +6,11 @@ import type { FastifyInstance } from "fastify";
 
 const RAW_TYPE = "application/octet-stream";
 
-/** Fastify parses JSON by default. This adds raw bytes. */
-export function addRawBodyParser(app: FastifyInstance): void {
-  app.addContentTypeParser<Buffer>(RAW_TYPE, { parseAs: "buffer" }, (_, body, done) => {
-    // `slice` copies a Uint8Array but not a Buffer, so decoders must not receive a Buffer.
-    done(null, new Uint8Array(body.buffer, body.byteOffset, body.length));
-  });
+/** Replaces Fastify's JSON parser, so that a body is parsed only in its caller's turn. */
+export function addBodyParser(app: FastifyInstance): void {
+  app.addContentTypeParser([RAW_TYPE, "application/json"], { parseAs: "buffer" }, (_, body, done) =>
+    done(null, body),
+  );
 }
 
 /** The limit at which Fastify stops reading a body. */
@@ -48,10 +47,24 @@ export function checkBodyHeaders(
   return isChunked ? bodyLimitOf(formats) : length;
 }
 
-/** Decodes the bytes or the JSON value that Fastify has read. */
-export function decodeBody(body: unknown, formats: BodyFormats<unknown> | undefined): unknown {
+function parseJson(bytes: Uint8Array): unknown {
+  try {
+    return JSON.parse(new TextDecoder().decode(bytes));
+  } catch {
+    // biome-ignore lint/style/useErrorCause: the error is the client's, and is never logged
+    throw new Problem("BODY_MALFORMED", "The body is not valid JSON.");
+  }
+}
+
+export function decodeBody(
+  body: Buffer | undefined,
+  headers: IncomingHttpHeaders,
+  formats: BodyFormats<unknown> | undefined,
+): unknown {
   if (formats === undefined) return undefined;
-  if (!(body instanceof Uint8Array)) return formats.json.read(body);
-  checkSize(body.length, formats.raw);
-  return formats.raw.read(body);
+  // `slice` copies a Uint8Array but not a Buffer, so decoders must not receive a Buffer.
+  const bytes = body ? new Uint8Array(body.buffer, body.byteOffset, body.length) : new Uint8Array();
+  if (mediaTypeOf(headers) !== RAW_TYPE) return formats.json.read(parseJson(bytes));
+  checkSize(bytes.length, formats.raw);
+  return formats.raw.read(bytes);
 }

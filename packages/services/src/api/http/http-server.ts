@@ -216,11 +216,6 @@ function problemOf(error: unknown): Problem | undefined {
   if (error instanceof errorCodes.FST_ERR_CTP_BODY_TOO_LARGE) return new Problem("BODY_TOO_LARGE");
   if (error instanceof errorCodes.FST_ERR_CTP_INVALID_MEDIA_TYPE)
     return new Problem("UNSUPPORTED_MEDIA_TYPE");
-  if (
-    error instanceof errorCodes.FST_ERR_CTP_INVALID_JSON_BODY ||
-    error instanceof errorCodes.FST_ERR_CTP_EMPTY_JSON_BODY
-  )
-    return new Problem("BODY_MALFORMED", "The body is not valid JSON.");
   // Fastify marks the client's other faults, such as an invalid URL or an aborted body, with status 400.
   const isMalformed = error instanceof Error && "statusCode" in error && error.statusCode === 400;
   return isMalformed ? new Problem("REQUEST_MALFORMED", error.message) : undefined;

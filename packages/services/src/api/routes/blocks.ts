@@ -47,17 +47,17 @@ export const BLOCK_ROUTES: readonly Route[] = [
   }),
   rawRoute(
     streamEvents,
-    ({ feed, authenticator }, { query, viewer, client: { address, authorization, lastEventId } }) => {
+    ({ feed, authenticator }, { query, viewer, client: { address, payer, authorization, lastEventId } }) => {
       const text = lastEventId === undefined || lastEventId === "" ? query.from : lastEventId;
       const cursor = text === undefined ? feed.latest : cursorFromText(text);
       if (cursor === undefined)
         throw new Problem("PARAMETER_INVALID", "A cursor must have the form height.index.");
-      feed.check(cursor, address);
+      feed.check(cursor, { address, payer });
       const isAllowed = () => authenticator.accepts(authorization);
       return {
         kind: "stream",
         head: { status: 200, headers: { "content-type": "text/event-stream" } },
-        start: (response) => feed.open(response, cursor, { address, viewer, isAllowed }),
+        start: (response) => feed.open(response, cursor, { address, payer, viewer, isAllowed }),
       };
     },
   ),

@@ -29,6 +29,7 @@ import type { Viewer } from "../../access/viewer.ts";
 import { ContentMismatch, wholeOf } from "../../files/content.ts";
 import { DiskFull } from "../../files/partial-files.ts";
 import { countCustody } from "../../indexer/files/custody.ts";
+import { inTurn } from "../../scheduling/scheduler.ts";
 import { parseRange } from "../http/byte-range.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Reply, type Route, rawRoute, route } from "../router.ts";
@@ -45,7 +46,7 @@ export const FILE_ROUTES: readonly Route[] = [
   rawRoute(getFileContent, async (service, { path: { id }, viewer, client }) => {
     const file = readableFile(service, viewer, id);
     rejectBlocked(service, file);
-    const release = service.downloadSlots.acquire(client.address);
+    const release = service.downloadSlots.acquire(client.address, client.payer.group);
     try {
       return await download(service, file, client.range, release);
     } catch (error) {
@@ -154,7 +155,7 @@ async function download(
   async function* counted(source: NonNullable<typeof chunks>) {
     for await (const chunk of source) {
       telemetry.transferred.inc({ kind: "download" }, chunk.length);
-      yield chunk;
+      yield await inTurn("api", () => chunk);
     }
   }
   return {
@@ -163,7 +164,7 @@ async function download(
     start(response) {
       response.strictContentLength = true;
       // After a failure the connection closes short of Content-Length, which tells the client.
-      void pipeline(counted(chunks), response).then(release, release);
+      return pipeline(counted(chunks), response).then(release, release);
     },
     abandon: release,
   };

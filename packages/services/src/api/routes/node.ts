@@ -12,6 +12,7 @@ import {
 } from "@touchmark/api";
 import { bytesToHex, Duration, Epoch, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
+import { inTurn } from "../../scheduling/scheduler.ts";
 import { overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
 
@@ -41,7 +42,7 @@ export const NODE_ROUTES: readonly Route[] = [
     return { epoch, items };
   }),
   route(listSetChanges, async ({ chain }, { query: { from } }) => {
-    const items = await chain.setChanges(Epoch.of(from), SET_CHANGES_PAGE);
+    const items = await inTurn("storage", () => chain.setChanges(Epoch.of(from), SET_CHANGES_PAGE));
     if (items === undefined) throw new Problem("SET_CHANGES_PRUNED", `${from}`);
     return { items };
   }),

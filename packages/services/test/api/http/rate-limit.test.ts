@@ -1,69 +1,91 @@
-import { packList } from "@touchmark/core";
+import { setImmediate } from "node:timers/promises";
+import { excerptKeys } from "@touchmark/api";
+import { encode, must, packList } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { routeClassOf } from "../../../src/api/http/rate-limit.ts";
-import { ROUTES } from "../../../src/api/routes/table.ts";
-import { call, payment, startNode } from "../node.ts";
+import { servePeer } from "../../../src/api/peer-requests.ts";
+import { QUEUE_WAIT_MS } from "../../../src/scheduling/scheduler.ts";
+import { TestClock } from "../../scheduling/test-clock.ts";
+import { call, payment, post, startNode } from "../node.ts";
 
-test("N-100 routes are classified as read, search or submit", () => {
-  const classes = new Map(ROUTES.map((it) => [`${it.method} ${it.path}`, routeClassOf(it)]));
-  expect(classes.get("GET /v1/status")).toBe("read");
-  expect(classes.get("GET /v1/blocks")).toBe("search");
-  expect(classes.get("GET /v1/proofs/{key}")).toBe("search");
-  expect(classes.get("POST /v1/transactions/batch")).toBe("submit");
+const PROXIED = { proxies: ["127.0.0.1"], hosts: ["127.0.0.1"] };
+const PATIENT = { timeout: 60_000 };
+
+function from(address: string, body: Uint8Array, type = "application/octet-stream"): RequestInit {
+  return {
+    method: "POST",
+    body: new Uint8Array(body),
+    headers: { "content-type": type, "x-forwarded-for": address },
+  };
+}
+
+test("N-100 attack: an address that floods proofs of 256 keys gets only its share, and others are served meanwhile", async () => {
+  const clock = new TestClock();
+  const { url, loop, server } = await startNode({ ...PROXIED, clock, clientTimePercent: 20 });
+  await loop.commit([payment(loop)]);
+  const keys = Array.from({ length: 256 }, (_, at) => Uint8Array.of(0, 21, at));
+  const { proofs } = await loop.prove(keys);
+  const prove = vi.spyOn(loop, "prove").mockImplementation(async () => {
+    await setImmediate();
+    return { proofs, workMs: 70 };
+  });
+  const arrived = vi.spyOn(server.service.scheduler, "run");
+  const request = (address: string) =>
+    call(url, "/v1/proofs/entries", from(address, encode(excerptKeys, keys)));
+  const flood = Array.from({ length: 40 }, () => request("192.0.2.7"));
+  await vi.waitUntil(() => arrived.mock.calls.length === 40 && prove.mock.calls.length >= 6, PATIENT);
+  expect(await call(url, "/v1/transactions", from("192.0.2.7", payment(loop)))).toMatchObject({
+    status: 202,
+  });
+  // The sixth proof exceeds the 400 ms that an idle caller may use at once.
+  expect(prove).toHaveBeenCalledTimes(6);
+  expect(await request("192.0.2.8")).toMatchObject({ status: 200 });
+  clock.time += QUEUE_WAIT_MS;
+  await clock.advance();
+  expect(new Set((await Promise.all(flood)).map((it) => it.status))).toContain(429);
+  expect(prove).toHaveBeenCalledTimes(7);
 });
 
-test.each(["/v1/inbox", "/v1/names", "/v1/units/{id}/maintenance", "/v1/recalls/{id}/progress"])(
-  "N-100 %s queries the index, so it counts as a search",
-  (path) => expect(ROUTES.filter((it) => it.path === path).map(routeClassOf)).toEqual(["search"]),
-);
-
-test("N-100 attack: an address with many slow searches runs four at a time, and delays no other address", async () => {
-  const { url, server } = await startNode({ proxies: ["127.0.0.1"], hosts: ["127.0.0.1"] });
-  const search = (address: string) =>
-    call(url, "/v1/participants", { headers: { "x-forwarded-for": address } });
-  const [arrived, gate] = [
-    vi.spyOn(server.service.authenticator, "authenticate"),
-    Promise.withResolvers<[]>(),
-  ];
-  const started = vi.spyOn(server.service.chain, "entries").mockReturnValue(gate.promise);
-  const responses = [...Array.from({ length: 10 }, () => search("192.0.2.7")), search("192.0.2.8")];
-  await vi.waitUntil(() => arrived.mock.calls.length === responses.length, { timeout: 60_000 });
-  const running = started.mock.calls.length;
-  gate.resolve([]);
-  expect(new Set((await Promise.all(responses)).map((it) => it.status))).toEqual(new Set([200]));
-  expect(running).toBe(5);
+test("N-100 sign-ins, submissions, reads and peer requests are charged to separate groups, before any parsing", async () => {
+  const { url, loop, server } = await startNode(PROXIED);
+  const run = vi.spyOn(server.service.scheduler, "run");
+  for (const path of ["auth/token", "transactions", "transactions/batch", "proofs/entries"]) {
+    const { body } = await call(url, `/v1/${path}`, from("192.0.2.7", Buffer.from("{"), "application/json"));
+    expect(body["code"]).toBe("BODY_MALFORMED");
+  }
+  const peer = must(loop.builder.start.genesis.validators[1], "a validator");
+  await servePeer(server.service, peer, "file", new Uint8Array());
+  expect(run.mock.calls.map(([it]) => it.group)).toEqual(["signIn", "submit", "batch", "anonymous", "peer"]);
 });
 
-/** Starts a node behind a proxy, with a clock that stands still. Each address gets 4 reads and 16 submissions per window. */
+/** Starts a node behind a proxy, with a clock that stands still. Each address gets 4 submissions per window. */
 async function limitedNode(proxies = ["127.0.0.1", "10.0.0.2"]) {
   const node = await startNode({
-    readsPerSecond: 2,
-    transactionsPerSecond: 8,
+    transactionsPerSecond: 2,
     proxies,
     hosts: ["127.0.0.1"],
   });
   vi.useFakeTimers({ toFake: ["performance"] });
   onTestFinished(() => void vi.useRealTimers());
-  const read = (forwardedFor: string, path = "/v1/status") =>
-    call(node.url, path, { headers: { "x-forwarded-for": forwardedFor } });
-  /** Sends one read per header value, and counts the successes. */
+  const send = (forwardedFor: string) =>
+    call(node.url, "/v1/transactions", from(forwardedFor, payment(node.loop)));
+  /** Sends one payment per header value, and counts the successes. */
   const served = async (...values: readonly string[]) =>
-    (await Promise.all(values.map((it) => read(it)))).filter(({ status }) => status === 200).length;
-  return { ...node, read, served };
+    (await Promise.all(values.map((it) => send(it)))).filter(({ status }) => status === 202).length;
+  return { ...node, send, served };
 }
 
 const six = (headerOf: (index: number) => string) => Array.from({ length: 6 }, (_, index) => headerOf(index));
 
-test("N-100 an address over its limit gets 429 until the next window, while other addresses and classes are served", async () => {
-  const { url, read, served } = await limitedNode();
+test("N-100 an address over its limit gets 429 until the next window, while other addresses are served", async () => {
+  const { url, loop, send, served } = await limitedNode();
   expect(await served(...six(() => "192.0.2.7"))).toBe(4);
-  const rejected = await read("192.0.2.7");
-  expect(rejected).toMatchObject({ status: 429, body: { code: "RATE_LIMITED", detail: "read" } });
+  const rejected = await send("192.0.2.7");
+  expect(rejected).toMatchObject({ status: 429, body: { code: "RATE_LIMITED" } });
   expect(rejected.headers.get("retry-after")).toBe("2");
-  expect(await read("192.0.2.7", "/v1/blocks")).toMatchObject({ status: 200 });
   expect(await served("192.0.2.8")).toBe(1);
   // Direct local clients are not rate limited.
-  for (let i = 0; i < 6; i++) expect(await call(url, "/v1/status")).toMatchObject({ status: 200 });
+  for (let i = 0; i < 6; i++)
+    expect(await post(url, "/v1/transactions", payment(loop))).toMatchObject({ status: 202 });
   vi.advanceTimersByTime(2_000);
   expect(await served(...six(() => "192.0.2.7"))).toBe(4);
 });
@@ -78,7 +100,7 @@ test("N-100 each transaction of a bulk submission counts towards the limit", asy
     });
     return status;
   };
-  expect([await submit(15), await submit(1), await submit(1)]).toEqual([200, 200, 429]);
+  expect([await submit(3), await submit(1), await submit(1)]).toEqual([200, 200, 429]);
   vi.advanceTimersByTime(2_000);
   expect([await submit(40), await submit(1)]).toEqual([200, 429]);
 });

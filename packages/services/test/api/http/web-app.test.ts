@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { trustPoint } from "@touchmark/client/light";
 import { fromJson, isRejection } from "@touchmark/core";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { temporaryDirectory } from "../../../../node/test/execution/threads.ts";
 import { call, problem, startNode, type TestNodeOptions } from "../node.ts";
 import { statusOf } from "./raw-http.ts";
@@ -87,11 +87,11 @@ test("a node explains a missing build, and serves the app once it is built", asy
   expect(await (await fetch(url)).text()).toBe("app");
 });
 
-test("pages count against the read rate limit", async () => {
-  const { url } = await startWebNode({ readsPerSecond: 1 });
-  const remote = { headers: { "x-forwarded-for": "203.0.113.1" } };
-  const statuses = await Promise.all(Array.from({ length: 20 }, () => statusOf(url, remote)));
-  expect(new Set(statuses)).toEqual(new Set([200, 429]));
+test("N-100 pages are charged to the client's address", async () => {
+  const { url, server } = await startWebNode();
+  const run = vi.spyOn(server.service.scheduler, "run");
+  expect(await statusOf(url, { headers: { "x-forwarded-for": "203.0.113.1" } })).toBe(200);
+  expect(run.mock.calls.map(([payer]) => payer)).toEqual([{ group: "anonymous", id: "127.0.0.1" }]);
 });
 
 test("the configuration has no devnet service, and the passport may run only its own scripts", async () => {

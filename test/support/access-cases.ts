@@ -12,7 +12,7 @@ import {
   publicUnits,
   storeKey,
 } from "@touchmark/state";
-import { UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "../../../../packages/services/test/messages/support.ts";
+import { UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "../../packages/services/test/messages/support.ts";
 import { DESIGN_PRICE, idOf, OPERATOR, PAYMENT, type World } from "./access-world.ts";
 
 /** The HTTP status, or `without` for a 200 whose body lacks the case's `evidence`. */

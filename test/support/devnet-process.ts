@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { existingDevnet } from "@touchmark/devnet";
-import { claimPorts } from "../support/ports.ts";
+import { claimPorts } from "./ports.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
+export const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
 
 export interface RunningDevnet {
   /** The API of the first node. */
@@ -23,12 +23,14 @@ export async function startDevnetWith(
   script: string,
   home: string,
   flags: readonly string[],
+  env: NodeJS.ProcessEnv = {},
 ): Promise<RunningDevnet> {
   // A devnet that resumes keeps its ports.
   const portBase = existsSync(join(home, "devnet.json")) ? existingDevnet(home).portBase : await claimPorts();
   const fixed = ["--home", home, "--port-base", `${portBase}`, "--validators", "1"];
   const child = spawn(process.execPath, [script, "devnet", ...fixed, ...flags], {
     stdio: ["ignore", "pipe", "inherit"],
+    env: { ...process.env, ...env },
   });
   const ended = once(child, "close");
   await new Promise<void>((resolve, reject) => {

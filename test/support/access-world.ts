@@ -34,7 +34,7 @@ import {
   services,
 } from "@touchmark/state";
 import { acceptStaffInvitation, inviteStaff } from "@touchmark/tasks/identity";
-import { scratchDirectory, type TestDevnet } from "../../../support/devnet.ts";
+import type { TestDevnet } from "./devnet.ts";
 
 export const ANONYMOUS = "anonymous";
 export const OPERATOR = "operator";
@@ -55,6 +55,13 @@ export function idOf<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {
   return id;
 }
 
+const MEMBERS = "dave max cy mia moe ivo ben financier alice bob carol registrar operator-0".split(" ");
+
+/** Benchmarks run outside Vitest, so they cannot use a whole `TestDevnet`. */
+export interface WorldDevnet extends Pick<TestDevnet, "home" | "url" | "actors"> {
+  attempt(line: string): Promise<{ readonly out: string }>;
+}
+
 export class World {
   /** Every record's id, by the path of its list. */
   readonly ids = new Map<string, readonly string[]>();
@@ -65,16 +72,16 @@ export class World {
   encrypted = { file: "", request: "" };
   chainId = "";
   height = 0;
-  private readonly devnet: TestDevnet;
+  private readonly devnet: WorldDevnet;
   private readonly tokens = new Map<string, string>();
   private readonly accounts = new Map<string, string>();
 
-  constructor(devnet: TestDevnet) {
+  constructor(devnet: WorldDevnet) {
     this.devnet = devnet;
   }
 
   /** Signs the members in, and adds the kinds of record that the demos do not create. */
-  async prepare(members: readonly string[]): Promise<void> {
+  async prepare(): Promise<void> {
     const issued = await this.devnet.attempt(
       `node admin api-key issue crawl --home ${this.devnet.home}/node-0`,
     );
@@ -82,7 +89,7 @@ export class World {
     this.tokens.set(OPERATOR, apiKey);
     const api = new Api({ url: this.devnet.url, credentials: { apiKey } });
     this.chainId = (await api.status()).chainId;
-    for (const name of members) {
+    for (const name of MEMBERS) {
       const signer = await this.devnet.actors.signer(name);
       this.tokens.set(name, bytesToHex((await api.signIn(signer)).token));
       const { json } = await this.get(ANONYMOUS, `/v1/participants/${bytesToHex(signer.publicKey)}`);
@@ -115,12 +122,14 @@ export class World {
     return readFileSync(join(this.devnet.home, name), "utf8");
   }
 
+  credentials(caller: string): Readonly<Record<string, string>> {
+    return caller === ANONYMOUS ? {} : { authorization: `Bearer ${must(this.tokens.get(caller), caller)}` };
+  }
+
   async get(caller: string, path: string, init: RequestInit = {}): Promise<Answer> {
-    const token =
-      caller === ANONYMOUS ? {} : { authorization: `Bearer ${must(this.tokens.get(caller), caller)}` };
     const response = await fetch(`${this.devnet.url}${path}`, {
       ...init,
-      headers: { ...init.headers, ...token },
+      headers: { ...init.headers, ...this.credentials(caller) },
     });
     if (/^(?:application\/octet-stream|text\/csv)/.test(response.headers.get("content-type") ?? ""))
       return { status: response.status, json: await response.text() };
@@ -147,9 +156,10 @@ export class World {
   }
 
   private async addEncryptedFile(): Promise<void> {
-    const run = (line: string) => this.devnet.json<World["encrypted"]>(`file ${line} --as cy`);
+    const run = async (line: string): Promise<World["encrypted"]> =>
+      JSON.parse((await this.devnet.attempt(`file ${line} --as cy --json`)).out);
     const { file } = await run(`create ${this.devnet.home}/genesis.json`);
-    this.encrypted = await run(`download ${file} --out ${scratchDirectory()}/copy`);
+    this.encrypted = await run(`download ${file} --out ${this.devnet.home}/copy`);
   }
 
   /** Alice funds a programme, and Cy claims from it for a repair of its own unit. */
