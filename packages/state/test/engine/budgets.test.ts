@@ -195,7 +195,7 @@ describe("the state quota", () => {
     const ledger = fundedLedger({ Cy: 1_000 });
     fillQuota(ledger);
     const redeem = () =>
-      codeOf(ledger.sendAny({ by: "Cy", ops: [{ ...sample("pay.redeem"), currency: "EUR", amount: 1 }] }));
+      codeOf(ledger.sendAny({ by: "Cy", ops: [{ ...sample("pay.redeem"), currency: "EUR", amount: 100 }] }));
     expect([redeem(), usageOf(ledger) > MIB]).toEqual(["ok", true]);
     const reserve = {
       payer: { account: ledger.id("Cy"), by: "key" },
@@ -287,7 +287,7 @@ describe("essential transactions", () => {
     const ledger = fundedLedger({ Cy: 1_000 });
     change(ledger, "Cy", { openObjects: PARAMETERS.openObjectsMax.defaultValue });
     expect(code(ledger, "Cy", hold(ledger))).toBe("TOO_MANY_OPEN");
-    const ops = [{ ...sample("pay.redeem"), currency: "EUR", amount: 1 }];
+    const ops = [{ ...sample("pay.redeem"), currency: "EUR", amount: 100 }];
     const codes = Array.from({ length: 11 }, () => codeOf(ledger.sendAny({ by: "Cy", ops })));
     expect(codes).toEqual([...Array.from({ length: 10 }, () => "ok"), "TOO_MANY_OPEN"]);
   });

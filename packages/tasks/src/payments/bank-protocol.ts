@@ -117,12 +117,7 @@ export function payoutDigest(chainId: string, value: Payout): Digest {
 }
 
 /** Without `payout`, it asks for the sender's activity. With it, it tells the server where a withdrawal goes. */
-const bankRequest = tuple({
-  currency: currencyCode,
-  time: Nanos.schema,
-  payout: optional(payout),
-  amount: optional(Amount.schema),
-});
+const bankRequest = tuple({ currency: currencyCode, time: Nanos.schema, payout: optional(payout) });
 export type BankRequest = ValueOf<typeof bankRequest>;
 /** `key` is the participant's, or that of a session that may read. */
 export const signedBankRequest = tuple({ request: bankRequest, key: publicKey, signature });

@@ -69,7 +69,7 @@ export const withdrawMoney = task({
       // The server learns the account first, so no money is held unless the server can pay it out.
       if (client.options.dryRun !== true) {
         await client.checkBeforeUpload([redeem], () => run.isSigned("withdraw"));
-        await sendPayout(client, currency, payout, amount);
+        await sendPayout(client, currency, payout);
       }
       return redeem;
     });

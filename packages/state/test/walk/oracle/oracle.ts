@@ -185,7 +185,8 @@ export class Oracle {
     for (const [code, it] of genesis.all(currencies)) {
       const none = { supply: 0n, attested: 0n, attestedUntil: 0n, paused: false, bridged: it.bridged };
       const [issuer, attestor, decimals] = [show(it.issuer), show(it.attestor), BigInt(it.decimals)];
-      this.model.currencies.set(code, { issuer, attestor, decimals, ...none });
+      const limits = { minWithdrawal: 10n ** decimals, dailyLimit: 10n ** (decimals + 4n) };
+      this.model.currencies.set(code, { issuer, attestor, decimals, ...none, ...limits });
     }
     for (const [number, { value }] of genesis.all(parameters)) this.parameters.set(number, BigInt(value));
     this.identities.setFund(fund);
