@@ -175,7 +175,7 @@ const DEFAULT_LIMITS = { minWithdrawal: 1, dailyLimit: 10_000 } as const;
 
 export function newCurrency(issuer: Id<"acct">, attestor: Id<"acct">, decimals: number): Currency {
   const [supply, attested] = [Amount.of(0), Amount.of(0)];
-  const unit = Number(10n ** BigInt(decimals));
+  const unit = Number(`1e${decimals}`);
   const minWithdrawal = Amount.of(DEFAULT_LIMITS.minWithdrawal * unit);
   const dailyLimit = Amount.of(DEFAULT_LIMITS.dailyLimit * unit);
   const reserves = { attested, attestedUntil: Nanos.of(0n), attestor };
