@@ -52,7 +52,7 @@ import { requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
 const MIB = 1024 * 1024;
 
 const stored = { file: fileId, size: fileSize, digest: digestSchema } as const;
-export const registered = event(
+const registered = event(
   "file.registered",
   1100,
   { ...stored, registrant: acct, plainDigest: optional(digestSchema) },

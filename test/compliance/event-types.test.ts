@@ -1,5 +1,4 @@
 import { type Id, toId } from "@touchmark/core";
-import { expect, expectTypeOf, test } from "vitest";
 import {
   type EventHandlers,
   type EventName,
@@ -7,7 +6,8 @@ import {
   isEvent,
   isEventName,
   type Named,
-} from "../src/index.ts";
+} from "@touchmark/state";
+import { expect, expectTypeOf, test } from "vitest";
 
 const lot = toId("lot", new Uint8Array(20));
 const registered: Named = { kind: "lot.registered", lot };
