@@ -23,14 +23,12 @@ export { nameKey } from "./engine/participant-names.ts";
 export { type Preview, type PreviewRequest, previewOperations } from "./engine/preview.ts";
 export {
   EVENTS_MAX,
-  encodeReceipts,
-  isTransactionReceipt,
   portableCode,
   type Receipt,
+  type ReceiptHeader,
   type ReceiptStatus,
   type RefusalRecord,
-  receiptSchema,
-  receiptStatusOf,
+  storedSchemas,
 } from "./engine/receipt.ts";
 export * from "./engine/receipt-digest.ts";
 export { recent } from "./engine/recent-transactions.ts";

@@ -178,16 +178,11 @@ class ChainVerifier {
     const applied = this.replay.apply(block, bodies);
     this.signers ??= toValidatorKeys(applied.validators);
     this.transactions += bodies.length;
-    const stored = [...this.blocks.encodedReceipts(height)];
-    const receipt = applied.encodedReceipts.findIndex(
-      (it, i) => !equalBytes(it, stored[i] ?? new Uint8Array()),
-    );
     return (
       compareDigests("the state root", outcome.stateRoot, applied.stateRoot) ??
       compareDigests("the receipts root", outcome.receiptsRoot, applied.receiptsRoot) ??
-      (receipt >= 0 || stored.length !== applied.encodedReceipts.length
-        ? `receipt ${receipt} differs`
-        : undefined) ??
+      compareItems("receipt", [...this.blocks.encodedReceipts(height)], applied.encodedReceipts) ??
+      compareItems("event", [...this.blocks.encodedEvents(height)], applied.encodedEvents) ??
       compareOutcomes(outcome, outcomeOf(block, applied)) ??
       this.checkPastValues(applied) ??
       this.checkFinality(block, applied)
@@ -335,4 +330,10 @@ export function formatVerifySummary(summary: VerifySummary): string {
   const counts = [`${transactions} transactions`, `${certificates} certificates`, ...senders, `${seconds} s`];
   const rest = to > certifiedTo ? `; heights from ${certifiedTo + 1} have no certificate yet` : "";
   return `verify: heights ${from + 1} to ${certifiedTo} match their certificates: ${counts.join(", ")}${rest}`;
+}
+
+function compareItems(name: string, stored: readonly Uint8Array[], expected: readonly Uint8Array[]) {
+  const at = expected.findIndex((it, i) => !equalBytes(it, stored[i] ?? new Uint8Array()));
+  if (at >= 0) return `${name} ${at} differs`;
+  return stored.length > expected.length ? `${name} ${expected.length} differs` : undefined;
 }

@@ -1,6 +1,8 @@
 /** N-407: finds the heights in a history log without its index, from the checksums of the records. */
+
 import { readFileSync } from "node:fs";
 import { decode, type Height, isRejection, unpackList } from "@touchmark/core";
+import { EMPTY_RECORDS_MAX } from "@touchmark/node/execution/block-history";
 import { laneHeader } from "@touchmark/node/execution/lane-history";
 import {
   checksumSeed,
@@ -11,9 +13,6 @@ import {
 import { type LogName, outcomeRecord } from "@touchmark/node/execution/tables";
 import { localDisk } from "@touchmark/node/storage/disk";
 import { FRAME_HEADER_BYTES, readFrame, readUint32, writeUint32 } from "@touchmark/node/storage/record-frame";
-
-/** Empty records take no space. At most this many precede a record that is not empty. */
-const EMPTY_RECORDS_MAX = 2;
 
 export interface ScannedHeight {
   readonly height: Height;

@@ -44,6 +44,15 @@ const CORRUPTIONS: readonly [string, RegExp, (store: LevelStore) => Height | Pro
     },
   ],
   [
+    "an event",
+    /event 0 differs/,
+    async (store) => {
+      const height = firstHeightWhere(store, (it) => storedBlockAt(store, it).events.length > 0);
+      await alterBlock(store, height, ({ events }) => ({ events: events.map(forged) }));
+      return height;
+    },
+  ],
+  [
     "a state root",
     /the state root is stored as 0707/,
     async (store) => {

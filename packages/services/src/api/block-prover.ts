@@ -1,4 +1,5 @@
 /** N-151: proves receipts, txids and events of stored blocks against the latest certified state. */
+
 import {
   type Anchor,
   type EventsProofResponse,
@@ -12,6 +13,7 @@ import {
 } from "@touchmark/api";
 import { DIGEST_BYTES, type Digest, encode, Height, must, type Nanos, type Txid } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 import {
   EVENTS_MAX,
@@ -60,8 +62,11 @@ export class BlockProver {
     const { header } = this.headAt(found.height);
     const index = found.receiptIndex;
     const digests = this.digestsAt(found.height);
+    const [receipt] = this.chain.receipts(found.height, index);
     return {
-      receipt: withPortableCode(summarise(this.saltsAt(found.height), registry, found.receipt)),
+      receipt: withPortableCode(
+        summarise(this.saltsAt(found.height), registry, stored(receipt, found.height)),
+      ),
       index,
       receiptCount: digests.length / DIGEST_BYTES,
       siblings: listSiblings(this.salts.hasher, digests, index, index + 1),
@@ -96,13 +101,14 @@ export class BlockProver {
 
   events(from: number, firstReceipt: number, viewer: Viewer): EventsProofResponse {
     const page: EventsPage = { blocks: [], receipts: [], events: [] };
+    const budget = new ReadBudget();
     for (const header of this.headersFrom(from)) {
       const first = header.height === from ? firstReceipt : 0;
       const digests = this.digestsAt(header.height);
       const receiptCount = digests.length / DIGEST_BYTES;
       if (first > 0 && first >= receiptCount)
         throw new Problem("PARAMETER_INVALID", `Invalid receipt. The block has ${receiptCount} receipts.`);
-      const receipts = this.chain.receipts(header.height, first);
+      const receipts = budget.take(this.chain.receipts(header.height, first));
       const included = addReceipts(page, receipts, this.saltsAt(header.height), viewer);
       if (included === 0 && receiptCount > 0) break;
       const siblings = listSiblings(this.salts.hasher, digests, first, first + included);

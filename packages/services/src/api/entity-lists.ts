@@ -1,6 +1,6 @@
 /** N-48, N-174: lists of entities, filtered by a linked id, by status and by what the viewer may read. */
 
-import { PAGE_MAX, Problem } from "@touchmark/api";
+import { PAGE_MAX, type Page, Problem } from "@touchmark/api";
 import {
   bytesToHex,
   compareBytes,
@@ -18,6 +18,7 @@ import {
 } from "@touchmark/core";
 import { idsIn } from "@touchmark/node/execution/block-records";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { LINK_AUDIENCES, type LinkAudience } from "@touchmark/node/execution/tables";
 import { ENTITIES, isLinked, type Keyspace, type LinkedEntity, units } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
@@ -103,16 +104,21 @@ export async function entityPage(
   const examined = await (links === undefined
     ? entryPage(chain, entity, query)
     : linkedPage(chain, entity, links, query));
-  const page = isRestricted ? endAtRoundId(entity, examined) : examined;
-  const found = page.items.filter(
-    ({ id, record }) =>
-      // D-12: an unlisted part is found only by its id.
-      statusOf(record) !== "UNLISTED" &&
-      (status === undefined || statusOf(record) === status) &&
-      viewer.canSeeEntry(entity, id, record) &&
-      (mentions === undefined ||
-        [...idsIn(entity.value.shape, record)].some((it) => equalBytes(it.id, mentions))),
-  );
+  const matches = (id: EntityId, record: unknown) =>
+    record !== undefined &&
+    // D-12: an unlisted part is found only by its id.
+    statusOf(record) !== "UNLISTED" &&
+    (status === undefined || statusOf(record) === status) &&
+    viewer.canSeeEntry(entity, id, record) &&
+    (mentions === undefined ||
+      [...idsIn(entity.value.shape, record)].some((it) => equalBytes(it.id, mentions)));
+  // Access rules read other records, so they have a budget of their own.
+  const checked = readPage(entity, examined, ({ id, record }) => ({
+    id,
+    record: matches(id, record) ? record : undefined,
+  }));
+  const page = isRestricted ? endAtRoundId(entity, checked) : checked;
+  const found = page.items.filter((it) => it.record !== undefined);
   const items = found.slice(0, limit);
   const last = items.at(-1);
   return { items, next: found.length > limit && last ? cursorOf(entity, last.id) : page.next };
@@ -162,13 +168,22 @@ async function linkedPage(
   const found = await inTurn("storage", () =>
     chain.linked({ ...links, kind: entity.linkIndex }, { after: afterId, limit: limit + 1 }),
   );
-  const items = found.slice(0, limit).flatMap((bytes) => {
-    const id = toId(entity.idKind, bytes);
-    const record = chain.view.get(entity, id);
-    return record === undefined ? [] : [{ id, record }];
-  });
-  const last = items.at(-1);
-  return { items, next: found.length > limit && last ? cursorOf(entity, last.id) : undefined };
+  const items = found.slice(0, limit).map((it) => toId(entity.idKind, it));
+  const last = found.length > limit ? items.at(-1) : undefined;
+  const next = last && cursorOf(entity, last);
+  return readPage(entity, { items, next }, (id) => ({ id, record: chain.view.get(entity, id) }));
+}
+
+/** Ends the page early if `read` spends a budget. An item without a record only advances the cursor. */
+function readPage<T>(
+  entity: LinkedEntity,
+  page: Page<T>,
+  read: (item: T) => EntityPage["items"][number],
+): EntityPage {
+  const budget = new ReadBudget();
+  const items = Array.from(budget.take(page.items), read);
+  const last = budget.hasTruncated ? items.at(-1) : undefined;
+  return { items, next: last === undefined ? page.next : cursorOf(entity, last.id) };
 }
 
 function idFromCursor<K extends EntityId>(entity: Pick<Keyspace<K, unknown>, "key">, after: string): K {

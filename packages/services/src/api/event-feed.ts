@@ -3,7 +3,9 @@
 import type { Writable } from "node:stream";
 import { CURSOR_PATTERN, feedEvent, Problem, RETRY_AFTER, WITHHELD_EVENTS } from "@touchmark/api";
 import { Height, toJson, type ValueOf } from "@touchmark/core";
-import type { ChainReader, IndexedEvent } from "@touchmark/node/execution/chain-reader";
+import type { IndexedEvent } from "@touchmark/node/execution/block-history";
+import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { isBlocksPruned } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
 import type { Named } from "@touchmark/state";
@@ -30,16 +32,11 @@ function cursorToText({ height, index }: Cursor): string {
   return `${height}.${index}`;
 }
 
-const PAGE_EVENTS = 256;
-const CACHED_PAGES = 64;
+const PAGE_EVENTS = 64;
+/** The cache is emptied once its messages have this many characters. */
+const CACHED_CHARACTERS_MAX = 4_000_000;
 
 type EventStore = Pick<ChainReader, "outcome" | "events">;
-
-interface Scan {
-  readonly height: Height;
-  readonly events: Iterator<IndexedEvent>;
-  next: number;
-}
 
 export function toFeedEvent({ height, index, event, receipt }: IndexedEvent): ValueOf<typeof feedEvent> {
   const isTransaction = receipt.kind === "transaction";
@@ -64,9 +61,8 @@ interface Message {
  * N-177: Replaces each run of events that the viewer may not read with one message that has the run's last
  * cursor and no data. The client can then tell withheld events from lost ones.
  */
-function textFor(viewer: FeedViewer, messages: readonly Message[]): string {
-  const isShown = messages.map(({ event }) => viewer.canSeeEvent(event));
-  const texts = messages.map(({ text, cursor }, at) => {
+function textFor(messages: readonly Message[], isShown: readonly boolean[]): string {
+  const texts = messages.slice(0, isShown.length).map(({ text, cursor }, at) => {
     if (isShown[at] === true) return text;
     return isShown[at + 1] === false ? "" : `event: ${WITHHELD_EVENTS}\nid: ${cursor}\n\n`;
   });
@@ -83,8 +79,7 @@ function toMessage(stored: IndexedEvent): Message {
 export class EventPageCache {
   private readonly chain: EventStore;
   private readonly pages = new Map<string, readonly Message[]>();
-  /** The iterator of the last page read. Reusing it avoids rescanning the block for each page. */
-  private scan: Scan | undefined;
+  private characters = 0;
 
   constructor(chain: EventStore) {
     this.chain = chain;
@@ -105,24 +100,13 @@ export class EventPageCache {
     const name = `${height}.${first}`;
     const cached = this.pages.get(name);
     if (cached !== undefined) return cached;
-    const page = this.read(height, first);
-    const oldest = this.pages.size < CACHED_PAGES ? undefined : this.pages.keys().next().value;
-    if (oldest !== undefined) this.pages.delete(oldest);
-    this.pages.set(name, page);
-    return page;
-  }
-
-  private read(height: Height, first: number): readonly Message[] {
-    const { scan } = this;
-    const canResume = scan?.height === height && scan.next === first;
-    const events = canResume ? scan.events : this.chain.events(height, first)[Symbol.iterator]();
-    const page: Message[] = [];
-    while (page.length < PAGE_EVENTS) {
-      const { value, done } = events.next();
-      if (done === true) break;
-      page.push(toMessage(value));
+    const page = Array.from(this.chain.events(height, first, first + PAGE_EVENTS), toMessage);
+    if (this.characters >= CACHED_CHARACTERS_MAX) {
+      this.pages.clear();
+      this.characters = 0;
     }
-    this.scan = { height, events, next: first + page.length };
+    for (const { text } of page) this.characters += text.length;
+    this.pages.set(name, page);
     return page;
   }
 }
@@ -130,7 +114,7 @@ export class EventPageCache {
 export type FeedSink = Pick<Writable, "write" | "once" | "end" | "destroy">;
 
 /** Maximum number of empty heights to skip before yielding to the event loop. */
-const EMPTY_HEIGHTS_MAX = 1_024;
+const EMPTY_HEIGHTS_MAX = 64;
 const RECONNECT_MS = 1_000;
 
 interface EventFeedOptions {
@@ -304,7 +288,7 @@ class Subscriber {
    * send. Ends the stream at a pruned height, because the feed must not have gaps.
    */
   private next(): string | undefined {
-    const { pages, finality } = this.options;
+    const { pages, finality, viewer } = this.options;
     for (let skipped = 0; skipped < EMPTY_HEIGHTS_MAX; skipped++) {
       const count = pages.countOf(this.height);
       if (count === undefined) {
@@ -313,8 +297,9 @@ class Subscriber {
       }
       if (this.index < count) {
         const messages = pages.from(this.height, this.index);
-        this.index += messages.length;
-        return textFor(this.options.viewer, messages);
+        const isShown = Array.from(new ReadBudget().take(messages), (it) => viewer.canSeeEvent(it.event));
+        this.index += isShown.length;
+        return textFor(messages, isShown);
       }
       if (this.height >= finality.finalHeight) return undefined;
       this.height = Height.of(this.height + 1);

@@ -53,7 +53,8 @@ export class ExpiryCheck {
   }
 
   private read(wanted: Txid, from: bigint, upTo: bigint, finalHeight: Height): Window {
-    const prefixes: number[] = [];
+    // Typed arrays keep millions of prefixes outside the heap.
+    const parts: Uint8Array[] = [];
     let until = from;
     for (
       let height = this.firstHeightAt(from, finalHeight);
@@ -62,13 +63,12 @@ export class ExpiryCheck {
     ) {
       const { horizon, transactions } = this.block(height);
       this.charge(1 + transactions.length);
-      for (const { txid } of transactions) {
+      for (const { txid } of transactions)
         if (equalBytes(txid, wanted)) throw this.damage(`the index lacks transaction ${bytesToHex(txid)}`);
-        prefixes.push(prefixOf(txid));
-      }
+      parts.push(new Uint8Array(Uint32Array.from(transactions, (it) => prefixOf(it.txid)).buffer));
       until = horizon;
     }
-    return { from, until, prefixes: Uint32Array.from(prefixes).sort() };
+    return { from, until, prefixes: new Uint32Array(new Uint8Array(Buffer.concat(parts)).buffer).sort() };
   }
 
   private firstHeightAt(time: bigint, finalHeight: Height): number {

@@ -95,6 +95,7 @@ export class FinalityTracker {
   readonly activity = new ActivityLog(() => Date.now());
   finalHeight: Height;
   private cachedHorizon: { readonly height: Height; readonly horizon: Nanos | undefined } | undefined;
+  private firstHorizon: FinalityTracker["cachedHorizon"];
   halted: string | undefined;
 
   constructor(chain: ChainReader, finalHeight: Height) {
@@ -124,7 +125,11 @@ export class FinalityTracker {
   /** N-49: All blocks after this consensus time are stored. Undefined if the node has every block. */
   get prunedUntil(): Nanos | undefined {
     const { first } = this.chain;
-    return first === 1 ? undefined : (this.chain.block(first)?.horizon ?? this.horizon);
+    if (first === 1) return undefined;
+    // Each transaction of a batch can ask for this, and the block may be large.
+    if (this.firstHorizon?.height !== first || this.firstHorizon.horizon === undefined)
+      this.firstHorizon = { height: first, horizon: this.chain.block(first)?.horizon };
+    return this.firstHorizon.horizon ?? this.horizon;
   }
 
   /** True if the node has every block that could contain a transaction with this `validUntil`. */
@@ -201,7 +206,7 @@ export class FinalityTracker {
     const awaited = transactions.filter((_, at) => isAwaited[at]);
     if (awaited.length === 0) return;
     const isBulkRead = awaited.length * BULK_READ_RATIO >= transactions.length;
-    const statuses = isBulkRead ? chain.receiptStatuses(height, isAwaited) : [];
+    const statuses = isBulkRead ? chain.transactionReceipts(height).filter((_, at) => isAwaited[at]) : [];
     for (const [at, { txid }] of awaited.entries())
       waiters.resolve(txid, { kind: "final", height, status: statuses[at] });
   }

@@ -3,6 +3,7 @@
 import type { TransactionSummary, TransactionsResponse } from "@touchmark/api";
 import { statusOfCode } from "@touchmark/client/light";
 import { Height, type Txid } from "@touchmark/core";
+import { countDecoded, ReadBudget } from "@touchmark/node/execution/read-budget";
 import { holderOfKey, type Viewer } from "../access/viewer.ts";
 import type { Service } from "./service.ts";
 
@@ -28,6 +29,7 @@ function summaryOf(
   // N-49: the block was pruned during the read.
   if (found === undefined || body === undefined) return [];
   const common = { txid, height: found.height, time, status: statusOfCode(found.receipt.refusal?.code) };
+  countDecoded(body.length);
   const transaction = service.decode(body);
   // N-175: the signed transaction is for the sender only.
   if (transaction === undefined || !(viewer.seesEverything || viewer.isSenderOf(transaction)))
@@ -45,11 +47,15 @@ export function recentTransactions(
   const newest = Math.min(finality.finalHeight, before?.height ?? Height.max, only ?? Height.max);
   const oldest = Math.max(chain.first, only ?? 1);
   const items: TransactionSummary[] = [];
+  const budget = new ReadBudget();
   for (let height = newest; height >= oldest; height--) {
     const transactions = chain.block(Height.of(height))?.transactions ?? [];
-    const end = Math.min(transactions.length, height === before?.height ? before.index : transactions.length);
-    const start = Math.max(0, end - (limit - items.length));
-    for (const it of transactions.slice(start, end).reverse()) items.push(...summaryOf(service, viewer, it));
+    let start = Math.min(transactions.length, height === before?.height ? before.index : transactions.length);
+    const wanted = transactions.slice(Math.max(0, start - (limit - items.length)), start);
+    for (const it of budget.take(wanted.reverse())) {
+      items.push(...summaryOf(service, viewer, it));
+      start--;
+    }
     const hasMore = start > 0 || height > oldest;
     const isFull = start > 0 || items.length === limit || newest - height + 1 === BLOCKS_SCANNED_MAX;
     if (isFull && hasMore) return { items, next: `${height}.${start}` };

@@ -3,8 +3,9 @@
 import { Problem } from "@touchmark/api";
 import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";
 import { firstKeyOf } from "@touchmark/node/storage/level-store";
-import { decodeStored, KEYSPACE_NUMBER_BYTES, type Keyspace, storeKey } from "@touchmark/state";
+import { decodeStored, KEYSPACE_NUMBER_BYTES, type Keyspace, type StoredEntry, storeKey } from "@touchmark/state";
 import { inTurn } from "../scheduling/scheduler.ts";
 
 export interface EntryPage<K, V> {
@@ -20,6 +21,9 @@ export interface PageQuery {
   readonly keyPrefix?: Uint8Array;
 }
 
+/** One scan loads at most this much, even if every record has its largest size. */
+const SCAN_BYTES_MAX = 8 * PAGE_BYTES;
+
 /** One page of a keyspace, ordered by store key. The order is stable but has no meaning. */
 export async function entryPage<K, V>(
   chain: ChainReader,
@@ -30,25 +34,26 @@ export async function entryPage<K, V>(
   const afterKey = after === undefined ? undefined : hexToBytes(after);
   if (after !== undefined && afterKey === undefined)
     throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
-  const found = await inTurn("storage", () =>
-    chain.entries({
-      prefix: concatBytes(number, keyPrefix),
-      after: afterKey && concatBytes(number, afterKey),
-      limit: limit + 1,
-    }),
-  );
-  const page = found.slice(0, limit);
-  const last = page.at(-1);
-  return {
-    items: page.map(({ key, value }) => ({
-      id: decodeStored(space.key, key.subarray(KEYSPACE_NUMBER_BYTES), space.name),
-      record: decodeStored(space.value, value, space.name),
-    })),
-    next:
-      found.length > limit && last !== undefined
-        ? bytesToHex(last.key.subarray(KEYSPACE_NUMBER_BYTES))
-        : undefined,
-  };
+  const prefix = concatBytes(number, keyPrefix);
+  const scanned = Math.min(limit + 1, Math.ceil(SCAN_BYTES_MAX / space.value.maxBytes));
+  // Decoding comes last, so that a request that waits for its next scan holds little of the heap.
+  const entries: StoredEntry[] = [];
+  const decoded = ({ key, value }: StoredEntry) => ({
+    id: decodeStored(space.key, key, space.name),
+    record: decodeStored(space.value, value, space.name),
+  });
+  for (let [last, bytes] = [afterKey, 0]; ; ) {
+    const range = { prefix, after: last && concatBytes(number, last), limit: scanned };
+    const found = await inTurn("storage", () => chain.entries(range));
+    for (const { key, value } of found) {
+      if (entries.length === limit || bytes >= PAGE_BYTES)
+        return { items: entries.map(decoded), next: last && bytesToHex(last) };
+      last = key.subarray(KEYSPACE_NUMBER_BYTES);
+      bytes += value.length;
+      entries.push({ key: last, value });
+    }
+    if (found.length < scanned) return { items: entries.map(decoded), next: undefined };
+  }
 }
 
 export interface AsOf {

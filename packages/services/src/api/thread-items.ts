@@ -1,6 +1,6 @@
 import type { ThreadItem } from "@touchmark/api";
 import { encode } from "@touchmark/core";
-import type { IndexedEvent } from "@touchmark/node/execution/chain-reader";
+import type { IndexedEvent } from "@touchmark/node/execution/block-history";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 import { eventDigest, eventSalt, registry, type SecretHolder, type StateView } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";

@@ -37,7 +37,7 @@ import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
 import { BlockRing } from "./limits/block-ring.ts";
 import type { Chain, SaltSource } from "./module.ts";
-import { encodeReceipts, type Receipt, receiptSchema } from "./receipt.ts";
+import { encodeReceipts, type Receipt, type StoredSchemas, storedSchemas } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
 import { RecentTransactions, recent } from "./recent-transactions.ts";
 import type { Registry } from "./registry.ts";
@@ -95,7 +95,9 @@ export interface ConsensusState {
 export interface AppliedBlock extends ConsensusState {
   readonly height: Height;
   readonly receipts: readonly Receipt[];
+  /** N-390: without their events. */
   readonly encodedReceipts: readonly Uint8Array[];
+  readonly encodedEvents: readonly Uint8Array[];
   /** L-33: the concatenated digests of the receipts. */
   readonly receiptDigests: Uint8Array;
   readonly receiptsRoot: Digest;
@@ -282,7 +284,7 @@ class Execution {
   private readonly context: RunContext;
   private readonly timers: TimerRunner;
   private readonly envelope: Schema<Envelope>;
-  private readonly receipt: Schema<Receipt>;
+  private readonly stored: StoredSchemas;
   /** The remaining timer budget of the current block, in timers and in quota units. */
   private timersLeft = 0;
   private timerCostLeft = 0;
@@ -310,7 +312,7 @@ class Execution {
     });
     this.ring = new BlockRing(this.overlay, reader, undo);
     this.envelope = envelopeSchema(registry);
-    this.receipt = receiptSchema(registry);
+    this.stored = storedSchemas(registry);
     for (const [height, digest] of readAll(reader, recent)) {
       const bytes = must(options.recentList(height), `the recent-transaction list of height ${height}`);
       this.recent.restore(height, bytes, digest);
@@ -412,7 +414,7 @@ class Execution {
   private endBlock({ height, blockHash, transactions }: BlockInput, clock: Nanos): BlockOutput {
     const { chain, registry } = this.options;
     const { overlay, receipts } = this;
-    const encodedReceipts = this.encodeOutput(() => encodeReceipts(this.receipt, receipts));
+    const encoded = this.encodeOutput(() => encodeReceipts(this.stored, receipts));
     const digests = receiptDigests(this.salts, registry, receipts);
     const root = receiptsRoot(chain, digests);
     const list = this.recent.endBlock(height);
@@ -435,7 +437,7 @@ class Execution {
     return {
       height,
       receipts,
-      encodedReceipts,
+      ...encoded,
       receiptDigests: digests,
       receiptsRoot: root,
       head,

@@ -1,11 +1,15 @@
 import { type BlockSummary, getBlock, listBlocks, Problem, streamEvents } from "@touchmark/api";
 import { Height } from "@touchmark/core";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { cursorFromText } from "../event-feed.ts";
 import { type Route, rawRoute, route } from "../router.ts";
 import type { Service } from "../service.ts";
 
-function summaryOf(service: Service, height: Height): BlockSummary | undefined {
-  const block = service.chain.block(height);
+function summaryOf(
+  service: Service,
+  height: Height,
+  block = service.chain.block(height),
+): BlockSummary | undefined {
   const outcome = service.chain.outcome(height);
   if (block === undefined || outcome === undefined) return undefined;
   return {
@@ -26,21 +30,22 @@ export const BLOCK_ROUTES: readonly Route[] = [
   route(listBlocks, (service, { query }) => {
     const newest = Math.min(service.chain.height, (query.before ?? Number.MAX_SAFE_INTEGER) - 1);
     const items: BlockSummary[] = [];
-    for (let at = newest; at >= 1 && items.length < query.limit; at--) {
-      const summary = summaryOf(service, Height.of(at));
+    const budget = new ReadBudget();
+    for (let at = newest; at >= 1; at--) {
+      if (items.length === query.limit || budget.isSpent) return { items, next: `${at + 1}` };
+      const summary = budget.spend(() => summaryOf(service, Height.of(at)));
       if (summary === undefined) break;
       items.push(summary);
     }
-    const last = items.at(-1);
-    const hasMore = last !== undefined && last.height > 1 && items.length === query.limit;
-    return { items, next: hasMore ? `${last.height}` : undefined };
+    return { items, next: undefined };
   }),
   route(getBlock, async (service, { path: { height }, query }) => {
-    const summary = summaryOf(service, height);
+    const block = service.chain.block(height);
+    const summary = summaryOf(service, height, block);
     if (summary === undefined)
       throw new Problem(height < service.chain.first ? "BLOCK_PRUNED" : "HEIGHT_NOT_FOUND", `${height}`);
     const end = query.from + query.limit;
-    const transactions = service.chain.block(height)?.transactions.slice(query.from, end) ?? [];
+    const transactions = block?.transactions.slice(query.from, end) ?? [];
     const finality = summary.isFinal ? await service.finality.certificate(height) : undefined;
     const next = end < summary.transactionCount ? end : undefined;
     return { ...summary, transactions, next, finality };

@@ -22,6 +22,9 @@ import { listRoute } from "./records.ts";
 /** W-3: A balance key is the array [account, currency]. This byte is the header of a two-element array. */
 const BALANCE_KEY_PREFIX = Uint8Array.of(0x92);
 
+/** Each past balance costs a scan. */
+const PAST_BALANCES_MAX = 100;
+
 type BalanceQuery = AsOf & PageQuery;
 
 async function latestBalances(chain: ChainReader, account: Id<"acct">, query: BalanceQuery) {
@@ -32,7 +35,10 @@ async function latestBalances(chain: ChainReader, account: Id<"acct">, query: Ba
 
 /** N-115: Past balances have no index. Currencies are never deleted, so look up the balance in each one. */
 async function historicalBalances(chain: ChainReader, account: Id<"acct">, query: BalanceQuery) {
-  const currencyPage = await entryPage(chain, currencies, query);
+  const currencyPage = await entryPage(chain, currencies, {
+    ...query,
+    limit: Math.min(query.limit, PAST_BALANCES_MAX),
+  });
   const found = await Promise.all(
     currencyPage.items.map(async ({ id: currency }) => {
       const balance = await recordAt(chain, balances, { account, currency }, query);

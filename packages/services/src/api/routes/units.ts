@@ -1,4 +1,7 @@
+import type { ThreadItem } from "@touchmark/api";
 import { getThread, Problem } from "@touchmark/api";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
+import { unlessPruned } from "@touchmark/node/execution/segment-reader";
 import { units } from "@touchmark/state";
 import { inTurn } from "../../scheduling/scheduler.ts";
 import { cursorFromText } from "../event-feed.ts";
@@ -12,8 +15,12 @@ export const UNIT_ROUTES: readonly Route[] = [
     // A cursor counts the events already returned, so the last one has index `index - 1`.
     const after = cursor && { height: cursor.height, index: Math.max(0, cursor.index - 1) };
     const found = await inTurn("storage", () => chain.thread(unit, after, query.limit + 1));
-    const items = found.slice(0, query.limit).map((it) => toThreadItem(salts, chain.view, viewer, it));
-    const next = found.length > query.limit ? items.at(-1)?.cursor : undefined;
+    const items: ThreadItem[] = [];
+    const budget = new ReadBudget();
+    for (const { height, index } of budget.take(found.slice(0, query.limit)))
+      for (const event of unlessPruned(() => [...chain.events(height, index, index + 1)]) ?? [])
+        items.push(toThreadItem(salts, chain.view, viewer, event));
+    const next = budget.hasTruncated || found.length > query.limit ? items.at(-1)?.cursor : undefined;
     return { unit, items, next };
   }),
 ];

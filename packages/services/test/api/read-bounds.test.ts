@@ -1,0 +1,127 @@
+/** Reads of a ledger with very large receipts. The tests count the work of the codec, and not time. */
+import type { ThreadItem } from "@touchmark/api";
+import { Api, eachPage } from "@touchmark/client";
+import { verifyThread } from "@touchmark/client/light";
+import { DAY, type Height, type Id, idToText, must, Nanos, toId } from "@touchmark/core";
+import { JOB_UNITS_MAX, jobs, type Op, parameterOf, units } from "@touchmark/state";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { Reader } from "../../../core/src/codec/reader.ts";
+import { genesisOf } from "../../../node/test/execution/test-chain.ts";
+import { digestOf } from "../../../state/test/support/parties.ts";
+import { EventPageCache } from "../../src/api/event-feed.ts";
+import { call, post, startNode, type TestNode } from "./node.ts";
+import { printUnit } from "./print-unit.ts";
+
+const TRANSACTIONS = 2;
+const NOTES = 32;
+const JOBS = 8;
+/** Each transaction has more events than this. */
+const EVENTS = JOBS * JOB_UNITS_MAX;
+
+let node: TestNode;
+let unit: Id<"unit">;
+let height: Height;
+const bodies: Uint8Array[] = [];
+const cleanups: (() => unknown)[] = [];
+
+function signed(...ops: readonly Op[]): Uint8Array {
+  const { builder } = node.loop;
+  return builder.transaction("Ben", ops, builder.nextTime);
+}
+
+/** Opens jobs like the one that made the unit, and returns the operations that produce their units. */
+async function production(): Promise<readonly Op[]> {
+  const { chain, loop } = node;
+  const { version, job: first } = must(chain.view.get(units, unit), "the unit");
+  const open: Op = {
+    kind: "job.open",
+    purpose: { kind: "stock", version, kit: undefined, licence: undefined, maxPerUnit: undefined },
+    machine: must(chain.view.get(jobs, first)?.machine, "a machine"),
+    lots: [],
+    qty: JOB_UNITS_MAX,
+    settingsDigest: digestOf("settings"),
+    dueBy: Nanos.of(loop.builder.nextTime + DAY),
+  };
+  const opened = await loop.commit([signed(...Array.from({ length: JOBS }, () => open))]);
+  const events = [...chain.events(opened)].filter((it) => it.event.kind === "job.opened");
+  return events.flatMap(({ event, index }): readonly Op[] => {
+    const job = toId("job", event["job"] as Uint8Array);
+    const output = Array.from({ length: JOB_UNITS_MAX }, (_, i) => {
+      return { serial: `${opened}-${index}-${i}`, fingerprints: [], bestBefore: undefined };
+    });
+    return [
+      { kind: "job.start", job, content: digestOf("bracket") },
+      { kind: "job.produce", job, units: output, scrap: 0, consumed: [] },
+    ];
+  });
+}
+
+beforeAll(async () => {
+  const value = { kind: "number", value: 1_000_000 } as const;
+  const genesis = genesisOf({ parameters: [{ number: parameterOf("quotaOps").number, value }] });
+  node = await startNode({ genesis, onFinished: (it) => void cleanups.unshift(it) });
+  unit = await printUnit(node, 0);
+  const note: Op = { kind: "unit.note", unit, digest: digestOf("note"), corrects: undefined };
+  for (let i = 0; i < TRANSACTIONS; i++)
+    bodies.push(signed(...(await production()), ...Array.from({ length: NOTES }, () => note)));
+  height = await node.loop.commit(bodies);
+  expect([...node.chain.receipts(height)].flatMap((it) => it.refusal ?? [])).toEqual([]);
+  expect(node.chain.outcome(height)?.events).toBeGreaterThan(TRANSACTIONS * EVENTS);
+});
+
+afterAll(async () => {
+  for (const cleanup of cleanups) await cleanup();
+});
+
+/** Counts the tuples and lists that are decoded. Each event and each record is at least one. */
+async function decodedBy(read: () => unknown): Promise<number> {
+  const { listLength } = Reader.prototype;
+  let count = 0;
+  Reader.prototype.listLength = function (this: Reader) {
+    count++;
+    return listLength.call(this);
+  };
+  try {
+    await read();
+    return count;
+  } finally {
+    Reader.prototype.listLength = listLength;
+  }
+}
+
+test("N-78 a digital thread does not decode the other events of its transactions", async () => {
+  const path = `/v1/units/${idToText("unit", unit)}/thread?limit=1000`;
+  expect(await decodedBy(() => call(node.url, path))).toBeLessThan(EVENTS);
+  const { items } = await new Api({ url: node.url }).thread(unit, { limit: 1_000 });
+  expect(items).toHaveLength(1 + TRANSACTIONS * NOTES);
+  const thread = must(node.chain.view.get(units, unit), "the unit");
+  expect(verifyThread(node.loop.builder.start.chain, thread, items)).toBeUndefined();
+});
+
+test("N-390 the status of a transaction is read without its events", async () => {
+  const read = async () => {
+    expect((await call(node.url, "/v1/transactions?limit=2")).status).toBe(200);
+    expect((await post(node.url, "/v1/transactions", must(bodies[0], "a body"))).body["height"]).toBe(height);
+  };
+  const ofBodies = 2 * TRANSACTIONS * EVENTS;
+  expect(await decodedBy(read)).toBeLessThan(ofBodies + EVENTS);
+});
+
+test("N-73 a subscription from the end of a block does not decode its earlier events", async () => {
+  const pages = new EventPageCache(node.chain);
+  expect(await decodedBy(() => pages.from(height, TRANSACTIONS * EVENTS))).toBeLessThan(EVENTS);
+});
+
+test("N-73 a page of a digital thread ends at its byte limit, and the next pages complete the thread", async () => {
+  const note: Op = { kind: "unit.note", unit, digest: digestOf("note"), corrects: undefined };
+  const notes = Array.from({ length: 64 }, () => note);
+  await node.loop.commit(Array.from({ length: 14 }, () => signed(...notes)));
+  const api = new Api({ url: node.url });
+  const read = (after: string | undefined) => api.thread(unit, { limit: 1_000, ...(after && { after }) });
+  const pages: (readonly ThreadItem[])[] = [];
+  for await (const page of eachPage(read)) pages.push(page);
+  const thread = must(node.chain.view.get(units, unit), "the unit");
+  expect(thread.seq).toBeLessThan(1_000);
+  expect(pages.length).toBeGreaterThan(1);
+  expect(verifyThread(node.loop.builder.start.chain, thread, pages.flat())).toBeUndefined();
+});
