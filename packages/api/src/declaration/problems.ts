@@ -130,6 +130,11 @@ const API_PROBLEMS = {
     "This node has no index",
     "Use full ids instead of names, or query a node that runs with index.enabled.",
   ],
+  QUERY_TOO_LARGE: [
+    422,
+    "The query examines too many rows of the node's index",
+    "Narrow the query, or use a node whose index is in PostgreSQL.",
+  ],
   INDEX_BEHIND: [
     503,
     "The node's index is still catching up",

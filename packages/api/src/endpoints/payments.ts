@@ -177,7 +177,7 @@ const movementsResponse = tuple({
 export type MovementsPage = ValueOf<typeof movementsResponse>;
 
 /** A height, and the number of its movements that earlier pages have returned. */
-const MOVEMENT_CURSOR = /^\d{1,15}\.\d{1,9}$/;
+const MOVEMENT_CURSOR = /^\d{1,15}\.\d{1,9}\.\d{1,9}$/;
 
 export const listMovements = get("/v1/balances/{id}/movements", {
   visibility: visibilityOf(balances),

@@ -12,7 +12,7 @@ import {
 } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
-  afterId,
+  afterId, afterUnit,
   afterText,
   INDEX_PROBLEMS,
   pageResponse,
@@ -65,7 +65,7 @@ export const listRecalledUnits = get("/v1/recalls/{id}/units", {
   description:
     "Lists the units that a recall has reached, with their assemblies, holders and remedies. In members mode, the issuer sees every unit, others see those that they may read, and holders are shown only to a unit's readers.",
   parameters: { id: idParameter("rcll") },
-  query: { after: afterId("unit"), limit: searchLimit },
+  query: { after: afterUnit, limit: searchLimit },
   response: pageResponse(recalledUnits),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
 });

@@ -4,7 +4,7 @@ import { PAGE_MAX } from "@touchmark/api";
 import { type CsvColumn, csvColumns, formatDecimal } from "@touchmark/client/text";
 import { Amount } from "@touchmark/core";
 import { currencies, type ListedEntity } from "@touchmark/state";
-import { allItems } from "../session/pages.ts";
+import { allItems } from "@touchmark/client";
 import type { Session } from "../session/session.ts";
 import type { JsonObject } from "../terminal/output.ts";
 

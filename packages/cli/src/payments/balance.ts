@@ -14,7 +14,7 @@ import {
   resolveAccount,
 } from "../session/as-of.ts";
 import { command } from "../session/command.ts";
-import { allItems } from "../session/pages.ts";
+import { allItems } from "@touchmark/client";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import type { Row } from "../terminal/output.ts";

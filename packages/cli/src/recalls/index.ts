@@ -8,7 +8,7 @@ import { participantName, resolve } from "@touchmark/tasks";
 import { describeRecallSource, resolveRecall } from "@touchmark/tasks/recalls";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
-import { allItems } from "../session/pages.ts";
+import { allItems } from "@touchmark/client";
 import { RecordFormatter } from "../session/record-formatter.ts";
 import type { Row } from "../terminal/output.ts";
 

@@ -6,7 +6,7 @@ import { type Entries, performTask } from "@touchmark/tasks";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
 import { command, commands, KEY_FLAG } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
-import { allItems } from "../session/pages.ts";
+import { allItems } from "@touchmark/client";
 import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 

@@ -4,6 +4,8 @@
  */
 
 export const PAGE_BYTES = 1024 * 1024;
+/** For a result that has no cursor, and is marked as incomplete instead. */
+export const REPORT_BYTES = 4 * PAGE_BYTES;
 /** Each read counts as this many bytes, even if it finds nothing. */
 const LOOKUP_BYTES = 256;
 /** Reading a byte and verifying its checksum is about this many times faster than decoding it. */

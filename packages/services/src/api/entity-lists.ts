@@ -133,13 +133,13 @@ export async function lotUnitsPage(
 ): Promise<EntityPage> {
   const lot = idFromText("lot", of);
   if (isRejection(lot)) throw new Problem("PARAMETER_INVALID", "`of` must be a valid id.");
-  const range = { after: after === undefined ? undefined : idFromCursor(units, after), limit };
-  const { items, last } = await unitsOfLot(sql, lot, range, (id) => {
+  const range = { after: after && Buffer.from(after, "hex").toString(), limit };
+  const { items, next } = await unitsOfLot(sql, lot, range, (id) => {
     const record = view.get(units, id);
     const isListed = record !== undefined && (status ?? record.status) === record.status;
     return isListed && viewer.canSeeEntry(units, id, record) ? { id, record } : undefined;
   });
-  return { items, next: last && bytesToHex(encode(units.key, last)) };
+  return { items, next: next && Buffer.from(next).toString("hex") };
 }
 
 /**

@@ -1,5 +1,7 @@
 /** Collects a participant's inbox. The index suggests records, and the rules read the current state. */
 
+import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
+import { Problem } from "@touchmark/api";
 import { INBOX_ITEMS_MAX, type Inbox, type InboxItem } from "@touchmark/api";
 import { equalBytes, type Id, type IdKind, idToText, Nanos } from "@touchmark/core";
 import {
@@ -83,6 +85,8 @@ class Collector {
   readonly items: Item[] = [];
   readonly sql: Sql;
   readonly ctx: InboxContext;
+  /** By kind, so that many records of one kind do not hide the others. */
+  readonly budgets = new Map<IdKind, ReadBudget>();
   isComplete = true;
 
   constructor(sql: Sql, ctx: InboxContext) {
@@ -90,13 +94,24 @@ class Collector {
     this.ctx = ctx;
   }
 
+  /** Anyone can name a participant in records, so a query that grows too large must not hide the other entries. */
+  async unlessTooLarge<T>(query: Promise<T>): Promise<T | undefined> {
+    try {
+      return await query;
+    } catch (error) {
+      if (!(error instanceof Problem) || error.code !== "QUERY_TOO_LARGE") throw error;
+      this.isComplete = false;
+      return undefined;
+    }
+  }
+
   async find<Kind extends IdKind, V>(kind: Kind, space: Keyspace<Id<Kind>, V>, query: Query) {
-    const ids = await findRecords(this.sql, kind, { ...query, limit: INBOX_CANDIDATES_MAX + 1 });
-    if (ids.length > INBOX_CANDIDATES_MAX) this.isComplete = false;
-    return ids.slice(0, INBOX_CANDIDATES_MAX).flatMap((id) => {
-      const record = this.ctx.get(space, id);
-      return record === undefined ? [] : [{ id, record }];
+    const found: { readonly id: Id<Kind>; readonly record: V }[] = [];
+    await this.apply(kind, space, query, (_, record, id) => {
+      found.push({ id, record });
+      return [];
     });
+    return found;
   }
 
   add<Kind extends IdKind>(kind: Kind, id: Id<Kind>, entries: Iterable<InboxEntry>): void {
@@ -112,8 +127,15 @@ class Collector {
     query: Query,
     rule: (ctx: InboxContext, record: V, id: Id<Kind>) => Iterable<InboxEntry>,
   ): Promise<void> {
-    for (const { id, record } of await this.find(kind, space, query))
-      this.add(kind, id, rule(this.ctx, record, id));
+    const budget = this.budgets.get(kind) ?? new ReadBudget(REPORT_BYTES);
+    this.budgets.set(kind, budget);
+    const limit = INBOX_CANDIDATES_MAX + 1;
+    const ids = (await this.unlessTooLarge(findRecords(this.sql, kind, { ...query, limit }))) ?? [];
+    for (const id of budget.take(ids.slice(0, INBOX_CANDIDATES_MAX))) {
+      const record = this.ctx.get(space, id);
+      if (record !== undefined) this.add(kind, id, rule(this.ctx, record, id));
+    }
+    if (ids.length === limit || budget.hasTruncated) this.isComplete = false;
   }
 }
 
@@ -144,9 +166,9 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   await inbox.apply("job", jobs, { party, roles: ["maker"], statuses: ["OPEN", "RUNNING"] }, jobEntries);
   await inbox.apply("unit", units, offered, unitEntries);
   await inbox.apply("ctrt", contracts, { party, statuses: OPEN_CONTRACT_STATUSES }, contractEntries);
-  const fleet = await examineFleet(inbox.sql, inbox.ctx, party);
-  for (const unit of fleet.found) inbox.add("unit", unit.id, maintenanceEntries(unit));
-  inbox.isComplete &&= fleet.isComplete;
+  const fleet = await inbox.unlessTooLarge(examineFleet(inbox.sql, inbox.ctx, party));
+  for (const unit of fleet?.found ?? []) inbox.add("unit", unit.id, maintenanceEntries(unit));
+  inbox.isComplete &&= fleet?.isComplete === true;
   await inbox.apply("lot", lots, offered, lotEntries);
   await inbox.apply("core", coreDeposits, { party, statuses: ["HELD", "RETURNED", "DISPUTED"] }, coreEntries);
   await inbox.apply(
@@ -220,6 +242,7 @@ async function addApplications(inbox: Collector): Promise<void> {
   for (const { id, record } of await inbox.find("prog", programmes, { statuses: ["APPLIED"] })) {
     if (!held.some((it) => equalBytes(it.record.standard, record.standard))) continue;
     const found = await inbox.find("audt", audits, { party: record.producer, roles: ["producer"] });
+    if (inbox.budgets.get("audt")?.hasTruncated === true) return;
     const own = found.map((it) => it.record).filter((it) => equalBytes(it.programme, id));
     inbox.add("prog", id, programmeEntries(inbox.ctx, record, own));
   }
@@ -242,8 +265,8 @@ export async function collectInbox(
   await addOwnRecords(inbox);
   await addApprovals(inbox);
   await addChannels(inbox);
-  const recalls = await recallEntries(sql, inbox.ctx);
-  inbox.add("acct", participant, recalls.entries);
+  const recalls = await inbox.unlessTooLarge(recallEntries(sql, inbox.ctx));
+  inbox.add("acct", participant, recalls?.entries ?? []);
   // Anyone can publish RFQs and proposals, so they must not push the participant's own entries past the limit.
   inbox.items.sort(byDeadline);
   await addOpenRecords(inbox, me);
@@ -252,6 +275,6 @@ export async function collectInbox(
   const names = new Map(rows.map((it) => [textIn(it, "id"), textIn(it, "name") || textIn(it, "title")]));
   return {
     items: items.map((it) => ({ ...it, name: names.get(it.record) || undefined })),
-    isComplete: inbox.isComplete && recalls.isComplete && items.length === inbox.items.length,
+    isComplete: inbox.isComplete && recalls?.isComplete === true && items.length === inbox.items.length,
   };
 }

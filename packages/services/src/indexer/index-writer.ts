@@ -22,7 +22,7 @@ import { meterRows } from "./service/meter-rows.ts";
 /** The part of the chain database that the indexer reads. */
 export type IndexedChain = Pick<
   ChainReader,
-  "view" | "height" | "first" | "outcome" | "receipts" | "entries"
+  "view" | "height" | "first" | "outcome" | "receipts" | "events" | "entries"
 >;
 
 /**

@@ -1,4 +1,5 @@
 /** Finds the records that a name or an id prefix refers to. */
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { NAMES_MAX, type NamesResponse } from "@touchmark/api";
 import { equalBytes, type Id } from "@touchmark/core";
 import { programmes, publicLots, routeOf, type StateView } from "@touchmark/state";
@@ -80,7 +81,8 @@ export async function findNames(
   const by = (column: string, a: Row, b: Row) => numberIn(b, column) - numberIn(a, column);
   const isResponsible = (row: Row) =>
     kind === "lot" && isResponsibleFor(state, viewer.participant, storedId("lot", textIn(row, "id")));
-  const items = [...new Set([...rows.filter(isVisible), ...rows.filter(isResponsible)])]
+  const visible = Array.from(new ReadBudget().take(rows), (it) => (isVisible(it) ? [it] : [])).flat();
+  const items = [...new Set([...visible, ...rows.filter(isResponsible)])]
     .slice(0, NAMES_MAX)
     .sort((a, b) => by("first_height", a, b) || by("first_position", a, b))
     .map((it) => ({ id: textIn(it, "id"), name: textIn(it, "name") || textIn(it, "title") || entity.noun }));

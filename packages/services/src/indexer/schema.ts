@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 6;
+export const SCHEMA_VERSION = 7;
 
 const TABLES = {
   index_state: `chain_id TEXT NOT NULL, schema_version INTEGER NOT NULL, height INTEGER NOT NULL,
@@ -48,7 +48,7 @@ const TABLES = {
   job_lots: "job TEXT NOT NULL, lot TEXT NOT NULL, PRIMARY KEY (job, lot)",
   units: `id TEXT PRIMARY KEY, job TEXT NOT NULL, maker TEXT NOT NULL, serial TEXT NOT NULL,
     version TEXT NOT NULL, parent TEXT, market TEXT, recalled_parts INTEGER NOT NULL`,
-  job_machines: "job TEXT PRIMARY KEY, machine TEXT NOT NULL",
+  job_machines: "job TEXT PRIMARY KEY, machine TEXT NOT NULL, maker TEXT NOT NULL, worked_from INTEGER, worked_until INTEGER",
   recycled_lots: "lot TEXT PRIMARY KEY, unit TEXT NOT NULL",
   file_custody: "file TEXT PRIMARY KEY, threshold INTEGER NOT NULL, custodians TEXT NOT NULL",
   recall_marks: "subject TEXT NOT NULL, recall TEXT NOT NULL, PRIMARY KEY (subject, recall)",
@@ -82,6 +82,7 @@ const INDEXES = {
   records_by_name: "records (name_key) WHERE name_key IS NOT NULL",
   records_by_version: "records (version, kind) WHERE version IS NOT NULL",
   parties_by_participant: "parties (participant, record)",
+  parties_by_role: "parties (participant, role, record)",
   versions_by_design: "versions (design, is_available, seq)",
   versions_by_metadata: "versions (meta_digest)",
   bills_by_part: "bill_lines (part, assembly)",
@@ -89,13 +90,13 @@ const INDEXES = {
   metadata_to_retry: "metadata (retry_at) WHERE status = 'missing'",
   designs_by_title: "designs (title_key, number)",
   designs_by_price: "designs (currency, price, number)",
-  machines_by_owner: "machines (owner)",
+  machines_by_owner: "machines (owner, id)",
   qualifications_by_holder: "qualifications (holder, standard)",
   lots_by_parent: "lot_parents (parent)",
   jobs_by_lot: "job_lots (lot)",
   units_by_job: "units (job)",
   units_by_version: "units (version)",
-  jobs_by_machine: "job_machines (machine)",
+  jobs_by_machine: "job_machines (machine, worked_until)",
   marks_by_recall: "recall_marks (recall, subject)",
   readings_by_height: "meter_readings (height)",
   holds_by_payer: "holds (payer)",

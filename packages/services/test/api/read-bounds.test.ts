@@ -44,15 +44,14 @@ async function production(): Promise<readonly Op[]> {
   };
   const opened = await loop.commit([signed(...Array.from({ length: JOBS }, () => open))]);
   const events = [...chain.events(opened)].filter((it) => it.event.kind === "job.opened");
-  return events.flatMap(({ event, index }): readonly Op[] => {
-    const job = toId("job", event["job"] as Uint8Array);
+  const ids = events.map((it) => toId("job", it.event["job"] as Uint8Array));
+  const starts = ids.map((job): Op => ({ kind: "job.start", job, content: digestOf("bracket") }));
+  await loop.commit([loop.builder.transaction("printer", starts, loop.builder.nextTime)]);
+  return ids.map((job, index) => {
     const output = Array.from({ length: JOB_UNITS_MAX }, (_, i) => {
       return { serial: `${opened}-${index}-${i}`, fingerprints: [], bestBefore: undefined };
     });
-    return [
-      { kind: "job.start", job, content: digestOf("bracket") },
-      { kind: "job.produce", job, units: output, scrap: 0, consumed: [] },
-    ];
+    return { kind: "job.produce", job, units: output, scrap: 0, consumed: [] };
   });
 }
 

@@ -65,12 +65,17 @@ export class FakeChainReader implements IndexedChain {
     const receipts = height < this.first ? undefined : this.blocks[height - 1];
     return (
       receipts &&
-      ({ receipts: receipts.length, stateRoot: digestOf(`${this.fork}${height}`) } as OutcomeRecord)
+      ({ receipts: receipts.length, events: this.events(height).length, stateRoot: digestOf(`${this.fork}${height}`) } as OutcomeRecord)
     );
   }
 
   receipts(height: Height): readonly Receipt[] {
     return this.blocks[height - 1] ?? [];
+  }
+
+  events(height: Height, from?: number, end?: number) {
+    const all = this.receipts(height).flatMap((receipt) => receipt.events.map((event) => ({ event, receipt })));
+    return all.map((it, index) => ({ ...it, height, index })).slice(from, end);
   }
 
   /** Every entry of a keyspace. */

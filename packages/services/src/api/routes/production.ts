@@ -10,7 +10,7 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     const sql = await currentIndex(service);
     const { view } = service.chain;
     const isVisibleLot = (lot: Id<"lot">) => viewer.canSeeEntry(lots, lot, view.get(lots, lot));
-    const { items, last } = await unitsOfLot(sql, id, query, (unit) => {
+    const { items, next } = await unitsOfLot(sql, id, query, (unit) => {
       const record = view.get(publicUnits, unit);
       if (record === undefined) return undefined;
       // A maker loses access to a unit with the sale, but must still be able to recall it.
@@ -21,6 +21,6 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
       return isVisible ? { id: unit, record } : undefined;
     });
     const derived = query.after === undefined ? await derivedLots(sql, id, isVisibleLot) : [];
-    return { lots: derived, items, next: last && idToText("unit", last) };
+    return { lots: derived, items, next };
   }),
 ];

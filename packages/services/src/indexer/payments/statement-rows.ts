@@ -1,4 +1,5 @@
 /** Collects the rows behind statements and earnings for a group of blocks. */
+import type { ReceiptHeader } from "@touchmark/state";
 import { EARNING_SOURCES } from "@touchmark/api";
 import { bytesToKey, type Height, type Id, idToText, type Nanos } from "@touchmark/core";
 import type { Receipt, StateView } from "@touchmark/state";
@@ -10,7 +11,7 @@ import { movementsOf } from "./movements.ts";
 
 const EARNINGS: ReadonlySet<string> = new Set(EARNING_SOURCES);
 
-export function timeOfReceipt(receipt: Receipt): Nanos {
+export function timeOfReceipt(receipt: ReceiptHeader): Nanos {
   return receipt.kind === "timer" ? receipt.due : receipt.time;
 }
 

@@ -1,5 +1,7 @@
 /** The queries behind a participant's holds, movements and earnings. */
 
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
+import { CHUNK_EVENTS, type IndexedEvent } from "@touchmark/node/execution/block-history";
 import {
   EARNING_SOURCES,
   EARNINGS_ROWS_MAX,
@@ -19,8 +21,9 @@ import { heightsInSet, lastHeightOfSet } from "./block-sets.ts";
 import { movementsOf } from "./movements.ts";
 import { timeOfReceipt } from "./statement-rows.ts";
 
-/** A page ends with the block that reaches this, so that a request cannot occupy the API thread for long. */
-const RECEIPTS_READ_MAX = 2_000;
+/** Earnings sum up at most this many of the newest payments. */
+const PAYMENTS_SUMMED_MAX = 200_000;
+const ALL = Number.POSITIVE_INFINITY;
 const DAY_MS = 86_400_000;
 
 function choiceIn<Name extends string>(row: Row, column: string, names: readonly Name[]): Name {
@@ -45,15 +48,15 @@ export async function findHolds(sql: Sql, payer: Id<"acct">) {
 }
 
 function movementsIn(
-  receipt: Receipt,
+{ height, event, receipt }: IndexedEvent,
   state: StateView,
   of: Id<"acct">,
-): readonly Omit<Movement, "height">[] {
+): readonly Movement[] {
   const cause = { time: timeOfReceipt(receipt), txid: receipt.kind === "timer" ? undefined : receipt.txid };
-  return movementsOf(receipt.events, state)
+  return movementsOf([event], state)
     .filter((it) => equalBytes(it.account, of))
     .map(({ reason, currency, amount, counterparty, record }) => {
-      return { ...cause, reason, currency, amount, counterparty, record };
+      return { height, ...cause, reason, currency, amount, counterparty, record };
     });
 }
 
@@ -75,29 +78,39 @@ async function heightsWithMovements(
     .map((height) => Height.of(height));
 }
 
-/** The index names the blocks, and the movements are derived again from their receipts. */
+/** The events of a block with an index below `before`, newest first. */
+function* eventsBefore(chain: IndexedChain, height: Height, before: number): Iterable<IndexedEvent> {
+  for (let end = Math.min(before, chain.outcome(height)?.events ?? 0); end > 0; end -= CHUNK_EVENTS)
+    yield* [...chain.events(height, Math.max(0, end - CHUNK_EVENTS), end)].reverse();
+}
+
+/**
+ * The index names the blocks, and the movements are derived again from their events. A cursor is the height and
+ * index of an event, and the number of its movements that were returned.
+ */
 export async function findMovements(
   sql: Sql,
   chain: IndexedChain,
   account: Id<"acct">,
   { after, limit }: { readonly after: string | undefined; readonly limit: number },
 ): Promise<MovementsPage> {
-  const [newest = chain.height, returned = 0] = after?.split(".").map(Number) ?? [];
+  const [newest = chain.height, index = ALL, returned = 0] = after?.split(".").map(Number) ?? [];
   // The block of the cursor may have no movements left, and one more block shows that there is a next page.
   const heights = await heightsWithMovements(sql, account, { oldest: chain.first, newest, limit: limit + 2 });
   const isComplete = chain.first <= 1;
   const items: Movement[] = [];
-  let read = 0;
+  const budget = new ReadBudget();
+  let next: string | undefined;
   for (const height of heights) {
-    if (items.length === limit || read >= RECEIPTS_READ_MAX)
-      return { items, next: `${height}.0`, isComplete };
-    const receipts = [...chain.receipts(height)];
-    read += receipts.length;
-    const all = receipts.flatMap((it) => movementsIn(it, chain.view, account)).reverse();
-    const start = height === newest ? returned : 0;
-    const end = start + limit - items.length;
-    items.push(...all.slice(start, end).map((it) => ({ height, ...it })));
-    if (end < all.length) return { items, next: `${height}.${end}`, isComplete };
+    for (const it of budget.take(eventsBefore(chain, height, height === newest ? index + 1 : ALL))) {
+      const all = movementsIn(it, chain.view, account).toReversed();
+      const start = height === newest && it.index === index ? returned : 0;
+      const end = Math.min(all.length, start + limit - items.length);
+      items.push(...all.slice(start, end));
+      next = `${height}.${it.index}.${end}`;
+      if (end < all.length) return { items, next, isComplete };
+    }
+    if (budget.hasTruncated) return { items, next, isComplete };
   }
   return { items, next: undefined, isComplete };
 }
@@ -105,7 +118,8 @@ export async function findMovements(
 export async function findEarnings(sql: Sql, { first }: IndexedChain, payee: Id<"acct">): Promise<Earnings> {
   const rows = await sql.query(
     `SELECT time / ${DAY_MS} AS day, version, source, currency, SUM(amount) AS amount, COUNT(*) AS payments
-    FROM earnings WHERE payee = ? GROUP BY 1, 2, 3, 4 ORDER BY 1 DESC, 2, 3, 4 LIMIT ?`,
+    FROM (SELECT * FROM earnings WHERE payee = ? ORDER BY time DESC LIMIT ${PAYMENTS_SUMMED_MAX}) newest
+    GROUP BY 1, 2, 3, 4 ORDER BY 1 DESC, 2, 3, 4 LIMIT ?`,
     [accountText(payee), EARNINGS_ROWS_MAX + 1],
   );
   const items = rows.slice(0, EARNINGS_ROWS_MAX).map((it) => ({
@@ -116,5 +130,6 @@ export async function findEarnings(sql: Sql, { first }: IndexedChain, payee: Id<
     amount: Amount.of(Math.min(numberIn(it, "amount"), Amount.max)),
     payments: numberIn(it, "payments"),
   }));
-  return { items, isComplete: first <= 1 && rows.length <= EARNINGS_ROWS_MAX };
+  const isAllSummed = items.reduce((sum, it) => sum + it.payments, 0) < PAYMENTS_SUMMED_MAX;
+  return { items, isComplete: first <= 1 && isAllSummed && rows.length <= EARNINGS_ROWS_MAX };
 }

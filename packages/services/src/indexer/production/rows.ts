@@ -1,9 +1,15 @@
-import { idToText } from "@touchmark/core";
-import { jobs, lots, machines, participants } from "@touchmark/state";
+import { type Id, idToText } from "@touchmark/core";
+import { type StateView, jobPeriods, jobs, lots, machines, participants } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import { markRows } from "../recalls/rows.ts";
 import type { RowRule } from "../row-rule.ts";
-import { orderParties, rowRule } from "../row-rule.ts";
+import { orderParties, rowRule, toMilliseconds } from "../row-rule.ts";
+
+function workOf(state: StateView, job: Id<"job">, maker: Id<"acct">) {
+  const period = state.get(jobPeriods, job);
+  const [from, until] = period === undefined ? [] : [period.from, period.to].map(toMilliseconds);
+  return { maker: accountText(maker), worked_from: from, worked_until: until };
+}
 
 export const PRODUCTION_ROWS: readonly RowRule[] = [
   rowRule(
@@ -29,13 +35,13 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
       ...markRows(state, { kind: "lot", id }, text),
     },
   })),
-  rowRule("job", jobs, ({ version, order, lots: used, royaltyHold, machine }, { state, id, text }) => ({
+  rowRule("job", jobs, ({ version, order, lots: used, royaltyHold, machine, maker }, { state, id, text }) => ({
     version,
     held: { jobRoyalties: royaltyHold },
     parties: orderParties(state, order),
     details: {
       job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })),
-      ...(machine && { job_machines: [{ job: text, machine: idToText("mach", machine) }] }),
+      ...(machine && { job_machines: [{ job: text, machine: idToText("mach", machine), ...workOf(state, id, maker) }] }),
       ...markRows(state, { kind: "job", id }, text),
     },
   })),

@@ -1,4 +1,6 @@
 /** The units that a recall has reached, its completion, and the diversion report. */
+import type { Page } from "@touchmark/api";
+import { type UnitRange, unitPage } from "../unit-pages.ts";
 import {
   type Diversion,
   LOCATION_SOURCES,
@@ -16,11 +18,8 @@ import { findLinks, type IndexedRecall, REACHED_UNITS } from "./steps.ts";
 
 /** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 1_000;
-
-interface Page<T> {
-  readonly items: readonly T[];
-  readonly next: string | undefined;
-}
+/** The locations of all participants that one page of diversions examines. */
+const LOCATIONS_EXAMINED_MAX = 50_000;
 
 function assembliesOf(state: StateView, { parent }: Unit): RecalledUnit["assemblies"] {
   const assembly = parent && state.get(units, parent);
@@ -29,46 +28,24 @@ function assembliesOf(state: StateView, { parent }: Unit): RecalledUnit["assembl
     : [];
 }
 
-async function* reachedUnits(sql: Sql, recall: Id<"rcll">, after: Id<"unit"> | undefined) {
-  const statement = `${REACHED_UNITS} SELECT id FROM reached WHERE id > ? ORDER BY id LIMIT ?`;
-  for (let last = after === undefined ? "" : idToText("unit", after); ; ) {
-    const rows = await sql.query(statement, [idToText("rcll", recall), last, CANDIDATES_MAX]);
-    for (const row of rows) {
-      last = textIn(row, "id");
-      yield storedId("unit", last);
-    }
-    if (rows.length < CANDIDATES_MAX) return;
-  }
-}
-
 /** The issuer sees every unit, and others see those that they may read. Opening a recall reveals no holder. */
-export async function findRecalledUnits(
+export function findRecalledUnits(
   sql: Sql,
   state: StateView,
   viewer: Viewer,
   { id: recall, record }: IndexedRecall,
-  { after, limit }: { readonly after: Id<"unit"> | undefined; readonly limit: number },
+  range: UnitRange,
 ): Promise<Page<RecalledUnit>> {
-  const items: RecalledUnit[] = [];
-  // A cursor is the id of a unit, so a page must end at one that the viewer sees.
-  for await (const id of reachedUnits(sql, recall, after)) {
+  const select = `${REACHED_UNITS} SELECT id FROM reached WHERE id > ?`;
+  return unitPage(sql, [select, idToText("rcll", recall)], range, (id) => {
     const unit = must(state.get(units, id), "an indexed unit");
     const isReadable = viewer.canSeeEntry(units, id, unit);
-    if (!isReadable && !viewer.is(record.issuer)) continue;
-    const last = items[limit - 1];
-    if (last !== undefined) return { items, next: idToText("unit", last.id) };
+    if (!isReadable && !viewer.is(record.issuer)) return undefined;
     const holders = isReadable ? holdersOf(state, unit) : { owner: undefined, custodian: undefined };
     const remedy = state.get(remedies, { recall, unit: id })?.kind;
-    items.push({
-      id,
-      serial: unit.serial,
-      status: unit.status,
-      assemblies: assembliesOf(state, unit),
-      ...holders,
-      remedy,
-    });
-  }
-  return { items, next: undefined };
+const { serial, status } = unit;
+ return { id, serial, status, assemblies: assembliesOf(state, unit), ...holders, remedy };
+});
 }
 
 export async function findProgress(
@@ -107,8 +84,11 @@ function isOutside(market: string, country: string): boolean {
   );
 }
 
+const LAST_EXAMINED = `SELECT height, position FROM unit_locations WHERE (height, position) < (?, ?)
+  ORDER BY height DESC, position DESC LIMIT 1 OFFSET ${LOCATIONS_EXAMINED_MAX}`;
+
 const LOCATIONS = `SELECT l.*, u.market FROM unit_locations l JOIN units u ON u.id = l.unit
-  WHERE u.market IS NOT NULL AND (l.height, l.position) < (?, ?)
+  WHERE u.market IS NOT NULL AND (l.height, l.position) < (?, ?) AND (l.height, l.position) >= (?, ?)
   AND (u.maker = ? OR u.version IN (SELECT v.id FROM versions v JOIN designs d ON d.id = v.design WHERE d.owner = ?))
   ORDER BY l.height DESC, l.position DESC LIMIT ?`;
 
@@ -120,7 +100,9 @@ export async function findDiversions(
 ): Promise<Page<Diversion>> {
   const [height, position] = after?.split("-").map(Number) ?? [Number.MAX_SAFE_INTEGER, 0];
   const me = accountText(participant);
-  const rows = await sql.query(LOCATIONS, [height, position, me, me, CANDIDATES_MAX + 1]);
+  const [last] = await sql.query(LAST_EXAMINED, [height, position]);
+  const end = last && [numberIn(last, "height"), numberIn(last, "position")];
+  const rows = await sql.query(LOCATIONS, [height, position, ...(end ?? [0, 0]), me, me, CANDIDATES_MAX + 1]);
   const items: Diversion[] = [];
   for (const [at, row] of rows.entries()) {
     const [market, country] = [textIn(row, "market"), textIn(row, "country")];
@@ -134,5 +116,5 @@ export async function findDiversions(
     const isFull = items.length === limit || at === CANDIDATES_MAX - 1;
     if (isFull && at < rows.length - 1) return { items, next: `${row["height"]}-${row["position"]}` };
   }
-  return { items, next: undefined };
+  return { items, next: end?.join("-") };
 }

@@ -1,4 +1,6 @@
 /** Finds the operations that would extend a recall. The index suggests them, and the state filters them. */
+import { accountText } from "../ids.ts";
+import { toMilliseconds } from "../row-rule.ts";
 import { RECALL_STEPS_MAX, type RecallSteps } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import {
@@ -25,6 +27,9 @@ export const REACHED_UNITS = `WITH marked AS (SELECT subject FROM recall_marks W
   reached AS (SELECT u.id, u.parent FROM marked JOIN units u ON u.id = marked.subject
     UNION SELECT u.id, u.parent FROM marked JOIN units u ON u.job = marked.subject
     UNION SELECT u.id, u.parent FROM marked JOIN units u ON u.version = marked.subject)`;
+
+/** Bounds each search for links. The next search continues once the links that it found are on the ledger. */
+const EXAMINED_MAX = 4 * RECALL_STEPS_MAX;
 
 function unmarked(column: string): string {
   return `NOT EXISTS (SELECT 1 FROM recall_marks t WHERE t.subject = ${column} AND t.recall = ?)`;
@@ -59,7 +64,7 @@ async function frontierOf(sql: Sql, recall: string, limit: number): Promise<read
 
 async function childrenOf(sql: Sql, lots: readonly string[]): Promise<readonly Row[]> {
   const select = ({ table, from, to }: Edge) =>
-    queryEach(sql, `SELECT ${from} AS source, ${to} AS target FROM ${table} WHERE ${from} IN (?)`, lots);
+    queryEach(sql, `SELECT ${from} AS source, ${to} AS target FROM ${table} WHERE ${from} IN (?) LIMIT ${EXAMINED_MAX}`, lots);
   return [...(await select(EDGES.lots)), ...(await select(EDGES.jobs))];
 }
 
@@ -68,7 +73,8 @@ async function materialLinks(sql: Sql, state: StateView, recall: Id<"rcll">, lim
   const links: RecallLink[] = [];
   const seen = new Set<string>();
   let rows = await frontierOf(sql, idToText("rcll", recall), limit);
-  while (rows.length > 0) {
+  for (let examined = 0; rows.length > 0 && examined < EXAMINED_MAX; ) {
+examined += rows.length;
     const lots: string[] = [];
     for (const row of rows) {
       const target = textIn(row, "target");
@@ -87,8 +93,12 @@ async function machineLinks(sql: Sql, state: StateView, { id, record }: IndexedR
   const { source } = record;
   const links: RecallLink[] = [];
   if (source.kind !== "machine") return links;
-  const statement = `SELECT j.job FROM job_machines j WHERE j.machine = ? AND ${unmarked("j.job")}`;
-  for (const row of await sql.query(statement, [idToText("mach", source.id), idToText("rcll", id)])) {
+  const statement = `SELECT j.job FROM job_machines j WHERE j.machine = ? AND ${unmarked("j.job")}
+    AND j.worked_until >= ? AND j.worked_from <= ? AND j.maker = COALESCE(?, j.maker) LIMIT ${EXAMINED_MAX}`;
+  const ids = [idToText("mach", source.id), idToText("rcll", id)];
+  const period = [source.from, source.to].map(toMilliseconds);
+  const maker = record.as === "producer" ? accountText(record.issuer) : undefined;
+  for (const row of await sql.query(statement, [...ids, ...period, maker])) {
     const to = storedId("job", textIn(row, "job"));
     const job = state.get(publicJobs, to);
     if (job === undefined || isMarked(state, id, { kind: "job", id: to })) continue;

@@ -1,4 +1,5 @@
 /** Which units need service, and when the others will. */
+import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import { MAINTENANCE_ITEMS_MAX, type Maintenance, type MaintenanceItem } from "@touchmark/api";
 import { meterStatuses } from "@touchmark/client/light";
 import { DAY, equalBytes, type Id, idToText, MILLISECOND, must, Nanos, SECOND } from "@touchmark/core";
@@ -43,15 +44,16 @@ interface Examination {
 function examine(state: StateView, roots: readonly Id<"unit">[]): Examination {
   const ids = [...roots];
   const found: ExaminedUnit[] = [];
+  const budget = new ReadBudget(REPORT_BYTES);
   // The iteration also visits the parts that it adds.
-  for (const id of ids) {
+  for (const id of budget.take(ids)) {
     if (found.length === UNITS_MAX) return { found, isComplete: false };
     const record = state.get(units, id);
     if (record === undefined || record.status === "RETIRED" || record.status === "SCRAPPED") continue;
     found.push({ id, record, plan: state.get(servicePlans, record.version), chain: usageChainOf(state, id) });
     ids.push(...record.children.map((it) => it.unit));
   }
-  return { found, isComplete: true };
+  return { found, isComplete: !budget.hasTruncated };
 }
 
 export async function examineFleet(sql: Sql, state: StateView, owner: Id<"acct">): Promise<Examination> {

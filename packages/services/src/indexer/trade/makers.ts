@@ -3,6 +3,7 @@
  * on the time and on other records, so the current state decides them.
  */
 
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { type FoundMachine, type FoundMaker, MAKER_MACHINES_MAX, type Page } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import {
@@ -26,6 +27,8 @@ import type { Present } from "../records.ts";
 const EU = "AT BE BG CY CZ DE DK EE ES FI FR GR HR HU IE IT LT LU LV MT NL PL PT RO SE SI SK".split(" ");
 /** The candidates that one request examines. A page can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 250;
+/** The machines, and the qualifications, that are examined for one maker. */
+const RESOURCES_MAX = 500;
 
 /** `region` is EU or a country code, in upper case. */
 export function countriesOf(region: string): readonly string[] {
@@ -40,8 +43,8 @@ export interface Candidate {
   readonly participant: Participant;
   /** Its active machines that meet the conditions. */
   readonly machines: readonly Id<"mach">[];
-  /** Its programmes and the certificates of those machines, which may have expired. */
-  readonly qualifications: readonly Qualification[];
+  /** Its programmes and the certificates of that machine under a standard, which may have expired. */
+  qualifications(standard: Id<"stnd">, machine: Id<"mach"> | undefined): readonly Qualification[];
 }
 
 interface CandidateQuery {
@@ -79,39 +82,38 @@ export async function examineMakers<T>(
     [...parameters, CANDIDATES_MAX + 1, after],
   );
   const ids = rows.slice(0, CANDIDATES_MAX).map((it) => textIn(it, "id"));
-  if (ids.length === 0) return { items: [], next: undefined };
-  const owned = await sql.query(
-    `SELECT m.id, m.owner FROM machines m WHERE m.owner IN (${marks(ids)}) AND ${ofMachine} ORDER BY m.id`,
-    [...ids, ...machineParameters],
-  );
-  const holders = [...ids, ...owned.map((it) => textIn(it, "id"))];
-  const held = await queryEach(
-    sql,
-    "SELECT id, holder FROM qualifications WHERE holder IN (?) ORDER BY id",
-    holders,
-  );
-  const machinesOf = Map.groupBy(owned, (it) => textIn(it, "owner"));
-  const qualificationsOf = Map.groupBy(held, (it) => textIn(it, "holder"));
+  const budget = new ReadBudget();
   const items: T[] = [];
   let examined = 0;
   for (const text of ids) {
-    if (items.length === limit) break;
+    if (items.length === limit || budget.isSpent) break;
     examined++;
     const id = storedId("acct", text);
     const participant = state.get(participants, id);
     if (participant?.status !== "VERIFIED" || !hasRole(participant, "maker", now)) continue;
-    const own = (machinesOf.get(text) ?? []).map((it) => textIn(it, "id"));
-    const result = examine({
-      bidder: bidderOf(state, id, now),
-      participant,
-      machines: own.map((it) => storedId("mach", it)),
-      qualifications: [text, ...own]
-        .flatMap((it) => qualificationsOf.get(it) ?? [])
-        .map((it) => toQualification(textIn(it, "id"))),
-    });
+    const resources = await readResources(sql, text, [ofMachine, ...machineParameters]);
+    const result = budget.spend(() => examine({ bidder: bidderOf(state, id, now), participant, ...resources }));
     if (result !== undefined) items.push(result);
   }
   return { items, next: examined < rows.length ? `${after + examined}` : undefined };
+}
+
+async function readResources(sql: Sql, maker: string, [ofMachine, ...parameters]: Condition): Promise<Pick<Candidate, "machines" | "qualifications">> {
+  const owned = await sql.query(
+    `SELECT m.id FROM machines m WHERE m.owner = ? AND ${ofMachine} ORDER BY m.id LIMIT ${RESOURCES_MAX}`,
+    [maker, ...parameters],
+  );
+  const ids = owned.map((it) => textIn(it, "id"));
+  const select = `SELECT * FROM qualifications WHERE holder IN (?) ORDER BY holder, id LIMIT ${RESOURCES_MAX}`;
+  const rows = await queryEach(sql, select, [maker, ...ids]);
+  const held = Map.groupBy(rows, (it) => `${it["holder"]} ${it["standard"]}`);
+  return {
+    machines: ids.map((it) => storedId("mach", it)),
+    qualifications: (standard, machine) =>
+      [maker, ...(machine === undefined ? [] : [idToText("mach", machine)])]
+        .flatMap((holder) => held.get(`${holder} ${idToText("stnd", standard)}`) ?? [])
+        .map((it) => toQualification(textIn(it, "id"))),
+  };
 }
 
 function toQualification(id: string): Qualification {
@@ -167,9 +169,9 @@ export function findMakers(sql: Sql, present: Present, query: MakerQuery): Promi
   const maker: readonly Condition[] = [["k.completed >= ?", minCompleted]];
   return examineMakers(sql, present, { maker, machine, after, limit }, (candidate) => {
     const { bidder, qualifications } = candidate;
-    const fitting = candidate.machines.filter(
-      (it) => standard === undefined || meetsStandard(bidder, standard, resourcesOf(it, qualifications)),
-    );
+    const fits = (it: Id<"mach">) => standard === undefined || meetsStandard(bidder, standard, resourcesOf(it, qualifications(standard, it)));
+    const fitting: Id<"mach">[] = [];
+    for (const it of new ReadBudget().take(candidate.machines)) if (fits(it)) fitting.push(it);
     // Undecided disputes alone exceed every rate, so the rate counts only if the query sets one.
     const hasRecord =
       query.maxDisputedBps === undefined || hasReputation(bidder, { minCompleted, maxDisputedBps });

@@ -1,4 +1,5 @@
 /** Matches makers to an RFQ with the checks that the ledger applies to a bid (R-2). */
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import type { MakerMatch, Page } from "@touchmark/api";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
@@ -88,7 +89,7 @@ function withMachine(
           },
         ];
   const qualifications = eligibility.standards.flatMap((id) => {
-    const found = held.find((it) => meetsStandard(bidder, id, resourcesOf(machine, [it])));
+    const found = held(id, machine).find((it) => meetsStandard(bidder, id, resourcesOf(machine, [it])));
     const detail = `certification under ${bidder.get(standards, id)?.code ?? idToText("stnd", id)}`;
     reasons.push({ criterion: "standards", isMet: found !== undefined, detail });
     return found === undefined ? [] : [found];
@@ -97,8 +98,9 @@ function withMachine(
 }
 
 export function matchOf(rfq: Rfq, candidate: Candidate): MakerMatch {
-  const best = [...candidate.machines, undefined]
-    .map((it) => withMachine(rfq, candidate, it))
+const machines = new ReadBudget().take([...candidate.machines, undefined]);
+const options = Array.from(machines, (it) => withMachine(rfq, candidate, it));
+const best = options
     .reduce((a, b) => (b.unmet < a.unmet ? b : a));
   const reasons = [...participantReasons(rfq, candidate), ...best.reasons];
   return {
