@@ -54,6 +54,11 @@ export class Sqlite {
     this.connection.exec(statements);
   }
 
+  /** Defines an SQL function. An error that it throws ends the statement. */
+  defineFunction(name: string, run: () => number): void {
+    this.connection.function(name, { varargs: true }, run);
+  }
+
   all(statement: string, parameters: SqliteParameters = []): readonly SqliteRow[] {
     return this.prepare(statement).all(...parameters);
   }

@@ -8,7 +8,12 @@ export const PAGE_MAX = 1_000;
 export const SEARCH_PAGE_MAX = 100;
 export const NAME_CHARACTERS_MAX = 256;
 
-export const INDEX_PROBLEMS = ["INDEX_DISABLED", "INDEX_BEHIND", "INDEX_UNAVAILABLE", "QUERY_TOO_LARGE"] as const;
+export const INDEX_PROBLEMS = [
+  "INDEX_DISABLED",
+  "INDEX_BEHIND",
+  "INDEX_UNAVAILABLE",
+  "QUERY_TOO_LARGE",
+] as const;
 
 /** N-115: the `height` parameter of endpoints that return a single record. */
 export const AS_OF_QUERY = {

@@ -2,7 +2,7 @@ import { idSchema, list, optional, tuple } from "@touchmark/core";
 import { lots, publicUnits } from "@touchmark/state";
 import { get, visibilityOf } from "../declaration/endpoint.ts";
 import {
-  afterId, afterUnit,
+  afterUnit,
   INDEX_PROBLEMS,
   pageResponse,
   SEARCH_PAGE_MAX,

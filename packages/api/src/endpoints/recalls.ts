@@ -12,8 +12,9 @@ import {
 } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
-  afterId, afterUnit,
+  afterId,
   afterText,
+  afterUnit,
   INDEX_PROBLEMS,
   pageResponse,
   SEARCH_PAGE_MAX,

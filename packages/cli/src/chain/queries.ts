@@ -1,4 +1,3 @@
-import { allItems } from "@touchmark/client";
 import {
   blockResponse,
   blocksResponse,
@@ -16,7 +15,7 @@ import {
   validatorsResponse,
   versionsResponse,
 } from "@touchmark/api";
-import { eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
+import { allItems, eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
 import { readVerifiedEvents } from "@touchmark/client/light";
 import { KeyFileError } from "@touchmark/client/native";
 import { bytesToHex, Height, toJson } from "@touchmark/core";

@@ -1,6 +1,6 @@
 import { Problem, RETRY_AFTER } from "@touchmark/api";
 import { Nanos } from "@touchmark/core";
-import type { Sql } from "../indexer/database.ts";
+import { type Sql, TOO_MANY_ROWS } from "../indexer/database.ts";
 import type { Index } from "../indexer/indexer.ts";
 import type { Present } from "../indexer/records.ts";
 import { inTurn } from "../scheduling/scheduler.ts";
@@ -26,9 +26,9 @@ export async function currentIndex({ index, finality, link }: Source): Promise<S
     query: (statement, parameters) =>
       inTurn("index", () =>
         index.query(statement, parameters).catch((error: unknown) => {
-          link.log("warn", "an index query failed", {
-            error: `${(error instanceof Error && error.cause) || error}`,
-          });
+          const cause = `${(error instanceof Error && error.cause) || error}`;
+          if (cause.includes(TOO_MANY_ROWS)) throw new Problem("QUERY_TOO_LARGE");
+          link.log("warn", "an index query failed", { error: cause });
           throw new Problem("INDEX_UNAVAILABLE", "", RETRY_AFTER);
         }),
       ),

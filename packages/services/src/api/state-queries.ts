@@ -5,7 +5,13 @@ import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/cor
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";
 import { firstKeyOf } from "@touchmark/node/storage/level-store";
-import { decodeStored, KEYSPACE_NUMBER_BYTES, type Keyspace, type StoredEntry, storeKey } from "@touchmark/state";
+import {
+  decodeStored,
+  KEYSPACE_NUMBER_BYTES,
+  type Keyspace,
+  type StoredEntry,
+  storeKey,
+} from "@touchmark/state";
 import { inTurn } from "../scheduling/scheduler.ts";
 
 export interface EntryPage<K, V> {

@@ -16,8 +16,13 @@ export interface Database {
   readonly writer: Sql;
   /** Sees committed data only. */
   readonly reader: Sql;
+  /** Like `reader`, but ends a statement that does too much work. */
+  readonly limitedReader: Sql;
   close(): Promise<void>;
 }
+
+/** The message of the error with which `limitedReader` ends a statement. Only its text crosses threads. */
+export const TOO_MANY_ROWS = "the statement examines too many rows";
 
 /** Both databases accept at least 32,766 parameters in a statement. */
 const ROWS_PER_STATEMENT = 500;

@@ -1,9 +1,8 @@
 /** Collects a participant's inbox. The index suggests records, and the rules read the current state. */
 
-import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
-import { Problem } from "@touchmark/api";
-import { INBOX_ITEMS_MAX, type Inbox, type InboxItem } from "@touchmark/api";
+import { INBOX_ITEMS_MAX, type Inbox, type InboxItem, Problem } from "@touchmark/api";
 import { equalBytes, type Id, type IdKind, idToText, Nanos } from "@touchmark/core";
+import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import {
   accreditations,
   advances,
@@ -58,8 +57,7 @@ import { type InboxContext, type InboxEntry, isMe } from "./inbox-rule.ts";
 import { holdEntries } from "./payments/inbox.ts";
 import { jobEntries, lotEntries, machineEntries } from "./production/inbox.ts";
 import { recallEntries } from "./recalls/inbox.ts";
-import type { Present } from "./records.ts";
-import { findRecords, type RecordQuery } from "./records.ts";
+import { findRecords, type Present, type RecordQuery } from "./records.ts";
 import { rewardClaimEntries } from "./rewards/inbox.ts";
 import { coreEntries, maintenanceEntries, warrantyEntries } from "./service/inbox.ts";
 import { examineFleet } from "./service/maintenance.ts";

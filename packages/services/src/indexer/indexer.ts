@@ -108,7 +108,7 @@ export class Indexer implements Index {
   async query(statement: string, parameters?: readonly SqlValue[]): Promise<readonly Row[]> {
     if (this.session === undefined) throw new Error("the index database is not open");
     try {
-      return await this.session.database.reader.query(statement, parameters);
+      return await this.session.database.limitedReader.query(statement, parameters);
     } catch (error) {
       this.rebuildIfCorrupt(error);
       throw error;

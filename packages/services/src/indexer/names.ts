@@ -1,7 +1,8 @@
 /** Finds the records that a name or an id prefix refers to. */
-import { ReadBudget } from "@touchmark/node/execution/read-budget";
+
 import { NAMES_MAX, type NamesResponse } from "@touchmark/api";
 import { equalBytes, type Id } from "@touchmark/core";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { programmes, publicLots, routeOf, type StateView } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import { numberIn, type Row, type Sql, type SqlValue, textIn } from "./database.ts";

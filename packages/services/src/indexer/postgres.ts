@@ -52,7 +52,7 @@ export async function openPostgres(url: string): Promise<Database> {
       throw new Error("another node writes to this database; give each node its own database in index.url");
     // Even with IF NOT EXISTS, this needs a privilege that the owner of an existing schema may lack.
     if (rows[0]?.exists !== true) await writer.query(`CREATE SCHEMA ${SCHEMA}`);
-    return { writer: sqlOf(writer), reader: sqlOf(readers), close };
+    return { writer: sqlOf(writer), reader: sqlOf(readers), limitedReader: sqlOf(readers), close };
   } catch (error) {
     await close();
     throw error;

@@ -48,7 +48,8 @@ const TABLES = {
   job_lots: "job TEXT NOT NULL, lot TEXT NOT NULL, PRIMARY KEY (job, lot)",
   units: `id TEXT PRIMARY KEY, job TEXT NOT NULL, maker TEXT NOT NULL, serial TEXT NOT NULL,
     version TEXT NOT NULL, parent TEXT, market TEXT, recalled_parts INTEGER NOT NULL`,
-  job_machines: "job TEXT PRIMARY KEY, machine TEXT NOT NULL, maker TEXT NOT NULL, worked_from INTEGER, worked_until INTEGER",
+  job_machines:
+    "job TEXT PRIMARY KEY, machine TEXT NOT NULL, maker TEXT NOT NULL, worked_from INTEGER, worked_until INTEGER",
   recycled_lots: "lot TEXT PRIMARY KEY, unit TEXT NOT NULL",
   file_custody: "file TEXT PRIMARY KEY, threshold INTEGER NOT NULL, custodians TEXT NOT NULL",
   recall_marks: "subject TEXT NOT NULL, recall TEXT NOT NULL, PRIMARY KEY (subject, recall)",
@@ -89,6 +90,7 @@ const INDEXES = {
   metadata_by_title: "metadata (title_key)",
   metadata_to_retry: "metadata (retry_at) WHERE status = 'missing'",
   designs_by_title: "designs (title_key, number)",
+  designs_by_owner: "designs (owner)",
   designs_by_price: "designs (currency, price, number)",
   machines_by_owner: "machines (owner, id)",
   qualifications_by_holder: "qualifications (holder, standard)",

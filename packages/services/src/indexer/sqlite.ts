@@ -1,17 +1,41 @@
 import { Sqlite } from "@touchmark/client/native";
-import { type Database, type Sql, toParameter } from "./database.ts";
+import { type Database, type Sql, TOO_MANY_ROWS, toParameter } from "./database.ts";
+import { TABLE_NAMES } from "./schema.ts";
 
 const WRITER_CACHE_KIB = 16_384;
 /** Every commit empties the cache of the reader, so a large one would only hold memory. */
 const READER_CACHE_KIB = 4_096;
 /** About 64 MB. Each checkpoint syncs the disk that the consensus WAL also uses. */
 const CHECKPOINT_PAGES = 16_000;
+const ROWS_EXAMINED_MAX = 1_000_000;
 
 function sqlOf(connection: Sqlite): Sql {
   return {
     dialect: "sqlite",
     query: (statement, parameters = []) =>
       new Promise((resolve) => resolve(connection.all(statement, parameters.map(toParameter)))),
+  };
+}
+
+/** Node cannot interrupt SQLite. A temporary view therefore hides each table, and counts the rows read from it. */
+function limitedSqlOf(connection: Sqlite): Sql {
+  let rowsLeft = Number.POSITIVE_INFINITY;
+  connection.defineFunction("examine", () => {
+    if (--rowsLeft < 0) throw new Error(TOO_MANY_ROWS);
+    return 1;
+  });
+  // The argument makes a join call the function for each row of this table, and not of the outermost one.
+  for (const name of TABLE_NAMES)
+    connection.define(`CREATE TEMP VIEW ${name} AS SELECT * FROM main.${name} WHERE examine(rowid)`);
+  return {
+    dialect: "sqlite",
+    query(statement, parameters) {
+      rowsLeft = ROWS_EXAMINED_MAX;
+      // The statement runs before the promise is returned.
+      const rows = sqlOf(connection).query(statement, parameters);
+      rowsLeft = Number.POSITIVE_INFINITY;
+      return rows;
+    },
   };
 }
 
@@ -26,6 +50,7 @@ export function openSqlite(path: string): Database {
     return {
       writer: sqlOf(writer),
       reader: sqlOf(reader),
+      limitedReader: limitedSqlOf(reader),
       close() {
         reader.close();
         writer.close();

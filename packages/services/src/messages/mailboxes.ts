@@ -135,7 +135,7 @@ export class Mailboxes {
     const admitted = isPaying ? "admitted" : "unpaid";
     const standing =
       participant?.memberSince !== undefined ? "verified" : isAdmitted ? admitted : "unverified";
-    if (!fits({ kinds: pool, author }, quotas.author[standing])) return false;
+    if (store.total("author", author, pool) + bytes > quotas.author[standing]) return false;
     if (topic.kind === "order") {
       const { arbiter, backupArbiter } = must(state.get(orders, topic.id), "a checked order").terms;
       const isToArbiter = [arbiter, backupArbiter].some((it) => equalBytes(it, recipient));
@@ -144,7 +144,7 @@ export class Mailboxes {
     return (
       REPLACING.includes(topic.kind) ||
       (fits({ kinds: pool, author, recipient }, quotas.unsolicitedFromOne) &&
-        fits({ kinds: [topic.kind], recipient }, quotas.unsolicited))
+        store.total("recipient", recipient, [topic.kind]) + bytes <= quotas.unsolicited)
     );
   }
 }

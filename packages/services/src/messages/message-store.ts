@@ -14,13 +14,30 @@ const SCHEMA = `
     size INTEGER NOT NULL, review_at BLOB NOT NULL, envelope BLOB NOT NULL
   ) STRICT;
   CREATE INDEX IF NOT EXISTS by_author ON messages (author, kind, recipient, subject, size);
-  CREATE INDEX IF NOT EXISTS by_sender ON messages (sender, kind, subject, sent_at);
-  CREATE INDEX IF NOT EXISTS by_recipient ON messages (recipient, kind, subject, sent_at, size);
+  CREATE INDEX IF NOT EXISTS sent ON messages (sender, kind, sent_at, id);
+  CREATE INDEX IF NOT EXISTS sent_about ON messages (sender, kind, subject, sent_at, id);
+  CREATE INDEX IF NOT EXISTS received ON messages (recipient, kind, sent_at, id);
+  CREATE INDEX IF NOT EXISTS received_about ON messages (recipient, kind, subject, sent_at, id);
+  CREATE INDEX IF NOT EXISTS exchanged ON messages (sender, recipient, kind, sent_at, id);
+  CREATE INDEX IF NOT EXISTS exchanged_about ON messages (sender, recipient, kind, subject, sent_at, id);
   CREATE INDEX IF NOT EXISTS by_review ON messages (review_at);
+  CREATE TABLE IF NOT EXISTS totals (
+    account BLOB, side TEXT, kind TEXT, bytes INTEGER NOT NULL, PRIMARY KEY (account, side, kind)
+  ) STRICT, WITHOUT ROWID;
+  CREATE TRIGGER IF NOT EXISTS added AFTER INSERT ON messages BEGIN
+    INSERT INTO totals VALUES (new.author, 'author', new.kind, new.size), (new.recipient, 'recipient', new.kind, new.size)
+      ON CONFLICT DO UPDATE SET bytes = bytes + new.size;
+  END;
+  CREATE TRIGGER IF NOT EXISTS removed AFTER DELETE ON messages BEGIN
+    UPDATE totals SET bytes = bytes - old.size WHERE (account, side, kind) = (old.author, 'author', old.kind);
+    UPDATE totals SET bytes = bytes - old.size WHERE (account, side, kind) = (old.recipient, 'recipient', old.kind);
+    DELETE FROM totals WHERE account IN (old.author, old.recipient) AND bytes = 0;
+  END;
   CREATE TABLE IF NOT EXISTS cursors (peer BLOB PRIMARY KEY, seq INTEGER NOT NULL) STRICT`;
 
-/** The index entries of a row, which quotas count in addition to the envelope. */
+/** Quotas count this for the index entries of a row, in addition to the envelope. */
 const ROW_OVERHEAD_BYTES = 512;
+const NEWEST_PAGE = `ORDER BY sent_at DESC, id DESC LIMIT ${MAILBOX_PAGE_MAX}`;
 const NO_SUBJECT = Uint8Array.of(0);
 
 /** Selects the messages that match every given field. */
@@ -97,6 +114,14 @@ export class MessageStore {
     return this.database.all("SELECT 1 FROM messages WHERE id = ?", [id]).length > 0;
   }
 
+  /** The bytes that an account has written or received. */
+  total(side: "author" | "recipient", account: Id<"acct">, kinds: MessageFilter["kinds"]): number {
+    const [where, values] = conditionOf(kinds, { account });
+    const sql = `SELECT total(bytes) AS bytes FROM totals WHERE ${where} AND side = ?`;
+    return Number(this.database.get(sql, [...values, side])?.["bytes"]);
+  }
+
+  /** Reads every matching row, so the filter must select one conversation. */
   usage({ kinds, ...terms }: MessageFilter): { readonly count: number; readonly bytes: number } {
     const [where, values] = conditionOf(kinds, terms);
     const [row] = this.database.all(
@@ -132,16 +157,21 @@ export class MessageStore {
   }
 
   list({ mailbox, kinds, id: subject, peer, before }: MailboxQuery): readonly Envelope[] {
-    const [sent, sentValues] = conditionOf(kinds, { subject, sender: mailbox, recipient: peer });
-    const [received, receivedValues] = conditionOf(kinds, { subject, recipient: mailbox, sender: peer });
     const cursor = before === undefined ? [] : [timeColumn(before.sentAt), before.id];
-    const page = `SELECT seq FROM messages WHERE ((${sent}) OR (${received}))
-      ${before === undefined ? "" : "AND (sent_at, id) < (?, ?)"}
-      ORDER BY sent_at DESC, id DESC LIMIT ${MAILBOX_PAGE_MAX}`;
-    const sql = `SELECT seq, envelope FROM messages WHERE seq IN (${page}) ORDER BY sent_at DESC, id DESC`;
-    return this.database
-      .all(sql, [...sentValues, ...receivedValues, ...cursor])
-      .map((it) => messageOf(it).envelope);
+    const isEarlier = before === undefined ? "" : "AND (sent_at, id) < (?, ?)";
+    // Each kind and direction is a range of one index, which is read for one page at most.
+    const ranges = kinds.flatMap((kind) => [
+      conditionOf([kind], { subject, sender: mailbox, recipient: peer }),
+      conditionOf([kind], { subject, recipient: mailbox, sender: peer }),
+    ]);
+    const selects = ranges.map(
+      ([where]) =>
+        `SELECT * FROM (SELECT seq, sent_at, id FROM messages WHERE ${where} ${isEarlier} ${NEWEST_PAGE})`,
+    );
+    const page = `SELECT seq FROM (${selects.join(" UNION ")}) ${NEWEST_PAGE}`;
+    const sql = `SELECT seq, envelope FROM messages WHERE seq IN (${page}) ${NEWEST_PAGE}`;
+    const parameters = ranges.flatMap(([, values]) => [...values, ...cursor]);
+    return this.database.all(sql, parameters).map((it) => messageOf(it).envelope);
   }
 
   /** In the order in which this node stored them. */

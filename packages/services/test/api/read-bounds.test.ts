@@ -1,14 +1,20 @@
-/** Reads of a ledger with very large receipts. The tests count the work of the codec, and not time. */
-import type { ThreadItem } from "@touchmark/api";
-import { Api, eachPage } from "@touchmark/client";
+import { Api, allItems, type PageReader } from "@touchmark/client";
 import { verifyThread } from "@touchmark/client/light";
-import { DAY, type Height, type Id, idToText, must, Nanos, toId } from "@touchmark/core";
+import { binary, DAY, type Height, type Id, idToText, must, Nanos, toId } from "@touchmark/core";
+import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { countDecoded, PAGE_BYTES } from "@touchmark/node/execution/read-budget";
 import { JOB_UNITS_MAX, jobs, type Op, parameterOf, units } from "@touchmark/state";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { Reader } from "../../../core/src/codec/reader.ts";
 import { genesisOf } from "../../../node/test/execution/test-chain.ts";
+import { keyspace } from "../../../state/src/store/keyspace.ts";
 import { digestOf } from "../../../state/test/support/parties.ts";
 import { EventPageCache } from "../../src/api/event-feed.ts";
+import { entryPage } from "../../src/api/state-queries.ts";
+import type { Sql } from "../../src/indexer/database.ts";
+import { lastHeightOfSet, withHeight } from "../../src/indexer/payments/block-sets.ts";
+import { findMovements } from "../../src/indexer/payments/statement.ts";
+import { entry, FakeChainReader } from "../indexer/fake-chain-reader.ts";
 import { call, post, startNode, type TestNode } from "./node.ts";
 import { printUnit } from "./print-unit.ts";
 
@@ -111,16 +117,52 @@ test("N-73 a subscription from the end of a block does not decode its earlier ev
   expect(await decodedBy(() => pages.from(height, TRANSACTIONS * EVENTS))).toBeLessThan(EVENTS);
 });
 
-test("N-73 a page of a digital thread ends at its byte limit, and the next pages complete the thread", async () => {
-  const note: Op = { kind: "unit.note", unit, digest: digestOf("note"), corrects: undefined };
-  const notes = Array.from({ length: 64 }, () => note);
-  await node.loop.commit(Array.from({ length: 14 }, () => signed(...notes)));
-  const api = new Api({ url: node.url });
-  const read = (after: string | undefined) => api.thread(unit, { limit: 1_000, ...(after && { after }) });
-  const pages: (readonly ThreadItem[])[] = [];
-  for await (const page of eachPage(read)) pages.push(page);
-  const thread = must(node.chain.view.get(units, unit), "the unit");
-  expect(thread.seq).toBeLessThan(1_000);
-  expect(pages.length).toBeGreaterThan(1);
-  expect(verifyThread(node.loop.builder.start.chain, thread, pages.flat())).toBeUndefined();
+test("N-73 a page of large records ends at its byte limit, and the next pages have the rest", async () => {
+  const space = keyspace("large", jobs.number, jobs.key, binary(0, 32_000), "public");
+  const ids = Array.from({ length: 600 }, (_, i) => toId("job", digestOf(`${i}`).slice(0, unit.length)));
+  const chain: object = new FakeChainReader(ids.map((id) => entry(space, id, new Uint8Array(2_048))));
+  const read = (after: string | undefined) => entryPage(chain as ChainReader, space, { after, limit: 1_000 });
+  expect((await read(undefined)).items.length).toBe(PAGE_BYTES / 2_048);
+  expect(await allItems(read)).toHaveLength(ids.length);
+});
+
+/** Makes each later read of the chain count as a fifth of a page, as if its records were that large. */
+function inflateReads(): void {
+  const source = node.chain["source"];
+  const get = source.get.bind(source);
+  const spy = vi.spyOn(source, "get").mockImplementation((key) => {
+    countDecoded(PAGE_BYTES / 5);
+    return get(key);
+  });
+  onTestFinished(() => spy.mockRestore());
+}
+
+async function expectSameInShortPages(read: PageReader<unknown>): Promise<void> {
+  const { items, next } = await read(undefined);
+  expect(next).toBeUndefined();
+  inflateReads();
+  expect((await read(undefined)).items.length).toBeLessThan(items.length);
+  expect(await allItems(read)).toEqual(items);
+}
+
+test.each([
+  ["/v1/blocks?limit=100", "before"],
+  ["/v1/transactions?limit=100", "after"],
+  ["/v1/units/UNIT/thread?limit=100", "after"],
+  ["/v1/jobs?of=MAKER", "after"],
+])("N-73 %s has the same items when the byte limit shortens its pages", async (template, cursor) => {
+  const path = template
+    .replace("UNIT", idToText("unit", unit))
+    .replace("MAKER", idToText("acct", node.loop.builder.idOf("Ben")));
+  await expectSameInShortPages(async (after) => {
+    const { body } = await call(node.url, after === undefined ? path : `${path}&${cursor}=${after}`);
+    return { items: body["items"] as unknown[], next: body["next"] as string | undefined };
+  });
+});
+
+test("N-73 a statement has the same movements when the byte limit ends its pages inside a block", async () => {
+  const rows = [{ height: lastHeightOfSet(height), blocks: withHeight(0, height) }];
+  const sql: Sql = { dialect: "sqlite", query: () => Promise.resolve(rows) };
+  const maker = node.loop.builder.idOf("Ben");
+  await expectSameInShortPages((after) => findMovements(sql, node.chain, maker, { after, limit: 100 }));
 });

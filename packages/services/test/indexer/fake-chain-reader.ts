@@ -65,7 +65,11 @@ export class FakeChainReader implements IndexedChain {
     const receipts = height < this.first ? undefined : this.blocks[height - 1];
     return (
       receipts &&
-      ({ receipts: receipts.length, events: this.events(height).length, stateRoot: digestOf(`${this.fork}${height}`) } as OutcomeRecord)
+      ({
+        receipts: receipts.length,
+        events: this.events(height).length,
+        stateRoot: digestOf(`${this.fork}${height}`),
+      } as OutcomeRecord)
     );
   }
 
@@ -74,7 +78,9 @@ export class FakeChainReader implements IndexedChain {
   }
 
   events(height: Height, from?: number, end?: number) {
-    const all = this.receipts(height).flatMap((receipt) => receipt.events.map((event) => ({ event, receipt })));
+    const all = this.receipts(height).flatMap((receipt) =>
+      receipt.events.map((event) => ({ event, receipt })),
+    );
     return all.map((it, index) => ({ ...it, height, index })).slice(from, end);
   }
 

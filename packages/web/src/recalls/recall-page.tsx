@@ -1,4 +1,3 @@
-import { allItems } from "@touchmark/client";
 import {
   completionOf,
   getRecallProgress,
@@ -6,6 +5,7 @@ import {
   type RecalledUnit,
   SEARCH_PAGE_MAX,
 } from "@touchmark/api";
+import { allItems } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { type TaskClient, tasksIn } from "@touchmark/tasks";
@@ -111,7 +111,10 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
   const read = ({ api }: TaskClient) =>
     Promise.all([
       api.call(getRecallProgress, { id: recall }),
-      allItems((after) => api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }), SEARCH_PAGE_MAX),
+      allItems(
+        (after) => api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }),
+        SEARCH_PAGE_MAX,
+      ),
     ]);
   const load = useRead(read, [idToText("rcll", recall)]);
   const extend = (

@@ -1,5 +1,5 @@
 import { traceLot } from "@touchmark/api";
-import { type Id, idToText } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import { jobs, lots, publicUnits, units } from "@touchmark/state";
 import { derivedLots, unitsOfLot } from "../../indexer/production/lot-trace.ts";
 import { currentIndex } from "../index-access.ts";

@@ -1,5 +1,4 @@
-import type { ThreadItem } from "@touchmark/api";
-import { getThread, Problem } from "@touchmark/api";
+import { getThread, Problem, type ThreadItem } from "@touchmark/api";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { unlessPruned } from "@touchmark/node/execution/segment-reader";
 import { units } from "@touchmark/state";

@@ -1,8 +1,8 @@
 /** Collects the rows behind statements and earnings for a group of blocks. */
-import type { ReceiptHeader } from "@touchmark/state";
+
 import { EARNING_SOURCES } from "@touchmark/api";
 import { bytesToKey, type Height, type Id, idToText, type Nanos } from "@touchmark/core";
-import type { Receipt, StateView } from "@touchmark/state";
+import type { Receipt, ReceiptHeader, StateView } from "@touchmark/state";
 import { insert, type Sql } from "../database.ts";
 import { accountText } from "../ids.ts";
 import { type NewRow, toMilliseconds } from "../row-rule.ts";

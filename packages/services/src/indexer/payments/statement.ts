@@ -1,7 +1,5 @@
 /** The queries behind a participant's holds, movements and earnings. */
 
-import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import { CHUNK_EVENTS, type IndexedEvent } from "@touchmark/node/execution/block-history";
 import {
   EARNING_SOURCES,
   EARNINGS_ROWS_MAX,
@@ -12,7 +10,9 @@ import {
   type MovementsPage,
 } from "@touchmark/api";
 import { Amount, equalBytes, Height, type Id, must } from "@touchmark/core";
-import type { Receipt, StateView } from "@touchmark/state";
+import { CHUNK_EVENTS, type IndexedEvent } from "@touchmark/node/execution/block-history";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
+import type { StateView } from "@touchmark/state";
 import { numberIn, type Row, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import type { IndexedChain } from "../index-writer.ts";
@@ -48,7 +48,7 @@ export async function findHolds(sql: Sql, payer: Id<"acct">) {
 }
 
 function movementsIn(
-{ height, event, receipt }: IndexedEvent,
+  { height, event, receipt }: IndexedEvent,
   state: StateView,
   of: Id<"acct">,
 ): readonly Movement[] {

@@ -1,11 +1,8 @@
-/** Follows a lot through splits and merges to the units that were made from it. */
-import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import type { Page } from "@touchmark/api";
-import { type UnitRange, unitPage } from "../unit-pages.ts";
-import { TRACE_LOTS_MAX } from "@touchmark/api";
+import { type Page, TRACE_LOTS_MAX } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { type Sql, textIn } from "../database.ts";
 import { storedId } from "../ids.ts";
+import { type UnitRange, unitPage } from "../unit-pages.ts";
 
 const LOTS_EXAMINED_MAX = 5 * TRACE_LOTS_MAX;
 
@@ -27,7 +24,12 @@ export async function derivedLots(
 }
 
 /** One page of the units of every job that reserved material from `lot` or from a lot derived from it. */
-export function unitsOfLot<T>(sql: Sql, lot: Id<"lot">, range: UnitRange, pick: (id: Id<"unit">) => T | undefined): Promise<Page<T>> {
+export function unitsOfLot<T>(
+  sql: Sql,
+  lot: Id<"lot">,
+  range: UnitRange,
+  pick: (id: Id<"unit">) => T | undefined,
+): Promise<Page<T>> {
   // The concatenation keeps the planner from scanning all units in order of id.
   const select = `${DESCENDANTS} SELECT id FROM units
     WHERE job IN (SELECT job FROM job_lots WHERE lot IN (SELECT lot FROM family)) AND id || '' > ?`;

@@ -1,9 +1,8 @@
 import { type Id, idToText } from "@touchmark/core";
-import { type StateView, jobPeriods, jobs, lots, machines, participants } from "@touchmark/state";
+import { jobPeriods, jobs, lots, machines, participants, type StateView } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import { markRows } from "../recalls/rows.ts";
-import type { RowRule } from "../row-rule.ts";
-import { orderParties, rowRule, toMilliseconds } from "../row-rule.ts";
+import { orderParties, type RowRule, rowRule, toMilliseconds } from "../row-rule.ts";
 
 function workOf(state: StateView, job: Id<"job">, maker: Id<"acct">) {
   const period = state.get(jobPeriods, job);
@@ -35,14 +34,20 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
       ...markRows(state, { kind: "lot", id }, text),
     },
   })),
-  rowRule("job", jobs, ({ version, order, lots: used, royaltyHold, machine, maker }, { state, id, text }) => ({
-    version,
-    held: { jobRoyalties: royaltyHold },
-    parties: orderParties(state, order),
-    details: {
-      job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })),
-      ...(machine && { job_machines: [{ job: text, machine: idToText("mach", machine), ...workOf(state, id, maker) }] }),
-      ...markRows(state, { kind: "job", id }, text),
-    },
-  })),
+  rowRule(
+    "job",
+    jobs,
+    ({ version, order, lots: used, royaltyHold, machine, maker }, { state, id, text }) => ({
+      version,
+      held: { jobRoyalties: royaltyHold },
+      parties: orderParties(state, order),
+      details: {
+        job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })),
+        ...(machine && {
+          job_machines: [{ job: text, machine: idToText("mach", machine), ...workOf(state, id, maker) }],
+        }),
+        ...markRows(state, { kind: "job", id }, text),
+      },
+    }),
+  ),
 ];

@@ -1,9 +1,8 @@
 /** The units that a recall has reached, its completion, and the diversion report. */
-import type { Page } from "@touchmark/api";
-import { type UnitRange, unitPage } from "../unit-pages.ts";
 import {
   type Diversion,
   LOCATION_SOURCES,
+  type Page,
   RECALL_STEPS_MAX,
   type RecalledUnit,
   type RecallProgress,
@@ -14,6 +13,7 @@ import type { Viewer } from "../../access/viewer.ts";
 import { numberIn, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { countriesOf } from "../trade/makers.ts";
+import { type UnitRange, unitPage } from "../unit-pages.ts";
 import { findLinks, type IndexedRecall, REACHED_UNITS } from "./steps.ts";
 
 /** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
@@ -43,9 +43,9 @@ export function findRecalledUnits(
     if (!isReadable && !viewer.is(record.issuer)) return undefined;
     const holders = isReadable ? holdersOf(state, unit) : { owner: undefined, custodian: undefined };
     const remedy = state.get(remedies, { recall, unit: id })?.kind;
-const { serial, status } = unit;
- return { id, serial, status, assemblies: assembliesOf(state, unit), ...holders, remedy };
-});
+    const { serial, status } = unit;
+    return { id, serial, status, assemblies: assembliesOf(state, unit), ...holders, remedy };
+  });
 }
 
 export async function findProgress(

@@ -1,6 +1,5 @@
 /** Finds the operations that would extend a recall. The index suggests them, and the state filters them. */
-import { accountText } from "../ids.ts";
-import { toMilliseconds } from "../row-rule.ts";
+
 import { RECALL_STEPS_MAX, type RecallSteps } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import {
@@ -15,7 +14,8 @@ import {
   targetOfLink,
 } from "@touchmark/state";
 import { queryEach, type Row, type Sql, textIn } from "../database.ts";
-import { storedId } from "../ids.ts";
+import { accountText, storedId } from "../ids.ts";
+import { toMilliseconds } from "../row-rule.ts";
 
 export interface IndexedRecall {
   readonly id: Id<"rcll">;
@@ -64,7 +64,11 @@ async function frontierOf(sql: Sql, recall: string, limit: number): Promise<read
 
 async function childrenOf(sql: Sql, lots: readonly string[]): Promise<readonly Row[]> {
   const select = ({ table, from, to }: Edge) =>
-    queryEach(sql, `SELECT ${from} AS source, ${to} AS target FROM ${table} WHERE ${from} IN (?) LIMIT ${EXAMINED_MAX}`, lots);
+    queryEach(
+      sql,
+      `SELECT ${from} AS source, ${to} AS target FROM ${table} WHERE ${from} IN (?) LIMIT ${EXAMINED_MAX}`,
+      lots,
+    );
   return [...(await select(EDGES.lots)), ...(await select(EDGES.jobs))];
 }
 
@@ -74,7 +78,7 @@ async function materialLinks(sql: Sql, state: StateView, recall: Id<"rcll">, lim
   const seen = new Set<string>();
   let rows = await frontierOf(sql, idToText("rcll", recall), limit);
   for (let examined = 0; rows.length > 0 && examined < EXAMINED_MAX; ) {
-examined += rows.length;
+    examined += rows.length;
     const lots: string[] = [];
     for (const row of rows) {
       const target = textIn(row, "target");

@@ -1,8 +1,9 @@
 /** Which units need service, and when the others will. */
-import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
+
 import { MAINTENANCE_ITEMS_MAX, type Maintenance, type MaintenanceItem } from "@touchmark/api";
 import { meterStatuses } from "@touchmark/client/light";
 import { DAY, equalBytes, type Id, idToText, MILLISECOND, must, Nanos, SECOND } from "@touchmark/core";
+import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import {
   hasOwnMeter,
   type Meter,

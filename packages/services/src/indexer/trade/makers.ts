@@ -3,9 +3,9 @@
  * on the time and on other records, so the current state decides them.
  */
 
-import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { type FoundMachine, type FoundMaker, MAKER_MACHINES_MAX, type Page } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import {
   type Bidder,
   type BidResources,
@@ -92,13 +92,19 @@ export async function examineMakers<T>(
     const participant = state.get(participants, id);
     if (participant?.status !== "VERIFIED" || !hasRole(participant, "maker", now)) continue;
     const resources = await readResources(sql, text, [ofMachine, ...machineParameters]);
-    const result = budget.spend(() => examine({ bidder: bidderOf(state, id, now), participant, ...resources }));
+    const result = budget.spend(() =>
+      examine({ bidder: bidderOf(state, id, now), participant, ...resources }),
+    );
     if (result !== undefined) items.push(result);
   }
   return { items, next: examined < rows.length ? `${after + examined}` : undefined };
 }
 
-async function readResources(sql: Sql, maker: string, [ofMachine, ...parameters]: Condition): Promise<Pick<Candidate, "machines" | "qualifications">> {
+async function readResources(
+  sql: Sql,
+  maker: string,
+  [ofMachine, ...parameters]: Condition,
+): Promise<Pick<Candidate, "machines" | "qualifications">> {
   const owned = await sql.query(
     `SELECT m.id FROM machines m WHERE m.owner = ? AND ${ofMachine} ORDER BY m.id LIMIT ${RESOURCES_MAX}`,
     [maker, ...parameters],
@@ -169,7 +175,9 @@ export function findMakers(sql: Sql, present: Present, query: MakerQuery): Promi
   const maker: readonly Condition[] = [["k.completed >= ?", minCompleted]];
   return examineMakers(sql, present, { maker, machine, after, limit }, (candidate) => {
     const { bidder, qualifications } = candidate;
-    const fits = (it: Id<"mach">) => standard === undefined || meetsStandard(bidder, standard, resourcesOf(it, qualifications(standard, it)));
+    const fits = (it: Id<"mach">) =>
+      standard === undefined ||
+      meetsStandard(bidder, standard, resourcesOf(it, qualifications(standard, it)));
     const fitting: Id<"mach">[] = [];
     for (const it of new ReadBudget().take(candidate.machines)) if (fits(it)) fitting.push(it);
     // Undecided disputes alone exceed every rate, so the rate counts only if the query sets one.

@@ -1,7 +1,8 @@
 /** Matches makers to an RFQ with the checks that the ledger applies to a bid. */
-import { ReadBudget } from "@touchmark/node/execution/read-budget";
+
 import type { MakerMatch, Page } from "@touchmark/api";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import {
   BPS,
   hasMatchingMachine,
@@ -98,10 +99,9 @@ function withMachine(
 }
 
 export function matchOf(rfq: Rfq, candidate: Candidate): MakerMatch {
-const machines = new ReadBudget().take([...candidate.machines, undefined]);
-const options = Array.from(machines, (it) => withMachine(rfq, candidate, it));
-const best = options
-    .reduce((a, b) => (b.unmet < a.unmet ? b : a));
+  const machines = new ReadBudget().take([...candidate.machines, undefined]);
+  const options = Array.from(machines, (it) => withMachine(rfq, candidate, it));
+  const best = options.reduce((a, b) => (b.unmet < a.unmet ? b : a));
   const reasons = [...participantReasons(rfq, candidate), ...best.reasons];
   return {
     ...describeMaker(candidate),
