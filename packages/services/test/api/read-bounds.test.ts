@@ -1,14 +1,11 @@
 import { Api, allItems, type PageReader } from "@touchmark/client";
 import { verifyThread } from "@touchmark/client/light";
-import { binary, DAY, type Height, type Id, idToText, must, Nanos, toId } from "@touchmark/core";
+import { binary, DAY, decodeFirst, type Height, type Id, idToText, must, Nanos, toId } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { countDecoded, PAGE_BYTES } from "@touchmark/node/execution/read-budget";
-import { JOB_UNITS_MAX, jobs, type Op, parameterOf, units } from "@touchmark/state";
+import { JOB_UNITS_MAX, jobs, keyspace, type Op, parameterOf, units } from "@touchmark/state";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { Reader } from "../../../core/src/codec/reader.ts";
-import { genesisOf } from "../../../node/test/execution/test-chain.ts";
-import { keyspace } from "../../../state/src/store/keyspace.ts";
-import { digestOf } from "../../../state/test/support/parties.ts";
+import { digestOf, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { EventPageCache } from "../../src/api/event-feed.ts";
 import { entryPage } from "../../src/api/state-queries.ts";
 import type { Sql } from "../../src/indexer/database.ts";
@@ -80,9 +77,11 @@ afterAll(async () => {
 
 /** Counts the tuples and lists that are decoded. Each event and each record is at least one. */
 async function decodedBy(read: () => unknown): Promise<number> {
-  const { listLength } = Reader.prototype;
+  const reader = decodeFirst({ read: (it) => it }, new Uint8Array());
+  const prototype: { listLength(): number } = Object.getPrototypeOf(reader);
+  const { listLength } = prototype;
   let count = 0;
-  Reader.prototype.listLength = function (this: Reader) {
+  prototype.listLength = function (this: unknown) {
     count++;
     return listLength.call(this);
   };
@@ -90,7 +89,7 @@ async function decodedBy(read: () => unknown): Promise<number> {
     await read();
     return count;
   } finally {
-    Reader.prototype.listLength = listLength;
+    prototype.listLength = listLength;
   }
 }
 

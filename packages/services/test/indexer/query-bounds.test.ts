@@ -2,14 +2,14 @@ import { join } from "node:path";
 import { allItems } from "@touchmark/client";
 import { ID_BYTES, idToText, must, toId } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
+import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
-import { Ledger } from "../../../state/test/support/ledger.ts";
 import { currentIndex } from "../../src/api/index-access.ts";
 import { insert, type Sql } from "../../src/indexer/database.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
 import { unitsOfLot } from "../../src/indexer/production/lot-trace.ts";
 import { findDiversions } from "../../src/indexer/recalls/reports.ts";
-import { digestOf } from "./fake-chain-reader.ts";
+import { digestOf, FakeChainReader } from "./fake-chain-reader.ts";
 import { createTables, openSqlite } from "./indexed-node.ts";
 
 const LOT = toId("lot", new Uint8Array(ID_BYTES));
@@ -82,8 +82,9 @@ test("N-73 a statement that examines too many rows fails, and makes an inbox inc
     ...sql,
     query: (text, values) => (text.includes("FROM parties") ? tooLarge : sql.query(text, values)),
   };
-  const ledger = new Ledger();
-  const inboxOn = (it: Sql) => collectInbox(it, { state: ledger.view, now: ledger.now }, ledger.id("Mia"));
+  const builder = new ChainBuilder(genesisOf());
+  const present = { state: new FakeChainReader(builder.start.writes).view, now: builder.nextTime };
+  const inboxOn = (it: Sql) => collectInbox(it, present, builder.idOf("Ben"));
   expect(await inboxOn(flooded)).toMatchObject({ isComplete: false });
   expect(await inboxOn(sql)).toMatchObject({ isComplete: true });
 });

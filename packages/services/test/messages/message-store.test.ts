@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { type Envelope, envelope, MAILBOX_PAGE_MAX, type SignedQuery, signedQuery } from "@touchmark/api";
 import { decode, ID_BYTES, must, Nanos, toId } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
+import { digestOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
-import { digestOf } from "../../../state/test/support/parties.ts";
 import { MessageStore, sizeOf, UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "./support.ts";
 
 const account = (byte: number) => toId("acct", new Uint8Array(ID_BYTES).fill(byte));
