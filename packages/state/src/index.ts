@@ -142,6 +142,7 @@ export {
   possessionDigest,
   recoveryKeyBinding,
 } from "./modules/identity/key-registry.ts";
+export { recoveryCodeDigest } from "./modules/identity/customer-recovery.ts";
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
 export { licenceCovers } from "./modules/licences/module.ts";
 export { meterReadingDigest, signedReadingFields } from "./modules/meters/reading-digest.ts";

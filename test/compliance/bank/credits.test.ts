@@ -9,6 +9,8 @@ import { close } from "../../../packages/state/test/refusals/cases.ts";
 import { amount, fundedLedger } from "../../../packages/state/test/support/money.ts";
 import { notificationXml, PAYER_IBAN, PAYER_NAME, statementXml } from "../../support/bank-files.ts";
 import { TestIssuer } from "./issuer.ts";
+import { recoveryTransferText } from "@touchmark/tasks/payments";
+import { newKey, code, admission } from "../../../packages/state/test/modules/identity/world.ts";
 
 function setup() {
   const issuer = new TestIssuer();
@@ -205,6 +207,19 @@ test.each(["before", "after"] as const)(
     expect([issuer.free("Cy"), issuer.review]).toEqual([1_000, ["daily-limit"]]);
   },
 );
+
+
+test("I-28 a transfer from a customer's bank account confirms the key in its text, however the bank spaces it", async () => {
+  const { issuer, credit } = setup();
+  const { ledger } = issuer;
+  ledger.send("Reg", admission(ledger, "Nova"));
+  const participant = ledger.id("Nova");
+  const recover = { kind: "participant.recover", participant, ...newKey(ledger, participant, "new") } as const;
+  await issuer.run(statementXml([credit("A", { text: issuer.reference("Nova") })]));
+  expect(code(ledger, "Reg", recover)).toBe("RECOVERY_UNPROVEN");
+  await issuer.run(statementXml([credit("B", { text: inGroups(recoveryTransferText(participant, recover.key)) })]));
+  expect(code(ledger, "Reg", recover)).toBe("ok");
+});
 
 test("BK-2 payers are distinguished by a digest, and their names and IBANs are erased after the mint", async () => {
   const { issuer, credit } = setup();

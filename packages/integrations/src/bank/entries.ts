@@ -20,7 +20,7 @@ import {
   dailyCredits,
   participants,
 } from "@touchmark/state";
-import { payInReference } from "@touchmark/tasks/payments";
+import { findKeyFingerprint, payInReference } from "@touchmark/tasks/payments";
 import type { Bank } from "./bank.ts";
 import { type Entry, type ReviewReason, shortEntryId } from "./entry.ts";
 import { endWithdrawal, readWithdrawal, relock } from "./withdrawals.ts";
@@ -166,7 +166,8 @@ export class EntryProcessor {
       partyAccount === undefined || entry.kind !== "credit"
         ? undefined
         : toDigest(Uint8Array.from(createHmac("sha256", secret).update(partyAccount).digest()));
-    const credit = { id: first === undefined ? creditId : id, payer };
+    const recovers = findKeyFingerprint(entry.remittance ?? "");
+    const credit = { id: first === undefined ? creditId : id, payer, recovers };
     if (await this.needsApproval(credit.id, to, amount)) {
       const payment = `${idToText("acct", to)} ${formatDecimal(amount, account.decimals)} ${account.code}`;
       store.awaitApproval(

@@ -1,6 +1,6 @@
 /** Identity records. The engine also reads them to determine who is acting (L-7). */
 
-import {
+import { trailing,
   Amount,
   binary,
   boolean,
@@ -101,6 +101,8 @@ const participantSchema = tuple({
   recoveryBarredUntil: optional(Nanos.schema),
   /** When the participant was first verified. It can vote to veto proposals opened after that (G-3). */
   memberSince: optional(Nanos.schema),
+  /** I-28: the public key that follows from an admitted customer's recovery code. */
+  recoveryCode: trailing(publicKey),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {
@@ -477,6 +479,11 @@ export const identityManifest = {
       2600,
       "The registrar has admitted too many customers",
       "Try again later, or propose a higher value of the parameter admissionsPerHour.",
+    ],
+    RECOVERY_UNPROVEN: [
+      2601,
+      "Neither the customer's recovery code nor its bank account has confirmed this key",
+      "Ask for a request that was made with the recovery code, or wait for the customer's bank transfer.",
     ],
     STILL_OPEN: [
       106,

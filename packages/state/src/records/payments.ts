@@ -87,12 +87,18 @@ export const openRedemptions = keyspace(
   keyParties("The account's holder", ({ account }) => [account]),
 );
 
+/** The start of a public key. 128 bits are too many to search for another key that starts the same way. */
+export const KEY_FINGERPRINT_BYTES = 16;
+const keyFingerprint = binary(KEY_FINGERPRINT_BYTES);
+
 /** BK-1: identifies one credit on the issuer's bank account. The digests are the issuer's, and are opaque here. */
 export const bankCredit = tuple({
   /** The digest of the account, the bank's reference and the index of the detail. */
   id: digestSchema,
   /** A keyed digest of the bank account that paid, if the statement names it. */
   payer: optional(digestSchema),
+  /** I-28: the new key that the text of the transfer names. */
+  recovers: trailing(keyFingerprint),
 });
 
 const bankCreditKey = tuple({ currency: currencyCode, id: digestSchema });
@@ -124,6 +130,15 @@ export const payerAccounts = keyspace(
   balanceKey,
   tuple({ payer: digestSchema, amount: Amount.schema }),
   keyParties("The participant", ({ account }) => [account]),
+);
+
+/** I-28: the bank account that first paid for a customer, its total, and the last key that it has named. */
+export const knownPayers = keyspace(
+  "knownPayers",
+  736,
+  acct,
+  tuple({ currency: currencyCode, payer: optional(digestSchema), paid: Amount.schema, recovers: optional(keyFingerprint) }),
+  keyParties("The participant", (id) => [id]),
 );
 
 /** BK-4: a random value, by which the issuer's server recognises its own lock. */
@@ -190,6 +205,7 @@ export const paymentsManifest = {
     holds,
     bankCredits,
     payerAccounts,
+    knownPayers,
     freezes,
     openRedemptions,
     creditApprovals,

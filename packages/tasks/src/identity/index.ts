@@ -18,3 +18,4 @@ export * from "./servers.ts";
 export * from "./sessions.ts";
 export * from "./sign-up.ts";
 export * from "./staff.ts";
+export { checkRecoveryCode, newRecoveryCode } from "./recovery-code.ts";

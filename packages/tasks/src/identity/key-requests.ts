@@ -4,7 +4,7 @@
  */
 
 import { InputError, inputErrorFrom } from "@touchmark/client";
-import {
+import { trailing,
   binary,
   digestSchema,
   fromJson,
@@ -35,7 +35,7 @@ function keyRequestSchema() {
   };
   return variant({
     registration: [1, { ...applicant, registrar: idSchema("acct"), ...common }],
-    recovery: [2, { participant: idSchema("acct"), ...common }],
+    recovery: [2, { participant: idSchema("acct"), ...common, codeProof: trailing(common.proof) }],
     validator: [3, { participant: idSchema("acct"), ...common }],
   });
 }

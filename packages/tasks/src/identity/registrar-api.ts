@@ -1,7 +1,7 @@
 /** I-18: the routes of a registrar's server. Each takes a POST request, so that no URL has personal data. */
 import { ApiError, InputError } from "@touchmark/client";
 import { type AsyncSigner, credentialIdSchema, wrappedKeySchema } from "@touchmark/client/keys";
-import {
+import { trailing,
   binary,
   boolean,
   type Digest,
@@ -72,7 +72,7 @@ const businessFields = {
 } as const;
 
 export const applicantSchema = variant({
-  customer: [1, { name, country: countryCode, salt: binary(PERSON_SALT_BYTES), proof }],
+  customer: [1, { name, country: countryCode, salt: binary(PERSON_SALT_BYTES), proof, recoveryCode: trailing(publicKey) }],
   business: [2, businessFields],
 });
 export type ApplicantDetails = ValueOf<typeof applicantSchema>;

@@ -6,11 +6,11 @@ import { updateKey } from "../account/stored-keys.ts";
 import { download } from "../ui/download.ts";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
+import { KEY_FINGERPRINT_BYTES } from "@touchmark/state";
 
 /** A stolen backup can be attacked offline, so a short passphrase does not protect it. */
 const PASSPHRASE_LENGTH_MIN = 12;
-/** 128 bits, which is too many to search for another key that starts the same way. */
-const FINGERPRINT_DIGITS = 32;
+const FINGERPRINT_DIGITS = 2 * KEY_FINGERPRINT_BYTES;
 
 /** Browsers offer WebCrypto only to pages that the network cannot alter. */
 export function SecureContext({ children }: { readonly children: ComponentChildren }) {

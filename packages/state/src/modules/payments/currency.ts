@@ -25,6 +25,7 @@ import { either, named } from "../../store/visibility.ts";
 import { recordPayingCustomer } from "../identity/customer-limits.ts";
 import { addDependent, requireIndependent, requireRole } from "../identity/guards.ts";
 import { addAmounts, credit, DEBIT_CODES, debit, moneyFields, subtractCovered } from "./money.ts";
+import { recordPayer } from "../identity/customer-recovery.ts";
 
 const attestation = {
   ...moneyFields,
@@ -151,6 +152,7 @@ export const mint = operation({
     ctx.put(currencies, code, { ...currency, supply });
     credit(ctx, to, code, amount);
     recordPayingCustomer(ctx, to);
+    if (source !== undefined) recordPayer(ctx, payee, amount, source);
     ctx.emit(minted, { currency: code, to, amount });
   },
 });
