@@ -208,6 +208,7 @@ export class InProcessChain {
       }),
       metrics: async () => "",
       prove: async (entries) => ({ proofs: entries.map((it) => executor.prove(it)), workMs: 0 }),
+      reportMissingFiles: () => undefined,
       requestPeer: async (to, name, body) => {
         const peer = this.servers[this.validators.findIndex((it) => equalBytes(it.signer.publicKey, to))];
         return peer && (await servePeer(peer.service, self, name, body));

@@ -129,6 +129,7 @@ export * from "./modules/event-types.ts";
 export { jobRequirement } from "./modules/fabrication/job-requirement.ts";
 export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
 export { amountDue } from "./modules/finance/interest.ts";
+export { REPORTED_FILES_MAX, uploadStage } from "./modules/files/expiry.ts";
 export { memberRequestDigest } from "./modules/governance/channel-members.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { newOperatorDigest } from "./modules/governance/operators.ts";

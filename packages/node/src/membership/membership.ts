@@ -75,7 +75,7 @@ export class Membership {
   readonly replacements = new ReplacementKeys(() => this.currentMembers);
   private readonly check: SigningCheck | undefined;
   private readonly slowCheckTimer: NodeJS.Timeout | undefined;
-  private readonly duties: ValidatorDuties | undefined;
+  readonly duties: ValidatorDuties | undefined;
 
   constructor(options: MembershipOptions) {
     const { home, signer, hasher, executor, transport, guard } = options;

@@ -14,7 +14,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import {
+import { missingReports,
   decodeTransaction,
   encryptionKeys,
   envelopeSchema,
@@ -145,4 +145,16 @@ test("N-191 a validator submits its encryption key once it is active, until the 
   expect(after(5)).toEqual(["custodian.setKey"]);
   register(newest);
   expect(after(100)).toEqual(["custodian.setKey"]);
+});
+
+test("F-12 a validator reports missing files at most every 15 minutes, and none that it has reported", () => {
+  const id = toId("file", new Uint8Array(20));
+  const reportsAfter = (seconds: number) => {
+    after(seconds);
+    duties.reportMissingFiles([id]);
+    return sent.length;
+  };
+  expect([0, 899, 1].map(reportsAfter)).toEqual([1, 1, 2]);
+  entries.set(bytesToKey(storeKey(missingReports, id)), encode(missingReports.value, [keyOf(1)]));
+  expect(reportsAfter(900)).toBe(2);
 });

@@ -20,6 +20,7 @@ export async function startServices(node: TouchmarkNode, host: HostMonitor): Pro
     openProofPort: () => executor.openProofPort(),
     requestPeer: (to, name, body) =>
       transport.request(to, name, body, PEER_REQUEST_MS).catch(() => undefined),
+    reportMissingFiles: (ids) => node.membership.duties?.reportMissingFiles(ids),
     log: (level, message, fields) => log[level](message, fields),
     internalError: (stack) => log.error("internal error in an API request", { stack }),
     serviceFailed(service, cause) {

@@ -1,12 +1,13 @@
 /** Connects the file and message services to the chain database and to the consensus thread. */
-import { concatBytes, digestSchema, encode, must } from "@touchmark/core";
+import { Nanos, concatBytes, digestSchema, encode, must } from "@touchmark/core";
 import type { ApiRequestName } from "@touchmark/node/app/api-requests";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
-import { files, SINGLETON_KEY, storedFiles, validatorSet } from "@touchmark/state";
+import { uploadStage, type Keyspace, files, SINGLETON_KEY, storedFiles, validatorSet } from "@touchmark/state";
 import type { FileLedger, FileNetwork } from "../files/ports.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { NodeLink } from "./node-link.ts";
 import { entryPage } from "./state-queries.ts";
+import { nameOf } from "../files/content.ts";
 
 /** W-3: A key of `storedFiles` is the array [digest, size]. This byte is the header of a two-element array. */
 const STORED_KEY_PREFIX = Uint8Array.of(0x92);
@@ -14,7 +15,16 @@ const PAGE_SIZE = 256;
 /** Well below the timeout of the peer request that waits. */
 const HEIGHT_WAIT_MS = 2_000;
 
-export function fileLedgerOf(chain: ChainReader, finality: FinalityTracker): FileLedger {
+async function* pagesOf<K, V>(chain: ChainReader, space: Keyspace<K, V>, keyPrefix?: Uint8Array) {
+  let after: string | undefined;
+  do {
+    const page = await entryPage(chain, space, { after, limit: PAGE_SIZE, ...(keyPrefix && { keyPrefix }) });
+    yield page.items;
+    after = page.next;
+  } while (after !== undefined);
+}
+
+export function fileLedgerOf(chain: ChainReader, finality: FinalityTracker, link: NodeLink): FileLedger {
   const { view } = chain;
   return {
     get finalHeight() {
@@ -27,13 +37,18 @@ export function fileLedgerOf(chain: ChainReader, finality: FinalityTracker): Fil
     },
     isRegistered: (content) => view.get(storedFiles, content) !== undefined,
     async *pages(digest) {
-      const prefix = digest && { keyPrefix: concatBytes(STORED_KEY_PREFIX, encode(digestSchema, digest)) };
-      let after: string | undefined;
-      do {
-        const page = await entryPage(chain, storedFiles, { after, limit: PAGE_SIZE, ...prefix });
-        yield page.items.map((it) => it.id);
-        after = page.next;
-      } while (after !== undefined);
+      const prefix = digest && concatBytes(STORED_KEY_PREFIX, encode(digestSchema, digest));
+      for await (const page of pagesOf(chain, storedFiles, prefix)) yield page.map((it) => it.id);
+    },
+    async reportMissing(names) {
+      const { horizon = Nanos.min } = finality;
+      const overdue = [];
+      for await (const page of pagesOf(chain, files))
+        for (const { id, record } of page)
+          if (names.has(nameOf(record)) && uploadStage(view, record, horizon) === "overdue")
+            overdue.push({ id, size: record.size });
+      const largest = overdue.sort((a, b) => b.size - a.size).slice(0, PAGE_SIZE);
+      link.reportMissingFiles(largest.map((it) => it.id));
     },
     validators: () => must(view.get(validatorSet, SINGLETON_KEY), "L-19: the validator set").current,
   };

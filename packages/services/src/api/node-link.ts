@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
 import { type Overview, Problem, RETRY_AFTER } from "@touchmark/api";
 import type { PeerKey, SubmitResult } from "@touchmark/consensus";
-import type { Height } from "@touchmark/core";
+import type { Height, Id } from "@touchmark/core";
 import type { ApiRequestName, PeerRequestServer } from "@touchmark/node/app/api-requests";
 import type { Prover } from "@touchmark/node/execution/prover";
 import type { HashedTransaction } from "@touchmark/node/mempool/ports";
@@ -30,6 +30,8 @@ export interface NodeLink {
    * not respond within `PEER_REQUEST_MS`.
    */
   requestPeer(to: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined>;
+  /** F-12: Has the validator report files that were never uploaded. */
+  reportMissingFiles(ids: readonly Id<"file">[]): void;
   log(level: "info" | "warn", message: string, fields: LogFields): void;
 }
 
@@ -47,7 +49,7 @@ export interface ListenAddress {
 export const API_ORIGIN = { code: "API_FAILED", at: "api" } as const;
 
 /** Served by the consensus thread. */
-export interface NodeMethods extends Pick<NodeLink, "metrics" | "requestPeer" | "log"> {
+export interface NodeMethods extends Pick<NodeLink, "metrics" | "requestPeer" | "log" | "reportMissingFiles"> {
   submit(packedTransactions: Uint8Array, client: string): Promise<PackedResults>;
   internalError(stack: string): void;
   indexFailed(cause: string): void;
@@ -113,6 +115,7 @@ export function connectToNode(
     prove,
     indexFailed: (cause) => rpc.notify("indexFailed", [cause]),
     requestPeer: (to, name, body) => rpc.call("requestPeer", [to, name, body]).catch(() => undefined),
+    reportMissingFiles: (ids) => rpc.notify("reportMissingFiles", [ids]),
     log: (level, message, fields) => rpc.notify("log", [level, message, fields]),
     internalError: (stack) => rpc.notify("internalError", [stack]),
   };

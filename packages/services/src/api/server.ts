@@ -131,7 +131,7 @@ export class ApiServer {
     this.finality = new FinalityTracker(chain, finalHeight);
     const feed = new EventFeed({ chain, finality: this.finality, scheduler, limits, onFailure });
     const salts = { ...options.ledger, hasher };
-    const ledger = fileLedgerOf(chain, this.finality);
+    const ledger = fileLedgerOf(chain, this.finality, link);
     const log: NodeLink["log"] = (level, message, fields) => link.log(level, message, fields);
     const files = new FileService({
       settings: options.files,

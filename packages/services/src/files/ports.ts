@@ -13,6 +13,8 @@ export interface FileLedger {
   isRegistered(content: Content): boolean;
   /** The registered contents, or only those with this digest. */
   pages(digest?: Digest): AsyncIterable<readonly Content[]>;
+  /** F-12: reports the overdue records of the contents with these names. */
+  reportMissing(names: ReadonlySet<string>): Promise<void>;
   /** The keys of the current validator set. */
   validators(): readonly Uint8Array[];
 }

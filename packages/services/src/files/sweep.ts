@@ -33,9 +33,9 @@ export function sweep(parts: SweepParts): Promise<void> {
     const stored = new Map<string, Content>();
     for await (const content of store.list()) stored.set(nameOf(content), content);
     // A node that is behind, such as after a restore, does not know the records of its newest files.
-    const { isCaughtUp } = await network.status();
+    const { isCaughtUp, isValidator } = await network.status();
     const { needed, missing, available } = await scan(parts, stored);
-    const totals = { files: 0, bytes: 0, missing };
+    const totals = { files: 0, bytes: 0, missing: missing.size };
     for (const [name, content] of stored) {
       const isGarbage = blocked.has(content.digest) || (isCaughtUp && !needed.has(name));
       if (isGarbage && (await remove(content))) continue;
@@ -48,6 +48,8 @@ export function sweep(parts: SweepParts): Promise<void> {
     }
     telemetry.totals = totals;
     telemetry.swept(available);
+    const nowhere = missing.difference(available);
+    if (isValidator && isCaughtUp && nowhere.size > 0) await parts.ledger.reportMissing(nowhere);
   });
 }
 
@@ -63,13 +65,13 @@ function isInTransfer(
   return ledger.isRegistered(content) && !stored.has(nameOf(content));
 }
 
-/** Returns the names of the copies to keep, the number of missing files, and those of them that a peer has. */
+/** Returns the names of the copies to keep, of the missing files, and of those that a peer has. */
 async function scan(parts: SweepParts, stored: ReadonlyMap<string, Content>) {
   const { ledger, blocked, signal } = parts;
   const replicates = await parts.replicates();
   const needed = new Set<string>();
   const available = new Set<string>();
-  let missing = 0;
+  const missing = new Set<string>();
   for await (const page of ledger.pages()) {
     signal.throwIfAborted();
     const files = page.filter((it) => !blocked.has(it.digest));
@@ -78,7 +80,7 @@ async function scan(parts: SweepParts, stored: ReadonlyMap<string, Content>) {
     );
     for (const file of replicates ? held : await offer(parts, held)) needed.add(nameOf(file));
     if (!replicates) continue;
-    missing += absent.length;
+    for (const file of absent) missing.add(nameOf(file));
     for (const file of await fetchAvailable(parts, absent)) available.add(nameOf(file));
   }
   return { needed, missing, available };

@@ -37,6 +37,7 @@ function hostOf(loop: TestLoop, errors: string[] = []): ApiHost {
     whileApiIsDown: (delay) => delay,
     requestPeer: loop.requestPeer,
     log: loop.log,
+    reportMissingFiles: loop.reportMissingFiles,
   };
 }
 

@@ -143,6 +143,7 @@ export class TestLoop implements NodeLink {
 
   prove: Prover = async (keys) => ({ proofs: keys.map((key) => this.executor.prove(key)), workMs: 0 });
   requestPeer: NodeLink["requestPeer"] = () => Promise.resolve(undefined);
+  reportMissingFiles: NodeLink["reportMissingFiles"] = () => undefined;
   log: NodeLink["log"] = () => undefined;
 
   /** Executes and finalizes a block, by default of all waiting transactions. */

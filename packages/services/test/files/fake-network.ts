@@ -85,6 +85,7 @@ export class FileNetworkFake {
   readonly nodes: FileNode[] = [];
   /** Runs when a sweep has read the last record. */
   afterScan: (() => Promise<void>) | undefined;
+  readonly reported: string[] = [];
   private records: readonly StoredFile[] = [];
   private readonly requests = new Set<Promise<unknown>>();
   readonly ledger: FileLedger = {
@@ -93,6 +94,7 @@ export class FileNetworkFake {
     contentOf: (id) => this.records.find((it) => equalBytes(it.id, id)),
     isRegistered: (content) => this.records.some((it) => nameOf(it) === nameOf(content)),
     pages: (digest) => this.pages(digest),
+    reportMissing: async (names) => void this.reported.push(...names),
     validators: () => this.nodes.slice(0, VALIDATORS).map((it) => it.key),
   };
 

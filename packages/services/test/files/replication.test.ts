@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { encode, Height, must } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { BlockList } from "../../src/files/block-list.ts";
-import { CHUNK_BYTES, ContentMismatch, SMALL_FILE_BYTES, wholeOf } from "../../src/files/content.ts";
+import { nameOf, CHUNK_BYTES, ContentMismatch, SMALL_FILE_BYTES, wholeOf } from "../../src/files/content.ts";
 import { DirectoryStore } from "../../src/files/directory-store.ts";
 import { executeFileAdmin } from "../../src/files/file-admin.ts";
 import { fileRequest } from "../../src/files/file-protocol.ts";
@@ -27,6 +27,17 @@ test("F-3 N-184 an upload reaches every validator, and a follower serves it with
   expect(contentOf(await follower.download(file, range))).toEqual(contentOf(bytes.slice(5, range.end)));
   await network.settle();
   expect(follower.holds(file)).toBe(false);
+});
+
+test("F-12 only a validator that has caught up reports a file, and only if no peer has it", async () => {
+  const network = new FileNetworkFake();
+  const [a, b, c] = network.validators();
+  const absent = network.register(randomFile(10));
+  b.isUp = false;
+  await network.publish(a, randomFile(10));
+  [b.isUp, c.isCaughtUp] = [true, false];
+  for (const node of [b, c, network.add({ replicate: "always" })]) await node.sweep();
+  expect(network.reported).toEqual([nameOf(absent)]);
 });
 
 test("N-187 a follower keeps an upload until f + 1 validators hold it, and never counts as a copy", async () => {

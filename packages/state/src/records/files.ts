@@ -227,6 +227,9 @@ export const storedFiles = keyspace(
   "operator",
 );
 
+/** F-12: the validator keys that have reported a live file as never uploaded. */
+export const missingReports = keyspace("missingReports", 737, fileId, list(publicKey, 1, VALIDATORS_MAX), "operator");
+
 /** The bytes of storage quota that a participant uses. Absent if zero. */
 export const storageUsage = keyspace(
   "storageUsage",
@@ -374,6 +377,7 @@ export const filesManifest = {
     fileDigests,
     ciphertexts,
     storedFiles,
+    missingReports,
     storageUsage,
     machineStorageUsage,
     attachments,

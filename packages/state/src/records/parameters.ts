@@ -157,6 +157,8 @@ export const PARAMETERS = {
   fundDelay: duration(144, 3n * DAY, [DAY, 30n * DAY]),
   // Files: 160 to 169.
   storageQuotaMiB: count(160, 10_240, [1, 1_048_576]),
+  /** F-12: the time in which a customer must upload a file. */
+  uploadTerm: duration(169, DAY, [HOUR, 30n * DAY]),
   challengeTerm: duration(161, 72n * HOUR, [HOUR, 30n * DAY]),
   // Telemetry: 500 to 509.
   /** F-9: how much of its owner's storage quota one machine can use. */
@@ -237,6 +239,7 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "versionDelay",
   "fundDelay",
   "challengeTerm",
+  "uploadTerm",
   "anchorTimeoutMin",
   "channelGrace",
   "payoutAgreementTerm",

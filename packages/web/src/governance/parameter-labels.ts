@@ -58,6 +58,7 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   contestBond: { group: "designs", label: "Lowest bond for a contest", unit: "minorUnits" },
   storageQuotaMiB: { group: "designs", label: "Storage for each participant", unit: "mebibytes" },
   machineStorageMiB: { group: "designs", label: "Storage for each machine", unit: "mebibytes" },
+  uploadTerm: { group: "designs", label: "Time for a customer to upload a file" },
   challengeTerm: { group: "designs", label: "Time to challenge a file" },
   customerBudgetMiB: {
     group: "accounts",

@@ -4,6 +4,7 @@ import { grant, restrict, revoke, setFee } from "./permissions.ts";
 import { challenge, request, requestEnds, rule } from "./requests.ts";
 import { attach, register, registerTelemetry, rekey, remove, replace } from "./storage.ts";
 import { registerPart } from "./unlisted-parts.ts";
+import { reportMissing } from "./expiry.ts";
 
 /** File records, key custody and access. See docs/spec/modules/files.md. */
 export const filesModule = {
@@ -12,6 +13,7 @@ export const filesModule = {
     "file.register": register,
     "file.registerTelemetry": registerTelemetry,
     "file.remove": remove,
+    "file.reportMissing": reportMissing,
     "file.attach": attach,
     "file.rekey": rekey,
     "file.replace": replace,

@@ -15,7 +15,7 @@ import { addToCounter } from "../../engine/counter.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { designOffers, designVersions } from "../../records/designs.ts";
-import {
+import { missingReports,
   type Attachment,
   attachmentRole,
   attachments,
@@ -58,7 +58,7 @@ const registered = event(
   { ...stored, registrant: acct, plainDigest: optional(digestSchema) },
   readersOf(files, "file"),
 );
-const removed = event("file.removed", 1101, stored, readersOf(files, "file"));
+export const removed = event("file.removed", 1101, stored, readersOf(files, "file"));
 /** `digest` is the file's content digest. */
 const attached = event(
   "file.attached",
@@ -160,16 +160,17 @@ export const remove = operation({
   codes: ["FILE_IN_USE"],
   events: [removed],
   objects: (fields) => [fields.file],
-  run(ctx, { file: id }) {
-    const file = requireOwnFile(ctx, id);
+  run: (ctx, { file }) => removeUnusedFile(ctx, file, requireOwnFile(ctx, file)),
+});
+
+export function removeUnusedFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
     const { attachedTo, pending } = file;
     if (attachedTo !== undefined && isPartFile(ctx, file)) ctx.remove(attachments, attachedTo);
     const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
     check(isAttached !== true && pending === 0, "FILE_IN_USE");
     requireNoDisputedOrder(ctx, attachedTo);
     removeFile(ctx, id, file);
-  },
-});
+}
 
 function removeFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
   const { registrant, size, digest, machine } = file;
@@ -179,6 +180,7 @@ function removeFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
     ctx.remove(ciphertexts, { registrant, digest });
   }
   removeLookup(ctx, id, file);
+  ctx.remove(missingReports, id);
   keepGrantees(ctx, id, []);
   addToCounter(ctx, storageUsage, registrant, -chargeFor(size));
   addCustomerStorage(ctx, registrant, -chargeFor(size));
@@ -305,6 +307,7 @@ export const replace = operation({
     check(old.challenged === 0, "WRONG_STATUS", { reason: "the file is challenged" });
     const { registrant, size, digest } = fresh;
     removeLookup(ctx, id, old);
+    ctx.remove(missingReports, id);
     ctx.put(files, id, { ...old, ...storageOf(fresh), registeredAt: ctx.now });
     ctx.put(fileCustody, id, ctx.require(fileCustody, replacement));
     ctx.put(ciphertexts, { registrant, digest }, id);

@@ -25,6 +25,8 @@ import { currentArbiter, orders } from "../../../src/records/orders.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { licenceOf } from "./orders.ts";
+import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
+import { readValidatorSet } from "../../../src/engine/validators.ts";
 
 function viewOf(world: World): StateView {
   return { get: (space, key) => world.find(space, key) };
@@ -210,6 +212,14 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> 
       (file) => ({ kind: "file.remove", file }),
       () => true,
     ),
+  ],
+  "file.reportMissing": [
+    0.3,
+    (world) => {
+      const ids = world.all(files).slice(-REPORTED_FILES_MAX).map(([id]) => id);
+      const sender = world.pick(readValidatorSet(world.store.view).current);
+      return ids.length === 0 ? undefined : { sender, op: { kind: "file.reportMissing", files: ids } };
+    },
   ],
   "file.registerTelemetry": [
     0.5,
