@@ -19,7 +19,7 @@ const MIB = 1_024 * KIB;
 /** MS-6: in bytes. A message is refused if it would exceed a quota. No message ever displaces another. */
 export const MESSAGE_QUOTAS = {
   /** What one author may hold in each pool, by its status. Anyone can register an unverified account. */
-  author: { verified: 256 * MIB, admitted: 2 * MIB, unpaid: 256 * KIB, unverified: 16 * KIB },
+  author: { verified: 256 * MIB, admitted: 2 * MIB, unpaid: 64 * KIB, unverified: 16 * KIB },
   /** From one author to one recipient about one order. */
   orderConversation: 256 * KIB,
   /** The same to an arbiter. It has room for both sides of a full conversation, so a flood cannot hide evidence. */
@@ -35,7 +35,7 @@ export const MESSAGE_QUOTAS = {
 };
 
 /** Each pool has its own quota, so that messages cannot use up the room for secrets. */
-const POOLS: readonly (readonly Topic["kind"][])[] = [
+export const POOLS: readonly (readonly Topic["kind"][])[] = [
   ["order"],
   ["rfq", "application", "enquiry"],
   ["secret"],

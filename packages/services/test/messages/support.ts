@@ -3,7 +3,7 @@ import { envelope, signedQuery } from "@touchmark/api";
 import { encode, ID_BYTES, Nanos, SIGNATURE_BYTES, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 
-export { Mailboxes, MESSAGE_QUOTAS } from "../../src/messages/mailboxes.ts";
+export { Mailboxes, MESSAGE_QUOTAS, POOLS } from "../../src/messages/mailboxes.ts";
 export { messageRequest } from "../../src/messages/message-protocol.ts";
 export { MessageService } from "../../src/messages/message-service.ts";
 export { copyMessages, MessageStore, sizeOf } from "../../src/messages/message-store.ts";

@@ -400,7 +400,7 @@ export const filesManifest = {
     ],
     CUSTOMER_STORAGE_FULL: [
       3200,
-      "The storage for customers' files is full",
+      "The file does not fit in the storage for customers",
       "If you have never added money by bank transfer, do so first. Otherwise ask your registrar to propose a higher value of the parameter customerStorageMiB.",
     ],
     THRESHOLD_INVALID: [

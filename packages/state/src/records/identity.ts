@@ -140,6 +140,9 @@ export const CUSTOMER_LIMITS = {
   openObjectsMax: 200,
 } as const;
 
+/** I-27: the total size of the files of a customer that is not paying. */
+export const UNPAID_STORAGE_BYTES = 1_048_576;
+
 /** Whether the participant is an admitted customer, even while it is suspended. */
 export function isAdmitted(participant: Participant | undefined): boolean {
   return (participant?.suspendedFrom ?? participant?.status) === "ADMITTED";

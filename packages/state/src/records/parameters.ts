@@ -89,11 +89,11 @@ export const PARAMETERS = {
   sessionMax: duration(26, 90n * DAY, [HOUR, 365n * DAY]),
   calibrationMax: duration(27, 730n * DAY, [DAY, 1_460n * DAY]),
   /** I-26: the bytes per day that all customers of one registrar may add, beyond their own allowances. */
-  customerBudgetMiB: count(37, 1_024, [16, STORAGE_LIMIT_MIB_MAX]),
+  customerBudgetMiB: count(37, 128, [16, STORAGE_LIMIT_MIB_MAX]),
   /** I-27: the total size of the files of one registrar's customers. */
   customerStorageMiB: count(38, 102_400, [1, 16_777_216]),
   /** I-16: how many customers one registrar can admit. 0 disables admission. */
-  admissionsPerHour: count(39, 100, [0, 100_000]),
+  admissionsPerHour: count(39, 10, [0, 100_000]),
   // Certification: 40 to 49.
   programmeMax: duration(40, 730n * DAY, [DAY, 1_460n * DAY]),
   applicationTerm: duration(41, 90n * DAY, [DAY, 365n * DAY]),

@@ -38,6 +38,7 @@ function failingRotations(ledger: Ledger, by: string, count: number) {
 
 function admit(ledger: Ledger, count: number): readonly string[] {
   const names = Array.from({ length: count }, (_, i) => `customer ${i}`);
+  ledger.plant(parameters, PARAMETERS.admissionsPerHour.number, { kind: "number", value: 100 });
   for (const name of names) sendOk(ledger, "Reg", admission(ledger, name));
   ledger.wait(MINUTE);
   return names;
