@@ -1,5 +1,14 @@
 import { DAY, HOUR } from "@touchmark/core";
-import { ALLOWANCE_BYTES_MAX, allowanceOf, budgetLevel, budgetOf, LEVEL_MAX, PARAMETERS, SMALL_BUDGET_BYTES, UNPAID_STORAGE_BYTES } from "@touchmark/state";
+import {
+  ALLOWANCE_BYTES_MAX,
+  allowanceOf,
+  budgetLevel,
+  budgetOf,
+  LEVEL_MAX,
+  PARAMETERS,
+  SMALL_BUDGET_BYTES,
+  UNPAID_STORAGE_BYTES,
+} from "@touchmark/state";
 import { expect, test } from "vitest";
 import { MESSAGE_QUOTAS, POOLS } from "../../packages/services/test/messages/support.ts";
 import { admission, sendOk } from "../../packages/state/test/modules/identity/world.ts";
@@ -18,11 +27,15 @@ test("I-16 I-26 I-27 MS-6 by default, a day's sign-ups at one registrar add less
   const ledger = new Ledger();
   sendOk(ledger, "Reg", { ...admission(ledger, "Nova"), recoveryCode: keyOf("code") });
   const budget = budgetOf(ledger.view, { account: ledger.id("Reg"), by: "key" });
-  const admissionBytes = (Number(budgetLevel(ledger.view, budget, ledger.now)) * budget.bytesPerDay) / Number(DAY);
+  const admissionBytes =
+    (Number(budgetLevel(ledger.view, budget, ledger.now)) * budget.bytesPerDay) / Number(DAY);
   const { overhead } = allowanceOf(ledger.view, { account: ledger.id("Nova"), by: "key" }, keyOf("Nova"));
   const stateAndHistory = admissionBytes + KEY_KINDS.length * (ALLOWANCE_BYTES_MAX + overhead);
   const perAccount = stateAndHistory + UNPAID_STORAGE_BYTES + POOLS.length * MESSAGE_QUOTAS.author.unpaid;
   const accounts = inBusiestDay(24 * PARAMETERS.admissionsPerHour.defaultValue, HOUR);
-  const shared = inBusiestDay(PARAMETERS.customerBudgetMiB.defaultValue * 2 ** 20 + SMALL_BUDGET_BYTES, LEVEL_MAX);
+  const shared = inBusiestDay(
+    PARAMETERS.customerBudgetMiB.defaultValue * 2 ** 20 + SMALL_BUDGET_BYTES,
+    LEVEL_MAX,
+  );
   expect(accounts * perAccount + shared).toBeLessThan(1e9);
 });

@@ -127,15 +127,16 @@ export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules
 export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/event-types.ts";
 export { jobRequirement } from "./modules/fabrication/job-requirement.ts";
+export { REPORTED_FILES_MAX, uploadStage } from "./modules/files/expiry.ts";
 export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
 export { amountDue } from "./modules/finance/interest.ts";
-export { REPORTED_FILES_MAX, uploadStage } from "./modules/files/expiry.ts";
 export { memberRequestDigest } from "./modules/governance/channel-members.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { newOperatorDigest } from "./modules/governance/operators.ts";
 export { currentValidators, majorityOf, quorumOf, votersOf } from "./modules/governance/proposals.ts";
 export { dismissalOf } from "./modules/identity/arbiters.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
+export { recoveryCodeDigest } from "./modules/identity/customer-recovery.ts";
 export { accreditationOf, isIndependent } from "./modules/identity/guards.ts";
 export {
   type Applicant,
@@ -143,7 +144,6 @@ export {
   possessionDigest,
   recoveryKeyBinding,
 } from "./modules/identity/key-registry.ts";
-export { recoveryCodeDigest } from "./modules/identity/customer-recovery.ts";
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
 export { licenceCovers } from "./modules/licences/module.ts";
 export { meterReadingDigest, signedReadingFields } from "./modules/meters/reading-digest.ts";

@@ -3,14 +3,14 @@ import { DAY, hexToBytes, must, Prng, toDigest } from "@touchmark/core";
 import { reconcile, resumePayments } from "@touchmark/integrations";
 import { inGroups } from "@touchmark/standards/bank";
 import { payerAccounts, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
+import { recoveryTransferText } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { OWN_IBAN } from "../../../packages/integrations/test/bank/support.ts";
+import { admission, code, newKey } from "../../../packages/state/test/modules/identity/world.ts";
 import { close } from "../../../packages/state/test/refusals/cases.ts";
 import { amount, fundedLedger } from "../../../packages/state/test/support/money.ts";
 import { notificationXml, PAYER_IBAN, PAYER_NAME, statementXml } from "../../support/bank-files.ts";
 import { TestIssuer } from "./issuer.ts";
-import { recoveryTransferText } from "@touchmark/tasks/payments";
-import { newKey, code, admission } from "../../../packages/state/test/modules/identity/world.ts";
 
 function setup() {
   const issuer = new TestIssuer();
@@ -208,16 +208,21 @@ test.each(["before", "after"] as const)(
   },
 );
 
-
 test("I-28 a transfer from a customer's bank account confirms the key in its text, however the bank spaces it", async () => {
   const { issuer, credit } = setup();
   const { ledger } = issuer;
   ledger.send("Reg", admission(ledger, "Nova"));
   const participant = ledger.id("Nova");
-  const recover = { kind: "participant.recover", participant, ...newKey(ledger, participant, "new") } as const;
+  const recover = {
+    kind: "participant.recover",
+    participant,
+    ...newKey(ledger, participant, "new"),
+  } as const;
   await issuer.run(statementXml([credit("A", { text: issuer.reference("Nova") })]));
   expect(code(ledger, "Reg", recover)).toBe("RECOVERY_UNPROVEN");
-  await issuer.run(statementXml([credit("B", { text: inGroups(recoveryTransferText(participant, recover.key)) })]));
+  await issuer.run(
+    statementXml([credit("B", { text: inGroups(recoveryTransferText(participant, recover.key)) })]),
+  );
   expect(code(ledger, "Reg", recover)).toBe("ok");
 });
 

@@ -16,6 +16,7 @@ const CUSTOMERS = Array.from({ length: 40 }, (_, index) => `Customer ${index}`);
 function setup() {
   const issuer = new TestIssuer();
   const { ledger } = issuer;
+  ledger.plant(parameters, PARAMETERS.admissionsPerHour.number, { kind: "number", value: 100 });
   for (const name of CUSTOMERS) {
     sendOk(ledger, "Reg", admission(ledger, name));
     sendOk(ledger, "Iss", {

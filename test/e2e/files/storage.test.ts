@@ -2,7 +2,7 @@
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { uploadChunkDigest, listPeers, UPLOAD_CHUNK_BYTES } from "@touchmark/api";
+import { listPeers, UPLOAD_CHUNK_BYTES, uploadChunkDigest } from "@touchmark/api";
 import { Api, op } from "@touchmark/client";
 import {
   bytesSource,
@@ -12,8 +12,9 @@ import {
   uploadFile,
   waitForCopies,
 } from "@touchmark/client/files";
+import { newKey, signerOf } from "@touchmark/client/keys";
 import { trustGenesis } from "@touchmark/client/light";
-import { ZERO_DIGEST, bytesToHex, equalBytes, must } from "@touchmark/core";
+import { bytesToHex, equalBytes, must, ZERO_DIGEST } from "@touchmark/core";
 import { fileDigests, files } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { loadSecret, saveSecret, setUpMessages } from "@touchmark/tasks/messages";
@@ -24,7 +25,6 @@ import { testS3Store } from "../../../packages/services/test/files/s3-suite.ts";
 import { NODES, TestNetwork } from "../../support/network.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { type S3Server, startSeaweed } from "../../support/seaweed.ts";
-import { newKey, signerOf } from "@touchmark/client/keys";
 
 /** Two parts of a multipart upload to S3. */
 const BYTES = randomFile(5 * UPLOAD_CHUNK_BYTES + 77);
@@ -38,7 +38,10 @@ let follower: Api;
 
 beforeAll(async () => {
   const s3Ports = await claimPorts();
-  [s3, network] = await Promise.all([startSeaweed(s3Ports + 1), TestNetwork.create({ hasFastPeriods: true, parameters: { uploadTerm: "1s" } })]);
+  [s3, network] = await Promise.all([
+    startSeaweed(s3Ports + 1),
+    TestNetwork.create({ hasFastPeriods: true, parameters: { uploadTerm: "1s" } }),
+  ]);
   const index = network.add([0, 1, 2, 3]);
   for (const node of [0, 1, 2]) network.start(node, ...WITH_FOLLOWER);
   network.start(index);
@@ -151,10 +154,19 @@ test("a file uploaded to a follower can be blocked on one node, and is deleted w
 
 test("F-12 the validators remove a customer's file that nobody has uploaded, and keep one that they hold", async () => {
   const [customer, registrar] = [signerOf(newKey()), must(network.registrars[0], "a registrar")];
-  const client = new TaskClient({ apis: [apiOf(0)], trusted: trustGenesis(network.genesis.json), key: registrar });
+  const client = new TaskClient({
+    apis: [apiOf(0)],
+    trusted: trustGenesis(network.genesis.json),
+    key: registrar,
+  });
   const profile = { legalDigest: ZERO_DIGEST, name: undefined, country: "DE" };
   const proof = client.proofs.firstKey(customer, profile, await client.me());
-  const admission = op("participant.admit", { key: customer.publicKey, proof, digest: ZERO_DIGEST, country: "DE" });
+  const admission = op("participant.admit", {
+    key: customer.publicKey,
+    proof,
+    digest: ZERO_DIGEST,
+    country: "DE",
+  });
   expect(await network.send(registrar, admission, 0)).toBe("ok");
   // A verified participant uploads the same bytes first, so that the short term cannot decide the test.
   const bytes = randomFile(100);
@@ -169,10 +181,12 @@ test("F-12 the validators remove a customer's file that nobody has uploaded, and
     return (await client.require(files, absent.id)).status === "REMOVED";
   });
   const registrant = must(await client.holderOf(customer.publicKey), "the customer");
-  const file = await client.require(fileDigests, { registrant, digest: held.digest });
+  const file = must(await client.get(fileDigests, { registrant, digest: held.digest }), "the held file");
   const chunk = { file, offset: 0, bytes };
   const signature = customer.sign(uploadChunkDigest(client.light.chain, chunk));
-  await expect(apiOf(0).uploadChunk({ ...chunk, key: customer.publicKey, signature })).rejects.toMatchObject({ code: "UPLOAD_EXPIRED" });
+  await expect(apiOf(0).uploadChunk({ ...chunk, key: customer.publicKey, signature })).rejects.toMatchObject({
+    code: "UPLOAD_EXPIRED",
+  });
 });
 
 test("MS-5 a secret that is sent through a follower survives kill -9, and reaches a validator that was down", async () => {

@@ -184,7 +184,9 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     const listAs = async (name: string) =>
       identity.listRecoveryRequests(registrar, await story.actors.signer(name));
     await expect(listAs("cy")).rejects.toMatchObject({ code: "NOT_PERMITTED" });
-    expect(await listAs("registrar")).toMatchObject([{ key: request.key, codeProof: request.codeProof, email: EMAIL }]);
+    expect(await listAs("registrar")).toMatchObject([
+      { key: request.key, codeProof: request.codeProof, email: EMAIL },
+    ]);
 
     // A server starts with a round of notifications, so the story need not wait for the next one.
     await first.stop();

@@ -79,7 +79,14 @@ export const uploadChunk = post("/v1/files/{id}/content", {
     (it) => it.bytes,
   ),
   response: jsonResponse("The progress of the upload.", uploadResponse),
-  problems: ["UPLOAD_DENIED", "UPLOAD_EXPIRED", "UPLOAD_MISMATCH", "FILE_NOT_FINAL", "FILE_BLOCKED", "FILE_STORE_FAILED"],
+  problems: [
+    "UPLOAD_DENIED",
+    "UPLOAD_EXPIRED",
+    "UPLOAD_MISMATCH",
+    "FILE_NOT_FINAL",
+    "FILE_BLOCKED",
+    "FILE_STORE_FAILED",
+  ],
   sendsToken: "ifRequired",
 });
 

@@ -4,6 +4,7 @@ import { bytesToHex } from "@touchmark/core";
 import { isAdmitted, participants } from "@touchmark/state";
 import { performTask } from "@touchmark/tasks";
 import { requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/identity";
+import { recoveryTransferText } from "@touchmark/tasks/payments";
 import { withChannelFlag } from "../session/channel-hints.ts";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -12,7 +13,6 @@ import { taskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { requiredOption } from "../terminal/flags.ts";
 import { printKeyRequest } from "./key-request-output.ts";
-import { recoveryTransferText } from "@touchmark/tasks/payments";
 
 /** Enough of a public key to tell a participant's old keys apart. */
 const KEY_SUFFIX_DIGITS = 8;

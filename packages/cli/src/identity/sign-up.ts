@@ -4,7 +4,7 @@ import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, hexToBytes, idToText } from "@touchmark/core";
 import { TRADING_ROLES } from "@touchmark/state";
 import { participantName, TaskClient } from "@touchmark/tasks";
-import { newRecoveryCode,
+import {
   applicationId,
   checkSignUp,
   chooseRegistrarServer,
@@ -12,6 +12,7 @@ import { newRecoveryCode,
   enableNotifications,
   exportPersonalData,
   listApplications,
+  newRecoveryCode,
   parseEmail,
   type RegistrarServer,
   type SentCode,

@@ -12,11 +12,13 @@ import {
   SECOND,
   type Signer,
 } from "@touchmark/core";
-import { REPORTED_FILES_MAX, missingReports,
+import {
   encryptionKeys,
   envelopeSchema,
   joiningPeriod,
+  missingReports,
   type Op,
+  REPORTED_FILES_MAX,
   registry,
   SINGLETON_KEY,
   type StateView,

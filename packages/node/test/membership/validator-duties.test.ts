@@ -14,10 +14,11 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { missingReports,
+import {
   decodeTransaction,
   encryptionKeys,
   envelopeSchema,
+  missingReports,
   registry,
   SINGLETON_KEY,
   storeKey,

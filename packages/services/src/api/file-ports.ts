@@ -1,13 +1,20 @@
 /** Connects the file and message services to the chain database and to the consensus thread. */
-import { Nanos, concatBytes, digestSchema, encode, must } from "@touchmark/core";
+import { concatBytes, digestSchema, encode, type Id, must, Nanos } from "@touchmark/core";
 import type { ApiRequestName } from "@touchmark/node/app/api-requests";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
-import { uploadStage, type Keyspace, files, SINGLETON_KEY, storedFiles, validatorSet } from "@touchmark/state";
+import {
+  files,
+  type Keyspace,
+  SINGLETON_KEY,
+  storedFiles,
+  uploadStage,
+  validatorSet,
+} from "@touchmark/state";
+import { nameOf } from "../files/content.ts";
 import type { FileLedger, FileNetwork } from "../files/ports.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { NodeLink } from "./node-link.ts";
 import { entryPage } from "./state-queries.ts";
-import { nameOf } from "../files/content.ts";
 
 /** W-3: A key of `storedFiles` is the array [digest, size]. This byte is the header of a two-element array. */
 const STORED_KEY_PREFIX = Uint8Array.of(0x92);
@@ -42,7 +49,7 @@ export function fileLedgerOf(chain: ChainReader, finality: FinalityTracker, link
     },
     async reportMissing(names) {
       const { horizon = Nanos.min } = finality;
-      const overdue = [];
+      const overdue: { id: Id<"file">; size: number }[] = [];
       for await (const page of pagesOf(chain, files))
         for (const { id, record } of page)
           if (names.has(nameOf(record)) && uploadStage(view, record, horizon) === "overdue")

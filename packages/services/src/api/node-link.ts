@@ -49,7 +49,8 @@ export interface ListenAddress {
 export const API_ORIGIN = { code: "API_FAILED", at: "api" } as const;
 
 /** Served by the consensus thread. */
-export interface NodeMethods extends Pick<NodeLink, "metrics" | "requestPeer" | "log" | "reportMissingFiles"> {
+export interface NodeMethods
+  extends Pick<NodeLink, "metrics" | "requestPeer" | "log" | "reportMissingFiles"> {
   submit(packedTransactions: Uint8Array, client: string): Promise<PackedResults>;
   internalError(stack: string): void;
   indexFailed(cause: string): void;

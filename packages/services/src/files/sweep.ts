@@ -48,7 +48,7 @@ export function sweep(parts: SweepParts): Promise<void> {
     }
     telemetry.totals = totals;
     telemetry.swept(available);
-    const nowhere = missing.difference(available);
+    const nowhere = new Set([...missing].filter((it) => !available.has(it)));
     if (isValidator && isCaughtUp && nowhere.size > 0) await parts.ledger.reportMissing(nowhere);
   });
 }

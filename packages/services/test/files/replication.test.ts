@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { encode, Height, must } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { BlockList } from "../../src/files/block-list.ts";
-import { nameOf, CHUNK_BYTES, ContentMismatch, SMALL_FILE_BYTES, wholeOf } from "../../src/files/content.ts";
+import { CHUNK_BYTES, ContentMismatch, nameOf, SMALL_FILE_BYTES, wholeOf } from "../../src/files/content.ts";
 import { DirectoryStore } from "../../src/files/directory-store.ts";
 import { executeFileAdmin } from "../../src/files/file-admin.ts";
 import { fileRequest } from "../../src/files/file-protocol.ts";

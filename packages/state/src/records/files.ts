@@ -228,7 +228,13 @@ export const storedFiles = keyspace(
 );
 
 /** F-12: the validator keys that have reported a live file as never uploaded. */
-export const missingReports = keyspace("missingReports", 737, fileId, list(publicKey, 1, VALIDATORS_MAX), "operator");
+export const missingReports = keyspace(
+  "missingReports",
+  737,
+  fileId,
+  list(publicKey, 1, VALIDATORS_MAX),
+  "operator",
+);
 
 /** The bytes of storage quota that a participant uses. Absent if zero. */
 export const storageUsage = keyspace(

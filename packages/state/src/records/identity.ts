@@ -1,6 +1,6 @@
 /** Identity records. The engine also reads them to determine who is acting (L-7). */
 
-import { trailing,
+import {
   Amount,
   binary,
   boolean,
@@ -13,6 +13,7 @@ import { trailing,
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
   variant,

@@ -137,7 +137,12 @@ export const knownPayers = keyspace(
   "knownPayers",
   736,
   acct,
-  tuple({ currency: currencyCode, payer: optional(digestSchema), paid: Amount.schema, recovers: optional(keyFingerprint) }),
+  tuple({
+    currency: currencyCode,
+    payer: optional(digestSchema),
+    paid: Amount.schema,
+    recovers: optional(keyFingerprint),
+  }),
   keyParties("The participant", (id) => [id]),
 );
 

@@ -3,7 +3,7 @@
 import { InputError, op } from "@touchmark/client";
 import { PORTABLE_CRYPTO } from "@touchmark/client/light";
 import { formatMoney, parseMoney } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { type Id, idToText, must } from "@touchmark/core";
 import {
   type Channel,
   type ChannelPayouts,
@@ -167,7 +167,7 @@ export const claimChannelPool = task({
     });
     await relayClosure(main, channel);
     const chain = new NodeChain(await channelClientOf(main, channel));
-    const set = new AnchoredSet(await main.require(channelAnchors, channel), PORTABLE_CRYPTO);
+    const set = new AnchoredSet(must(await main.get(channelAnchors, channel), "an anchor"), PORTABLE_CRYPTO);
     for (const changes of await set.follow(chain, (await proveHead(chain)).certificate.epoch))
       await run.submit(`validators ${changes[0]?.certificate.epoch}`, () =>
         op("channel.anchor", { channel, update: { kind: "changes", changes } }),

@@ -4,7 +4,7 @@
  */
 
 import { InputError, inputErrorFrom } from "@touchmark/client";
-import { trailing,
+import {
   binary,
   digestSchema,
   fromJson,
@@ -16,6 +16,7 @@ import { trailing,
   SIGNATURE_BYTES,
   text,
   toJson,
+  trailing,
   type ValueOf,
   variant,
 } from "@touchmark/core";

@@ -4,7 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
-import { recoveryCodeDigest, machines, participants } from "@touchmark/state";
+import { machines, participants, recoveryCodeDigest } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { renewMessageKey } from "../messages/keys.ts";
 import { participantName } from "../records/names.ts";
@@ -12,7 +12,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireUnusedKey } from "./checks.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
-import { signerOfCode, checkRecoveryCode } from "./recovery-code.ts";
+import { checkRecoveryCode, signerOfCode } from "./recovery-code.ts";
 
 /** The caller has stored this key durably. Only its public part identifies the request. */
 export const newKeyField = field.provided<AsyncSigner>("New key", (it) => it.publicKey);

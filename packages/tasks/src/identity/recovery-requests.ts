@@ -1,6 +1,16 @@
 /** I-7: a person who has lost their key asks the registrar that has their email address for a recovery. */
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { optional, binary, idSchema, list, Nanos, SIGNATURE_BYTES, text, tuple, type ValueOf } from "@touchmark/core";
+import {
+  binary,
+  idSchema,
+  list,
+  Nanos,
+  optional,
+  SIGNATURE_BYTES,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { publicKey } from "@touchmark/state";
 import { type ListedServer, serverOf } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -56,7 +66,8 @@ export async function sendRecoveryRequest(
 ): Promise<KeyRequestOf<"recovery">> {
   const { server, confirmation } = input;
   const request = await requestRecovery(client, { ...input, participant: await findAccount(client, input) });
-  await callRegistrar(client, server, RECOVERY_ROUTES.request, { confirmation, ...request });
+  const { key, proof, codeProof } = request;
+  await callRegistrar(client, server, RECOVERY_ROUTES.request, { confirmation, key, proof, codeProof });
   return request;
 }
 

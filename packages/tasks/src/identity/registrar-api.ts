@@ -1,7 +1,7 @@
 /** I-18: the routes of a registrar's server. Each takes a POST request, so that no URL has personal data. */
 import { ApiError, InputError } from "@touchmark/client";
 import { type AsyncSigner, credentialIdSchema, wrappedKeySchema } from "@touchmark/client/keys";
-import { trailing,
+import {
   binary,
   boolean,
   type Digest,
@@ -15,6 +15,7 @@ import { trailing,
   SIGNATURE_BYTES,
   text,
   toJson,
+  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -72,7 +73,10 @@ const businessFields = {
 } as const;
 
 export const applicantSchema = variant({
-  customer: [1, { name, country: countryCode, salt: binary(PERSON_SALT_BYTES), proof, recoveryCode: trailing(publicKey) }],
+  customer: [
+    1,
+    { name, country: countryCode, salt: binary(PERSON_SALT_BYTES), proof, recoveryCode: trailing(publicKey) },
+  ],
   business: [2, businessFields],
 });
 export type ApplicantDetails = ValueOf<typeof applicantSchema>;

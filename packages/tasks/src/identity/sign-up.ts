@@ -7,6 +7,7 @@ import { type ListedServer, listServers } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { requireTradingRoles } from "./checks.ts";
+import { checkRecoveryCode, signerOfCode } from "./recovery-code.ts";
 import {
   type ApplicantDetails,
   CODE_DIGITS,
@@ -21,7 +22,6 @@ import {
   SIGNED_ROUTES,
 } from "./registrar-api.ts";
 import { checkProfile, isNameTaken, requestRegistration } from "./registration.ts";
-import { signerOfCode, checkRecoveryCode } from "./recovery-code.ts";
 
 /** The node that serves reads can be a few blocks behind the registrar's. */
 const ACCOUNT_READS_MAX = 50;

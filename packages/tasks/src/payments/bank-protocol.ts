@@ -26,7 +26,7 @@ import {
   parseCreditorReference,
   withCheckDigits,
 } from "@touchmark/standards/bank-identifiers";
-import { KEY_FINGERPRINT_BYTES, chainDigest, choice, currencyCode, publicKey } from "@touchmark/state";
+import { chainDigest, choice, currencyCode, KEY_FINGERPRINT_BYTES, publicKey } from "@touchmark/state";
 
 /** Crockford's Base32, which has no letters that look like digits. */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";

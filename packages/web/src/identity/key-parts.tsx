@@ -1,12 +1,12 @@
 /** Small parts that every page about the participant key uses. */
 import { InputError } from "@touchmark/client";
+import { KEY_FINGERPRINT_BYTES } from "@touchmark/state";
 import type { ComponentChildren } from "preact";
 import type { StoredKey } from "../account/database.ts";
 import { updateKey } from "../account/stored-keys.ts";
 import { download } from "../ui/download.ts";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { KEY_FINGERPRINT_BYTES } from "@touchmark/state";
 
 /** A stolen backup can be attacked offline, so a short passphrase does not protect it. */
 const PASSPHRASE_LENGTH_MIN = 12;

@@ -6,18 +6,19 @@ import { participantName, resolveParticipant, type TaskClient } from "@touchmark
 import {
   checkRecoveryCode,
   confirmationOf,
-  type RecoveryKeys,
   findAccount,
   type KeyRequestOf,
   keyRequestToJson,
   listRegistrarServers,
   listRegistrars,
+  type RecoveryKeys,
   type RegistrarServer,
   requestRecovery,
   type SentCode,
   sendEmailCode,
   sendRecoveryRequest,
 } from "@touchmark/tasks/identity";
+import { recoveryTransferText } from "@touchmark/tasks/payments";
 import { Download } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -41,7 +42,6 @@ import {
   NewPassphraseFields,
   SecureContext,
 } from "./key-parts.tsx";
-import { recoveryTransferText } from "@touchmark/tasks/payments";
 
 type Request = KeyRequestOf<"recovery">;
 
@@ -138,7 +138,12 @@ function KeyStep({ lookup, onDone }: { readonly lookup: Lookup; readonly onDone:
           {...bind("code")}
         />
       )}
-      <TextField label="Recovery code" hint="Private customers got one at sign-up. Leave this empty if you have none." autoComplete="off" {...bind("recoveryCode")} />
+      <TextField
+        label="Recovery code"
+        hint="Private customers got one at sign-up. Leave this empty if you have none."
+        autoComplete="off"
+        {...bind("recoveryCode")}
+      />
       <NewPassphraseFields {...bind("passphrase")} />
       <p class="muted small">This downloads a backup of the new key. Keep it.</p>
     </Form>
@@ -168,7 +173,8 @@ function Steps({ choices }: { readonly choices: Choices }) {
     >
       {request.codeProof === undefined && (
         <Notice title="A private customer must also confirm by bank transfer">
-          Repeat your first transfer, between the same bank accounts, with any amount and this text: <code class="fingerprint">{recoveryTransferText(request.participant, request.key)}</code>
+          Repeat your first transfer, between the same bank accounts, with any amount and this text:{" "}
+          <code class="fingerprint">{recoveryTransferText(request.participant, request.key)}</code>
         </Notice>
       )}
       <div class="row">

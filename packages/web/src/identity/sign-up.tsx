@@ -160,7 +160,8 @@ function CodeStep(props: CodeStepProps) {
         />
         {recoveryCode && (
           <Notice title="Write down your recovery code">
-            <code class="fingerprint">{recoveryCode}</code> It brings your account back if you cannot sign in. Keep it out of your email. It is not shown again.
+            <code class="fingerprint">{recoveryCode}</code> It brings your account back if you cannot sign in.
+            Keep it out of your email. It is not shown again.
           </Notice>
         )}
         {!usesPasskey && <NewPassphraseFields {...bind("passphrase")} />}
@@ -204,13 +205,7 @@ function Steps({
   const countries = useMemo(() => [{ value: "", label: "Choose a country" }, ...countryOptions()], []);
   const roles: readonly Role[] = [];
   const [{ url }] = servers;
-  const [draft, bind] = useForm({ name: "",
-    email: "",
-    country: "",
-    legalId: "",
-    url,
-    roles,
-  });
+  const [draft, bind] = useForm({ name: "", email: "", country: "", legalId: "", url, roles });
   const [started, setStarted] = useState(() => restoreStep(client, servers, isBusiness));
   const [recoveryCode] = useState(isBusiness ? undefined : (started?.recoveryCode ?? newRecoveryCode()));
   const server = servers.find((it) => it.url === draft.url) ?? servers[0];

@@ -16,7 +16,7 @@ import {
 import type { StoredFile } from "@touchmark/client/files";
 import { bytesToHex, equalBytes, type Id, idToText, isRejection, Nanos } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { uploadStage,
+import {
   disclosedFiles,
   fileOwner,
   fileRequests,
@@ -24,6 +24,7 @@ import { uploadStage,
   isCatalogueFile,
   resolveActor,
   reviewFiles,
+  uploadStage,
 } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { ContentMismatch, wholeOf } from "../../files/content.ts";
@@ -106,7 +107,8 @@ async function authorizeUpload(
   if (!isSigned || record?.status !== "LIVE" || ![record.registrant, fileOwner(view, record)].some(actsFor))
     throw new Problem("UPLOAD_DENIED");
   // An empty chunk only asks whether the file is stored.
-  if (chunk.bytes.length > 0 && uploadStage(view, record, horizon) !== "open") throw new Problem("UPLOAD_EXPIRED");
+  if (chunk.bytes.length > 0 && uploadStage(view, record, horizon) !== "open")
+    throw new Problem("UPLOAD_EXPIRED");
   // A record from before the final horizon is final. A newer one is in a block up to the executed height.
   if (record.registeredAt >= horizon && !(await finality.waitForHeight(chain.height, limits.linkMs)))
     throw new Problem("FILE_NOT_FINAL", "", RETRY_AFTER);

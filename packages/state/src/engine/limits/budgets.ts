@@ -18,6 +18,7 @@ import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../../records/para
 import { levelAt, rateUsage, withCharge } from "../../records/rate-usage.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties } from "../../store/visibility.ts";
+import { TRANSACTION_BYTES_MAX } from "../transaction.ts";
 import { readValidatorSet, type StateWriter } from "../validators.ts";
 import {
   type Charged,
@@ -27,7 +28,6 @@ import {
   type Payer,
   payerSchema,
 } from "./quota.ts";
-import { TRANSACTION_BYTES_MAX } from "../transaction.ts";
 
 const KIB = 1_024;
 const MIB = KIB * KIB;
@@ -82,7 +82,8 @@ export const stateUsage = keyspace(
 const CUSTOMER_ALLOWANCE = { anyBytes: 256 * KIB, essentialBytes: 128 * KIB } as const;
 
 /** The last transaction that an allowance pays for can exceed it. */
-export const ALLOWANCE_BYTES_MAX: number = CUSTOMER_ALLOWANCE.anyBytes + CUSTOMER_ALLOWANCE.essentialBytes + TRANSACTION_BYTES_MAX;
+export const ALLOWANCE_BYTES_MAX: number =
+  CUSTOMER_ALLOWANCE.anyBytes + CUSTOMER_ALLOWANCE.essentialBytes + TRANSACTION_BYTES_MAX;
 
 /** I-26: how much of its allowance each kind of a customer's key has used. */
 export const allowanceUsage = keyspace(

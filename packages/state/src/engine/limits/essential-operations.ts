@@ -5,8 +5,12 @@ import type { Named, Registry } from "../registry.ts";
 import { type Envelope, operationsHeaderOf, type Transaction } from "../transaction.ts";
 import type { ReserveShare } from "./budgets.ts";
 
-/** Always allowed, but sent by programs so often that they would use up the reserve. Anyone can send them. */
-const ROUTINE_OPERATIONS: ReadonlySet<string> = new Set(["meter.submit", "channel.anchor"]);
+/** Always allowed, but sent by programs so often that they would use up the reserve. */
+const ROUTINE_OPERATIONS: ReadonlySet<string> = new Set([
+  "meter.submit",
+  "channel.anchor",
+  "file.reportMissing",
+]);
 
 /** The essential operations that are not always allowed, by purpose. */
 export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([

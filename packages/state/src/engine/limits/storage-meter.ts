@@ -4,7 +4,7 @@ import type { Overlay } from "../../store/overlay.ts";
 import { Refusal } from "../refusal.ts";
 import type { Named, Registry } from "../registry.ts";
 import type { Transaction } from "../transaction.ts";
-import { isSharedByCustomers, overflowBudgetOf,
+import {
   type Allowance,
   allowanceOf,
   type Budget,
@@ -14,8 +14,10 @@ import { isSharedByCustomers, overflowBudgetOf,
   CLIENT_LEVEL_MAX,
   chargeAllowance,
   chargeBudget,
+  isSharedByCustomers,
   LEVEL_MAX,
   mayUseReserve,
+  overflowBudgetOf,
   selectBudgets,
   stateUsage,
   storageLimitOf,

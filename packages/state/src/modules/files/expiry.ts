@@ -33,6 +33,7 @@ export const reportMissing = operation({
   description:
     "Report customers' files that are still not uploaded after twice the `uploadTerm` parameter. A file is removed once more than two thirds of the validators have reported it. Other files are ignored. A node sends the operation by itself.",
   events: [removed],
+  alwaysAllowed: true,
   by: ["validator"],
   run(ctx, fields) {
     const { current } = readValidatorSet(ctx);
@@ -43,7 +44,8 @@ export const reportMissing = operation({
       const keys = [...(ctx.get(missingReports, id) ?? []), ctx.sender];
       const reporters = current.filter((it) => includesId(keys, it));
       ctx.put(missingReports, id, reporters);
-      if (3 * reporters.length > 2 * current.length) ctx.attempt(() => removeUnusedFile(ctx, id, file), "apply");
+      if (3 * reporters.length > 2 * current.length)
+        ctx.attempt(() => removeUnusedFile(ctx, id, file), "apply");
     }
   },
 });

@@ -1,10 +1,10 @@
 import type { Module } from "../../engine/module.ts";
 import { setKey } from "./custody.ts";
+import { reportMissing } from "./expiry.ts";
 import { grant, restrict, revoke, setFee } from "./permissions.ts";
 import { challenge, request, requestEnds, rule } from "./requests.ts";
 import { attach, register, registerTelemetry, rekey, remove, replace } from "./storage.ts";
 import { registerPart } from "./unlisted-parts.ts";
-import { reportMissing } from "./expiry.ts";
 
 /** File records, key custody and access. See docs/spec/modules/files.md. */
 export const filesModule = {

@@ -15,7 +15,7 @@ import { addToCounter } from "../../engine/counter.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { designOffers, designVersions } from "../../records/designs.ts";
-import { missingReports,
+import {
   type Attachment,
   attachmentRole,
   attachments,
@@ -35,6 +35,7 @@ import { missingReports,
   isPartFile,
   machineStorageUsage,
   mediaTypeSchema,
+  missingReports,
   storageUsage,
   storedFiles,
   subjectOwner,
@@ -164,12 +165,12 @@ export const remove = operation({
 });
 
 export function removeUnusedFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
-    const { attachedTo, pending } = file;
-    if (attachedTo !== undefined && isPartFile(ctx, file)) ctx.remove(attachments, attachedTo);
-    const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
-    check(isAttached !== true && pending === 0, "FILE_IN_USE");
-    requireNoDisputedOrder(ctx, attachedTo);
-    removeFile(ctx, id, file);
+  const { attachedTo, pending } = file;
+  if (attachedTo !== undefined && isPartFile(ctx, file)) ctx.remove(attachments, attachedTo);
+  const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
+  check(isAttached !== true && pending === 0, "FILE_IN_USE");
+  requireNoDisputedOrder(ctx, attachedTo);
+  removeFile(ctx, id, file);
 }
 
 function removeFile(ctx: Context, id: Id<"file">, file: FileRecord): void {

@@ -4,8 +4,14 @@ import { addToCounter } from "../../engine/counter.ts";
 import { allowanceUsage } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { UNPAID_STORAGE_BYTES, customerStorageUsage, isAdmitted, participants, payingCustomers } from "../../records/identity.ts";
 import { storageUsage } from "../../records/files.ts";
+import {
+  customerStorageUsage,
+  isAdmitted,
+  participants,
+  payingCustomers,
+  UNPAID_STORAGE_BYTES,
+} from "../../records/identity.ts";
 
 const MIB = 1_048_576;
 /** Customers that have never paid can fill only half of the shared storage. */

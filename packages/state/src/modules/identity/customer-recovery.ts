@@ -18,7 +18,8 @@ export function recordPayer(
 ): void {
   if (!isAdmitted(ctx.get(participants, account))) return;
   const known = ctx.get(knownPayers, account);
-  if (known === undefined) ctx.put(knownPayers, account, { currency, payer, paid: amount, recovers: undefined });
+  if (known === undefined)
+    ctx.put(knownPayers, account, { currency, payer, paid: amount, recovers: undefined });
   else if (known.currency === currency && payer !== undefined && isSameId(known.payer, payer)) {
     const paid = Amount.of(Math.min(known.paid + amount, Amount.max));
     ctx.put(knownPayers, account, { ...known, paid, recovers: recovers ?? known.recovers });
@@ -26,7 +27,12 @@ export function recordPayer(
     ctx.put(knownPayers, account, { ...known, payer: undefined, recovers: undefined });
 }
 
-export function mayRecover(ctx: Context, account: Id<"acct">, key: Uint8Array, signature?: Uint8Array): boolean {
+export function mayRecover(
+  ctx: Context,
+  account: Id<"acct">,
+  key: Uint8Array,
+  signature?: Uint8Array,
+): boolean {
   const participant = ctx.require(participants, account);
   if (!isAdmitted(participant)) return true;
   const { recoveryCode: publicKey } = participant;

@@ -6,7 +6,7 @@
  * therefore cannot use a second rotation to cancel the owner's right to object, or to prolong the thief's.
  */
 
-import { trailing, addNanos, equalBytes, type Id, must, Nanos } from "@touchmark/core";
+import { addNanos, equalBytes, type Id, must, Nanos, trailing } from "@touchmark/core";
 import { fromNow } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -19,6 +19,7 @@ import {
   publicKey,
   type Recovery,
 } from "../../records/identity.ts";
+import { mayRecover } from "./customer-recovery.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
   requireIndependent,
@@ -28,7 +29,6 @@ import {
   updateParticipant,
 } from "./guards.ts";
 import { claimKey, proofSchema, recoveryKeyBinding } from "./key-registry.ts";
-import { mayRecover } from "./customer-recovery.ts";
 
 const keyRotated = event("participant.rotated", 108, { participant: acct, key: publicKey }, "public");
 const recoveryKeyPending = event(

@@ -23,9 +23,9 @@ import {
 } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
 import { recordPayingCustomer } from "../identity/customer-limits.ts";
+import { recordPayer } from "../identity/customer-recovery.ts";
 import { addDependent, requireIndependent, requireRole } from "../identity/guards.ts";
 import { addAmounts, credit, DEBIT_CODES, debit, moneyFields, subtractCovered } from "./money.ts";
-import { recordPayer } from "../identity/customer-recovery.ts";
 
 const attestation = {
   ...moneyFields,

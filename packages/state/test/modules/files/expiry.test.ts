@@ -16,10 +16,15 @@ function setUp() {
   const fixture = new FileFixture();
   const { ledger } = fixture;
   for (const name of ["A", "B", "Nova"]) sendOk(ledger, "Reg", admission(ledger, name));
-  const storeOp = () => ({ ...fixture.storeOp(digestOf("model"), fixture.custody(2)), digest: digestOf(`${ledger.blocks.length}`), size: 1 });
+  const storeOp = () => ({
+    ...fixture.storeOp(digestOf("model"), fixture.custody(2)),
+    digest: digestOf(`${ledger.blocks.length}`),
+    size: 1,
+  });
   const register = (by: string) => idIn(ledger.send(by, storeOp()), "file.registered", "file", "file");
   const report = (validators: readonly string[], ...ids: ReturnType<typeof register>[]) => {
-    for (const it of validators) sendOk(ledger, `validator of ${it}`, { kind: "file.reportMissing", files: ids });
+    for (const it of validators)
+      sendOk(ledger, `validator of ${it}`, { kind: "file.reportMissing", files: ids });
     return ids.filter((id) => ledger.view.get(files, id)?.status === "REMOVED").length;
   };
   return { ledger, storeOp, register, report };
@@ -29,7 +34,8 @@ test("F-12 free accounts lose the storage that they reserved without an upload, 
   const { ledger, storeOp, register, report } = setUp();
   ledger.plant(parameters, PARAMETERS.customerStorageMiB.number, { kind: "number", value: 4 });
   const ids = Array.from({ length: REPORTED_FILES_MAX }, (_, i) => register(i % 2 === 0 ? "A" : "B"));
-  for (const file of ids.slice(0, 1)) sendOk(ledger, "A", { kind: "design.registerPart", file, currency: "EUR" });
+  for (const file of ids.slice(0, 1))
+    sendOk(ledger, "A", { kind: "design.registerPart", file, currency: "EUR" });
   ledger.wait(2n * DAY);
   expect(report(["Reg", "Reg", "Reg2"], ...ids)).toBe(0);
   expect(code(ledger, "Nova", storeOp())).toBe("CUSTOMER_STORAGE_FULL");

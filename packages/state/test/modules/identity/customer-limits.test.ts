@@ -1,5 +1,6 @@
 import { DAY, MILLISECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { allowanceUsage } from "../../../src/engine/limits/budgets.ts";
 import { payingCustomers } from "../../../src/records/identity.ts";
 import { PARAMETERS, parameters } from "../../../src/records/parameters.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
@@ -9,7 +10,6 @@ import { idIn } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";
 import { PurchaseFixture } from "../orders/purchase-fixture.ts";
 import { admission, code, later, sendOk, sessionGrant } from "./world.ts";
-import { allowanceUsage } from "../../../src/engine/limits/budgets.ts";
 
 const KIB = 1_024;
 const MIB = KIB * KIB;

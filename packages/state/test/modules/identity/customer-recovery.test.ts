@@ -14,7 +14,12 @@ function setUp() {
   const participant = ledger.id("Nova");
   const money = (value: number) => ({ to: participant, currency: "EUR", amount: amount(value) });
   const recover = (key: string, codeProof?: Uint8Array) =>
-    code(ledger, "Reg", { kind: "participant.recover", participant, ...newKey(ledger, participant, key), codeProof });
+    code(ledger, "Reg", {
+      kind: "participant.recover",
+      participant,
+      ...newKey(ledger, participant, key),
+      codeProof,
+    });
   const payIn = (payer: string, value: number, key?: string) => {
     const recovers = key === undefined ? undefined : keyOf(key).slice(0, KEY_FINGERPRINT_BYTES);
     const credit = { id: digestOf(`${ledger.blocks.length}`), payer: digestOf(payer), recovers };
@@ -32,7 +37,8 @@ test("I-28 a request alone recovers no customer, until a registrar has verified 
 
 test("I-28 only the customer's recovery code authorises a key, and only the key that it has signed", () => {
   const { ledger, participant, recover } = setUp();
-  const signed = (by: string) => signerOf(by).sign(recoveryCodeDigest(ledger.chain, participant, keyOf("new")));
+  const signed = (by: string) =>
+    signerOf(by).sign(recoveryCodeDigest(ledger.chain, participant, keyOf("new")));
   expect(recover("new", signed("guess"))).toBe(UNPROVEN);
   expect(recover("thief", signed("code"))).toBe(UNPROVEN);
   expect(recover("new", signed("code"))).toBe("ok");

@@ -2,7 +2,7 @@ import { DAY, HOUR } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { allowanceOf, storageLimitOf } from "../../../src/engine/limits/budgets.ts";
 import { registry } from "../../../src/modules/all.ts";
-import { payingCustomers, CUSTOMER_LIMITS } from "../../../src/records/identity.ts";
+import { CUSTOMER_LIMITS, payingCustomers } from "../../../src/records/identity.ts";
 import { PARAMETERS, parameters } from "../../../src/records/parameters.ts";
 import { CASES } from "../../refusals/all.ts";
 import { plantAccount } from "../../support/accounts.ts";

@@ -1,5 +1,7 @@
 import { DAY, type Id, must } from "@touchmark/core";
+import { readValidatorSet } from "../../../src/engine/validators.ts";
 import type { Op } from "../../../src/modules/all.ts";
+import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
 import type { filesModule } from "../../../src/modules/files/module.ts";
 import { certificates, standards } from "../../../src/records/certification.ts";
 import { contests, designVersions } from "../../../src/records/designs.ts";
@@ -25,8 +27,6 @@ import { currentArbiter, orders } from "../../../src/records/orders.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { licenceOf } from "./orders.ts";
-import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
-import { readValidatorSet } from "../../../src/engine/validators.ts";
 
 function viewOf(world: World): StateView {
   return { get: (space, key) => world.find(space, key) };
@@ -216,7 +216,10 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> 
   "file.reportMissing": [
     0.3,
     (world) => {
-      const ids = world.all(files).slice(-REPORTED_FILES_MAX).map(([id]) => id);
+      const ids = world
+        .all(files)
+        .slice(-REPORTED_FILES_MAX)
+        .map(([id]) => id);
       const sender = world.pick(readValidatorSet(world.store.view).current);
       return ids.length === 0 ? undefined : { sender, op: { kind: "file.reportMissing", files: ids } };
     },
