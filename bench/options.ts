@@ -16,6 +16,7 @@ export const HELP = `Usage: pnpm bench [suite ...] [flags]
 Suites:
   micro           codec, hashes, signatures, ordering, Merkle tree and operations
   block           whole blocks, without a network
+  costs           time per quota unit of every operation, against a transfer
   scale           cost per transaction as the state, the validator set and the chain grow
   net             validator processes: idle, at peak throughput, overloaded and with delay
   manufacturing   peak rate and latency of orders, jobs, seals and passport reads

@@ -1,6 +1,7 @@
 import { blockBenches } from "./block/block.ts";
 import { scaleBenches } from "./block/scale.ts";
 import { cliStartBench } from "./cli-start.ts";
+import { costsBench } from "./costs.ts";
 import type { Bench } from "./figure.ts";
 import { floodBench } from "./flood/flood.ts";
 import { clockBenches } from "./micro/clock.ts";
@@ -49,6 +50,7 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
     ],
   ],
   ["block", blockBenches],
+  ["costs", [costsBench]],
   ["scale", scaleBenches],
   ["net", netBenches],
   ["manufacturing", [manufacturingBench]],

@@ -65,10 +65,10 @@ function setParameter(ledger: Ledger, name: keyof typeof PARAMETERS, value: numb
 }
 
 test("L-9 while the customers' total is used up, even after a restart, a customer can sign in, pay and withdraw", () => {
-  const ledger = fundedLedger({ Mia: 100 });
+  const ledger = fundedLedger({ Mia: 200 });
   setParameter(ledger, "customerOps", 100);
   sendOk(ledger, "Reg", admission(ledger, "Nova"));
-  sendOk(ledger, "Mia", pay(ledger, "Nova", 100));
+  sendOk(ledger, "Mia", pay(ledger, "Nova", 200));
   flood(
     ledger,
     admit(ledger, 2).map((it) => failingRotations(ledger, it, 20)),
@@ -82,7 +82,7 @@ test("L-9 while the customers' total is used up, even after a restart, a custome
   sendOk(ledger, "Nova", {
     kind: "pay.redeem",
     currency: "EUR",
-    amount: amount(50),
+    amount: amount(100),
     payout: digestOf("iban"),
   });
   ledger.wait(MINUTE);
@@ -112,7 +112,7 @@ test("L-9 accounts that registered themselves share the quota of unregistered ke
 });
 
 test("L-9 a transfer costs one unit, and a refused transaction costs as much as its work", () => {
-  const ledger = fundedLedger({ Mia: 100 });
+  const ledger = fundedLedger({ Mia: 200 });
   sendOk(ledger, "Mia", pay(ledger, "Max", 1));
   expect(ledger.lastCost).toBe(1);
   const { ops } = failingRotations(ledger, "Mia", 5);

@@ -176,9 +176,9 @@ export class Ledger {
     return record.id;
   }
 
-  /** L-9: the quota units charged for the transactions of the last block. */
+  /** L-9: the quota units charged for the last transaction of the last block. */
   get lastCost(): number {
-    return costOfBlock(must(this.blocks.at(-1), "a block"));
+    return lastCostOf(must(this.blocks.at(-1), "a block"));
   }
 
   get view() {
@@ -269,10 +269,10 @@ export class Ledger {
   }
 }
 
-export function costOfBlock({ recentList }: AppliedBlock): number {
+export function lastCostOf({ recentList }: AppliedBlock): number {
   const entries = recentList === undefined ? [] : decode(recentListSchema, recentList);
   if (isRejection(entries)) throw new Error(`recent transactions: ${entries}`);
-  return entries.reduce((sum, it) => sum + it.cost, 0);
+  return must(entries.at(-1), "a transaction").cost;
 }
 
 function blockHashOf(height: number): Digest {

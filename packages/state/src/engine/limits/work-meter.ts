@@ -10,6 +10,8 @@ import { Refusal } from "../refusal.ts";
 export const WORK = {
   read: 2,
   write: 10,
+  /** Deriving, measuring and storing the public copy of a record. */
+  projection: 20,
   event: 8,
   hash: 3,
   /** Storing and queueing a timer, and a share of its run. */

@@ -1,5 +1,14 @@
 /** H-13: the pool of a closed channel is divided by agreement, by the arbiter, or by default. */
-import { addNanos, compareBytes, encode, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
+import {
+  addNanos,
+  bytesToKey,
+  compareBytes,
+  encode,
+  equalBytes,
+  type Id,
+  must,
+  type Nanos,
+} from "@touchmark/core";
 import { includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -134,8 +143,9 @@ function requireDivision(
     return own;
   });
   requirePayouts(sorted.length === payouts.length, "a currency is not one of the channel's");
+  const accounts = new Set(channel.accounts.map(bytesToKey));
   for (const { account, amount } of sorted) {
-    requirePayouts(includesId(channel.accounts, account), "a payee has never been a member");
+    requirePayouts(accounts.has(bytesToKey(account)), "a payee has never been a member");
     requirePayouts(amount > 0, "an amount is zero");
   }
   return sorted;
