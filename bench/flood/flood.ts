@@ -26,7 +26,7 @@ const PAYERS = ["alice", "carol", "dave", "max", "moe"];
 const PAYMENT_INTERVAL_MS = 50;
 const QUIET_MS = 200;
 /** A flood lasts as long as this many requests take one after another, within the bounds. */
-const FLOOD = { requests: 100, minMs: 600, maxMs: 4_000 };
+const FLOOD = { requests: 40, minMs: 600, maxMs: 4_000 };
 /** An event stream never ends, so the attacker starts its replay again after this time. */
 const STREAM_MS = 1_000;
 

@@ -141,7 +141,7 @@ async function postRequests(devnet: WorldDevnet, world: World) {
       async () => ({ challenge: (await client.api.call(getChallenge)).challenge, key, signature }),
       403,
     ),
-    post(submitTransaction, submitRequest, () => ({ transaction: forged(OPS_MAX) }), 400),
+    post(submitTransaction, submitRequest, () => ({ transaction: forged(OPS_MAX) }), 422),
     post(submitBatch, batchRequest, () => ({
       transactions: Array.from({ length: BATCH_MAX }, () => forged(BATCH_OPS)),
     })),
@@ -185,15 +185,13 @@ export async function candidatesOf(
     // A party costs more than the operator, whose access needs no checks.
     const credentials = world.credentials(route.visibility === "operator" ? OPERATOR : party);
     const types = route.hasCsv ? ["*/*", "text/csv"] : ["*/*"];
-    const requests = [large[name] ?? path, ...more]
-      .slice(0, VARIANTS_MAX)
-      .flatMap((it) =>
-        types.map((accept) => ({
-          path: withLargestPage(route, it),
-          headers: { ...credentials, accept },
-          status: Number(expected[3]),
-        })),
-      );
+    const requests = [large[name] ?? path, ...more].slice(0, VARIANTS_MAX).flatMap((it) =>
+      types.map((accept) => ({
+        path: withLargestPage(route, it),
+        headers: { ...credentials, accept },
+        status: Number(expected[3]),
+      })),
+    );
     return () => Promise.resolve(requests);
   };
   return new Map(routes.map((it) => [nameOf(it), builderOf(it)]));

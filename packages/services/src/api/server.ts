@@ -83,7 +83,7 @@ const ROUTE_GROUPS = new Map<string, Payer["group"]>([
   [`POST ${createToken.path}`, "signIn"],
 ]);
 /** The charges for receiving a request, which happens before the scheduler can measure it. */
-const RECEIVE_MS = { request: 0.2, byte: 2e-6 };
+const RECEIVE_MS = { request: 0.2, byte: 1e-5 };
 
 type ParsedParameters = Readonly<Record<string, unknown>>;
 interface RouteTypes {
@@ -219,8 +219,10 @@ export class ApiServer {
     app.decorateRequest("payer");
     // Unlike onResponse, this hook also runs if the client has disconnected.
     app.addHook("onSend", (request, reply, _, done) => {
+      const isAdmitted = request.release !== undefined;
       this.finish(request, reply);
-      done();
+      if (isAdmitted || reply.statusCode < 400 || request.origin?.isLocal) done();
+      else void this.chargeRejection(request, reply).then(() => done(), done);
     });
     for (const route of ROUTES) {
       app.route<RouteTypes>({
@@ -269,6 +271,20 @@ export class ApiServer {
       currentCharge()?.(RECEIVE_MS.request + RECEIVE_MS.byte * bodyBytes);
       return respond();
     });
+  }
+
+  /** Node reads and discards the body after a rejection, so the response waits until the caller has paid for that. */
+  private async chargeRejection(request: FastifyRequest, reply: FastifyReply): Promise<void> {
+    const { headers, origin } = request;
+    const bytes = Number(headers["content-length"] ?? 0);
+    const isBounded = !("transfer-encoding" in headers) && bytes <= this.service.limits.bodyBytesPerClient;
+    const close = () => void reply.header("connection", "close");
+    // A request for a foreign host has no origin. Pipelined requests have no socket, and would fill the queue.
+    if (!isBounded || origin === undefined || reply.raw.socket === null) close();
+    else
+      await this.schedule(request.payer ?? this.payerOf(request), bytes, () => Promise.resolve()).catch(
+        close,
+      );
   }
 
   /** N-490: precedes every check that depends on the route, so that all denials look the same. */

@@ -18,7 +18,7 @@ import type { ShareRelay } from "../custody/share-relay.ts";
 import type { FileService } from "../files/file-service.ts";
 import type { Index } from "../indexer/indexer.ts";
 import type { MessageService } from "../messages/message-service.ts";
-import type { Scheduler } from "../scheduling/scheduler.ts";
+import { currentCharge, type Scheduler } from "../scheduling/scheduler.ts";
 import { createShareRelay } from "./custody.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
@@ -53,6 +53,9 @@ interface Submission {
   /** Undefined if the envelope header cannot be parsed. */
   readonly validUntil: Nanos | undefined;
 }
+
+/** N-100: no quota pays for the verification of a rejected transaction, so its caller pays this estimate. */
+const REJECTED_MS = { transaction: 0.3, byte: 3e-4 };
 
 /** Number of expired txids to remember after the mempool has dropped them. */
 const EXPIRED_CACHE_SIZE = 65_536;
@@ -173,6 +176,9 @@ export class Service {
 
   private async admit(pending: readonly Submission[], address: string): Promise<readonly BatchItem[]> {
     const admissions = pending.length === 0 ? [] : await this.link.submit(pending, address);
+    for (const [at, { bytes }] of pending.entries())
+      if (admissions[at]?.status === "rejected")
+        currentCharge()?.(REJECTED_MS.transaction + REJECTED_MS.byte * bytes.length);
     return pending.map((it, at) => this.resultOf(it, admissions[at]));
   }
 

@@ -31,7 +31,7 @@ export interface SchedulerSettings {
 /** The part of one core that a group may use. */
 const GROUP_SHARE = 0.5;
 /** Used time decays exponentially with this time constant. An idle caller may use its share of it at once. */
-const DECAY_MS = 2_000;
+const DECAY_MS = 1_000;
 export const QUEUE_WAIT_MS = 5_000;
 /** The scheduler yields to the event loop after this time. */
 const SLICE_MS = 2;

@@ -97,7 +97,9 @@ export class HttpServer {
       exposeHeadRoutes: false,
       return503OnClosing: false,
       clientErrorHandler: onClientError,
-      frameworkErrors: onError,
+      // These errors skip all hooks, so no caller would pay for the rest of the body.
+      frameworkErrors: (error, request, reply) =>
+        onError(error, request, reply.header("connection", "close")),
     });
     this.app.setErrorHandler(onError);
     this.app.decorateRequest("origin");

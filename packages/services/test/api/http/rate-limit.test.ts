@@ -32,17 +32,32 @@ test("N-100 attack: an address that floods proofs of 256 keys gets only its shar
   const request = (address: string) =>
     call(url, "/v1/proofs/entries", from(address, encode(excerptKeys, keys)));
   const flood = Array.from({ length: 40 }, () => request("192.0.2.7"));
-  await vi.waitUntil(() => arrived.mock.calls.length === 40 && prove.mock.calls.length >= 6, PATIENT);
+  await vi.waitUntil(() => arrived.mock.calls.length === 40 && prove.mock.calls.length >= 3, PATIENT);
   expect(await call(url, "/v1/transactions", from("192.0.2.7", payment(loop)))).toMatchObject({
     status: 202,
   });
-  // The sixth proof exceeds the 400 ms that an idle caller may use at once.
-  expect(prove).toHaveBeenCalledTimes(6);
+  // The third proof exceeds the 200 ms that an idle caller may use at once.
+  expect(prove).toHaveBeenCalledTimes(3);
   expect(await request("192.0.2.8")).toMatchObject({ status: 200 });
   clock.time += QUEUE_WAIT_MS;
   await clock.advance();
   expect(new Set((await Promise.all(flood)).map((it) => it.status))).toContain(429);
-  expect(prove).toHaveBeenCalledTimes(7);
+  expect(prove).toHaveBeenCalledTimes(4);
+});
+
+test.each([
+  ["the bodies of rejected requests", new Uint8Array(3_000_000), 413],
+  ["invalid transactions", packList(Array.from({ length: 100 }, (_, at) => Uint8Array.of(at))), 200],
+])("N-100 attack: %s use up their caller's share", async (_, body, status) => {
+  const clock = new TestClock();
+  const { url } = await startNode({ ...PROXIED, clock, clientTimePercent: 1 });
+  const submit = (bytes: Uint8Array) => call(url, "/v1/transactions/batch", from("192.0.2.7", bytes));
+  expect(await submit(body)).toMatchObject({ status });
+  const after = vi.spyOn(clock, "after");
+  const next = submit(packList([Uint8Array.of(1)]));
+  await vi.waitUntil(() => after.mock.calls.some(([ms]) => ms > 0), PATIENT);
+  await clock.advance(QUEUE_WAIT_MS);
+  expect(await next).toMatchObject({ status: 200 });
 });
 
 test("N-100 sign-ins, submissions, reads and peer requests are charged to separate groups, before any parsing", async () => {
