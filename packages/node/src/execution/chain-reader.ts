@@ -86,7 +86,7 @@ interface EntryRange extends PageRange {
   readonly prefix: Uint8Array;
 }
 
-const INDEX_MAX = 0xffff_ffff;
+export const INDEX_MAX = 0xffff_ffff;
 
 /**
  * N-43: read-only access to the chain database from any thread. Each block is written atomically, so it is

@@ -4,7 +4,7 @@ import type { Writable } from "node:stream";
 import { CURSOR_PATTERN, feedEvent, Problem, RETRY_AFTER, WITHHELD_EVENTS } from "@touchmark/api";
 import { Height, toJson, type ValueOf } from "@touchmark/core";
 import type { IndexedEvent } from "@touchmark/node/execution/block-history";
-import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { type ChainReader, INDEX_MAX } from "@touchmark/node/execution/chain-reader";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { isBlocksPruned } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
@@ -21,11 +21,11 @@ export interface Cursor {
   readonly index: number;
 }
 
-export function cursorFromText(text: string): Cursor | undefined {
-  const [, height, index] = CURSOR_PATTERN.exec(text) ?? [];
-  if (height === undefined || index === undefined) return undefined;
-  const [at, eventCount] = [Number(height), Number(index)];
-  return Height.is(at) && Number.isSafeInteger(eventCount) ? { height: at, index: eventCount } : undefined;
+export function cursorFromText(text: string): Cursor {
+  const match = CURSOR_PATTERN.exec(text);
+  const [height, index] = [Number(match?.[1]), Number(match?.[2])];
+  if (Height.is(height) && index <= INDEX_MAX) return { height, index };
+  throw new Problem("PARAMETER_INVALID", "Use a cursor of the form height.index from an earlier response.");
 }
 
 function cursorToText({ height, index }: Cursor): string {

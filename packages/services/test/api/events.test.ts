@@ -145,7 +145,7 @@ test("N-73 invalid cursors and subscribers over the limit are rejected", async (
   expect(await problem(call(url, "/v1/events?from=2.0"))).toBe("400 CURSOR_AHEAD");
   expect(await problem(call(url, "/v1/events?from=1.99"))).toBe("400 CURSOR_AHEAD");
   expect(await problem(call(url, "/v1/events?from=0.1"))).toBe("400 CURSOR_AHEAD");
-  for (const cursor of ["1", "1.x", "01.0", "1.0.0", "-1.0", `${"9".repeat(16)}.0`])
+  for (const cursor of ["1", "1.x", "01.0", "1.0.0", "-1.0", `1.${2 ** 32}`, `${"9".repeat(16)}.0`])
     expect(await problem(call(url, `/v1/events?from=${cursor}`))).toBe("400 PARAMETER_INVALID");
   const headers = { "last-event-id": "soon" };
   expect(await problem(call(url, "/v1/events", { headers }))).toBe("400 PARAMETER_INVALID");

@@ -55,8 +55,6 @@ export const BLOCK_ROUTES: readonly Route[] = [
     ({ feed, authenticator }, { query, viewer, client: { address, payer, authorization, lastEventId } }) => {
       const text = lastEventId === undefined || lastEventId === "" ? query.from : lastEventId;
       const cursor = text === undefined ? feed.latest : cursorFromText(text);
-      if (cursor === undefined)
-        throw new Problem("PARAMETER_INVALID", "A cursor must have the form height.index.");
       feed.check(cursor, { address, payer });
       const isAllowed = () => authenticator.accepts(authorization);
       return {

@@ -112,8 +112,6 @@ function redacted(response: TransactionResponse, viewer: Viewer): TransactionRes
 export const TRANSACTION_ROUTES: readonly Route[] = [
   route(listTransactions, (service, { query: { after, ...range }, viewer }) => {
     const before = after === undefined ? undefined : cursorFromText(after);
-    if (after !== undefined && before === undefined)
-      throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
     return recentTransactions(service, viewer, { ...range, before });
   }),
   route(getTransaction, (service, { path: { txid }, viewer }) => {
