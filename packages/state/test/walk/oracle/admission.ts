@@ -7,6 +7,7 @@ const TIMESTAMP_LIFE = 300n * SECOND;
 const QUOTA_PERIOD = 20n * SECOND;
 /** More than any operation of a walk costs. */
 const OPERATION_COST_MAX = 100n;
+const ESSENTIAL_CHIP_OPERATIONS = ["seal.reportClone", "meter.submit"];
 
 interface Cost {
   readonly quotaKey: string | undefined;
@@ -54,8 +55,10 @@ export class AdmissionModel {
     const sender = show(transaction.sender);
     const mark = `${sender} ${transaction.at}`;
     const ops = transaction.ops.reduce((sum, op) => sum + minCostOf(op), 0n);
+    // L-9: a single essential operation needs only one free unit.
+    const needed = ESSENTIAL_CHIP_OPERATIONS.includes(transaction.ops.map((it) => it.kind).join()) ? 1n : ops;
     const expected =
-      this.checkTimes(transaction, now, mark) ?? senderRefusal ?? this.checkQuota(payer, sender, ops, now);
+      this.checkTimes(transaction, now, mark) ?? senderRefusal ?? this.checkQuota(payer, sender, needed, now);
     this.marks.set(mark, undefined);
     // L-9: a refused transaction is charged its declared cost, unless the quota itself refused it.
     const isLowerBound =
