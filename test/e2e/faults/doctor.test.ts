@@ -130,7 +130,7 @@ test("N-530 the doctor names each mistake in a stopped node's home, changes noth
   const { code, out } = await operator.doctor(0);
   expect(code).toBe(2);
   expect(out).toContain("unknown setting storage.snyc (did you mean storage.sync?)");
-  expect(out).toMatch(/^UNKNOWN +peers, lag, .*needs a running node/m);
+  expect(out).toMatch(/^UNKNOWN +services, peers, lag, .*needs a running node/m);
   expect(out).not.toContain("permissions");
   expect(await operator.doctor(0, "--verbos")).toMatchObject({ code: 3 });
 });
