@@ -9,10 +9,10 @@ import {
   roleWithdrawn,
 } from "../../../src/modules/identity/participants.ts";
 import { delegations } from "../../../src/records/identity.ts";
+import { KEY_FINGERPRINT_BYTES } from "../../../src/records/payments.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
-import { KEY_FINGERPRINT_BYTES } from "../../../src/records/payments.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 import {
