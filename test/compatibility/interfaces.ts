@@ -2,8 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { openApi } from "@touchmark/api";
-import { SETTING_NAMES } from "@touchmark/node";
-import { ROUTES } from "@touchmark/services";
+import { ROUTES, SETTING_NAMES } from "@touchmark/node";
 import { parser } from "../../packages/cli/test/support/parser.ts";
 
 const ROOT = join(import.meta.dirname, "../..");

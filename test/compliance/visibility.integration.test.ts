@@ -12,7 +12,6 @@ import {
   storeKey,
 } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
-import { digestOf, signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import {
   ANONYMOUS,
   type Caller,
@@ -21,8 +20,9 @@ import {
   OPERATOR,
   plant,
   type Query,
-} from "../../packages/services/test/api/handlers.ts";
-import { hexTxid, payment, startNode, txidOf } from "../../packages/services/test/api/node.ts";
+} from "../../packages/node/test/api/handlers.ts";
+import { hexTxid, payment, startNode, txidOf } from "../../packages/node/test/api/node.ts";
+import { digestOf, signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
 

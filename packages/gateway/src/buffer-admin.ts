@@ -39,7 +39,7 @@ function withBuffer<T>({ directory }: BufferConfig, use: (queue: Queue, database
       "The gateway creates it when it first runs.",
       "NOT_FOUND",
     );
-  const database = Database.open(directory);
+  const database = new Database(directory);
   try {
     return use(new Queue(database), database);
   } finally {

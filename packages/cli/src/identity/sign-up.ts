@@ -12,7 +12,6 @@ import {
   enableNotifications,
   exportPersonalData,
   listApplications,
-  newRecoveryCode,
   parseEmail,
   type RegistrarServer,
   type SentCode,
@@ -101,10 +100,7 @@ const signUpCommand = command("participant sign-up", {
   }
   const confirmation = await confirmEmail(client, server, sent, code);
   const signer = await openOrCreateKey(cli, key, flags);
-  const recoveryCode = profile.business ? undefined : newRecoveryCode();
-  // Shown first, because the account can exist even if the command fails.
-  if (recoveryCode) client.warn(`Write down your recovery code, and do not email it: ${recoveryCode}`);
-  const account = await signUp(client, { ...profile, server, confirmation, signer, recoveryCode });
+  const account = await signUp(client, { ...profile, server, confirmation, signer });
   cli.session.readAccess.prefer(key);
   if (account !== undefined)
     await enableNotifications(new TaskClient({ ...client.options, key: signer }), {});
@@ -114,7 +110,7 @@ const signUpCommand = command("participant sign-up", {
       : "Created your account.";
   cli.done({
     message: `${outcome} Use it with --as ${key}, and keep a copy of ${cli.session.keys.path(key)}.`,
-    fields: { participant: account && idToText("acct", account), key, recoveryCode },
+    fields: { participant: account && idToText("acct", account), key },
   });
 });
 

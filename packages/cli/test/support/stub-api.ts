@@ -162,14 +162,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
       return { account: name, items: balance.free === 0 ? [] : [{ currency: "EUR", balance }] };
     }
     case "currencies": {
-      const reserves = {
-        supply: 0,
-        attested: 0,
-        attestedUntil: HORIZON,
-        attestor: ACCOUNT,
-        minWithdrawal: 0,
-        dailyLimit: 0,
-      };
+      const reserves = { supply: 0, attested: 0, attestedUntil: HORIZON, attestor: ACCOUNT };
       return { items: [{ id: "EUR", record: { issuer: ACCOUNT, decimals: 2, paused: false, ...reserves } }] };
     }
     case "participants": {

@@ -24,7 +24,6 @@ export {
   readThread,
   type ThreadMismatch,
   type ThreadSource,
-  threadEvents,
   verifyThread,
 } from "./digital-thread.ts";
 export {

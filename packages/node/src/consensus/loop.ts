@@ -404,10 +404,9 @@ export class ConsensusLoop {
 
   private async serve(effect: Extract<Effect, { readonly kind: "serve" }>): Promise<void> {
     const { executor, peers } = this.options;
-    const isOwn = equalBytes(effect.to, this.ownKey);
-    for (const bytes of await executor.readArchive(effect.request, isOwn ? undefined : effect.to)) {
+    for (const bytes of await executor.readArchive(effect.request)) {
       // S-5: the replica requests a settled batch for itself to prove that a later one conflicts with it.
-      if (isOwn) this.receive(this.ownKey, bytes);
+      if (equalBytes(effect.to, this.ownKey)) this.receive(this.ownKey, bytes);
       else if (this.running) peers.send(effect.to, bytes);
     }
   }

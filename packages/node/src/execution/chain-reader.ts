@@ -1,5 +1,4 @@
 /** Queries on the chain database, which holds the ledger state, the executed blocks and their indexes. */
-
 import { resolve } from "node:path";
 import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import {
@@ -11,16 +10,21 @@ import {
   Height,
   ID_BYTES,
   type Id,
+  isRejection,
+  must,
   type Nanos,
   type Txid,
 } from "@touchmark/core";
 import {
   ENTRY_KEY_BYTES_MAX,
   headOf,
+  isTransactionReceipt,
   type LedgerHead,
+  type Named,
   type Reader,
   type Receipt,
-  type ReceiptHeader,
+  type ReceiptStatus,
+  receiptStatusOf,
   SINGLETON_KEY,
   type StateHead,
   type StateView,
@@ -33,11 +37,9 @@ import {
 import { NodeError } from "../runtime/errors.ts";
 import type { LevelReaderOptions } from "../storage/level-reader.ts";
 import { LiveDatabase, type ScanOptions } from "../storage/live-database.ts";
-import { BlockHistory, type IndexedEvent } from "./block-history.ts";
+import { BlockHistory } from "./block-history.ts";
 import type { Link } from "./block-records.ts";
 import { type ArchivedHeight, LaneHistory, type LaneTimestamp } from "./lane-history.ts";
-import { countDecoded, countRead } from "./read-budget.ts";
-import { unlessPruned } from "./segment-reader.ts";
 import {
   type BlockRecord,
   decodeRecord,
@@ -63,11 +65,18 @@ export interface FoundTransaction {
   readonly timestamps: readonly LaneTimestamp[];
 }
 
-interface FoundReceipt {
-  readonly height: Height;
-  readonly receipt: ReceiptHeader;
+interface FoundReceipt extends Pick<FoundTransaction, "height" | "receipt"> {
   /** Index among the receipts of the block's transactions and timers. */
   readonly receiptIndex: number;
+}
+
+/** An event with its cursor, which consists of height and index. */
+export interface IndexedEvent {
+  readonly height: Height;
+  readonly index: number;
+  readonly event: Named;
+  /** The receipt of the transaction or timer that emitted it. */
+  readonly receipt: Receipt;
 }
 
 /** A consistent view of the state, unaffected by later blocks. */
@@ -86,7 +95,7 @@ interface EntryRange extends PageRange {
   readonly prefix: Uint8Array;
 }
 
-export const INDEX_MAX = 0xffff_ffff;
+const INDEX_MAX = 0xffff_ffff;
 
 /**
  * N-43: read-only access to the chain database from any thread. Each block is written atomically, so it is
@@ -173,9 +182,18 @@ export class ChainReader {
     return this.blocks.receipts(height, from);
   }
 
-  /** The receipts of a block's transactions in order. No event is read. */
-  transactionReceipts(height: Height): readonly ReceiptHeader[] {
-    return [...this.blocks.receiptHeaders(height)].filter((it) => it.kind === "transaction");
+  /** The statuses of the block's transactions whose index is selected, in order. No event is decoded. */
+  receiptStatuses(height: Height, isSelected: readonly boolean[]): readonly ReceiptStatus[] {
+    const statuses: ReceiptStatus[] = [];
+    let index = 0;
+    for (const bytes of this.blocks.encodedReceipts(height)) {
+      if (!isTransactionReceipt(bytes) || isSelected[index++] !== true) continue;
+      const status = receiptStatusOf(bytes);
+      if (isRejection(status))
+        throw new NodeError("STORE_CORRUPT", { at: this.source.path, detail: `receipt: ${status}` });
+      statuses.push(status);
+    }
+    return statuses;
   }
 
   /** A block's transaction bodies in order, read lazily from index `from`. */
@@ -183,17 +201,23 @@ export class ChainReader {
     return this.blocks.bodies(height, from);
   }
 
-  /** A block's events with indexes from `from` up to but excluding `end`, read lazily. */
-  events(height: Height, from?: number, end?: number): Iterable<IndexedEvent> {
-    return this.blocks.events(height, from, end);
+  /** A block's events in order, starting at index `from`. */
+  *events(height: Height, from = 0): Iterable<IndexedEvent> {
+    let index = 0;
+    for (const receipt of this.receipts(height)) {
+      for (const event of receipt.events) {
+        if (index >= from) yield { height, index, event, receipt };
+        index++;
+      }
+    }
   }
 
-  /** The positions of up to `limit` events of a unit's digital thread, starting after the cursor. */
+  /** Up to `limit` events of a unit's digital thread, starting after the cursor. */
   async thread(
     unit: Id<"unit">,
     after: Pick<IndexedEvent, "height" | "index"> | undefined,
     limit: number,
-  ): Promise<readonly Pick<IndexedEvent, "height" | "index">[]> {
+  ): Promise<readonly IndexedEvent[]> {
     const { threads } = tables;
     const { path } = this.source;
     const first =
@@ -201,31 +225,31 @@ export class ChainReader {
         ? tableKey(threads, { unit, height: Height.min, index: 0 })
         : keyAfter(tableKey(threads, { unit, ...after }));
     const last = tableKey(threads, { unit, height: Height.max, index: INDEX_MAX });
-    return (await this.source.scan({ first, last }, { limit })).map(({ key }) =>
-      decodeTableKey(threads, key, path),
-    );
+    return (await this.source.scan({ first, last }, { limit })).flatMap(({ key, value }) => {
+      const { height, index } = decodeTableKey(threads, key, path);
+      const { receipt: receiptIndex, at } = decodeRecord(threads, value, path);
+      const receipt = this.blocks.receipt(height, receiptIndex);
+      if (receipt === undefined) return [];
+      return [{ height, index, event: must(receipt.events[at], "the event in a unit's index"), receipt }];
+    });
   }
 
   transaction(txid: Txid): FoundTransaction | undefined {
     const location = readLocation(this.source, txid);
     if (location === undefined) return undefined;
     const { height, index, time } = location;
-    const body = this.blocks.body(height, index);
-    const receipt = unlessPruned(() => {
-      const [first] = this.blocks.receipts(height, location.receipt);
-      return first;
-    });
+    const [body, receipt] = [this.blocks.body(height, index), this.blocks.receipt(height, location.receipt)];
     return (
       body &&
       receipt && { height, index, time, body, receipt, timestamps: this.lanes.timestamps(txid, height) }
     );
   }
 
-  /** Finds a transaction's receipt. Much faster than `transaction`, which also reads events and timestamps. */
+  /** Finds a transaction's receipt. Much faster than `transaction`, which also searches for the timestamps. */
   receipt(txid: Txid): FoundReceipt | undefined {
     const location = readLocation(this.source, txid);
     if (location === undefined) return undefined;
-    const receipt = this.blocks.receiptHeader(location.height, location.receipt);
+    const receipt = this.blocks.receipt(location.height, location.receipt);
     return receipt && { height: location.height, receiptIndex: location.receipt, receipt };
   }
 
@@ -279,11 +303,6 @@ export class ChainReader {
     return this.lanes.archived(height);
   }
 
-  /** The encoded batches of an archived height, read lazily from index `from`. */
-  encodedBatches(height: Height, from: number): Iterable<Uint8Array> {
-    return this.lanes.encodedBatches(height, from);
-  }
-
   /** The highest archived height. */
   async latestArchived(): Promise<Height | undefined> {
     const { laneIndex } = tables;
@@ -323,12 +342,7 @@ function keyAfter(key: Uint8Array): Uint8Array {
 /** A `Reader` for point lookups only. */
 function readerOf(get: Reader["get"]): Reader {
   return {
-    get(key) {
-      const value = get(key);
-      countRead(0);
-      countDecoded(value?.length ?? 0);
-      return value;
-    },
+    get,
     entries: () => {
       throw new AssertionFailed("a chain reader cannot iterate over state entries");
     },

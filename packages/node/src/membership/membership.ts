@@ -4,6 +4,7 @@
  * transactions, such as evidence of equivocation.
  */
 import { join } from "node:path";
+import type { ValidatorVersion } from "@touchmark/api";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import { assert, bytesToHex, equalBytes, type Hasher, hexToBytes, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
@@ -75,7 +76,7 @@ export class Membership {
   readonly replacements = new ReplacementKeys(() => this.currentMembers);
   private readonly check: SigningCheck | undefined;
   private readonly slowCheckTimer: NodeJS.Timeout | undefined;
-  readonly duties: ValidatorDuties | undefined;
+  private readonly duties: ValidatorDuties | undefined;
 
   constructor(options: MembershipOptions) {
     const { home, signer, hasher, executor, transport, guard } = options;
@@ -202,7 +203,7 @@ export class Membership {
   }
 
   get currentMembers(): readonly PeerKey[] {
-    return [...this.members.members.values()];
+    return membersIn(this.options.executor.reader.view);
   }
 
   /** N-64: resolves once this node may sign. Rejects if its WAL lacks something that it has signed. */
@@ -210,8 +211,13 @@ export class Membership {
     return this.check?.passed ?? Promise.resolve();
   }
 
-  versionOf(key: PeerKey): PeerVersion | undefined {
-    return equalBytes(key, this.options.signer.publicKey) ? OWN_VERSION : this.versions.versionOf(key);
+  /** N-373: the ledger version that each of these validators supports, if it is known. */
+  supportedVersions(keys: readonly PeerKey[]): Promise<readonly ValidatorVersion[]> {
+    return Promise.all(keys.map(async (key) => ({ key, supported: (await this.versionOf(key))?.supported })));
+  }
+
+  async versionOf(key: PeerKey): Promise<PeerVersion | undefined> {
+    return equalBytes(key, this.options.signer.publicKey) ? OWN_VERSION : await this.versions.versionOf(key);
   }
 
   executed(): void {

@@ -15,7 +15,7 @@ import {
 import { localDisk } from "../../src/storage/disk.ts";
 import type { LevelStore } from "../../src/storage/level-store.ts";
 
-interface StoredBlock extends Pick<EncodedBlock, "bodies" | "receipts" | "events"> {
+interface StoredBlock extends Pick<EncodedBlock, "bodies" | "receipts"> {
   readonly block: BlockRecord;
   readonly outcome: OutcomeRecord;
 }
@@ -27,7 +27,6 @@ export function storedBlockAt(store: LevelStore, height: Height): StoredBlock {
     outcome: must(blocks.outcome(height), "an outcome"),
     bodies: [...blocks.bodies(height)],
     receipts: [...blocks.encodedReceipts(height)],
-    events: [...blocks.encodedEvents(height)],
   };
   blocks.close();
   return stored;

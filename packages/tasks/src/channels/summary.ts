@@ -77,8 +77,10 @@ export interface ChannelSummary {
   readonly channelError: string | undefined;
 }
 
-export interface ChannelPoolSummary extends ChannelPool {
+export interface ChannelPoolSummary {
   readonly currency: CurrencyFormat;
+  readonly amount: Amount;
+  readonly deposits: ChannelPool["deposits"];
 }
 
 export async function readChannelSummary(
@@ -114,7 +116,7 @@ export function readChannelPools(
   return Promise.all(
     currencies.map(async (currency) => {
       const pool = await main.get(channelPools, { channel, currency: currency.code });
-      return { currency, amount: Amount.of(0), deposits: [], ...pool };
+      return { currency, amount: pool?.amount ?? Amount.of(0), deposits: pool?.deposits ?? [] };
     }),
   );
 }

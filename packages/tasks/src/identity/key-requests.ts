@@ -16,7 +16,6 @@ import {
   SIGNATURE_BYTES,
   text,
   toJson,
-  trailing,
   type ValueOf,
   variant,
 } from "@touchmark/core";
@@ -36,7 +35,7 @@ function keyRequestSchema() {
   };
   return variant({
     registration: [1, { ...applicant, registrar: idSchema("acct"), ...common }],
-    recovery: [2, { participant: idSchema("acct"), ...common, codeProof: trailing(common.proof) }],
+    recovery: [2, { participant: idSchema("acct"), ...common }],
     validator: [3, { participant: idSchema("acct"), ...common }],
   });
 }

@@ -4,7 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
-import { machines, participants, recoveryCodeDigest } from "@touchmark/state";
+import { machines, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { renewMessageKey } from "../messages/keys.ts";
 import { participantName } from "../records/names.ts";
@@ -12,7 +12,6 @@ import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireUnusedKey } from "./checks.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
-import { checkRecoveryCode, signerOfCode } from "./recovery-code.ts";
 
 /** The caller has stored this key durably. Only its public part identifies the request. */
 export const newKeyField = field.provided<AsyncSigner>("New key", (it) => it.publicKey);
@@ -123,23 +122,14 @@ export const setRecoveryKey = task({
   },
 });
 
-export interface RecoveryKeys {
-  readonly signer: AsyncSigner;
-  /** I-28: without it, a customer must confirm the new key by a bank transfer. */
-  readonly recoveryCode?: string | undefined;
-}
-
 /** Signs a request for two registrars with the key that is to replace a lost one. Nothing is sent. */
 export async function requestRecovery(
   client: TaskClient,
-  { participant, signer, recoveryCode }: RecoveryKeys & { readonly participant: Id<"acct"> },
+  { participant, signer }: { readonly participant: Id<"acct">; readonly signer: AsyncSigner },
 ): Promise<KeyRequestOf<"recovery">> {
   await requireUnusedKey(client, signer.publicKey);
   const proof = await client.proofs.participantKey(signer, participant);
-  if (recoveryCode) await checkRecoveryCode(client, participant, recoveryCode);
-  const digest = recoveryCodeDigest(client.light.chain, participant, signer.publicKey);
-  const codeProof = recoveryCode ? signerOfCode(recoveryCode).sign(digest) : undefined;
-  return { kind: "recovery", participant, chainId: client.chainId, key: signer.publicKey, proof, codeProof };
+  return { kind: "recovery", participant, chainId: client.chainId, key: signer.publicKey, proof };
 }
 
 export const recoverAccount = task({
@@ -152,7 +142,7 @@ export const recoverAccount = task({
   input: { request: keyRequestField("recovery", "Recovery request", "The file that the participant sent") },
   execute: (client, { request }, run) =>
     run.submitOnly(async () => {
-      const { participant, key, proof, codeProof } = request;
+      const { participant, key, proof } = request;
       verifyKeyRequest(client, request);
       const { recovery } = await client.require(participants, participant);
       const name = await participantName(client, participant);
@@ -165,7 +155,7 @@ export const recoverAccount = task({
         ],
       });
       return recovery === undefined
-        ? op("participant.recover", { participant, key, proof, codeProof })
+        ? op("participant.recover", { participant, key, proof })
         : op("participant.recoverSecond", { participant, key });
     }),
   async report({ client, input: { request } }) {

@@ -15,7 +15,6 @@ import {
   SIGNATURE_BYTES,
   text,
   toJson,
-  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -73,10 +72,7 @@ const businessFields = {
 } as const;
 
 export const applicantSchema = variant({
-  customer: [
-    1,
-    { name, country: countryCode, salt: binary(PERSON_SALT_BYTES), proof, recoveryCode: trailing(publicKey) },
-  ],
+  customer: [1, { name, country: countryCode, salt: binary(PERSON_SALT_BYTES), proof }],
   business: [2, businessFields],
 });
 export type ApplicantDetails = ValueOf<typeof applicantSchema>;

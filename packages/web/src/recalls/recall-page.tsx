@@ -5,7 +5,6 @@ import {
   type RecalledUnit,
   SEARCH_PAGE_MAX,
 } from "@touchmark/api";
-import { allItems } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { type TaskClient, tasksIn } from "@touchmark/tasks";
@@ -111,10 +110,7 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
   const read = ({ api }: TaskClient) =>
     Promise.all([
       api.call(getRecallProgress, { id: recall }),
-      allItems(
-        (after) => api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }),
-        SEARCH_PAGE_MAX,
-      ),
+      api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX }),
     ]);
   const load = useRead(read, [idToText("rcll", recall)]);
   const extend = (
@@ -125,7 +121,7 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
   return (
     <Card title="Affected units" description="From the node's index, without proofs." actions={extend}>
       <Loaded load={load}>
-        {([progress, items]) => (
+        {([progress, { items, next }]) => (
           <>
             {progress.pendingLinks > 0 && (
               <Notice tone="warning" title="The recall has not reached every lot and job">
@@ -143,7 +139,7 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
               rows={items}
               keyOf={(it) => idToText("unit", it.id)}
             />
-            {items.length === SEARCH_PAGE_MAX && (
+            {next !== undefined && (
               <p class="muted small">
                 Run <code>touchmark service recall units</code> for the full list.
               </p>

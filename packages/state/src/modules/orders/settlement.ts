@@ -272,8 +272,10 @@ function isPayableByDefault(ctx: Context, { terms, received }: Order, unit: Id<"
 }
 
 export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {
-  const remaining = new Set(order.units.map(bytesToKey));
-  for (const unit of voidUnits) check(remaining.delete(bytesToKey(unit)), "INVALID_VOID_UNITS", { unit });
+  for (const [i, unit] of voidUnits.entries()) {
+    const isValid = includesId(order.units, unit) && !includesId(voidUnits.slice(0, i), unit);
+    check(isValid, "INVALID_VOID_UNITS", { unit });
+  }
 }
 
 export const rule = operation({

@@ -12,8 +12,7 @@ function license(ctx: OracleContext, action: Extract<Action, { kind: "currency.l
   return () => {
     const none = { supply: 0n, attested: 0n, attestedUntil: 0n, paused: false };
     const decimals = BigInt(action.decimals);
-    const limits = { minWithdrawal: 10n ** decimals, dailyLimit: 10n ** (decimals + 4n) };
-    ctx.model.currencies.set(currency, { issuer, attestor, decimals, ...none, ...limits });
+    ctx.model.currencies.set(currency, { issuer, attestor, decimals, ...none });
     ctx.emit("currency.licensed", { currency, issuer, attestor });
   };
 }

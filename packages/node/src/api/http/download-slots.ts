@@ -1,0 +1,23 @@
+import { busy, Problem, RETRY_AFTER } from "@touchmark/api";
+import type { ApiLimits } from "../limits.ts";
+
+/** N-183: limits the downloads in progress, each of which holds up to about 1 MiB of memory. */
+export class DownloadSlots {
+  private readonly limits: ApiLimits;
+  /** One entry per download. */
+  private readonly addresses: string[] = [];
+
+  constructor(limits: ApiLimits) {
+    this.limits = limits;
+  }
+
+  /** Throws a `Problem` if a limit is reached. Otherwise returns a function to call once at the end. */
+  acquire(address: string): () => void {
+    const { addresses, limits } = this;
+    if (addresses.filter((it) => it === address).length >= limits.downloadsPerClient)
+      throw new Problem("TOO_MANY_REQUESTS", "This address has too many downloads in progress.", RETRY_AFTER);
+    if (addresses.length >= limits.downloads) throw busy("The node has too many downloads in progress.");
+    addresses.push(address);
+    return () => void addresses.splice(addresses.indexOf(address), 1);
+  }
+}

@@ -1,0 +1,18 @@
+import { getThread, Problem } from "@touchmark/api";
+import { units } from "@touchmark/state";
+import { cursorFromText } from "../event-feed.ts";
+import { type Route, route } from "../router.ts";
+import { toThreadItem } from "../thread-items.ts";
+
+export const UNIT_ROUTES: readonly Route[] = [
+  route(getThread, async ({ chain, salts }, { path: { id: unit }, query, viewer }) => {
+    if (chain.view.get(units, unit) === undefined) throw new Problem("RECORD_NOT_FOUND");
+    const cursor = query.after === undefined ? undefined : cursorFromText(query.after);
+    // A cursor counts the events already returned, so the last one has index `index - 1`.
+    const after = cursor && { height: cursor.height, index: Math.max(0, cursor.index - 1) };
+    const found = await chain.thread(unit, after, query.limit + 1);
+    const items = found.slice(0, query.limit).map((it) => toThreadItem(salts, chain.view, viewer, it));
+    const next = found.length > query.limit ? items.at(-1)?.cursor : undefined;
+    return { unit, items, next };
+  }),
+];

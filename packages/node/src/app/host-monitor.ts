@@ -1,0 +1,72 @@
+/** What a node reports about its host. It outlives the node's services, so a paused node reports it too. */
+import { X509Certificate } from "node:crypto";
+import { dirname } from "node:path";
+import { readLastBackup } from "../admin/last-backup.ts";
+import type { HomePaths, OpenedHome } from "../config/home.ts";
+import { DiskMonitor, type DiskStatus, type Volume } from "../storage/disk-monitor.ts";
+import { thresholdsOf } from "../storage/disk-space.ts";
+import type { Log } from "../telemetry/log.ts";
+import { Metrics } from "../telemetry/metrics.ts";
+
+const MS_PER_SECOND = 1_000;
+
+function volumesOf({ data, wal, chain, files, messages, index, genesis }: HomePaths): readonly Volume[] {
+  const essential = Object.entries({ data, wal, chain });
+  const others = Object.entries({ files, messages, index, config: dirname(genesis), log: "/dev/stdout" });
+  return [
+    ...essential.map(([name, path]) => ({ name, path, isEssential: true })),
+    ...others.map(([name, path]) => ({ name, path, isEssential: false })),
+  ];
+}
+
+export class HostMonitor {
+  readonly disks: DiskMonitor;
+  private readonly metrics = new Metrics();
+  private readonly pauses = this.metrics.counter("disk_pauses_total", "Pauses for lack of disk space");
+  private isPaused = false;
+
+  constructor({ paths, config, tls }: Pick<OpenedHome, "paths" | "config" | "tls">, log: Log) {
+    const { metrics } = this;
+    this.disks = new DiskMonitor({
+      volumes: volumesOf(paths),
+      thresholds: thresholdsOf(config),
+      historyPath: paths.diskUsage,
+      log,
+      now: Date.now,
+    });
+    metrics.sampledGauge("disk_paused", "1 while the node waits for disk space", () => Number(this.isPaused));
+    this.diskGauge("size_bytes", "Size of the file system", (it) => it.sizeBytes);
+    this.diskGauge("free_bytes", "Free space of the file system", (it) => it.freeBytes);
+    this.diskGauge("min_free_bytes", "Free space below which the node pauses", (it) => it.minFreeBytes);
+    this.diskGauge("free_inodes", "Free inodes of the file system", (it) => it.freeInodes);
+    this.diskGauge("days_until_full", "Estimate from the last day's growth", (it) => it.daysUntilFull);
+    metrics.sampledGauge(
+      "last_backup_timestamp_seconds",
+      "Unix time of the latest backup, or 0",
+      () => (readLastBackup(paths.home)?.time ?? 0) / MS_PER_SECOND,
+    );
+    const expiry = metrics.gauge("certificate_expiry_timestamp_seconds", "Unix time of expiry", ["listener"]);
+    if (tls !== undefined)
+      expiry.set({ listener: "api" }, Date.parse(new X509Certificate(tls.cert).validTo) / MS_PER_SECOND);
+  }
+
+  setPaused(isPaused: boolean): void {
+    if (isPaused && !this.isPaused) this.pauses.inc();
+    this.isPaused = isPaused;
+  }
+
+  renderMetrics(): Promise<string> {
+    return this.metrics.toText();
+  }
+
+  private diskGauge(name: string, help: string, read: (disk: DiskStatus) => number | undefined): void {
+    const gauge = this.metrics.gauge(`disk_${name}`, help, ["volume"]);
+    this.metrics.beforeScrape(() => {
+      gauge.reset();
+      for (const disk of this.disks.disks) {
+        const value = read(disk);
+        if (value !== undefined) gauge.set({ volume: disk.name }, value);
+      }
+    });
+  }
+}
