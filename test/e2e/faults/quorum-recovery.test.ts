@@ -210,7 +210,10 @@ test("K-5 K-8 two of four validators lose their disks under load, and the chain 
   // Sending a final payment again must not repeat it.
   for (const payment of final.slice(-LOST.length)) await network.pay(2, payment);
   await network.expectAtHead([follower, restored.node]);
-  expect(await statusIn(network.homeOf(restored.node))).toMatchObject({ key: restored.key, epoch: 1 });
+  // Node 0 may still have been at the recovery block, which belongs to the old epoch.
+  await expect
+    .poll(() => statusIn(network.homeOf(restored.node)), { timeout: 120_000, interval: 500 })
+    .toMatchObject({ key: restored.key, epoch: 1 });
   const txids = await network.expectOneChain([...validators, follower].map((it) => network.api(it)));
   expect(new Set(txids).size).toBe(txids.length);
   expect(txids).toEqual(expect.arrayContaining(final.map((it) => Buffer.from(it.txid).toString("hex"))));
