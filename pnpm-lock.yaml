@@ -23,9 +23,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:packages/core
-      '@touchmark/node':
+      '@touchmark/services':
         specifier: workspace:*
-        version: link:packages/node
+        version: link:packages/services
       '@touchmark/simulator':
         specifier: workspace:*
         version: link:packages/simulator
@@ -101,12 +101,18 @@ importers:
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@touchmark/services':
+        specifier: workspace:*
+        version: link:../packages/services
       '@touchmark/simulator':
         specifier: workspace:*
         version: link:../packages/simulator
       '@touchmark/state':
         specifier: workspace:*
         version: link:../packages/state
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../packages/tasks
       classic-level:
         specifier: 3.0.0
         version: 3.0.0
@@ -143,7 +149,7 @@ importers:
         version: 7.0.2
       vitest:
         specifier: 5.1.1
-        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(happy-dom@21.0.4)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/api:
     dependencies:
@@ -274,7 +280,7 @@ importers:
         version: 2.1.3
       vitest:
         specifier: 5.1.1
-        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(happy-dom@21.0.4)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/devnet:
     dependencies:
@@ -382,9 +388,6 @@ importers:
       '@chainsafe/libp2p-yamux':
         specifier: 8.0.1
         version: 8.0.1
-      '@fastify/cors':
-        specifier: 11.4.3
-        version: 11.4.3
       '@libp2p/crypto':
         specifier: 5.1.23
         version: 5.1.23
@@ -421,42 +424,99 @@ importers:
       '@touchmark/state':
         specifier: workspace:*
         version: link:../state
-      aws4fetch:
-        specifier: 1.0.20
-        version: 1.0.20
       classic-level:
         specifier: 3.0.0
         version: 3.0.0
-      commander:
-        specifier: 15.1.0
-        version: 15.1.0
-      fastify:
-        specifier: 5.12.10
-        version: 5.12.10
       libp2p:
         specifier: 3.3.11
         version: 3.3.11
-      modern-tar:
-        specifier: 0.8.7
-        version: 0.8.7
-      p-limit:
-        specifier: 7.3.3
-        version: 7.3.3
-      pg:
-        specifier: 8.23.1
-        version: 8.23.1
       pino:
         specifier: 10.4.0
         version: 10.4.0
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
-      sax:
-        specifier: 2.0.0
-        version: 2.0.0
       smol-toml:
         specifier: 1.9.1
         version: 1.9.1
+
+  packages/operator:
+    dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
+      '@touchmark/client':
+        specifier: workspace:*
+        version: link:../client
+      '@touchmark/consensus':
+        specifier: workspace:*
+        version: link:../consensus
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/node':
+        specifier: workspace:*
+        version: link:../node
+      '@touchmark/services':
+        specifier: workspace:*
+        version: link:../services
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+      classic-level:
+        specifier: 3.0.0
+        version: 3.0.0
+      commander:
+        specifier: 15.1.0
+        version: 15.1.0
+      modern-tar:
+        specifier: 0.8.7
+        version: 0.8.7
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
+
+  packages/services:
+    dependencies:
+      '@fastify/cors':
+        specifier: 11.4.3
+        version: 11.4.3
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
+      '@touchmark/client':
+        specifier: workspace:*
+        version: link:../client
+      '@touchmark/consensus':
+        specifier: workspace:*
+        version: link:../consensus
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/node':
+        specifier: workspace:*
+        version: link:../node
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+      aws4fetch:
+        specifier: 1.0.20
+        version: 1.0.20
+      fastify:
+        specifier: 5.12.10
+        version: 5.12.10
+      p-limit:
+        specifier: 7.3.3
+        version: 7.3.3
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
+      sax:
+        specifier: 2.0.0
+        version: 2.0.0
     devDependencies:
       '@types/pg':
         specifier: 8.23.1
@@ -633,6 +693,12 @@ importers:
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@touchmark/operator':
+        specifier: workspace:*
+        version: link:../packages/operator
+      '@touchmark/services':
+        specifier: workspace:*
+        version: link:../packages/services
       '@touchmark/simulator':
         specifier: workspace:*
         version: link:../packages/simulator
@@ -8579,28 +8645,6 @@ snapshots:
       '@opentelemetry/api': 1.10.0
       '@types/node': 24.19.2
       happy-dom: 21.0.4
-    transitivePeerDependencies:
-      - msw
-
-  vitest@5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1)):
-    dependencies:
-      '@types/chai': 5.2.3
-      '@vitest/mocker': 5.1.1(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
-      chai: 6.3.0
-      es-module-lexer: 2.3.2
-      expect-type: 1.4.0
-      magic-string: 1.4.5
-      obug: 3.0.0
-      picomatch: 4.0.7
-      std-env: 4.3.0
-      tinybench: 6.2.3
-      tinyexec: 1.3.1
-      tinyglobby: 0.2.17
-      vite: 8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1)
-      why-is-node-running: 3.2.1
-    optionalDependencies:
-      '@opentelemetry/api': 1.10.0
-      '@types/node': 24.19.2
     transitivePeerDependencies:
       - msw
 

@@ -16,10 +16,12 @@ export const HELP = `Usage: pnpm bench [suite ...] [flags]
 Suites:
   micro           codec, hashes, signatures, ordering, Merkle tree and operations
   block           whole blocks, without a network
+  costs           time per quota unit of every operation, against a transfer
   scale           cost per transaction as the state, the validator set and the chain grow
   net             validator processes: idle, at peak throughput, overloaded and with delay
   manufacturing   peak rate and latency of orders, jobs, seals and passport reads
   fairness        how often transactions are reordered, also with a Byzantine leader
+  flood           latency of a payment while one address floods each API endpoint
   soak            memory, handles and disk under steady load
   search          latency of design search over 100,000 designs
   cli             start-up time of the installed touchmark command
@@ -42,7 +44,7 @@ Flags:
   --only PATTERN  only figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
   --protocol FILE run the nodes of a network suite with this consensus fork
-  --validators N  validator processes of net, manufacturing and soak, 4 to 31 (default: 4)
+  --validators N  validator processes of net, manufacturing, flood and soak, 4 to 31 (default: 4)
   --program PATH  the binary that peer runs
   --out DIRECTORY where plot writes its files (default: out/scale)
   --json          print one JSON line per figure instead of a table

@@ -1,7 +1,9 @@
 import { blockBenches } from "./block/block.ts";
 import { scaleBenches } from "./block/scale.ts";
 import { cliStartBench } from "./cli-start.ts";
+import { costsBench } from "./costs.ts";
 import type { Bench } from "./figure.ts";
+import { floodBench } from "./flood/flood.ts";
 import { clockBenches } from "./micro/clock.ts";
 import { codecBenches } from "./micro/codec.ts";
 import { commitBenches } from "./micro/commit.ts";
@@ -48,10 +50,12 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
     ],
   ],
   ["block", blockBenches],
+  ["costs", [costsBench]],
   ["scale", scaleBenches],
   ["net", netBenches],
   ["manufacturing", [manufacturingBench]],
   ["fairness", fairnessBenches],
+  ["flood", [floodBench]],
   ["soak", soakBenches],
   ["cli", [cliStartBench]],
   ["search", [searchBench]],

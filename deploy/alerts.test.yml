@@ -44,6 +44,20 @@ tests:
             exp_annotations:
               summary: "a has damaged data. Stop it and run `touchmark-node repair`."
               runbook: docs/guide/runbook.md#touchmarkdatadamaged
+  - name: TouchmarkServiceRestarted
+    interval: 1m
+    input_series:
+      - series: 'touchmark_service_restarts_total{instance="a"}'
+        values: 2+0x75 3+0x4
+    alert_rule_test:
+      - { alertname: TouchmarkServiceRestarted, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkServiceRestarted
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { instance: "a", severity: "warning" }
+            exp_annotations:
+              summary: "A service thread failed and was restarted on a. Run `touchmark doctor`."
+              runbook: docs/guide/runbook.md#touchmarkservicerestarted
   - name: TouchmarkHandlerFault
     interval: 1m
     input_series:

@@ -25,6 +25,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has damaged data. Stop it and run `touchmark-node repair`."
           runbook: docs/guide/runbook.md#touchmarkdatadamaged
+      - alert: TouchmarkServiceRestarted
+        expr: increase(touchmark_service_restarts_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A service thread failed and was restarted on {{ $labels.instance }}. Run `touchmark doctor`."
+          runbook: docs/guide/runbook.md#touchmarkservicerestarted
       - alert: TouchmarkHandlerFault
         expr: increase(touchmark_handler_faults_total[1h]) > 0
         labels:

@@ -3,5 +3,8 @@ import { bundle } from "./bundle.ts";
 
 const [directory] = process.argv.slice(2);
 if (directory === undefined) throw new Error("Usage: node scripts/bundle-checkout.ts DIRECTORY");
-const programs = { touchmark: "packages/cli/src/process.ts", "touchmark-node": "packages/node/src/main.ts" };
+const programs = {
+  touchmark: "packages/cli/src/process.ts",
+  "touchmark-node": "packages/operator/src/main.ts",
+};
 await bundle({ programs, directory });

@@ -10,7 +10,7 @@ import { writeLicences } from "./licences.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const CLI_WORKERS = "packages/{cli/src,client/native}/**/*-worker.ts";
-const NODE_WORKERS = "packages/node/src/**/*-worker.ts";
+const NODE_WORKERS = "packages/{node,services,operator}/src/**/*-worker.ts";
 /** These packages load native code or data files from their own directories. */
 export const NATIVE_PACKAGES = [
   "classic-level",

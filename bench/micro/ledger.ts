@@ -60,6 +60,7 @@ function participantOf(key: Uint8Array) {
     country: "DE",
     key,
     status: "VERIFIED",
+    memberSince: Nanos.of(GENESIS),
   });
 }
 
@@ -119,6 +120,8 @@ export function chainEntries(first: Account, accounts: number): readonly Write[]
     decimals: 2,
     supply: Amount.of(FUNDS * accounts),
     attested: Amount.of(FUNDS * accounts),
+    minWithdrawal: Amount.of(0),
+    dailyLimit: Amount.of(0),
     attestedUntil: Nanos.of(GENESIS),
     attestor: first.id,
     paused: false,

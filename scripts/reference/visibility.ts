@@ -1,7 +1,7 @@
 /** Generates docs/reference/visibility.md from the declarations of the routes, keyspaces and events. */
 
 import type { RouteVisibility } from "@touchmark/api";
-import { ROUTES } from "@touchmark/node";
+import { ROUTES } from "@touchmark/services";
 import { KEYSPACE_DEFINITIONS, registry, type Visibility } from "@touchmark/state";
 
 const OPENING = `# Who can read what

@@ -23,11 +23,11 @@ const FROM_CHECKOUT = [
 ];
 /** The programs find each other and the web app by these relative paths, as in an npm installation. */
 const FROM_PACKAGES = [
-  ...["cli", "node"].flatMap((it) => [`${it}/package.json`, `${it}/src/main.js`, `${it}/bundles`]),
+  ...["cli", "operator"].flatMap((it) => [`${it}/package.json`, `${it}/src/main.js`, `${it}/bundles`]),
   "web/dist",
 ];
-const BUNDLE_LICENCES = ["cli/bundles", "node/bundles", "web/dist/licences"];
-const PROGRAMS = { touchmark: "cli", "touchmark-node": "node" };
+const BUNDLE_LICENCES = ["cli/bundles", "operator/bundles", "web/dist/licences"];
+const PROGRAMS = { touchmark: "cli", "touchmark-node": "operator" };
 
 /** GNU tar then writes the same bytes on every host, whatever its clock, user and umask. */
 const REPRODUCIBLE = [

@@ -22,6 +22,8 @@ const PACKAGES = [
   "integrations",
   "gateway",
   "node",
+  "services",
+  "operator",
   "devnet",
   "cli",
 ] as const;
@@ -30,10 +32,10 @@ type Package = (typeof PACKAGES)[number];
 /** The `bin` entries of each package. */
 const BINARIES: Readonly<Partial<Record<Package, Readonly<Record<string, string>>>>> = {
   cli: { touchmark: "./src/main.js" },
-  node: { "touchmark-node": "./src/main.js" },
+  operator: { "touchmark-node": "./src/main.js" },
 };
 /** Packages that are spawned or served rather than imported. Only the published manifest lists them as dependencies. */
-const USES: Readonly<Partial<Record<Package, string>>> = { cli: "node", node: "web" };
+const USES: Readonly<Partial<Record<Package, string>>> = { cli: "operator", operator: "web" };
 
 /** The compiler rewrites extensions in JavaScript imports, but not in worker URLs or declaration files. */
 function withEmittedNames(text: string): string {
@@ -93,7 +95,7 @@ function manifestOf(name: Package): Manifest {
 }
 
 /** Both binaries run from bundles. Returns the manifest with the native packages that the bundles import. */
-async function bundleBinary(name: "cli" | "node", manifest: Manifest): Promise<Manifest> {
+async function bundleBinary(name: "cli" | "operator", manifest: Manifest): Promise<Manifest> {
   const binary = name === "cli" ? "touchmark" : "touchmark-node";
   await bundle({
     programs: { [binary]: `packages/${name}/src/main.ts` },
@@ -105,7 +107,9 @@ async function bundleBinary(name: "cli" | "node", manifest: Manifest): Promise<M
     `#!/usr/bin/env node\nimport "../bundles/${binary}.mjs";\n`,
   );
   const bundled =
-    name === "cli" ? (["core", "client", "gateway", "integrations"] as const) : (["core"] as const);
+    name === "cli"
+      ? (["core", "client", "gateway", "integrations"] as const)
+      : (["core", "node", "services"] as const);
   const native = bundled
     .flatMap((it) => Object.entries(manifestOf(it).dependencies ?? {}))
     .filter(([it]) => NATIVE_PACKAGES.includes(it));
@@ -129,14 +133,14 @@ async function buildPackage(name: Package): Promise<void> {
     to,
     publishedManifest(
       name,
-      name === "cli" || name === "node" ? await bundleBinary(name, manifest) : manifest,
+      name === "cli" || name === "operator" ? await bundleBinary(name, manifest) : manifest,
     ),
   );
 }
 
 async function buildCodePackages(): Promise<void> {
   // Each package compiles against the declaration files of its dependencies.
-  await run(TSC, ["-b", "--noCheck", "packages/cli/src", "packages/node/src", "packages/simulator/src"]);
+  await run(TSC, ["-b", "--noCheck", "packages/cli/src", "packages/operator/src", "packages/simulator/src"]);
   const waiting = PACKAGES.toReversed().values();
   const work = async (): Promise<void> => {
     for (const name of waiting) await buildPackage(name);

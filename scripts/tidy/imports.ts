@@ -18,10 +18,27 @@ const ALL_ENTRIES = [
   "integrations",
   "gateway",
   "node",
+  "services",
+  "operator",
   "devnet",
   "cli",
   "web",
 ] as const;
+
+/** The packages that run in a node's process. Each builds on those before it. */
+const NODE_PACKAGES = ["node", "services", "operator"];
+const NODE_IMPORTS = [
+  "core",
+  "core/native",
+  "consensus",
+  "state",
+  "api",
+  "client/files",
+  "client/keys",
+  "client/light",
+  "client/text",
+  "client/native",
+];
 
 /**
  * The packages that each package may import (see ARCHITECTURE.md). Consensus and state never import each
@@ -37,21 +54,9 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["api", ["core", "consensus", "state"]],
   ["client", ["core", "consensus", "state", "api"]],
   ["client/native", ["core", "core/native", "state", "client"]],
-  [
-    "node",
-    [
-      "core",
-      "core/native",
-      "consensus",
-      "state",
-      "api",
-      "client/files",
-      "client/keys",
-      "client/light",
-      "client/text",
-      "client/native",
-    ],
-  ],
+  ["node", NODE_IMPORTS],
+  ["services", [...NODE_IMPORTS, "node"]],
+  ["operator", [...NODE_IMPORTS, "node", "services"]],
   ["standards", ["core", "state", "api", "client"]],
   ["tasks", ["core", "consensus", "state", "api", "client", "standards"]],
   ["integrations", ["core", "state", "api", "client", "client/native", "tasks", "standards"]],
@@ -77,8 +82,8 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["examples", ["core", "consensus", "state"]],
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
-  // The simulator has no IO, so its command line lives in scripts/sim.ts. The reference needs state and node.
-  ["scripts", ["core", "consensus", "simulator", "state", "api", "node"]],
+  // The simulator has no IO, so its command line lives in scripts/sim.ts. The reference needs the routes.
+  ["scripts", ["core", "consensus", "simulator", "state", "api", "services"]],
 ]);
 
 /** Packages that run in browsers and in the simulator. They must not use Node APIs. */
@@ -209,6 +214,8 @@ function checkRelativeImport(path: string, from: Importer, specifier: string): s
   if ((from.isTest || from.name === "bench") && target.startsWith("test/support/")) return undefined;
   // Cross-package tests may reuse the test helpers of any package.
   if (from.name === "test" && /^packages\/[^/]+\/test\//.test(target)) return undefined;
+  const below = NODE_PACKAGES.slice(0, NODE_PACKAGES.indexOf(from.name) + 1);
+  if (from.isTest && below.some((it) => target.startsWith(`packages/${it}/test/`))) return undefined;
   if (!target.startsWith(`${from.directory}/`)) {
     return `${specifier} leaves ${from.directory}: import the other package's public entry`;
   }
@@ -223,14 +230,16 @@ function checkRelativeImport(path: string, from: Importer, specifier: string): s
 function checkPackageImport(tree: Tree, from: Importer, specifier: string): string | undefined {
   const [, name = "", ...rest] = specifier.split("/");
   const entry = rest.length === 0 ? "." : `./${rest.join("/")}`;
-  if (!publicEntries(tree, name).has(entry)) return `@touchmark/${name} has no public entry ${specifier}`;
+  const entries = publicEntries(tree, name);
+  if (!entries.has(entry) && !entries.has("./*"))
+    return `@touchmark/${name} has no public entry ${specifier}`;
 
   const target = entry === "./native" ? `${name}/native` : name;
   const targets = ALLOWED_IMPORTS.get(from.name) ?? [];
   const isAllowedInTests =
     from.isTest &&
     (target === "core/native" ||
-      (target === "client" && from.name === "node") ||
+      (target === "client" && NODE_PACKAGES.includes(from.name)) ||
       target === "simulator" ||
       target === from.name);
   const isEntryAllowed = targets.includes([name, ...rest].join("/"));

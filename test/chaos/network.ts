@@ -25,7 +25,7 @@ const REQUEST_TIMEOUTS = { timeoutMs: 8_000, waitTimeoutMs: 8_000 };
 const SETTINGS = {
   "api.allow-insecure": "true",
   // All clients have one address.
-  "api.reads-per-second": "0",
+  "api.client-time-percent": "100",
   "web.enabled": "false",
   // The default exceeds the size of the disk.
   "files.min-free-mib": "0",

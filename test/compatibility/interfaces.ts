@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { openApi } from "@touchmark/api";
-import { ROUTES, SETTING_NAMES } from "@touchmark/node";
+import { SETTING_NAMES } from "@touchmark/node";
+import { ROUTES } from "@touchmark/services";
 import { parser } from "../../packages/cli/test/support/parser.ts";
 
 const ROOT = join(import.meta.dirname, "../..");

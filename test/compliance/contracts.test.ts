@@ -1,7 +1,7 @@
 /** The client's and the node's view of metered contracts that the real ledger rules produced. */
 import { usageByPeriod } from "@touchmark/tasks/contracts";
 import { expect, test } from "vitest";
-import { inboxesOf } from "../../packages/node/test/indexer/inboxes.ts";
+import { inboxesOf } from "../../packages/services/test/indexer/inboxes.ts";
 import { ContractFixture } from "../../packages/state/test/modules/contracts/contract-fixture.ts";
 
 test("the usage chart shows late and corrected usage in its own period, and no value without a reading", () => {

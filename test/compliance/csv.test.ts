@@ -7,8 +7,8 @@ import { parse } from "csv-parse/sync";
 import { expect, onTestFinished, test } from "vitest";
 import { commandsThatList, csvCommandPaths } from "../../packages/cli/test/support/csv-commands.ts";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
-import { CSV_ROUTES, ROUTES_WITH_LISTS } from "../../packages/node/test/api/handlers.ts";
-import { call, payment, startNode } from "../../packages/node/test/api/node.ts";
+import { CSV_ROUTES, ROUTES_WITH_LISTS } from "../../packages/services/test/api/handlers.ts";
+import { call, payment, startNode } from "../../packages/services/test/api/node.ts";
 
 const PACKAGES = join(import.meta.dirname, "../../packages");
 

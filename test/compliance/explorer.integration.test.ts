@@ -5,8 +5,8 @@ import { bytesToHex, idToText, must } from "@touchmark/core";
 import { TaskClient } from "@touchmark/tasks";
 import { lookUp, readBlockDetails, readRecordDetails, readTransactionDetails } from "@touchmark/tasks/views";
 import { expect, onTestFinished, test } from "vitest";
-import { payment, txidOf } from "../../packages/node/test/api/node.ts";
 import { keyOf, validatorName } from "../../packages/node/test/execution/test-chain.ts";
+import { payment, txidOf } from "../../packages/services/test/api/node.ts";
 import { ByzantineProxy } from "../support/byzantine-proxy.ts";
 import { NATIVE, ProvableNode, TRUSTED } from "../support/provable-node.ts";
 

@@ -15,7 +15,7 @@ import {
 } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { inboxesOf } from "../../packages/node/test/indexer/inboxes.ts";
+import { inboxesOf } from "../../packages/services/test/indexer/inboxes.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
 import type { Setup } from "../../packages/state/test/stories/setup.ts";

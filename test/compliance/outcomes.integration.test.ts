@@ -13,8 +13,8 @@ import { addNanos, bytesToHex, Duration, Height, isRejection, must, Nanos, SECON
 import { nativeHasher } from "@touchmark/core/native";
 import { leafOfHead, mountainPath, signTransaction } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { call, post } from "../../packages/node/test/api/node.ts";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
+import { call, post } from "../../packages/services/test/api/node.ts";
 import {
   memoryOutbox,
   NATIVE,

@@ -178,7 +178,13 @@ test("under every attack, a task pays the named participant once and returns the
       node.transfer(1),
       op("pay.hold", { ...terms, until: client.after(await client.parameter("sessionMax")) }),
     ]);
-    return receipt.id("hold", "pay.held", "hold");
+    // @ts-expect-error: no event has this name.
+    expect(receipt.eventsOf("pay.hold")).toEqual([]);
+    // @ts-expect-error: the event has no such field.
+    expect(receipt.event("pay.held").lot).toBeUndefined();
+    // @ts-expect-error: the id is that of a hold.
+    receipt.event("pay.held").hold satisfies Id<"lot">;
+    return receipt.event("pay.held").hold;
   };
   await payAndHold(1);
   // Other tests attack every field of the state proofs, the receipts and the submission.

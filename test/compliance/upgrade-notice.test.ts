@@ -1,6 +1,6 @@
 import { DAY, Height, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { mayUpgradeBy } from "../../packages/node/test/api/handlers.ts";
+import { mayUpgradeBy } from "../../packages/services/test/api/handlers.ts";
 import { pass } from "../../packages/state/test/modules/governance/support.ts";
 import { Ledger } from "../../packages/state/test/support/ledger.ts";
 

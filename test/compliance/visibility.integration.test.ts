@@ -12,6 +12,7 @@ import {
   storeKey,
 } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
+import { digestOf, signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import {
   ANONYMOUS,
   type Caller,
@@ -20,9 +21,8 @@ import {
   OPERATOR,
   plant,
   type Query,
-} from "../../packages/node/test/api/handlers.ts";
-import { hexTxid, payment, startNode, txidOf } from "../../packages/node/test/api/node.ts";
-import { digestOf, signerOf } from "../../packages/node/test/execution/test-chain.ts";
+} from "../../packages/services/test/api/handlers.ts";
+import { hexTxid, payment, startNode, txidOf } from "../../packages/services/test/api/node.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
 

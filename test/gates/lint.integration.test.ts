@@ -79,7 +79,7 @@ describe("lint rules for all packages", () => {
     ["noConsole", "console.log(1)"],
     ["noDefaultExport", "1;\nexport default planted"],
     ["useNodejsImportProtocol", '1;\nexport * from "fs"'],
-    ["noExcessiveLinesPerFunction", `() => {${"\n  planted();".repeat(71)}\n}`],
+    ["noExcessiveLinesPerFunction", `() => {${"\n  planted();".repeat(121)}\n}`],
   ])("%s", (rule, text) => {
     expect(lint({ "packages/node/src/planted.ts": text })).toContainEqual(expect.stringContaining(rule));
   });

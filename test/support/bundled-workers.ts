@@ -8,7 +8,7 @@ import threads, { type WorkerOptions } from "node:worker_threads";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
 
 /** `modules-worker.ts` is left out. It imports another worker's source file, and must share its modules. */
-const WORKER_SOURCE = /\/packages\/node\/src\/.*\/(?!modules-)([\w-]+-worker)\.ts$/;
+const WORKER_SOURCE = /\/packages\/(?:node|services|operator)\/src\/.*\/(?!modules-)([\w-]+-worker)\.ts$/;
 
 /** Found on first use, so that tests without workers do not wait for a build. */
 let bundles: string | undefined;

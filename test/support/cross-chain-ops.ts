@@ -3,6 +3,9 @@ import { type OpOf, op } from "@touchmark/client";
 import type { SetChange } from "@touchmark/consensus";
 import { type Id, must } from "@touchmark/core";
 import {
+  balances,
+  channelInflows,
+  channelLink,
   channels,
   decodeStored,
   type Keyspace,
@@ -46,6 +49,22 @@ export function refundOp(destination: ProvableState, key: TransferKey): OpOf<"ch
   const { certificate, ...head } = provenEntry(destination, ledgerHead, SINGLETON_KEY);
   const { proof } = destination.prove(storeKey(receivedTransfers, key));
   return op("channel.refund", { ...key, certificate, proof, head });
+}
+
+export function claimOp(source: ProvableState, channel: Id<"chan">, currency = "EUR"): OpOf<"channel.claim"> {
+  const { certificate, ...link } = provenEntry(source, channelLink, SINGLETON_KEY);
+  const entry = <K, V>(space: Keyspace<K, V>, key: K) => {
+    const { value, proof } = source.prove(storeKey(space, key));
+    return { value: value && decodeStored(space.value, value, space.name), proof };
+  };
+  return op("channel.claim", {
+    channel,
+    currency,
+    certificate,
+    link,
+    inflows: entry(channelInflows, { channel, currency }),
+    balances: link.value.members.map((it) => entry(balances, { account: it.participant, currency })),
+  });
 }
 
 export function confirmClosureOp(main: ProvableState, channel: Id<"chan">): OpOf<"channel.confirmClosure"> {

@@ -28,7 +28,7 @@ import {
   realNodeHost,
   TestUser,
 } from "../../packages/cli/test/support/test-io.ts";
-import { InProcessChain, type NodeEnv } from "../../packages/node/test/in-process-chain.ts";
+import { InProcessChain, type NodeEnv } from "../../packages/services/test/in-process-chain.ts";
 import { claimPorts } from "./ports.ts";
 
 /**

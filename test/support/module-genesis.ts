@@ -1,6 +1,6 @@
 import { decode, isRejection, type Json, must, toJson } from "@touchmark/core";
 import { type CustomModuleEntry, genesisSchema } from "@touchmark/state";
-import { channelGenesis } from "../../packages/node/test/api/channel-node.ts";
+import { channelGenesis } from "../../packages/services/test/api/channel-node.ts";
 
 /** The genesis of the test channel, with one custom module. */
 export function genesisWith({ name, version, digest }: CustomModuleEntry): Json {

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { rareSeries } from "../../packages/node/test/telemetry/rare-series.ts";
+import { rareSeries } from "../../packages/operator/test/program/rare-series.ts";
 
 export const DEPLOY = join(import.meta.dirname, "../../deploy");
 

@@ -23,6 +23,8 @@ import type { Op } from "@touchmark/state";
 import { balances, genesisSchema, validUntilOf } from "@touchmark/state";
 import { onTestFinished, vi } from "vitest";
 import { certify } from "../../packages/client/test/light/signed-chain.ts";
+import { signerOf, validatorName } from "../../packages/node/test/execution/test-chain.ts";
+import { onFileFinished } from "../../packages/node/test/execution/threads.ts";
 import {
   advanceTime,
   GENESIS,
@@ -30,9 +32,7 @@ import {
   type TestNode,
   type TestNodeOptions,
   txidOf,
-} from "../../packages/node/test/api/node.ts";
-import { signerOf, validatorName } from "../../packages/node/test/execution/test-chain.ts";
-import { onFileFinished } from "../../packages/node/test/execution/threads.ts";
+} from "../../packages/services/test/api/node.ts";
 
 const genesis = decode(genesisSchema, GENESIS);
 if (isRejection(genesis)) throw new Error(`invalid test genesis: ${genesis}`);

@@ -56,7 +56,7 @@ async function place(story: Story, addressDigest: Digest = messages.addressDiges
       addressDigest,
     }),
   );
-  const id = receipt.id("ordr", "order.placed", "order");
+  const id = receipt.event("order.placed").order;
   return { id, text: idToText("ordr", id) };
 }
 

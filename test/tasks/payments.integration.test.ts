@@ -72,6 +72,9 @@ taskStories("payments", {
   async "an issuer mints against attested reserves, burns and freezes a balance"(story) {
     const changes = await story.watchBalances("cy", "bank");
     await story.example(payments.attestReserves);
+    await story.run("pay currency attest 20000000 EUR --report reserves.pdf --daily-limit 777 --as attestor");
+    expect(await story.run("pay currency show EUR --as bank")).toContain("777.00 EUR");
+    await story.example(payments.approveCredit, { "3f9a…": "3f9a".repeat(16) });
     await story.example(payments.mintMoney);
     expect(await story.failure("pay currency mint cy 20000000 --as bank")).toContain("reserves cover only");
     await story.run("pay transfer bank 500 --as cy");
@@ -92,6 +95,8 @@ taskStories("payments", {
     expect(await story.failure(withdraw(PAYER_IBAN.replace(/.$/, "2")))).toContain("not a valid IBAN");
     expect(await story.failure(withdraw(ISSUER_IBAN))).toContain("Enter your own IBAN");
     expect(await story.failure(withdraw(PAYER_IBAN).replace("5 EUR", "0.99 EUR"))).toContain("1.00 EUR");
+    await story.example(payments.setMinimumWithdrawal);
+    expect(await story.failure(withdraw(PAYER_IBAN).replace("5 EUR", "4.99 EUR"))).toContain("5.00 EUR");
     expect(await changes()).toEqual({ mia: 0 });
 
     const { hold: paid = "" } = await story.example(payments.withdrawMoney);

@@ -38,7 +38,7 @@ async function orderUnderstatedPart(story: Story): Promise<string> {
       },
     }),
   );
-  const order = receipt.id("ordr", "order.placed", "order");
+  const { order } = receipt.event("order.placed");
   await sendPartDetails(cy, order, {
     ...size,
     fileName: "hub.stl",

@@ -11,4 +11,4 @@ const { runCliMain } = await import("./process.ts");
 
 const scriptPath = realpathSync(process.argv[1] ?? "");
 // Found relative to this file, with the same extension (.ts in a clone, .js when packaged).
-await runCliMain(join(dirname(scriptPath), `../../node/src/main${extname(scriptPath)}`));
+await runCliMain(join(dirname(scriptPath), `../../operator/src/main${extname(scriptPath)}`));

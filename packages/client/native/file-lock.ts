@@ -1,43 +1,28 @@
 /** A lock between processes. Node has no call for file locks, so it uses those of SQLite. */
 import { dirname } from "node:path";
-import type { DatabaseSync } from "node:sqlite";
 import { setTimeout } from "node:timers/promises";
 import { InputError, inputErrorFrom } from "../src/errors.ts";
 import { createDirectory } from "./files.ts";
+import { Sqlite } from "./sqlite.ts";
 
 /** A process holds a lock for one disk write, so a wait of 30 seconds means that it is suspended. */
 const LOCK_ATTEMPTS_MAX = 1_500;
 const LOCK_RETRY_MS = 20;
 const SQLITE_BUSY = 5;
 
-/** Node 22 warns that the module is experimental, which would corrupt the JSON on standard error. */
-function loadSqlite() {
-  const { emitWarning } = process;
-  process.emitWarning = () => undefined;
-  try {
-    return process.getBuiltinModule("node:sqlite");
-  } finally {
-    process.emitWarning = emitWarning;
-  }
-}
-
-/** Undefined if another process holds the lock. */
-function tryLock(path: string): DatabaseSync | undefined {
-  let lock: DatabaseSync | undefined;
+/** Undefined if another process holds the lock. The operating system releases the lock if the process dies. */
+export function tryLock(path: string): { close(): void } | undefined {
   try {
     createDirectory(dirname(path));
-    lock = new (loadSqlite().DatabaseSync)(path);
-    lock.exec("PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE");
-    return lock;
+    return new Sqlite(path, { setup: "PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE" });
   } catch (cause) {
-    lock?.close();
     if (cause instanceof Error && "errcode" in cause && cause.errcode === SQLITE_BUSY) return undefined;
     const advice = "Check its permissions, or choose another directory.";
     throw inputErrorFrom(cause, `cannot write to ${dirname(path)}`, advice);
   }
 }
 
-/** Runs a synchronous action under the lock. The operating system releases the lock if the process dies. */
+/** Runs a synchronous action under the lock. */
 export async function withFileLock<T>(path: string, action: () => T): Promise<T> {
   for (let attempt = 0; attempt < LOCK_ATTEMPTS_MAX; attempt++) {
     const lock = tryLock(path);

@@ -25,6 +25,7 @@ export {
   readEncryptionKeys,
   writeEncryptionKeys,
 } from "./encryption-key-file.ts";
+export { tryLock } from "./file-lock.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "./home.ts";
 export { becomeUser, type User, unprivilegedOwnerOf } from "./home-owner.ts";
@@ -51,3 +52,4 @@ export { type NodeHost, nodeEnv, runNodeCommand, stopSignal } from "./node-proce
 export { pathSource } from "./path-source.ts";
 export { readModelInNode } from "./read-model.ts";
 export { saveStream } from "./save-stream.ts";
+export { bytesOf, Sqlite, type SqliteParameters, type SqliteRow } from "./sqlite.ts";

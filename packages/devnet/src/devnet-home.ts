@@ -72,6 +72,7 @@ export const CURRENCY_DECIMALS = 2;
  */
 const PARAMETERS = {
   fastPeriods: "1",
+  admissionsPerHour: "100",
   // N-157: a devnet must still work after months without use.
   trustPeriod: "3650d",
   parametersDelay: "2s",

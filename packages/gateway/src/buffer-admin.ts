@@ -39,7 +39,7 @@ function withBuffer<T>({ directory }: BufferConfig, use: (queue: Queue, database
       "The gateway creates it when it first runs.",
       "NOT_FOUND",
     );
-  const database = new Database(directory);
+  const database = Database.open(directory);
   try {
     return use(new Queue(database), database);
   } finally {

@@ -212,7 +212,7 @@ export async function runGateway(options: GatewayOptions): Promise<GatewayResult
   const lock = lockBuffer(directory);
   let database: Database | undefined;
   try {
-    database = new Database(directory);
+    database = Database.open(directory);
     bindBuffer(database, "chain", options.client.trusted.chainId);
     new Problems(database).clearAll();
     return await new Gateway(options, database).run();

@@ -214,7 +214,7 @@ test("the buffer forgets the oldest condition codes, but not the latest step", a
   database.run("UPDATE sqlite_sequence SET seq = 199999 WHERE name = 'events'");
   feed({ kind: "gap", time: at(1), reason: "lost" });
   const oldest = database.all("SELECT series FROM events ORDER BY id LIMIT 2");
-  expect(oldest.map((it) => it.text("series"))).toEqual(["step mqtt", "condition mqtt E101"]);
+  expect(oldest.map((it) => String(it["series"]))).toEqual(["step mqtt", "condition mqtt E101"]);
 });
 
 test("a reading has all meters, and the last value of a quiet machine follows after the interval", async () => {

@@ -38,7 +38,7 @@ export async function openIntake(keys = "", bufferSize?: string, isLog = false) 
   const { buffer, inputs } = await configWith(keys, bufferSize);
   const [input] = inputs;
   if (input === undefined) throw new Error("expected an input");
-  const database = new Database(buffer.directory);
+  const database = Database.open(buffer.directory);
   onTestFinished(() => database.close());
   const warnings: string[] = [];
   const intake = new Intake(

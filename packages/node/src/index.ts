@@ -1,8 +1,4 @@
 export const PACKAGE = "@touchmark/node";
-export { callRunningNode } from "./admin/admin-server.ts";
-export { ROUTES } from "./api/routes/table.ts";
-export type { NodeOptions } from "./app/node.ts";
-export { runNode, runNodeMain } from "./app/program.ts";
 export { type ClockListener, NodeClock } from "./clock/clock.ts";
 export { parsePeerFlag, readConfig } from "./config/config.ts";
 export { createHome } from "./config/home.ts";

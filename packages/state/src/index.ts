@@ -23,14 +23,12 @@ export { nameKey } from "./engine/participant-names.ts";
 export { type Preview, type PreviewRequest, previewOperations } from "./engine/preview.ts";
 export {
   EVENTS_MAX,
-  encodeReceipts,
-  isTransactionReceipt,
   portableCode,
   type Receipt,
+  type ReceiptHeader,
   type ReceiptStatus,
   type RefusalRecord,
-  receiptSchema,
-  receiptStatusOf,
+  storedSchemas,
 } from "./engine/receipt.ts";
 export * from "./engine/receipt-digest.ts";
 export { recent } from "./engine/recent-transactions.ts";
@@ -109,7 +107,9 @@ export {
   isInGoodStanding,
 } from "./modules/certification/standing.ts";
 export { ANCHOR_CHANGES_MAX } from "./modules/channels/anchoring.ts";
+export { moneyOwed } from "./modules/channels/claim.ts";
 export { anchorExpiry } from "./modules/channels/closing.ts";
+export { acceptsClaims } from "./modules/channels/guards.ts";
 export { payoutsByDeposits } from "./modules/channels/payout.ts";
 export { ANCHOR_TIMEOUT_MAX, channelJoinDigest, memberAccounts } from "./modules/channels/registration.ts";
 export { priceConflict } from "./modules/contracts/agreement.ts";
@@ -125,7 +125,9 @@ export { readingOf as contractReadingOf, terminatesAtOnce } from "./modules/cont
 export { minContestBond } from "./modules/designs/contests.ts";
 export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
+export * from "./modules/event-types.ts";
 export { jobRequirement } from "./modules/fabrication/job-requirement.ts";
+export { REPORTED_FILES_MAX, uploadStage } from "./modules/files/expiry.ts";
 export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
 export { amountDue } from "./modules/finance/interest.ts";
 export { memberRequestDigest } from "./modules/governance/channel-members.ts";
@@ -134,6 +136,7 @@ export { newOperatorDigest } from "./modules/governance/operators.ts";
 export { currentValidators, majorityOf, quorumOf, votersOf } from "./modules/governance/proposals.ts";
 export { dismissalOf } from "./modules/identity/arbiters.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
+export { recoveryCodeDigest } from "./modules/identity/customer-recovery.ts";
 export { accreditationOf, isIndependent } from "./modules/identity/guards.ts";
 export {
   type Applicant,
@@ -177,19 +180,8 @@ export {
 } from "./modules/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/seals/proofs.ts";
-export { isTraceEvent, type TraceEvent } from "./modules/trace-events.ts";
 export { isComplete, matchesBill } from "./modules/unit-lifecycle/bills.ts";
-export {
-  certified as certifiedEvent,
-  inspected as inspectedEvent,
-  THREAD_EVENTS,
-  threadEventSchema,
-} from "./modules/unit-lifecycle/events.ts";
-export { remanufactured as remanufacturedEvent } from "./modules/unit-lifecycle/later-life-events.ts";
-export {
-  meterCertified as meterCertifiedEvent,
-  serviceRecorded as serviceRecordedEvent,
-} from "./modules/unit-lifecycle/meter-events.ts";
+export { THREAD_EVENTS, type ThreadEventName, threadEventSchema } from "./modules/unit-lifecycle/events.ts";
 export {
   hasReachedUnit,
   isAffected,
@@ -205,6 +197,7 @@ export { CUSTOM_EVENT_BYTES_MAX, isCustomNumber, routeOf } from "./records/custo
 export * from "./records/fields.ts";
 export * from "./records/manifest.ts";
 export * from "./records/parameters.ts";
+export { levelAt } from "./records/rate-usage.ts";
 export {
   ENTRY_KEY_BYTES_MAX,
   ENTRY_VALUE_BYTES_MAX,

@@ -45,6 +45,7 @@ test("L-38 outside its parties, an amount appears only in list prices, currency 
   expect(withAmounts("public")).toEqual([
     "currencies",
     "currency.attested",
+    "currency.minimumSet",
     "design.registered",
     "design.repriced",
     "designVersions",

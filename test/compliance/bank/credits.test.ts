@@ -1,13 +1,14 @@
 import { readdirSync, utimesSync, writeFileSync } from "node:fs";
-import { addNanos, DAY, Duration, Prng } from "@touchmark/core";
+import { DAY, hexToBytes, must, Prng, toDigest } from "@touchmark/core";
 import { reconcile, resumePayments } from "@touchmark/integrations";
 import { inGroups } from "@touchmark/standards/bank";
 import { payerAccounts, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
+import { recoveryTransferText } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { OWN_IBAN } from "../../../packages/integrations/test/bank/support.ts";
+import { admission, code, newKey } from "../../../packages/state/test/modules/identity/world.ts";
 import { close } from "../../../packages/state/test/refusals/cases.ts";
 import { amount, fundedLedger } from "../../../packages/state/test/support/money.ts";
-import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { notificationXml, PAYER_IBAN, PAYER_NAME, statementXml } from "../../support/bank-files.ts";
 import { TestIssuer } from "./issuer.ts";
 
@@ -164,16 +165,65 @@ test("a credit above the attested reserves waits for a new attestation, and hold
   await issuer.run();
   expect([issuer.free("Cy"), incoming()]).toEqual([1_000, [2_000_000]]);
   expect(issuer.logged.filter((it) => it.includes("attested reserves"))).toHaveLength(1);
-  const until = addNanos(issuer.ledger.now, Duration.of(DAY));
-  issuer.ledger.send("Att", {
-    kind: "currency.attest",
-    currency: "EUR",
-    amount: amount(3_000_000),
-    until,
-    digest: digestOf("report"),
-  });
+  issuer.setDailyLimit(3_000_000);
   await issuer.run();
   expect(issuer.free("Cy")).toBe(2_001_000);
+});
+
+test("BK-10 more files, other dates, a lost database and the operator cannot avoid the daily limit", async () => {
+  const { issuer, credit, assign } = setup();
+  issuer.setDailyLimit(2_000);
+  const files = [1, 2, 3, 4].map((it) =>
+    statementXml([credit(`R${it}`)], { id: `S${it}`, date: `2026-03-0${it}` }),
+  );
+  for (const file of files) await issuer.run(file);
+  issuer.loseDatabase();
+  await issuer.run(...files.toReversed());
+  assign("Cy");
+  await issuer.run();
+  issuer.ledger.wait(DAY);
+  await issuer.run();
+  expect([issuer.free("Cy"), issuer.review]).toEqual([2_000, ["daily-limit", "daily-limit"]]);
+  issuer.setDailyLimit(5_000);
+  await issuer.run();
+  expect([issuer.free("Cy"), issuer.review]).toEqual([4_000, []]);
+});
+
+test.each(["before", "after"] as const)(
+  "BK-10 an assigned and approved credit is minted once, with a crash %s the mint",
+  async (crash) => {
+    const { issuer, credit, assign } = setup();
+    issuer.setDailyLimit(0);
+    await issuer.run(statementXml([credit("A", { text: "unknown" }), credit("B")]));
+    assign("Cy");
+    await issuer.run();
+    const command = must(issuer.bank.store.entries("review")[0]?.approval, "the attestor's command");
+    const id = toDigest(must(hexToBytes(command.slice(-64)), "the credit id"));
+    const payment = { currency: "EUR", to: issuer.ledger.id("Cy"), amount: amount(1_000) };
+    issuer.ledger.send("Att", { kind: "currency.approve", ...payment, credit: id });
+    issuer.crash = crash;
+    await expect(issuer.run()).rejects.toThrow("crashed");
+    await issuer.run();
+    expect([issuer.free("Cy"), issuer.review]).toEqual([1_000, ["daily-limit"]]);
+  },
+);
+
+test("I-28 a transfer from a customer's bank account confirms the key in its text, however the bank spaces it", async () => {
+  const { issuer, credit } = setup();
+  const { ledger } = issuer;
+  ledger.send("Reg", admission(ledger, "Nova"));
+  const participant = ledger.id("Nova");
+  const recover = {
+    kind: "participant.recover",
+    participant,
+    ...newKey(ledger, participant, "new"),
+  } as const;
+  await issuer.run(statementXml([credit("A", { text: issuer.reference("Nova") })]));
+  expect(code(ledger, "Reg", recover)).toBe("RECOVERY_UNPROVEN");
+  await issuer.run(
+    statementXml([credit("B", { text: inGroups(recoveryTransferText(participant, recover.key)) })]),
+  );
+  expect(code(ledger, "Reg", recover)).toBe("ok");
 });
 
 test("BK-2 payers are distinguished by a digest, and their names and IBANs are erased after the mint", async () => {

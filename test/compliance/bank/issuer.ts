@@ -3,9 +3,9 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { previewError } from "@touchmark/client";
-import { type Id, toId } from "@touchmark/core";
+import { DAY, type Id, toId } from "@touchmark/core";
 import { shortEntryId } from "@touchmark/integrations";
-import { holds, participants } from "@touchmark/state";
+import { budgetLevel, budgetOf, CLIENT_LEVEL_MAX, holds, participants } from "@touchmark/state";
 import { payInReference, payoutDigest } from "@touchmark/tasks/payments";
 import { onTestFinished } from "vitest";
 import {
@@ -16,7 +16,7 @@ import {
   openBank,
 } from "../../../packages/integrations/test/bank/support.ts";
 import { readAll } from "../../../packages/state/test/invariants/reader.ts";
-import { createdId } from "../../../packages/state/test/modules/identity/world.ts";
+import { createdId, later, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
 import type { Ledger } from "../../../packages/state/test/support/ledger.ts";
 import { amount, free, fundedLedger } from "../../../packages/state/test/support/money.ts";
 import { digestOf } from "../../../packages/state/test/support/parties.ts";
@@ -69,7 +69,9 @@ export class TestIssuer {
 
   /** The reasons of the entries in the review queue. */
   get review(): readonly (string | undefined)[] {
-    return this.bank.store.entries("review").map((it) => it.reason);
+    return this.bank.store
+      .entries("review")
+      .map((it) => (it.approval === undefined ? it.reason : "daily-limit"));
   }
 
   get reviewIds(): readonly string[] {
@@ -96,6 +98,26 @@ export class TestIssuer {
       payout: digest,
     });
     return toId("hold", createdId(receipt, "hold"));
+  }
+
+  /** The attestor also confirms reserves of 30,000 EUR. */
+  setDailyLimit(cents: number): void {
+    const reserves = {
+      amount: amount(3_000_000),
+      until: later(this.ledger, 9n * DAY),
+      digest: digestOf("report"),
+    };
+    sendOk(this.ledger, "Att", {
+      kind: "currency.attest",
+      currency: "EUR",
+      ...reserves,
+      dailyLimit: amount(cents),
+    });
+  }
+
+  freezeMia(): void {
+    const account = this.ledger.id("Mia");
+    sendOk(this.ledger, "Iss", { kind: "pay.freeze", currency: "EUR", account, order: digestOf("order") });
   }
 
   backUp(): void {
@@ -139,7 +161,11 @@ export class TestIssuer {
       },
       now: () => this.ledger.now,
       submit: (ops) => {
-        const { crash } = this;
+        const { crash, ledger } = this;
+        // N-650: validators stop accepting transactions before the ledger refuses them.
+        const budget = budgetOf(ledger.view, { account: ledger.id("Iss"), by: "key" });
+        if (budgetLevel(ledger.view, budget, ledger.now) > CLIENT_LEVEL_MAX)
+          return Promise.reject(new Error("the issuer's budget is used up"));
         this.crash = undefined;
         const refusal = crash === "before" ? undefined : this.ledger.send("Iss", ...ops).refusal;
         if (crash !== undefined) return Promise.reject(new Error("crashed"));

@@ -1,4 +1,4 @@
-import { toId } from "@touchmark/core";
+import { DAY, HOUR, must, toId } from "@touchmark/core";
 import { resumePayments } from "@touchmark/integrations";
 import { currencies, holds, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
 import { holdOfPayment, paymentIdOf } from "@touchmark/tasks/payments";
@@ -94,27 +94,65 @@ test.each(["restore", "loseDatabase"] as const)(
     issuer.collect();
     issuer[accident]();
     issuer.staleHold = unlocked;
-    await expect(issuer.run()).rejects.toMatchObject({ code: "REDEMPTION_LOCKED" });
+    if (accident === "restore")
+      await expect(issuer.run()).rejects.toMatchObject({ code: "REDEMPTION_LOCKED" });
     await issuer.run();
     expect([issuer.collect(), outcome()]).toEqual([[], [6_000, 10_000, "sent"]]);
   },
 );
 
-test("a withdrawal is refunded if only another participant has sent its bank account", async () => {
+test("a withdrawal expires if only another participant has sent its bank account", async () => {
   const { issuer, outcome } = requested("Cy");
+  await issuer.run();
+  issuer.ledger.wait(5n * DAY);
   await issuer.run();
   expect([issuer.collect(), outcome()]).toEqual([[], [10_000, 10_000, "refunded"]]);
 });
 
-test("BK-3 a withdrawal below the minimum is refunded without a payment, and one at the minimum is paid", async () => {
-  const issuer = new TestIssuer();
-  issuer.withdraw("Mia", 99);
-  const paid = issuer.withdraw("Mia", 100);
+test("BK-8 a freeze returns a pending withdrawal to the frozen balance", async () => {
+  const { issuer, outcome } = requested();
+  issuer.freezeMia();
   await issuer.run();
-  expect([issuer.collect(), issuer.free("Mia")]).toEqual([
-    [expect.stringContaining(paymentIdOf(paid))],
-    9_900,
-  ]);
+  expect([issuer.collect(), outcome()]).toEqual([[], [10_000, 10_000, "refunded"]]);
+});
+
+test("BK-8 a freeze between the lock and the file keeps the file back until the freeze ends", async () => {
+  const { issuer, outcome } = requested();
+  issuer.crash = "after";
+  await expect(issuer.run()).rejects.toThrow("crashed");
+  issuer.freezeMia();
+  await issuer.run();
+  expect([issuer.collect(), outcome()]).toEqual([[], [6_000, 10_000, "requested"]]);
+  issuer.ledger.send("Iss", { kind: "pay.unfreeze", currency: "EUR", account: issuer.ledger.id("Mia") });
+  issuer.ledger.wait(HOUR);
+  await issuer.run();
+  expect([issuer.collect().length, outcome()]).toEqual([1, [6_000, 10_000, "sent"]]);
+});
+
+test.each([false, true])(
+  "BK-8 a payment at the bank is burned despite a freeze (lock lost: %s)",
+  async (isLost) => {
+    const { issuer, hold, debit, outcome } = requested();
+    const unlocked = must(issuer.ledger.view.get(holds, hold), "the hold");
+    await issuer.run();
+    if (isLost) issuer.ledger.plant(holds, hold, unlocked);
+    issuer.freezeMia();
+    issuer.bank.withdrawals.recheckLocks();
+    await issuer.run(debit);
+    expect([issuer.collect().length, outcome()]).toEqual([1, [6_000, 6_000, "paid"]]);
+  },
+);
+
+test("BK-10 forged rejections refund no more than the daily limit, and a forged return mints no more", async () => {
+  const { issuer, returned } = await sent();
+  issuer.setDailyLimit(3_000);
+  for (const cents of [2_000, 2_000]) {
+    const hold = issuer.withdraw("Mia", cents);
+    await issuer.run();
+    await issuer.run(statusReportXml(paymentIdOf(hold), "AC04"));
+  }
+  await issuer.run(returned);
+  expect([issuer.free("Mia"), issuer.review]).toEqual([4_000, ["rejection-limit", "daily-limit"]]);
 });
 
 test("a withdrawal is refunded if the database is lost between its lock and its file", async () => {

@@ -211,9 +211,9 @@ describe("certificates", () => {
     const supply = TestChannel.open(main, { members: FOUR_MEMBERS });
     const invalid = anchorBlockOp(new ForgedState(supply.chain, [], { signerIndexes: [0, 0, 0] }), supply.id);
     const codes = Array.from({ length: 20 }, () => codeOf(main.send("flux", invalid)));
-    // Three signatures make the cost 13, so seven attempts fit in the quota.
-    expect(codes.indexOf("QUOTA")).toBe(7);
-    expect(verifications).toBe(7);
+    // Three signatures make the cost 10, so ten attempts fit in the quota.
+    expect(codes.indexOf("QUOTA")).toBe(10);
+    expect(verifications).toBe(10);
     expect(codeOf(main.send("acme", anchorBlockOp(supply.chain, supply.id)))).toBe("ok");
   });
 });

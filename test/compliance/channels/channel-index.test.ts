@@ -3,10 +3,13 @@ import { op } from "@touchmark/client";
 import { Amount, DAY, HOUR, idToText, MINUTE, must, Nanos, toId } from "@touchmark/core";
 import { type AppliedBlock, channelAnchors, channels } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { CHANNELS_REPORTED_MAX, channelMetricsOf } from "../../../packages/node/test/api/channel-metrics.ts";
-import { entry, FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
-import { inboxesOf } from "../../../packages/node/test/indexer/inboxes.ts";
-import { confirmClosureOp, refundOp } from "../../support/cross-chain-ops.ts";
+import {
+  CHANNELS_REPORTED_MAX,
+  channelMetricsOf,
+} from "../../../packages/services/test/api/channel-metrics.ts";
+import { entry, FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
+import { inboxesOf } from "../../../packages/services/test/indexer/inboxes.ts";
+import { claimOp, confirmClosureOp, refundOp } from "../../support/cross-chain-ops.ts";
 import { startMainChain, TestChannel } from "../../support/linked-chains.ts";
 import type { MemoryChain } from "../../support/memory-chain.ts";
 import { caughtUp } from "../indexer/indexing-suite.ts";
@@ -111,6 +114,10 @@ test("the inbox leads the members and then the arbiter through a closure", async
   expect(await inbox(main)).toEqual(["bolt channel.close"]);
   vote("bolt");
   const both = ["acme channel.settle", "bolt channel.settle"];
+  for (const name of ["acme", "bolt"]) {
+    expect(await inbox(main)).toContain(`${name} channel.claim`);
+    main.run(name, claimOp(supply.chain, supply.id));
+  }
   expect(await inbox(main)).toEqual(both);
   const allTo = (name: string) => ({
     channel: supply.id,

@@ -3,14 +3,18 @@ import { Amount, addNanos, DAY, HOUR, Nanos, ZERO_DIGEST } from "@touchmark/core
 import {
   CHANNEL_ACCOUNTS_MAX,
   channelOutboxes,
-  channelPools,
   currencies,
   PENDING_TRANSFERS_MAX,
-  payoutsByDeposits,
   sentTransfers,
 } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
-import { acknowledgeOp, anchorChangesOp, receiveOp, refundOp } from "../../support/cross-chain-ops.ts";
+import {
+  acknowledgeOp,
+  anchorChangesOp,
+  claimOp,
+  receiveOp,
+  refundOp,
+} from "../../support/cross-chain-ops.ts";
 import { ForgedState, forgedChange, pendingEntry } from "../../support/forged-state.ts";
 import { participant, START_BALANCE, startMainChain, TestChannel } from "../../support/linked-chains.ts";
 import { codeOf, signerNamed, signingSet } from "../../support/memory-chain.ts";
@@ -166,23 +170,58 @@ test("H-11 H-13 a withdrawal proven before the closure is not paid on top of the
   expect(supply.pool()).toBe(500);
 });
 
-test("H-13 members that inflate a net deposit gain nothing if the arbiter rules", () => {
-  const main = startMainChain();
-  const supply = TestChannel.open(main, { members: ["acme", "bolt", "cast"] });
-  const { chain, id: channel } = supply;
-  supply.deliverDeposit(supply.deposit("cast", 100));
-  supply.deliverDeposit(supply.deposit("acme", 9_900));
-  chain.run("acme", op("pay.transfer", { to: chain.id("bolt"), ...euros(9_900) }));
-  supply.deliverWithdrawal(supply.withdraw("bolt", 9_900));
+describe("two members that inflate a net deposit", () => {
+  /** Cast has 100 in the channel. Acme and bolt pass 9,900 through it after the last anchor, and keep nothing there. */
+  function attack() {
+    const main = startMainChain();
+    const supply = TestChannel.open(main, { members: ["acme", "bolt", "cast"] });
+    const { chain, id: channel } = supply;
+    supply.deliverDeposit(supply.deposit("cast", 100));
+    supply.deliverDeposit(supply.deposit("acme", 9_900));
+    supply.anchor();
+    const anchored = claimOp(chain, channel);
+    chain.run("acme", op("pay.transfer", { to: chain.id("bolt"), ...euros(9_900) }));
+    supply.deliverWithdrawal(supply.withdraw("bolt", 9_900));
+    for (const name of supply.founders) main.run(name, op("channel.close", { channel, approves: true }));
+    return { main, chain, channel, anchored };
+  }
+
+  test("H-17 gain nothing once the third proves the balances, even if they prove an earlier state", () => {
+    const { main, chain, channel, anchored } = attack();
+    main.run("acme", anchored);
+    main.run("cast", claimOp(chain, channel));
+    expect(codeOf(main.send("bolt", anchored))).toBe("ANCHOR_NOT_NEW");
+    main.clock.advance(29n * DAY);
+    main.block();
+    expect(main.balance("cast")).toBe(START_BALANCE);
+  });
+
+  test("H-13 gain nothing if the arbiter rules", () => {
+    const { main, channel, anchored } = attack();
+    main.run("acme", anchored);
+    main.clock.advance(15n * DAY);
+    const payouts = [{ account: main.id("cast"), ...euros(100) }];
+    main.run("arbiter", op("channel.rule", { channel, payouts }));
+    expect(main.balance("cast")).toBe(START_BALANCE);
+  });
+});
+
+test("H-17 a claim counts each unfinished transfer and each later transfer once", () => {
+  const { main, supply, chain, channel } = setUp();
+  chain.run("acme", op("pay.transfer", { to: chain.id("bolt"), ...euros(200) }));
+  // In each direction, one transfer is applied but not acknowledged, and one is never applied.
+  supply.deposit("acme", 7);
+  chain.run("acme", receiveOp(main, supply.deposit("acme", 40)));
+  supply.withdraw("bolt", 3);
+  main.run("acme", receiveOp(chain, supply.withdraw("bolt", 50)));
+  const claim = claimOp(chain, channel);
+  supply.deliverDeposit(supply.deposit("acme", 1_000));
+  supply.deliverWithdrawal(supply.withdraw("bolt", 20));
   for (const name of supply.founders) main.run(name, op("channel.close", { channel, approves: true }));
-  const byDeposits = payoutsByDeposits("EUR", main.require(channelPools, { channel, currency: "EUR" }));
-  expect(byDeposits).toContainEqual({ account: main.id("acme"), ...euros(99) });
-  main.clock.advance(15n * DAY);
-  main.run(
-    "arbiter",
-    op("channel.rule", { channel, payouts: [{ account: main.id("cast"), ...euros(100) }] }),
-  );
-  expect(main.balance("cast")).toBe(START_BALANCE);
+  main.run("bolt", claim);
+  main.clock.advance(29n * DAY);
+  main.block();
+  expect([main.balance("acme"), main.balance("bolt")]).toEqual([START_BALANCE - 200, START_BALANCE + 200]);
 });
 
 test("H-13 the payout timer pays the fund for a former member that has closed its account", () => {

@@ -6,7 +6,6 @@ import {
   channelLink,
   channelOutboxes,
   channels,
-  type Keyspace,
   proposals,
   SINGLETON_KEY,
   sentTransfers,
@@ -20,10 +19,9 @@ import {
   Relayer,
   type RelayRound,
   type RelaySource,
-  readPoolClaims,
 } from "@touchmark/tasks/channels";
 import { expect, test } from "vitest";
-import { anchorBlockOp, receiveOp } from "../../support/cross-chain-ops.ts";
+import { anchorBlockOp } from "../../support/cross-chain-ops.ts";
 import { START_BALANCE, startMainChain, TestChannel } from "../../support/linked-chains.ts";
 import { MemoryChain, NATIVE_CRYPTO } from "../../support/memory-chain.ts";
 
@@ -309,24 +307,4 @@ test("a node cannot make a relayer report a fork with an unsigned certificate", 
   const { problems } = await relayer.round();
   expect(problems[0]?.message).toContain("cannot report a fork");
   expect(nodes.main.sent).toEqual(["channel.anchor ok", "channel.anchor ok"]);
-});
-
-test("the claims on a closed channel's pool count each unfinished transfer once", async () => {
-  const { main, supply, chain, id } = setUp();
-  supply.deliverDeposit(supply.deposit("acme", 500));
-  chain.run("acme", op("pay.transfer", { to: chain.id("bolt"), currency: "EUR", amount: Amount.of(200) }));
-  // In each direction, one transfer is applied but not acknowledged, and one is never applied.
-  supply.deposit("acme", 7);
-  chain.run("acme", receiveOp(main, supply.deposit("acme", 40)));
-  supply.withdraw("bolt", 3);
-  main.run("acme", receiveOp(chain, supply.withdraw("bolt", 50)));
-  for (const name of ["acme", "bolt"]) main.run(name, op("channel.close", { channel: id, approves: true }));
-  const reader = (it: MemoryChain) => ({
-    get: <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(it.get(space, key)),
-  });
-  const pool = { currency: "EUR", amount: supply.pool() };
-  expect(await readPoolClaims({ main: reader(main), channel: reader(chain) }, id, pool)).toEqual([
-    { account: main.id("acme"), net: 347 },
-    { account: main.id("bolt"), net: 150 },
-  ]);
 });

@@ -2,8 +2,8 @@
 import { must, toId } from "@touchmark/core";
 import { machineSerials } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { memberViewer } from "../../../packages/node/test/api/member-viewer.ts";
-import { inboxesOf, indexedIdsOf } from "../../../packages/node/test/indexer/inboxes.ts";
+import { memberViewer } from "../../../packages/services/test/api/member-viewer.ts";
+import { inboxesOf, indexedIdsOf } from "../../../packages/services/test/indexer/inboxes.ts";
 import { ContractFixture } from "../../../packages/state/test/modules/contracts/contract-fixture.ts";
 import { machineRegistration, proofOf, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
 import { OrderFixture } from "../../../packages/state/test/modules/orders/order-fixture.ts";

@@ -1,14 +1,14 @@
 /** Tests of design search and titles. They run on both databases. */
 import { idToText, utf8ToBytes } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
-import type { IndexedNode } from "../../../packages/node/test/indexer/indexed-node.ts";
+import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
+import type { IndexedNode } from "../../../packages/services/test/indexer/indexed-node.ts";
 import {
   type PlantedDesign,
   plantDesign,
   plantedDesigner,
   plantedId,
-} from "../../../packages/node/test/indexer/planted-designs.ts";
+} from "../../../packages/services/test/indexer/planted-designs.ts";
 import { caughtUp, EVENTUALLY, type NewDatabase } from "./indexing-suite.ts";
 
 type Query = Readonly<Record<string, string>>;

@@ -1,8 +1,8 @@
 /** Tests of the comparison of an index with the ledger. They run on both databases. */
 import { Height } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
-import { plantDesign, plantedDesigner } from "../../../packages/node/test/indexer/planted-designs.ts";
+import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
+import { plantDesign, plantedDesigner } from "../../../packages/services/test/indexer/planted-designs.ts";
 import { differenceIn, withWriter } from "./difference.ts";
 import { caughtUp, EVENTUALLY, type NewDatabase, story } from "./indexing-suite.ts";
 

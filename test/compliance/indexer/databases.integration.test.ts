@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { openDatabase } from "../../../packages/node/test/indexer/indexed-node.ts";
+import { openDatabase } from "../../../packages/services/test/indexer/indexed-node.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { PostgresServer } from "../../support/postgres.ts";
 import { catalogueSuite } from "./catalogue-suite.ts";

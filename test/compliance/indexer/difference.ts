@@ -2,13 +2,13 @@ import { join } from "node:path";
 import { bytesToHex } from "@touchmark/core";
 import { vi } from "vitest";
 import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
-import type { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
+import type { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import {
   compareIndex,
   type IndexSettings,
   openDatabase,
   type Sql,
-} from "../../../packages/node/test/indexer/indexed-node.ts";
+} from "../../../packages/services/test/indexer/indexed-node.ts";
 
 /** PostgreSQL releases the previous writer's lock only after it notices the closed connection. */
 const LOCK_TIMEOUT_MS = 100_000;

@@ -3,15 +3,15 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Height } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
-import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
+import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import {
   IndexedNode,
   type IndexSettings,
   IndexWriter,
   openDatabase,
   type Sql,
-} from "../../../packages/node/test/indexer/indexed-node.ts";
-import { plantedDesigner } from "../../../packages/node/test/indexer/planted-designs.ts";
+} from "../../../packages/services/test/indexer/indexed-node.ts";
+import { plantedDesigner } from "../../../packages/services/test/indexer/planted-designs.ts";
 import { differenceIn } from "./difference.ts";
 import { eventCountsIn, PlayedStory, stateRowsIn } from "./stories.ts";
 

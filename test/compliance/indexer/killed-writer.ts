@@ -4,7 +4,7 @@ import {
   IndexWriter,
   openDatabase,
   type Sql,
-} from "../../../packages/node/test/indexer/indexed-node.ts";
+} from "../../../packages/services/test/indexer/indexed-node.ts";
 import { PlayedStory } from "./stories.ts";
 
 const [json = "", story = "", fatalHeight] = process.argv.slice(2);

@@ -2,7 +2,7 @@
 import { DAY, HOUR, type Id, idToText, MILLISECOND, type Nanos, SECOND } from "@touchmark/core";
 import { KEYSPACE_NUMBERS } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
+import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import {
   HOUR_METER,
   hours,

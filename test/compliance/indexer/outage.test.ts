@@ -1,6 +1,6 @@
 import { DAY, MILLISECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { Changes, createTables, openSqlite } from "../../../packages/node/test/indexer/indexed-node.ts";
+import { Changes, createTables, openSqlite } from "../../../packages/services/test/indexer/indexed-node.ts";
 import { load } from "../../../packages/state/test/stories/files.ts";
 import { playStory } from "../../../packages/state/test/stories/run.ts";
 import { outage } from "../../../packages/state/test/support/outage.ts";

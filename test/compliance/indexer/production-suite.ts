@@ -1,8 +1,8 @@
 /** Tests of names, makers, RFQ matches and lot traces on ledger stories. They run on both databases. */
 import { addNanos, DAY, Duration } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { ANONYMOUS } from "../../../packages/node/test/api/handlers.ts";
-import type { RouteCall } from "../../../packages/node/test/indexer/indexed-node.ts";
+import { ANONYMOUS } from "../../../packages/services/test/api/handlers.ts";
+import type { RouteCall } from "../../../packages/services/test/indexer/indexed-node.ts";
 import { caughtUp, type NewDatabase, story } from "./indexing-suite.ts";
 import { PlayedStory } from "./stories.ts";
 

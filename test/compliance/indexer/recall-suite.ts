@@ -4,8 +4,8 @@ import { bytesToHex, fromJson, type Id, idToText, isRejection, must, type Schema
 import { lots, markCountOf, participants } from "@touchmark/state";
 import { followRecallSteps } from "@touchmark/tasks/recalls";
 import { expect, test } from "vitest";
-import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
-import type { IndexedNode, RouteCall } from "../../../packages/node/test/indexer/indexed-node.ts";
+import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
+import type { IndexedNode, RouteCall } from "../../../packages/services/test/indexer/indexed-node.ts";
 import {
   REFUND,
   REPAIR,

@@ -2,8 +2,11 @@
 import { Height, idToText, must } from "@touchmark/core";
 import { balances, contests, holds, participants, type Write } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { FakeChainReader, type MemoryBlock } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
-import type { IndexedNode } from "../../../packages/node/test/indexer/indexed-node.ts";
+import {
+  FakeChainReader,
+  type MemoryBlock,
+} from "../../../packages/services/test/indexer/fake-chain-reader.ts";
+import type { IndexedNode } from "../../../packages/services/test/indexer/indexed-node.ts";
 import { caughtUp, type NewDatabase } from "./indexing-suite.ts";
 import { PlayedStory } from "./stories.ts";
 

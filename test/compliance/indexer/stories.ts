@@ -1,7 +1,7 @@
 import { type Id, type IdKind, idToText, toId } from "@touchmark/core";
-import type { Caller } from "../../../packages/node/test/api/handlers.ts";
-import { FakeChainReader } from "../../../packages/node/test/indexer/fake-chain-reader.ts";
-import type { Row, Sql } from "../../../packages/node/test/indexer/indexed-node.ts";
+import type { Caller } from "../../../packages/services/test/api/handlers.ts";
+import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
+import type { Row, Sql } from "../../../packages/services/test/indexer/indexed-node.ts";
 import { load } from "../../../packages/state/test/stories/files.ts";
 import { parseStory } from "../../../packages/state/test/stories/parse.ts";
 import { playStory } from "../../../packages/state/test/stories/run.ts";

@@ -2,7 +2,7 @@ import { MAILBOX_PAGE_MAX, messageId } from "@touchmark/api";
 import { DAY, HOUR, MINUTE, must, Nanos } from "@touchmark/core";
 import { payingCustomers } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { sizeOf } from "../../../packages/node/test/messages/support.ts";
+import { sizeOf } from "../../../packages/services/test/messages/support.ts";
 import { messageKey, rotation, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
 import { PurchaseFixture } from "../../../packages/state/test/modules/orders/purchase-fixture.ts";
 import { plantAccount } from "../../../packages/state/test/support/accounts.ts";

@@ -10,7 +10,7 @@ import {
   MessageService,
   MessageStore,
   messageRequest,
-} from "../../../packages/node/test/messages/support.ts";
+} from "../../../packages/services/test/messages/support.ts";
 import { keyOf } from "../../../packages/state/test/support/parties.ts";
 import { MessageWorld, RETENTION } from "./world.ts";
 

@@ -13,7 +13,7 @@ import { DAY, Duration, must, utf8ToBytes } from "@touchmark/core";
 import { messageKeys } from "@touchmark/state";
 import { onTestFinished } from "vitest";
 import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
-import { Mailboxes, MESSAGE_QUOTAS, MessageStore } from "../../../packages/node/test/messages/support.ts";
+import { Mailboxes, MESSAGE_QUOTAS, MessageStore } from "../../../packages/services/test/messages/support.ts";
 import { messageKey, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
 import { Ledger } from "../../../packages/state/test/support/ledger.ts";
 import { signerOf } from "../../../packages/state/test/support/parties.ts";

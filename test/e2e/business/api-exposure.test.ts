@@ -3,13 +3,13 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { issueCertificate } from "../../../packages/node/test/api/http/certificate.ts";
+import { issueCertificate } from "../../../packages/node/test/config/certificate.ts";
 import {
   openRaw,
   type RawConnection,
   statusOf,
   TLS_RECORD_START,
-} from "../../../packages/node/test/api/http/raw-http.ts";
+} from "../../../packages/services/test/api/http/raw-http.ts";
 import { TestNetwork } from "../../support/network.ts";
 
 const CLI = join(import.meta.dirname, "../../../scripts/touchmark.ts");

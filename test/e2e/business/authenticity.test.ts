@@ -39,8 +39,7 @@ interface Hinge {
   readonly chip: string;
 }
 
-/** The attacks make more requests than the default rate limit allows. */
-const devnet = await privateDevnet("manufacturing", "members", { TOUCHMARK_API_READS_PER_SECOND: "0" });
+const devnet = await privateDevnet("manufacturing", "members");
 const { home, url } = devnet;
 const proxy = await ByzantineProxy.start(url);
 const user = new TestUser();

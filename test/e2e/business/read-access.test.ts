@@ -19,10 +19,10 @@ import {
 } from "@touchmark/state";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/node/test/api/handlers.ts";
+import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/services/test/api/handlers.ts";
+import { balanceKeyOf, type Case, casesOf, proofPath } from "../../support/access-cases.ts";
+import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "../../support/access-world.ts";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";
-import { balanceKeyOf, type Case, casesOf, proofPath } from "./support/access-cases.ts";
-import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "./support/access-world.ts";
 
 /** Takes part in the payments demo only. */
 const UNRELATED = "dave";
@@ -47,28 +47,13 @@ const RIVALS_AMOUNTS = {
   "the RFQ's price limit": 6_000,
 };
 
-/** The crawl makes more requests than the default rate limit allows. */
-const devnet = await privateDevnet("manufacturing", "members", { TOUCHMARK_API_READS_PER_SECOND: "0" });
+const devnet = await privateDevnet("manufacturing", "members");
 const world = new World(devnet);
 let cases: ReadonlyMap<string, Case> = new Map();
 const crawls = new Map<string, Promise<ReadonlySet<string>>>();
 
 beforeAll(async () => {
-  await world.prepare([
-    UNRELATED,
-    RIVAL,
-    "cy",
-    "mia",
-    "moe",
-    "ivo",
-    "ben",
-    "financier",
-    "alice",
-    "bob",
-    "carol",
-    "registrar",
-    "operator-0",
-  ]);
+  await world.prepare();
   cases = await casesOf(world);
 });
 

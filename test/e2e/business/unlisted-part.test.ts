@@ -53,7 +53,7 @@ test("D-12 A-15 A-18 only the accepting maker gets a buyer's file, and is paid s
       ...{ addressDigest: ZERO_DIGEST, maxDuesPerUnit: Amount.of(0) },
     }),
   );
-  const order = bought.id("ordr", "order.placed", "order");
+  const { order } = bought.event("order.placed");
   const out = join(scratchDirectory(), "part.stl");
   const download = `file download ${idToText("file", file)} --out ${out}`;
   await devnet.failure(`${download} --as mia`);
@@ -63,7 +63,7 @@ test("D-12 A-15 A-18 only the accepting maker gets a buyer's file, and is paid s
   expect(readFileSync(out)).toEqual(content);
 
   const serials = [`PART-${randomBytes(4).toString("hex")}`];
-  const unit = (await send(mia, op("job.declare", { order, serials }))).id("unit", "unit.made", "unit");
+  const unit = (await send(mia, op("job.declare", { order, serials }))).event("unit.made").unit;
   await send(mia, op("order.ship", { order }));
   await send(cy, op("unit.accept", { unit, what: "custody", price: undefined }));
   await send(cy, op("order.confirm", { order }));

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
 import { Amount, bytesToHex } from "@touchmark/core";
 import { type Actors, nodeHome } from "@touchmark/devnet";
-import { runNode } from "@touchmark/node";
+import { runNode } from "@touchmark/operator";
 import {
   type Action,
   balances,

@@ -12,6 +12,7 @@ import { type Actors, nodeHome } from "@touchmark/devnet";
 import { balances, channelIdOf, channelJoinDigest } from "@touchmark/state";
 import { performTask, TaskClient } from "@touchmark/tasks";
 import {
+  claimChannelPool,
   closeChannel,
   depositToChannel,
   removeChannelMember,
@@ -210,6 +211,8 @@ test("members close the channel and divide its pool, also without its nodes", as
   const keyFile = join(network.home, "settlement.key");
   writeFileSync(keyFile, /tmk_[0-9a-f]+/.exec(issued)?.[0] ?? "");
   await succeeds(`channel settle supply --by-balances --channel-api-key-file ${keyFile} --as max -y`);
+  await runExample(claimChannelPool, network, {}, `--channel-api-key-file ${keyFile}`);
+  expect(await succeeds("channel show supply --as arbiter")).toMatch(/balances claimed .*max 110\.00 EUR/);
 
   await network.nodes.stop();
   expect(await fails("channel relay supply --once --as max", "cannot connect")).toBe(EXIT.unreachable);

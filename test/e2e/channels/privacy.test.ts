@@ -11,7 +11,7 @@ import { bytesToHex } from "@touchmark/core";
 import { type Actors, nodeHome } from "@touchmark/devnet";
 import { openProposal, voteOnProposal } from "@touchmark/tasks/governance";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROUTE_NAMES } from "../../../packages/node/test/api/handlers.ts";
+import { ROUTE_NAMES } from "../../../packages/services/test/api/handlers.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { ChannelNetwork } from "./support/channel-network.ts";
 

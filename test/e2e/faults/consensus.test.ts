@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { FeedClient } from "../../../packages/node/test/api/feed-client.ts";
+import { FeedClient } from "../../../packages/services/test/api/feed-client.ts";
 import { NODES, TestNetwork } from "../../support/network.ts";
 import { AttackScenario } from "./support/attack-scenario.ts";
 import { OTHER_CHAIN_ID } from "./support/attacker.ts";

@@ -11,7 +11,7 @@ import {
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { issueCertificate } from "../../../packages/node/test/api/http/certificate.ts";
+import { issueCertificate } from "../../../packages/node/test/config/certificate.ts";
 import { TestNetwork } from "../../support/network.ts";
 import { withClockShift } from "./support/clock-shift.ts";
 import { prepareNetwork } from "./support/fault-network.ts";
@@ -130,7 +130,7 @@ test("N-530 the doctor names each mistake in a stopped node's home, changes noth
   const { code, out } = await operator.doctor(0);
   expect(code).toBe(2);
   expect(out).toContain("unknown setting storage.snyc (did you mean storage.sync?)");
-  expect(out).toMatch(/^UNKNOWN +peers, lag, .*needs a running node/m);
+  expect(out).toMatch(/^UNKNOWN +services, peers, lag, .*needs a running node/m);
   expect(out).not.toContain("permissions");
   expect(await operator.doctor(0, "--verbos")).toMatchObject({ code: 3 });
 });

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
-import { run } from "../../../packages/node/test/config/run.ts";
+import { run } from "../../../packages/operator/test/program/run.ts";
 import { privateDevnet } from "../../support/devnet.ts";
 
 test("verify finds changed earnings in a node's search index, and rebuilds the index on request", async () => {

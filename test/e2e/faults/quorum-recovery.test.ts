@@ -5,7 +5,7 @@ import type { SignedTransaction } from "@touchmark/client";
 import { recipientToText } from "@touchmark/client/files";
 import { LightClient, memoryTrustStore, trustGenesis } from "@touchmark/client/light";
 import { addEncryptionKey } from "@touchmark/client/native";
-import { runNode } from "@touchmark/node";
+import { runNode } from "@touchmark/operator";
 import { afterEach, expect, test, vi } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { PARTIES, TestNetwork } from "../../support/network.ts";
@@ -206,7 +206,8 @@ test("K-5 K-8 two of four validators lose their disks under load, and the chain 
   );
   await network.startNodes([follower, restored.node]);
   network.start(oldDisk, "--port-base", `${network.portOf(oldDisk)}`);
-  await network.pay(3);
+  // Node 0 then has a block of the new epoch, and `expectAtHead` waits for its height.
+  await network.pay(0);
   // Sending a final payment again must not repeat it.
   for (const payment of final.slice(-LOST.length)) await network.pay(2, payment);
   await network.expectAtHead([follower, restored.node]);

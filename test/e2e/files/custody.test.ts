@@ -31,8 +31,8 @@ import { memoryStore, resolve, TaskClient, type TaskClientOptions } from "@touch
 import { fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
+import { type RunningDevnet, startDevnet } from "../../support/devnet-process.ts";
 import { pidOfNode } from "../../support/node-pid.ts";
-import { type RunningDevnet, startDevnet } from "../devnet-process.ts";
 
 const VALIDATORS = [0, 1, 2, 3];
 const TITLE = "Impeller";
@@ -210,7 +210,7 @@ test("F-4 a record that copies another file's encrypted shares gets none of them
     ownerCopies: custody.ownerCopies,
   };
   const registered = await send(thief, op("file.register", { size, mediaType, digest, encryption }));
-  const copy = registered.id("file", "file.registered", "file");
+  const copy = registered.event("file.registered").file;
   const recipient = newEncryptionKeyPair();
   const fields = {
     file: copy,
@@ -218,7 +218,7 @@ test("F-4 a record that copies another file's encrypted shares gets none of them
     recipient: recipient.publicKey,
     fee: undefined,
   } as const;
-  const request = (await send(thief, op("file.request", fields))).id("freq", "file.requested", "request");
+  const request = (await send(thief, op("file.request", fields))).event("file.requested").request;
   for (const share of custody.shares) {
     const release = {
       binding: { ...binding, registrant: await thief.me() },

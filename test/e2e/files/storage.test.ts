@@ -2,7 +2,7 @@
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { listPeers, UPLOAD_CHUNK_BYTES } from "@touchmark/api";
+import { listPeers, UPLOAD_CHUNK_BYTES, uploadChunkDigest } from "@touchmark/api";
 import { Api, op } from "@touchmark/client";
 import {
   bytesSource,
@@ -12,15 +12,16 @@ import {
   uploadFile,
   waitForCopies,
 } from "@touchmark/client/files";
+import { newKey, signerOf } from "@touchmark/client/keys";
 import { trustGenesis } from "@touchmark/client/light";
-import { bytesToHex, equalBytes, must } from "@touchmark/core";
-import { files } from "@touchmark/state";
+import { bytesToHex, equalBytes, must, ZERO_DIGEST } from "@touchmark/core";
+import { fileDigests, files } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { loadSecret, saveSecret, setUpMessages } from "@touchmark/tasks/messages";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
-import { contentOf, randomFile, storedPath } from "../../../packages/node/test/files/fixtures.ts";
-import { testS3Store } from "../../../packages/node/test/files/s3-suite.ts";
+import { contentOf, randomFile, storedPath } from "../../../packages/services/test/files/fixtures.ts";
+import { testS3Store } from "../../../packages/services/test/files/s3-suite.ts";
 import { NODES, TestNetwork } from "../../support/network.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { type S3Server, startSeaweed } from "../../support/seaweed.ts";
@@ -37,7 +38,10 @@ let follower: Api;
 
 beforeAll(async () => {
   const s3Ports = await claimPorts();
-  [s3, network] = await Promise.all([startSeaweed(s3Ports + 1), TestNetwork.create()]);
+  [s3, network] = await Promise.all([
+    startSeaweed(s3Ports + 1),
+    TestNetwork.create({ hasFastPeriods: true, parameters: { uploadTerm: "1s" } }),
+  ]);
   const index = network.add([0, 1, 2, 3]);
   for (const node of [0, 1, 2]) network.start(node, ...WITH_FOLLOWER);
   network.start(index);
@@ -58,10 +62,10 @@ function apiOf(node: number): Api {
   return must(network.apis[node], "an API");
 }
 
-async function register(bytes: Uint8Array): Promise<StoredFile> {
+async function register(bytes: Uint8Array, by = network.party(0)): Promise<StoredFile> {
   const content = contentOf(bytes);
   const registration = op("file.register", { ...content, mediaType: "model/stl", encryption: undefined });
-  expect(await network.send(network.party(0), registration, 0)).toBe("ok");
+  expect(await network.send(by, registration, 0)).toBe("ok");
   const { items } = await apiOf(0).list(files);
   return {
     id: must(
@@ -146,6 +150,43 @@ test("a file uploaded to a follower can be blocked on one node, and is deleted w
   const before = await stored();
   expect(await network.send(network.party(0), op("file.remove", { file: file.id }), 0)).toBe("ok");
   await network.until("the deletion", async () => (await stored()) === before - 1);
+});
+
+test("F-12 the validators remove a customer's file that nobody has uploaded, and keep one that they hold", async () => {
+  const [customer, registrar] = [signerOf(newKey()), must(network.registrars[0], "a registrar")];
+  const client = new TaskClient({
+    apis: [apiOf(0)],
+    trusted: trustGenesis(network.genesis.json),
+    key: registrar,
+  });
+  const profile = { legalDigest: ZERO_DIGEST, name: undefined, country: "DE" };
+  const proof = client.proofs.firstKey(customer, profile, await client.me());
+  const admission = op("participant.admit", {
+    key: customer.publicKey,
+    proof,
+    digest: ZERO_DIGEST,
+    country: "DE",
+  });
+  expect(await network.send(registrar, admission, 0)).toBe("ok");
+  // A verified participant uploads the same bytes first, so that the short term cannot decide the test.
+  const bytes = randomFile(100);
+  const held = await register(bytes);
+  await uploadFile(apiOf(0), held, bytesSource(bytes), uploadOptions());
+  await register(bytes, customer);
+  const absent = await register(randomFile(100), customer);
+  await network.until("the expiry", async () => {
+    // Consensus time advances only with a block.
+    await network.send(registrar, op("notification.set", { registrar: undefined }), 0);
+    await Promise.all(network.validators.map((node) => admin(node, "status")));
+    return (await client.require(files, absent.id)).status === "REMOVED";
+  });
+  const registrant = must(await client.holderOf(customer.publicKey), "the customer");
+  const file = must(await client.get(fileDigests, { registrant, digest: held.digest }), "the held file");
+  const chunk = { file, offset: 0, bytes };
+  const signature = customer.sign(uploadChunkDigest(client.light.chain, chunk));
+  await expect(apiOf(0).uploadChunk({ ...chunk, key: customer.publicKey, signature })).rejects.toMatchObject({
+    code: "UPLOAD_EXPIRED",
+  });
 });
 
 test("MS-5 a secret that is sent through a follower survives kill -9, and reaches a validator that was down", async () => {

@@ -82,7 +82,11 @@ describe("the Helm chart", () => {
   });
 
   test("the node accepts the settings and the TLS files that the chart passes", async () => {
-    const settings = { "api.reads-per-second": 1_000_000, "storage.history": true, "log.level": "warn" };
+    const settings = {
+      "api.transactions-per-second": 1_000_000,
+      "storage.history": true,
+      "log.level": "warn",
+    };
     const { find, pod } = await render({ settings, api: { tlsSecret: "tls", hosts: ["api.example.com"] } });
     const config = configOf(pod.containers[0]);
     expect(config).toMatchObject({ ...settings, "api.host": "0.0.0.0" });

@@ -19,8 +19,8 @@ import { readKeyFile } from "@touchmark/client/native";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { NATIVE_PACKAGES } from "../../../scripts/bundle.ts";
 import { scratchDirectory, stoppedDevnet } from "../../support/devnet.ts";
+import { startDevnetWith } from "../../support/devnet-process.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { startDevnetWith } from "../devnet-process.ts";
 import { readImage, shellLine } from "./support/image.ts";
 import {
   ARCHIVE,
@@ -83,7 +83,10 @@ test("the installed CLI and web app have the STEP reader, with its licence", asy
 });
 
 test("the installed node includes the licences of the packages in its bundles", () => {
-  const licences = readFileSync(join(directory, "node_modules/@touchmark/node/bundles/LICENCES.md"), "utf8");
+  const licences = readFileSync(
+    join(directory, "node_modules/@touchmark/operator/bundles/LICENCES.md"),
+    "utf8",
+  );
   expect(licences).toMatch(/^## @noble\/hashes .*\n\nThe MIT License/m);
   expect(licences).toMatch(/^## libp2p /m);
 });

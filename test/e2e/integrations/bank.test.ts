@@ -71,6 +71,20 @@ test("money goes in and out through the test bank, and the balance then equals t
   if (hasSamples) expect(await schemaErrors(files[0] ?? "", "pain.001.001.09")).toEqual([]);
 });
 
+test("BK-10 a transfer above the daily limit is minted after the attestor runs the command in the review queue", async () => {
+  const before = await free("cy");
+  const { reference, testBank } = await devnet.json("pay add-money --as cy");
+  const body = JSON.stringify({ name: PAYER_NAME, iban: PAYER_IBAN, amount: "10000.01", reference });
+  expect((await fetch(`${testBank}/api/transfers`, { method: "POST", body })).status).toBe(201);
+  const review = () => devnet.run("integrations bank review --as bank");
+  await eventually(async () => expect(await review()).toContain("daily-limit"));
+  const command = /pay currency approve .*/.exec(await review())?.[0];
+  await expect(devnet.run(`${command} --as bank`)).rejects.toThrow("attestor");
+  expect(await free("cy")).toBe(before);
+  await devnet.run(`${command} --as attestor`);
+  await eventually(async () => expect(await free("cy")).toBe(before + 1_000_001));
+});
+
 test("a client rejects altered or borrowed pay-in details, and the server rejects a forged or old request", async () => {
   const [cy, ben] = [await devnet.actors.as("cy"), await devnet.actors.as("ben")];
   const url = (await bankServerOf(cy, "EUR")) ?? "";
@@ -91,7 +105,7 @@ test("a client rejects altered or borrowed pay-in details, and the server reject
   });
 
   const ask = async (signer: string, time = cy.now()) => {
-    const request = { currency: "EUR", time, payout: undefined, amount: undefined };
+    const request = { currency: "EUR", time, payout: undefined };
     const signature = (await devnet.actors.signer(signer)).sign(bankRequestDigest(cy.chainId, request));
     const body = toJson(signedBankRequest, { request, key: await cy.publicKey(), signature });
     return await callServer(cy, url, {

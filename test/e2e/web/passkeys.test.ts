@@ -1,5 +1,5 @@
 import { parseKeyFile } from "@touchmark/client/keys";
-import { webUrl } from "@touchmark/devnet";
+import { emailedCode, webUrl } from "@touchmark/devnet";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { goTo, openBrowser, recordRequests } from "./support/browser.ts";
@@ -55,10 +55,11 @@ test("a customer's passkey unlocks the key, never leaves the browser, and stops 
   expect(await page.getByRole("alert").innerText()).toContain("sign in with your backup file");
 });
 
-test("without PRF the form falls back to a passphrase, and a passkey that is added later signs in on a new device", async () => {
+test("without PRF the form falls back to a passphrase, a passkey that is added later signs in on a new device, and the recovery code signs a request", async () => {
   const name = uniqueName("Quin");
   const page = await startSignUp(name);
   const removeAuthenticator = await addAuthenticator(page, { hasPrf: false });
+  const recoveryCode = await page.locator("code.fingerprint").innerText();
   await button(page, "Create account with a passkey").click();
   await page.getByText("This passkey cannot protect a key").waitFor();
   await fill(page, NEW_PASSPHRASE_FIELDS);
@@ -76,4 +77,13 @@ test("without PRF the form falls back to a passphrase, and a passkey that is add
   await becomeNewDevice(page);
   await button(page, "Sign in with a passkey").click();
   await button(page, `Account menu for ${name}`).waitFor();
+
+  const email = `${name.toLowerCase()}@example.org`;
+  const visitor = await openBrowser(webUrl(actors.devnet, 0), "/recover");
+  await fill(visitor, { "Email address or account name": email });
+  await button(visitor, "Continue").click();
+  await fill(visitor, { "Recovery code": recoveryCode, ...NEW_PASSPHRASE_FIELDS });
+  await fill(visitor, { "Code from the email": await emailedCode(actors, email) });
+  await savedText(button(visitor, "Create a new key"));
+  expect(JSON.parse(await savedText(button(visitor, "Download the request"))).codeProof).toBeTypeOf("string");
 });

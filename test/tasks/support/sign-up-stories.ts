@@ -167,7 +167,7 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
 
   async "I-7 I-24 a customer gets emails after signing up, and can ask the registrar for a recovery"(story) {
     const first = await startServers(story);
-    const { participant = "" } = await signUp(story, EMAIL, CUSTOMER);
+    const { participant = "", recoveryCode } = await signUp(story, EMAIL, CUSTOMER);
     const registrar = await story.as("registrar");
     const server = await identity.chooseRegistrarServer(registrar, "customer");
     const sent = await identity.sendEmailCode(registrar, server, EMAIL);
@@ -175,11 +175,18 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     const input = { server, confirmation, signer: signerOf(newKey()) };
     const forged = { ...input, confirmation: { ...confirmation, email: "other@example.org" } };
     await expect(identity.findAccount(registrar, forged)).rejects.toMatchObject({ code: "CODE_INVALID" });
-    const request = await identity.sendRecoveryRequest(registrar, input);
+    const unproven = await story.json(`participant request-recovery ${participant} --key thief`, NO_TERMINAL);
+    writeFileSync("thief.json", JSON.stringify(unproven));
+    expect(await story.failure("participant recover thief.json --as registrar")).toContain("recovery code");
+    const send = (code: string) => identity.sendRecoveryRequest(registrar, { ...input, recoveryCode: code });
+    await expect(send(identity.newRecoveryCode())).rejects.toMatchObject({ code: "CODE_INVALID" });
+    const request = await send(`${recoveryCode}`.toUpperCase());
     const listAs = async (name: string) =>
       identity.listRecoveryRequests(registrar, await story.actors.signer(name));
     await expect(listAs("cy")).rejects.toMatchObject({ code: "NOT_PERMITTED" });
-    expect(await listAs("registrar")).toMatchObject([{ key: request.key, email: EMAIL }]);
+    expect(await listAs("registrar")).toMatchObject([
+      { key: request.key, codeProof: request.codeProof, email: EMAIL },
+    ]);
 
     // A server starts with a round of notifications, so the story need not wait for the next one.
     await first.stop();

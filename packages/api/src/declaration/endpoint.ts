@@ -58,8 +58,6 @@ export interface Endpoint<P = Parameters, Q = Parameters, B = unknown, R = Respo
   readonly otherResponses?: Readonly<Record<number, ResponseSpec>>;
   /** The error codes besides those that every endpoint can return. */
   readonly problems?: readonly ApiCode[];
-  /** N-100: a request counts against the lower rate limit of searches. This is implied for lists. */
-  readonly isExpensive?: boolean;
   /**
    * By default, a client sends its current token. Submissions use `ifRequired`, so that invalid credentials
    * cannot block a transaction on a main chain.

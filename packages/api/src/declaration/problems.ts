@@ -130,6 +130,11 @@ const API_PROBLEMS = {
     "This node has no index",
     "Use full ids instead of names, or query a node that runs with index.enabled.",
   ],
+  QUERY_TOO_LARGE: [
+    422,
+    "The query examines too many rows of the node's index",
+    "Narrow the query, or use a node whose index is in PostgreSQL.",
+  ],
   INDEX_BEHIND: [
     503,
     "The node's index is still catching up",
@@ -162,6 +167,7 @@ const API_PROBLEMS = {
     "Query a node that keeps all blocks, or start from a more recent validator set that you trust.",
   ],
   PROOF_PENDING: [503, "The state for this proof is not final yet", "Retry after the time in Retry-After."],
+  UPLOAD_EXPIRED: [403, "The time to upload this file has passed", "Remove the file, and store it again."],
   UPLOAD_DENIED: [
     403,
     "No such file, or the chunk is not signed for its owner",

@@ -79,7 +79,14 @@ export const uploadChunk = post("/v1/files/{id}/content", {
     (it) => it.bytes,
   ),
   response: jsonResponse("The progress of the upload.", uploadResponse),
-  problems: ["UPLOAD_DENIED", "UPLOAD_MISMATCH", "FILE_NOT_FINAL", "FILE_BLOCKED", "FILE_STORE_FAILED"],
+  problems: [
+    "UPLOAD_DENIED",
+    "UPLOAD_EXPIRED",
+    "UPLOAD_MISMATCH",
+    "FILE_NOT_FINAL",
+    "FILE_BLOCKED",
+    "FILE_STORE_FAILED",
+  ],
   sendsToken: "ifRequired",
 });
 
@@ -98,7 +105,6 @@ export const getFileCopies = get("/v1/files/{id}/copies", {
   response: jsonResponse("The number of copies.", copiesResponse),
   problems: ["RECORD_NOT_FOUND", "SIGN_IN_REQUIRED"],
   // The node sends a request to every peer.
-  isExpensive: true,
 });
 
 /** While a validator moves to a new host, its operator runs two nodes, and either may hold the key. */
@@ -144,5 +150,4 @@ export const getCustodyOutlook = get("/v1/custody", {
   query: { without: idParameter("acct") },
   response: jsonResponse("The numbers of files.", custodyOutlook),
   problems: INDEX_PROBLEMS,
-  isExpensive: true,
 });

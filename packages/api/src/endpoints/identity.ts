@@ -80,7 +80,6 @@ export const createToken = post("/v1/auth/token", {
   response: jsonResponse("The token.", tokenResponse),
   problems: ["CHALLENGE_INVALID", "SIGN_IN_SIGNATURE", "SIGN_IN_DENIED", "NODE_UNRESPONSIVE"],
   // The API thread itself verifies the signature.
-  isExpensive: true,
   sendsToken: "never",
 });
 

@@ -82,6 +82,7 @@ export const INBOX_ACTIONS = [
   "channel.close",
   "channel.settle",
   "channel.rule",
+  "channel.claim",
   "delegation.accept",
   "participant.verify",
   "participant.object",
@@ -121,7 +122,6 @@ export const getInbox = get("/v1/inbox", {
   query: { participant: idParameter("acct") },
   response: jsonResponse("The participant's tasks.", inboxResponse),
   problems: INDEX_PROBLEMS,
-  isExpensive: true,
 });
 
 const inboxNotice = tuple({ action: choice(INBOX_ACTIONS), deadline: optional(Nanos.schema) });
@@ -134,5 +134,4 @@ export const getInboxNotices = get("/v1/inbox/notices", {
   query: { participant: idParameter("acct"), registrar: idParameter("acct") },
   response: jsonResponse("The items.", tuple({ items: list(inboxNotice, 0, INBOX_ITEMS_MAX) })),
   problems: INDEX_PROBLEMS,
-  isExpensive: true,
 });

@@ -47,7 +47,6 @@ export const getProof = get("/v1/proofs/{key}", {
   },
   response: jsonResponse("The proof.", proofResponse),
   problems: ["SIGN_IN_REQUIRED", "ACCESS_DENIED", "PROOF_PENDING", "NODE_UNRESPONSIVE"],
-  isExpensive: true,
 });
 
 /** N-86: The certificates that lead a light client from one validator set to the next. */

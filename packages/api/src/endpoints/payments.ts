@@ -115,7 +115,6 @@ export const listHolds = get("/v1/balances/{id}/holds", {
   parameters: { id: idParameter("acct") },
   response: jsonResponse("The holds.", holdsResponse),
   problems: INDEX_PROBLEMS,
-  isExpensive: true,
 });
 
 export const EARNING_SOURCES = ["royalty", "kitFee", "accessFee"] as const;
@@ -178,7 +177,7 @@ const movementsResponse = tuple({
 export type MovementsPage = ValueOf<typeof movementsResponse>;
 
 /** A height, and the number of its movements that earlier pages have returned. */
-const MOVEMENT_CURSOR = /^\d{1,15}\.\d{1,9}$/;
+const MOVEMENT_CURSOR = /^\d{1,15}\.\d{1,9}\.\d{1,9}$/;
 
 export const listMovements = get("/v1/balances/{id}/movements", {
   visibility: visibilityOf(balances),
@@ -223,5 +222,4 @@ export const getEarnings = get("/v1/balances/{id}/earnings", {
   response: jsonResponse("The sums, newest day first.", earningsResponse),
   problems: INDEX_PROBLEMS,
   // The node adds up all of the account's payments.
-  isExpensive: true,
 });

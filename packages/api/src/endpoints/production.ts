@@ -2,7 +2,7 @@ import { idSchema, list, optional, tuple } from "@touchmark/core";
 import { lots, publicUnits } from "@touchmark/state";
 import { get, visibilityOf } from "../declaration/endpoint.ts";
 import {
-  afterId,
+  afterUnit,
   INDEX_PROBLEMS,
   pageResponse,
   SEARCH_PAGE_MAX,
@@ -26,7 +26,7 @@ export const traceLot = get("/v1/lots/{id}/trace", {
   description:
     "Follows a lot through splits and merges, and lists the public records of the units that may contain its material. In members mode, it lists the lots that the caller may read, and the units whose record or job it may read.",
   parameters: { id: idParameter("lot") },
-  query: { after: afterId("unit"), limit: searchLimit },
+  query: { after: afterUnit, limit: searchLimit },
   response: pageResponse(lotTrace),
   problems: INDEX_PROBLEMS,
 });

@@ -36,7 +36,6 @@ export const getEntryProofs = post("/v1/proofs/entries", {
   body: schemaBody("A list of store keys.", excerptKeys, KEYS_BYTES_MAX),
   response: jsonResponse("The proofs, in the order of the keys.", stateExcerpt),
   problems: ["SIGN_IN_REQUIRED", "ACCESS_DENIED", "PROOF_PENDING", "NODE_UNRESPONSIVE"],
-  isExpensive: true,
 });
 
 const PROBLEMS = ["BLOCK_PRUNED", "PROOF_PENDING", "NODE_UNRESPONSIVE"] as const;
@@ -76,7 +75,6 @@ export const getReceiptProof = get("/v1/proofs/receipts/{txid}", {
   parameters: { txid: txidParameter },
   response: jsonResponse("The proof.", receiptProofResponse),
   problems: ["TRANSACTION_NOT_FOUND", ...PROBLEMS],
-  isExpensive: true,
   sendsToken: "ifRequired",
 });
 
@@ -109,7 +107,6 @@ export const getTxidsProof = get("/v1/proofs/txids", {
   },
   response: jsonResponse("A page of blocks.", txidsProofResponse),
   problems: PROBLEMS,
-  isExpensive: true,
   sendsToken: "ifRequired",
 });
 
@@ -146,5 +143,4 @@ export const getEventsProof = get("/v1/proofs/events", {
   },
   response: jsonResponse("A page of blocks.", eventsProofResponse),
   problems: PROBLEMS,
-  isExpensive: true,
 });

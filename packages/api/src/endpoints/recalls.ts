@@ -14,6 +14,7 @@ import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
   afterText,
+  afterUnit,
   INDEX_PROBLEMS,
   pageResponse,
   SEARCH_PAGE_MAX,
@@ -43,7 +44,6 @@ export const getRecallSteps = get("/v1/recalls/{id}/steps", {
   query: { after: afterId("unit") },
   response: jsonResponse("The next steps.", recallSteps),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
-  isExpensive: true,
 });
 
 const namedUnit = tuple({ id: unitId, serial: serialText });
@@ -66,7 +66,7 @@ export const listRecalledUnits = get("/v1/recalls/{id}/units", {
   description:
     "Lists the units that a recall has reached, with their assemblies, holders and remedies. In members mode, the issuer sees every unit, others see those that they may read, and holders are shown only to a unit's readers.",
   parameters: { id: idParameter("rcll") },
-  query: { after: afterId("unit"), limit: searchLimit },
+  query: { after: afterUnit, limit: searchLimit },
   response: pageResponse(recalledUnits),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
 });
@@ -101,7 +101,6 @@ export const getRecallProgress = get("/v1/recalls/{id}/progress", {
   parameters: { id: idParameter("rcll") },
   response: jsonResponse("The counts.", recallProgress),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
-  isExpensive: true,
 });
 
 export const LOCATION_SOURCES = ["sale", "scan", "code"] as const;

@@ -80,5 +80,4 @@ export const searchNames = get("/v1/names", {
   },
   response: jsonResponse("The matching records.", namesResponse),
   problems: INDEX_PROBLEMS,
-  isExpensive: true,
 });

@@ -38,7 +38,6 @@ export const getUnitMaintenance = get("/v1/units/{id}/maintenance", {
   parameters: { id: idParameter("unit") },
   response: jsonResponse("The limits, most urgent first.", maintenanceResponse),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
-  isExpensive: true,
 });
 
 export const getFleetMaintenance = get("/v1/maintenance", {
@@ -48,5 +47,4 @@ export const getFleetMaintenance = get("/v1/maintenance", {
   query: { owner: idParameter("acct") },
   response: jsonResponse("The limits, most urgent first.", maintenanceResponse),
   problems: INDEX_PROBLEMS,
-  isExpensive: true,
 });

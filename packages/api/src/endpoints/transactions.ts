@@ -201,7 +201,7 @@ export const getTransaction = get("/v1/transactions/{txid}", {
     "Returns a transaction with its status, consensus timestamp and each validator's receive timestamp. In members mode, only the sender gets the operations and refusal details, and each caller gets only the events that it may read.",
   parameters: { txid: txidParameter },
   response: jsonResponse("The transaction.", transactionResponse),
-  problems: ["TRANSACTION_NOT_FOUND", "NODE_BUSY", "NODE_UNRESPONSIVE"],
+  problems: ["TRANSACTION_NOT_FOUND", "NODE_BUSY"],
 });
 
 /** A receipt stores an id as bytes. The name of the detail gives its kind. */

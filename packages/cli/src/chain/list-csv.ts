@@ -1,10 +1,10 @@
 /** `NOUN list --csv`, which prints every field of every record. */
 
 import { PAGE_MAX } from "@touchmark/api";
+import { allItems } from "@touchmark/client";
 import { type CsvColumn, csvColumns, formatDecimal } from "@touchmark/client/text";
 import { Amount } from "@touchmark/core";
 import { currencies, type ListedEntity } from "@touchmark/state";
-import { allItems } from "../session/pages.ts";
 import type { Session } from "../session/session.ts";
 import type { JsonObject } from "../terminal/output.ts";
 

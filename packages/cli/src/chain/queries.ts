@@ -15,7 +15,7 @@ import {
   validatorsResponse,
   versionsResponse,
 } from "@touchmark/api";
-import { eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
+import { allItems, eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
 import { readVerifiedEvents } from "@touchmark/client/light";
 import { KeyFileError } from "@touchmark/client/native";
 import { bytesToHex, Height, toJson } from "@touchmark/core";
@@ -29,7 +29,7 @@ import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } f
 const BLOCKS_MAX = 1_000;
 const TRANSACTION_COLUMNS = ["txid", "time", "expired"];
 
-/** CSV has every block unless --limit is given. A table has one page. */
+/** CSV has every block unless --limit is given. */
 async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
   const count = isCsv
     ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
@@ -39,11 +39,11 @@ async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise
       limit: Math.min(count, BLOCKS_MAX),
       ...(before !== undefined && { before }),
     });
-    const next = isCsv && page.next !== undefined ? Height.of(Number(page.next)) : undefined;
+    const next = page.next === undefined ? undefined : Height.of(Number(page.next));
     return { items: rowsOf(toJson(blocksResponse, page)), next };
   };
   const columns = ["height", "transactionCount", "eventCount", "isFinal", "horizon", "stateRoot"];
-  for await (const rows of eachPage(read, count))
+  for await (const rows of isCsv ? eachPage(read, count) : [await allItems(read, count)])
     out.list(columns, rows, "No blocks yet.", { csvColumns: ["blockHash"], times: ["horizon"] });
   out.unproven();
 }

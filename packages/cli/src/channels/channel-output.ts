@@ -83,9 +83,12 @@ function pendingLines({ summary, now }: ChannelView, chain: ChainSummary | undef
 
 function poolLines(summary: ChannelSummary): readonly string[] {
   if (summary.pools === undefined) return ["visible to the members and the arbiter"];
-  return summary.pools.map(({ currency, amount, deposits }) => {
-    const shares = deposits.map((it) => `${nameOf(summary, it.account)} ${formatMoney(it.net, currency)}`);
-    return `${formatMoney(amount, currency)}${shares.length === 0 ? "" : ` (net deposits: ${shares.join(", ")})`}`;
+  return summary.pools.map(({ currency, amount, deposits, claim }) => {
+    const basis = claim === undefined ? "net deposits" : `balances claimed at block ${claim.height}`;
+    const shares = (claim?.owed ?? deposits).map(
+      (it) => `${nameOf(summary, it.account)} ${formatMoney(it.net, currency)}`,
+    );
+    return `${formatMoney(amount, currency)}${shares.length === 0 ? "" : ` (${basis}: ${shares.join(", ")})`}`;
   });
 }
 
@@ -152,7 +155,9 @@ export function nextStep(view: ChannelView): readonly string[] {
   return [
     `The pool is paid out when every member agrees to the same division with ${command("settle")}.`,
     `The arbiter can rule ${now > closure.agreeBy ? "now" : `after ${timeToText(closure.agreeBy)}`}, with the same command.`,
-    `Otherwise, the pool is divided by net deposits at ${ruleBy}.`,
+    closure.reason === "fork"
+      ? `Otherwise, the pool is divided by net deposits at ${ruleBy}.`
+      : `Otherwise, it is divided at ${ruleBy}, by the balances proven with ${command("claim")} or else by net deposits.`,
   ];
 }
 

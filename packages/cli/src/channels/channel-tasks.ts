@@ -7,6 +7,7 @@ import { channels } from "@touchmark/state";
 import { type AnyTask, type Entries, performTask, TaskInput } from "@touchmark/tasks";
 import {
   addChannelMember,
+  claimChannelPool,
   clientsOf,
   closeChannel,
   confirmRecovery,
@@ -46,6 +47,7 @@ const SIGNED_IN_CHANNEL: readonly AnyTask[] = [
   removeChannelMember,
   confirmRecovery,
 ];
+const READ_BALANCES: readonly AnyTask[] = [settleChannel, claimChannelPool];
 const TRANSFERS: readonly AnyTask[] = [depositToChannel, withdrawFromChannel];
 
 /** Finds the channel of a task. `explain` adds the advice for that channel to an error. */
@@ -54,7 +56,7 @@ async function openChannel(main: Invocation, task: AnyTask, entries: Entries) {
   const session = main.session.on(saved);
   if (saved !== undefined && TRANSFERS.includes(task)) await requireFounders(main, saved);
   const explain = (error: unknown): never => {
-    if (task === settleChannel && error instanceof InputError && error.code === "ACCESS_DENIED")
+    if (READ_BALANCES.includes(task) && error instanceof InputError && error.code === "ACCESS_DENIED")
       throw new InputError(
         error.message,
         `Run \`touchmark node admin api-key issue NAME --channel ${saved}\`, save the key in a file, and pass it with --channel-api-key-file.`,
@@ -117,13 +119,13 @@ export const addChannelTaskCommands = onMainChain(
       (task) => taskCommand(task, { run: (main, entries) => perform(main, task, entries) }),
     ),
     taskCommand(addChannelMember, { flags: [["--out <file>", "File to write the invitation to"]], run: add }),
-    taskCommand(settleChannel, {
-      flags: [
-        ["--channel-api-key-file <file>", "An API key of your channel node, with which --by-balances reads"],
-      ],
-      run: (main, entries, flags: { readonly channelApiKeyFile?: string }) =>
-        perform(main, settleChannel, entries, flags.channelApiKeyFile),
-    }),
+    ...READ_BALANCES.map((task) =>
+      taskCommand(task, {
+        flags: [["--channel-api-key-file <file>", "An API key of your channel node, to read the balances"]],
+        run: (main, entries, flags: { readonly channelApiKeyFile?: string }) =>
+          perform(main, task, entries, flags.channelApiKeyFile),
+      }),
+    ),
     taskCommand(disclose, {
       flags: [["-o, --out <path>", "Publish nothing, and write a proof file for a third party"]],
       run: (main, entries, { out }: { readonly out?: string }) =>

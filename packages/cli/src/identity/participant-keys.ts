@@ -1,9 +1,10 @@
 /** Replacing and recovering a participant's key. */
 
 import { bytesToHex } from "@touchmark/core";
-import { participants } from "@touchmark/state";
+import { isAdmitted, participants } from "@touchmark/state";
 import { performTask } from "@touchmark/tasks";
 import { requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/identity";
+import { recoveryTransferText } from "@touchmark/tasks/payments";
 import { withChannelFlag } from "../session/channel-hints.ts";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -80,15 +81,20 @@ const setRecoveryKeyCommand = taskCommand(setRecoveryKey, {
 const requestRecoveryCommand = command("participant request-recovery <participant>", {
   summary: "Create a key and print a request to recover your account with it",
   details:
-    "Use this if you have neither your key nor a recovery key. Send the output to two independent registrars.",
+    "Use this if you have neither your key nor a recovery key. Send the output to two independent registrars. A customer also needs its recovery code, which the command asks for, or a transfer from its bank account.",
   examples: ["participant request-recovery dana --key dana-new > recovery.json"],
   flags: [requiredOption("--key <name>", "Name of the new key"), PLAIN_KEYS_FLAG],
 }).onRead(async (cli, name: string, flags: NewKeyFlags & { readonly key: string }) => {
   const participant = await cli.participant(name);
   const signer = await openOrCreateKey(cli, flags.key, flags);
+  const isCustomer = isAdmitted(await cli.client.require(participants, participant));
+  const recoveryCode = isCustomer ? await cli.session.io.promptHidden("Recovery code, if any: ") : undefined;
+  const text = recoveryTransferText(participant, signer.publicKey);
+  if (isCustomer && !recoveryCode)
+    cli.client.warn(`Repeat your first bank transfer, with any amount and this text: ${text}`);
   printKeyRequest(
     cli,
-    await requestRecovery(cli.client, { participant, signer }),
+    await requestRecovery(cli.client, { participant, signer, recoveryCode }),
     `Send the request to two independent registrars, who each run: ${cli.session.commandLine("participant recover FILE")}`,
     `Each registrar will ask you to confirm the new key: ${bytesToHex(signer.publicKey)}`,
   );

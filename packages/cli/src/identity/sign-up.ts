@@ -12,6 +12,7 @@ import {
   enableNotifications,
   exportPersonalData,
   listApplications,
+  newRecoveryCode,
   parseEmail,
   type RegistrarServer,
   type SentCode,
@@ -100,7 +101,10 @@ const signUpCommand = command("participant sign-up", {
   }
   const confirmation = await confirmEmail(client, server, sent, code);
   const signer = await openOrCreateKey(cli, key, flags);
-  const account = await signUp(client, { ...profile, server, confirmation, signer });
+  const recoveryCode = profile.business ? undefined : newRecoveryCode();
+  // Shown first, because the account can exist even if the command fails.
+  if (recoveryCode) client.warn(`Write down your recovery code, and do not email it: ${recoveryCode}`);
+  const account = await signUp(client, { ...profile, server, confirmation, signer, recoveryCode });
   cli.session.readAccess.prefer(key);
   if (account !== undefined)
     await enableNotifications(new TaskClient({ ...client.options, key: signer }), {});
@@ -110,7 +114,7 @@ const signUpCommand = command("participant sign-up", {
       : "Created your account.";
   cli.done({
     message: `${outcome} Use it with --as ${key}, and keep a copy of ${cli.session.keys.path(key)}.`,
-    fields: { participant: account && idToText("acct", account), key },
+    fields: { participant: account && idToText("acct", account), key, recoveryCode },
   });
 });
 

@@ -36,7 +36,8 @@ const reviewCommand = databaseCommand("integrations bank review", {
       type: it.kind,
       amount: it.shownAmount,
       minorUnits: it.amount,
-      reason: it.reason,
+      reason: it.approval === undefined ? it.reason : "daily-limit",
+      approval: it.approval,
       bankReference: it.bankReference,
       party: [it.partyName, it.partyAccount].join(" ").trim(),
       text: it.remittance,
@@ -47,7 +48,8 @@ const reviewCommand = databaseCommand("integrations bank review", {
   const reasons = Object.entries(library.REVIEW_REASONS).filter(([name]) =>
     rows.some((it) => it.reason === name),
   );
-  cli.out.note(...reasons.map(([name, text]) => `${name}: ${text}`));
+  const approvals = rows.flatMap((it) => (it.approval === undefined ? [] : `  ${it.entry}: ${it.approval}`));
+  cli.out.note(...reasons.map(([name, text]) => `${name}: ${text}`), ...approvals);
 });
 
 const assignCommand = databaseCommand("integrations bank assign <entry> <participant>", {

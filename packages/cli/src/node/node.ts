@@ -80,7 +80,9 @@ export function runNodeBinary(io: Io, args: readonly string[]): Promise<number> 
     io.interrupted.addEventListener("abort", stop);
     child.once("error", (error) => {
       const message = `cannot run the node binary: ${error.message}`;
-      fail(new CliError("NODE_BINARY", EXIT.network, message, "Check that @touchmark/node is installed."));
+      fail(
+        new CliError("NODE_BINARY", EXIT.network, message, "Check that @touchmark/operator is installed."),
+      );
     });
     child.once("close", (code) => {
       io.interrupted.removeEventListener("abort", stop);

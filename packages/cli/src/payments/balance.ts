@@ -1,4 +1,5 @@
 import type { BalancesResponse } from "@touchmark/api";
+import { allItems } from "@touchmark/client";
 import type { LightClient } from "@touchmark/client/light";
 import { formatDecimal } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
@@ -14,7 +15,6 @@ import {
   resolveAccount,
 } from "../session/as-of.ts";
 import { command } from "../session/command.ts";
-import { allItems } from "../session/pages.ts";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import type { Row } from "../terminal/output.ts";

@@ -1,6 +1,7 @@
 /** The commands that show a recall and its units. */
 
 import { completionOf, getRecallProgress, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { allItems } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
@@ -8,7 +9,6 @@ import { participantName, resolve } from "@touchmark/tasks";
 import { describeRecallSource, resolveRecall } from "@touchmark/tasks/recalls";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
-import { allItems } from "../session/pages.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
 import type { Row } from "../terminal/output.ts";
 

@@ -1,12 +1,12 @@
 /** N-317: prints scratch-off codes, their checks and the diversion report. */
 
 import { listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { allItems } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { type Entries, performTask } from "@touchmark/tasks";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
 import { command, commands, KEY_FLAG } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
-import { allItems } from "../session/pages.ts";
 import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 

@@ -162,7 +162,14 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
       return { account: name, items: balance.free === 0 ? [] : [{ currency: "EUR", balance }] };
     }
     case "currencies": {
-      const reserves = { supply: 0, attested: 0, attestedUntil: HORIZON, attestor: ACCOUNT };
+      const reserves = {
+        supply: 0,
+        attested: 0,
+        attestedUntil: HORIZON,
+        attestor: ACCOUNT,
+        minWithdrawal: 0,
+        dailyLimit: 0,
+      };
       return { items: [{ id: "EUR", record: { issuer: ACCOUNT, decimals: 2, paused: false, ...reserves } }] };
     }
     case "participants": {

@@ -48,3 +48,13 @@ export async function* eachPage<Item, Cursor>(
     cursor = next;
   } while (cursor !== undefined && count < itemsMax);
 }
+
+/** Reads pages until it has `itemsMax` items or the list ends. A short or empty page need not be the last. */
+export async function allItems<Item, Cursor = string>(
+  read: PageReader<Item, Cursor>,
+  itemsMax?: number,
+): Promise<readonly Item[]> {
+  const items: Item[] = [];
+  for await (const page of eachPage(read, itemsMax)) items.push(...page);
+  return items;
+}

@@ -16,11 +16,14 @@ import {
 import {
   appendToThread,
   EMPTY_THREAD,
+  type EventOf,
   eventDigest,
+  isEvent,
   type PublicUnit,
   publicUnits,
   THREAD_EVENTS,
   type Thread,
+  type ThreadEventName,
   threadEventSchema,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
@@ -29,7 +32,9 @@ import type { LightClient } from "./light-client.ts";
 /** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */
 export type ThreadMismatch = "INCOMPLETE" | "ALTERED";
 
-const PUBLIC_EVENTS = new Set(THREAD_EVENTS.filter((it) => it.visibility === "public").map((it) => it.name));
+const PUBLIC_EVENTS = new Set<string>(
+  THREAD_EVENTS.filter((it) => it.visibility === "public").map((it) => it.name),
+);
 
 /** Whether every node must disclose the fields of events of this kind (N-160). */
 export function isPublicEvent(kind: string): boolean {
@@ -62,12 +67,23 @@ export function verifyThread(
   return equalBytes(thread.head, expected.head) ? undefined : "ALTERED";
 }
 
-/** The digest covers the event's number, so a matching event also has the kind that the thread commits to. */
-function matchesDigest(chain: Required<ChainContext>, { digest, disclosed }: ThreadEntry): boolean {
+/** A Byzantine channel can commit to an event under the wrong kind, so the kinds are also compared. */
+function matchesDigest(chain: Required<ChainContext>, { kind, digest, disclosed }: ThreadEntry): boolean {
   if (disclosed === undefined) return true;
   const event = validate(threadEventSchema, disclosed.event);
-  if (isRejection(event)) return false;
+  if (isRejection(event) || event.kind !== kind) return false;
   return equalBytes(eventDigest(chain, disclosed.salt, encode(threadEventSchema, event)), digest);
+}
+
+/** The disclosed events with these names in a verified digital thread, oldest first. */
+export function threadEvents<Name extends ThreadEventName>(
+  entries: readonly ThreadEntry[],
+  ...names: readonly Name[]
+): readonly (EventOf<Name> & Pick<ThreadEntry, "time">)[] {
+  return entries.flatMap(({ time, disclosed }) => {
+    const event = disclosed?.event;
+    return isEvent(event, ...names) ? [{ ...event, time }] : [];
+  });
 }
 
 /** The part of `Api` that `readThread` uses. */

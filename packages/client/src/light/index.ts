@@ -24,6 +24,7 @@ export {
   readThread,
   type ThreadMismatch,
   type ThreadSource,
+  threadEvents,
   verifyThread,
 } from "./digital-thread.ts";
 export {

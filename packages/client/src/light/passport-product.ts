@@ -2,18 +2,13 @@
 
 import type { ThreadEntry } from "@touchmark/api";
 import {
-  assert,
   bytesToHex,
   equalBytes,
-  type Fields,
   type Id,
   idFromText,
   isRejection,
-  must,
   type Nanos,
   toJson,
-  tuple,
-  validate,
 } from "@touchmark/core";
 import {
   type Attachment,
@@ -25,15 +20,13 @@ import {
   type Characteristic,
   certificateStatusOf,
   certificates,
-  certifiedEvent,
   designVersions,
-  type EventDefinition,
-  inspectedEvent,
+  type EventField,
+  isEvent,
+  isEventName,
   type Keyspace,
   type MeterValues,
   matchesBill,
-  meterCertifiedEvent,
-  meterTotals,
   type PublicLot,
   type PublicSeal,
   type PublicUnit,
@@ -44,13 +37,12 @@ import {
   publicSeals,
   publicUnits,
   recallFunds,
-  remanufacturedEvent,
   type ScratchCode,
   type ServiceWork,
   scratchCodes,
   sealSlots,
-  serviceRecordedEvent,
   standards,
+  type ThreadEventName,
   threadEventSchema,
   type UnitGtin,
   type Version,
@@ -63,13 +55,13 @@ import {
   parseMetadata,
 } from "../files/catalogue/metadata.ts";
 import { formatTotals } from "../text/measurements.ts";
-import type { ProvenThread } from "./digital-thread.ts";
+import { type ProvenThread, threadEvents } from "./digital-thread.ts";
 import { unitGtin } from "./gtins.ts";
 import { type LaterLife, readLaterLife } from "./later-life.ts";
 import { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
 import type { UnitRecall } from "./recalls.ts";
-import { type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
+import { EVENTS_WITH_TOTALS, type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
 
 export interface PassportParty {
   readonly id: Id<"acct">;
@@ -145,7 +137,7 @@ export interface RelatedUnit {
 
 export interface PassportEvent extends Pick<ThreadEntry, "kind" | "time" | "height"> {
   /** The simple fields as text, with names for participants. Undefined if the fields are private (N-160). */
-  readonly fields: Readonly<Record<string, string>> | undefined;
+  readonly fields: { readonly [Name in EventField<ThreadEventName>]?: string } | undefined;
 }
 
 export interface PassportService {
@@ -211,7 +203,7 @@ const LIMITS = {
   events: 200,
   "remixed designs": 32,
 };
-const PARTY_FIELDS = [
+const PARTY_FIELDS: readonly string[] = [
   "by",
   "from",
   "to",
@@ -221,7 +213,7 @@ const PARTY_FIELDS = [
   "organisation",
   "warrantor",
   "brand",
-];
+] satisfies EventField<ThreadEventName>[];
 
 export function readProduct(
   source: PassportSource,
@@ -251,10 +243,13 @@ class ProductReader {
   async read(id: Id<"unit">, recalled: readonly UnitRecall[]): Promise<Product> {
     const { unit, items } = this;
     const job = await this.require(publicJobs, unit.job);
+    const contract = items.findLast((it) =>
+      isEventName(it.kind, "unit.contractStarted", "unit.contractEnded"),
+    );
     // Readings would push every other event past the limit. The usage has them.
     const events = this.limit(
       "events",
-      items.filter((it) => it.kind !== "meter.read").toReversed(),
+      items.filter((it) => !isEventName(it.kind, "meter.read")).toReversed(),
     ).toReversed();
     const [
       design,
@@ -305,8 +300,7 @@ class ProductReader {
           parts.map((it) => it.record),
         ),
       assembly,
-      isUnderContract:
-        items.findLast((it) => it.kind.startsWith("unit.contract"))?.kind === "unit.contractStarted",
+      isUnderContract: isEventName(contract?.kind ?? "", "unit.contractStarted"),
       timeline,
       truncated: Object.keys(LIMITS).filter((it) => this.truncated.has(it)),
     };
@@ -362,7 +356,7 @@ class ProductReader {
   private async materialsAndCertificates(lots: readonly Id<"lot">[]) {
     const materials = await Promise.all(lots.map((id) => this.material(id)));
     const records = materials.flatMap((it) => [it, ...it.origins]).map((it) => it.record);
-    const own = this.eventsOf(certifiedEvent).map((it) => it.certificate);
+    const own = this.eventsOf("unit.certified").map((it) => it.certificate);
     // Failed certificates come before passed ones, so that the limit does not hide them.
     const ofLots = [...records.flatMap((it) => it.findings), ...records.flatMap((it) => it.certificates)];
     const ids = this.limit("certificates", distinct([...own, ...ofLots]));
@@ -396,13 +390,13 @@ class ProductReader {
   private async inspections(): Promise<readonly PassportInspection[]> {
     const { characteristics } = await this.require(designVersions, this.unit.version);
     // RM-2: a remanufacture includes a passed inspection.
-    const renewals = this.eventsOf(remanufacturedEvent).map((it) => ({
+    const renewals = this.eventsOf("unit.remanufactured").map((it) => ({
       ...it,
       inspector: it.by,
       defect: undefined,
       verdict: "PASS" as const,
     }));
-    const all = [...renewals, ...this.eventsOf(inspectedEvent)].sort((a, b) => Number(b.time - a.time));
+    const all = [...renewals, ...this.eventsOf("job.inspected")].sort((a, b) => Number(b.time - a.time));
     const events = this.limit("inspections", all);
     return await Promise.all(
       events.map(async ({ time, verdict, values, defect, ...event }) => {
@@ -424,7 +418,7 @@ class ProductReader {
   private async usage(id: Id<"unit">): Promise<PassportUsage> {
     const serialsOf = (ids: readonly Id<"unit">[]) =>
       Promise.all(ids.map(async (it) => (await this.require(publicUnits, it)).serial));
-    const recorded = this.limit("service records", this.eventsOf(serviceRecordedEvent));
+    const recorded = this.limit("service records", this.eventsOf("service.recorded"));
     const [usage, ...services] = await Promise.all([
       readUsage(async (space, key) => (await this.source.read(space, key)).value, id, this.unit.version),
       ...recorded.map(async ({ time, work, summary, totals, ...event }) => ({
@@ -434,7 +428,7 @@ class ProductReader {
         installed: await serialsOf(event.installed.map((it) => it.unit)),
       })),
     ]);
-    const decreases = this.eventsOf(meterCertifiedEvent).filter(({ before, totals }) =>
+    const decreases = this.eventsOf("meter.certified").filter(({ before, totals }) =>
       before.some(({ meter, value }) => value > (totals.find((it) => it.meter === meter)?.value ?? 0)),
     ).length;
     const histories = usage.meters.map((it) => meterHistory(this.items, it.meter));
@@ -470,13 +464,13 @@ class ProductReader {
 
   /** The verified digital thread shows whether there is a code to read. */
   private async code(unit: Id<"unit">): Promise<ScratchCode | undefined> {
-    const hasCode = this.items.some((it) => it.kind === "unit.codeRegistered");
+    const hasCode = this.items.some((it) => isEventName(it.kind, "unit.codeRegistered"));
     return hasCode ? (await this.source.read(scratchCodes, unit)).value : undefined;
   }
 
   /** As for the code, the digital thread shows whether there is a GTIN to read. */
   private async gtin(unit: Id<"unit">): Promise<UnitGtin | undefined> {
-    if (!this.items.some((it) => it.kind === "unit.gtinAssigned")) return undefined;
+    if (!this.items.some((it) => isEventName(it.kind, "unit.gtinAssigned"))) return undefined;
     return await unitGtin({ get: async (space, key) => (await this.source.read(space, key)).value }, unit);
   }
 
@@ -490,8 +484,8 @@ class ProductReader {
     const simple = Object.entries(toJson(threadEventSchema, disclosed.event) ?? {}).filter(
       ([, value]) => typeof value !== "object",
     );
-    const totals = validate(meterTotals, disclosed.event["totals"]);
-    if (!isRejection(totals)) simple.push(["totals", formatTotals(totals)]);
+    if (isEvent(disclosed.event, ...EVENTS_WITH_TOTALS))
+      simple.push(["totals", formatTotals(disclosed.event.totals)]);
     const named = simple.map(async ([name, value]) => {
       const account = PARTY_FIELDS.includes(name) ? idFromText("acct", `${value}`) : undefined;
       const isParty = account !== undefined && !isRejection(account);
@@ -501,14 +495,8 @@ class ProductReader {
   }
 
   /** The public events of one kind with typed fields, newest first. */
-  private eventsOf<F extends Fields>({ name, fields }: EventDefinition<F>) {
-    return this.items.toReversed().flatMap(({ kind, time, disclosed }) => {
-      if (kind !== name) return [];
-      const { kind: _, ...untyped } = must(disclosed, "the fields of a public event").event;
-      const typed = validate(tuple(fields), untyped);
-      assert(!isRejection(typed), "a verified event must match its schema");
-      return [{ ...typed, time }];
-    });
+  private eventsOf<Name extends ThreadEventName>(name: Name) {
+    return threadEvents(this.items, name).toReversed();
   }
 
   private async party(id: Id<"acct">): Promise<PassportParty> {

@@ -1,6 +1,13 @@
 /** Reads a unit's passport. Either everything in it is proven, or it shows no product at all. */
 import { durationBetween, type Id, MINUTE } from "@touchmark/core";
-import { type Keyspace, publicJobs, publicSeals, sealSlots, type UnitGtin } from "@touchmark/state";
+import {
+  isEventName,
+  type Keyspace,
+  publicJobs,
+  publicSeals,
+  sealSlots,
+  type UnitGtin,
+} from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import {
   type Authenticity,
@@ -117,8 +124,8 @@ async function unitOf(source: PassportSource, subject: AuthenticitySubject): Pro
 
 /** The kind and height of an event are proven even if its fields are private. */
 function findChallenge({ items }: ProvenThread, height: number) {
-  const outcomes = ["seal.proven", "seal.suspected", "seal.tampered"];
-  return items.find((it) => it.height === height && outcomes.includes(it.kind));
+  const outcomes = ["seal.proven", "seal.suspected", "seal.tampered"] as const;
+  return items.find((it) => it.height === height && isEventName(it.kind, ...outcomes));
 }
 
 /** Keeps a failed challenge, which always counts against the item. */

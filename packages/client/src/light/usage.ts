@@ -1,7 +1,7 @@
 /** A unit's totals, limits and faults, computed from proven entries by the ledger's own functions. */
 
 import type { ThreadEntry } from "@touchmark/api";
-import { type Id, isRejection, Nanos, validate } from "@touchmark/core";
+import type { Id, Nanos } from "@touchmark/core";
 import {
   ASSEMBLY_DEPTH_MAX,
   faultsOf,
@@ -9,7 +9,6 @@ import {
   METERS,
   type Meter,
   meterStateOf,
-  meterTotals,
   meterUsageOf,
   NO_UNIT_USAGE,
   publicUnits,
@@ -20,6 +19,7 @@ import {
   unitUsage,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
+import { threadEvents } from "./digital-thread.ts";
 
 type Get = <K, V>(space: Keyspace<K, V>, key: K) => Promise<V | undefined>;
 
@@ -88,15 +88,18 @@ export interface MeterPoint {
   readonly total: number;
 }
 
+export const EVENTS_WITH_TOTALS = [
+  "meter.bound",
+  "meter.read",
+  "meter.certified",
+  "service.recorded",
+] as const;
+
 /** The totals that the events of a verified digital thread state, oldest first. */
 export function meterHistory(items: readonly ThreadEntry[], meter: Meter): readonly MeterPoint[] {
-  return items.flatMap(({ time, disclosed }) => {
-    const totals = disclosed && validate(meterTotals, disclosed.event["totals"]);
-    const found =
-      totals === undefined || isRejection(totals) ? undefined : totals.find((it) => it.meter === meter);
-    const at = disclosed?.event["at"];
-    return found === undefined
-      ? []
-      : [{ time: typeof at === "bigint" ? Nanos.of(at) : time, total: found.value }];
+  return threadEvents(items, ...EVENTS_WITH_TOTALS).flatMap((event) => {
+    const time = event.kind === "meter.read" ? event.at : event.time;
+    const found = event.totals.find((it) => it.meter === meter);
+    return found === undefined ? [] : [{ time, total: found.value }];
   });
 }

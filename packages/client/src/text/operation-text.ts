@@ -77,7 +77,11 @@ function sampleFields(fields: Readonly<Record<string, Shape>>): Readonly<Record<
   const required = Object.entries(fields).filter(([, shape]) => shape.kind !== "optional");
   // Next to `decimals`, a `code` is a currency's.
   const samples: typeof SAMPLES = "decimals" in fields ? { ...SAMPLES, code: "EUR" } : SAMPLES;
-  return Object.fromEntries(required.map(([name, shape]) => [name, samples[name] ?? sampleJson(shape)]));
+  const sampleOf = (name: string, shape: Shape): Json => {
+    const isCodeList = name === "currencies" && shape.kind === "list" && isScalar(shape.of);
+    return isCodeList ? ["EUR"] : (samples[name] ?? sampleJson(shape));
+  };
+  return Object.fromEntries(required.map(([name, shape]) => [name, sampleOf(name, shape)]));
 }
 
 /** Whether a value of this shape can be written without JSON. */

@@ -40,3 +40,8 @@ test("N-160 a node cannot withhold the fields of a public event", () => {
   const inspection = { ...first, kind: "job.inspected", disclosed: undefined };
   expect(verifyThread(CHAIN, threadOf([inspection]), [inspection])).toBe("ALTERED");
 });
+
+test("an event that the digital thread commits to under another kind is rejected", () => {
+  const mislabelled = { ...first, kind: "job.inspected" };
+  expect(verifyThread(CHAIN, threadOf([mislabelled]), [mislabelled])).toBe("ALTERED");
+});

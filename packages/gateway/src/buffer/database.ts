@@ -1,15 +1,17 @@
 /** The SQLite files of a gateway's buffer. */
-import { mkdirSync } from "node:fs";
+
 import { join } from "node:path";
-import { DatabaseSync, type SQLInputValue, type SQLOutputValue } from "node:sqlite";
-import { type InputError, inputErrorFrom } from "@touchmark/client";
+import { InputError, inputErrorFrom } from "@touchmark/client";
+import { createDirectory, Sqlite, tryLock } from "@touchmark/client/native";
+import { assert, Nanos } from "@touchmark/core";
 
 export const DATABASE_FILE = "buffer.db";
 const LOCK_FILE = "lock.db";
 const FORMAT_VERSION = 1;
 /** `production gateway retry` and `production gateway discard` write while the gateway runs. */
 const BUSY_TIMEOUT_MS = 10_000;
-const SQLITE_BUSY = 5;
+/** With `synchronous = FULL`, a committed transaction also survives a power failure. */
+const SETUP = `PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL`;
 
 const SCHEMA = `
   CREATE TABLE settings (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT;
@@ -42,143 +44,47 @@ const SCHEMA = `
   ) STRICT;
   PRAGMA user_version = ${FORMAT_VERSION};`;
 
-/** Reads the columns of a result row by type. */
-export class Row {
-  private readonly columns: Readonly<Record<string, SQLOutputValue>>;
-
-  constructor(columns: Readonly<Record<string, SQLOutputValue>>) {
-    this.columns = columns;
-  }
-
-  has(name: string): boolean {
-    return this.columns[name] !== null;
-  }
-
-  text(name: string): string {
-    const value = this.columns[name];
-    return typeof value === "string" ? value : wrongType(name);
-  }
-
-  bigint(name: string): bigint {
-    const value = this.columns[name];
-    return typeof value === "bigint" ? value : wrongType(name);
-  }
-
-  number(name: string): number {
-    return Number(this.bigint(name));
-  }
-
-  bytes(name: string): Uint8Array {
-    const value = this.columns[name];
-    return value instanceof Uint8Array ? value : wrongType(name);
-  }
+export function nanosOf(column: unknown): Nanos {
+  assert(typeof column === "bigint", "the buffer is damaged: a column does not hold a time");
+  return Nanos.of(column);
 }
 
-function wrongType(column: string): never {
-  throw new Error(`the buffer's column ${column} has an unexpected type`);
-}
-
-function unusable(directory: string, error: unknown): InputError {
-  return inputErrorFrom(
-    error,
-    `cannot open the buffer in ${directory}: ${error instanceof Error ? error.message : error}`,
-    "Check `buffer.directory`, its permissions and the free disk space.",
+export function lockBuffer(directory: string): { release(): void } {
+  const lock = tryLock(join(directory, LOCK_FILE));
+  if (lock !== undefined) return { release: () => lock.close() };
+  throw new InputError(
+    `another gateway is using the buffer in ${directory}`,
+    "Stop it first. Each machine needs its own `buffer.directory`.",
   );
 }
 
-function openFile(directory: string, name: string): DatabaseSync {
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
-  return new DatabaseSync(join(directory, name));
-}
-
-/** The operating system releases this lock when the process ends, even after `kill -9`. */
-export function lockBuffer(directory: string): { release(): void } {
-  let lock: DatabaseSync | undefined;
-  try {
-    lock = openFile(directory, LOCK_FILE);
-    lock.exec("BEGIN EXCLUSIVE");
-    return { release: () => lock?.close() };
-  } catch (error) {
-    lock?.close();
-    if (!(error instanceof Error && "errcode" in error && error.errcode === SQLITE_BUSY))
-      throw unusable(directory, error);
-    throw inputErrorFrom(
-      error,
-      `another gateway is using the buffer in ${directory}`,
-      "Stop it first. Each machine needs its own `buffer.directory`.",
-    );
-  }
-}
-
-export class Database {
-  private readonly sqlite: DatabaseSync;
-  private readonly statements = new Map<string, ReturnType<DatabaseSync["prepare"]>>();
-
-  constructor(directory: string) {
+export class Database extends Sqlite {
+  static open(directory: string): Database {
     try {
-      this.sqlite = openFile(directory, DATABASE_FILE);
-      // With `synchronous = FULL`, a committed transaction also survives a power failure.
-      this.sqlite.exec(
-        `PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL`,
-      );
-      const version = this.get("PRAGMA user_version")?.number("user_version") ?? 0;
+      createDirectory(directory);
+      const database = new Database(join(directory, DATABASE_FILE), { setup: SETUP, readBigInts: true });
+      const version = Number(database.get("PRAGMA user_version")?.["user_version"]);
       if (version > FORMAT_VERSION) throw new Error("it was written by a newer release");
-      if (version < FORMAT_VERSION) this.transaction(() => this.sqlite.exec(SCHEMA));
+      if (version < FORMAT_VERSION) database.transaction(() => database.define(SCHEMA));
+      return database;
     } catch (error) {
-      throw unusable(directory, error);
-    }
-  }
-
-  /** Returns the number of rows that the statement changed. */
-  run(sql: string, ...values: readonly SQLInputValue[]): number {
-    return Number(this.statement(sql).run(...values).changes);
-  }
-
-  all(sql: string, ...values: readonly SQLInputValue[]): readonly Row[] {
-    return this.statement(sql)
-      .all(...values)
-      .map((it) => new Row(it));
-  }
-
-  get(sql: string, ...values: readonly SQLInputValue[]): Row | undefined {
-    return this.all(sql, ...values)[0];
-  }
-
-  /** Inside another transaction, `body` becomes part of it. */
-  transaction<T>(body: () => T): T {
-    if (this.sqlite.isTransaction) return body();
-    this.sqlite.exec("BEGIN IMMEDIATE");
-    try {
-      const result = body();
-      this.sqlite.exec("COMMIT");
-      return result;
-    } catch (error) {
-      // SQLite has already rolled back after some errors, such as a full disk.
-      if (this.sqlite.isTransaction) this.sqlite.exec("ROLLBACK");
-      throw error;
+      throw inputErrorFrom(
+        error,
+        `cannot open the buffer in ${directory}: ${error instanceof Error ? error.message : error}`,
+        "Check `buffer.directory`, its permissions and the free disk space.",
+      );
     }
   }
 
   setting(name: string): string | undefined {
-    return this.get("SELECT value FROM settings WHERE name = ?", name)?.text("value");
+    return this.get("SELECT value FROM settings WHERE name = ?", [name])?.["value"]?.toString();
   }
 
   /** Undefined removes the setting. */
   setSetting(name: string, value: string | undefined): void {
     // An idle gateway must not write to the disk every second.
     if (value === this.setting(name)) return;
-    if (value === undefined) this.run("DELETE FROM settings WHERE name = ?", name);
-    else this.run("INSERT OR REPLACE INTO settings VALUES (?, ?)", name, value);
-  }
-
-  close(): void {
-    this.sqlite.close();
-  }
-
-  private statement(sql: string) {
-    const statement = this.statements.get(sql) ?? this.sqlite.prepare(sql);
-    statement.setReadBigInts(true);
-    this.statements.set(sql, statement);
-    return statement;
+    if (value === undefined) this.run("DELETE FROM settings WHERE name = ?", [name]);
+    else this.run("INSERT OR REPLACE INTO settings VALUES (?, ?)", [name, value]);
   }
 }

@@ -1,8 +1,10 @@
 /** Input that could not be parsed, kept for the operator. */
-import { Nanos } from "@touchmark/core";
+
+import { bytesOf } from "@touchmark/client/native";
+import type { Nanos } from "@touchmark/core";
 import type { Malformed } from "../machine-data/input.ts";
 import { now } from "../machine-data/time.ts";
-import type { Database } from "./database.ts";
+import { type Database, nanosOf } from "./database.ts";
 
 /** Older entries are removed, so that a faulty source cannot fill the disk. */
 const ENTRIES_MAX = 1_000;
@@ -19,16 +21,16 @@ export function keepMalformed(database: Database, input: string, { reason, data 
   const bytes = (typeof data === "string" ? Buffer.from(data) : data).subarray(0, DATA_BYTES_MAX);
   const sql = "INSERT INTO malformed (input, time, reason, data) VALUES (?, ?, ?, ?)";
   // SQLite would store an empty view of an empty buffer as NULL.
-  database.run(sql, input, now(), reason, bytes.length === 0 ? Buffer.alloc(1).subarray(0, 0) : bytes);
-  database.run("DELETE FROM malformed WHERE id <= last_insert_rowid() - ?", ENTRIES_MAX);
+  database.run(sql, [input, now(), reason, bytes.length === 0 ? Buffer.alloc(1).subarray(0, 0) : bytes]);
+  database.run("DELETE FROM malformed WHERE id <= last_insert_rowid() - ?", [ENTRIES_MAX]);
 }
 
 /** Oldest first. */
 export function listMalformed(database: Database): readonly MalformedEntry[] {
   return database.all("SELECT input, time, reason, data FROM malformed ORDER BY id").map((row) => ({
-    input: row.text("input"),
-    time: Nanos.of(row.bigint("time")),
-    reason: row.text("reason"),
-    data: row.bytes("data"),
+    input: String(row["input"]),
+    time: nanosOf(row["time"]),
+    reason: String(row["reason"]),
+    data: bytesOf(row["data"]),
   }));
 }

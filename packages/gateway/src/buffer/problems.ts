@@ -12,11 +12,11 @@ export class Problems {
   report(source: string, text: string): boolean {
     const sql =
       "INSERT INTO problems VALUES (?, ?) ON CONFLICT DO UPDATE SET text = excluded.text WHERE text <> excluded.text";
-    return this.database.run(sql, source, text) > 0;
+    return this.database.run(sql, [source, text]) > 0;
   }
 
   clear(source: string): void {
-    this.database.run("DELETE FROM problems WHERE source = ?", source);
+    this.database.run("DELETE FROM problems WHERE source = ?", [source]);
   }
 
   clearAll(): void {
@@ -25,6 +25,6 @@ export class Problems {
 
   list(): readonly string[] {
     const rows = this.database.all("SELECT source, text FROM problems ORDER BY source");
-    return rows.map((it) => `${it.text("source")}: ${it.text("text")}`);
+    return rows.map((it) => `${it["source"]}: ${it["text"]}`);
   }
 }

@@ -1,6 +1,8 @@
 /** The queue of events, and the memory of finished ones that detects repeated input. */
-import { type Id, Nanos, toId } from "@touchmark/core";
-import type { Database, Row } from "./database.ts";
+
+import { bytesOf, type SqliteRow } from "@touchmark/client/native";
+import { type Id, type Nanos, toId } from "@touchmark/core";
+import { type Database, nanosOf } from "./database.ts";
 import { type EventBody, eventBody } from "./event.ts";
 import { removeOutbox } from "./outbox.ts";
 import { fromStored, toStored } from "./stored-json.ts";
@@ -41,15 +43,15 @@ export interface QueuedEvent extends Period {
   readonly isRetried: boolean;
 }
 
-function eventOf(row: Row): QueuedEvent {
+function eventOf(row: SqliteRow): QueuedEvent {
   return {
-    id: row.number("id"),
-    from: Nanos.of(row.bigint("starts")),
-    to: Nanos.of(row.bigint("ends")),
-    body: fromStored(eventBody, row.text("body")),
-    reason: row.has("reason") ? row.text("reason") : undefined,
-    job: row.has("job") ? toId("job", row.bytes("job")) : undefined,
-    isRetried: row.number("retries") > 0,
+    id: Number(row["id"]),
+    from: nanosOf(row["starts"]),
+    to: nanosOf(row["ends"]),
+    body: fromStored(eventBody, String(row["body"])),
+    reason: row["reason"]?.toString(),
+    job: row["job"] ? toId("job", bytesOf(row["job"])) : undefined,
+    isRetried: Number(row["retries"]) > 0,
   };
 }
 
@@ -67,13 +69,13 @@ export class Queue {
   /** Does nothing if the event was added before. A skipped event is only remembered. */
   add({ series, from, to, tag = "", body, telemetry }: NewEvent, status: "pending" | "skipped" = "pending") {
     const known = "SELECT 1 FROM events WHERE series = ? AND starts = ? AND tag = ?";
-    if (this.database.get(known, series, from, tag) !== undefined) return;
+    if (this.database.get(known, [series, from, tag]) !== undefined) return;
     const size = EVENT_OVERHEAD_BYTES + (telemetry?.length ?? 0);
     this.database.run(
       "INSERT INTO events (series, starts, ends, tag, status, size, body, telemetry) VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
-      ...[series, from, to, tag, status, size, toStored(eventBody, body), telemetry ?? null],
+      [series, from, to, tag, status, size, toStored(eventBody, body), telemetry ?? null],
     );
-    if (this.database.get("SELECT 1 WHERE last_insert_rowid() % ? = 0", PRUNE_EVERY) !== undefined)
+    if (this.database.get("SELECT 1 WHERE last_insert_rowid() % ? = 0", [PRUNE_EVERY]) !== undefined)
       this.prune();
   }
 
@@ -81,8 +83,7 @@ export class Queue {
   latest(series: string, time?: Nanos): QueuedEvent | undefined {
     const row = this.database.get(
       `SELECT ${COLUMNS} FROM events WHERE series = ? AND starts <= ? ORDER BY starts DESC, id DESC LIMIT 1`,
-      series,
-      time ?? 2n ** 63n - 1n,
+      [series, time ?? 2n ** 63n - 1n],
     );
     return row && eventOf(row);
   }
@@ -90,7 +91,7 @@ export class Queue {
   /** Oldest first. */
   list(status: Status, limit: number): readonly QueuedEvent[] {
     const sql = `SELECT ${COLUMNS} FROM events WHERE status = ? ORDER BY id LIMIT ?`;
-    return this.database.all(sql, status, limit).map(eventOf);
+    return this.database.all(sql, [status, limit]).map(eventOf);
   }
 
   next(): QueuedEvent | undefined {
@@ -98,17 +99,19 @@ export class Queue {
   }
 
   count(status: Status): number {
-    return this.database.get("SELECT count(*) AS n FROM events WHERE status = ?", status)?.number("n") ?? 0;
+    return Number(
+      this.database.get("SELECT count(*) AS n FROM events WHERE status = ?", [status])?.["n"] ?? 0,
+    );
   }
 
   /** The bytes of all events that are pending or refused. Triggers keep the total, because every batch needs it. */
   size(): number {
-    return this.database.get("SELECT bytes FROM queue_size")?.number("bytes") ?? 0;
+    return Number(this.database.get("SELECT bytes FROM queue_size")?.["bytes"] ?? 0);
   }
 
   telemetry(id: number): Uint8Array | undefined {
-    const row = this.database.get("SELECT telemetry FROM events WHERE id = ?", id);
-    return row?.has("telemetry") ? row.bytes("telemetry") : undefined;
+    const row = this.database.get("SELECT telemetry FROM events WHERE id = ?", [id]);
+    return row?.["telemetry"] ? bytesOf(row["telemetry"]) : undefined;
   }
 
   /** The signed transactions are deleted together with the change of status. False if already finished. */
@@ -117,21 +120,21 @@ export class Queue {
       removeOutbox(this.database, outboxNameOf(id));
       const sql =
         "UPDATE events SET status = ?, telemetry = NULL WHERE id = ? AND status IN ('pending', 'refused')";
-      return this.database.run(sql, status, id) > 0;
+      return this.database.run(sql, [status, id]) > 0;
     });
   }
 
   /** The event keeps its telemetry and its signed transactions, so that a retry repeats nothing. */
   refuse(id: number, reason: string): void {
     const sql = "UPDATE events SET status = 'refused', reason = ? WHERE id = ? AND status = 'pending'";
-    this.database.run(sql, reason, id);
+    this.database.run(sql, [reason, id]);
   }
 
   /** False unless the event is refused. */
   retry(id: number, job: Id<"job"> | undefined): boolean {
     const sql = `UPDATE events SET status = 'pending', reason = NULL, job = coalesce(?, job), retries = retries + 1
       WHERE id = ? AND status = 'refused'`;
-    return this.database.run(sql, job ?? null, id) > 0;
+    return this.database.run(sql, [job ?? null, id]) > 0;
   }
 
   /** A series with an unfinished event keeps its latest one, or the unfinished one would pass for the latest. */
@@ -142,7 +145,7 @@ export class Queue {
         AND id NOT IN (SELECT max(id) FROM events GROUP BY series
           HAVING series NOT LIKE ? OR max(status IN ('pending', 'refused')))
         AND id NOT IN (SELECT max(id) FROM events WHERE series LIKE ? GROUP BY series ORDER BY 1 DESC LIMIT ?)`,
-      ...[FINISHED_EVENTS_MAX, conditions, conditions, CONDITION_SERIES_MAX],
+      [FINISHED_EVENTS_MAX, conditions, conditions, CONDITION_SERIES_MAX],
     );
   }
 }

@@ -27,16 +27,16 @@ export class Telemetry {
   add({ time, ...fields }: Sample): number {
     const line = `${JSON.stringify({ time: formatTimestamp(time), ...fields })}\n`;
     const sql = "INSERT OR IGNORE INTO samples (series, line) VALUES (?, ?)";
-    return this.database.run(sql, this.series, line) * Buffer.byteLength(line);
+    return this.database.run(sql, [this.series, line]) * Buffer.byteLength(line);
   }
 
   /** Removes the samples and returns their file. */
   take({ from, to }: Period, details: Readonly<Record<string, unknown>>): Uint8Array {
     const header = { format: FORMAT, from: formatTimestamp(from), to: formatTimestamp(to), ...details };
-    const rows = this.database.all("SELECT line FROM samples WHERE series = ? ORDER BY id", this.series);
-    this.database.run("DELETE FROM samples WHERE series = ?", this.series);
+    const rows = this.database.all("SELECT line FROM samples WHERE series = ? ORDER BY id", [this.series]);
+    this.database.run("DELETE FROM samples WHERE series = ?", [this.series]);
     return new TextEncoder().encode(
-      `${JSON.stringify(header)}\n${rows.map((it) => it.text("line")).join("")}`,
+      `${JSON.stringify(header)}\n${rows.map((it) => String(it["line"])).join("")}`,
     );
   }
 }

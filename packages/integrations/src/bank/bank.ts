@@ -1,4 +1,4 @@
-import type { Amount, Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import type { Logger } from "../server/integration.ts";
 import type { ImportAccount } from "./import.ts";
 import type { IssuerLedger } from "./ledger.ts";
@@ -10,7 +10,6 @@ import type { WithdrawalStore } from "./withdrawal-store.ts";
 /** Everything that the worker and the routes need. */
 export interface Bank {
   readonly account: BankSettings & ImportAccount;
-  readonly minWithdrawal: Amount;
   readonly issuer: Id<"acct">;
   readonly ledger: IssuerLedger;
   readonly store: BankStore;

@@ -1,13 +1,29 @@
 /** Applies the bank's entries to the ledger. Every step reads the ledger first, so it can be repeated at any point. */
 import { createHmac } from "node:crypto";
 import { op } from "@touchmark/client";
-import { Amount, type Digest, equalBytes, type Id, must, toDigest } from "@touchmark/core";
-import { bankCredits, currencies, participants } from "@touchmark/state";
-import { payInReference } from "@touchmark/tasks/payments";
+import { formatDecimal } from "@touchmark/client/text";
+import {
+  Amount,
+  bytesToHex,
+  type Digest,
+  equalBytes,
+  type Id,
+  idToText,
+  must,
+  toDigest,
+} from "@touchmark/core";
+import {
+  bankCredits,
+  creditApprovals,
+  creditedToday,
+  currencies,
+  dailyCredits,
+  participants,
+} from "@touchmark/state";
+import { findKeyFingerprint, payInReference } from "@touchmark/tasks/payments";
 import type { Bank } from "./bank.ts";
 import { type Entry, type ReviewReason, shortEntryId } from "./entry.ts";
-import { newLockId } from "./outbox.ts";
-import { endWithdrawal, readWithdrawal } from "./withdrawals.ts";
+import { endWithdrawal, readWithdrawal, relock } from "./withdrawals.ts";
 
 /** An entry that waits for reserves stays in the queue. */
 type Outcome = ReviewReason | "waiting" | { readonly mintedAs?: Digest };
@@ -23,14 +39,14 @@ export class EntryProcessor {
     this.bank = bank;
   }
 
+  async currency() {
+    return must(await this.bank.ledger.get(currencies, this.bank.account.code), "the currency");
+  }
+
   /** How much the attested reserves still cover. */
   async available(): Promise<number> {
-    const { ledger, account } = this.bank;
-    const { paused, attestedUntil, attested, supply } = must(
-      await ledger.get(currencies, account.code),
-      "the currency",
-    );
-    return paused || ledger.now() > attestedUntil ? 0 : attested - supply;
+    const { paused, attestedUntil, attested, supply } = await this.currency();
+    return paused || this.bank.ledger.now() > attestedUntil ? 0 : attested - supply;
   }
 
   /** Returns false if the entry waits for reserves. */
@@ -39,7 +55,7 @@ export class EntryProcessor {
     const outcome = await this.outcomeOf(entry);
     if (outcome === "waiting") return false;
     if (typeof outcome === "string") {
-      store.sendToReview(entry, outcome);
+      if (outcome !== "daily-limit") store.sendToReview(entry, outcome);
       log.warn(`The bank entry ${shortEntryId(entry)} needs a review: ${outcome}.`);
     } else store.settle(entry.id, "done", outcome.mintedAs);
     return true;
@@ -71,9 +87,8 @@ export class EntryProcessor {
       return isPaid && ended.amount === amount ? DONE : "withdrawal-mismatch";
     }
     if (hold.left !== amount) return "withdrawal-mismatch";
-    // BK-7: the lock is missing only if a recovery has lost it.
-    const relock = hold.lock === undefined ? [op("currency.lock", { hold: id, lock: newLockId() })] : [];
-    await bank.ledger.submit([...relock, op("currency.honour", { hold: id })]);
+    const lostLock = hold.lock === undefined ? [relock(id)] : [];
+    await bank.ledger.submit([...lostLock, op("currency.honour", { hold: id })]);
     endWithdrawal(bank, id, "paid");
     return DONE;
   }
@@ -85,6 +100,9 @@ export class EntryProcessor {
       return bank.withdrawals.get(id)?.status === "refunded" ? DONE : "withdrawal-mismatch";
     // Money that has left the account is refunded only when it comes back.
     if (bank.store.hasDebit(id)) return "withdrawal-mismatch";
+    // BK-10: a forged rejection of a payment that the bank makes creates money, just as a forged credit does.
+    const { dailyLimit } = await this.currency();
+    if (bank.withdrawals.rejectedAmount() + hold.left > dailyLimit) return "rejection-limit";
     await bank.ledger.submit([op("currency.refund", { hold: id, lock: hold.lock?.id })]);
     endWithdrawal(bank, id, "refunded");
     return DONE;
@@ -106,6 +124,15 @@ export class EntryProcessor {
     }
     const [account, another] = store.accountsOf(reference);
     return another === undefined ? (account ?? "unmatched") : "ambiguous";
+  }
+
+  /** BK-10: the ledger enforces this, but a refused transaction would cost the issuer's budget. */
+  private async needsApproval(id: Digest, to: Id<"acct">, amount: number): Promise<boolean> {
+    const [{ ledger }, currency] = [this.bank, this.bank.account.code];
+    const credited = creditedToday(await ledger.get(dailyCredits, { currency }), ledger.now());
+    if (credited + amount <= (await this.currency()).dailyLimit) return false;
+    const approval = await ledger.get(creditApprovals, { currency, id });
+    return approval?.amount !== amount || !equalBytes(approval.to, to);
   }
 
   /** BK-1: an entry is minted under its credit id. If the bank has reused that, the operator can mint it under its own. */
@@ -139,7 +166,16 @@ export class EntryProcessor {
       partyAccount === undefined || entry.kind !== "credit"
         ? undefined
         : toDigest(Uint8Array.from(createHmac("sha256", secret).update(partyAccount).digest()));
-    const credit = { id: first === undefined ? creditId : id, payer };
+    const recovers = findKeyFingerprint(entry.remittance ?? "");
+    const credit = { id: first === undefined ? creditId : id, payer, recovers };
+    if (await this.needsApproval(credit.id, to, amount)) {
+      const payment = `${idToText("acct", to)} ${formatDecimal(amount, account.decimals)} ${account.code}`;
+      store.awaitApproval(
+        entry,
+        `touchmark pay currency approve ${payment} --credit ${bytesToHex(credit.id)}`,
+      );
+      return "daily-limit";
+    }
     await ledger.submit([
       op("currency.mint", { currency: account.code, to, amount: Amount.of(amount), credit }),
     ]);

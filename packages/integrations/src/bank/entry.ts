@@ -19,6 +19,9 @@ export const REVIEW_REASONS = {
   "withdrawal-mismatch": "The entry does not fit the amount or the status of its withdrawal. Ask the bank.",
   "rejection-unclear":
     "The bank may have rejected only a second copy. If it will not pay, run `touchmark pay currency refund`.",
+  "rejection-limit":
+    "Today's rejections exceed the daily limit. If the bank confirms this one, run `touchmark pay currency refund`.",
+  "daily-limit": "The credit exceeds the daily limit. Send its command to the currency's attestor:",
 } as const;
 export type ReviewReason = keyof typeof REVIEW_REASONS;
 
@@ -53,6 +56,8 @@ export interface ImportedEntry {
 export interface Entry extends ImportedEntry {
   /** The recipient that the operator chose. */
   readonly assignedTo: Id<"acct"> | undefined;
+  /** BK-10: the attestor's command, if the entry is in review because it exceeded the daily limit. */
+  readonly approval: string | undefined;
 }
 
 export const SHORT_ID_DIGITS = 12;

@@ -1,7 +1,6 @@
 /** Connects a currency to its issuer's bank account, through ISO 20022 files. */
 import { InputError, systemTimer } from "@touchmark/client";
 import { createDirectory } from "@touchmark/client/native";
-import { parseMoney } from "@touchmark/client/text";
 import { equalBytes, portableHasher } from "@touchmark/core";
 import { BANK_DECIMALS } from "@touchmark/standards/bank";
 import { chainDigest, currencies } from "@touchmark/state";
@@ -39,7 +38,6 @@ async function openBank(server: ServerContext, settings: BankSettings): Promise<
   const store = new BankStore(db, code);
   return {
     account: { ...settings, code, decimals },
-    minWithdrawal: parseMoney(settings.minWithdrawal, { code, decimals }),
     issuer,
     ledger: issuerLedger(server.clientWith({ store: memoryStore() }), store),
     store,

@@ -1,5 +1,4 @@
 /** The routes that participants' clients call. */
-import { formatMoney } from "@touchmark/client/text";
 import {
   Amount,
   Duration,
@@ -64,7 +63,7 @@ async function authenticate(client: TaskClient, bank: Bank, body: Uint8Array) {
   const message = bankRequestDigest(client.chainId, request);
   const isSigned = portableVerifier.verify({ algorithm: "ed25519", publicKey, message, signature });
   const account = isSigned ? await readerOf(client, publicKey) : undefined;
-  if (account !== undefined) return { account, payout: request.payout, amount: request.amount };
+  if (account !== undefined) return { account, payout: request.payout };
   throw new HttpError(
     401,
     "SIGNATURE_INVALID",
@@ -112,7 +111,7 @@ async function activity(client: TaskClient, bank: Bank, body: Uint8Array): Promi
 
 /** A stored account has no effect until the participant's own key signs its digest (BK-3). */
 async function addPayout(client: TaskClient, bank: Bank, body: Uint8Array): Promise<Json> {
-  const { account, payout, amount = 0 } = await authenticate(client, bank, body);
+  const { account, payout } = await authenticate(client, bank, body);
   if (
     payout === undefined ||
     parseIban(payout.iban) !== payout.iban ||
@@ -121,12 +120,6 @@ async function addPayout(client: TaskClient, bank: Bank, body: Uint8Array): Prom
     throw new HttpError(400, "PAYOUT_INVALID", "Send a valid IBAN without spaces, and its holder's name.");
   if (payout.iban === bank.account.iban)
     throw new HttpError(400, "PAYOUT_INVALID", "This is the account for adding money. Enter your own IBAN.");
-  if (amount < bank.minWithdrawal)
-    throw new HttpError(
-      400,
-      "WITHDRAWAL_TOO_SMALL",
-      `The smallest withdrawal is ${formatMoney(bank.minWithdrawal, bank.account)}. Enter a larger amount.`,
-    );
   if (await isPaused(bank.ledger, bank.store))
     throw new HttpError(409, "BANK_PAUSED", "Withdrawals are paused. Try again later.");
   const digest = payoutDigest(client.chainId, payout);

@@ -18,13 +18,10 @@ export interface BankSettings extends BankAccount {
   readonly archive: string | undefined;
   /** The issuer's other accounts. Transfers from and to them need no review. */
   readonly ownAccounts: readonly string[];
-  /** BK-3: the smallest withdrawal, as a decimal number. Only the ledger knows the currency's decimals. */
-  readonly minWithdrawal: string;
   readonly pollMs: number;
   readonly testBank: string | undefined;
 }
 
-const MIN_WITHDRAWAL_DEFAULT = "1";
 const POLL_DEFAULT = Duration.of(5n * SECOND);
 const POLL_MIN = Duration.of(50n * MILLISECOND);
 
@@ -43,10 +40,6 @@ export function requireBankSettings(config: ConfigSection): BankSettings {
     ownAccounts: (config.texts("own-accounts") ?? []).map(
       (it) => parseIban(it) ?? config.fail("own-accounts", `${it} is not a valid IBAN`),
     ),
-    minWithdrawal:
-      config.parsed("min-withdrawal", 'an amount in quotes, such as "5.00"', (it) =>
-        /^\d+(?:\.\d+)?$/.test(it) ? it : undefined,
-      ) ?? MIN_WITHDRAWAL_DEFAULT,
     pollMs: Number(
       (config.duration("poll-interval", POLL_MIN, Duration.of(HOUR)) ?? POLL_DEFAULT) / MILLISECOND,
     ),

@@ -1,6 +1,7 @@
 /** The bank's entries and the state of their processing. The ledger, not this store, prevents a second mint. */
-import type { SQLOutputValue } from "node:sqlite";
+
 import { InputError } from "@touchmark/client";
+import { bytesOf } from "@touchmark/client/native";
 import { type Digest, type Id, must, toDigest, toId } from "@touchmark/core";
 import type { Database, Row } from "../server/database.ts";
 import {
@@ -12,7 +13,7 @@ import {
   SHORT_ID_DIGITS,
 } from "./entry.ts";
 
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 /** A payment that is not booked by then is no longer shown as on its way. */
 const NOTICE_MS = 5 * DAY_MS;
 /** A recovery loses only the last blocks, so this is generous. */
@@ -27,7 +28,7 @@ const TABLES = `
     id BLOB PRIMARY KEY, credit_id BLOB NOT NULL, kind TEXT NOT NULL, amount INTEGER, shown_amount TEXT NOT NULL,
     booking_date TEXT, bank_reference TEXT, details INTEGER NOT NULL, reference TEXT, hold BLOB, reason TEXT,
     party_name TEXT, party_account TEXT, remittance TEXT,
-    state TEXT NOT NULL DEFAULT 'new', assigned_to BLOB, minted_as BLOB, settled_ms INTEGER);
+    state TEXT NOT NULL DEFAULT 'new', assigned_to BLOB, minted_as BLOB, settled_ms INTEGER, approval TEXT);
   CREATE INDEX IF NOT EXISTS bank_entries_state ON bank_entries (state, reference);
   CREATE INDEX IF NOT EXISTS bank_entries_credit ON bank_entries (credit_id);
   CREATE INDEX IF NOT EXISTS bank_entries_bank_reference ON bank_entries (bank_reference);
@@ -37,10 +38,6 @@ const TABLES = `
   CREATE INDEX IF NOT EXISTS bank_notices_reference ON bank_notices (reference);
   CREATE TABLE IF NOT EXISTS bank_references (account BLOB PRIMARY KEY, reference TEXT NOT NULL);
   CREATE INDEX IF NOT EXISTS bank_references_reference ON bank_references (reference)`;
-
-export function bytesOf(value: SQLOutputValue | undefined): Uint8Array {
-  return must(value instanceof Uint8Array ? value : undefined, "a BLOB");
-}
 
 function isReason(value: unknown): value is ReviewReason {
   return typeof value === "string" && Object.hasOwn(REVIEW_REASONS, value);
@@ -69,6 +66,7 @@ function entryOf(row: Row): Entry {
     partyAccount: text("party_account"),
     remittance: text("remittance"),
     assignedTo: id("acct", "assigned_to"),
+    approval: text("approval"),
   };
 }
 
@@ -184,6 +182,11 @@ export class BankStore {
       .map((it) => Number(it["amount"]));
   }
 
+  /** It grows with each imported entry. */
+  get lastRow(): number {
+    return Number(this.db.get("SELECT max(rowid) AS last FROM bank_entries")?.["last"]);
+  }
+
   /** In the order of import. */
   entries(state: "new" | "review"): readonly Entry[] {
     return this.db.all("SELECT * FROM bank_entries WHERE state = ? ORDER BY rowid", [state]).map(entryOf);
@@ -211,10 +214,24 @@ export class BankStore {
   }
 
   sendToReview({ id }: Entry, reason: ReviewReason): void {
-    this.db.run("UPDATE bank_entries SET state = 'review', reason = ?, assigned_to = NULL WHERE id = ?", [
-      reason,
-      id,
-    ]);
+    this.db.run(
+      "UPDATE bank_entries SET state = 'review', reason = ?, assigned_to = NULL, approval = NULL WHERE id = ?",
+      [reason, id],
+    );
+  }
+
+  /** It keeps the entry's reason and recipient, which decide how it is minted. */
+  awaitApproval({ id }: Entry, command: string): void {
+    this.db.run("UPDATE bank_entries SET state = 'review', approval = ? WHERE id = ?", [command, id]);
+  }
+
+  /** Processes the entries that wait for an approval again: those with this credit id, or all. */
+  retryApprovals(credit?: Digest): void {
+    this.db.run(
+      `UPDATE bank_entries SET state = 'new'
+        WHERE state = 'review' AND approval IS NOT NULL AND (?1 IS NULL OR ?1 IN (id, credit_id))`,
+      [credit ?? null],
+    );
   }
 
   /** `mintedAs` is the id that the ledger has recorded for it. */

@@ -1,9 +1,11 @@
 /** The withdrawals that the ledger's events show, and the bank accounts to which they go. */
-import { Amount, type Digest, type Id, must, Nanos, toId } from "@touchmark/core";
+
+import { bytesOf } from "@touchmark/client/native";
+import { Amount, type Digest, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import type { BankAccount } from "@touchmark/standards/bank";
 import { WITHDRAWAL_STATUSES, type WithdrawalStatus } from "@touchmark/tasks/payments";
 import type { Database, Row } from "../server/database.ts";
-import { bytesOf } from "./store.ts";
+import { DAY_MS } from "./store.ts";
 
 export interface Withdrawal {
   readonly hold: Id<"hold">;
@@ -14,7 +16,9 @@ export interface Withdrawal {
 }
 
 /** How long a bank account is kept if no withdrawal follows. */
-const UNUSED_PAYOUT_MS = 86_400_000;
+const UNUSED_PAYOUT_MS = DAY_MS;
+/** How often a withdrawal that cannot be paid is read again. */
+const RETRY_SECONDS = 3_600;
 export const PAYOUTS_PER_ACCOUNT_MAX = 32;
 
 function withdrawalOf(row: Row): Withdrawal {
@@ -38,7 +42,7 @@ export class WithdrawalStore {
     db.define(`
       CREATE TABLE IF NOT EXISTS bank_withdrawals (
         hold BLOB PRIMARY KEY, account BLOB NOT NULL, amount INTEGER NOT NULL, requested_at TEXT NOT NULL,
-        status TEXT NOT NULL, needs_work INTEGER NOT NULL);
+        status TEXT NOT NULL, needs_work INTEGER NOT NULL, retry_at INTEGER NOT NULL);
       CREATE INDEX IF NOT EXISTS bank_withdrawals_account ON bank_withdrawals (account);
       CREATE INDEX IF NOT EXISTS bank_withdrawals_work ON bank_withdrawals (hold) WHERE needs_work;
       CREATE TABLE IF NOT EXISTS bank_payouts (
@@ -48,7 +52,7 @@ export class WithdrawalStore {
 
   add({ hold, account, amount, requestedAt }: Omit<Withdrawal, "status">): void {
     const values = [hold, account, amount, `${requestedAt}`];
-    this.db.run("INSERT OR IGNORE INTO bank_withdrawals VALUES (?, ?, ?, ?, 'requested', 1)", values);
+    this.db.run("INSERT OR IGNORE INTO bank_withdrawals VALUES (?, ?, ?, ?, 'requested', 1, 0)", values);
   }
 
   get(hold: Id<"hold">): Withdrawal | undefined {
@@ -63,8 +67,21 @@ export class WithdrawalStore {
   }
 
   /** The withdrawals that may need a lock or a file. */
-  unprocessed(): readonly Withdrawal[] {
-    return this.db.all("SELECT * FROM bank_withdrawals WHERE needs_work ORDER BY rowid").map(withdrawalOf);
+  unprocessed(now: Nanos): readonly Withdrawal[] {
+    const statement = "SELECT * FROM bank_withdrawals WHERE needs_work AND retry_at <= ? ORDER BY rowid";
+    return this.db.all(statement, [Number(now / SECOND)]).map(withdrawalOf);
+  }
+
+  postpone(hold: Id<"hold">, now: Nanos): void {
+    const retryAt = Number(now / SECOND) + RETRY_SECONDS;
+    this.db.run("UPDATE bank_withdrawals SET retry_at = ? WHERE hold = ?", [retryAt, hold]);
+  }
+
+  /** The total of the withdrawals that rejections have refunded within the last 24 hours. */
+  rejectedAmount(): number {
+    const statement = `SELECT total(amount) AS sum FROM bank_withdrawals WHERE hold IN
+      (SELECT hold FROM bank_entries WHERE kind = 'rejection' AND state = 'done' AND settled_ms > ?)`;
+    return Number(this.db.get(statement, [Date.now() - DAY_MS])?.["sum"]);
   }
 
   /** The total of the withdrawals that the bank has, and has neither booked nor rejected. */

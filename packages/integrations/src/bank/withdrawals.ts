@@ -1,22 +1,14 @@
 /** Locks withdrawals and writes their payment files. */
 import { op } from "@touchmark/client";
 import { formatDecimal } from "@touchmark/client/text";
-import { Amount, type Digest, equalBytes, type Id, type Nanos, toId } from "@touchmark/core";
+import { type Digest, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { creditTransferXml } from "@touchmark/standards/bank";
-import type { LedgerEvent } from "@touchmark/tasks";
+import { freezes, isEvent, type Named } from "@touchmark/state";
 import { paymentIdOf, type WithdrawalStatus } from "@touchmark/tasks/payments";
 import type { Bank } from "./bank.ts";
 import { requireNotPaused } from "./ledger.ts";
 import { newLockId } from "./outbox.ts";
 import type { Withdrawal } from "./withdrawal-store.ts";
-
-const OUTCOMES: ReadonlyMap<string, WithdrawalStatus> = new Map([
-  ["currency.honoured", "paid"],
-  ["currency.refunded", "refunded"],
-  ["currency.issuerDefaulted", "refunded"],
-] as const);
-
-const NO_IBAN = "the server does not have its IBAN";
 
 export function endWithdrawal(bank: Bank, hold: Id<"hold">, status: WithdrawalStatus): void {
   bank.withdrawals.setStatus(hold, status);
@@ -24,20 +16,18 @@ export function endWithdrawal(bank: Bank, hold: Id<"hold">, status: WithdrawalSt
   bank.outbox.removeMarkers(hold);
 }
 
-/** Keeps the list of withdrawals in step with a verified event. */
-export function applyEvent(bank: Bank, event: LedgerEvent, time: Nanos): void {
-  const { kind, currency, hold, holder, amount } = event;
-  if (currency !== bank.account.code || !(hold instanceof Uint8Array) || !(holder instanceof Uint8Array))
+/** Keeps the withdrawals and the approvals in step with a verified event. */
+export function applyEvent(bank: Bank, event: Named, time: Nanos): void {
+  if (isEvent(event, "currency.approved", "currency.attested") && event.currency === bank.account.code) {
+    if (event.kind === "currency.approved") bank.store.retryApprovals(event.credit);
+    else if (event.dailyLimit !== undefined) bank.store.retryApprovals();
+  }
+  if (!isEvent(event, "pay.redeeming", "currency.honoured", "currency.refunded", "currency.issuerDefaulted"))
     return;
-  const [id, outcome] = [toId("hold", hold), OUTCOMES.get(kind)];
-  if (outcome !== undefined) endWithdrawal(bank, id, outcome);
-  if (kind === "pay.redeeming")
-    bank.withdrawals.add({
-      hold: id,
-      account: toId("acct", holder),
-      amount: Amount.of(Number(amount)),
-      requestedAt: time,
-    });
+  const { kind, currency, hold, holder, amount } = event;
+  if (currency !== bank.account.code) return;
+  if (kind === "pay.redeeming") bank.withdrawals.add({ hold, account: holder, amount, requestedAt: time });
+  else endWithdrawal(bank, hold, kind === "currency.honoured" ? "paid" : "refunded");
 }
 
 /** The proven hold, if it is an open withdrawal of this issuer's currency. */
@@ -54,21 +44,22 @@ async function refund(bank: Bank, hold: Id<"hold">, lock: Digest | undefined, wh
   bank.log.warn(`Refunded the withdrawal ${paymentIdOf(hold)}, because ${why}.`);
 }
 
-async function lockWithdrawal(
-  bank: Bank,
-  { hold, account, amount, status }: Withdrawal,
-  payout: Digest,
-): Promise<void> {
-  // BK-7: a recovery has lost the lock of a payment that the bank already has. No marker means no second file.
-  const isAtBank = status === "sent";
-  if (!isAtBank && bank.withdrawals.payout(account, payout) === undefined)
-    return await refund(bank, hold, undefined, NO_IBAN);
-  // BK-3: a client can state another amount to the server than to the ledger.
-  if (!isAtBank && amount < bank.minWithdrawal)
-    return await refund(bank, hold, undefined, "it is below the minimum");
-  await bank.ledger.submit([
-    op("currency.lock", { hold, lock: isAtBank ? newLockId() : bank.outbox.reserve(hold) }),
-  ]);
+async function isFrozen(bank: Bank, account: Id<"acct">): Promise<boolean> {
+  return (await bank.ledger.get(freezes, { account, currency: bank.account.code })) === true;
+}
+
+/** BK-7: repeats a lock that a recovery has lost, for a payment that the bank has. No marker means no second file. */
+export function relock(hold: Id<"hold">) {
+  return op("currency.lock", { hold, lock: newLockId(), atBank: true });
+}
+
+async function lockWithdrawal(bank: Bank, { hold, account, status }: Withdrawal, payout: Digest) {
+  const { ledger, outbox, withdrawals } = bank;
+  if (status === "sent") await ledger.submit([relock(hold)]);
+  // BK-9: a refund would let the holder repeat this at the issuer's cost. The holder has paid for the expiry.
+  else if (withdrawals.payout(account, payout) === undefined) withdrawals.postpone(hold, ledger.now());
+  else if (await isFrozen(bank, account)) await refund(bank, hold, undefined, "the balance is frozen");
+  else await ledger.submit([op("currency.lock", { hold, lock: outbox.reserve(hold) })]);
 }
 
 export async function processWithdrawal(bank: Bank, withdrawal: Withdrawal): Promise<void> {
@@ -79,13 +70,15 @@ export async function processWithdrawal(bank: Bank, withdrawal: Withdrawal): Pro
     await lockWithdrawal(bank, withdrawal, hold.payout);
     hold = await readWithdrawal(bank, id);
   }
-  // The event that ended it is still to come, or the node is behind.
+  // It is postponed, the event that ended it is still to come, or the node is behind.
   if (hold?.lock === undefined) return;
   const { payer, payout, left, lock } = hold;
   if (outbox.isReserved(id, lock.id)) {
     const creditor = withdrawals.payout(payer, payout);
     // The marker shows that no file has left.
-    if (creditor === undefined) return await refund(bank, id, lock.id, NO_IBAN);
+    if (creditor === undefined) return await refund(bank, id, lock.id, "the server has lost its IBAN");
+    // BK-8: no refund here. If it executed late, after an unfreeze had released the file, it would pay twice.
+    if (await isFrozen(bank, payer)) return withdrawals.postpone(id, bank.ledger.now());
     await requireNotPaused(bank.ledger, bank.store);
     const xml = creditTransferXml({
       id: paymentIdOf(id),

@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { InputError } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
 import { measuredLotsOf, type SearchTerm, searchTermsOf, toEpcisEvent } from "@touchmark/standards";
-import { isTraceEvent } from "@touchmark/state";
+import { isEvent } from "@touchmark/state";
 import type { LoggedEvent } from "../server/event-log.ts";
 import type { ServerContext } from "../server/integration.ts";
 import type { CaptureJobs } from "./capture-jobs.ts";
@@ -25,8 +25,7 @@ export function indexEvent(
   entry: LoggedEvent,
 ): void {
   const { event } = entry;
-  if (!isTraceEvent(event)) return;
-  if (event.kind === "file.registered" && equalBytes(event.registrant, owner.organisation))
+  if (isEvent(event, "file.registered") && equalBytes(event.registrant, owner.organisation))
     jobs.addAnchor(entry.seq, event.file);
   facts.apply(event);
   const mapped = toEpcisEvent(entry, owner.chainId, facts);

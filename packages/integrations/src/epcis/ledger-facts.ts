@@ -1,7 +1,7 @@
 /** The public facts that the EPCIS mapping needs, as of the last indexed ledger event. */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { gtinIdentifier, type LedgerFacts, recordUri } from "@touchmark/standards";
-import { programmes, publicLots, type TraceEvent } from "@touchmark/state";
+import { isEvent, type Named, programmes, publicLots } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import type { Database } from "../server/database.ts";
 
@@ -59,37 +59,27 @@ export class StoredFacts implements LedgerFacts {
     this.db.run("INSERT INTO epcis_lot_units VALUES (?, ?)", [key, programme?.unit ?? null]);
   }
 
-  apply(event: TraceEvent): void {
+  apply(event: Named): void {
     const { db } = this;
-    switch (event.kind) {
-      case "gtin.prefixConfirmed":
-        db.run("DELETE FROM epcis_prefixes WHERE prefix = ?", [event.prefix]);
-        for (const brand of [event.holder, ...event.predecessors])
-          db.run("INSERT INTO epcis_prefixes VALUES (?, ?)", [event.prefix, brand]);
-        break;
-      case "gtin.prefixRevoked":
-        db.run("DELETE FROM epcis_prefixes WHERE prefix = ?", [event.prefix]);
-        break;
-      case "unit.gtinAssigned":
-        this.assign(recordUri("unit", event.unit), gtinIdentifier(event.gtin, "21", event.serial), event);
-        break;
-      case "lot.gtinAssigned":
-        this.assign(recordUri("lot", event.lot), gtinIdentifier(event.gtin, "10", event.batch), event);
-        break;
-      case "unit.gtinRemoved":
-        db.run("DELETE FROM epcis_gtins WHERE record = ?", [recordUri("unit", event.unit)]);
-        break;
-      case "lot.gtinRemoved":
-        db.run("DELETE FROM epcis_gtins WHERE record = ?", [recordUri("lot", event.lot)]);
-        break;
-      case "unit.made":
-        if (event.order !== undefined)
-          db.run("INSERT INTO epcis_order_units VALUES (?, ?)", [recordUri("unit", event.unit), event.order]);
-        break;
-      case "unit.scrapped":
-        db.run("DELETE FROM epcis_order_units WHERE unit = ?", [recordUri("unit", event.unit)]);
-        break;
-      default:
+    if (isEvent(event, "gtin.prefixConfirmed")) {
+      db.run("DELETE FROM epcis_prefixes WHERE prefix = ?", [event.prefix]);
+      for (const brand of [event.holder, ...event.predecessors])
+        db.run("INSERT INTO epcis_prefixes VALUES (?, ?)", [event.prefix, brand]);
+    } else if (isEvent(event, "gtin.prefixRevoked")) {
+      db.run("DELETE FROM epcis_prefixes WHERE prefix = ?", [event.prefix]);
+    } else if (isEvent(event, "unit.gtinAssigned")) {
+      this.assign(recordUri("unit", event.unit), gtinIdentifier(event.gtin, "21", event.serial), event);
+    } else if (isEvent(event, "lot.gtinAssigned")) {
+      this.assign(recordUri("lot", event.lot), gtinIdentifier(event.gtin, "10", event.batch), event);
+    } else if (isEvent(event, "unit.gtinRemoved")) {
+      db.run("DELETE FROM epcis_gtins WHERE record = ?", [recordUri("unit", event.unit)]);
+    } else if (isEvent(event, "lot.gtinRemoved")) {
+      db.run("DELETE FROM epcis_gtins WHERE record = ?", [recordUri("lot", event.lot)]);
+    } else if (isEvent(event, "unit.made")) {
+      if (event.order !== undefined)
+        db.run("INSERT INTO epcis_order_units VALUES (?, ?)", [recordUri("unit", event.unit), event.order]);
+    } else if (isEvent(event, "unit.scrapped")) {
+      db.run("DELETE FROM epcis_order_units WHERE unit = ?", [recordUri("unit", event.unit)]);
     }
   }
 

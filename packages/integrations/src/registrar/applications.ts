@@ -177,9 +177,10 @@ export class Applications {
     const { key, details } = person;
     const name = bytesToHex(key);
     const { legalDigest: digest, country } = profileOf(person);
+    const recoveryCode = details.kind === "customer" ? details.recoveryCode : undefined;
     const submit = () =>
       this.registrar.server.client.submit("participant.admit", name, () =>
-        op("participant.admit", { key, proof: details.proof, digest, country }),
+        op("participant.admit", { key, proof: details.proof, digest, country, recoveryCode }),
       );
     const running = this.admitting.get(name) ?? submit().finally(() => this.admitting.delete(name));
     this.admitting.set(name, running);

@@ -3,6 +3,7 @@
  * after each erasure. Keep every name and email address in it, and never log one.
  */
 import { type WrappedKey, wrappedKeySchema } from "@touchmark/client/keys";
+import { bytesOf } from "@touchmark/client/native";
 import { bytesToHex, decode, encode, type Id, isRejection, type Schema, toId } from "@touchmark/core";
 import { type ApplicantDetails, applicantSchema } from "@touchmark/tasks/identity";
 import { Database, type Row } from "../server/database.ts";
@@ -50,11 +51,6 @@ const OF_SUBJECT = "key = ? OR account = ?";
 
 function parametersOf({ key, account }: Subject) {
   return [key === undefined ? null : bytesToHex(key), account ?? null];
-}
-
-function bytesOf(value: unknown): Uint8Array {
-  if (value instanceof Uint8Array) return value;
-  throw new Error(`${FILE_NAME} is damaged`);
 }
 
 function decoded<T>(schema: Schema<T>, value: unknown): T {

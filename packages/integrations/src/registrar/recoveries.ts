@@ -1,6 +1,6 @@
 /**
  * I-7: requests for a recovery. The server only queues them. Access to a mailbox does not prove who a person is,
- * and the server's key cannot start a recovery.
+ * and the server's key cannot start a recovery. The ledger checks a customer's evidence (I-28).
  */
 import { equalBytes, type Id, MILLISECOND, Nanos, portableVerifier, toId } from "@touchmark/core";
 import { keys, participants, possessionDigest } from "@touchmark/state";
@@ -18,7 +18,7 @@ const KEPT_MS = 30 * 86_400_000;
 
 const TABLE = `CREATE TABLE IF NOT EXISTS recovery_requests (
   account BLOB PRIMARY KEY REFERENCES people (account) ON DELETE CASCADE,
-  key BLOB NOT NULL, proof BLOB NOT NULL, received_at INTEGER NOT NULL)`;
+  key BLOB NOT NULL, proof BLOB NOT NULL, code_proof BLOB, received_at INTEGER NOT NULL)`;
 
 /** Only a caller that has the code learns whether the address has an account. */
 function accountOf({ codes, people }: Registrar, confirmation: EmailConfirmation): Id<"acct"> {
@@ -39,7 +39,7 @@ async function openRequests({ server: { client }, people }: Registrar): Promise<
     RECOVERY_REQUESTS_MAX,
   ]);
   const open: QueuedRecovery[] = [];
-  for (const { account, key, proof, received_at: receivedAtMs } of rows) {
+  for (const { account, key, proof, code_proof: signed, received_at: receivedAtMs } of rows) {
     if (!(account instanceof Uint8Array && key instanceof Uint8Array && proof instanceof Uint8Array))
       continue;
     const participant = toId("acct", account);
@@ -47,8 +47,9 @@ async function openRequests({ server: { client }, people }: Registrar): Promise<
     const isOpen = (await client.get(keys, key)) === undefined || (recovery && equalBytes(recovery.key, key));
     const person = isOpen ? people.find({ account: participant }) : undefined;
     const receivedAt = Nanos.of(BigInt(Number(receivedAtMs)) * MILLISECOND);
+    const request = { participant, key, proof, codeProof: signed instanceof Uint8Array ? signed : undefined };
     if (person === undefined) people.db.run("DELETE FROM recovery_requests WHERE key = ?", [key]);
-    else open.push({ participant, key, proof, name: person.details.name, email: person.email, receivedAt });
+    else open.push({ ...request, name: person.details.name, email: person.email, receivedAt });
   }
   return open;
 }
@@ -57,17 +58,18 @@ export function addRecoveryRoutes(registrar: Registrar): void {
   const { server, people, codes } = registrar;
   people.db.define(TABLE);
   addOpenRoute(server, RECOVERY_ROUTES.findAccount, (it) => ({ participant: accountOf(registrar, it) }));
-  addOpenRoute(server, RECOVERY_ROUTES.request, ({ confirmation, key, proof }) => {
+  addOpenRoute(server, RECOVERY_ROUTES.request, ({ confirmation, key, proof, codeProof }) => {
     const account = accountOf(registrar, confirmation);
     const message = possessionDigest(server.client.light.chain, "participant", key, account);
     if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
       throw new HttpError(400, "POSSESSION_UNPROVEN", "The key has not signed a request for this account.");
     people.db.transaction(() => {
       codes.spend(confirmation);
-      people.db.run("INSERT OR REPLACE INTO recovery_requests VALUES (?, ?, ?, ?)", [
+      people.db.run("INSERT OR REPLACE INTO recovery_requests VALUES (?, ?, ?, ?, ?)", [
         account,
         key,
         proof,
+        codeProof ?? null,
         Date.now(),
       ]);
     });

@@ -1,6 +1,6 @@
 /** The parts of the bank feature that the tests in `test/compliance/bank` run against an in-memory ledger. */
 import { join } from "node:path";
-import { Amount, type Id, ZERO_DIGEST } from "@touchmark/core";
+import { type Id, ZERO_DIGEST } from "@touchmark/core";
 import { ISSUER_IBAN } from "../../../../test/support/bank-files.ts";
 import type { Bank } from "../../src/bank/bank.ts";
 import type { IssuerLedger } from "../../src/bank/ledger.ts";
@@ -33,11 +33,9 @@ export function openBank(
         decimals: 2,
         holder: "Issuer",
         iban: ISSUER_IBAN,
-        minWithdrawal: "1",
       },
       ...{ ownAccounts: [OWN_IBAN], inbox, outbox, archive: undefined, pollMs: 0, testBank: undefined },
     },
-    minWithdrawal: Amount.of(100),
     issuer,
     ledger,
     store: new BankStore(db, "EUR"),

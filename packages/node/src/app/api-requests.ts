@@ -1,9 +1,16 @@
 /** Carries peer requests between the network, on the consensus thread, and the API thread. */
 import type { PeerKey } from "@touchmark/consensus";
 import { equalBytes } from "@touchmark/core";
-import type { ApiThread } from "../api/api-thread.ts";
-import { API_REQUESTS, type NodeLink, PEER_REQUEST_MS } from "../api/node-link.ts";
-import type { PeerStatus, Transport, TransportHandlers } from "../p2p/transport.ts";
+import type { PeerStatus, TransportHandlers } from "../p2p/transport.ts";
+
+/** The peer requests that the API thread sends and serves. */
+export const API_REQUESTS = ["file", "share", "history", "message"] as const;
+export type ApiRequestName = (typeof API_REQUESTS)[number];
+
+export interface PeerRequestServer {
+  /** Undefined fails the request. */
+  servePeer(from: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined>;
+}
 
 /** N-185: a peer with more than this waiting in its send queue gets no file traffic. */
 const BACKLOG_BYTES_MAX = 256 * 1_024;
@@ -20,7 +27,7 @@ function isBacklogged({ peers }: SendQueues, peer: PeerKey): boolean {
 export function withApiRequests<Handlers extends Pick<TransportHandlers, "request">>(
   handlers: Handlers,
   transport: SendQueues,
-  api: () => Pick<ApiThread, "servePeer"> | undefined,
+  api: () => PeerRequestServer | undefined,
 ): Omit<Handlers, "request"> & Pick<TransportHandlers, "request"> {
   return {
     ...handlers,
@@ -33,8 +40,4 @@ export function withApiRequests<Handlers extends Pick<TransportHandlers, "reques
       return response;
     },
   };
-}
-
-export function peerRequester(transport: Pick<Transport, "request">): NodeLink["requestPeer"] {
-  return (to, name, body) => transport.request(to, name, body, PEER_REQUEST_MS).catch(() => undefined);
 }

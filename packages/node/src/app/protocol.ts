@@ -217,7 +217,7 @@ export function createPeerHandlers(
       }
       if (name === STATE_REQUEST) {
         const request = decode(snapshotRequest, body);
-        if (!isRejection(request)) return executor.serveSnapshot(request);
+        if (!isRejection(request)) return executor.serveSnapshot(request, from);
       } else {
         const response = name === BODIES_REQUEST ? mempool.serveBodies(body) : undefined;
         if (response !== undefined) return Promise.resolve(response);

@@ -108,13 +108,12 @@ export const SETTINGS = {
     description:
       "Serve plain HTTP on a non-loopback address without a trusted proxy. Anyone on the network path can then steal tokens",
   },
-  "api.reads-per-second": {
+  "api.client-time-percent": {
     kind: "integer",
-    defaultValue: 500,
-    min: 0,
-    max: 1_000_000,
-    description:
-      "Reads per second for each client address (lists and proofs: a tenth of this). 0 disables the limit",
+    defaultValue: 20,
+    min: 1,
+    max: 100,
+    description: "Percentage of one core that the requests of one address, participant or peer may use",
   },
   "api.transactions-per-second": {
     kind: "integer",

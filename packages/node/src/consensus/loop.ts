@@ -404,9 +404,10 @@ export class ConsensusLoop {
 
   private async serve(effect: Extract<Effect, { readonly kind: "serve" }>): Promise<void> {
     const { executor, peers } = this.options;
-    for (const bytes of await executor.readArchive(effect.request)) {
+    const isOwn = equalBytes(effect.to, this.ownKey);
+    for (const bytes of await executor.readArchive(effect.request, isOwn ? undefined : effect.to)) {
       // S-5: the replica requests a settled batch for itself to prove that a later one conflicts with it.
-      if (equalBytes(effect.to, this.ownKey)) this.receive(this.ownKey, bytes);
+      if (isOwn) this.receive(this.ownKey, bytes);
       else if (this.running) peers.send(effect.to, bytes);
     }
   }

@@ -66,7 +66,7 @@ export interface ExecutorPort {
   /** Calls `run` once all earlier requests are durable. */
   whenDurable(run: () => void): void;
   /** Reads archived blocks or batches for a peer. Returns encoded messages, ready to send. */
-  readArchive(request: ArchiveRequest): Promise<readonly Uint8Array[]>;
+  readArchive(request: ArchiveRequest, peer?: PeerKey): Promise<readonly Uint8Array[]>;
   /** S-2 (b): whether the latest executed state allows this key to send transactions. */
   accepts(sender: Uint8Array): boolean;
 }

@@ -1,11 +1,22 @@
 /**
  * N-390: the records of a height in the block log. A "body" is a transaction's signed bytes, and an "outcome"
- * is the result of executing a block. Bodies and receipts are stored in chunks, so that reading one of them
- * does not load the whole block.
+ * is the result of executing a block. Bodies, receipts and events are stored in chunks, so that reading one of
+ * them loads one chunk and decodes nothing else.
  */
-import type { Height } from "@touchmark/core";
-import { type LedgerHead, ledgerHead, type Receipt, receiptSchema, registry } from "@touchmark/state";
+
+import type { Height, ValueOf } from "@touchmark/core";
+import {
+  type LedgerHead,
+  ledgerHead,
+  type Named,
+  type Receipt,
+  type ReceiptHeader,
+  registry,
+  storedSchemas,
+} from "@touchmark/state";
+import { NodeError } from "../runtime/errors.ts";
 import { type Disk, localDisk } from "../storage/disk.ts";
+import { countDecoded } from "./read-budget.ts";
 import { type Extent, SegmentReader, type SegmentRecord, unlessPruned } from "./segment-reader.ts";
 import {
   type BlockRecord,
@@ -17,16 +28,31 @@ import {
   type Table,
 } from "./tables.ts";
 
-/** The records of a height. From `BODIES` on, chunks of bodies and of receipts alternate. */
-const [OUTCOME, HEAD, BLOCK, RECEIPT_DIGESTS, BODIES, RECEIPTS] = [0, 1, 2, 3, 4, 5];
+/** The records of a height. From `BODIES` on, chunks of bodies, receipts and events take turns. */
+const [OUTCOME, HEAD, BLOCK, RECEIPT_DIGESTS, BODIES, RECEIPTS, EVENTS] = [0, 1, 2, 3, 4, 5, 6];
+const CHUNKED = [BODIES, RECEIPTS, EVENTS];
+/** An empty record has no frame. At most this many precede a record that is not empty. */
+export const EMPTY_RECORDS_MAX = CHUNKED.length - 1;
 const CHUNK_ITEMS = 32;
+export const CHUNK_EVENTS = 128;
 
 type RecordType<V> = Pick<Table<never, V>, "name" | "value">;
 
 const OUTCOME_TYPE = { name: "outcome", value: outcomeRecord };
 const HEAD_TYPE = { name: "ledger head", value: ledgerHead.value };
 const BLOCK_TYPE = { name: "block", value: blockRecord };
-const RECEIPT_TYPE = { name: "receipt", value: receiptSchema(registry) };
+const RECEIPT_TYPE = { name: "receipt", value: storedSchemas(registry).receipt };
+const EVENT_TYPE = { name: "event", value: storedSchemas(registry).event };
+type StoredReceipt = ValueOf<typeof RECEIPT_TYPE.value>;
+
+/** An event with its cursor, which consists of height and index. */
+export interface IndexedEvent {
+  readonly height: Height;
+  readonly index: number;
+  readonly event: Named;
+  /** Of the transaction or timer that emitted it. */
+  readonly receipt: ReceiptHeader;
+}
 
 /** Everything that the block log stores for a height, encoded. */
 export interface EncodedBlock {
@@ -38,14 +64,20 @@ export interface EncodedBlock {
   readonly receiptDigests: Uint8Array | undefined;
   readonly bodies: readonly Uint8Array[];
   readonly receipts: readonly Uint8Array[];
+  readonly events: readonly Uint8Array[];
 }
 
 export function blockLogRecords(encoded: EncodedBlock): readonly SegmentRecord[] {
-  const { outcome, head, block, receiptDigests, bodies, receipts } = encoded;
+  const { outcome, head, block, receiptDigests, bodies, receipts, events } = encoded;
   const records = [outcome, head, block, receiptDigests].map((it) => (it === undefined ? [] : [it]));
-  for (let at = 0; at < Math.max(bodies.length, receipts.length); at += CHUNK_ITEMS)
-    records.push(bodies.slice(at, at + CHUNK_ITEMS), receipts.slice(at, at + CHUNK_ITEMS));
-  return records;
+  for (let chunk = 0; ; chunk++) {
+    const chunks = [bodies, receipts, events].map((items, at) => {
+      const size = chunkSize(BODIES + at);
+      return items.slice(chunk * size, (chunk + 1) * size);
+    });
+    if (chunks.every((it) => it.length === 0)) return records;
+    records.push(...chunks);
+  }
 }
 
 export interface DeliveredBlock {
@@ -61,7 +93,7 @@ export function deliveredBlockIn(
   const [encoded] = records[BLOCK] ?? [];
   if (encoded === undefined) return undefined;
   const block = decodeRecord(BLOCK_TYPE, encoded, path);
-  const bodies = records.filter((_, i) => i >= BODIES && (i - BODIES) % 2 === 0).flat();
+  const bodies = records.filter((_, i) => i >= BODIES && (i - BODIES) % CHUNKED.length === 0).flat();
   return bodies.length === block.transactions.length ? { block, bodies } : undefined;
 }
 
@@ -95,8 +127,9 @@ export class BlockHistory {
     return this.item(height, chunkOf(BODIES, index), index % CHUNK_ITEMS);
   }
 
-  receipt(height: Height, index: number): Receipt | undefined {
-    return this.decode(RECEIPT_TYPE, this.item(height, chunkOf(RECEIPTS, index), index % CHUNK_ITEMS));
+  receiptHeader(height: Height, index: number): ReceiptHeader | undefined {
+    const bytes = this.item(height, chunkOf(RECEIPTS, index), index % CHUNK_ITEMS);
+    return this.decode(RECEIPT_TYPE, bytes)?.receipt;
   }
 
   bodies(height: Height, from = 0): Iterable<Uint8Array> {
@@ -107,10 +140,39 @@ export class BlockHistory {
     return this.items(this.segments.locate(height), RECEIPTS, from);
   }
 
+  encodedEvents(height: Height): Iterable<Uint8Array> {
+    return this.items(this.segments.locate(height), EVENTS, 0);
+  }
+
+  *receiptHeaders(height: Height): Iterable<ReceiptHeader> {
+    for (const it of this.decoded(RECEIPT_TYPE, this.encodedReceipts(height))) yield it.receipt;
+  }
+
   /** The receipts of a block's transactions and timers in order, read lazily from index `from`. */
   *receipts(height: Height, from = 0): Iterable<Receipt> {
-    for (const bytes of this.encodedReceipts(height, from))
-      yield decodeRecord(RECEIPT_TYPE, bytes, this.path);
+    const extent = this.segments.locate(height);
+    let source: Iterator<{ readonly event: Named }> | undefined;
+    for (const stored of this.decoded(RECEIPT_TYPE, this.items(extent, RECEIPTS, from))) {
+      source ??= this.decoded(EVENT_TYPE, this.items(extent, EVENTS, stored.firstEvent));
+      const events: Named[] = [];
+      while (events.length < stored.eventCount) events.push(this.next(source).event);
+      yield { ...stored.receipt, events };
+    }
+  }
+
+  /** A block's events with indexes from `from` up to but excluding `end`, read lazily. */
+  *events(height: Height, from = 0, end = Number.POSITIVE_INFINITY): Iterable<IndexedEvent> {
+    const extent = this.segments.locate(height);
+    let source: Iterator<StoredReceipt> | undefined;
+    let stored: StoredReceipt | undefined;
+    let index = from;
+    for (const { receipt, event } of this.decoded(EVENT_TYPE, this.items(extent, EVENTS, from))) {
+      source ??= this.decoded(RECEIPT_TYPE, this.items(extent, RECEIPTS, receipt));
+      while (stored === undefined || index >= stored.firstEvent + stored.eventCount)
+        stored = this.next(source);
+      yield { height, index, event, receipt: stored.receipt };
+      if (++index >= end) return;
+    }
   }
 
   close(): void {
@@ -125,16 +187,34 @@ export class BlockHistory {
   /** Throws `BLOCKS_PRUNED` if the height is pruned midway, since the list would be incomplete. */
   private *items(extent: Extent | undefined, kind: number, from: number): Iterable<Uint8Array> {
     if (extent === undefined) return;
-    for (let at = from - (from % CHUNK_ITEMS); chunkOf(kind, at) < extent.records; at += CHUNK_ITEMS)
+    const size = chunkSize(kind);
+    for (let at = from - (from % size); chunkOf(kind, at) < extent.records; at += size)
       yield* this.segments.read(extent, chunkOf(kind, at)).slice(Math.max(0, from - at));
   }
 
+  private *decoded<V>(type: RecordType<V>, items: Iterable<Uint8Array>): Generator<V> {
+    for (const bytes of items) {
+      countDecoded(bytes.length);
+      yield decodeRecord(type, bytes, this.path);
+    }
+  }
+
   private decode<V>(type: RecordType<V>, bytes: Uint8Array | undefined): V | undefined {
-    return bytes && decodeRecord(type, bytes, this.path);
+    return bytes && this.next(this.decoded(type, [bytes]));
+  }
+
+  private next<V>(source: Iterator<V>): V {
+    const result = source.next();
+    if (result.done !== true) return result.value;
+    throw new NodeError("STORE_CORRUPT", { at: this.path, detail: "a receipt or an event is missing" });
   }
 }
 
-/** The record that holds a body or a receipt. */
+function chunkSize(kind: number): number {
+  return kind === EVENTS ? CHUNK_EVENTS : CHUNK_ITEMS;
+}
+
+/** The record that holds a body, a receipt or an event. */
 function chunkOf(kind: number, index: number): number {
-  return kind + 2 * Math.floor(index / CHUNK_ITEMS);
+  return kind + CHUNKED.length * Math.floor(index / chunkSize(kind));
 }

@@ -44,15 +44,13 @@ export function consensusFieldsOf(state: ReturnType<Engine["consensusState"]>) {
 function threadWrites(height: Height, receipts: readonly Receipt[]): readonly Write[] {
   const writes: Write[] = [];
   let index = 0;
-  receipts.forEach(({ events }, receipt) => {
+  for (const { events } of receipts) {
     for (let at = 0; at < events.length; at++, index++) {
       const unit = events[at]?.["unit"];
       if (unit instanceof Uint8Array)
-        writes.push(
-          recordWrite(tables.threads, { unit: toId("unit", unit), height, index }, { receipt, at }),
-        );
+        writes.push(recordWrite(tables.threads, { unit: toId("unit", unit), height, index }, true));
     }
-  });
+  }
   return writes;
 }
 

@@ -1,4 +1,5 @@
 /** Queries on the chain database, which holds the ledger state, the executed blocks and their indexes. */
+
 import { resolve } from "node:path";
 import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import {
@@ -10,21 +11,16 @@ import {
   Height,
   ID_BYTES,
   type Id,
-  isRejection,
-  must,
   type Nanos,
   type Txid,
 } from "@touchmark/core";
 import {
   ENTRY_KEY_BYTES_MAX,
   headOf,
-  isTransactionReceipt,
   type LedgerHead,
-  type Named,
   type Reader,
   type Receipt,
-  type ReceiptStatus,
-  receiptStatusOf,
+  type ReceiptHeader,
   SINGLETON_KEY,
   type StateHead,
   type StateView,
@@ -37,9 +33,11 @@ import {
 import { NodeError } from "../runtime/errors.ts";
 import type { LevelReaderOptions } from "../storage/level-reader.ts";
 import { LiveDatabase, type ScanOptions } from "../storage/live-database.ts";
-import { BlockHistory } from "./block-history.ts";
+import { BlockHistory, type IndexedEvent } from "./block-history.ts";
 import type { Link } from "./block-records.ts";
 import { type ArchivedHeight, LaneHistory, type LaneTimestamp } from "./lane-history.ts";
+import { countDecoded, countRead } from "./read-budget.ts";
+import { unlessPruned } from "./segment-reader.ts";
 import {
   type BlockRecord,
   decodeRecord,
@@ -65,18 +63,11 @@ export interface FoundTransaction {
   readonly timestamps: readonly LaneTimestamp[];
 }
 
-interface FoundReceipt extends Pick<FoundTransaction, "height" | "receipt"> {
+interface FoundReceipt {
+  readonly height: Height;
+  readonly receipt: ReceiptHeader;
   /** Index among the receipts of the block's transactions and timers. */
   readonly receiptIndex: number;
-}
-
-/** An event with its cursor, which consists of height and index. */
-export interface IndexedEvent {
-  readonly height: Height;
-  readonly index: number;
-  readonly event: Named;
-  /** The receipt of the transaction or timer that emitted it. */
-  readonly receipt: Receipt;
 }
 
 /** A consistent view of the state, unaffected by later blocks. */
@@ -95,7 +86,7 @@ interface EntryRange extends PageRange {
   readonly prefix: Uint8Array;
 }
 
-const INDEX_MAX = 0xffff_ffff;
+export const INDEX_MAX = 0xffff_ffff;
 
 /**
  * N-43: read-only access to the chain database from any thread. Each block is written atomically, so it is
@@ -182,18 +173,9 @@ export class ChainReader {
     return this.blocks.receipts(height, from);
   }
 
-  /** The statuses of the block's transactions whose index is selected, in order. No event is decoded. */
-  receiptStatuses(height: Height, isSelected: readonly boolean[]): readonly ReceiptStatus[] {
-    const statuses: ReceiptStatus[] = [];
-    let index = 0;
-    for (const bytes of this.blocks.encodedReceipts(height)) {
-      if (!isTransactionReceipt(bytes) || isSelected[index++] !== true) continue;
-      const status = receiptStatusOf(bytes);
-      if (isRejection(status))
-        throw new NodeError("STORE_CORRUPT", { at: this.source.path, detail: `receipt: ${status}` });
-      statuses.push(status);
-    }
-    return statuses;
+  /** The receipts of a block's transactions in order. No event is read. */
+  transactionReceipts(height: Height): readonly ReceiptHeader[] {
+    return [...this.blocks.receiptHeaders(height)].filter((it) => it.kind === "transaction");
   }
 
   /** A block's transaction bodies in order, read lazily from index `from`. */
@@ -201,23 +183,17 @@ export class ChainReader {
     return this.blocks.bodies(height, from);
   }
 
-  /** A block's events in order, starting at index `from`. */
-  *events(height: Height, from = 0): Iterable<IndexedEvent> {
-    let index = 0;
-    for (const receipt of this.receipts(height)) {
-      for (const event of receipt.events) {
-        if (index >= from) yield { height, index, event, receipt };
-        index++;
-      }
-    }
+  /** A block's events with indexes from `from` up to but excluding `end`, read lazily. */
+  events(height: Height, from?: number, end?: number): Iterable<IndexedEvent> {
+    return this.blocks.events(height, from, end);
   }
 
-  /** Up to `limit` events of a unit's digital thread, starting after the cursor. */
+  /** The positions of up to `limit` events of a unit's digital thread, starting after the cursor. */
   async thread(
     unit: Id<"unit">,
     after: Pick<IndexedEvent, "height" | "index"> | undefined,
     limit: number,
-  ): Promise<readonly IndexedEvent[]> {
+  ): Promise<readonly Pick<IndexedEvent, "height" | "index">[]> {
     const { threads } = tables;
     const { path } = this.source;
     const first =
@@ -225,31 +201,31 @@ export class ChainReader {
         ? tableKey(threads, { unit, height: Height.min, index: 0 })
         : keyAfter(tableKey(threads, { unit, ...after }));
     const last = tableKey(threads, { unit, height: Height.max, index: INDEX_MAX });
-    return (await this.source.scan({ first, last }, { limit })).flatMap(({ key, value }) => {
-      const { height, index } = decodeTableKey(threads, key, path);
-      const { receipt: receiptIndex, at } = decodeRecord(threads, value, path);
-      const receipt = this.blocks.receipt(height, receiptIndex);
-      if (receipt === undefined) return [];
-      return [{ height, index, event: must(receipt.events[at], "the event in a unit's index"), receipt }];
-    });
+    return (await this.source.scan({ first, last }, { limit })).map(({ key }) =>
+      decodeTableKey(threads, key, path),
+    );
   }
 
   transaction(txid: Txid): FoundTransaction | undefined {
     const location = readLocation(this.source, txid);
     if (location === undefined) return undefined;
     const { height, index, time } = location;
-    const [body, receipt] = [this.blocks.body(height, index), this.blocks.receipt(height, location.receipt)];
+    const body = this.blocks.body(height, index);
+    const receipt = unlessPruned(() => {
+      const [first] = this.blocks.receipts(height, location.receipt);
+      return first;
+    });
     return (
       body &&
       receipt && { height, index, time, body, receipt, timestamps: this.lanes.timestamps(txid, height) }
     );
   }
 
-  /** Finds a transaction's receipt. Much faster than `transaction`, which also searches for the timestamps. */
+  /** Finds a transaction's receipt. Much faster than `transaction`, which also reads events and timestamps. */
   receipt(txid: Txid): FoundReceipt | undefined {
     const location = readLocation(this.source, txid);
     if (location === undefined) return undefined;
-    const receipt = this.blocks.receipt(location.height, location.receipt);
+    const receipt = this.blocks.receiptHeader(location.height, location.receipt);
     return receipt && { height: location.height, receiptIndex: location.receipt, receipt };
   }
 
@@ -303,6 +279,11 @@ export class ChainReader {
     return this.lanes.archived(height);
   }
 
+  /** The encoded batches of an archived height, read lazily from index `from`. */
+  encodedBatches(height: Height, from: number): Iterable<Uint8Array> {
+    return this.lanes.encodedBatches(height, from);
+  }
+
   /** The highest archived height. */
   async latestArchived(): Promise<Height | undefined> {
     const { laneIndex } = tables;
@@ -342,7 +323,12 @@ function keyAfter(key: Uint8Array): Uint8Array {
 /** A `Reader` for point lookups only. */
 function readerOf(get: Reader["get"]): Reader {
   return {
-    get,
+    get(key) {
+      const value = get(key);
+      countRead(0);
+      countDecoded(value?.length ?? 0);
+      return value;
+    },
     entries: () => {
       throw new AssertionFailed("a chain reader cannot iterate over state entries");
     },

@@ -173,6 +173,7 @@ export class ChainStore implements ArchiveStore {
       receiptDigests: applied.receiptDigests,
       bodies,
       receipts: applied.encodedReceipts,
+      events: applied.encodedEvents,
     });
     const writes = indexWrites(block, applied.receipts).concat(
       this.keepsHistory ? historyWrites(this.store, height, applied.writes) : this.endOfHistory,

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { resolve } from "node:path";
-import type { MessagePort, Worker } from "node:worker_threads";
+import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import {
   type ArchivedBlock,
   type ArchiveRequest,
@@ -9,17 +9,16 @@ import {
   finalityCertificate,
   type Genesis,
   laneBatch,
+  type PeerKey,
 } from "@touchmark/consensus";
-import { type Digest, encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
+import { encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
 import {
   type Allowance,
   type Budget,
   budgetLevel,
   ledgerHead,
   SINGLETON_KEY,
-  type StateProof,
   SUPPORTED_VERSION,
-  stateProof,
 } from "@touchmark/state";
 import type { ExecutedReport, ExecutorPort, SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
@@ -62,14 +61,6 @@ const FINALS_DELAY_MS = 40;
 
 /** LevelDB's lock only excludes other processes, so this set rejects a second executor in the same process. */
 const openPaths = new Set<string>();
-
-/** A state entry, or its absence, with a Merkle proof. */
-export interface EntryProof {
-  readonly height: Height;
-  readonly stateRoot: Digest;
-  readonly value: Uint8Array | undefined;
-  readonly proof: StateProof;
-}
 
 /** For calls whose failure has already been reported through `onFailure`. */
 const ignore = (): void => undefined;
@@ -208,20 +199,26 @@ export class ExecutorThread implements ExecutorPort {
     return this.call("flush", []);
   }
 
-  readArchive(request: ArchiveRequest): Promise<readonly Uint8Array[]> {
-    return this.call("readArchive", [request]).catch(() => []);
+  readArchive(request: ArchiveRequest, peer?: PeerKey): Promise<readonly Uint8Array[]> {
+    return this.call("readArchive", [request, peer]).catch(() => []);
   }
 
-  /** T-7: proves an entry of the latest executed state. Rejects if the thread has stopped. */
-  async prove(key: Uint8Array): Promise<EntryProof> {
-    const result = await this.call("prove", [key.slice()]);
-    return { ...result, proof: decodeTrusted(stateProof, result.proof) };
+  /** Returns a port for `connectToProver`, which any thread may use. */
+  openProofPort(): MessagePort {
+    const { port1, port2 } = new MessageChannel();
+    if (this.stopReason === undefined) this.rpc.notify("serveProofs", [port1], [port1]);
+    else port1.close();
+    return port2;
   }
 
   /** N-46: returns the encoded response to a snapshot request. */
-  serveSnapshot(request: SnapshotRequest): Promise<Uint8Array> {
-    const response = this.call("serveSnapshot", [encode(snapshotRequest, request)]);
-    return response.catch(() => encode(snapshotResponse, { kind: "unknown" }));
+  serveSnapshot(request: SnapshotRequest, peer?: PeerKey): Promise<Uint8Array> {
+    const response = this.call("serveSnapshot", [encode(snapshotRequest, request), peer]);
+    return response.catch((error: unknown) => {
+      // "preparing" makes the peer wait and ask again.
+      const isBusy = error instanceof NodeError && error.code === "REQUEST_BUSY";
+      return encode(snapshotResponse, { kind: isBusy ? "preparing" : "unknown" });
+    });
   }
 
   /** N-47: imports a chunk. Await the result before sending the next. Stays pending if the thread fails. */

@@ -7,12 +7,14 @@ import {
   finalityCertificate,
   type Genesis,
   message,
+  type PeerKey,
   serveFromArchive,
 } from "@touchmark/consensus";
 import { encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
-import { type ImportCode, stateProof } from "@touchmark/state";
+import type { ImportCode } from "@touchmark/state";
 import type { SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { TimeBudgets } from "../runtime/time-budgets.ts";
 import {
   buffersOf,
   decodeTrusted,
@@ -31,8 +33,8 @@ import {
   snapshotResponse,
 } from "../sync/snapshot-protocol.ts";
 import { BlockExecutor, type BlockResult, type FaultReport } from "./block-executor.ts";
-import type { EntryProof } from "./executor-thread.ts";
 import { laneHeader } from "./lane-history.ts";
+import { serveProofs } from "./prover.ts";
 import { StateImport } from "./state-import.ts";
 import { blockRecord, outcomeRecord } from "./tables.ts";
 
@@ -49,9 +51,9 @@ export interface ExecutorApi {
   storeFinals(finals: Uint8Array): void;
   allowPruning(below: Height): void;
   flush(): void;
-  readArchive(request: ArchiveRequest): readonly Uint8Array[];
-  prove(key: Uint8Array): Omit<EntryProof, "proof"> & { readonly proof: Uint8Array };
-  serveSnapshot(request: Uint8Array): Uint8Array;
+  readArchive(request: ArchiveRequest, peer?: PeerKey): readonly Uint8Array[];
+  serveProofs(port: MessagePort): void;
+  serveSnapshot(request: Uint8Array, peer?: PeerKey): Uint8Array;
   importChunk(chunk: ImportChunk): ImportProgress;
   close(): void;
 }
@@ -94,6 +96,7 @@ const port = workerPort();
 class ExecutorService implements RpcHandlers<ExecutorApi> {
   private readonly executor: BlockExecutor;
   private readonly rpc = new WorkerRpc<ExecutorEvents, ExecutorApi>(port, { handlers: this, origin: ORIGIN });
+  private readonly peerBudgets = new TimeBudgets();
   private flushTimer: NodeJS.Timeout | undefined;
   private pruneTimer: NodeJS.Timeout | undefined;
   private isStopped = false;
@@ -160,25 +163,19 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.respond(() => this.executor.store.flush());
   }
 
-  readArchive(request: ArchiveRequest) {
-    return this.read(() => {
+  readArchive(request: ArchiveRequest, peer?: PeerKey) {
+    return this.readFor(peer, () => {
       const messages = serveFromArchive(this.executor.store, request).map((it) => encode(message, it));
       return new Transfer(messages, buffersOf(messages));
     });
   }
 
-  prove(key: Uint8Array) {
-    return this.read(() => {
-      const { value, proof, ...head } = this.executor.prove(key);
-      const bytes = encode(stateProof, proof);
-      // Copied because the value is a view of a larger buffer, all of which would be cloned.
-      const result = { ...head, value: value && new Uint8Array(value), proof: bytes };
-      return new Transfer(result, buffersOf([bytes]));
-    });
+  serveProofs(proofPort: MessagePort): void {
+    serveProofs(proofPort, (key) => this.read(() => this.executor.prove(key)));
   }
 
-  serveSnapshot(request: Uint8Array) {
-    return this.read(() => {
+  serveSnapshot(request: Uint8Array, peer?: PeerKey) {
+    return this.readFor(peer, () => {
       const response = this.executor.snapshots.serve(decodeTrusted(snapshotRequest, request));
       const bytes = encode(snapshotResponse, response);
       return new Transfer(bytes, buffersOf([bytes]));
@@ -234,6 +231,13 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     const outcome = this.attempt(action);
     if (outcome === undefined) throw new NodeError(ORIGIN.code, { at: ORIGIN.at });
     return outcome.result;
+  }
+
+  /** N-57: the reads of peers must leave most of this thread's time to blocks. */
+  private readFor<T>(peer: PeerKey | undefined, action: () => T): T {
+    if (peer === undefined) return this.read(action);
+    if (this.peerBudgets.isExhausted(peer)) throw new NodeError("REQUEST_BUSY", { at: ORIGIN.at });
+    return this.peerBudgets.charge(peer, () => this.read(action));
   }
 
   /** N-404: like `respond`, but damaged data fails only this request. */

@@ -1,15 +1,15 @@
 /** N-407: the request with which `touchmark-node repair` fetches stored blocks from a peer. */
-import { cut, finalityCertificate, laneBatch } from "@touchmark/consensus";
+
+import { cut, finalityCertificate } from "@touchmark/consensus";
 import { decode, encode, Height, integer, isRejection, packList, tuple, type ValueOf } from "@touchmark/core";
 import { choice } from "@touchmark/state";
 import type { ChainReader } from "./chain-reader.ts";
+import { PAGE_BYTES } from "./read-budget.ts";
 import { blockRecord } from "./tables.ts";
 
 export const HISTORY_REQUEST = "history";
 /** More than any block has transactions or batches. */
 export const HISTORY_ITEMS_MAX = 100_001;
-/** A response ends with the item that reaches this size. */
-const PAGE_BYTES = 1024 * 1024;
 
 /**
  * Each part of a height is a list of byte strings. `lanes` is the cut and then the batches. The response is a
@@ -37,6 +37,12 @@ export async function serveHistory(chain: ChainReader, body: Uint8Array): Promis
   return packList(page);
 }
 
+function* laneItems(chain: ChainReader, height: Height, from: number): Iterable<Uint8Array> {
+  const found = from === 0 ? chain.archived(height) : undefined;
+  if (found !== undefined) yield encode(cut, found.cut);
+  yield* chain.encodedBatches(height, Math.max(0, from - 1));
+}
+
 async function itemsOf(
   chain: ChainReader,
   { part, height, from }: HistoryRequest,
@@ -48,11 +54,8 @@ async function itemsOf(
     }
     case "bodies":
       return chain.bodies(height, from);
-    case "lanes": {
-      const found = chain.archived(height);
-      if (found === undefined) return [];
-      return [encode(cut, found.cut), ...found.batches.map((it) => encode(laneBatch, it))].slice(from);
-    }
+    case "lanes":
+      return laneItems(chain, height, from);
     case "certificate": {
       const found = from === 0 ? await chain.finality(height) : undefined;
       return found?.height === height ? [encode(finalityCertificate, found)] : [];

@@ -141,6 +141,12 @@ export class LaneHistory {
     };
   }
 
+  *encodedBatches(height: Height, from: number): Iterable<Uint8Array> {
+    const extent = this.segments.locate(height);
+    if (extent === undefined) return;
+    for (let record = 1 + from; record < extent.records; record++) yield this.item(extent, record);
+  }
+
   /** The batch that a final cut covers at this position of a lane. */
   batch(name: BatchName): LaneBatch | undefined {
     const heights = readRecord(this.source, tables.batchHeights, groupOf(name));

@@ -4,11 +4,13 @@
  * The chain database has one index entry per height: the segment's number, then the offset of each record
  * and of the end of the last one.
  */
+
 import { join } from "node:path";
 import { type Height, unpackList } from "@touchmark/core";
 import { isBlocksPruned, NodeError } from "../runtime/errors.ts";
 import type { Disk, DiskFile } from "../storage/disk.ts";
 import { readFrame, readUint32 } from "../storage/record-frame.ts";
+import { countRead } from "./read-budget.ts";
 import { type LogName, type RecordSource, readRecord, tables } from "./tables.ts";
 
 export type SegmentRecord = readonly Uint8Array[];
@@ -75,6 +77,7 @@ export class SegmentReader {
   /** Undefined if the height is not stored. */
   locate(height: Height): Extent | undefined {
     const entry = readRecord(this.source, LOG_INDEXES[this.log], height);
+    countRead(entry?.length ?? 0);
     return entry && new Extent(height, entry);
   }
 
@@ -82,6 +85,7 @@ export class SegmentReader {
   read(extent: Extent, record: number): SegmentRecord {
     const [start, end] = [extent.offsetOf(record), extent.offsetOf(record + 1)];
     if (start === end) return [];
+    countRead(end - start);
     const frame = this.readBytes(extent.segment, start, end - start);
     const payload = frame && readFrame(frame, 0, checksumSeed(extent.height, record));
     const items = payload && unpackList(payload);

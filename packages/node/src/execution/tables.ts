@@ -94,14 +94,11 @@ export const outcomeRecord = tuple({
 });
 export type OutcomeRecord = ValueOf<typeof outcomeRecord>;
 
-/** The index of an event's receipt in the block, and of the event in that receipt. */
-const eventLocation = tuple({ receipt: integer(0, COUNT_MAX), at: integer(0, COUNT_MAX) });
-
 /** N-390: the history logs. Each is a directory of segment files inside the database's directory. */
 export const LOG_NAMES = ["blocks", "lanes"] as const;
 export type LogName = (typeof LOG_NAMES)[number];
 
-const logIndexEntry = binary(0, 1024 * 1024);
+const logIndexEntry = binary(0, 16 * 1024 * 1024);
 /** The number of consecutive batches of a lane that share one index entry. */
 export const BATCH_GROUP_SIZE = 32;
 export const HEIGHT_BYTES = 8;
@@ -170,12 +167,12 @@ export const tables = {
   },
   /** N-47: the outcome of a height that was imported by state sync. Its block and receipts are not stored. */
   adopted: { name: "adopted outcome", number: 0x800a, key: Height.schema, value: outcomeRecord },
-  /** N-78: the events of a unit, by height and by event index within the block. */
+  /** N-78: the events of a unit, by height and by event index within the block. The value is always true. */
   threads: {
     name: "unit event",
     number: 0x800c,
     key: tuple({ unit: idSchema("unit"), height: Height.schema, index: integer(0, COUNT_MAX) }),
-    value: eventLocation,
+    value: boolean,
   },
   /** N-49: the lowest stored height. Absent if blocks are stored from height 1. */
   first: { name: "first block", number: 0x800d, key: chainSpace.key, value: Height.schema },

@@ -7,7 +7,7 @@ import { headOf } from "@touchmark/state";
 import type { DurableStore } from "../storage/buffered-store.ts";
 import type { Disk } from "../storage/disk.ts";
 import { FRAME_HEADER_BYTES, readFrame } from "../storage/record-frame.ts";
-import { type DeliveredBlock, deliveredBlockIn } from "./block-history.ts";
+import { type DeliveredBlock, deliveredBlockIn, EMPTY_RECORDS_MAX } from "./block-history.ts";
 import { checksumSeed, listSegments, type SegmentRecord, segmentPath } from "./segment-reader.ts";
 import { readRecord, tables } from "./tables.ts";
 
@@ -18,8 +18,7 @@ export function readUnflushedBlocks(database: DurableStore, disk: Disk): readonl
   let at = 0;
   for (let height = Height.of((headOf(database)?.height ?? 0) + 1); ; height = Height.of(height + 1)) {
     const records: SegmentRecord[] = [];
-    // An empty record has no frame, and a height never has two in a row.
-    for (let misses = 0; misses < 2; ) {
+    for (let misses = 0; misses <= EMPTY_RECORDS_MAX; ) {
       const payload = readFrame(tail, at, checksumSeed(height, records.length));
       records.push((payload && unpackList(payload)) ?? []);
       misses = payload === undefined ? misses + 1 : 0;

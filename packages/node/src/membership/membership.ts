@@ -4,7 +4,6 @@
  * transactions, such as evidence of equivocation.
  */
 import { join } from "node:path";
-import type { ValidatorVersion } from "@touchmark/api";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import { assert, bytesToHex, equalBytes, type Hasher, hexToBytes, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
@@ -76,7 +75,7 @@ export class Membership {
   readonly replacements = new ReplacementKeys(() => this.currentMembers);
   private readonly check: SigningCheck | undefined;
   private readonly slowCheckTimer: NodeJS.Timeout | undefined;
-  private readonly duties: ValidatorDuties | undefined;
+  readonly duties: ValidatorDuties | undefined;
 
   constructor(options: MembershipOptions) {
     const { home, signer, hasher, executor, transport, guard } = options;
@@ -203,7 +202,7 @@ export class Membership {
   }
 
   get currentMembers(): readonly PeerKey[] {
-    return membersIn(this.options.executor.reader.view);
+    return [...this.members.members.values()];
   }
 
   /** N-64: resolves once this node may sign. Rejects if its WAL lacks something that it has signed. */
@@ -211,13 +210,8 @@ export class Membership {
     return this.check?.passed ?? Promise.resolve();
   }
 
-  /** N-373: the ledger version that each of these validators supports, if it is known. */
-  supportedVersions(keys: readonly PeerKey[]): Promise<readonly ValidatorVersion[]> {
-    return Promise.all(keys.map(async (key) => ({ key, supported: (await this.versionOf(key))?.supported })));
-  }
-
-  async versionOf(key: PeerKey): Promise<PeerVersion | undefined> {
-    return equalBytes(key, this.options.signer.publicKey) ? OWN_VERSION : await this.versions.versionOf(key);
+  versionOf(key: PeerKey): PeerVersion | undefined {
+    return equalBytes(key, this.options.signer.publicKey) ? OWN_VERSION : this.versions.versionOf(key);
   }
 
   executed(): void {

@@ -40,7 +40,8 @@ export function membersIn(view: StateView): readonly PeerKey[] {
 /** N-55: decides which peers may connect: members, and configured peers other than former validators. */
 export class PeerSet {
   private readonly options: PeerSetOptions;
-  private members: ReadonlyMap<string, PeerKey> = new Map();
+  /** As of the latest executed block. */
+  members: ReadonlyMap<string, PeerKey> = new Map();
   private admitted: ReadonlySet<string> = new Set();
   private discovered: readonly PeerAddress[] = [];
   private readonly leaving = new Map<string, { readonly key: PeerKey; readonly timer: NodeJS.Timeout }>();

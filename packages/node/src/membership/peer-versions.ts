@@ -20,27 +20,28 @@ type Requester = (peer: PeerKey, name: string, body: Uint8Array, timeoutMs: numb
 export class PeerVersions {
   private readonly request: Requester;
   /** A peer is asked once per connection, because an upgrade restarts it. */
-  private readonly answers = new Map<string, Promise<PeerVersion | undefined>>();
+  private readonly answers = new Map<string, { version?: PeerVersion }>();
 
   constructor(request: Requester) {
     this.request = request;
   }
 
-  /** Undefined if the peer is not connected or does not respond. */
-  versionOf(peer: PeerKey): Promise<PeerVersion | undefined> {
-    const name = bytesToKey(peer);
-    const known = this.answers.get(name);
-    if (known !== undefined) return known;
-    const answer = this.request(peer, VERSION_REQUEST, new Uint8Array(0), TIMEOUT_MS)
-      .then((bytes) => decode(response, bytes))
-      .then((version) => (isRejection(version) ? undefined : version))
-      .catch(() => undefined)
-      .then((version) => {
-        if (version === undefined && this.answers.get(name) === answer) this.answers.delete(name);
-        return version;
-      });
-    this.answers.set(name, answer);
-    return answer;
+  /** Asks the peer if necessary. Undefined until it has responded. */
+  versionOf(peer: PeerKey): PeerVersion | undefined {
+    const answer = this.answers.get(bytesToKey(peer));
+    if (answer === undefined) void this.ask(peer);
+    return answer?.version;
+  }
+
+  private async ask(peer: PeerKey): Promise<void> {
+    const answer: { version?: PeerVersion } = {};
+    this.answers.set(bytesToKey(peer), answer);
+    const bytes = await this.request(peer, VERSION_REQUEST, new Uint8Array(0), TIMEOUT_MS).catch(
+      () => undefined,
+    );
+    const version = bytes && decode(response, bytes);
+    if (version !== undefined && !isRejection(version)) answer.version = version;
+    else if (this.answers.get(bytesToKey(peer)) === answer) this.forget(peer);
   }
 
   forget(peer: PeerKey): void {

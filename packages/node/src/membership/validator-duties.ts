@@ -16,7 +16,9 @@ import {
   encryptionKeys,
   envelopeSchema,
   joiningPeriod,
+  missingReports,
   type Op,
+  REPORTED_FILES_MAX,
   registry,
   SINGLETON_KEY,
   type StateView,
@@ -39,6 +41,8 @@ const VALID_FOR = Duration.of(25n * SECOND);
 const TURN_INTERVAL = 3n * SECOND;
 /** The size of an evidence transaction apart from its two batches. */
 const ENVELOPE_BYTES = 512;
+/** F-12: at this rate, the reports fit in the storage budget of a validator key. */
+const REPORT_INTERVAL = 900n * SECOND;
 
 type Evidence = MessageOf<"evidence">;
 
@@ -69,8 +73,8 @@ export interface ValidatorDutiesOptions {
 
 /**
  * The transactions that a node submits on its own with its validator key: the declaration that it is ready to
- * validate (E-2), its encryption key (N-191), its recovery key (K-1), a new ledger secret (L-59), and evidence of
- * equivocation (S-5).
+ * validate (E-2), its encryption key (N-191), its recovery key (K-1), a new ledger secret (L-59), evidence of
+ * equivocation (S-5), and missing files (F-12).
  */
 export class ValidatorDuties {
   private readonly options: ValidatorDutiesOptions;
@@ -80,6 +84,7 @@ export class ValidatorDuties {
   private nextKeyAt = 0n;
   private nextRecoveryKeyAt = 0n;
   private nextSecretAt = 0n;
+  private nextReportAt = 0n;
 
   constructor(options: ValidatorDutiesOptions) {
     this.options = options;
@@ -98,6 +103,18 @@ export class ValidatorDuties {
     const dueAt = clock.now() + BigInt(Math.max(0, index)) * TURN_INTERVAL;
     const name = bytesToKey(against);
     if (!this.pendingEvidence.has(name)) this.pendingEvidence.set(name, { evidence, dueAt });
+  }
+
+  /** F-12: reports the first of these files that this validator has not reported yet. */
+  reportMissingFiles(ids: readonly Id<"file">[]): void {
+    const { view, signer, clock } = this.options;
+    if (clock.now() < this.nextReportAt) return;
+    const files = ids
+      .filter((id) => !view.get(missingReports, id)?.some((it) => equalBytes(it, signer.publicKey)))
+      .slice(0, REPORTED_FILES_MAX);
+    if (files.length === 0) return;
+    this.nextReportAt = clock.now() + REPORT_INTERVAL;
+    this.submitOperation("reported files that were never uploaded", { kind: "file.reportMissing", files });
   }
 
   poll(): void {

@@ -453,7 +453,9 @@ export class Libp2pTransport implements Transport {
 
   private requesterOf(connection: Connection): Requester | undefined {
     const peer = this.established.get(connection);
-    return peer?.link === undefined ? undefined : { key: peer.key, link: peer.link };
+    return peer?.link === undefined
+      ? undefined
+      : { key: peer.key, isFollower: peer.isFollower, link: peer.link };
   }
 }
 

@@ -1,40 +1,14 @@
 import type { Connection, Stream } from "@libp2p/interface";
 import type { PeerKey } from "@touchmark/consensus";
-import { bytesToKey, concatBytes } from "@touchmark/core";
+import { concatBytes } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
+import { TimeBudgets } from "../runtime/time-budgets.ts";
 import { FrameStream } from "./frame-stream.ts";
 import type { Link } from "./peer.ts";
 import type { TransportHandlers, TransportLimits } from "./transport.ts";
 
 /** N-54: the first byte of a response. */
 const RESPONSE_STATUS = { ok: 0, busy: 1, failed: 2 } as const;
-
-/** N-57: the share of the consensus thread's time that one peer's requests may use, on average and in a burst. */
-const THREAD_SHARE = 0.25;
-const BURST_MS = 2_000;
-
-/** A small request can cost hundreds of database reads, so the limit counts time instead of requests or bytes. */
-class TimeBudgets {
-  /** When each peer's used time is paid off. It is kept by key, so that reconnecting does not reset it. */
-  private readonly paidAt = new Map<string, number>();
-
-  isExhausted(peer: PeerKey): boolean {
-    return ((this.paidAt.get(bytesToKey(peer)) ?? 0) - performance.now()) * THREAD_SHARE > BURST_MS;
-  }
-
-  /** Charges the time until `work` returns, which excludes what it awaits. */
-  charge<T>(peer: PeerKey, work: () => T): T {
-    const [name, startedAt] = [bytesToKey(peer), performance.now()];
-    if (!this.paidAt.has(name))
-      for (const [other, at] of this.paidAt) if (at < startedAt) this.paidAt.delete(other);
-    try {
-      return work();
-    } finally {
-      const from = Math.max(this.paidAt.get(name) ?? 0, startedAt);
-      this.paidAt.set(name, from + (performance.now() - startedAt) / THREAD_SHARE);
-    }
-  }
-}
 
 /** The libp2p protocol name of a request. */
 export function requestProtocolOf(name: string): string {
@@ -43,6 +17,7 @@ export function requestProtocolOf(name: string): string {
 
 export interface Requester {
   readonly key: PeerKey;
+  readonly isFollower: boolean;
   readonly link: Link;
 }
 
@@ -50,7 +25,8 @@ export interface Requester {
 export class Requests {
   private readonly limits: TransportLimits;
   private readonly handlers: TransportHandlers;
-  private readonly budgets = new TimeBudgets();
+  /** Followers cannot take the share of the validators. */
+  private readonly budgets = { admitted: new TimeBudgets(), followers: new TimeBudgets() };
   /** Undefined for a connection that has not completed the handshake. Its requests are not read. */
   private readonly requesterOf: (connection: Connection) => Requester | undefined;
 
@@ -100,7 +76,7 @@ export class Requests {
     requester.link.requestsIn += 1;
     try {
       const body = await frames.next(1 + this.limits.requestBytesMax, signal);
-      frames.write(await this.respond(requester.key, name, body.slice(1)));
+      frames.write(await this.respond(requester, name, body.slice(1)));
       await frames.close(AbortSignal.timeout(this.limits.handshakeMs));
     } catch (error) {
       frames.abort(error instanceof Error ? error : new Error("the request was aborted"));
@@ -109,10 +85,15 @@ export class Requests {
     }
   }
 
-  private async respond(from: PeerKey, name: string, body: Uint8Array): Promise<Uint8Array> {
-    if (this.budgets.isExhausted(from)) return Uint8Array.of(RESPONSE_STATUS.busy);
+  private async respond(
+    { key: from, isFollower }: Requester,
+    name: string,
+    body: Uint8Array,
+  ): Promise<Uint8Array> {
+    const budgets = isFollower ? this.budgets.followers : this.budgets.admitted;
+    if (budgets.isExhausted(from)) return Uint8Array.of(RESPONSE_STATUS.busy);
     try {
-      const response = await this.budgets.charge(from, () => this.handlers.request(from, name, body));
+      const response = await budgets.charge(from, () => this.handlers.request(from, name, body));
       if (response.length > this.limits.responseBytesMax) return Uint8Array.of(RESPONSE_STATUS.failed);
       return concatBytes(Uint8Array.of(RESPONSE_STATUS.ok), response);
     } catch {

@@ -128,7 +128,8 @@ const INTERNAL_ERRORS = {
   ADMIN_REQUEST_INVALID: "Invalid admin request. Run `touchmark node admin --help` for the accepted values.",
   EXECUTOR_FAILED: "The executor thread crashed. Restart the node, and report a bug if this happens again.",
   VERIFIER_FAILED: "A verifier thread crashed. Restart the node, and report a bug if this happens again.",
-  API_FAILED: "The API thread crashed. Restart the node, and report a bug if this happens again.",
+  API_FAILED:
+    "A service thread crashed. A running node restarts it, so try again in a few seconds. See the log.",
   PEER_UNAVAILABLE: "The peer is not connected. The node keeps redialling it.",
   REQUEST_TIMED_OUT: "The peer did not respond in time. Retry later or use another peer.",
   REQUEST_BUSY: "Too many requests to the peer are in flight. Retry later or use another peer.",

@@ -22,8 +22,17 @@ const SPACES_PER_YOUNG_GENERATION = 3;
 
 export type WorkerName = keyof typeof SEMI_SPACE_MIB;
 
+/**
+ * N-660: V8 aborts the whole process if one large allocation crosses a thread's limit. This limit is therefore
+ * far above the one that the supervisor of a service enforces.
+ */
+const SERVICE_HEAP_MIB = 4_096;
+
 export function heapLimitsOf(name: WorkerName): ResourceLimits {
-  return { maxYoungGenerationSizeMb: SPACES_PER_YOUNG_GENERATION * SEMI_SPACE_MIB[name] };
+  return {
+    maxYoungGenerationSizeMb: SPACES_PER_YOUNG_GENERATION * SEMI_SPACE_MIB[name],
+    ...((name === "api" || name === "index") && { maxOldGenerationSizeMb: SERVICE_HEAP_MIB }),
+  };
 }
 
 /** Semi-space size of the main thread, in MiB. V8's default of 64 lets its two semi-spaces take 128 MiB. */

@@ -17,7 +17,7 @@ export interface RpcPort<Local> {
   on(event: "message", listener: (message: Request<Local> | Response) => void): unknown;
 }
 
-type Methods<Api> = { readonly [Name in keyof Api]: (...args: never[]) => unknown };
+export type Methods<Api> = { readonly [Name in keyof Api]: (...args: never[]) => unknown };
 type Result<Api extends Methods<Api>, Name extends keyof Api> = Awaited<ReturnType<Api[Name]>>;
 
 /** The implementation of an interface. Any method may be asynchronous, and may wrap its result in `Transfer`. */
@@ -95,8 +95,8 @@ interface Request<Api> {
 
 type Response =
   | typeof LOADED
-  | { readonly kind: "result"; readonly id: number; readonly value: unknown }
-  | { readonly kind: "error"; readonly id: number; readonly error: SerializedError };
+  | { readonly kind: "result"; readonly id: number; readonly ms: number; readonly value: unknown }
+  | { readonly kind: "error"; readonly id: number; readonly ms: number; readonly error: SerializedError };
 
 /** Sent by a worker that has created its `WorkerRpc`, which shows that its modules are loaded. */
 const LOADED = { kind: "loaded" } as const;
@@ -104,6 +104,7 @@ const LOADED = { kind: "loaded" } as const;
 interface PendingCall {
   resolve(value: unknown): void;
   reject(error: Error): void;
+  readonly onServed: ((ms: number) => void) | undefined;
   readonly timer: NodeJS.Timeout | undefined;
 }
 
@@ -119,6 +120,7 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     this.port = port;
     this.options = options;
     port.on("message", (message) => {
+      if ("ms" in message) this.pending.get(message.id)?.onServed?.(message.ms);
       if (message.kind === "request") this.serve(message);
       else if (message.kind === "result") this.takePending(message.id)?.resolve(message.value);
       else if (message.kind === "error")
@@ -127,10 +129,12 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     if (port === parentPort) setImmediate(() => this.post(LOADED));
   }
 
+  /** `onServed` receives the time that the handler took, without the wait for the other thread. */
   call<Name extends keyof Remote & string>(
     method: Name,
     args: Parameters<Remote[Name]>,
     transfer?: readonly Transferable[],
+    onServed?: (ms: number) => void,
   ): Promise<Result<Remote, Name>> {
     if (this.abortReason !== undefined) return Promise.reject(this.abortReason);
     const { timeout } = this.options;
@@ -140,7 +144,7 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
       this.post({ kind: "request", id, method, args }, transfer);
       const timer =
         timeout && setTimeout(() => this.takePending(id)?.reject(timeout.error(method)), timeout.ms);
-      this.pending.set(id, { resolve, reject, timer });
+      this.pending.set(id, { resolve, reject, onServed, timer });
     });
   }
 
@@ -166,24 +170,30 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
       Reflect.apply(handlers[method], handlers, args);
       return;
     }
+    const startedAt = performance.now();
     try {
       const result: unknown = Reflect.apply(handlers[method], handlers, args);
       if (result instanceof Promise)
-        result.then((value) => this.respond(id, value)).catch((error) => this.respondWithError(id, error));
-      else this.respond(id, result);
+        result
+          .then((value) => this.respond(id, startedAt, value))
+          .catch((error) => this.respondWithError(id, startedAt, error));
+      else this.respond(id, startedAt, result);
     } catch (error) {
-      this.respondWithError(id, error);
+      this.respondWithError(id, startedAt, error);
     }
   }
 
-  private respond(id: number, result: unknown): void {
-    if (result instanceof Transfer) this.post({ kind: "result", id, value: result.value }, result.buffers);
-    else this.post({ kind: "result", id, value: result });
+  private respond(id: number, startedAt: number, result: unknown): void {
+    const ms = performance.now() - startedAt;
+    if (result instanceof Transfer)
+      this.post({ kind: "result", id, ms, value: result.value }, result.buffers);
+    else this.post({ kind: "result", id, ms, value: result });
   }
 
-  private respondWithError(id: number, error: unknown): void {
+  private respondWithError(id: number, startedAt: number, error: unknown): void {
+    const ms = performance.now() - startedAt;
     this.options.onHandlerError?.(error);
-    this.post({ kind: "error", id, error: serializeError(error, this.options.origin) });
+    this.post({ kind: "error", id, ms, error: serializeError(error, this.options.origin) });
   }
 
   private post(message: Request<Remote> | Response, transfer?: readonly Transferable[]): void {

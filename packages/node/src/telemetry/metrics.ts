@@ -2,6 +2,7 @@
  * A prom-client registry that applies the node's conventions. Label values must come from a small fixed set,
  * because a value that an attacker can choose would grow memory without bound.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 
 const SECONDS_BUCKETS = [
@@ -9,6 +10,20 @@ const SECONDS_BUCKETS = [
 ];
 
 export const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+const SCRAPE_DELAY_MS = 50;
+
+/** N-661: scrapes wait briefly and share one result, so their number does not decide the work of `render`. */
+export function sharedScrapes(render: () => Promise<string>): () => Promise<string> {
+  let next: Promise<string> | undefined;
+  return () => {
+    next ??= sleep(SCRAPE_DELAY_MS).then(() => {
+      next = undefined;
+      return render();
+    });
+    return next;
+  };
+}
 
 export class Metrics {
   private readonly registry = new Registry();

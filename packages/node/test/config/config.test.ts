@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type ConfigSources, readConfig } from "../../src/config/config.ts";
 import { flagOf, SETTING_NAMES, variableOf } from "../../src/config/settings.ts";
 import { checkTransport, readTlsFiles } from "../../src/config/tls.ts";
-import { issueCertificate } from "../api/http/certificate.ts";
+import { issueCertificate } from "./certificate.ts";
 
 const KEY = "ab".repeat(32);
 let directory = "";

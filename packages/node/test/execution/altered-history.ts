@@ -15,7 +15,7 @@ import {
 import { localDisk } from "../../src/storage/disk.ts";
 import type { LevelStore } from "../../src/storage/level-store.ts";
 
-interface StoredBlock extends Pick<EncodedBlock, "bodies" | "receipts"> {
+interface StoredBlock extends Pick<EncodedBlock, "bodies" | "receipts" | "events"> {
   readonly block: BlockRecord;
   readonly outcome: OutcomeRecord;
 }
@@ -27,6 +27,7 @@ export function storedBlockAt(store: LevelStore, height: Height): StoredBlock {
     outcome: must(blocks.outcome(height), "an outcome"),
     bodies: [...blocks.bodies(height)],
     receipts: [...blocks.encodedReceipts(height)],
+    events: [...blocks.encodedEvents(height)],
   };
   blocks.close();
   return stored;

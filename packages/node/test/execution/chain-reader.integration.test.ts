@@ -79,6 +79,8 @@ test("N-43 a reader returns each block with its bodies and receipts, and its eve
     }
     const events = [...reader.events(height)];
     expect(events.map((it) => it.event)).toEqual(receipts.flatMap((it) => it.events));
+    const headers = receipts.flatMap((it) => it.events.map(() => ({ ...it, events: [] })));
+    expect(events.map((it) => it.receipt)).toEqual(headers);
     expect(events.length).toBe(reader.outcome(height)?.events);
     for (let from = 0; from <= events.length; from += 7)
       expect([...reader.events(height, from)]).toEqual(events.slice(from));

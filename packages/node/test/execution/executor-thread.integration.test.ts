@@ -45,7 +45,7 @@ import {
   txidOf,
   validatorName,
 } from "./test-chain.ts";
-import { Driver, temporaryDirectory } from "./threads.ts";
+import { Driver, proveOn, temporaryDirectory } from "./threads.ts";
 
 const GENESIS = genesisOf();
 const HEIGHTS = 12;
@@ -117,7 +117,7 @@ test("N-41 T-7 blocks give the same roots as an in-memory engine, and entries ar
   const { thread } = driver;
   for (const name of ["Ada", "nobody"]) {
     const key = storeKey(keys, keyOf(name));
-    const { height, stateRoot, value, proof } = await thread.prove(key);
+    const { height, stateRoot, value, proof } = await proveOn(thread, key);
     expect(height).toBe(HEIGHTS);
     expect(stateRoot).toEqual(reports.at(-1)?.stateRoot);
     expect(value).toEqual(thread.reader.withSnapshot(({ entry }) => entry(key)));
@@ -125,7 +125,9 @@ test("N-41 T-7 blocks give the same roots as an in-memory engine, and entries ar
     expect(isRejection(claim)).toBe(false);
   }
   await thread.close();
-  await expect(thread.prove(storeKey(keys, keyOf("Ada")))).rejects.toMatchObject({ code: "EXECUTOR_FAILED" });
+  await expect(proveOn(thread, storeKey(keys, keyOf("Ada")))).rejects.toMatchObject({
+    code: "EXECUTOR_FAILED",
+  });
 });
 
 test("N-41 a repeated height returns its stored result without executing, also after a restart", async () => {
@@ -188,7 +190,7 @@ test("N-41 a block or certificate that contradicts the chain stops the executor"
     fault(driver.thread);
     driver.thread.execute(at(4).block, at(4).bodies);
     expect(await driver.failed()).toMatchObject({ name: "NodeError", code });
-    await expect(driver.thread.prove(keyOf("Ada"))).rejects.toMatchObject({ code });
+    await expect(proveOn(driver.thread, keyOf("Ada"))).rejects.toMatchObject({ code: "EXECUTOR_FAILED" });
     expect(await driver.thread.readArchive({ kind: "getBlock", height: Height.of(1) })).toEqual([]);
     await driver.thread.close();
     expect(driver.reports.length).toBe(3);

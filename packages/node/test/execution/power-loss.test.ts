@@ -158,7 +158,7 @@ function checkHistory({ database, disk }: Storage, archivedTo: number): void {
     expect([...stored.bodies(height)].map(bytesToHex)).toEqual(bodies.map(bytesToHex));
     for (const { txid } of must(stored.block(height), "a block").transactions) {
       const { receipt } = must(readLocation(database, txid), "a location");
-      expect(stored.receipt(height, receipt)).toMatchObject({ txid });
+      expect(stored.receiptHeader(height, receipt)).toMatchObject({ txid });
     }
     const batch = lanes.batch(batchAt(height));
     if (batch !== undefined || (height >= firstLanes && height <= archivedTo))

@@ -4,7 +4,7 @@ import { balances, ledgerHead, SINGLETON_KEY, storeKey } from "@touchmark/state"
 import { expect, test } from "vitest";
 import type { SpeculatedReport } from "../../src/consensus/ports.ts";
 import { ChainBuilder, digestOf, finalityOf, genesisOf, history, rootsInMemory } from "./test-chain.ts";
-import { Driver, temporaryDirectory } from "./threads.ts";
+import { Driver, proveOn, temporaryDirectory } from "./threads.ts";
 
 const genesis = genesisOf();
 const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
@@ -23,14 +23,14 @@ test("N-397 random speculation changes no root, and proofs show only executed bl
   const roots = rootsInMemory(genesis, blocks);
   for (const [index, full] of blocks.entries()) {
     const { block, bodies } = full;
-    const before = await thread.prove(HEAD_KEY);
+    const before = await proveOn(thread, HEAD_KEY);
     const later = prng.pick(blocks.slice(index));
     const { height, parentBlockHash, blockHash } = block;
     const isSpeculated = prng.chance(0.6);
     if (prng.chance(0.6))
       thread.speculate({ ...later.block, height, parentBlockHash, blockHash }, later.bodies);
     if (isSpeculated) thread.speculate(block, bodies);
-    if (prng.chance(0.5)) expect(await thread.prove(HEAD_KEY)).toEqual(before);
+    if (prng.chance(0.5)) expect(await proveOn(thread, HEAD_KEY)).toEqual(before);
     const { stateRoot } = await driver.runOne(full);
     expect(bytesToHex(stateRoot)).toBe(roots[index]);
     if (isSpeculated) expect(speculated.at(-1)).toEqual({ height, blockHash, stateRoot });
@@ -47,7 +47,7 @@ test("N-397 a block that is never delivered is invisible to readers, and is not 
   thread.speculate(funding.block, funding.bodies);
   await thread.flush();
   expect(thread.reader.view.get(balances, account)).toBeUndefined();
-  expect(await thread.prove(storeKey(balances, account))).toMatchObject({ stateRoot, value: undefined });
+  expect(await proveOn(thread, storeKey(balances, account))).toMatchObject({ stateRoot, value: undefined });
   thread.adopt(finalityOf(first, stateRoot));
   expect((await driver.next()).stateRoot).toEqual(stateRoot);
   thread.speculate(funding.block, funding.bodies);

@@ -6,6 +6,7 @@ import { afterAll, onTestFinished } from "vitest";
 import type { ExecutedReport } from "../../src/consensus/ports.ts";
 import type { ExecutorOptions } from "../../src/execution/block-executor.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
+import { connectToProver } from "../../src/execution/prover.ts";
 import type { NodeError } from "../../src/runtime/errors.ts";
 import type { FullBlock } from "./test-chain.ts";
 
@@ -82,4 +83,9 @@ export class Driver {
   durable(): Promise<void> {
     return new Promise((resolve) => this.thread.whenDurable(resolve));
   }
+}
+
+/** The port opens after all earlier requests to the thread, so the proof follows them. */
+export async function proveOn(thread: ExecutorThread, key: Uint8Array) {
+  return must((await connectToProver(thread.openProofPort())([key])).proofs[0], "a proof");
 }

@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { must } from "@touchmark/core";
 import { SUPPORTED_VERSION } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
@@ -10,11 +11,14 @@ const LATER = { supported: 7, release: "7.0.0" };
 test("N-373 a peer is asked once per connection", async () => {
   const request = vi.fn<() => Promise<Uint8Array>>().mockResolvedValue(encodeVersionResponse(LATER));
   const versions = new PeerVersions(request);
-  expect(await Promise.all([versions.versionOf(PEER), versions.versionOf(PEER)])).toEqual([LATER, LATER]);
+  expect([versions.versionOf(PEER), versions.versionOf(PEER)]).toEqual([undefined, undefined]);
+  await setImmediate();
   request.mockResolvedValue(encodeVersionResponse());
-  expect(await versions.versionOf(PEER)).toEqual(LATER);
+  expect(versions.versionOf(PEER)).toEqual(LATER);
   versions.forget(PEER);
-  expect(await versions.versionOf(PEER)).toMatchObject({ supported: SUPPORTED_VERSION });
+  expect(versions.versionOf(PEER)).toBeUndefined();
+  await setImmediate();
+  expect(versions.versionOf(PEER)).toMatchObject({ supported: SUPPORTED_VERSION });
   expect(request).toHaveBeenCalledTimes(2);
 });
 
@@ -25,6 +29,8 @@ test("N-373 after a timeout or a malformed response the version is unknown, and 
     .mockResolvedValueOnce(Uint8Array.of(0))
     .mockResolvedValueOnce(encodeVersionResponse(LATER));
   const versions = new PeerVersions(request);
-  for (const expected of [undefined, undefined, LATER])
-    expect(await versions.versionOf(PEER)).toEqual(expected);
+  for (const expected of [undefined, undefined, undefined, LATER]) {
+    expect(versions.versionOf(PEER)).toEqual(expected);
+    await setImmediate();
+  }
 });

@@ -18,6 +18,7 @@ import {
   decodeTransaction,
   encryptionKeys,
   envelopeSchema,
+  missingReports,
   registry,
   SINGLETON_KEY,
   storeKey,
@@ -145,4 +146,16 @@ test("N-191 a validator submits its encryption key once it is active, until the 
   expect(after(5)).toEqual(["custodian.setKey"]);
   register(newest);
   expect(after(100)).toEqual(["custodian.setKey"]);
+});
+
+test("F-12 a validator reports missing files at most every 15 minutes, and none that it has reported", () => {
+  const id = toId("file", new Uint8Array(20));
+  const reportsAfter = (seconds: number) => {
+    after(seconds);
+    duties.reportMissingFiles([id]);
+    return sent.length;
+  };
+  expect([0, 899, 1].map(reportsAfter)).toEqual([1, 1, 2]);
+  entries.set(bytesToKey(storeKey(missingReports, id)), encode(missingReports.value, [keyOf(1)]));
+  expect(reportsAfter(900)).toBe(2);
 });

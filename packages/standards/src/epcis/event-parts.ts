@@ -1,11 +1,9 @@
 /** The parts that EPCIS events are built from when they describe ledger events. */
 import { bytesToHex, type Digest, type Id, type IdKind, MILLISECOND, type Nanos } from "@touchmark/core";
-import type { TraceEvent } from "@touchmark/state";
+import type { EventHandlers } from "@touchmark/state";
 import { recordUri } from "../record-uri.ts";
 import type { JsonObject } from "./json.ts";
 import { toCodedMeasure } from "./measures.ts";
-
-export type EventOfKind<Kind> = Extract<TraceEvent, { readonly kind: Kind }>;
 
 /**
  * What a mapping may know besides its event. Every participant can read all of it, and it is as of that
@@ -24,12 +22,7 @@ export interface LedgerFacts {
 export type EventBody = JsonObject & { readonly type: string };
 
 /** A mapping returns undefined if this particular event has no counterpart. */
-export type Mappings = {
-  readonly [Kind in TraceEvent["kind"]]?: (
-    event: EventOfKind<Kind>,
-    facts: LedgerFacts,
-  ) => EventBody | undefined;
-};
+export type Mappings = EventHandlers<LedgerFacts, EventBody | undefined>;
 
 export function epc<Kind extends IdKind>(facts: LedgerFacts, kind: Kind, id: Id<Kind>): string {
   const record = recordUri(kind, id);

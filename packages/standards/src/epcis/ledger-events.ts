@@ -3,9 +3,9 @@
 import type { FeedEvent } from "@touchmark/api";
 import { parseCursor } from "@touchmark/client";
 import { bytesToHex, type Id } from "@touchmark/core";
-import { isTraceEvent, type TraceEvent } from "@touchmark/state";
+import { handleEvent } from "@touchmark/state";
 import { epcisEventHash } from "./event-hash.ts";
-import { type EventOfKind, type LedgerFacts, type Mappings, timestampOf } from "./event-parts.ts";
+import { type LedgerFacts, type Mappings, timestampOf } from "./event-parts.ts";
 import type { JsonObject } from "./json.ts";
 import { TOUCHMARK_EPCIS_CONTEXT } from "./namespaces.ts";
 import { JOB_MAPPINGS, LOT_MAPPINGS, ORDER_MAPPINGS } from "./production-events.ts";
@@ -20,23 +20,17 @@ const MAPPINGS: Mappings = {
   ...RECALL_MAPPINGS,
 };
 
-function bodyOf<Kind extends TraceEvent["kind"]>(kind: Kind, event: EventOfKind<Kind>, facts: LedgerFacts) {
-  const mapping: Mappings[Kind] = MAPPINGS[kind];
-  return mapping?.(event, facts);
-}
-
 /** The lots for which `toEpcisEvent` calls `lotUnit`, so that a caller can read their units first. */
 export function measuredLotsOf({ event }: FeedEvent): readonly Id<"lot">[] {
   const lots: Id<"lot">[] = [];
   const lotUnit = (lot: Id<"lot">) => void lots.push(lot);
-  if (isTraceEvent(event))
-    bodyOf(event.kind, event, { gs1Identifier: () => undefined, orderUnits: () => [], lotUnit });
+  handleEvent(MAPPINGS, event, { gs1Identifier: () => undefined, orderUnits: () => [], lotUnit });
   return lots;
 }
 
 /** Undefined for events that say nothing about physical objects, such as payments. */
 export function toEpcisEvent(entry: FeedEvent, chainId: string, facts: LedgerFacts): JsonObject | undefined {
-  const body = isTraceEvent(entry.event) ? bodyOf(entry.event.kind, entry.event, facts) : undefined;
+  const body = handleEvent(MAPPINGS, entry.event, facts);
   if (body === undefined) return undefined;
   const { type, ...fields } = body;
   const head = { "@context": [TOUCHMARK_EPCIS_CONTEXT], type };

@@ -1,10 +1,10 @@
 /** The EPCIS events for lots, jobs and orders. */
 import type { Id } from "@touchmark/core";
+import type { EventOf } from "@touchmark/state";
 import { recordUri } from "../record-uri.ts";
 import {
   digestUri,
   type EventBody,
-  type EventOfKind,
   epc,
   heldBy,
   type LedgerFacts,
@@ -40,7 +40,7 @@ function repackaging(facts: LedgerFacts, from: Id<"lot">, to: Id<"lot">, quantit
   };
 }
 
-function lotEncoding(event: EventOfKind<"lot.gtinAssigned" | "lot.gtinRemoved">): JsonObject {
+function lotEncoding(event: EventOf<"lot.gtinAssigned" | "lot.gtinRemoved">): JsonObject {
   const identifier = gtinIdentifier(event.gtin, "10", event.batch);
   return { "touchmark:record": recordUri("lot", event.lot), "touchmark:gs1Identifier": identifier };
 }
@@ -133,7 +133,7 @@ export const JOB_MAPPINGS: Mappings = {
     }),
 };
 
-const ORDER_STEPS: Partial<Record<EventOfKind<"order.statusChanged">["status"], JsonObject>> = {
+const ORDER_STEPS: Partial<Record<EventOf<"order.statusChanged">["status"], JsonObject>> = {
   SHIPPED: step("shipping", "in_transit"),
   DELIVERED: step("arriving", "in_progress"),
   CANCELLED: { action: "DELETE", ...step("other") },

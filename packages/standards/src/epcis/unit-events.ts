@@ -1,11 +1,10 @@
 /** The EPCIS events for the life of a unit after it is made. */
 import { bytesToHex, type Id } from "@touchmark/core";
-import type { Meter, MeterValues } from "@touchmark/state";
+import type { EventOf, Meter, MeterValues } from "@touchmark/state";
 import { recordUri } from "../record-uri.ts";
 import {
   digestUri,
   type EventBody,
-  type EventOfKind,
   epc,
   heldBy,
   type LedgerFacts,
@@ -28,7 +27,7 @@ function observed(bizStep: string, disposition?: string) {
   return ({ unit }: AboutUnit, facts: LedgerFacts) => unitEvent(facts, unit, step(bizStep, disposition));
 }
 
-function assembly(facts: LedgerFacts, event: EventOfKind<"unit.partInstalled" | "unit.partRemoved">) {
+function assembly(facts: LedgerFacts, event: EventOf<"unit.partInstalled" | "unit.partRemoved">) {
   const [parentID, part] = [epc(facts, "unit", event.unit), epc(facts, "unit", event.part)];
   return { type: "AggregationEvent", parentID, childEPCs: [part], "touchmark:slot": event.slot };
 }
@@ -38,12 +37,12 @@ function association(facts: LedgerFacts, { unit }: AboutUnit, device: string, ac
   return { type: "AssociationEvent", ...fields, ...step(action === "ADD" ? "installing" : "removing") };
 }
 
-function endOfLife({ unit, how }: EventOfKind<"unit.scrapped" | "unit.retired">, facts: LedgerFacts) {
+function endOfLife({ unit, how }: EventOf<"unit.scrapped" | "unit.retired">, facts: LedgerFacts) {
   const fields = how === "destroyed" ? step("destroying", "destroyed") : step("decommissioning", "inactive");
   return unitEvent(facts, unit, { action: "DELETE", ...fields, ...(how && { "touchmark:disposal": how }) });
 }
 
-function encoding(event: EventOfKind<"unit.gtinAssigned" | "unit.gtinRemoved">): JsonObject {
+function encoding(event: EventOf<"unit.gtinAssigned" | "unit.gtinRemoved">): JsonObject {
   const identifier = gtinIdentifier(event.gtin, "21", event.serial);
   return { "touchmark:record": recordUri("unit", event.unit), "touchmark:gs1Identifier": identifier };
 }
@@ -164,7 +163,7 @@ function recallFields(recall: Id<"rcll">): JsonObject {
 }
 
 /** A recall of a version, lot, job or machine is one event about that class of units. */
-function recallOpened({ recall, source, reason }: EventOfKind<"recall.opened">, facts: LedgerFacts) {
+function recallOpened({ recall, source, reason }: EventOf<"recall.opened">, facts: LedgerFacts) {
   const fields = { ...step("holding", "recalled"), ...recallFields(recall), "touchmark:reason": reason };
   const ofClass = (epcClass: string, more: JsonObject = {}): EventBody =>
     lotEvent({ epcClass }, { ...fields, ...more });

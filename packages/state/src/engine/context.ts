@@ -36,6 +36,7 @@ import type { Overlay } from "../store/overlay.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
+import { meteredChain, WORK, WorkMeter } from "./limits/work-meter.ts";
 import {
   type Chain,
   type Context,
@@ -73,16 +74,13 @@ export class RunContext implements Context {
   now: Nanos = Nanos.of(0n);
   opIndex = 0;
   events: Named[] = [];
-  /** L-9: the quota cost so far. An operation adds its base cost, or 1 per id it created if that is more. */
-  cost = 0;
+  readonly work = new WorkMeter();
   /** L-50: whether a fault becomes a refusal instead of an exception. */
   containsFaults = false;
   /** L-50: whether every record, event and refusal is encoded at once, so that an invalid one is a fault. */
   validatesOutput = false;
   /** The faults of the current block. */
   faults: HandlerFault[] = [];
-  /** L-9: the number of state reads so far. */
-  reads = 0;
   /** Undefined in a timer. An approval changes it for the rest of its transaction (I-22). */
   actor: Actor | undefined;
   /** Empty unless a staff member acts. */
@@ -101,8 +99,8 @@ export class RunContext implements Context {
   constructor(overlay: Overlay, registry: Registry, chain: Chain) {
     this.overlay = overlay;
     this.registry = registry;
-    this.chain = chain;
-    this.salts = chain;
+    this.chain = meteredChain(chain, this.work);
+    this.salts = this.chain;
     this.parameters = new ParameterCache(overlay);
   }
 
@@ -114,8 +112,7 @@ export class RunContext implements Context {
     this.actor = actor;
     this.events = [];
     this.staffEffects.length = 0;
-    this.cost = 0;
-    this.reads = 0;
+    this.work.start();
     this.timersSet = [];
     this.timersRemoved = 0;
   }
@@ -124,10 +121,6 @@ export class RunContext implements Context {
     this.opIndex = opIndex;
     this.declaredEvents = declaredEvents;
     this.idCount = 0;
-  }
-
-  endOperation(baseCost: number): void {
-    this.cost += Math.max(baseCost, this.idCount);
   }
 
   takeTimerChanges(): TimerChanges {
@@ -139,7 +132,9 @@ export class RunContext implements Context {
     try {
       const refusal = catchRefusal(run);
       this.overlay.rethrowReadFailure();
-      if (refusal === undefined) return undefined;
+      // L-9: a handler cannot catch or replace the end of its allowance.
+      const stopped = this.work.refusal;
+      if (stopped !== undefined || refusal === undefined) return stopped;
       const { code } = refusal;
       const isDeclared = codes.includes(code) || common.includes(code);
       if (!isDeclared) throw new AssertionFailed(`${name} refused with ${code}, which it does not declare`);
@@ -192,8 +187,9 @@ export class RunContext implements Context {
   }
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
-    this.reads++;
-    return this.overlay.get(keyspace, key);
+    const value = this.overlay.get(keyspace, key);
+    this.work.chargeRecord("read", keyspace.value, value);
+    return value;
   }
 
   require<K, V>(keyspace: Keyspace<K, V>, key: K): V {
@@ -202,6 +198,8 @@ export class RunContext implements Context {
   }
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
+    this.work.chargeRecord("write", keyspace.value, value);
+    if (keyspace.projection !== undefined) this.work.charge(WORK.projection);
     if (this.isBeforeLatestVersion) {
       const format = Math.max(versionOf(keyspace.key, key), versionOf(keyspace.value, value));
       this.assertActive(keyspace.name, "record", keyspace.number, format);
@@ -214,6 +212,7 @@ export class RunContext implements Context {
   }
 
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void {
+    this.work.charge(WORK.write);
     this.overlay.remove(keyspace, key);
   }
 
@@ -233,6 +232,7 @@ export class RunContext implements Context {
       );
     // L-15: refuse here, because exceeding the limit would otherwise fail later when the receipt is encoded.
     if (this.events.length === EVENTS_MAX) refuse("OVERFLOW", { events: EVENTS_MAX });
+    this.work.charge(WORK.event);
     const value = { kind: event.name, ...fields };
     if (this.isBeforeLatestVersion) {
       const format = versionOf(event.schema, value);
@@ -270,6 +270,7 @@ export class RunContext implements Context {
   }
 
   private addTimer(due: Nanos, entry: TimerEntry): void {
+    this.work.charge(WORK.timer);
     const key = this.timerKey(entry.timer, due);
     if (this.overlay.get(this.registry.timerSpace, key) !== undefined) return;
     this.overlay.put(this.registry.timerSpace, key, entry);
@@ -277,6 +278,7 @@ export class RunContext implements Context {
   }
 
   cancelTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
+    this.work.charge(WORK.write);
     const key = this.timerKey({ kind: timer.name, ...fields }, due);
     if (this.overlay.get(this.registry.timerSpace, key) === undefined) return;
     if (removeTimer(this.overlay, this.registry, key).parked === undefined) this.timersRemoved++;
@@ -331,6 +333,7 @@ export class RunContext implements Context {
     let isApplied = false;
     try {
       const refusal = catchRefusal(run);
+      if (this.work.refusal !== undefined) throw this.work.refusal;
       isApplied = refusal === undefined && mode === "apply";
       return refusal;
     } finally {

@@ -86,8 +86,6 @@ function checkBehaviour(module: CustomModule, builtInEvents: ReadonlySet<EventDe
     checkNumber(name, number);
   }
   // L-50, L-53: these run outside the engine's protection, or would make a refund depend on the module's code.
-  for (const { name, signatures } of Object.values(module.operations))
-    assert(signatures === undefined, `operation ${name} must not define signatures`);
   for (const { name, refund, isCritical } of module.timers)
     assert(
       refund === undefined && isCritical === undefined,

@@ -37,11 +37,11 @@ import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
 import { BlockRing } from "./limits/block-ring.ts";
 import type { Chain, SaltSource } from "./module.ts";
-import { encodeReceipts, type Receipt, receiptSchema } from "./receipt.ts";
+import { encodeReceipts, type Receipt, type StoredSchemas, storedSchemas } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
 import { RecentTransactions, recent } from "./recent-transactions.ts";
 import type { Registry } from "./registry.ts";
-import { costOfEvents, Runner } from "./runner.ts";
+import { Runner, type TimedTransaction } from "./runner.ts";
 import { rotateSecretIfAgreed, rotationAt, saltSourceAt } from "./secret-rotation.ts";
 import { TimerRunner } from "./timers/timer-runner.ts";
 import { decodeTransaction, type Envelope, envelopeSchema, type Transaction } from "./transaction.ts";
@@ -95,7 +95,9 @@ export interface ConsensusState {
 export interface AppliedBlock extends ConsensusState {
   readonly height: Height;
   readonly receipts: readonly Receipt[];
+  /** N-390: without their events. */
   readonly encodedReceipts: readonly Uint8Array[];
+  readonly encodedEvents: readonly Uint8Array[];
   /** L-33: the concatenated digests of the receipts. */
   readonly receiptDigests: Uint8Array;
   readonly receiptsRoot: Digest;
@@ -134,16 +136,11 @@ export interface EngineOptions {
 /** L-11: the default timer budget per block. Timers beyond it run first in the next block. */
 export const BLOCK_TIMERS_MAX = 10_000;
 
-/** L-11: a block runs no more timers once they have made this many state reads. */
-const TIMER_READS_MAX = 160_000;
+/** L-11: a block runs no more timers once they have cost this many quota units. */
+const BLOCK_TIMER_COST_MAX = 10_000;
 
 /** L-24: the number of transactions decoded and preverified ahead of execution. */
 const LOOKAHEAD = 256;
-
-interface TimedTransaction {
-  readonly time: Nanos;
-  readonly transaction: Transaction;
-}
 
 /** A handler wrote a record, event or refusal that does not match its schema. */
 class InvalidOutput extends Error {}
@@ -277,6 +274,8 @@ function isSameBlock(a: BlockInput, b: BlockInput): boolean {
  */
 class Execution {
   readonly undo = new UndoLog();
+  /** Has the ledger secret of the last block that was started. Its hasher charges no quota. */
+  salts: SaltSource;
   private readonly options: EngineOptions;
   private readonly overlay: Overlay;
   private readonly runner: Runner;
@@ -285,16 +284,17 @@ class Execution {
   private readonly context: RunContext;
   private readonly timers: TimerRunner;
   private readonly envelope: Schema<Envelope>;
-  private readonly receipt: Schema<Receipt>;
-  /** The remaining timer budget of the current block, in timers and in state reads. */
+  private readonly stored: StoredSchemas;
+  /** The remaining timer budget of the current block, in timers and in quota units. */
   private timersLeft = 0;
-  private readsLeft = 0;
+  private timerCostLeft = 0;
   private receipts: Receipt[] = [];
 
   constructor(options: EngineOptions) {
     const { registry, chain, reader, cacheSize = DEFAULT_CACHE_SIZE, hashSecret = NO_SECRET } = options;
     const { undo } = this;
     this.options = options;
+    this.salts = chain;
     this.overlay = new Overlay(reader, cacheSize, hashSecret, undo);
     this.recent = new RecentTransactions(chain, hashSecret, undo);
     const context = new RunContext(this.overlay, registry, chain);
@@ -305,13 +305,14 @@ class Execution {
       encodeOutput: (encode) => this.encodeOutput(encode),
       overlay: this.overlay,
       registry,
+      chain,
       context,
       recent: this.recent,
       timers: this.timers,
     });
     this.ring = new BlockRing(this.overlay, reader, undo);
     this.envelope = envelopeSchema(registry);
-    this.receipt = receiptSchema(registry);
+    this.stored = storedSchemas(registry);
     for (const [height, digest] of readAll(reader, recent)) {
       const bytes = must(options.recentList(height), `the recent-transaction list of height ${height}`);
       this.recent.restore(height, bytes, digest);
@@ -320,11 +321,6 @@ class Execution {
 
   get height(): Height {
     return this.ring.height;
-  }
-
-  /** Has the ledger secret of the last block that was started. */
-  get salts(): SaltSource {
-    return this.context.salts;
   }
 
   startsSecret(height: Height): boolean {
@@ -339,9 +335,10 @@ class Execution {
     );
     this.receipts = [];
     this.timersLeft = this.options.blockTimersMax ?? BLOCK_TIMERS_MAX;
-    this.readsLeft = TIMER_READS_MAX;
+    this.timerCostLeft = BLOCK_TIMER_COST_MAX;
     this.overlay.evict();
-    this.context.salts = must(saltSourceAt(this.options.chain, this.overlay, height), "the ledger secret");
+    this.salts = must(saltSourceAt(this.options.chain, this.overlay, height), "the ledger secret");
+    this.context.salts = { ...this.context.chain, secret: this.salts.secret };
     advanceEpoch(this.overlay, epoch);
     // K-2: the operators checked the new keys against the parent's state, so no timer may run first.
     if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
@@ -377,7 +374,7 @@ class Execution {
       time,
       transaction: this.decodeBody(txid, body),
     }));
-    const items = preverify && batch.flatMap((it) => this.runner.signaturesOf(it.transaction, it.time));
+    const items = preverify && this.runner.signaturesOf(batch);
     if (items !== undefined && items.length > 0) preverify?.(items);
     return batch;
   }
@@ -393,13 +390,13 @@ class Execution {
 
   /** L-10, L-11: runs due timers in order of due time and id until the block's budget is spent. */
   private runTimers(isDue: (due: Nanos) => boolean): void {
-    while (this.timersLeft > 0 && this.readsLeft > 0) {
+    while (this.timersLeft > 0 && this.timerCostLeft > 0) {
       const step = this.timers.step(isDue);
       if (step === undefined) return;
       const { receipt } = step;
-      this.timersLeft -= Math.max(1, costOfEvents(receipt?.events ?? []));
+      this.timersLeft--;
       if (receipt === undefined) continue;
-      this.readsLeft -= this.runner.reads;
+      this.timerCostLeft -= this.context.work.cost;
       this.receipts.push(receipt);
     }
   }
@@ -417,7 +414,7 @@ class Execution {
   private endBlock({ height, blockHash, transactions }: BlockInput, clock: Nanos): BlockOutput {
     const { chain, registry } = this.options;
     const { overlay, receipts } = this;
-    const encodedReceipts = this.encodeOutput(() => encodeReceipts(this.receipt, receipts));
+    const encoded = this.encodeOutput(() => encodeReceipts(this.stored, receipts));
     const digests = receiptDigests(this.salts, registry, receipts);
     const root = receiptsRoot(chain, digests);
     const list = this.recent.endBlock(height);
@@ -440,7 +437,7 @@ class Execution {
     return {
       height,
       receipts,
-      encodedReceipts,
+      ...encoded,
       receiptDigests: digests,
       receiptsRoot: root,
       head,

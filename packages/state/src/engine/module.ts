@@ -88,6 +88,7 @@ export const DEFAULT_VIA: readonly Via[] = ["key", "session", "delegation"];
 
 /** The state access and execution details available to `run`. */
 export interface Context {
+  /** L-9: its functions charge the quota, as do the methods below. */
   readonly chain: Chain;
   /** L-59: has the ledger secret of this block. */
   readonly salts: SaltSource;
@@ -158,8 +159,8 @@ export interface Context {
 }
 
 /** An event that operations and timers emit into receipts, for indexers and clients. */
-export interface EventDefinition<F extends Fields = Fields> {
-  readonly name: string;
+export interface EventDefinition<F extends Fields = Fields, Name extends string = string> {
+  readonly name: Name;
   readonly number: number;
   readonly fields: F;
   /** The encoding of the event in a receipt. */
@@ -172,11 +173,11 @@ export function event<const F extends Fields, Name extends string = string>(
   number: number,
   fields: F,
   visibility: NoInfer<Visibility<TupleOf<F>>>,
-): EventDefinition<F> & { readonly name: Name } {
+): EventDefinition<F, Name> {
   return { name, number, fields, schema: schemaOf([{ name, number, fields }]), visibility };
 }
 
-interface Handler<F extends Fields> {
+interface Handler<F extends Fields, E extends EventDefinition> {
   readonly name: string;
   /** The wire number, from the range assigned to the module. Never changed or reused. */
   readonly number: number;
@@ -185,10 +186,12 @@ interface Handler<F extends Fields> {
   readonly description: string;
   /** Every code that `run` can refuse with, other than COMMON_CODES. */
   readonly codes: readonly RefusalCode[];
-  readonly events: readonly EventDefinition[];
+  /** `EventOf` is derived from these types, so do not widen a list to `EventDefinition[]`. */
+  readonly events: readonly E[];
 }
 
-export interface Operation<F extends Fields = Fields> extends Handler<F> {
+export interface Operation<F extends Fields = Fields, E extends EventDefinition = EventDefinition>
+  extends Handler<F, E> {
   /** Who may send the operation, in prose, for docs/reference/operations.md. */
   readonly who: string;
   /** The keys that may sign the operation. Defaults to DEFAULT_VIA. */
@@ -199,17 +202,16 @@ export interface Operation<F extends Fields = Fields> extends Handler<F> {
   readonly since: number;
   /**
    * L-24: `run` verifies a seal chip's signature and writes nothing before that, so the engine can find the
-   * signature with a dry run and have it verified in parallel. L-9: the operation costs 10 instead of 1.
+   * signature with a dry run and have it verified in parallel. L-9: the operation costs at least 10.
    */
   readonly verifiesChip?: boolean;
-  /** L-9: how many signatures of finality certificates `run` verifies. Each adds to the cost. */
-  signatures?(fields: TupleOf<F>): number;
   /** L-8: the ids that the operation touches. A scope that restricts `objects` must list all of them. */
   objects?(fields: TupleOf<F>): readonly Uint8Array[];
   run(ctx: Context, fields: TupleOf<F>): void;
 }
 
-export interface TimerDefinition<F extends Fields = Fields> extends Handler<F> {
+export interface TimerDefinition<F extends Fields = Fields, E extends EventDefinition = EventDefinition>
+  extends Handler<F, E> {
   /** L-51: a fault stops the node. Governance needs its own timers to repair any other fault. */
   readonly isCritical?: boolean;
   /** L-52: a refusal that is not listed in `codes`, even a common one, parks the timer. */
@@ -226,21 +228,25 @@ export interface TimerDefinition<F extends Fields = Fields> extends Handler<F> {
 /** Enough to set a timer without importing its implementation. */
 export type TimerName<F extends Fields = Fields> = Pick<TimerDefinition<F>, "name" | "fields">;
 
-type WithDefaults<T extends Handler<Fields>> = Omit<T, "codes" | "events"> &
+type WithDefaults<T extends Handler<Fields, EventDefinition>> = Omit<T, "codes" | "events"> &
   Partial<Pick<T, "codes" | "events">>;
 
-type OperationDefinition<F extends Fields> = WithDefaults<Omit<Operation<F>, "since">> & {
+type OperationDefinition<F extends Fields, E extends EventDefinition> = WithDefaults<
+  Omit<Operation<F, E>, "since">
+> & {
   readonly since?: number;
 };
 
 /** Defines an operation and infers the types of its fields. `codes` and `events` default to none. */
-export function operation<const F extends Fields>(definition: OperationDefinition<F>): Operation<F> {
+export function operation<const F extends Fields, E extends EventDefinition = never>(
+  definition: OperationDefinition<F, E>,
+): Operation<F, E> {
   return { codes: [], events: [], since: 1, ...definition };
 }
 
-export function timer<const F extends Fields>(
-  definition: WithDefaults<TimerDefinition<F>>,
-): TimerDefinition<F> {
+export function timer<const F extends Fields, E extends EventDefinition = never>(
+  definition: WithDefaults<TimerDefinition<F, E>>,
+): TimerDefinition<F, E> {
   return { codes: [], events: [], ...definition };
 }
 

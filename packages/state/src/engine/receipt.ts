@@ -3,16 +3,13 @@ import {
   assert,
   binary,
   boolean,
-  type CodecCode,
   type Digest,
-  decodeFirst,
   digestSchema,
   encodeEach,
   integer,
   list,
   Nanos,
   optional,
-  type Result,
   type Schema,
   text,
   tuple,
@@ -128,8 +125,6 @@ export type Receipt =
       readonly events: readonly Named[];
     };
 
-const TRANSACTION_KIND = 1;
-
 export function receiptSchema(registry: Registry): Schema<Receipt> {
   assert(
     registry.eventSchema.maxBytes <= EVENT_BYTES_MAX,
@@ -140,7 +135,7 @@ export function receiptSchema(registry: Registry): Schema<Receipt> {
     events: list(registry.eventSchema, 0, EVENTS_MAX),
   };
   return variant({
-    transaction: [TRANSACTION_KIND, { txid: txidSchema, time: Nanos.schema, ...outcome }],
+    transaction: [1, { txid: txidSchema, time: Nanos.schema, ...outcome }],
     timer: [2, { id: digestSchema, due: Nanos.schema, timer: registry.timerSchema, ...outcome }],
   });
 }
@@ -150,33 +145,33 @@ export interface ReceiptStatus {
   readonly refusal: RefusalRecord | undefined;
 }
 
-const kindReader: Pick<Schema<number>, "read"> = {
-  read(reader) {
-    reader.listLength();
-    return reader.integer();
-  },
-};
+/** A receipt without its events. */
+export type ReceiptHeader<Kind = Receipt> = Kind extends Receipt ? Omit<Kind, "events"> : never;
 
-const optionalRefusal = optional(refusalSchema);
-const statusReader: Pick<Schema<ReceiptStatus>, "read"> = {
-  read(reader) {
-    kindReader.read(reader);
-    txidSchema.read(reader);
-    Nanos.schema.read(reader);
-    return { refusal: optionalRefusal.read(reader) };
-  },
-};
-
-export function isTransactionReceipt(encoded: Uint8Array): boolean {
-  return decodeFirst(kindReader, encoded) === TRANSACTION_KIND;
+/** N-390: receipts and events are stored apart, and refer to each other by their indexes in the block. */
+export function storedSchemas(registry: Registry) {
+  const index = integer(0, Number.MAX_SAFE_INTEGER);
+  return {
+    receipt: tuple({
+      receipt: receiptSchema(registry),
+      firstEvent: index,
+      eventCount: integer(0, EVENTS_MAX),
+    }),
+    event: tuple({ receipt: index, event: registry.eventSchema }),
+  };
 }
+export type StoredSchemas = ReturnType<typeof storedSchemas>;
 
-/** Reads the start of a transaction's receipt, without its events. */
-export function receiptStatusOf(encoded: Uint8Array): Result<ReceiptStatus, CodecCode> {
-  return decodeFirst(statusReader, encoded);
-}
-
-/** Encodes the receipts into views of one shared buffer. */
-export function encodeReceipts(schema: Schema<Receipt>, receipts: readonly Receipt[]): readonly Uint8Array[] {
-  return encodeEach(receipts, (writer, receipt) => schema.write(writer, receipt));
+/** Each list has views of one shared buffer. */
+export function encodeReceipts(schemas: StoredSchemas, receipts: readonly Receipt[]) {
+  const events: ValueOf<StoredSchemas["event"]>[] = [];
+  const headers = receipts.map((receipt, index) => {
+    const firstEvent = events.length;
+    for (const event of receipt.events) events.push({ receipt: index, event });
+    return { receipt: { ...receipt, events: [] }, firstEvent, eventCount: receipt.events.length };
+  });
+  return {
+    encodedReceipts: encodeEach(headers, (writer, it) => schemas.receipt.write(writer, it)),
+    encodedEvents: encodeEach(events, (writer, it) => schemas.event.write(writer, it)),
+  };
 }

@@ -21,6 +21,7 @@ import {
   isRejection,
   list,
   Nanos,
+  optional,
   tuple,
   txidSchema,
   type ValueOf,
@@ -31,7 +32,7 @@ import { TIMESTAMP_TTL } from "../records/parameters.ts";
 import { type HashSecret, NO_SECRET } from "../store/key-table.ts";
 import { keyspace } from "../store/keyspace.ts";
 import { UndoLog } from "../store/undo-log.ts";
-import { chargedSchema, QuotaUsage } from "./limits/quota.ts";
+import { chargedSchema, groupSchema, QuotaUsage } from "./limits/quota.ts";
 import { type Chain, type ChainHasher, chainDigest } from "./module.ts";
 import { ReplayMarkers } from "./replay-markers.ts";
 
@@ -45,7 +46,9 @@ const recentEntry = tuple({
   validUntil: Nanos.schema,
   /** The quota that was charged. Undefined for an unregistered or inactive key. */
   charged: chargedSchema,
-  /** 0 if the transaction was refused for exceeding the quota. */
+  /** The group whose total was charged too. */
+  group: optional(groupSchema),
+  /** 0 if the quota did not admit the transaction. */
   cost: integer(0, COST_MAX),
   time: Nanos.schema,
 });
@@ -156,9 +159,10 @@ export class RecentTransactions {
     this.markBlock(height);
   }
 
-  private track({ sender, at, charged, cost, time }: RecentEntry): void {
+  private track({ sender, at, charged, group, cost, time }: RecentEntry): void {
     this.markers.add(sender, at);
     this.quotas.add(charged, sender, cost, time);
+    if (group !== undefined) this.quotas.add(group.payer, sender, cost, time);
     this.lastTime = time;
   }
 

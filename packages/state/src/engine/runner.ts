@@ -1,6 +1,7 @@
 /** Runs one transaction: checks it, executes it, charges its quota and builds its receipt. */
 import {
   addNanos,
+  bytesToKey,
   type Digest,
   type Epoch,
   type Height,
@@ -15,8 +16,18 @@ import { keys } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
-import type { Charged } from "./limits/quota.ts";
+import { isSingleEssential } from "./limits/essential-operations.ts";
+import {
+  type Charged,
+  customerQuota,
+  type Group,
+  groupOf,
+  tighterOf,
+  type Usage,
+  workAllowance,
+} from "./limits/quota.ts";
 import { StorageMeter } from "./limits/storage-meter.ts";
+import { costOfBytes } from "./limits/work-meter.ts";
 import type { Chain, Operation } from "./module.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
@@ -30,6 +41,7 @@ import { isWithdrawn, requiredVersion, versionAt } from "./versions.ts";
 interface RunnerDependencies {
   readonly overlay: Overlay;
   readonly registry: Registry;
+  readonly chain: Chain;
   readonly context: RunContext;
   readonly recent: RecentTransactions;
   readonly timers: TimerRunner;
@@ -37,26 +49,20 @@ interface RunnerDependencies {
   readonly encodeOutput: <T>(encode: () => T) => T;
 }
 
-/** L-9: verifying a chip signature takes about as long as ten transfers. */
-const CHIP_VERIFICATION_COST = 10;
-
-/** L-9: verifying one signature of a finality certificate takes about as long as four transfers. */
-const CERTIFICATE_SIGNATURE_COST = 4;
-
-function baseCost(operation: Operation, op: Named): number {
-  if (operation.verifiesChip === true) return CHIP_VERIFICATION_COST;
-  return 1 + CERTIFICATE_SIGNATURE_COST * (operation.signatures?.(op) ?? 0);
+export interface TimedTransaction {
+  readonly time: Nanos;
+  readonly transaction: Transaction;
 }
 
-/** L-9: emitting this many events takes about as long as one transfer, which costs 1. */
-const EVENTS_PER_COST_UNIT = 8;
-
-export function costOfEvents({ length }: readonly unknown[]): number {
-  return Math.floor(length / EVENTS_PER_COST_UNIT);
+interface Admission {
+  readonly actor: Actor;
+  readonly group: Group | undefined;
+  /** L-9: the cost at which the transaction is stopped. */
+  readonly allowance: number;
 }
 
-/** L-9: this many state reads take at least as long as one transfer, which costs 1. */
-const READS_PER_COST_UNIT = 16;
+/** L-24: the dry run and the verification happen ahead of execution, even if the operation is never reached. */
+const CHIP_OPERATION_COST_MIN = 10;
 
 const NO_SIGNATURES: readonly SignedItem[] = [];
 
@@ -65,16 +71,15 @@ class SignatureCollector {
   readonly context: RunContext;
   private signatures: SignedItem[] = [];
 
-  constructor({ overlay, registry, context }: RunnerDependencies) {
+  constructor({ overlay, registry, chain }: RunnerDependencies) {
     const verify = (item: SignedItem): never => {
       this.signatures.push(item);
       return refuse("PROOF_INVALID");
     };
-    const chain: Chain = {
-      ...context.chain,
+    this.context = new RunContext(overlay, registry, {
+      ...chain,
       verifier: { verify, verifyBatch: (items) => Uint8Array.from(items, verify) },
-    };
-    this.context = new RunContext(overlay, registry, chain);
+    });
     // L-50: the real run reports a fault.
     this.context.containsFaults = true;
   }
@@ -116,14 +121,9 @@ export class Runner {
     }
   }
 
-  /** The number of state reads made by the last transaction or timer. */
-  get reads(): number {
-    return this.deps.context.reads;
-  }
-
   runTransaction(transaction: Transaction, time: Nanos): Receipt {
     const { context, overlay, recent } = this.deps;
-    const { txid, sender, at, validUntil, ops } = transaction;
+    const { txid, sender, at, validUntil } = transaction;
     // L-3: a transaction signed for another chain is not charged to its sender.
     if (transaction.chainId !== context.chain.chainId)
       return refusedReceipt(transaction, time, new Refusal("WRONG_CHAIN", {}));
@@ -131,35 +131,50 @@ export class Runner {
     const charged = payerOf(overlay, sender);
     const meter = new StorageMeter(this.deps, transaction, charged, time);
     const admitted = this.admit(transaction, time, charged);
-    const actor = admitted instanceof Refusal ? admitted : (meter.checkBudget() ?? admitted);
-    const isRefused = actor instanceof Refusal;
+    const admission = admitted instanceof Refusal ? admitted : (meter.checkBudget() ?? admitted);
+    const isRefused = admission instanceof Refusal;
     const receipt = isRefused
-      ? refusedReceipt(transaction, time, actor)
-      : this.runOperations(transaction, time, actor, meter);
+      ? refusedReceipt(transaction, time, admission)
+      : this.runOperations(transaction, time, admission, meter);
     // L-9: work is charged even if it was rolled back.
-    const readCost = Math.floor(this.reads / READS_PER_COST_UNIT);
-    const workCost = isRefused ? 0 : Math.max(context.cost, costOfEvents(context.events), readCost);
-    const minCost = receipt.refusal === undefined ? 0 : this.baseCostOf(ops);
-    const cost = Math.min(COST_MAX, Math.max(workCost, minCost));
+    const cost = Math.max(this.minCostOf(transaction), isRefused ? 0 : Math.min(COST_MAX, context.work.cost));
+    // No quota limits expired transactions, so one account could otherwise use up its group's total with them.
+    const group = isRefused ? undefined : admission.group;
     // A revoked key runs nothing. Charging it would let its thief use up the quota of unregistered keys.
     const isInactive = isRefused && charged === undefined && overlay.get(keys, sender) !== undefined;
     const spent =
-      isInactive || (isRefused && (actor.code === "QUOTA" || actor.code === "RESUMING")) ? 0 : cost;
+      isInactive || (isRefused && (admission.code === "QUOTA" || admission.code === "RESUMING")) ? 0 : cost;
     if (!isInactive) meter.finish();
     // L-4: refused transactions also leave a replay marker.
-    recent.add({ txid, sender, at, validUntil, charged, cost: spent, time });
+    recent.add({ txid, sender, at, validUntil, charged, group, cost: spent, time });
     return receipt;
   }
 
-  /** L-24: the chip signatures that the transaction would verify if it ran now. Does not change the state. */
-  signaturesOf(transaction: Transaction, time: Nanos): readonly SignedItem[] {
+  /** L-24: the chip signatures that the transactions would verify if they ran now. Does not change the state. */
+  signaturesOf(batch: readonly TimedTransaction[]): readonly SignedItem[] {
+    const pending = new Map<string, number>();
+    return batch.flatMap((it) => this.collectSignatures(it, pending));
+  }
+
+  /** `pending` has the cost of the batch so far for each account or group, which no quota has counted yet. */
+  private collectSignatures(
+    { transaction, time }: TimedTransaction,
+    pending: Map<string, number>,
+  ): readonly SignedItem[] {
     const { context, overlay, registry } = this.deps;
     const { ops, sender, txid, chainId } = transaction;
     const verifiesChip = ops.some((op) => registry.operation(op.kind).verifiesChip === true);
     if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
     // A sender that is over its quota must not be able to cause signature verifications.
-    const actor = this.admit(transaction, time, payerOf(overlay, sender));
-    if (actor instanceof Refusal) return NO_SIGNATURES;
+    const charged = payerOf(overlay, sender);
+    const admission = this.admit(transaction, time, charged);
+    if (admission instanceof Refusal) return NO_SIGNATURES;
+    const { actor, group, allowance } = admission;
+    const payer = group === undefined ? charged : group.payer;
+    const name = payer === undefined ? "" : bytesToKey(payer.account);
+    const cost = (pending.get(name) ?? 0) + this.minCostOf(transaction);
+    if (cost > allowance) return NO_SIGNATURES;
+    pending.set(name, cost);
     this.collector.context.begin(txid, time, actor);
     return ops.flatMap((op, opIndex) => {
       const operation = registry.operation(op.kind);
@@ -171,8 +186,8 @@ export class Runner {
   }
 
   /** L-3: the checks that precede all operations. Their order decides which code the receipt gets. */
-  private admit(transaction: Transaction, now: Nanos, charged: Charged): Actor | Refusal {
-    const { context, overlay, recent } = this.deps;
+  private admit(transaction: Transaction, now: Nanos, charged: Charged): Admission | Refusal {
+    const { context, overlay, recent, registry } = this.deps;
     const { sender, at, validUntil, ops } = transaction;
     if (recent.isReplay(sender, at)) return new Refusal("REPLAYED", { at });
     if (now < subtractNanos(at, context.parameter("skew"))) return new Refusal("NOT_YET_VALID", { at });
@@ -183,22 +198,54 @@ export class Runner {
     if (this.deps.timers.isPostponing) return new Refusal("RESUMING", {});
     const actor = resolveActor(overlay, now, sender, transaction.for);
     if (isRejection(actor)) return new Refusal(actor.code, {});
-    const max = context.parameter(charged === undefined ? "unregisteredOps" : "quotaOps");
-    const exceeded = recent.quotas.findExceeded(charged, sender, this.baseCostOf(ops), max);
-    return exceeded === undefined ? actor : new Refusal("QUOTA", exceeded);
+    const group = groupOf(overlay, charged);
+    const usage = this.usageOf(charged, group, sender);
+    // L-9: an essential operation must complete at any size, however small the quota is.
+    const isEssential = isSingleEssential(registry, ops);
+    const needed = isEssential ? 1 : this.minCostOf(transaction);
+    if (usage.used + needed > usage.max) return new Refusal("QUOTA", usage);
+    return {
+      actor,
+      group,
+      allowance: isEssential ? Number.POSITIVE_INFINITY : Math.min(COST_MAX, workAllowance(usage)),
+    };
+  }
+
+  /** L-9: the quota that limits the sender most. */
+  private usageOf(charged: Charged, group: Group | undefined, sender: Uint8Array): Usage {
+    const { context, recent } = this.deps;
+    const usageOf = (payer: Charged, parameter: "quotaOps" | "customerOps") =>
+      recent.quotas.usageOf(
+        payer,
+        sender,
+        context.parameter(payer === undefined ? "unregisteredOps" : parameter),
+      );
+    const own = usageOf(charged, "quotaOps");
+    if (group === undefined) return own;
+    const used = recent.quotas.usedBy(charged, sender);
+    return tighterOf(own, { used, max: customerQuota(usageOf(group.payer, "customerOps")) });
   }
 
   /** L-9: the cost that is known before the operations run. */
-  private baseCostOf(ops: readonly Named[]): number {
-    return ops.reduce((sum, op) => sum + baseCost(this.deps.registry.operation(op.kind), op), 0);
+  private minCostOf({ ops, bytes }: Transaction): number {
+    let cost = 0;
+    for (const { kind } of ops)
+      cost += this.deps.registry.operation(kind).verifiesChip === true ? CHIP_OPERATION_COST_MIN : 1;
+    return Math.max(cost, costOfBytes(bytes));
   }
 
   /** L-5: runs all operations atomically. */
-  private runOperations(transaction: Transaction, time: Nanos, actor: Actor, meter: StorageMeter): Receipt {
+  private runOperations(
+    transaction: Transaction,
+    time: Nanos,
+    { actor, allowance }: Admission,
+    meter: StorageMeter,
+  ): Receipt {
     const { context, overlay } = this.deps;
     const { txid, ops } = transaction;
     const mark = overlay.mark();
     context.begin(txid, time, actor);
+    context.work.start(allowance, transaction.bytes);
     const failed = runAll(this.deps, ops);
     if (failed !== undefined) {
       overlay.revert(mark);
@@ -229,7 +276,7 @@ export function runAll(deps: OperationDependencies, ops: readonly Named[]): Fail
   const { context, registry } = deps;
   for (const [opIndex, op] of ops.entries()) {
     const refusal = runOperation(deps, op, opIndex, must(context.actor, "the actor of a transaction"));
-    if (refusal !== undefined) return { refusal, opIndex };
+    if (refusal !== undefined) return { refusal, opIndex: refusal.code === "QUOTA" ? undefined : opIndex };
   }
   const { actor, staffEffects } = context;
   if (actor?.staffRole === undefined) return undefined;
@@ -254,9 +301,7 @@ function runOperation(
     code = checkOperation(deps, operation, op, actor);
     if (code === undefined) operation.run(context, op);
   });
-  if (code !== undefined) return new Refusal(code, {});
-  context.endOperation(baseCost(operation, op));
-  return refusal;
+  return code === undefined ? refusal : new Refusal(code, {});
 }
 
 function checkOperation(

@@ -85,7 +85,7 @@ const channel = tuple({
   closeVotes: list(acct, 0, VALIDATORS_MAX),
   /** While CLOSING, the end of the grace period. */
   closesAt: optional(Nanos.schema),
-  /** H-13: the arbiter may divide the pool after `agreeBy`. At `ruleBy` it is divided by net deposits. */
+  /** H-13: the arbiter may divide the pool after `agreeBy`. At `ruleBy` it is divided by default. */
   closure: optional(tuple({ reason: closureReason, agreeBy: Nanos.schema, ruleBy: Nanos.schema })),
   status: choice(["PROPOSED", "OPEN", "CLOSING", "CLOSED", "SETTLED"]),
 });
@@ -128,20 +128,21 @@ const keyChannelParties: Parties<{ readonly key: { readonly channel: Id<"chan"> 
   includes: (member, { key }) => isChannelParty(member, key.channel),
 };
 
+const netAmounts = list(tuple({ account: acct, net: measureSchema }), 0, CHANNEL_ACCOUNTS_MAX);
+
 const pool = tuple({
   /** The money locked for the channel. It equals the sum of the net deposits. */
   amount: Amount.schema,
   /** Deposits minus withdrawals and refunds. Negative for a member that has earned money in the channel. */
-  deposits: list(tuple({ account: acct, net: measureSchema }), 0, CHANNEL_ACCOUNTS_MAX),
+  deposits: netAmounts,
+  /** H-17: what each member is owed by the channel's state at `height`. `by` lists everyone that has claimed. */
+  claim: trailing(
+    tuple({ height: Height.schema, owed: netAmounts, by: list(acct, 1, CHANNEL_ACCOUNTS_MAX) }),
+  ),
 });
 export type ChannelPool = ValueOf<typeof pool>;
-export const channelPools = keyspace(
-  "channelPools",
-  402,
-  tuple({ channel: channelId, currency: currencyCode }),
-  pool,
-  keyChannelParties,
-);
+const poolKey = tuple({ channel: channelId, currency: currencyCode });
+export const channelPools = keyspace("channelPools", 402, poolKey, pool, keyChannelParties);
 
 export const channelPayouts = list(
   tuple({ account: acct, currency: currencyCode, amount: Amount.schema }),
@@ -271,6 +272,9 @@ export type ChannelLink = ValueOf<typeof link>;
 /** Exists only in a channel. */
 export const channelLink = keyspace("channelLink", 420, SINGLETON_SCHEMA, link, "public");
 
+/** H-17: the channel's own count of its pool. It differs from the main chain's by the unfinished transfers. */
+export const channelInflows = keyspace("channelInflows", 421, poolKey, pool, keyChannelParties);
+
 /** H-4: an organisation's request to become a member. Both `key` and `validatorKey` sign it. */
 export const memberRequest = tuple({
   account: acct,
@@ -298,6 +302,7 @@ export const channelsManifest = {
     receivedTransfers,
     channelOutboxes,
     channelLink,
+    channelInflows,
   ],
   commands: {
     channel: "Run private channels and move money to and from them",

@@ -52,7 +52,7 @@ export const engineManifest = {
     QUOTA: [
       6,
       "Sender's quota is used up",
-      "Wait up to 20 seconds and sign a new transaction. The validators can raise the parameter quotaOps.",
+      "Wait 20 seconds and sign a new transaction. If that one fails too, send fewer operations at once. The validators can raise the parameters quotaOps and customerOps.",
     ],
     UNKNOWN_SENDER: [
       7,

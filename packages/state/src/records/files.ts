@@ -227,6 +227,15 @@ export const storedFiles = keyspace(
   "operator",
 );
 
+/** F-12: the validator keys that have reported a live file as never uploaded. */
+export const missingReports = keyspace(
+  "missingReports",
+  737,
+  fileId,
+  list(publicKey, 1, VALIDATORS_MAX),
+  "operator",
+);
+
 /** The bytes of storage quota that a participant uses. Absent if zero. */
 export const storageUsage = keyspace(
   "storageUsage",
@@ -374,6 +383,7 @@ export const filesManifest = {
     fileDigests,
     ciphertexts,
     storedFiles,
+    missingReports,
     storageUsage,
     machineStorageUsage,
     attachments,
@@ -396,7 +406,7 @@ export const filesManifest = {
     ],
     CUSTOMER_STORAGE_FULL: [
       3200,
-      "The storage for customers' files is full",
+      "The file does not fit in the storage for customers",
       "If you have never added money by bank transfer, do so first. Otherwise ask your registrar to propose a higher value of the parameter customerStorageMiB.",
     ],
     THRESHOLD_INVALID: [

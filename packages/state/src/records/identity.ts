@@ -13,6 +13,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -101,6 +102,8 @@ const participantSchema = tuple({
   recoveryBarredUntil: optional(Nanos.schema),
   /** When the participant was first verified. It can vote to veto proposals opened after that (G-3). */
   memberSince: optional(Nanos.schema),
+  /** I-28: the public key that follows from an admitted customer's recovery code. */
+  recoveryCode: trailing(publicKey),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {
@@ -137,6 +140,9 @@ export const CUSTOMER_LIMITS = {
   storageQuotaMiB: 512,
   openObjectsMax: 200,
 } as const;
+
+/** I-27: the total size of the files of a customer that is not paying. */
+export const UNPAID_STORAGE_BYTES = 1_048_576;
 
 /** Whether the participant is an admitted customer, even while it is suspended. */
 export function isAdmitted(participant: Participant | undefined): boolean {
@@ -477,6 +483,11 @@ export const identityManifest = {
       2600,
       "The registrar has admitted too many customers",
       "Try again later, or propose a higher value of the parameter admissionsPerHour.",
+    ],
+    RECOVERY_UNPROVEN: [
+      2601,
+      "Neither the customer's recovery code nor its bank account has confirmed this key",
+      "Ask for a request that was made with the recovery code, or wait for the customer's bank transfer.",
     ],
     STILL_OPEN: [
       106,

@@ -61,10 +61,12 @@ export const PARAMETERS = {
   window: duration(1, 4n * MINUTE, [10n * SECOND, 4n * MINUTE]),
   /** How far a sender's clock may be ahead of consensus time. */
   skew: duration(2, 30n * SECOND, [SECOND, 30n * SECOND]),
-  /** L-9: the operations allowed per QUOTA_PERIOD for each kind of key. One session or machine gets half. */
+  /** L-9: the quota units per QUOTA_PERIOD for each kind of key. One session or machine gets half. */
   quotaOps: count(4, 20_000, [100, 1_000_000]),
-  /** L-9: the operations allowed per QUOTA_PERIOD for all unregistered keys together. */
+  /** L-9: the quota units per QUOTA_PERIOD for all unregistered keys together. */
   unregisteredOps: count(5, 1_000, [0, 100_000]),
+  /** L-9: the quota units per QUOTA_PERIOD that the customers of one registrar share. */
+  customerOps: count(9, 10_000, [100, 1_000_000]),
   /** 1 if any key may register itself as an unverified participant. */
   selfRegistration: count(6, 0, [0, 1]),
   openObjectsMax: count(7, 10_000, [100, 1_000_000]),
@@ -87,11 +89,11 @@ export const PARAMETERS = {
   sessionMax: duration(26, 90n * DAY, [HOUR, 365n * DAY]),
   calibrationMax: duration(27, 730n * DAY, [DAY, 1_460n * DAY]),
   /** I-26: the bytes per day that all customers of one registrar may add, beyond their own allowances. */
-  customerBudgetMiB: count(37, 1_024, [16, STORAGE_LIMIT_MIB_MAX]),
+  customerBudgetMiB: count(37, 128, [16, STORAGE_LIMIT_MIB_MAX]),
   /** I-27: the total size of the files of one registrar's customers. */
   customerStorageMiB: count(38, 102_400, [1, 16_777_216]),
   /** I-16: how many customers one registrar can admit. 0 disables admission. */
-  admissionsPerHour: count(39, 100, [0, 100_000]),
+  admissionsPerHour: count(39, 10, [0, 100_000]),
   // Certification: 40 to 49.
   programmeMax: duration(40, 730n * DAY, [DAY, 1_460n * DAY]),
   applicationTerm: duration(41, 90n * DAY, [DAY, 365n * DAY]),
@@ -155,6 +157,8 @@ export const PARAMETERS = {
   fundDelay: duration(144, 3n * DAY, [DAY, 30n * DAY]),
   // Files: 160 to 169.
   storageQuotaMiB: count(160, 10_240, [1, 1_048_576]),
+  /** F-12: the time in which a customer must upload a file. */
+  uploadTerm: duration(169, DAY, [HOUR, 30n * DAY]),
   challengeTerm: duration(161, 72n * HOUR, [HOUR, 30n * DAY]),
   // Telemetry: 500 to 509.
   /** F-9: how much of its owner's storage quota one machine can use. */
@@ -235,6 +239,7 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "versionDelay",
   "fundDelay",
   "challengeTerm",
+  "uploadTerm",
   "anchorTimeoutMin",
   "channelGrace",
   "payoutAgreementTerm",

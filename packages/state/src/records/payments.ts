@@ -3,6 +3,7 @@ import {
   Amount,
   binary,
   boolean,
+  DAY,
   digestSchema,
   type Id,
   idSchema,
@@ -16,7 +17,7 @@ import {
 } from "@touchmark/core";
 import { keyspace, type Parties } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
-import { currencyCode } from "./fields.ts";
+import { countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -31,6 +32,10 @@ const currency = tuple({
   attestedUntil: Nanos.schema,
   attestor: acct,
   paused: boolean,
+  /** BK-3: set by the issuer. */
+  minWithdrawal: Amount.schema,
+  /** BK-10: how much bank credits can mint in one day without an approval. Set by the attestor. */
+  dailyLimit: Amount.schema,
   /** H-7: true in a channel for a main-chain currency. The fund, which cannot sign, is its issuer. */
   bridged: trailing(boolean),
 });
@@ -47,6 +52,12 @@ export const currencyIssuer: Parties<{ readonly currency: string }> = {
   includes: (member, event) => isAmong(member, [member.state.get(currencies, event.currency)?.issuer]),
 };
 
+const issuerInKey: Parties<{ readonly key: { readonly currency: string } }> = {
+  who: "The currency's issuer",
+  includes: (member, { key }) => currencyIssuer.includes(member, key),
+};
+
+const balanceKey = tuple({ account: acct, currency: currencyCode });
 const balance = tuple({
   free: Amount.schema,
   /** The total remaining in this account's holds. It is not part of `free` and cannot be spent. */
@@ -59,10 +70,26 @@ export type Balance = ValueOf<typeof balance>;
 export const balances = keyspace(
   "balances",
   51,
-  tuple({ account: acct, currency: currencyCode }),
+  balanceKey,
   balance,
   keyParties("The account's holder", ({ account }) => [account]),
 );
+
+/** BK-8: the balances that are frozen. The issuer needs a proof of this, but must not read the balances. */
+export const freezes = keyspace("freezes", 744, balanceKey, boolean, issuerInKey);
+
+/** BK-3: how many redemptions have not ended. Absent if zero. */
+export const openRedemptions = keyspace(
+  "openRedemptions",
+  745,
+  balanceKey,
+  countSchema,
+  keyParties("The account's holder", ({ account }) => [account]),
+);
+
+/** The start of a public key. 128 bits are too many to search for another key that starts the same way. */
+export const KEY_FINGERPRINT_BYTES = 16;
+const keyFingerprint = binary(KEY_FINGERPRINT_BYTES);
 
 /** BK-1: identifies one credit on the issuer's bank account. The digests are the issuer's, and are opaque here. */
 export const bankCredit = tuple({
@@ -70,25 +97,53 @@ export const bankCredit = tuple({
   id: digestSchema,
   /** A keyed digest of the bank account that paid, if the statement names it. */
   payer: optional(digestSchema),
+  /** I-28: the new key that the text of the transfer names. */
+  recovers: trailing(keyFingerprint),
 });
 
 const bankCreditKey = tuple({ currency: currencyCode, id: digestSchema });
+const payment = tuple({ to: acct, amount: Amount.schema });
 /** BK-1: the bank credits that have been minted. They are never deleted. */
-export const bankCredits = keyspace(
-  "bankCredits",
-  740,
-  bankCreditKey,
-  tuple({ to: acct, amount: Amount.schema }),
-  { who: "The currency's issuer", includes: (member, { key }) => currencyIssuer.includes(member, key) },
+export const bankCredits = keyspace("bankCredits", 740, bankCreditKey, payment, issuerInKey);
+
+/** BK-10: the bank credits that the attestor has approved, until they are minted. */
+export const creditApprovals = keyspace("creditApprovals", 746, bankCreditKey, payment, issuerInKey);
+
+const dailyTotal = tuple({ at: Nanos.schema, amount: Amount.schema });
+/** BK-10: the time of the latest bank credit without an approval, and the total of such credits on that day. */
+export const dailyCredits = keyspace(
+  "dailyCredits",
+  747,
+  tuple({ currency: currencyCode }),
+  dailyTotal,
+  issuerInKey,
 );
+
+export function creditedToday(total: ValueOf<typeof dailyTotal> | undefined, now: Nanos): number {
+  return total === undefined || total.at / DAY < now / DAY ? 0 : total.amount;
+}
 
 /** BK-2: a participant's largest payment in, and the keyed digest of the bank account that made it. */
 export const payerAccounts = keyspace(
   "payerAccounts",
   741,
-  tuple({ account: acct, currency: currencyCode }),
+  balanceKey,
   tuple({ payer: digestSchema, amount: Amount.schema }),
   keyParties("The participant", ({ account }) => [account]),
+);
+
+/** I-28: the bank account that first paid for a customer, its total, and the last key that it has named. */
+export const knownPayers = keyspace(
+  "knownPayers",
+  736,
+  acct,
+  tuple({
+    currency: currencyCode,
+    payer: optional(digestSchema),
+    paid: Amount.schema,
+    recovers: optional(keyFingerprint),
+  }),
+  keyParties("The participant", (id) => [id]),
 );
 
 /** BK-4: a random value, by which the issuer's server recognises its own lock. */
@@ -135,14 +190,32 @@ export const holds = entity(
   { noun: "hold" },
 );
 
+/** In whole units of the currency. */
+const DEFAULT_LIMITS = { minWithdrawal: 1, dailyLimit: 10_000 } as const;
+
 export function newCurrency(issuer: Id<"acct">, attestor: Id<"acct">, decimals: number): Currency {
   const [supply, attested] = [Amount.of(0), Amount.of(0)];
-  return { issuer, decimals, supply, attested, attestedUntil: Nanos.of(0n), attestor, paused: false };
+  const unit = Number(`1e${decimals}`);
+  const minWithdrawal = Amount.of(DEFAULT_LIMITS.minWithdrawal * unit);
+  const dailyLimit = Amount.of(DEFAULT_LIMITS.dailyLimit * unit);
+  const reserves = { attested, attestedUntil: Nanos.of(0n), attestor };
+  return { issuer, decimals, supply, ...reserves, paused: false, minWithdrawal, dailyLimit };
 }
 
 export const paymentsManifest = {
   name: "payments",
-  keyspaces: [currencies, balances, holds, bankCredits, payerAccounts],
+  keyspaces: [
+    currencies,
+    balances,
+    holds,
+    bankCredits,
+    payerAccounts,
+    knownPayers,
+    freezes,
+    openRedemptions,
+    creditApprovals,
+    dailyCredits,
+  ],
   commands: {
     currency: "Issue currencies and attest their reserves",
     pay: "Make payments, place holds and view balances",
@@ -163,5 +236,8 @@ export const paymentsManifest = {
     REDEMPTION_LOCKED: [2701, "Redemption is locked", "Wait for the bank to book or reject the payment."],
     REDEMPTION_NOT_LOCKED: [2702, "Redemption is not locked", "Lock it before you pay it out."],
     LOCK_TOO_RECENT: [2703, "Lock is not abandoned yet", "Wait until it is older than `redemptionTerm`."],
+    WITHDRAWAL_TOO_SMALL: [2704, "Withdrawal is below the issuer's minimum", "Enter a larger amount."],
+    TOO_MANY_WITHDRAWALS: [2705, "Too many withdrawals are open", "Wait until the bank has paid one."],
+    CREDIT_NOT_APPROVED: [2706, "Bank credit exceeds the daily limit", "Ask the attestor to approve it."],
   },
 } as const satisfies Manifest;

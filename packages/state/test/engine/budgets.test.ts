@@ -123,7 +123,7 @@ describe("daily budgets", () => {
     ledger.plant(parameters, PARAMETERS.selfRegistration.number, { kind: "number", value: 1 });
     sendOk(ledger, "first", registration(ledger, "first", undefined));
     const second = createdId(ledger.send("second", registration(ledger, "second", undefined)), "participant");
-    flood(ledger, "first");
+    send(ledger, "first", ["lot.merge"], 48 * MIB);
     expect(send(ledger, "second", ["lot.merge"])).toBe("DAILY_BUDGET");
     sendOk(ledger, "Reg", { kind: "participant.verify", participant: toId("acct", second) });
     expect(send(ledger, "second", ["lot.merge"])).toBe("NOT_FOUND");
@@ -195,7 +195,7 @@ describe("the state quota", () => {
     const ledger = fundedLedger({ Cy: 1_000 });
     fillQuota(ledger);
     const redeem = () =>
-      codeOf(ledger.sendAny({ by: "Cy", ops: [{ ...sample("pay.redeem"), currency: "EUR", amount: 1 }] }));
+      codeOf(ledger.sendAny({ by: "Cy", ops: [{ ...sample("pay.redeem"), currency: "EUR", amount: 100 }] }));
     expect([redeem(), usageOf(ledger) > MIB]).toEqual(["ok", true]);
     const reserve = {
       payer: { account: ledger.id("Cy"), by: "key" },
@@ -287,7 +287,7 @@ describe("essential transactions", () => {
     const ledger = fundedLedger({ Cy: 1_000 });
     change(ledger, "Cy", { openObjects: PARAMETERS.openObjectsMax.defaultValue });
     expect(code(ledger, "Cy", hold(ledger))).toBe("TOO_MANY_OPEN");
-    const ops = [{ ...sample("pay.redeem"), currency: "EUR", amount: 1 }];
+    const ops = [{ ...sample("pay.redeem"), currency: "EUR", amount: 100 }];
     const codes = Array.from({ length: 11 }, () => codeOf(ledger.sendAny({ by: "Cy", ops })));
     expect(codes).toEqual([...Array.from({ length: 10 }, () => "ok"), "TOO_MANY_OPEN"]);
   });

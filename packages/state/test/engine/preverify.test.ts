@@ -1,5 +1,6 @@
 import { must, Nanos, portableVerifier, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
 import { TestChip } from "../modules/seals/chips.ts";
 import { SealFixture } from "../modules/seals/seal-fixture.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
@@ -63,3 +64,20 @@ test.each([true, false])(
     expect(ledger.block([after(19n), after(21n)]).receipts.map(codeOf)).toEqual(["QUOTA", "NOT_FOUND"]);
   },
 );
+
+test("L-24 L-9 a block preverifies no more signatures than the sender's quota pays for", () => {
+  const bench = new SealFixture();
+  const { chip, seal } = bench.sealedOrder();
+  const { ledger } = bench;
+  ledger.plant(parameters, PARAMETERS.quotaOps.number, { kind: "number", value: 100 });
+  const before = ledger.preverified.length;
+  const ops = [bench.proveOp(chip, seal)];
+  ledger.block(
+    Array.from({ length: 50 }, (_, i) => ({
+      by: "Cy",
+      ops,
+      time: Nanos.of(ledger.now + SECOND + BigInt(i)),
+    })),
+  );
+  expect(ledger.preverified.length - before).toBe(10);
+});

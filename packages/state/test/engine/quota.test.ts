@@ -8,11 +8,16 @@ const account = toId("acct", new Uint8Array(20));
 const START = Nanos.of(1_000n * SECOND);
 const keyOf = (number: number) => new Uint8Array(32).fill(number);
 
+function findExceeded(usage: QuotaUsage, payer: Payer, key: Uint8Array, cost: number, max: number) {
+  const found = usage.usageOf(payer, key, max);
+  return found.used + cost > found.max ? found : undefined;
+}
+
 describe.each<Payer["by"]>(["session", "machine"])("the quota that a participant's %s keys share", (by) => {
   test("L-9 a key that overdraws leaves half to the other keys, and two such keys leave nothing", () => {
     const usage = new QuotaUsage(NO_SECRET);
     const exceeded = (key: number, cost: number) =>
-      usage.findExceeded({ account, by }, keyOf(key), cost, 100);
+      findExceeded(usage, { account, by }, keyOf(key), cost, 100);
     usage.add({ account, by }, keyOf(1), 60_000, START);
     expect([exceeded(1, 1), exceeded(2, 50)]).toEqual([{ used: 60_000, max: 50 }, undefined]);
     usage.add({ account, by }, keyOf(2), 60_000, START);
@@ -35,7 +40,7 @@ describe.each<Payer["by"]>(["session", "machine"])("the quota that a participant
       const total = used.reduce((sum, it) => sum + Math.min(it, half), 0);
       const isOver = total + 1 > max || must(used[key], "the key's total") + 1 > half;
       usage.advance(time);
-      expect(usage.findExceeded({ account, by }, keyOf(key), 1, max) !== undefined).toBe(isOver);
+      expect(findExceeded(usage, { account, by }, keyOf(key), 1, max) !== undefined).toBe(isOver);
       refused.add(isOver);
       if (isOver) continue;
       usage.add({ account, by }, keyOf(key), cost, time);
@@ -56,7 +61,7 @@ test("L-9 charges expire in order while the number of charges in the window keep
       charges.push({ cost, time });
     }
     const used = charges.reduce((sum, it) => sum + (it.time + QUOTA_PERIOD >= time ? it.cost : 0), 0);
-    expect(usage.findExceeded({ account, by: "key" }, keyOf(1), 1, 0)).toEqual({ used, max: 0 });
-    expect(usage.findExceeded({ account, by: "recovery" }, keyOf(2), 1, 1)).toBeUndefined();
+    expect(findExceeded(usage, { account, by: "key" }, keyOf(1), 1, 0)).toEqual({ used, max: 0 });
+    expect(findExceeded(usage, { account, by: "recovery" }, keyOf(2), 1, 1)).toBeUndefined();
   }
 });

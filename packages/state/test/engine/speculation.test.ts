@@ -221,9 +221,9 @@ test("N-397 a rollback restores shared quotas, also after the window has passed 
       const payer = { account: toId("acct", new Uint8Array(20)), by: "session" } as const;
       const sender = new Uint8Array(32).fill(key);
       quotas.advance(Nanos.of(time));
-      const exceeded = quotas.findExceeded(payer, sender, cost, max);
-      if (exceeded === undefined) quotas.add(payer, sender, cost, Nanos.of(time));
-      return exceeded;
+      const found = quotas.usageOf(payer, sender, max);
+      if (found.used + cost <= found.max) quotas.add(payer, sender, cost, Nanos.of(time));
+      return found;
     };
   };
   for (let now = 1_000n * SECOND; now < 1_500n * SECOND; now += SECOND) {

@@ -36,12 +36,16 @@ function recordProblems(view: StateView, id: Id<"chan">, channel: Channel): read
     it !== undefined && view.get(participants, it)?.status !== "CLOSED";
   const claimed = validators.filter((it) => isOpenAccount(claimOf(it)));
   const current = members.map((it) => it.account);
-  const isActive = status !== "PROPOSED" && status !== "SETTLED";
+  const isActive = status !== "PROPOSED" && closure === undefined;
   return [
-    !members.every((it) => includes(validators, it.validator)) && "a member's validator is not anchored",
+    closure === undefined &&
+      !members.every((it) => includes(validators, it.validator)) &&
+      "a member's validator is not anchored",
     !members.every((it) => equalBytes(claimOf(it.validator) ?? id, it.account)) && "a member has no claim",
     isActive && claimed.length !== members.length && "the members differ from the claimed validators",
-    isActive && !current.every((it) => includes(accounts, it)) && "a member is not among the accounts",
+    status !== "PROPOSED" &&
+      !current.every((it) => includes(accounts, it)) &&
+      "a member is not among the accounts",
     !closeVotes.every((it) => includes(current, it)) && "a non-member has voted to close",
     (status === "CLOSING") !== (closesAt !== undefined) && "closesAt does not match the status",
     (status === "CLOSED" || status === "SETTLED") !== (closure !== undefined) &&

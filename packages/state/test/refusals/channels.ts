@@ -146,6 +146,18 @@ const ON_MAIN = casesOf((options) => new MainFixture(options), {
     ROLE_MISSING: atRuling((it) => [dropRoles(it.ledger, "Arb"), rule(it)]),
     PAYOUTS_INVALID: atRuling((it) => rule(it, "Arb", 89)),
   },
+  "channel.claim": {
+    ok: (it) => it.closeFunded().code("Mia", it.claimOp(10, 80)),
+    WRONG_STATUS: (it) => it.code("Mia", it.claimOp(10, 80)),
+    NOT_A_MEMBER: (it) => it.closeFunded().code("Cy", it.claimOp(10, 80)),
+    ANCHOR_NOT_NEW: (it) => [
+      it.relay(it.ops.anchor({ height: 5 })),
+      it.closeFunded().code("Mia", it.claimOp(10, 80, { height: 4 })),
+    ],
+    CERTIFICATE_INVALID: (it) => it.closeFunded().code("Mia", it.claimOp(10, 80, { signers: ["v1"] })),
+    STATE_PROOF_INVALID: (it) =>
+      it.closeFunded().code("Mia", { ...it.claimOp(10, 80), certificate: it.ops.block().certificate }),
+  },
   "channel.disclose": {
     ok: (it) => it.code("Mia", it.ops.disclose(UNIT, UNIT_ENTRY)),
     ...proofRefusals((it: MainFixture, changes) => it.ops.disclose(UNIT, UNIT_ENTRY, changes)),
@@ -243,6 +255,7 @@ const MAIN_CHAIN_VERBS = [
   "reportFork",
   "settle",
   "rule",
+  "claim",
   "disclose",
 ];
 

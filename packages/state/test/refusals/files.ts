@@ -93,6 +93,9 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
     ok: (it) => it.code("Ada", { kind: "file.remove", file: publicFile(it) }),
     FILE_IN_USE: (it) => it.code("Ada", { kind: "file.remove", file: it.file }),
   },
+  "file.reportMissing": {
+    ok: (it) => it.code("validator of Reg", { kind: "file.reportMissing", files: [it.file] }),
+  },
   "file.attach": {
     ok: (it) => it.code("Ada", it.attachOp(publicFile(it), "image")),
     ATTACHMENT_MISMATCH: (it) => it.code("Ada", it.attachOp(publicFile(it), "content")),

@@ -221,6 +221,10 @@ const KEYS = casesOf(setup, {
   "participant.recover": {
     ok: (it) => code(it, "Reg", recover(it)),
     ROLE_MISSING: (it) => code(it, "Cy", recover(it)),
+    RECOVERY_UNPROVEN: (it) => [
+      sendOk(it, "Reg", admission(it, "Nova")),
+      code(it, "Reg", recover(it, "Nova")),
+    ],
     NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", recover(it))],
     SAME_PARTY: (it) => code(it, "Reg", recover(it, "Reg")),
     NOT_FOUND: (it) => code(it, "Reg", { ...recover(it), participant: UNKNOWN_ACCOUNT }),

@@ -48,6 +48,12 @@ function mint(ledger: Ledger, value: number, to = "Mia") {
   return { kind: "currency.mint", ...EUR, to: ledger.id(to), amount: amount(value) } as const;
 }
 
+function approve(ledger: Ledger) {
+  return { ...mint(ledger, 5), kind: "currency.approve", credit: digestOf("credit") } as const;
+}
+
+const SET_MINIMUM = { kind: "currency.setMinimum", ...EUR, amount: amount(5) } as const;
+
 function burn(value: number) {
   return { kind: "currency.burn", ...EUR, amount: amount(value) } as const;
 }
@@ -70,7 +76,7 @@ function createHold(ledger: Ledger): Id<"hold"> {
 }
 
 function requestRedemption(ledger: Ledger): Id<"hold"> {
-  return toId("hold", createdId(ledger.send("Mia", redeem(10)), "hold"));
+  return toId("hold", createdId(ledger.send("Mia", redeem(100)), "hold"));
 }
 
 function post(id: Id<"hold">, value = 10) {
@@ -158,10 +164,23 @@ export const PAYMENTS: readonly Case[] = [
       RESERVES_EXCEEDED: (it) => it.send("Iss", mint(it, 1_000_000)),
       OVERFLOW: (it) => it.send("Iss", mint(it, AMOUNT_MAX)),
       CLOSED: (it) => [close(it, "Cy"), it.send("Iss", mint(it, 5, "Cy"))],
+      CREDIT_NOT_APPROVED: (it) => [
+        it.send("Att", { ...attest(it), dailyLimit: amount(4) }),
+        it.send("Iss", { ...mint(it, 5), credit: { id: digestOf("credit"), payer: undefined } }),
+      ],
       CREDIT_MINTED: (it) => {
         const fromBank = { ...mint(it, 5), credit: { id: digestOf("credit"), payer: undefined } };
         it.send("Iss", fromBank, fromBank);
       },
+    },
+    "currency.approve": {
+      ok: (it) => it.send("Att", approve(it)),
+      NOT_YOURS: (it) => it.send("Iss", approve(it)),
+      NOT_INDEPENDENT: (it) => [mergeLegalEntities(it, "Att", "Iss"), it.send("Att", approve(it))],
+    },
+    "currency.setMinimum": {
+      ok: (it) => it.send("Iss", SET_MINIMUM),
+      NOT_YOURS: (it) => it.send("Mia", SET_MINIMUM),
     },
     "currency.burn": {
       ok: (it) => it.send("Iss", burn(5)),
@@ -176,6 +195,7 @@ export const PAYMENTS: readonly Case[] = [
     },
     "currency.lock": {
       ok: (it) => it.send("Iss", lock(requestRedemption(it))),
+      FROZEN: (it) => it.send("Iss", freeze(it), lock(requestRedemption(it))),
       NOT_FOUND: (it) => it.send("Iss", lock(NO_HOLD)),
       HOLD_OWNED: (it) => it.send("Iss", lock(createHold(it))),
       NOT_YOURS: (it) => it.send("Mia", lock(requestRedemption(it))),
@@ -240,7 +260,12 @@ export const PAYMENTS: readonly Case[] = [
       HOLD_NOT_DUE: (it) => it.send("Mia", release(createHold(it))),
     },
     "pay.redeem": {
-      ok: (it) => it.send("Mia", redeem(5)),
+      ok: (it) => it.send("Mia", redeem(100)),
+      WITHDRAWAL_TOO_SMALL: (it) => it.send("Mia", redeem(99)),
+      TOO_MANY_WITHDRAWALS: (it) => [
+        it.send("Iss", SET_MINIMUM),
+        it.send("Mia", ...Array.from({ length: 11 }, () => redeem(5))),
+      ],
       NOT_FOUND: (it) => it.send("Mia", { ...redeem(5), ...USD }),
       TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it, "Mia"), it.send("Mia", redeem(5))],
       AMOUNT_ZERO: (it) => it.send("Mia", redeem(0)),

@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { assert } from "@touchmark/core";
 import { Engine, type EngineOptions } from "../../src/engine/engine.ts";
 import { genesisBytesOf } from "../support/genesis.ts";
@@ -26,7 +27,7 @@ export function recordWalk(seed: number, ops: number): Recording {
     ops,
     plantedFault: { ...NO_PLANTED_FAULT, createEngine },
   });
-  assert(violations.length === 0, `walk ${seed} found a violation`);
+  assert(violations.length === 0, `walk ${seed} found a violation: ${inspect(violations)}`);
   const { genesis, blockTimersMax } = settingsOf(seed, NO_PLANTED_FAULT);
   return { genesis: genesisBytesOf(genesis), blockTimersMax, blocks };
 }

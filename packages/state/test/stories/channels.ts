@@ -20,6 +20,7 @@ type Resolver = Pick<Names, "now" | "time" | "participant" | "readings">;
 interface Block extends Partial<CertifiedBlock> {
   readonly proof?: unknown;
   readonly entry?: unknown;
+  readonly claim?: Readonly<Record<string, unknown>>;
 }
 
 function unitOf(name: string) {
@@ -59,6 +60,8 @@ export class ChannelFunctions {
       head: () => this.last.head,
       entryProof: () => this.last.proof,
       entry: () => this.last.entry,
+      /** `claimed(field of channel.claim)` */
+      claimed: () => this.last.claim?.[first],
       absence: () =>
         this.last.prove?.(storeKey(receivedTransfers, { channel: this.channel(fail), seq: Number(first) })),
     };
@@ -77,7 +80,7 @@ export class ChannelFunctions {
 
   /**
    * `block(height, time)`, optionally followed by the block's one entry: `sent, seq, account, amount, currency,
-   * deadline`, or `received, seq`, or `unit, name`, or `closed`.
+   * deadline`, or `received, seq`, or `unit, name`, or `closed`, or `paid, payer, payee, amount, currency`.
    */
   private block(height: number, time: string, [kind, ...args]: readonly string[], fail: Fail): Block {
     const [relay, changes] = [this.relay(fail), { height, time: this.names.time(time, fail) }];
@@ -98,12 +101,23 @@ export class ChannelFunctions {
         return relay.acknowledge(Number(first), changes);
       case "unit":
         return { ...relay.disclose(unitOf(first), utf8ToBytes(first), changes), entry: utf8ToBytes(first) };
+      case "paid": {
+        const claim = relay.claim(
+          currency,
+          [
+            { account: this.names.participant(first, fail), balance: 0, net: Number(amount) },
+            { account: this.names.participant(account, fail), balance: Number(amount), net: 0 },
+          ],
+          changes,
+        );
+        return { certificate: claim.certificate, claim };
+      }
       case "closed": {
         const op = relay.confirmClosure(mainAccountOf("Arb"), {}, changes);
         return { ...op, entry: op.record };
       }
       default:
-        return fail(`unknown entry "${kind}", expected sent, received, unit or closed`);
+        return fail(`unknown entry "${kind}", expected sent, received, unit, paid or closed`);
     }
   }
 }

@@ -29,7 +29,7 @@ type Block = Extract<Step, { readonly is: "block" }>;
 
 const NAME = "[A-Za-z][\\w-]*";
 const WHO = new RegExp(
-  `^(${NAME})(?: for (${NAME}))?(?: with (?:session|key|machine) (${NAME}))?` +
+  `^(${NAME})(?: for (${NAME}))?(?: with (?:session|key|machine) ((?:validator of )?${NAME}))?` +
     `(?: timestamp (.+?))?(?: valid until (.+?))?(?: on chain (${NAME}))?$`,
 );
 

@@ -2,6 +2,7 @@ import {
   addNanos,
   type Digest,
   Duration,
+  decode,
   Epoch,
   encode,
   Height,
@@ -19,6 +20,7 @@ import { type AppliedBlock, type BlockInput, Engine } from "../../src/engine/eng
 import { type GenesisBody, type InitialState, initialStateOf } from "../../src/engine/genesis.ts";
 import type { Chain } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
+import { recentList as recentListSchema } from "../../src/engine/recent-transactions.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Transaction } from "../../src/engine/transaction.ts";
 import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
@@ -174,6 +176,11 @@ export class Ledger {
     return record.id;
   }
 
+  /** L-9: the quota units charged for the last transaction of the last block. */
+  get lastCost(): number {
+    return lastCostOf(must(this.blocks.at(-1), "a block"));
+  }
+
   get view() {
     return viewOf(this.store);
   }
@@ -260,6 +267,12 @@ export class Ledger {
   newEpoch(): void {
     this.epoch = Epoch.of(this.epoch + 1);
   }
+}
+
+export function lastCostOf({ recentList }: AppliedBlock): number {
+  const entries = recentList === undefined ? [] : decode(recentListSchema, recentList);
+  if (isRejection(entries)) throw new Error(`recent transactions: ${entries}`);
+  return must(entries.at(-1), "a transaction").cost;
 }
 
 function blockHashOf(height: number): Digest {

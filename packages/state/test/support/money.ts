@@ -29,6 +29,13 @@ export function fundedLedger(funds: Readonly<Record<string, number>>, options: L
   return ledger;
 }
 
+/** Lets a test redeem single cents. */
+export function withoutMinimum(ledger: Ledger): Ledger {
+  const op = { kind: "currency.setMinimum", currency: "EUR", amount: amount(0) } as const;
+  expect(codeOf(ledger.send("Iss", op))).toBe("ok");
+  return ledger;
+}
+
 /** The free balance, in minor units of EUR. */
 export function free(ledger: Ledger, name: string): number {
   return balanceOf(ledger.view, ledger.id(name), "EUR").free;

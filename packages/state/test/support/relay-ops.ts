@@ -1,16 +1,19 @@
 /** Builds the operations that carry proofs about the other chain, signed by its anchored validator set. */
-import { DAY, type Id, must, type Nanos } from "@touchmark/core";
+import { Amount, DAY, type Id, must, type Nanos } from "@touchmark/core";
 import { disclosedKey } from "../../src/engine/disclosure-keys.ts";
 import {
   type Channel,
   channelAnchors,
+  channelInflows,
+  channelLink,
   channels,
   type DisclosureSubject,
   receivedTransfers,
   type SentTransfer,
   sentTransfers,
 } from "../../src/records/channels.ts";
-import { type StateView, storeKey } from "../../src/store/keyspace.ts";
+import { balances } from "../../src/records/payments.ts";
+import { SINGLETON_KEY, type StateView, storeKey } from "../../src/store/keyspace.ts";
 import {
   type CertifiedBlock,
   certify,
@@ -111,6 +114,37 @@ export class RelayOps {
     };
     const proven = this.proven(entryOf(channels, this.channel, record), changes);
     return { kind: "channel.confirmClosure", record, ...proven } as const;
+  }
+
+  /** Proves each member's balance, of which half is held, and the net deposit that the channel has counted. */
+  claim(
+    currency: string,
+    rows: readonly { account: Id<"acct">; balance: number; net: number }[],
+    changes: BlockChanges = {},
+  ) {
+    const key = { channel: this.channel, currency };
+    const members = rows.map(({ account }) => ({ account, participant: account, isRemoved: false }));
+    const link = { id: this.channel, currencies: [currency], members, isClosed: false };
+    const inflows = { amount: Amount.of(0), deposits: rows.map(({ account, net }) => ({ account, net })) };
+    const owned = rows.map(({ account, balance }) => {
+      const held = Amount.of(Math.floor(balance / 2));
+      const value = { free: Amount.of(balance - held), held, frozen: undefined };
+      return { value, entry: entryOf(balances, { account, currency }, value) };
+    });
+    const [linkEntry, inflowsEntry] = [
+      entryOf(channelLink, SINGLETON_KEY, link),
+      entryOf(channelInflows, key, inflows),
+    ];
+    const entries = [linkEntry, inflowsEntry, ...owned.map((it) => it.entry)];
+    const { certificate, prove } = this.block({ entries, ...changes });
+    return {
+      kind: "channel.claim",
+      ...key,
+      certificate,
+      link: { value: link, proof: prove(linkEntry.key) },
+      inflows: { value: inflows, proof: prove(inflowsEntry.key) },
+      balances: owned.map(({ value, entry }) => ({ value, proof: prove(entry.key) })),
+    } as const;
   }
 
   disclose(subject: DisclosureSubject, value: Uint8Array, changes: BlockChanges = {}) {

@@ -8,7 +8,7 @@ import { keyspace } from "../../src/store/keyspace.ts";
 const small = integer(0, 100);
 
 /** Timers with this tag make this many state reads. */
-export const HEAVY_READER = { tag: 80, reads: 1_600 } as const;
+export const HEAVY_READER = { tag: 80, reads: 3_200 } as const;
 
 /** How often the timers of each tag have fired. Reuses a keyspace number, since no other module is loaded. */
 export const rings = keyspace("lots", 40, small, integer(0, 1_000_000), "public");
@@ -80,7 +80,7 @@ const read = operation({
   codes: ["SAME_PARTY"],
   events: [],
   run(ctx) {
-    for (let i = 0; i < 1_600; i++) ctx.get(rings, 1);
+    for (let i = 0; i < 3_190; i++) ctx.get(rings, 1);
     refuse("SAME_PARTY");
   },
 });

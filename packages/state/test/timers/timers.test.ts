@@ -192,7 +192,7 @@ test("L-11 a block runs at most 10,000 timers and the next block runs the rest",
   expect(second.nextTimerDue).toBeUndefined();
 });
 
-test("L-11 the read budget limits how many timers run in a block", () => {
+test("L-11 their cost limits how many timers run in a block", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const due = ledger.now + 60_000_000_000n;
   const timers = Array.from({ length: 150 }, (_, i) => ({

@@ -155,6 +155,7 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
 export const PRELUDE: readonly Op["kind"][] = [
   "standard.publish",
   "currency.attest",
+  "currency.setMinimum",
   "accreditation.grant",
   "accreditation.grant",
   "accreditation.grant",

@@ -131,7 +131,7 @@ describe("golden bytes", () => {
       timer: hexOf(receipts, ran),
       "root of three receipts": bytesToHex(receiptsRoot(chain, digests)),
       "root of no receipts": bytesToHex(receiptsRoot(chain, new Uint8Array())),
-      recent: hexOf(recentList, [entry]),
+      recent: hexOf(recentList, [{ ...entry, group: undefined }]),
       "genesis digest": bytesToHex(digest),
       "chain id": chainIdOf(body.name, digest),
     }).toEqual(GOLDEN.formats);

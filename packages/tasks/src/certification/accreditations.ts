@@ -38,7 +38,7 @@ export const createAccreditation = task({
     const receipt = await run.submitOnly(() =>
       op("accreditation.grant", { ...key, until: client.after(validFor) }),
     );
-    return { accreditation: receipt.id("accr", "accreditation.granted", "accreditation") };
+    return { accreditation: receipt.event("accreditation.granted").accreditation };
   },
   report({ shown, result }) {
     const accreditation = idToText("accr", result.accreditation);

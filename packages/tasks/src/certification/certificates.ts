@@ -59,7 +59,7 @@ export async function issueCertificate(
     const until = input.validFor === undefined ? undefined : client.after(input.validFor);
     return { readers: "public", ops: op("certificate.issue", { ...finding, standard, digest, until }) };
   });
-  return { certificate: receipt.id("cert", "certificate.issued", "certificate"), file };
+  return { certificate: receipt.event("certificate.issued").certificate, file };
 }
 
 export const createCertificate = task({

@@ -66,7 +66,7 @@ export const createProgramme = task({
       };
       return op("programme.apply", { standard, class: material, ...terms });
     });
-    return { programme: receipt.id("prog", "programme.applied", "programme") };
+    return { programme: receipt.event("programme.applied").programme };
   },
   report({ input, result }) {
     const programme = idToText("prog", result.programme);
@@ -105,7 +105,7 @@ export const createAudit = task({
         ops: op("audit.record", { programme, verdict: VERDICTS[verdict], digest }),
       };
     });
-    return { audit: receipt.id("audt", "audit.recorded", "audit"), file };
+    return { audit: receipt.event("audit.recorded").audit, file };
   },
   async report({ client, input: { programme, verdict }, shown, result }) {
     const awaitsDecision =

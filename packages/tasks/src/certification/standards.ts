@@ -18,7 +18,7 @@ const AUDIT_AGE_HINT = "How long a passed audit can support a certification";
 const documentField = field.file("Document", "The text of the standard. It is public").optional();
 
 function published({ receipt, file }: DocumentResult & { readonly receipt: StepReceipt }) {
-  return { standard: receipt.id("stnd", "standard.published", "standard"), file };
+  return { standard: receipt.event("standard.published").standard, file };
 }
 
 function reportEdition(message: string, result: ReturnType<typeof published>): TaskReport {

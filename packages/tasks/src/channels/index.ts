@@ -8,7 +8,6 @@ export * from "./invitation.ts";
 export * from "./join.ts";
 export * from "./lookup.ts";
 export * from "./members.ts";
-export { readPoolClaims } from "./pool-claims.ts";
 export * from "./relay-chain.ts";
 export {
   anchorInterval,

@@ -131,7 +131,7 @@ export function claimChannelValidator(
   id: Id<"chan">,
   validator: AsyncSigner,
 ): Promise<void> {
-  return main.run("channel.claim", [id, validator.publicKey], (run) =>
+  return main.run("channel.claimValidator", [id, validator.publicKey], (run) =>
     claim(main, run, id, validator, () => Promise.resolve([])),
   );
 }

@@ -1,66 +1,65 @@
-/** The money that each member has in a closed channel, including transfers that never arrived. */
-import { equalBytes, type Id, type Nanos } from "@touchmark/core";
+/** H-17: proves the money that each member has in a closed channel. */
+import { InputError, ignoreDenial, type OpOf, op } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import { equalBytes, type Id, must } from "@touchmark/core";
 import {
   balances,
-  type ChannelPool,
+  channelInflows,
   channelLink,
-  channelOutboxes,
-  currencies,
   type Keyspace,
-  receivedTransfers,
   SINGLETON_KEY,
-  sentTransfers,
+  storeKey,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import { channelClientOf } from "./channel-field.ts";
 import { NodeChain } from "./node-chain.ts";
-import { proveEntry, proveHead } from "./relay-chain.ts";
+import { readChannelState } from "./relay-state.ts";
 
-interface Clients {
-  readonly main: Pick<TaskClient, "get">;
-  readonly channel: Pick<TaskClient, "get">;
+function explainDenial(error: unknown): never {
+  ignoreDenial(error);
+  throw new InputError(
+    "the channel's node shows other members' balances only to its operator",
+    "Read the channel with an API key of your node.",
+    "ACCESS_DENIED",
+  );
 }
 
 /** Reads the channel's last state, however old, because a closed channel has often halted. */
-export async function lastStateOf(
-  client: TaskClient,
-): Promise<Clients["channel"] & { readonly time: Nanos }> {
-  const chain = new NodeChain(client);
-  const head = await proveHead(chain);
-  return {
-    time: head.value.header.time,
-    get: async <K, V>(space: Keyspace<K, V>, key: K) => (await proveEntry(chain, space, key, head)).value,
+export async function proveBalances(
+  main: TaskClient,
+  channel: Id<"chan">,
+  currency: string,
+): Promise<OpOf<"channel.claim">> {
+  const chain = new NodeChain(await channelClientOf(main, channel));
+  const { link, head, isFresh } = await readChannelState(chain, channel);
+  if (!isFresh)
+    main.warn(
+      `The balances are from a block of ${timeToText(head.value.header.time)}. Check with another member that the channel has no later block.`,
+    );
+  const balanceKeys = link.members.map((it) => storeKey(balances, { account: it.participant, currency }));
+  const [linkKey, inflowsKey] = [
+    storeKey(channelLink, SINGLETON_KEY),
+    storeKey(channelInflows, { channel, currency }),
+  ];
+  const keys = [linkKey, inflowsKey, ...balanceKeys];
+  const responses = await chain.source.proofs(keys).catch(explainDenial);
+  const certificate = responses[0]?.finality;
+  if (certificate === undefined || certificate.height < head.certificate.height)
+    throw chain.light.unproven("expected proofs of the latest state");
+  const verified = async <K, V>(space: Keyspace<K, V>, key: Uint8Array) => {
+    const response = responses[keys.indexOf(key)];
+    if (response === undefined || !equalBytes(response.stateRoot, certificate.stateRoot))
+      throw chain.light.unproven("expected all proofs under one state root");
+    await chain.light.verify(key, response);
+    return { value: response.value && chain.light.decode(space, response.value), proof: response.proof };
   };
-}
-
-/** Held money counts for its payer. The accounts are on the main chain. */
-export async function readPoolClaims(
-  { main, channel }: Clients,
-  id: Id<"chan">,
-  pool: { readonly currency: string; readonly amount: number },
-): Promise<ChannelPool["deposits"]> {
-  const { currency } = pool;
-  const members = (await channel.get(channelLink, SINGLETON_KEY))?.members ?? [];
-  const parts: { readonly account: Id<"acct">; readonly amount: number }[] = [];
-  for (const { account, participant } of members) {
-    const { free = 0, held = 0 } = (await channel.get(balances, { account: participant, currency })) ?? {};
-    parts.push({ account, amount: free + held });
-  }
-  let unexplained = pool.amount - ((await channel.get(currencies, currency))?.supply ?? 0);
-  const addIfLost = async (source: Clients["main"], destination: Clients["main"], seq: number) => {
-    const key = { channel: id, seq };
-    const sent = await source.get(sentTransfers, key);
-    const isOpen = sent?.currency === currency && (sent.status === "PENDING" || sent.status === "UNRESOLVED");
-    if (!isOpen || (await destination.get(receivedTransfers, key))) return;
-    parts.push(sent);
-    unexplained -= sent.amount;
-  };
-  for (const { seq } of (await channel.get(channelOutboxes, id))?.pending ?? [])
-    await addIfLost(channel, main, seq);
-  // Nothing lists the unresolved deposits. They are among the latest, and explain the rest of the pool.
-  const deposits = (await main.get(channelOutboxes, id))?.sent ?? 0;
-  for (let seq = deposits; seq > 0 && unexplained > 0; seq--) await addIfLost(main, channel, seq);
-  return members.map(({ account }) => ({
-    account,
-    net: parts.reduce((sum, it) => (equalBytes(it.account, account) ? sum + it.amount : sum), 0),
-  }));
+  const { value, proof } = await verified(channelLink, linkKey);
+  return op("channel.claim", {
+    channel,
+    currency,
+    certificate,
+    link: { value: must(value, "the link of a channel"), proof },
+    inflows: await verified(channelInflows, inflowsKey),
+    balances: await Promise.all(balanceKeys.map((key) => verified(balances, key))),
+  });
 }

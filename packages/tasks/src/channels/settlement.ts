@@ -1,12 +1,15 @@
 /** Dividing the pool of a closed channel (H-13). */
 
-import { InputError, ignoreDenial, op } from "@touchmark/client";
-import { formatMoney, parseMoney, timeToText } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { InputError, op } from "@touchmark/client";
+import { PORTABLE_CRYPTO } from "@touchmark/client/light";
+import { formatMoney, parseMoney } from "@touchmark/client/text";
+import { type Id, idToText, must } from "@touchmark/core";
 import {
   type Channel,
   type ChannelPayouts,
+  channelAnchors,
   channels,
+  moneyOwed,
   payoutProposals,
   payoutsByDeposits,
 } from "@touchmark/state";
@@ -19,10 +22,13 @@ import type { Values } from "../runtime/field.ts";
 import { splitAmount } from "../runtime/input.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { AnchoredSet } from "./anchored-set.ts";
 import { channelClientOf, channelField, mainChainOf, memberField, onlyCurrencyOf } from "./channel-field.ts";
 import { relayClosure, requireChannelStatus } from "./closing.ts";
 import { channelRole } from "./lookup.ts";
-import { lastStateOf, readPoolClaims } from "./pool-claims.ts";
+import { NodeChain } from "./node-chain.ts";
+import { proveBalances } from "./pool-claims.ts";
+import { proveHead } from "./relay-chain.ts";
 import { type ChannelPoolSummary, readChannelPools } from "./summary.ts";
 
 type PoolDivision =
@@ -32,7 +38,7 @@ type PoolDivision =
   /** In proportion to net deposits. */
   | { readonly by: "deposits" }
   /** In proportion to the money that each member has in the channel. */
-  | { readonly by: "balances"; readonly client: TaskClient };
+  | { readonly by: "balances" };
 
 interface Subject {
   readonly main: TaskClient;
@@ -74,10 +80,7 @@ const SETTLEMENT_FIELDS = {
   ),
 };
 
-async function divisionOf(
-  main: TaskClient,
-  { channel, pay, accept, byDeposits, byBalances }: Values<typeof SETTLEMENT_FIELDS>,
-): Promise<PoolDivision> {
+function divisionOf({ pay, accept, byDeposits, byBalances }: Values<typeof SETTLEMENT_FIELDS>): PoolDivision {
   if ([pay, accept, byDeposits, byBalances].filter(Boolean).length !== 1)
     throw new InputError(
       "choose one way to divide the pool",
@@ -85,7 +88,7 @@ async function divisionOf(
     );
   if (pay !== undefined) return { by: "amounts", payouts: pay };
   if (accept !== undefined) return { by: "proposal", member: accept };
-  return byDeposits ? { by: "deposits" } : { by: "balances", client: await channelClientOf(main, channel) };
+  return { by: byDeposits ? "deposits" : "balances" };
 }
 
 export const settleChannel = task({
@@ -93,13 +96,13 @@ export const settleChannel = task({
   title: "Divide the pool",
   summary: "Divide the pool of a closed channel",
   details:
-    "The pool is paid out when every member has agreed to the same division. If they do not agree in time, the arbiter rules in the same way. Without a ruling, the pool is divided by net deposits.",
+    "The pool is paid out when every member has agreed to the same division. If they do not agree in time, the arbiter rules in the same way. Without a ruling, the pool is divided by the balances that a member has claimed, or else by net deposits.",
   examples: ["supply --accept max --as mia", "supply --pay mia=300EUR --pay max=200EUR --as mia"],
   input: SETTLEMENT_FIELDS,
   inbox: ["channel.settle", "channel.rule"],
   signsOn: mainChainOf,
   async execute(main, input, run) {
-    const [id, division] = [input.channel, await divisionOf(main, input)];
+    const [id, division] = [input.channel, divisionOf(input)];
     await run.submitOnly(async () => {
       const record = await main.require(channels, id);
       requireChannelStatus(record, "CLOSED");
@@ -144,11 +147,42 @@ export const settleChannel = task({
   },
 });
 
+export const claimChannelPool = task({
+  name: "channel.claim",
+  title: "Claim your balance",
+  summary: "Prove the members' balances in a closed channel",
+  details:
+    "Without an agreement or a ruling, the pool is divided by the latest balances that any member has proven. This needs a node of the channel.",
+  examples: ["supply --as mia"],
+  input: { channel: channelField(["CLOSED"], ["member", "former member"]) },
+  inbox: ["channel.claim"],
+  signsOn: mainChainOf,
+  async execute(main, { channel }, run) {
+    const record = await main.require(channels, channel);
+    requireChannelStatus(record, "CLOSED");
+    await main.confirmNow({
+      title: `Prove the members' balances in channel ${record.name}`,
+      lines: [],
+      notes: ["The arbiter, former members and the operators of main-chain nodes can then read them."],
+    });
+    await relayClosure(main, channel);
+    const chain = new NodeChain(await channelClientOf(main, channel));
+    const set = new AnchoredSet(must(await main.get(channelAnchors, channel), "an anchor"), PORTABLE_CRYPTO);
+    for (const changes of await set.follow(chain, (await proveHead(chain)).certificate.epoch))
+      await run.submit(`validators ${changes[0]?.certificate.epoch}`, () =>
+        op("channel.anchor", { channel, update: { kind: "changes", changes } }),
+      );
+    for (const { currency, amount } of await readChannelPools(main, channel, record))
+      if (amount > 0) await run.submit(currency.code, () => proveBalances(main, channel, currency.code));
+  },
+  report: "Proved the balances. They divide the pool, unless the members agree or the arbiter rules.",
+});
+
 async function payoutsOf(subject: Subject, division: PoolDivision): Promise<ChannelPayouts> {
   const { main, id, pools } = subject;
   if (division.by === "amounts") return division.payouts;
   if (division.by === "deposits") return pools.flatMap((it) => payoutsByDeposits(it.currency.code, it));
-  if (division.by === "balances") return await payoutsByBalances(subject, division.client);
+  if (division.by === "balances") return await payoutsByBalances(subject);
   const proposal = await main.get(payoutProposals, { channel: id, account: division.member });
   if (proposal !== undefined) return proposal;
   throw new InputError(
@@ -159,26 +193,10 @@ async function payoutsOf(subject: Subject, division: PoolDivision): Promise<Chan
   );
 }
 
-async function payoutsByBalances({ main, id, record, pools }: Subject, client: TaskClient) {
-  const channel = await lastStateOf(client);
-  if (!client.light.isFresh(channel.time))
-    main.warn(
-      `The balances are from a block of ${timeToText(channel.time)}. Check with another member that the channel has no later block.`,
-    );
-  const denied = (error: unknown) => {
-    ignoreDenial(error);
-    throw new InputError(
-      "the channel's node shows other members' balances only to its operator",
-      "Read the channel with an API key of your node, or divide the pool in another way.",
-      "ACCESS_DENIED",
-    );
-  };
+async function payoutsByBalances({ main, id, record, pools }: Subject) {
   const payouts: ChannelPayouts[number][] = [];
-  for (const { currency, amount } of pools.filter((it) => it.amount > 0)) {
-    const all = await readPoolClaims({ main, channel }, id, { currency: currency.code, amount }).catch(
-      denied,
-    );
-    const claims = all.filter((it) => it.net > 0 && channelRole(record, it.account)?.endsWith("member"));
+  for (const { currency, amount, deposits } of pools.filter((it) => it.amount > 0)) {
+    const claims = moneyOwed(record.accounts, deposits, await proveBalances(main, id, currency.code));
     const total = claims.reduce((sum, it) => sum + it.net, 0);
     const [owned, pool] = [total, amount].map((it) => formatMoney(it, currency));
     if (total === 0)

@@ -77,10 +77,8 @@ export interface ChannelSummary {
   readonly channelError: string | undefined;
 }
 
-export interface ChannelPoolSummary {
+export interface ChannelPoolSummary extends ChannelPool {
   readonly currency: CurrencyFormat;
-  readonly amount: Amount;
-  readonly deposits: ChannelPool["deposits"];
 }
 
 export async function readChannelSummary(
@@ -116,7 +114,7 @@ export function readChannelPools(
   return Promise.all(
     currencies.map(async (currency) => {
       const pool = await main.get(channelPools, { channel, currency: currency.code });
-      return { currency, amount: pool?.amount ?? Amount.of(0), deposits: pool?.deposits ?? [] };
+      return { currency, amount: Amount.of(0), deposits: [], ...pool };
     }),
   );
 }

@@ -142,18 +142,17 @@ async function sendTransfer(
 ): Promise<ChannelTransfer> {
   const { channel: id, amount, currency } = input;
   const clients = await verifiedClientsOf(source, id);
-  const { txid, events } = await run.submitOnly(async () => {
+  const receipt = await run.submitOnly(async () => {
     await confirmTransfer(clients, from, input);
     const kind = from === "main" ? "channel.deposit" : "channel.withdraw";
     return () => op(kind, { channel: id, amount, currency, deadline: source.after(input.deadline) });
   });
-  const seq = events.find((it) => it.kind === "channel.transferSent")?.["seq"];
-  const sent = typeof seq === "number" ? await source.get(sentTransfers, { channel: id, seq }) : undefined;
-  if (typeof seq !== "number" || sent === undefined)
-    throw new ClientError("EVENTS_WITHHELD", "channel.transferSent", "the transaction succeeded");
+  const { kind, seq } = receipt.event("channel.transferSent");
+  const sent = await source.get(sentTransfers, { channel: id, seq });
+  if (sent === undefined) throw new ClientError("EVENTS_WITHHELD", kind, "the transaction succeeded");
   const isKnown = input.sendOnly || sent.status !== "PENDING";
   const status = isKnown ? sent.status : await awaitOutcome(clients, id, { from, seq });
-  return { txid, seq, deadline: sent.deadline, status };
+  return { txid: receipt.txid, seq, deadline: sent.deadline, status };
 }
 
 /** Like `clientsOf`, but also proves that the channel's node belongs to this channel. */

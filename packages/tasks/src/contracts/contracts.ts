@@ -224,7 +224,7 @@ export const createContract = task({
       const ops = op("contract.offer", { ...fields, acceptBy: client.after(validFor) });
       return { readers: [customer, arbiter], ops };
     });
-    return { contract: receipt.id("ctrt", "contract.offered", "contract") };
+    return { contract: receipt.event("contract.offered").contract };
   },
   report: ({ client, result }) => contractReport(client, result.contract, "Offered the contract."),
 });

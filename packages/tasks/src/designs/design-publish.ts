@@ -163,7 +163,7 @@ async function publishVersion(
       ? op("design.register", registration)
       : op("design.revise", { design: revised, ...registration });
   });
-  const version = receipt.id("vers", "design.registered", "version");
+  const { version } = receipt.event("design.registered");
   // A file's record shows the digest of its plaintext. If it came before the version, anyone could claim and
   // register that digest during the upload.
   const { id: file } = await storeFile(client, content, run);
@@ -176,7 +176,7 @@ async function publishVersion(
     ...stored.toReversed().map((it) => op("file.attach", { ...it, subject })),
   ];
   for (const [at, batch] of batchesOf(ops).entries()) await run.submit(`attach ${at}`, () => batch);
-  return { design: receipt.id("dsgn", "design.registered", "design"), version, file, metadata };
+  return { design: receipt.event("design.registered").design, version, file, metadata };
 }
 
 /** These operations must precede the attachment, which opens the file to licence holders. */

@@ -63,7 +63,7 @@ export const createKit = task({
         await checkStorable(client, file);
       return op("kit.publish", { job, reportDigest: report?.digest ?? ZERO_DIGEST, fee });
     });
-    const kit = receipt.id("kit", "kit.published", "kit");
+    const { kit } = receipt.event("kit.published");
     const attach = async (file: FileInput, role: "settings" | "report") => {
       const { id } = await storeFile(client, file, run);
       await run.submit(`attach ${role}`, () =>

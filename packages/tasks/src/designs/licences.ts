@@ -62,7 +62,7 @@ const GRANT_TERMS = {
 };
 
 async function submitLicence(run: Run, build: BuildStep): Promise<{ readonly licence: Id<"licn"> }> {
-  return { licence: (await run.submitOnly(build)).id("licn", "licence.granted", "licence") };
+  return { licence: (await run.submitOnly(build)).event("licence.granted").licence };
 }
 
 /** Suggests that the holder downloads the file of `subject`. */

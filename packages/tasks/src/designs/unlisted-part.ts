@@ -25,5 +25,5 @@ export async function registerPart(client: TaskClient, run: Run, input: PartInpu
   const receipt = await run.submit(`register part ${bytesToHex(file)}`, () =>
     op("design.registerPart", { file, currency: input.currency }),
   );
-  return { version: receipt.id("vers", "design.partRegistered", "version"), file };
+  return { version: receipt.event("design.partRegistered").version, file };
 }

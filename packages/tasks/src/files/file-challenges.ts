@@ -50,7 +50,7 @@ export const challengeFile = task({
       const owner = await fileOwnerOf(client, (await liveFile(client, file)).record);
       return { readers: [owner], ops: op("file.challenge", { request, digest }) };
     });
-    const request = stored.receipt.id("freq", "file.challenged", "request");
+    const request = stored.receipt.event("file.challenged").request;
     return { request, statement: must(stored.file, "the stored statement") };
   },
   report: ({ input, result }) => ({

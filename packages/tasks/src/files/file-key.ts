@@ -71,7 +71,7 @@ export async function requestKey(
     const step = `request ${attempt}`;
     const isResumed = await run.isSigned(step);
     const receipt = await run.submit(step, build, { signer: machineSigner });
-    const id = receipt.id("freq", "file.requested", "request");
+    const id = receipt.event("file.requested").request;
     const request = await client.require(fileRequests, id);
     const recipient = [own, ...machineKeys].find((it) => equalBytes(it.publicKey, request.recipient));
     const isCurrent = client.now() < request.until && request.at >= file.record.registeredAt;
@@ -140,7 +140,7 @@ async function takeLicence(client: TaskClient, run: Run, version: Id<"vers">): P
   };
   // The licence that an earlier attempt took may have ended since.
   for (let attempt = 0; ; attempt++) {
-    const id = (await run.submit(`take licence ${attempt}`, build)).id("licn", "licence.granted", "licence");
+    const id = (await run.submit(`take licence ${attempt}`, build)).event("licence.granted").licence;
     if ((await client.require(licences, id)).status === "ACTIVE") return id;
   }
 }

@@ -162,7 +162,7 @@ function spoolName(ciphertext: Digest): string {
 async function registerOnce(client: TaskClient, run: Run, step: string, upload: Upload) {
   for (let attempt = 0; ; attempt++) {
     const receipt = await register(client, run, `${step} ${attempt}`, upload);
-    const id = receipt.id("file", "file.registered", "file");
+    const id = receipt.event("file.registered").file;
     const record = await client.require(files, id);
     if (record.status === "LIVE") return { id, record };
   }

@@ -79,7 +79,7 @@ export const createAdvance = task({
       });
       return op("advance.request", { order: id, financier, amount, repayment, lateInterest });
     });
-    return { advance: receipt.id("advn", "advance.requested", "advance") };
+    return { advance: receipt.event("advance.requested").advance };
   },
   fixes: { WRONG_STATUS: "order.show", DUPLICATE: "order.show" },
   report({ shown, result }) {

@@ -133,7 +133,7 @@ async function makeOffer(client: TaskClient, offer: Offer, run: Run) {
     });
     return op("receivable.offer", { receivable: id, to, ...terms, until });
   });
-  return { receivable: receipt.id("rcv", "receivable.offered", "receivable") };
+  return { receivable: receipt.event("receivable.offered").receivable };
 }
 
 const OFFER_OUTCOME = {
@@ -319,7 +319,7 @@ export const claimRecourse = task({
       });
       return op("receivable.claimRecourse", input);
     });
-    return { invoice: receipt.id("inv", "invoice.issued", "invoice") };
+    return { invoice: receipt.event("invoice.issued").invoice };
   },
   report({ result }) {
     const invoice = idToText("inv", result.invoice);

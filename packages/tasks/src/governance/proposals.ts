@@ -174,7 +174,7 @@ export async function submitProposal(
     await client.confirm({ title, ...(await outlookOf(client, action)) });
     return op("proposal.open", { action, closesAt });
   });
-  return { proposal: receipt.id("prop", "proposal.opened", "proposal") };
+  return { proposal: receipt.event("proposal.opened").proposal };
 }
 
 /** N-375: what a validator should know before it supports an activation. */

@@ -40,7 +40,7 @@ export const createCredential = task({
         until: validFor === undefined ? undefined : client.after(validFor),
       }),
     );
-    return { credential: receipt.id("cred", "credential.issued", "credential"), file };
+    return { credential: receipt.event("credential.issued").credential, file };
   },
   report({ shown, result }) {
     const credential = idToText("cred", result.credential);

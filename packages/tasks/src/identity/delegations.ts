@@ -32,7 +32,7 @@ export const createDelegation = task({
       return op("delegation.offer", { to, ...scope });
     });
     await shareOrderKeys(client);
-    return { delegation: receipt.id("dlgt", "delegation.offered", "delegation") };
+    return { delegation: receipt.event("delegation.offered").delegation };
   },
   report: async ({ client, shown, result }) => ({
     message: `Offered a delegation, which ${shown.to} must accept.`,

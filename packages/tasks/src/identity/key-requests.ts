@@ -16,6 +16,7 @@ import {
   SIGNATURE_BYTES,
   text,
   toJson,
+  trailing,
   type ValueOf,
   variant,
 } from "@touchmark/core";
@@ -35,7 +36,7 @@ function keyRequestSchema() {
   };
   return variant({
     registration: [1, { ...applicant, registrar: idSchema("acct"), ...common }],
-    recovery: [2, { participant: idSchema("acct"), ...common }],
+    recovery: [2, { participant: idSchema("acct"), ...common, codeProof: trailing(common.proof) }],
     validator: [3, { participant: idSchema("acct"), ...common }],
   });
 }

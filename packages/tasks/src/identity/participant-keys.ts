@@ -4,7 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
-import { machines, participants } from "@touchmark/state";
+import { machines, participants, recoveryCodeDigest } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { renewMessageKey } from "../messages/keys.ts";
 import { participantName } from "../records/names.ts";
@@ -12,6 +12,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireUnusedKey } from "./checks.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
+import { checkRecoveryCode, signerOfCode } from "./recovery-code.ts";
 
 /** The caller has stored this key durably. Only its public part identifies the request. */
 export const newKeyField = field.provided<AsyncSigner>("New key", (it) => it.publicKey);
@@ -122,14 +123,23 @@ export const setRecoveryKey = task({
   },
 });
 
+export interface RecoveryKeys {
+  readonly signer: AsyncSigner;
+  /** I-28: without it, a customer must confirm the new key by a bank transfer. */
+  readonly recoveryCode?: string | undefined;
+}
+
 /** Signs a request for two registrars with the key that is to replace a lost one. Nothing is sent. */
 export async function requestRecovery(
   client: TaskClient,
-  { participant, signer }: { readonly participant: Id<"acct">; readonly signer: AsyncSigner },
+  { participant, signer, recoveryCode }: RecoveryKeys & { readonly participant: Id<"acct"> },
 ): Promise<KeyRequestOf<"recovery">> {
   await requireUnusedKey(client, signer.publicKey);
   const proof = await client.proofs.participantKey(signer, participant);
-  return { kind: "recovery", participant, chainId: client.chainId, key: signer.publicKey, proof };
+  if (recoveryCode) await checkRecoveryCode(client, participant, recoveryCode);
+  const digest = recoveryCodeDigest(client.light.chain, participant, signer.publicKey);
+  const codeProof = recoveryCode ? signerOfCode(recoveryCode).sign(digest) : undefined;
+  return { kind: "recovery", participant, chainId: client.chainId, key: signer.publicKey, proof, codeProof };
 }
 
 export const recoverAccount = task({
@@ -142,7 +152,7 @@ export const recoverAccount = task({
   input: { request: keyRequestField("recovery", "Recovery request", "The file that the participant sent") },
   execute: (client, { request }, run) =>
     run.submitOnly(async () => {
-      const { participant, key, proof } = request;
+      const { participant, key, proof, codeProof } = request;
       verifyKeyRequest(client, request);
       const { recovery } = await client.require(participants, participant);
       const name = await participantName(client, participant);
@@ -155,7 +165,7 @@ export const recoverAccount = task({
         ],
       });
       return recovery === undefined
-        ? op("participant.recover", { participant, key, proof })
+        ? op("participant.recover", { participant, key, proof, codeProof })
         : op("participant.recoverSecond", { participant, key });
     }),
   async report({ client, input: { request } }) {

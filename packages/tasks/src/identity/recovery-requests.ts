@@ -1,11 +1,21 @@
 /** I-7: a person who has lost their key asks the registrar that has their email address for a recovery. */
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { binary, idSchema, list, Nanos, SIGNATURE_BYTES, text, tuple, type ValueOf } from "@touchmark/core";
+import {
+  binary,
+  idSchema,
+  list,
+  Nanos,
+  optional,
+  SIGNATURE_BYTES,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { publicKey } from "@touchmark/state";
 import { type ListedServer, serverOf } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { KeyRequestOf } from "./key-requests.ts";
-import { requestRecovery } from "./participant-keys.ts";
+import { type RecoveryKeys, requestRecovery } from "./participant-keys.ts";
 import {
   callRegistrar,
   callRegistrarAs,
@@ -18,7 +28,8 @@ export const RECOVERY_REQUESTS_MAX = 500;
 
 const confirmed = OPEN_ROUTES.checkCode.request;
 const account = { participant: idSchema("acct") } as const;
-const newKey = { key: publicKey, proof: binary(SIGNATURE_BYTES) } as const;
+const signature = binary(SIGNATURE_BYTES);
+const newKey = { key: publicKey, proof: signature, codeProof: optional(signature) } as const;
 const queuedRecovery = tuple({
   ...account,
   ...newKey,
@@ -51,15 +62,12 @@ export async function findAccount(client: TaskClient, { server, confirmation }: 
 /** Queues a request for the registrar's review, and returns it for the second registrar. Store the key first. */
 export async function sendRecoveryRequest(
   client: TaskClient,
-  input: RecoveryInput & { readonly signer: AsyncSigner },
+  input: RecoveryInput & RecoveryKeys,
 ): Promise<KeyRequestOf<"recovery">> {
-  const { server, confirmation, signer } = input;
-  const request = await requestRecovery(client, { participant: await findAccount(client, input), signer });
-  await callRegistrar(client, server, RECOVERY_ROUTES.request, {
-    confirmation,
-    key: request.key,
-    proof: request.proof,
-  });
+  const { server, confirmation } = input;
+  const request = await requestRecovery(client, { ...input, participant: await findAccount(client, input) });
+  const { key, proof, codeProof } = request;
+  await callRegistrar(client, server, RECOVERY_ROUTES.request, { confirmation, key, proof, codeProof });
   return request;
 }
 

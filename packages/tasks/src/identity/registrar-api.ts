@@ -15,6 +15,7 @@ import {
   SIGNATURE_BYTES,
   text,
   toJson,
+  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -72,7 +73,10 @@ const businessFields = {
 } as const;
 
 export const applicantSchema = variant({
-  customer: [1, { name, country: countryCode, salt: binary(PERSON_SALT_BYTES), proof }],
+  customer: [
+    1,
+    { name, country: countryCode, salt: binary(PERSON_SALT_BYTES), proof, recoveryCode: trailing(publicKey) },
+  ],
   business: [2, businessFields],
 });
 export type ApplicantDetails = ValueOf<typeof applicantSchema>;

@@ -146,7 +146,7 @@ export async function registerApplicant(client: TaskClient, run: Run, input: App
     });
     return op("participant.register", { key, proof, legalDigest, name, country });
   });
-  const participant = registered.id("acct", "participant.registered", "participant");
+  const { participant } = registered.event("participant.registered");
   if (roles.length > 0)
     await run.submit("grant", () =>
       roles.map((role) => op("participant.grant", { participant, role, until: undefined })),

@@ -42,7 +42,7 @@ export const createSession = task({
       const proof = await client.proofs.sessionKey(signer, await client.me());
       return op("session.grant", { key, ...scope, read: mayRead, proof });
     });
-    const session = receipt.id("sess", "session.granted", "session");
+    const { session } = receipt.event("session.granted");
     return { session, until: (await client.require(sessions, session)).until };
   },
   report: ({ result }) => ({

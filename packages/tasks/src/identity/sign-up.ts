@@ -7,6 +7,7 @@ import { type ListedServer, listServers } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { requireTradingRoles } from "./checks.ts";
+import { checkRecoveryCode, signerOfCode } from "./recovery-code.ts";
 import {
   type ApplicantDetails,
   CODE_DIGITS,
@@ -114,6 +115,8 @@ interface SignUpInput extends SignUpProfile {
   readonly confirmation: EmailConfirmation;
   /** The new key. Store it first. A repeated call with the same key has no further effect. */
   readonly signer: AsyncSigner;
+  /** I-28: for a customer, the result of `newRecoveryCode`. Show it first. */
+  readonly recoveryCode?: string | undefined;
   readonly passkey?: NewPasskey | undefined;
 }
 
@@ -129,12 +132,13 @@ async function detailsOf(client: TaskClient, input: SignUpInput): Promise<Applic
   const salt = crypto.getRandomValues(new Uint8Array(PERSON_SALT_BYTES));
   const legalDigest = personDigest({ salt, name, email: confirmation.email });
   const proof = await client.proofs.firstKey(signer, { legalDigest, name: undefined, country }, registrar);
-  return { kind: "customer", name, country, salt, proof };
+  const recoveryCode = input.recoveryCode ? signerOfCode(input.recoveryCode).publicKey : undefined;
+  return { kind: "customer", name, country, salt, proof, recoveryCode };
 }
 
 /** Returns the proven account, or undefined if the application waits. The server then sends an email later. */
 export async function signUp(client: TaskClient, input: SignUpInput): Promise<Id<"acct"> | undefined> {
-  const { confirmation, passkey, signer } = input;
+  const { confirmation, passkey, signer, recoveryCode } = input;
   const details = await detailsOf(client, input);
   const { account } = await callRegistrarAs(client, input, SIGNED_ROUTES.apply, {
     confirmation,
@@ -143,6 +147,8 @@ export async function signUp(client: TaskClient, input: SignUpInput): Promise<Id
   });
   for (let reads = 0; account !== undefined && reads < ACCOUNT_READS_MAX; reads++) {
     const holder = await client.holderOf(signer.publicKey);
+    // The server could have registered a code of its own.
+    if (holder && recoveryCode) await checkRecoveryCode(client, holder, recoveryCode);
     if (holder !== undefined) return holder;
     await client.sleep(ACCOUNT_READ_PAUSE_MS);
   }

@@ -26,7 +26,7 @@ import {
   parseCreditorReference,
   withCheckDigits,
 } from "@touchmark/standards/bank-identifiers";
-import { chainDigest, choice, currencyCode, publicKey } from "@touchmark/state";
+import { chainDigest, choice, currencyCode, KEY_FINGERPRINT_BYTES, publicKey } from "@touchmark/state";
 
 /** Crockford's Base32, which has no letters that look like digits. */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -35,6 +35,7 @@ const PAYMENT_ID_LENGTH = 32;
 const REFERENCE_LENGTH = 20;
 const PAYMENT_ID = new RegExp(`^[${ALPHABET}]{${PAYMENT_ID_LENGTH}}$`);
 const REFERENCES = new RegExp(`(?=(RF\\d\\d[${ALPHABET}]{${REFERENCE_LENGTH}}))`, "g");
+const NEW_KEY = new RegExp(`NEWKEY([0-9A-F]{${2 * KEY_FINGERPRINT_BYTES}})`);
 
 function base32Of(id: Uint8Array): string {
   const digits = BigInt(`0x${bytesToHex(id)}`).toString(ALPHABET.length);
@@ -65,6 +66,16 @@ export function payInReference(account: Id<"acct">): string {
 export function findPayInReferences(texts: readonly string[]): readonly string[] {
   const candidates = texts.flatMap((it) => [...compact(it).matchAll(REFERENCES)]);
   return [...new Set(candidates.flatMap(([, it = ""]) => parseCreditorReference(it) ?? []))];
+}
+
+/** I-28: the text of a transfer by which a customer confirms a new key. */
+export function recoveryTransferText(account: Id<"acct">, key: Uint8Array): string {
+  return `${payInReference(account)} NEW KEY ${bytesToHex(key.subarray(0, KEY_FINGERPRINT_BYTES))}`;
+}
+
+export function findKeyFingerprint(transferText: string): Uint8Array | undefined {
+  const [, digits] = NEW_KEY.exec(compact(transferText)) ?? [];
+  return digits === undefined ? undefined : hexToBytes(digits.toLowerCase());
 }
 
 export const BANK_PATHS = {
@@ -117,12 +128,7 @@ export function payoutDigest(chainId: string, value: Payout): Digest {
 }
 
 /** Without `payout`, it asks for the sender's activity. With it, it tells the server where a withdrawal goes. */
-const bankRequest = tuple({
-  currency: currencyCode,
-  time: Nanos.schema,
-  payout: optional(payout),
-  amount: optional(Amount.schema),
-});
+const bankRequest = tuple({ currency: currencyCode, time: Nanos.schema, payout: optional(payout) });
 export type BankRequest = ValueOf<typeof bankRequest>;
 /** `key` is the participant's, or that of a session that may read. */
 export const signedBankRequest = tuple({ request: bankRequest, key: publicKey, signature });

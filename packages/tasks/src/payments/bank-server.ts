@@ -2,14 +2,7 @@
 import { InputError } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { formatDecimal } from "@touchmark/client/text";
-import {
-  type Amount,
-  equalBytes,
-  portableVerifier,
-  type Schema,
-  toJson,
-  type ValueOf,
-} from "@touchmark/core";
+import { equalBytes, portableVerifier, type Schema, toJson, type ValueOf } from "@touchmark/core";
 import { epcQrPayload, inGroups } from "@touchmark/standards/bank-identifiers";
 import { currencies, participants } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
@@ -107,11 +100,11 @@ export async function readPayInInstructions(
 async function callSigned<T>(
   client: TaskClient,
   signer: AsyncSigner,
-  { currency, payout, amount }: Omit<BankRequest, "time">,
+  { currency, payout }: Omit<BankRequest, "time">,
   [path, response]: readonly [string, Schema<T>],
 ): Promise<T> {
   const url = await requireBankServer(client, currency);
-  const request = { currency, time: client.now(), payout, amount };
+  const request = { currency, time: client.now(), payout };
   const signature = await signer.sign(bankRequestDigest(client.chainId, request));
   const json = toJson(signedBankRequest, { request, key: signer.publicKey, signature });
   return await callServer(client, url, { method: "POST", path, json, response });
@@ -123,21 +116,10 @@ export function readBankActivity(
   currency: string,
   signer: AsyncSigner,
 ): Promise<BankActivity> {
-  return callSigned(client, signer, { currency, payout: undefined, amount: undefined }, [
-    BANK_PATHS.activity,
-    bankActivity,
-  ]);
+  return callSigned(client, signer, { currency, payout: undefined }, [BANK_PATHS.activity, bankActivity]);
 }
 
 /** Tells the issuer's server the bank account of a withdrawal that the caller is about to request. */
-export async function sendPayout(
-  client: TaskClient,
-  currency: string,
-  payout: Payout,
-  amount: Amount,
-): Promise<void> {
-  await callSigned(client, await client.signer(), { currency, payout, amount }, [
-    BANK_PATHS.payouts,
-    payoutResponse,
-  ]);
+export async function sendPayout(client: TaskClient, currency: string, payout: Payout): Promise<void> {
+  await callSigned(client, await client.signer(), { currency, payout }, [BANK_PATHS.payouts, payoutResponse]);
 }

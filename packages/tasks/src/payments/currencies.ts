@@ -1,13 +1,22 @@
 /** The work of a currency's issuer and attestor. */
 
 import { InputError, op } from "@touchmark/client";
-import { bytesToHex, Duration, idToText } from "@touchmark/core";
+import {
+  bytesToHex,
+  DIGEST_BYTES,
+  type Digest,
+  Duration,
+  hexToBytes,
+  idToText,
+  toDigest,
+} from "@touchmark/core";
 import { currencies } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { hashFile, storeDocuments } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { payInReference } from "./bank-protocol.ts";
 import { MONEY_FIELDS } from "./payments.ts";
 
 export const attestReserves = task({
@@ -22,13 +31,16 @@ export const attestReserves = task({
     expires: field
       .deadline("Expires", "How long the attestation lasts. By default, nine tenths of the network's limit")
       .optional(),
+    dailyLimit: field
+      .money("Daily limit", "How much bank files can mint per day without your approval", { mayBeZero: true })
+      .optional(),
   },
-  async execute(client, { amount, currency, expires, ...input }, run) {
+  async execute(client, { amount, currency, expires, dailyLimit, ...input }, run) {
     const report = await hashFile(input.report);
     await run.submit("attest", async () => {
       const max = await client.parameter("attestationMax");
       const until = client.after(expires ?? Duration.of(max - max / 10n));
-      return op("currency.attest", { amount, currency, digest: report.digest, until });
+      return op("currency.attest", { amount, currency, digest: report.digest, until, dailyLimit });
     });
     return { files: await storeDocuments(client, run, [report], "public") };
   },
@@ -37,6 +49,49 @@ export const attestReserves = task({
     fields: { files: result.files.map((it) => idToText("file", it)) },
     next: [suggest("pay.currency.show", input.currency)],
   }),
+});
+
+function requireCreditId(text: string): Digest {
+  const bytes = hexToBytes(text);
+  if (bytes?.length === DIGEST_BYTES) return toDigest(bytes);
+  throw new InputError("invalid credit id", "Copy its 64 hexadecimal digits from the issuer's request.");
+}
+
+export const approveCredit = task({
+  name: "pay.currency.approve",
+  title: "Approve a bank credit",
+  summary: "Let the issuer mint a bank credit above the daily limit, as the attestor",
+  examples: ["cy 25000 EUR --credit 3f9a… --as attestor"],
+  input: {
+    to: field.participant("Recipient", "The participant's name or id").positional(),
+    ...MONEY_FIELDS,
+    credit: field.parsed<Digest>("Credit id", "From the issuer's review queue", { parse: requireCreditId }),
+  },
+  execute: (client, { to, amount, currency, credit }, run) =>
+    run.submitOnly(async () => {
+      const { supply } = await client.require(currencies, currency);
+      await client.confirm({
+        title: "Approve a bank credit",
+        lines: [
+          await moneyLine(client, `To ${await participantName(client, to)}`, amount, currency),
+          { label: "Reference", value: payInReference(to) },
+          await moneyLine(client, "Supply afterwards", supply + amount, currency),
+        ],
+        notes: ["Check with the bank itself that it has this payment, and a balance that covers the supply."],
+      });
+      return op("currency.approve", { to, amount, currency, credit });
+    }),
+  report: "Approved the credit. The issuer's server will mint it.",
+});
+
+export const setMinimumWithdrawal = task({
+  name: "pay.currency.set-minimum",
+  title: "Set the minimum withdrawal",
+  summary: "Set the smallest amount that can be withdrawn, as the issuer",
+  examples: ["5 EUR --as bank"],
+  input: MONEY_FIELDS,
+  execute: (_, input, run) => run.submitOnly(() => op("currency.setMinimum", input)),
+  report: "Set the minimum withdrawal.",
 });
 
 export const mintMoney = task({
@@ -97,7 +152,7 @@ const BALANCE_FIELDS = {
 export const freezeBalance = task({
   name: "pay.currency.freeze",
   title: "Freeze a balance",
-  summary: "Stop debits of a participant's balance, as the issuer",
+  summary: "Stop debits and pending withdrawals of a participant's balance, as the issuer",
   examples: ["ben EUR --legal-order court-order.pdf --as bank"],
   input: {
     ...BALANCE_FIELDS,

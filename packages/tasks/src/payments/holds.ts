@@ -37,7 +37,7 @@ export const createHold = task({
       });
       return op("pay.hold", { payee, releaser, amount, currency, until });
     });
-    return { hold: receipt.id("hold", "pay.held", "hold") };
+    return { hold: receipt.event("pay.held").hold };
   },
   report({ input, shown, result }) {
     const hold = idToText("hold", result.hold);

@@ -69,11 +69,11 @@ export const withdrawMoney = task({
       // The server learns the account first, so no money is held unless the server can pay it out.
       if (client.options.dryRun !== true) {
         await client.checkBeforeUpload([redeem], () => run.isSigned("withdraw"));
-        await sendPayout(client, currency, payout, amount);
+        await sendPayout(client, currency, payout);
       }
       return redeem;
     });
-    return { hold: receipt.id("hold", "pay.redeeming", "hold") };
+    return { hold: receipt.event("pay.redeeming").hold };
   },
   report: ({ shown, result }) => ({
     message: `${shown.amount} is on its way to your bank.`,

@@ -2,13 +2,12 @@
 
 import { ApiError, InputError, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
-import { NodePassportSource } from "@touchmark/client/light";
+import { NodePassportSource, threadEvents } from "@touchmark/client/light";
 import { formatMeasurement, measurementIn, type NamedMeasurement } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText, isRejection, type Nanos, tuple, validate } from "@touchmark/core";
+import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type Characteristic,
   designVersions,
-  inspectedEvent,
   type Machine,
   machines,
   OPS_MAX,
@@ -201,12 +200,7 @@ export function formatFailures(results: readonly MeasuredCharacteristic[]): stri
 /** A unit's inspections from its verified digital thread, oldest first. */
 export async function readInspections(client: TaskClient, unit: Id<"unit">) {
   const { items } = await new NodePassportSource(client.api, client.light).thread(unit);
-  return items.flatMap(({ kind, disclosed }) => {
-    if (kind !== inspectedEvent.name || disclosed === undefined) return [];
-    const { kind: _, ...fields } = disclosed.event;
-    const inspection = validate(tuple(inspectedEvent.fields), fields);
-    return isRejection(inspection) ? [] : [inspection];
-  });
+  return threadEvents(items, "job.inspected");
 }
 
 /** The measurements and the defect that made a unit fail its latest inspection. Undefined unless it failed. */

@@ -149,11 +149,10 @@ async function planProduction(client: TaskClient, input: Output): Promise<readon
 
 /** For example "150g of PLA", for each lot. */
 async function describeConsumption(client: TaskClient, receipt: StepReceipt): Promise<readonly string[]> {
-  const events = receipt.events.filter((it) => it.kind === "lot.consumed");
   const consumed: string[] = [];
-  for (const [at, lot] of receipt.ids("lot", "lot.consumed", "lot").entries()) {
+  for (const { lot, quantity } of receipt.eventsOf("lot.consumed")) {
     const { class: material, unit } = await client.require(lots, lot);
-    consumed.push(`${formatMeasurement(Number(events[at]?.["quantity"] ?? 0), unit)} of ${material}`);
+    consumed.push(`${formatMeasurement(quantity, unit)} of ${material}`);
   }
   return consumed;
 }
@@ -205,11 +204,8 @@ export const finishJob = task({
       });
       return ops;
     });
-    const made = receipt.events.filter((it) => it.kind === "unit.made");
     return {
-      units: receipt
-        .ids("unit", "unit.made", "unit")
-        .map((unit, at) => ({ unit, serial: `${made[at]?.["serial"]}` })),
+      units: receipt.eventsOf("unit.made").map(({ unit, serial }) => ({ unit, serial })),
       consumed: await describeConsumption(client, receipt),
       /** A job stays open if units are missing, if it is a test, or if its machine finished it. */
       isClosed: (await client.require(jobs, job)).status !== "RUNNING",

@@ -57,10 +57,10 @@ async function open(
     );
     return op("job.open", {
       ...fields,
-      purpose: { ...purpose, licence: taken.id("licn", "licence.granted", "licence") },
+      purpose: { ...purpose, licence: taken.event("licence.granted").licence },
     });
   };
-  return (await run.submit("open", prepare)).id("job", "job.opened", "job");
+  return (await run.submit("open", prepare)).event("job.opened").job;
 }
 
 async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: string): Promise<TaskReport> {

@@ -102,8 +102,8 @@ export const createLot = task({
       const fields = { class: input.material, unit, quantity, producedAt, bestBefore, digest };
       return { readers: [], ops: op("lot.register", { ...fields, programme: programme?.id }) };
     });
-    const [programme] = receipt.ids("prog", "lot.registered", "programme");
-    return { lot: receipt.id("lot", "lot.registered", "lot"), programme, file };
+    const { lot, programme } = receipt.event("lot.registered");
+    return { lot, programme, file };
   },
   report: async ({ client, result: { lot, programme, ...stored } }) => ({
     message: `Registered ${await describe(client, lot)}${programme === undefined ? ", without a programme" : ""}.`,
@@ -162,7 +162,7 @@ export const splitLot = task({
       );
       return op("lot.split", { lot: input.lot, quantities });
     });
-    return { lots: receipt.ids("lot", "lot.split", "part") };
+    return { lots: receipt.eventsOf("lot.split").map((it) => it.part) };
   },
   report: async ({ client, input, result }) => ({
     message: `Split the lot. It has ${await describe(client, input.lot)} left.`,
@@ -207,7 +207,7 @@ export const mergeLots = task({
         throw new InputError("a merge needs at least two lots", "Give the id of each lot.");
       return { readers: [], ops: op("lot.merge", { lots: input.lots, digest }) };
     });
-    return { lot: receipt.id("lot", "lot.merged", "lot"), file };
+    return { lot: receipt.event("lot.merged").lot, file };
   },
   report: async ({ client, input, result }) => ({
     message: `Merged ${input.lots.length} lots into ${await describe(client, result.lot)}.`,
@@ -264,7 +264,7 @@ export const transferLot = task({
       (await run.submit("split", async () =>
         op("lot.split", { lot: input.lot, quantities: [await check()] }),
       ));
-    const lot = split?.id("lot", "lot.split", "part") ?? input.lot;
+    const lot = split?.event("lot.split").part ?? input.lot;
     await run.submit("offer", async () => {
       if (split === undefined) await check();
       return op("lot.offer", { lot, ...transferTerms(client, input) });

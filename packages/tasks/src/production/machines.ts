@@ -108,7 +108,7 @@ export const createMachine = task({
       requireValidOps([op("machine.register", { ...fields, ...unsigned })]);
       return op("machine.register", { ...fields, ...(await keyFields(client, input.newKey, serial)) });
     });
-    return { machine: receipt.id("mach", "machine.registered", "machine") };
+    return { machine: receipt.event("machine.registered").machine };
   },
   report({ input, result }) {
     const machine = idToText("mach", result.machine);

@@ -175,7 +175,7 @@ export const createRecall = task({
       const notice = input.notice && (await documentDigest(input.notice));
       return op("recall.open", { source, reason, notice, certificates: own });
     });
-    const recall = receipt.id("rcll", "recall.opened", "recall");
+    const { recall } = receipt.event("recall.opened");
     return { recall, ...(await extendInRun(client, run, recall)) };
   },
   async report({ client, input, result }) {

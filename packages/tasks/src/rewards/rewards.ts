@@ -138,7 +138,7 @@ export const createReward = task({
       });
       return op("reward.open", terms);
     });
-    return { reward: receipt.id("rwrd", "reward.opened", "reward") };
+    return { reward: receipt.event("reward.opened").reward };
   },
   report({ input, shown, result }) {
     const reward = idToText("rwrd", result.reward);
@@ -293,7 +293,7 @@ export const claimRewards = task({
         ),
       );
     });
-    return { claims: receipt.ids("rwcl", "reward.claimed", "claim") };
+    return { claims: receipt.eventsOf("reward.claimed").map((it) => it.claim) };
   },
   report: ({ input, result: { claims } }) => ({
     message: `Made ${countOfClaims(claims)}. An attestor decides next.`,

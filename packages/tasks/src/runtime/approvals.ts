@@ -82,7 +82,7 @@ async function outcomeOf(
   step: StepRequest,
   requested: StepReceipt,
 ): Promise<StepReceipt> {
-  const id = requested.id("aprq", "approval.requested", "approval");
+  const id = requested.event("approval.requested").approval;
   const request = await client.require(approvalRequests, id);
   if (request.status === "APPROVED" && request.decision !== undefined)
     return await StepReceipt.read(client.api, client.light, toTxid(request.decision.txid));

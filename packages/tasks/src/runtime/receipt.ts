@@ -9,25 +9,20 @@ import {
   deriveId,
   equalBytes,
   type Height,
-  type Id,
-  type IdKind,
   idToText,
   type Nanos,
   portableHasher,
   type Txid,
-  toId,
   toJson,
 } from "@touchmark/core";
-import { type Named, registry } from "@touchmark/state";
-
-export type LedgerEvent = Named & Readonly<Record<string, unknown>>;
+import { type EventName, type EventOf, isEvent, type Named, registry } from "@touchmark/state";
 
 /** The events of a proven receipt that the caller may see, each checked against its digest. */
 export async function provenEvents(
   api: Pick<Api, "eventsProof">,
   light: LightClient,
   { receipt, index, header: { height } }: ReceiptProofResponse,
-): Promise<readonly LedgerEvent[]> {
+): Promise<readonly Named[]> {
   const page =
     receipt.events.length === 0 ? undefined : await api.eventsProof({ from: height, receipt: index });
   return receipt.events.flatMap((digest, at) => {
@@ -45,7 +40,7 @@ export class StepReceipt {
   /** The consensus timestamp. */
   readonly time: Nanos;
   /** The events that the caller may see, in order. */
-  readonly events: readonly LedgerEvent[];
+  readonly events: readonly Named[];
 
   private constructor({
     txid,
@@ -67,12 +62,15 @@ export class StepReceipt {
     return new StepReceipt({ txid, height: proven.header.height, time: proven.receipt.time, events });
   }
 
-  /** The ids in one field of all events of one kind, for example `ids("unit", "unit.made", "unit")`. */
-  ids<Kind extends IdKind>(kind: Kind, event: string, field: string): readonly Id<Kind>[] {
-    return this.events.flatMap((it) => {
-      const value = it.kind === event ? it[field] : undefined;
-      return value instanceof Uint8Array ? [toId(kind, value)] : [];
-    });
+  eventsOf<Name extends EventName>(name: Name): readonly EventOf<Name>[] {
+    return this.events.filter((it) => isEvent(it, name));
+  }
+
+  /** The first event with this name, which the transaction must have emitted. */
+  event<Name extends EventName>(name: Name): EventOf<Name> {
+    const [event] = this.eventsOf(name);
+    if (event === undefined) throw new ClientError("EVENTS_WITHHELD", name, "the transaction succeeded");
+    return event;
   }
 
   /** W-10: the ids that the transaction's first operation created, as text. */
@@ -84,12 +82,5 @@ export class StepReceipt {
       [...kinds].map((kind) => idToText(kind, deriveId(portableHasher, kind, this.txid, 0, index))),
     );
     return derived.filter((it) => mentioned.has(it));
-  }
-
-  /** Like `ids`, for an event that the transaction must have emitted. */
-  id<Kind extends IdKind>(kind: Kind, event: string, field: string): Id<Kind> {
-    const [id] = this.ids(kind, event, field);
-    if (id === undefined) throw new ClientError("EVENTS_WITHHELD", event, "the transaction succeeded");
-    return id;
   }
 }

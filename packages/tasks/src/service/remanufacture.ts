@@ -299,7 +299,7 @@ export const recycleUnit = task({
       });
       return { readers: [], ops: op("unit.recycle", { unit: input.unit, yields, digest }) };
     });
-    return { lots: receipt.ids("lot", "lot.registered", "lot"), file };
+    return { lots: receipt.eventsOf("lot.registered").map((it) => it.lot), file };
   },
   report({ shown, result }) {
     const lots = result.lots.map((it) => idToText("lot", it));

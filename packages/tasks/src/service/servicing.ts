@@ -318,7 +318,7 @@ export const recordService = task({
         op("service.record", { unit, work, summary, removed, installed, ...document, certificates: held }),
       ];
     });
-    return { service: receipt.id("srvc", "service.recorded", "service"), file: await store() };
+    return { service: receipt.event("service.recorded").service, file: await store() };
   },
   report: ({ input, shown, result }) => ({
     message: `Recorded the ${input.work} of ${shown.unit}.`,

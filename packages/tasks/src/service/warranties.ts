@@ -107,7 +107,7 @@ export const createWarrantyClaim = task({
         ops: op("warranty.claim", { unit, warranty: number, digest }),
       };
     });
-    return { claim: receipt.id("wclm", "warranty.claimed", "claim"), file };
+    return { claim: receipt.event("warranty.claimed").claim, file };
   },
   async report({ client, shown, result }) {
     const { warrantor } = await client.require(warrantyClaims, result.claim);

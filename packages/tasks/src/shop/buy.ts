@@ -78,7 +78,7 @@ export const buyPart = task({
     const digest = addressDigest(address, salt);
     const source = await sourceOf(client, input);
     const receipt = await run.submit(PAYMENT_STEP, () => prepareOrder(client, run, input, source, digest));
-    const order = receipt.id("ordr", "order.placed", "order");
+    const { order } = receipt.event("order.placed");
     client.progress({ message: "Sending your address to the maker" });
     await sendAddress(client, order, address, salt);
     if (source.own !== undefined) await sendPartDetails(client, order, partDetails(source.own));

@@ -267,9 +267,7 @@ export const markPurchaseMade = task({
       });
       return op("job.declare", { order: id, serials });
     });
-    const made = receipt.events.filter((it) => it.kind === "unit.made");
-    const ids = receipt.ids("unit", "unit.made", "unit");
-    return { units: ids.map((unit, at) => ({ unit, serial: `${made[at]?.["serial"]}` })) };
+    return { units: receipt.eventsOf("unit.made").map(({ unit, serial }) => ({ unit, serial })) };
   },
   async report({ client, input, result }) {
     const rows = result.units.map(({ unit, serial }) => ({ serial, unit: idToText("unit", unit) }));

@@ -263,7 +263,7 @@ export const setRateCard = task({
       const { maker: _maker, revision: _revision, status: _status, ...fields } = card;
       return op("rateCard.set", { card: input.card, ...fields });
     });
-    return { card: receipt.id("card", "rateCard.published", "card") };
+    return { card: receipt.event("rateCard.published").card };
   },
   report: ({ result }) => ({
     message: "Published your prices. Buyers can now order from you.",

@@ -151,10 +151,10 @@ export const createBid = task({
       await keepSecret(client, secretName(commitment), encode(sealedBidSchema(), sealed));
       return op("rfq.commit", { rfq: id, commitment, ...resources, maxDuesPerUnit });
     });
-    const [sealed] = receipt.ids("bid", "rfq.committed", "bid");
+    const sealed = receipt.eventsOf("rfq.committed")[0]?.bid;
     const revealed = sealed !== undefined && input.shouldWait ? await reveal(client, input, run) : undefined;
     return {
-      bid: sealed ?? receipt.id("bid", "rfq.quoted", "bid"),
+      bid: sealed ?? receipt.event("rfq.quoted").bid,
       isSealed: sealed !== undefined,
       revealed,
     };
@@ -382,7 +382,7 @@ async function reveal(
     return op("rfq.reveal", { bid: bid.id, ...sealed });
   });
   const { status } = await client.require(bids, bid.id);
-  const [order] = status === "AWARDED" ? receipt.ids("ordr", "order.placed", "order") : [];
+  const [order] = status === "AWARDED" ? receipt.eventsOf("order.placed").map((it) => it.order) : [];
   return { bid: bid.id, unitPrice: sealed.unitPrice, status, order };
 }
 

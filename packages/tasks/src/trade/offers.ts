@@ -122,7 +122,7 @@ export const createOffer = task({
       });
     });
     const files = await storeDocuments(client, run, [contract], "public");
-    return { offer: receipt.id("offr", "offer.published", "offer"), files };
+    return { offer: receipt.event("offer.published").offer, files };
   },
   async report({ client, input, result }) {
     const [offer, maker] = [idToText("offr", result.offer), await participantName(client, await client.me())];

@@ -128,7 +128,7 @@ export const createOrder = task({
       await confirmPlacement(client, terms, isFirm);
       return operation;
     });
-    const order = receipt.id("ordr", "order.placed", "order");
+    const { order } = receipt.event("order.placed");
     const { status, terms } = await client.require(orders, order);
     return { order, status, files: await storeDocuments(client, run, documents, documentReaders(terms)) };
   },
@@ -397,11 +397,8 @@ export async function licenseOrder(
   const take = async () => {
     const quota = unplanned * QUOTA_PER_ORDERED_UNIT;
     const fields = { version, order: id, quota, until: finalDeadline(terms) };
-    return (await run.submit("take licence", () => op("licence.take", fields))).id(
-      "licn",
-      "licence.granted",
-      "licence",
-    );
+    return (await run.submit("take licence", () => op("licence.take", fields))).event("licence.granted")
+      .licence;
   };
   const own = chosen ?? (await usableLicence(client, id, terms, unplanned));
   const licence = own ?? (policy === "licensed" ? await take() : undefined);

@@ -154,7 +154,7 @@ export const createRfq = task({
   async execute(client, input, run) {
     const documents = [await hashOptional(input.contract), await hashOptional(input.configuration)];
     const receipt = await run.submitOnly(() => buildRfq(client, input));
-    const rfq = receipt.id("rfq", "rfq.published", "rfq");
+    const { rfq } = receipt.event("rfq.published");
     const { eligibility, agreement } = await client.require(rfqs, rfq);
     const { invited } = eligibility;
     const readers =
@@ -356,7 +356,7 @@ export const chooseBid = task({
       });
       return op("rfq.choose", { bid: bid.id });
     });
-    const [order] = receipt.ids("ordr", "order.placed", "order");
+    const order = receipt.eventsOf("order.placed")[0]?.order;
     if (order !== undefined) return { order };
     throw new InputError(
       "the bid was dropped, because its maker can no longer take the order",

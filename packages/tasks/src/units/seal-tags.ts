@@ -57,7 +57,7 @@ export const registerTag = task({
   async execute(_, { uid, verifiers, maker: binder, threshold }, run) {
     const chip = { kind: "attested", verifiers, threshold, binder } as const;
     const receipt = await run.submitOnly(() => op("seal.provision", { uid, chip, response: undefined }));
-    return receipt.id("seal", "seal.provisioned", "seal");
+    return receipt.event("seal.provisioned").seal;
   },
   report: ({ shown, result }) => ({
     message: "Registered the tag.",

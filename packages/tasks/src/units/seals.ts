@@ -53,7 +53,9 @@ export const createSeals = task({
     const seals: Id<"seal">[] = [];
     for (const [at, group] of batchesOf(all).entries()) {
       const build = () => Promise.all(group.map((it) => provisionSeal(client.chainId, it, issuer)));
-      seals.push(...(await run.submit(`issue ${at}`, build)).ids("seal", "seal.provisioned", "seal"));
+      seals.push(
+        ...(await run.submit(`issue ${at}`, build)).eventsOf("seal.provisioned").map((it) => it.seal),
+      );
     }
     return { seals };
   },

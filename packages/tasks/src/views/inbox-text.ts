@@ -86,6 +86,7 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
   "channel.refund": ["Run the relayer to end an overdue transfer", "channel.show"],
   "channel.close": ["Consider a vote to close a channel", "channel.show"],
   "channel.settle": ["Agree on the payout of a closed channel", "channel.show"],
+  "channel.claim": ["Claim your balance in a closed channel", "channel.show"],
   "channel.rule": ["Divide the pool of a closed channel", "channel.show"],
   "delegation.accept": ["Accept a delegation"],
   "staff.accept": ["Accept an invitation to work for a company"],

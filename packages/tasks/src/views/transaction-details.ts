@@ -5,8 +5,8 @@ import type { Api, CallOptions } from "@touchmark/client";
 import type { LightClient } from "@touchmark/client/light";
 import { proveReceiptSummary, statusOfCode } from "@touchmark/client/light";
 import { encode, equalBytes, type Height, type Nanos, type Txid } from "@touchmark/core";
-import { REFUSALS } from "@touchmark/state";
-import { type LedgerEvent, provenEvents } from "../runtime/receipt.ts";
+import { type Named, REFUSALS } from "@touchmark/state";
+import { provenEvents } from "../runtime/receipt.ts";
 
 export interface ProvenReceipt {
   readonly status: Exclude<TransactionStatus, "received">;
@@ -15,7 +15,7 @@ export interface ProvenReceipt {
   readonly time: Nanos;
   /** The message is this client's own text for the proven code. */
   readonly refusal: { readonly code: string; readonly message: string } | undefined;
-  readonly events: readonly LedgerEvent[];
+  readonly events: readonly Named[];
   /** The number of events that the node did not disclose, or that belong to a module that this client lacks. */
   readonly withheldEvents: number;
 }

@@ -38,7 +38,8 @@ export function StatusNotice({ summary }: { readonly summary: ChannelSummary }) 
     return (
       <Notice tone="warning" title={CLOSURE_REASONS[closure.reason]}>
         The members can agree how to divide the pool. From <Time value={closure.agreeBy} />, the arbiter can
-        divide it. On <Time value={closure.ruleBy} />, it is divided by net deposits.
+        divide it. On <Time value={closure.ruleBy} />, it is divided by any claimed balances, or else by net
+        deposits.
       </Notice>
     );
   if (now <= anchorExpiry) return null;

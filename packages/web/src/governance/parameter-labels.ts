@@ -58,6 +58,7 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   contestBond: { group: "designs", label: "Lowest bond for a contest", unit: "minorUnits" },
   storageQuotaMiB: { group: "designs", label: "Storage for each participant", unit: "mebibytes" },
   machineStorageMiB: { group: "designs", label: "Storage for each machine", unit: "mebibytes" },
+  uploadTerm: { group: "designs", label: "Time for a customer to upload a file" },
   challengeTerm: { group: "designs", label: "Time to challenge a file" },
   customerBudgetMiB: {
     group: "accounts",
@@ -97,8 +98,9 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   fundDelay: { group: "governance", label: "Delay before a decision that members can veto" },
   window: { group: "transactions", label: "Longest validity of a transaction" },
   skew: { group: "transactions", label: "Tolerance for a sender's clock" },
-  quotaOps: { group: "transactions", label: "Operations per participant in 20 seconds" },
-  unregisteredOps: { group: "transactions", label: "Operations of unregistered keys in 20 seconds" },
+  quotaOps: { group: "transactions", label: "Quota units per participant in 20 seconds" },
+  unregisteredOps: { group: "transactions", label: "Quota units of unregistered keys in 20 seconds" },
+  customerOps: { group: "transactions", label: "Quota units of a registrar's customers in 20 seconds" },
   dailyBudgetMiB: {
     group: "transactions",
     label: "Daily storage budget for each kind of key",

@@ -1,5 +1,6 @@
 /** Small parts that every page about the participant key uses. */
 import { InputError } from "@touchmark/client";
+import { KEY_FINGERPRINT_BYTES } from "@touchmark/state";
 import type { ComponentChildren } from "preact";
 import type { StoredKey } from "../account/database.ts";
 import { updateKey } from "../account/stored-keys.ts";
@@ -9,8 +10,7 @@ import { Notice } from "../ui/notice.tsx";
 
 /** A stolen backup can be attacked offline, so a short passphrase does not protect it. */
 const PASSPHRASE_LENGTH_MIN = 12;
-/** 128 bits, which is too many to search for another key that starts the same way. */
-const FINGERPRINT_DIGITS = 32;
+const FINGERPRINT_DIGITS = 2 * KEY_FINGERPRINT_BYTES;
 
 /** Browsers offer WebCrypto only to pages that the network cannot alter. */
 export function SecureContext({ children }: { readonly children: ComponentChildren }) {

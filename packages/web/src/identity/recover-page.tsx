@@ -1,21 +1,24 @@
 /** I-7: creates a new key for an account whose key is lost, and asks the registrars for a recovery. */
 import { InputError } from "@touchmark/client";
-import { type AsyncSigner, encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
+import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { participantName, resolveParticipant, type TaskClient } from "@touchmark/tasks";
 import {
+  checkRecoveryCode,
   confirmationOf,
   findAccount,
   type KeyRequestOf,
   keyRequestToJson,
   listRegistrarServers,
   listRegistrars,
+  type RecoveryKeys,
   type RegistrarServer,
   requestRecovery,
   type SentCode,
   sendEmailCode,
   sendRecoveryRequest,
 } from "@touchmark/tasks/identity";
+import { recoveryTransferText } from "@touchmark/tasks/payments";
 import { Download } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -63,13 +66,15 @@ async function createKey(
   client: TaskClient,
   participant: Id<"acct">,
   passphrase: string,
-): Promise<AsyncSigner> {
+  recoveryCode: string,
+): Promise<RecoveryKeys> {
+  if (recoveryCode) await checkRecoveryCode(client, participant, recoveryCode);
   const secret = newKey();
   const [file, name] = [await encryptKeyFile(secret, passphrase), await participantName(client, participant)];
   const stored = { file, name, participant: idToText("acct", participant), hasBackup: false };
   await saveKey(stored);
   await downloadBackup(stored);
-  return signerOf(secret);
+  return { signer: signerOf(secret), recoveryCode };
 }
 
 export function downloadRecoveryRequest(request: Request): void {
@@ -111,16 +116,16 @@ function AccountStep({
 
 function KeyStep({ lookup, onDone }: { readonly lookup: Lookup; readonly onDone: (it: Request) => void }) {
   const client = useClient();
-  const [draft, bind] = useForm({ code: "", passphrase: { text: "", repeated: "" } });
+  const [draft, bind] = useForm({ code: "", recoveryCode: "", passphrase: { text: "", repeated: "" } });
   const submit = async (): Promise<void> => {
     const passphrase = checkedPassphrase(draft.passphrase);
     if ("participant" in lookup) {
-      const signer = await createKey(client, lookup.participant, passphrase);
-      return onDone(await requestRecovery(client, { ...lookup, signer }));
+      const keys = await createKey(client, lookup.participant, passphrase, draft.recoveryCode);
+      return onDone(await requestRecovery(client, { ...lookup, ...keys }));
     }
     const input = { server: lookup.server, confirmation: confirmationOf(lookup.sent, draft.code) };
-    const signer = await createKey(client, await findAccount(client, input), passphrase);
-    onDone(await sendRecoveryRequest(client, { ...input, signer }));
+    const keys = await createKey(client, await findAccount(client, input), passphrase, draft.recoveryCode);
+    onDone(await sendRecoveryRequest(client, { ...input, ...keys }));
   };
   return (
     <Form submitLabel="Create a new key" busyLabel="Working…" onSubmit={submit}>
@@ -133,6 +138,12 @@ function KeyStep({ lookup, onDone }: { readonly lookup: Lookup; readonly onDone:
           {...bind("code")}
         />
       )}
+      <TextField
+        label="Recovery code"
+        hint="Private customers got one at sign-up. Leave this empty if you have none."
+        autoComplete="off"
+        {...bind("recoveryCode")}
+      />
       <NewPassphraseFields {...bind("passphrase")} />
       <p class="muted small">This downloads a backup of the new key. Keep it.</p>
     </Form>
@@ -160,6 +171,12 @@ function Steps({ choices }: { readonly choices: Choices }) {
         ["Registrars", lines(choices.registrars.map((id) => <ParticipantLink id={id} />))],
       ]}
     >
+      {request.codeProof === undefined && (
+        <Notice title="A private customer must also confirm by bank transfer">
+          Repeat your first transfer, between the same bank accounts, with any amount and this text:{" "}
+          <code class="fingerprint">{recoveryTransferText(request.participant, request.key)}</code>
+        </Notice>
+      )}
       <div class="row">
         <Button variant="primary" icon={Download} onClick={() => downloadRecoveryRequest(request)}>
           Download the request

@@ -17,8 +17,8 @@ import { Fingerprint } from "./key-parts.tsx";
 import { downloadRecoveryRequest } from "./recover-page.tsx";
 
 function Item({ queued, chainId }: { readonly queued: QueuedRecovery; readonly chainId: string }) {
-  const { participant, key, proof, name, email, receivedAt } = queued;
-  const request = { kind: "recovery", chainId, participant, key, proof } as const;
+  const { participant, key, proof, codeProof, name, email, receivedAt } = queued;
+  const request = { kind: "recovery", chainId, participant, key, proof, codeProof } as const;
   const start = useAction();
   const record = valueOfLoad(useLiveRead((client) => client.require(participants, participant)));
   const recover = () =>
@@ -61,7 +61,7 @@ export function RecoveryQueue({ connection: { client, key, chain } }: { readonly
   return (
     <Card
       title="Lost keys"
-      description="A request shows only that someone can read the person's email. Check who they are in another way."
+      description="A request shows only that someone can read the person's email. A customer also needs a recovery code or a bank transfer, which the ledger checks. Check anyone else yourself."
       actions={<TaskButton task={recoverAccount}>Open a request file</TaskButton>}
     >
       <Read inline read={read}>

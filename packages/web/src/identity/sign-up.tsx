@@ -10,6 +10,7 @@ import {
   type EmailConfirmation,
   listRegistrarServers,
   type NewPasskey,
+  newRecoveryCode,
   type RegistrarServer,
   type SentCode,
   type SignUpProfile,
@@ -60,6 +61,7 @@ interface Started {
   readonly server: NamedServer;
   readonly profile: SignUpProfile;
   readonly sent: SentCode;
+  readonly recoveryCode: string | undefined;
 }
 
 /** What an attempt has achieved, so that a retry makes neither a second key nor a second passkey. */
@@ -102,13 +104,13 @@ function useCreateAccount({ started, onDone }: CodeStepProps) {
   const [client, progress] = [useClient(), useRef<Progress>({}).current];
   const [isWaiting, setWaiting] = useState(false);
   const create = async (code: string, passphrase: string | undefined): Promise<void> => {
-    const { server, profile, sent } = started;
+    const { server, profile, sent, recoveryCode } = started;
     const confirmation = progress.confirmation ?? (await confirmEmail(client, server, sent, code));
     progress.confirmation = confirmation;
     progress.key ??= await createKey(started, passphrase);
     const { secret, stored, passkey } = progress.key;
     const signer = signerOf(secret);
-    const account = await signUp(client, { ...profile, server, confirmation, signer, passkey });
+    const account = await signUp(client, { ...profile, server, confirmation, signer, passkey, recoveryCode });
     deleteSignUp();
     if (passkey === undefined) await downloadBackup(stored);
     const waitsFor = idToText("acct", server.participant);
@@ -120,7 +122,7 @@ function useCreateAccount({ started, onDone }: CodeStepProps) {
 }
 
 function CodeStep(props: CodeStepProps) {
-  const { server, sent } = props.started;
+  const { server, sent, recoveryCode } = props.started;
   const [draft, bind] = useForm({ code: "", passphrase: { text: "", repeated: "" } });
   const [usesPasskey, setUsesPasskey] = useState(acceptsPasskeys(server));
   const { create, isWaiting } = useCreateAccount(props);
@@ -156,6 +158,12 @@ function CodeStep(props: CodeStepProps) {
           required
           {...bind("code")}
         />
+        {recoveryCode && (
+          <Notice title="Write down your recovery code">
+            <code class="fingerprint">{recoveryCode}</code> It brings your account back if you cannot sign in.
+            Keep it out of your email. It is not shown again.
+          </Notice>
+        )}
         {!usesPasskey && <NewPassphraseFields {...bind("passphrase")} />}
         <p class="muted small">
           {usesPasskey
@@ -186,7 +194,7 @@ function restoreStep(
   const saved = readSignUp(client.now());
   if (saved === undefined || (saved.profile.business !== undefined) !== isBusiness) return undefined;
   const server = servers.find((it) => equalBytes(it.participant, saved.registrar));
-  return server && { server, profile: saved.profile, sent: saved.sent };
+  return server && { ...saved, server };
 }
 
 function Steps({
@@ -196,15 +204,10 @@ function Steps({
   const [client, { isBusiness = false }] = [useClient(), props];
   const countries = useMemo(() => [{ value: "", label: "Choose a country" }, ...countryOptions()], []);
   const roles: readonly Role[] = [];
-  const [draft, bind] = useForm({
-    name: "",
-    email: "",
-    country: "",
-    legalId: "",
-    url: servers[0].url,
-    roles,
-  });
+  const [{ url }] = servers;
+  const [draft, bind] = useForm({ name: "", email: "", country: "", legalId: "", url, roles });
   const [started, setStarted] = useState(() => restoreStep(client, servers, isBusiness));
+  const [recoveryCode] = useState(isBusiness ? undefined : (started?.recoveryCode ?? newRecoveryCode()));
   const server = servers.find((it) => it.url === draft.url) ?? servers[0];
   const send = async (): Promise<void> => {
     const business = isBusiness
@@ -214,8 +217,8 @@ function Steps({
     if (profile.name.trim() === "") throw new InputError("your name is missing", "Enter it above.");
     await checkSignUp(client, profile);
     const sent = await sendEmailCode(client, server, draft.email);
-    setStarted({ server, profile, sent });
-    saveSignUp({ registrar: server.participant, profile, sent, sentAt: client.now() });
+    setStarted({ server, profile, sent, recoveryCode });
+    saveSignUp({ registrar: server.participant, profile, sent, recoveryCode, sentAt: client.now() });
   };
   const back = (): void => {
     deleteSignUp();

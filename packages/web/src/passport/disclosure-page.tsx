@@ -14,6 +14,7 @@ import {
   withCurrentStatus,
 } from "@touchmark/client/light";
 import { equalBytes } from "@touchmark/core";
+import { isEventName } from "@touchmark/state";
 import { History, Landmark, QrCode, Signature } from "lucide-preact";
 import { useEffect } from "preact/hooks";
 import { Card } from "../ui/card.tsx";
@@ -176,7 +177,7 @@ const EVENTS_SHOWN_MAX = 200;
 
 function Records({ site, disclosure, report }: ResultProps & { readonly site: Site }) {
   const events = (disclosure.contents.thread ?? [])
-    .filter((it) => it.kind !== "meter.read")
+    .filter((it) => !isEventName(it.kind, "meter.read"))
     .slice(-EVENTS_SHOWN_MAX)
     .map(({ kind, time, height, disclosed }) => {
       const texts = Object.entries(disclosed?.event ?? {}).flatMap(([name, value]) =>

@@ -1,5 +1,6 @@
 import type { PassportEvent } from "@touchmark/client/light";
 import { formatMeasurement } from "@touchmark/client/text";
+import { isEventName, type ThreadEventName } from "@touchmark/state";
 import { Lock } from "lucide-preact";
 import type { Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
@@ -60,34 +61,34 @@ const TITLES: Readonly<Record<string, string>> = {
   "seal.proven": "Chip answered a challenge",
   "seal.tampered": "Seal found opened",
   "seal.suspected": "Seal suspected of being a clone",
-};
+} satisfies Partial<Record<ThreadEventName, string>>;
 
-const ALARMS = ["seal.tampered", "seal.suspected", "unit.recalled", "unit.scrapped"];
+const ALARMS = ["seal.tampered", "seal.suspected", "unit.recalled", "unit.scrapped"] as const;
 
 function describe({ kind, fields = {} }: PassportEvent): readonly [string, Tone] {
   const { flag, verdict } = fields;
   if (flag !== undefined)
     return flag === "none" ? ["No longer reported missing", "info"] : [`Reported ${flag}`, "danger"];
-  if (kind === "unit.refurbished") return [humanize(fields["work"] ?? kind), "info"];
-  if (kind === "unit.partRecalled")
-    return fields["isAffected"] === "true"
+  if (isEventName(kind, "unit.refurbished")) return [humanize(fields.work ?? kind), "info"];
+  if (isEventName(kind, "unit.partRecalled"))
+    return fields.isAffected === "true"
       ? ["A part was recalled", "danger"]
       : ["A part is no longer recalled", "info"];
   const title = TITLES[kind] ?? humanize(kind);
   if (verdict === "FAIL") return [`${title}: failed`, "danger"];
-  return [verdict === "PASS" ? `${title}: passed` : title, ALARMS.includes(kind) ? "danger" : "info"];
+  return [verdict === "PASS" ? `${title}: passed` : title, isEventName(kind, ...ALARMS) ? "danger" : "info"];
 }
 
 function detailOf({ kind, fields = {} }: PassportEvent): string | undefined {
   const { maker, inspector, by = maker ?? inspector, from, to, slot, how, measured, min, max } = fields;
-  const { totals, certifier = fields["organisation"] } = fields;
+  const { totals, certifier = fields.organisation } = fields;
   if (totals !== undefined) return `By ${certifier}${totals && `, at ${totals}`}`;
-  if (fields["gtin"] !== undefined) return `${fields["gtin"]}, serial number ${fields["serial"]}`;
-  if (kind === "service.inspectionRequired") return fields["reason"];
-  if (kind === "warranty.started") return `Owed by ${fields["warrantor"]}`;
-  if (kind === "unit.accepted") return `From ${from} to ${to}`;
+  if (fields.gtin !== undefined) return `${fields.gtin}, serial number ${fields.serial}`;
+  if (isEventName(kind, "service.inspectionRequired")) return fields.reason;
+  if (isEventName(kind, "warranty.started")) return `Owed by ${fields.warrantor}`;
+  if (isEventName(kind, "unit.accepted")) return `From ${from} to ${to}`;
   if (measured !== undefined)
-    return `${humanize(measured)} ${[min, max].map((it) => formatMeasurement(Number(it), fields["in"] ?? "")).join(" to ")}`;
+    return `${humanize(measured)} ${[min, max].map((it) => formatMeasurement(Number(it), fields.in ?? "")).join(" to ")}`;
   if (by !== undefined) return `By ${by}`;
   return slot === undefined ? how && humanize(how) : `In the slot "${slot}"`;
 }

@@ -5,6 +5,7 @@ import {
   type RecalledUnit,
   SEARCH_PAGE_MAX,
 } from "@touchmark/api";
+import { allItems } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { type TaskClient, tasksIn } from "@touchmark/tasks";
@@ -110,7 +111,10 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
   const read = ({ api }: TaskClient) =>
     Promise.all([
       api.call(getRecallProgress, { id: recall }),
-      api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX }),
+      allItems(
+        (after) => api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }),
+        SEARCH_PAGE_MAX,
+      ),
     ]);
   const load = useRead(read, [idToText("rcll", recall)]);
   const extend = (
@@ -121,7 +125,7 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
   return (
     <Card title="Affected units" description="From the node's index, without proofs." actions={extend}>
       <Loaded load={load}>
-        {([progress, { items, next }]) => (
+        {([progress, items]) => (
           <>
             {progress.pendingLinks > 0 && (
               <Notice tone="warning" title="The recall has not reached every lot and job">
@@ -139,7 +143,7 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
               rows={items}
               keyOf={(it) => idToText("unit", it.id)}
             />
-            {next !== undefined && (
+            {items.length === SEARCH_PAGE_MAX && (
               <p class="muted small">
                 Run <code>touchmark service recall units</code> for the full list.
               </p>

@@ -1,6 +1,7 @@
 /** Scratch-off codes, intended markets and the diversion report. */
 
 import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { allItems } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { type Fields, performTask, type Task } from "@touchmark/tasks";
 import {
@@ -151,8 +152,15 @@ function Diversions({ me }: { readonly me: Me }) {
       description="Recent sales and scans outside the intended market. Locations can be faked, so treat this as advice."
       actions={me.roles.includes("maker") && <TaskButton small task={assignMarket} />}
     >
-      <Read read={({ api }) => api.call(listDiversions, { participant: me.id, limit: SEARCH_PAGE_MAX })}>
-        {({ items }) => (
+      <Read
+        read={({ api }) =>
+          allItems(
+            (after) => api.call(listDiversions, { participant: me.id, limit: SEARCH_PAGE_MAX, after }),
+            SEARCH_PAGE_MAX,
+          )
+        }
+      >
+        {(items) => (
           <Table
             label="Diversions"
             columns={DIVERSION_COLUMNS}

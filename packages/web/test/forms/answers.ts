@@ -39,6 +39,7 @@ const BY_LABEL: Samples = {
   "New value": "200",
   Market: "EU",
   GTIN: "09521234000013",
+  "Credit id": "3f9a".repeat(16),
   IBAN: "DE89370400440532013000",
   Inspector: "ivo",
   Arbiter: "arbiter",

@@ -114,6 +114,8 @@ export async function killAtRandom(size: {
 
 interface Scenario {
   readonly clients: number;
+  /** A part of each error that every node must log. */
+  readonly errors?: readonly string[];
   start(node: number): Promise<void>;
   injectFaults(load: Load): Promise<void>;
 }
@@ -145,5 +147,6 @@ export async function expectNoLoss(network: TestNetwork, scenario: Scenario): Pr
   );
   expectOneSignaturePerSlot(network);
   // S-5, P-7: no node logged an equivocation or a state mismatch.
-  for (let i = 0; i < NODES; i++) expect(network.errorsOf(i)).toEqual([]);
+  for (let i = 0; i < NODES; i++)
+    expect(network.errorsOf(i)).toEqual(scenario.errors?.map((it) => expect.stringContaining(it)) ?? []);
 }

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { appendFileSync, mkdirSync, rmSync, statfsSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { callRunningNode } from "@touchmark/node";
+import { callRunningNode } from "@touchmark/operator";
 import { expect } from "vitest";
 import type { TestNetwork } from "../../../support/network.ts";
 

@@ -10,7 +10,7 @@ import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Message, Replica } from "@touchmark/consensus";
 import { bytesToHex, must } from "@touchmark/core";
-import { runNodeMain } from "@touchmark/node";
+import { runNodeMain } from "@touchmark/operator";
 import { TEST_PARAMS } from "./test-params.ts";
 
 const HOME = must(process.argv[process.argv.indexOf("--home") + 1], "the flag --home");

@@ -8,11 +8,9 @@ import {
   assertNever,
   bytesToKey,
   equalBytes,
-  type Fields,
   type Id,
   isRejection,
   type Nanos,
-  tuple,
   validate,
 } from "@touchmark/core";
 import {
@@ -21,11 +19,9 @@ import {
   type CertificateStatus,
   certificateStatusOf,
   certificates,
-  certifiedEvent,
   channelLink,
   type DisclosureSubject,
-  type EventDefinition,
-  inspectedEvent,
+  isEventName,
   type Keyspace,
   type PublicLot,
   type PublicSeal,
@@ -38,10 +34,11 @@ import {
   SINGLETON_KEY,
   sealSlots,
   standards,
+  type ThreadEventName,
 } from "@touchmark/state";
 import { shortId } from "../../text/short-id.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
-import { verifyThread } from "../digital-thread.ts";
+import { threadEvents, verifyThread } from "../digital-thread.ts";
 import type { LightClient } from "../light-client.ts";
 import { type OpenRecall, RecallFinder } from "../recalls.ts";
 import { unproven } from "./excerpts.ts";
@@ -102,7 +99,7 @@ export interface ContentsSource extends ProvenReader {
 }
 
 /** These events name no order, party or other unit. `unit.made` is not among them, because it names the order. */
-const REVEALED_EVENTS: ReadonlySet<string> = new Set([
+const REVEALED_EVENTS: ReadonlySet<string> = new Set<ThreadEventName>([
   "unit.certified",
   "unit.flagged",
   "unit.recalled",
@@ -131,17 +128,6 @@ export function readContents(
   }
 }
 
-/** A Byzantine channel can commit to an event under the wrong kind. */
-function eventsOf<F extends Fields>(thread: readonly ThreadEntry[], { name, fields }: EventDefinition<F>) {
-  return thread.flatMap(({ kind, time, disclosed }) => {
-    if (kind !== name || disclosed === undefined) return [];
-    const { kind: _, ...untyped } = disclosed.event;
-    const typed = validate(tuple(fields), untyped);
-    if (isRejection(typed)) throw unproven(`an event is not a ${name} event`);
-    return [{ ...typed, time }];
-  });
-}
-
 class ContentsReader {
   private readonly source: ContentsSource;
   private readonly include: readonly DisclosureExtra[];
@@ -158,7 +144,7 @@ class ContentsReader {
     const { lots: jobLots } = await this.require(publicJobs, value.job);
     const materials = await this.withOrigins(this.include.includes("materials") ? jobLots : []);
     const slots = (await this.get(sealSlots, id)) ?? [];
-    const inspections = eventsOf(thread, inspectedEvent).map(async (it) => ({
+    const inspections = threadEvents(thread, "job.inspected").map(async ({ kind: _, ...it }) => ({
       ...it,
       inspector: await this.nameOf(it.inspector),
     }));
@@ -168,7 +154,7 @@ class ContentsReader {
       inspections: await Promise.all(inspections),
       producer: await this.nameOf(value.maker),
       certificates: await this.certificates(
-        eventsOf(thread, certifiedEvent).map((it) => it.certificate),
+        threadEvents(thread, "unit.certified").map((it) => it.certificate),
         materials,
       ),
       seals: await Promise.all(slots.map((it) => this.require(publicSeals, it.seal))),
@@ -211,7 +197,7 @@ class ContentsReader {
   private async thread(id: Id<"unit">, unit: PublicUnit): Promise<readonly ThreadEntry[]> {
     const hasInspections = this.include.includes("inspections");
     const isRevealed = (kind: string) =>
-      REVEALED_EVENTS.has(kind) || (hasInspections && kind === inspectedEvent.name);
+      REVEALED_EVENTS.has(kind) || (hasInspections && isEventName(kind, "job.inspected"));
     const thread = (await this.source.thread(id))
       .slice(0, unit.seq)
       .map((it) => (isRevealed(it.kind) ? it : { ...it, disclosed: undefined }));

@@ -1,5 +1,5 @@
 /** N-483: the records that exist according to the proven contents, but that the evidence does not include. */
-import { inspectedEvent } from "@touchmark/state";
+import { isEventName } from "@touchmark/state";
 import type { DisclosedContents } from "./contents.ts";
 
 interface Omissions {
@@ -22,7 +22,7 @@ export function omissionsOf(contents: DisclosedContents): Omissions {
   const unit = record.kind === "unit" ? record.value : undefined;
   const lots = [...(record.kind === "lot" ? [record.value] : []), ...materials.map((it) => it.record)];
   const hasClosedInspection = thread?.some(
-    (it) => it.kind === inspectedEvent.name && it.disclosed === undefined,
+    (it) => isEventName(it.kind, "job.inspected") && it.disclosed === undefined,
   );
   const isRelated = unit !== undefined && (unit.parent !== undefined || unit.children.length > 0);
   return {

@@ -18,6 +18,7 @@ import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../../records/para
 import { levelAt, rateUsage, withCharge } from "../../records/rate-usage.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties } from "../../store/visibility.ts";
+import { TRANSACTION_BYTES_MAX } from "../transaction.ts";
 import { readValidatorSet, type StateWriter } from "../validators.ts";
 import {
   type Charged,
@@ -79,6 +80,10 @@ export const stateUsage = keyspace(
 
 /** I-26: what each kind of a customer's key may add without the shared budgets. These bytes do not refill with time. */
 const CUSTOMER_ALLOWANCE = { anyBytes: 256 * KIB, essentialBytes: 128 * KIB } as const;
+
+/** The last transaction that an allowance pays for can exceed it. */
+export const ALLOWANCE_BYTES_MAX: number =
+  CUSTOMER_ALLOWANCE.anyBytes + CUSTOMER_ALLOWANCE.essentialBytes + TRANSACTION_BYTES_MAX;
 
 /** I-26: how much of its allowance each kind of a customer's key has used. */
 export const allowanceUsage = keyspace(
@@ -170,17 +175,27 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
   const registrar = sharingRegistrarOf(participant);
   const stage = payer && registrar ? allowanceStageOf(state.get(allowanceUsage, payer) ?? 0) : "any";
   const customers = registrar && ({ account: registrar, by: "customers" } as const);
-  if (stage !== "any") {
-    const { number, defaultValue } = PARAMETERS.customerBudgetMiB;
-    const shared = Number(state.get(parameters, number)?.value ?? defaultValue) * MIB;
-    regular.push({ id: { payer: customers, isReserve: false, key: undefined }, bytesPerDay: shared });
-  }
+  if (stage !== "any") regular.push(sharedBudgetOf(state, customers));
   const reserve = { payer: stage === "none" ? customers : payer, isReserve: true, key: undefined };
   return {
     regular,
     reserve: { id: reserve, bytesPerDay: SMALL_BUDGET_BYTES },
     overhead: blockOverhead(state),
   };
+}
+
+function sharedBudgetOf(state: StateView, payer: Charged): Budget {
+  const { number, defaultValue } = PARAMETERS.customerBudgetMiB;
+  const bytesPerDay = Number(state.get(parameters, number)?.value ?? defaultValue) * MIB;
+  return { id: { payer, isReserve: false, key: undefined }, bytesPerDay };
+}
+
+/** I-26: the shared budget, if a charge is too large for the rest of a customer's allowance. */
+export function overflowBudgetOf(state: StateView, payer: Charged, bytes: number): Budget | undefined {
+  if (payer === undefined || bytes <= TRANSACTION_BYTES_MAX) return undefined;
+  const account = sharingRegistrarOf(state.get(participants, payer.account));
+  const isTooLarge = (state.get(allowanceUsage, payer) ?? 0) + bytes > ALLOWANCE_BYTES_MAX;
+  return account && isTooLarge ? sharedBudgetOf(state, { account, by: "customers" }) : undefined;
 }
 
 /** I-26: the registrar whose shared budgets limit a participant that was never verified. Closing does not end that. */

@@ -1,12 +1,16 @@
 /** L-57: the operations that a participant can still send when its storage budget or quota is used up. */
 import { decode, isRejection, must, type Schema } from "@touchmark/core";
 import type { Operation } from "../module.ts";
-import type { Registry } from "../registry.ts";
+import type { Named, Registry } from "../registry.ts";
 import { type Envelope, operationsHeaderOf, type Transaction } from "../transaction.ts";
 import type { ReserveShare } from "./budgets.ts";
 
-/** Always allowed, but sent by programs so often that they would use up the reserve. Anyone can send them. */
-const ROUTINE_OPERATIONS: ReadonlySet<string> = new Set(["meter.submit", "channel.anchor"]);
+/** Always allowed, but sent by programs so often that they would use up the reserve. */
+const ROUTINE_OPERATIONS: ReadonlySet<string> = new Set([
+  "meter.submit",
+  "channel.anchor",
+  "file.reportMissing",
+]);
 
 /** The essential operations that are not always allowed, by purpose. */
 export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
@@ -90,6 +94,13 @@ const ESSENTIAL_BYTES_MAX = 8 * 1_024;
 
 function isEssentialOperation({ name, alwaysAllowed }: Operation): boolean {
   return ESSENTIAL_OPERATIONS.has(name) || (alwaysAllowed === true && !ROUTINE_OPERATIONS.has(name));
+}
+
+/** L-9: whether the transaction is one essential operation, alone or after its approval. Its format bounds its work. */
+export function isSingleEssential(registry: Registry, ops: readonly Named[]): boolean {
+  const count = ops[0]?.kind === "approval.approve" ? 2 : 1;
+  const last = ops.length === count ? ops.at(-1) : undefined;
+  return last !== undefined && isEssentialOperation(registry.operation(last.kind));
 }
 
 function shareOfSingle(operation: Operation): ReserveShare {

@@ -1,13 +1,14 @@
 /** L-9: what each payer has spent within a window that slides with consensus time (ADR 39). */
 import { binary, must, Nanos, optional, subtractNanos, tuple, type ValueOf } from "@touchmark/core";
 import { choice } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
+import { acct, participants } from "../../records/identity.ts";
 import { QUOTA_PERIOD } from "../../records/parameters.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_KEYSPACE } from "../../store/key-table.ts";
+import type { StateView } from "../../store/keyspace.ts";
 import { UndoLog } from "../../store/undo-log.ts";
 import { ChargeQueue } from "./charge-queue.ts";
 
-/** "customers" is not a key. It names the budgets that a registrar's customers share (I-26). */
+/** "customers" is not a key. It names the quota and budgets that a registrar's customers share (I-26). */
 const KEY_KINDS = ["key", "recovery", "previous", "session", "machine", "validator", "customers"] as const;
 
 /**
@@ -31,6 +32,44 @@ export function isShared({ by }: Payer): boolean {
 
 /** How many keys it takes to use up a shared quota. */
 export const KEYS_PER_SHARED_QUOTA = 2;
+
+/** Accounts that were never verified are free to create, so they share a total. */
+export const groupSchema = tuple({ payer: chargedSchema });
+export type Group = ValueOf<typeof groupSchema>;
+
+/** A registrar's customers form a group. Accounts that registered themselves share with unregistered keys. */
+export function groupOf(state: StateView, charged: Charged): Group | undefined {
+  const participant = charged && state.get(participants, charged.account);
+  if (participant === undefined || participant.memberSince !== undefined) return undefined;
+  return { payer: participant.registrar && { account: participant.registrar, by: "customers" } };
+}
+
+/** A quota's size, and the cost charged to it within the window. */
+export type Usage = Readonly<Record<"used" | "max", number>>;
+
+/** The quota that has less left. */
+export function tighterOf(a: Usage, b: Usage): Usage {
+  return a.max - a.used <= b.max - b.used ? a : b;
+}
+
+/** `reduced` covers a purchase. `minimal` covers a sign-in and a payment. */
+const CUSTOMER_QUOTA = { full: 2_000, reduced: 100, minimal: 10 } as const;
+
+/** A customer's quota shrinks as its group's total fills, but never to zero, so others cannot lock it out. */
+export function customerQuota({ used, max }: Usage): number {
+  if (2 * used < max) return CUSTOMER_QUOTA.full;
+  return used < max ? CUSTOMER_QUOTA.reduced : CUSTOMER_QUOTA.minimal;
+}
+
+const OVERDRAFT_MAX = 2_000;
+
+/**
+ * The cost at which a transaction is stopped. It may overdraw a little. Otherwise each retry would waste the quota
+ * that had just become free, and the transaction would never complete.
+ */
+export function workAllowance({ used, max }: Usage): number {
+  return Math.max(max - used, Math.min(max, OVERDRAFT_MAX));
+}
 
 /** The cost charged within the window to a quota, or to one key of a shared quota. */
 interface Total {
@@ -61,20 +100,18 @@ export class QuotaUsage {
     this.lookupKey = new KeyBytes(secret);
   }
 
-  /** The limit that `cost` would exceed, if any. `max` is the size of the payer's quota. */
-  findExceeded(
-    charged: Charged,
-    sender: Uint8Array,
-    cost: number,
-    max: number,
-  ): { readonly used: number; readonly max: number } | undefined {
+  /** The usage of the payer's quota of size `max`, or of the sender's part if that has less left. */
+  usageOf(charged: Charged, sender: Uint8Array, max: number): Usage {
     const total = this.totalOf(charged, sender);
-    if (total.shared !== undefined) {
-      this.setKeyMax(Math.floor(max / KEYS_PER_SHARED_QUOTA));
-      if (total.sum + cost > this.keyMax) return { used: total.sum, max: this.keyMax };
-    }
-    const used = (total.shared ?? total).sum;
-    return used + cost > max ? { used, max } : undefined;
+    if (total.shared === undefined) return { used: total.sum, max };
+    this.setKeyMax(Math.floor(max / KEYS_PER_SHARED_QUOTA));
+    return tighterOf({ used: total.sum, max: this.keyMax }, { used: total.shared.sum, max });
+  }
+
+  /** The cost charged to all keys of the payer's kind. Call `usageOf` first, which sets each key's limit. */
+  usedBy(charged: Charged, sender: Uint8Array): number {
+    const total = this.totalOf(charged, sender);
+    return (total.shared ?? total).sum;
   }
 
   add(charged: Charged, sender: Uint8Array, cost: number, time: Nanos): void {

@@ -14,8 +14,10 @@ import {
   CLIENT_LEVEL_MAX,
   chargeAllowance,
   chargeBudget,
+  isSharedByCustomers,
   LEVEL_MAX,
   mayUseReserve,
+  overflowBudgetOf,
   selectBudgets,
   stateUsage,
   storageLimitOf,
@@ -36,7 +38,7 @@ export class StorageMeter {
   private readonly now: Nanos;
   private readonly allowance: Allowance;
   /** Undefined if the budgets are used up. */
-  private readonly budgets: readonly Budget[] | undefined;
+  private budgets: readonly Budget[] | undefined;
   private bytes: number;
 
   constructor(
@@ -66,7 +68,7 @@ export class StorageMeter {
     return new Refusal("DAILY_BUDGET", { waitSeconds: Number(wait / SECOND) });
   }
 
-  /** Counts the writes since `mark`, the events and the new timers, unless they exceed the state quota. */
+  /** Counts the writes since `mark`, the events and the new timers, unless they exceed a limit. */
   addResults(mark: number, events: readonly Named[], timers: number): Refusal | undefined {
     const { overlay, registry } = this;
     // A timer is removed when it runs, and no transaction would get its bytes back.
@@ -75,8 +77,15 @@ export class StorageMeter {
     if (refusal !== undefined) return refusal;
     writer.reset();
     for (const event of events) encodeTo(writer, registry.eventSchema, event);
-    this.bytes +=
-      INDEXED_BYTES_FACTOR * (writer.offset + Math.max(0, growth)) + timers * this.allowance.overhead;
+    const indexed = INDEXED_BYTES_FACTOR * (writer.offset + Math.max(0, growth));
+    const bytes = this.bytes + indexed + timers * this.allowance.overhead;
+    const shared = overflowBudgetOf(overlay, this.payer, bytes);
+    if (shared !== undefined && this.budgets?.some(isSharedByCustomers) === false) {
+      const wait = this.check.levelOf(shared) - LEVEL_MAX;
+      if (wait > 0n) return new Refusal("DAILY_BUDGET", { waitSeconds: Number(wait / SECOND) });
+      this.budgets = [...this.budgets, shared];
+    }
+    this.bytes = bytes;
     return undefined;
   }
 

@@ -16,19 +16,12 @@ import { type ChainCertificate, chainCertificate } from "../../engine/certificat
 import { includesId } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { channelAnchors, channelId, validatorKeys } from "../../records/channels.ts";
+import { channelAnchors, channelId, channels, validatorKeys } from "../../records/channels.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
-import { requireSide, type Side } from "./guards.ts";
-import {
-  CertifiedState,
-  headProof,
-  PROOF_CODES,
-  requireSignedBy,
-  signaturesIn,
-  withProven,
-} from "./proofs.ts";
+import { acceptsClaims, requireSide, type Side } from "./guards.ts";
+import { CertifiedState, headProof, PROOF_CODES, requireSignedBy, withProven } from "./proofs.ts";
 import { MEMBER_EVENTS, updateMembers } from "./registration.ts";
 
 export const ANCHOR_CHANGES_MAX = 8;
@@ -143,12 +136,15 @@ export const anchor = operation({
   codes: [...PROOF_CODES, "ANCHOR_NOT_NEW", "RECOVERY_CONFLICT", "NOT_A_MEMBER"],
   events: [anchored, validatorsChanged, recoveryConfirmed, closeRequestCancelled, ...MEMBER_EVENTS],
   alwaysAllowed: true,
-  signatures: ({ update }) =>
-    update.kind === "block"
-      ? signaturesIn(update)
-      : update.changes.reduce((sum, it) => sum + signaturesIn(it), 0),
   objects: ({ channel }) => [channel],
   run(ctx, { channel, update }) {
+    const record = ctx.get(channels, channel);
+    // H-17: a member could otherwise prevent every claim by changing its validator key. The members stay fixed.
+    if (update.kind === "changes" && record !== undefined && acceptsClaims(record)) {
+      for (const change of update.changes)
+        followChange(ctx, channel, { kind: "main", channel: record }, change);
+      return;
+    }
     const side = requireSide(ctx, channel);
     if (update.kind === "block") {
       anchorBlock(ctx, channel, update.certificate, update.head);

@@ -21,7 +21,7 @@ import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { currencyPaused, pauseCurrency } from "../payments/currency.ts";
 import { isUnanimous, requireLink, requireLive, requireMember } from "./guards.ts";
 import { PAYOUT_EVENTS, startPayout } from "./payout.ts";
-import { CertifiedState, PROOF_CODES, requireSignedBy, signaturesIn } from "./proofs.ts";
+import { CertifiedState, PROOF_CODES, requireSignedBy } from "./proofs.ts";
 import { endTransfer } from "./transfers.ts";
 
 const closeVoted = event(
@@ -47,7 +47,7 @@ const CLOSING_EVENTS = [closed, ...PAYOUT_EVENTS] as const;
 
 type Reason = NonNullable<Channel["closure"]>["reason"];
 
-/** From here on, the main chain accepts no certificate of the channel. */
+/** From here on, the main chain accepts the channel's certificates only for a claim (H-17). */
 function closeChannel(ctx: Context, id: Id<"chan">, reason: Reason): void {
   const channel = ctx.require(channels, id);
   if (channel.closesAt !== undefined) ctx.cancelTimer(graceEnds, channel.closesAt, { channel: id });
@@ -149,7 +149,6 @@ export const reportFork = operation({
   codes: ["MAIN_CHAIN_ONLY", "CERTIFICATE_INVALID", "NO_FORK"],
   events: CLOSING_EVENTS,
   alwaysAllowed: true,
-  signatures: (fields) => signaturesIn(fields) + (fields.other?.signers.length ?? 0),
   objects: ({ channel }) => [channel],
   run(ctx, { channel: id, certificate, other }) {
     requireLive(ctx, id);
@@ -177,7 +176,6 @@ export const confirmClosure = operation({
   codes: ["CHANNEL_ONLY", ...PROOF_CODES],
   events: [closureConfirmed, currencyPaused],
   alwaysAllowed: true,
-  signatures: signaturesIn,
   run(ctx, { record, certificate, proof }) {
     const link = requireLink(ctx);
     check(!link.isClosed, "DUPLICATE");

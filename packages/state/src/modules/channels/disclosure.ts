@@ -19,7 +19,7 @@ import { fileId } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
 import { requireOwnFile } from "../files/permissions.ts";
 import { requireLive, requireMember } from "./guards.ts";
-import { CertifiedState, PROOF_CODES, signaturesIn } from "./proofs.ts";
+import { CertifiedState, PROOF_CODES } from "./proofs.ts";
 import { memberAccounts } from "./registration.ts";
 
 const disclosed = event(
@@ -53,7 +53,6 @@ export const disclose = operation({
     "Publish the public entry of one of the channel's units, lots or certificates, with its proof. `file` is an unencrypted file of yours with further proofs, which anyone can then read. A proof from a later height replaces the earlier disclosure.",
   codes: ["MAIN_CHAIN_ONLY", "NOT_A_MEMBER", ...PROOF_CODES],
   events: [disclosed],
-  signatures: signaturesIn,
   objects: ({ channel }) => [channel],
   run(ctx, { channel: id, subject, value, certificate, proof, file }) {
     const channel = requireLive(ctx, id);

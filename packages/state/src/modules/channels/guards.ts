@@ -38,6 +38,11 @@ export function requireLive(ctx: Context, id: Id<"chan">): Channel {
   return channel;
 }
 
+/** H-17: the certificates of a channel that has forked prove nothing. */
+export function acceptsClaims({ status, closure }: Channel): boolean {
+  return status === "CLOSED" && closure?.reason !== "fork";
+}
+
 /** The record that describes the channel on the chain that runs the operation. */
 export type Side =
   | { readonly kind: "main"; readonly channel: Channel }
@@ -66,5 +71,5 @@ export function isUnanimous(
   approves: (account: Id<"acct">) => boolean,
 ): boolean {
   const { validators } = ctx.require(channelAnchors, id);
-  return members.length === validators.length && members.every((it) => approves(it.account));
+  return members.length >= validators.length && members.every((it) => approves(it.account));
 }

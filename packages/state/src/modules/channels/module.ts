@@ -1,5 +1,6 @@
 import type { Module } from "../../engine/module.ts";
 import { anchor } from "./anchoring.ts";
+import { claim } from "./claim.ts";
 import { close, confirmClosure, graceEnds, reportFork, requestClose } from "./closing.ts";
 import { disclose } from "./disclosure.ts";
 import { payoutDue, rule, settle } from "./payout.ts";
@@ -25,6 +26,7 @@ export const channelsModule = {
     "channel.confirmClosure": confirmClosure,
     "channel.settle": settle,
     "channel.rule": rule,
+    "channel.claim": claim,
     "channel.disclose": disclose,
   },
   timers: [graceEnds, payoutDue],

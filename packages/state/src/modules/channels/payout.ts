@@ -1,5 +1,14 @@
-/** H-13: the pool of a closed channel is divided by agreement, by the arbiter, or by net deposits. */
-import { addNanos, compareBytes, encode, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
+/** H-13: the pool of a closed channel is divided by agreement, by the arbiter, or by default. */
+import {
+  addNanos,
+  bytesToKey,
+  compareBytes,
+  encode,
+  equalBytes,
+  type Id,
+  must,
+  type Nanos,
+} from "@touchmark/core";
 import { includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -23,7 +32,7 @@ import { isUnanimous, requireChannel, requireMember } from "./guards.ts";
 import { poolOf } from "./pool.ts";
 import { memberAccounts } from "./registration.ts";
 
-const BASES = ["empty", "agreement", "ruling", "deposits"] as const;
+const BASES = ["empty", "agreement", "ruling", "default"] as const;
 const payoutProposed = event(
   "channel.payoutProposed",
   2040,
@@ -39,7 +48,7 @@ const paidOut = event(
 const settled = event("channel.settled", 2042, { channel: channelId, basis: choice(BASES) }, "public");
 export const PAYOUT_EVENTS = [paidOut, settled] as const;
 
-/** The division that applies if nobody decides on another. A negative net deposit counts as zero. */
+/** Divides the amount in proportion to the net amounts. A negative one counts as zero. */
 export function payoutsByDeposits(currency: string, { amount, deposits }: ChannelPool): ChannelPayouts {
   if (amount === 0) return [];
   const shares = deposits
@@ -53,7 +62,11 @@ export function payoutsByDeposits(currency: string, { amount, deposits }: Channe
 
 function defaultPayouts(ctx: Context, channel: Id<"chan">): ChannelPayouts {
   const { currencies } = ctx.require(channels, channel);
-  return currencies.flatMap(({ code }) => payoutsByDeposits(code, poolOf(ctx, { channel, currency: code })));
+  return currencies.flatMap(({ code }) => {
+    const { amount, deposits, claim } = poolOf(ctx, { channel, currency: code });
+    // No member is owed anything if other participants of the channel hold all the money.
+    return payoutsByDeposits(code, { amount, deposits: claim?.owed.length ? claim.owed : deposits });
+  });
 }
 
 function payPool(ctx: Context, id: Id<"chan">, payouts: ChannelPayouts, basis: (typeof BASES)[number]): void {
@@ -78,10 +91,10 @@ export const payoutDue = timer({
   number: 2001,
   fields: { channel: channelId },
   description:
-    "Pay out a closed channel's pool in proportion to net deposits, because nobody has divided it.",
+    "Pay out a closed channel's pool by the proven balances, or else by net deposits, because nobody has divided it.",
   events: PAYOUT_EVENTS,
   run(ctx, { channel }) {
-    payPool(ctx, channel, defaultPayouts(ctx, channel), "deposits");
+    payPool(ctx, channel, defaultPayouts(ctx, channel), "default");
   },
   postpone(ctx, { channel: id }, by) {
     const channel = ctx.require(channels, id);
@@ -93,7 +106,7 @@ export const payoutDue = timer({
     ctx.put(channels, id, { ...channel, closure });
     return closure.ruleBy;
   },
-  refund: (ctx, { channel }) => payPool(ctx, channel, defaultPayouts(ctx, channel), "deposits"),
+  refund: (ctx, { channel }) => payPool(ctx, channel, defaultPayouts(ctx, channel), "default"),
 });
 
 export function startPayout(ctx: Context, channel: Id<"chan">, ruleBy: Nanos): void {
@@ -101,7 +114,7 @@ export function startPayout(ctx: Context, channel: Id<"chan">, ruleBy: Nanos): v
   else ctx.setTimer(payoutDue, ruleBy, { channel });
 }
 
-function requireUnpaid(ctx: Context, { status, closure }: Channel): NonNullable<Channel["closure"]> {
+export function requireUnpaid(ctx: Context, { status, closure }: Channel): NonNullable<Channel["closure"]> {
   if (status !== "CLOSED" || closure === undefined) return refuse("WRONG_STATUS", { expected: "CLOSED" });
   check(ctx.now <= closure.ruleBy, "DEADLINE_PASSED");
   return closure;
@@ -130,8 +143,9 @@ function requireDivision(
     return own;
   });
   requirePayouts(sorted.length === payouts.length, "a currency is not one of the channel's");
+  const accounts = new Set(channel.accounts.map(bytesToKey));
   for (const { account, amount } of sorted) {
-    requirePayouts(includesId(channel.accounts, account), "a payee has never been a member");
+    requirePayouts(accounts.has(bytesToKey(account)), "a payee has never been a member");
     requirePayouts(amount > 0, "an amount is zero");
   }
   return sorted;

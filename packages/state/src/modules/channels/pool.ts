@@ -17,15 +17,25 @@ export function poolOf(state: StateView, key: PoolKey): ChannelPool {
   return state.get(channelPools, key) ?? EMPTY_POOL;
 }
 
+export function netOf(deposits: ChannelPool["deposits"], account: Id<"acct">): number {
+  return deposits.find((it) => equalBytes(it.account, account))?.net ?? 0;
+}
+
 /** Adds a member's money to the pool or, if `change` is negative, takes it out. The caller moves the balance. */
-export function changePool(ctx: Context, key: PoolKey, account: Id<"acct">, change: number): void {
-  const { amount, deposits } = poolOf(ctx, key);
+export function changePool(
+  ctx: Context,
+  space: typeof channelPools,
+  key: PoolKey,
+  account: Id<"acct">,
+  change: number,
+): void {
+  const { amount, deposits } = ctx.get(space, key) ?? EMPTY_POOL;
   // The pool is not in the details, because any participant can relay a transfer and read them (L-38).
   check(amount + change >= 0, "POOL_EXCEEDED");
-  const net = (deposits.find((it) => equalBytes(it.account, account))?.net ?? 0) + change;
+  const net = netOf(deposits, account) + change;
   check(Number.isSafeInteger(net), "OVERFLOW");
   const others = deposits.filter((it) => !equalBytes(it.account, account));
   const after = net === 0 ? others : [...others, { account, net }];
-  if (after.length === 0) ctx.remove(channelPools, key);
-  else ctx.put(channelPools, key, { amount: addAmounts(amount, change), deposits: after });
+  if (after.length === 0) ctx.remove(space, key);
+  else ctx.put(space, key, { amount: addAmounts(amount, change), deposits: after });
 }

@@ -12,10 +12,6 @@ import { type Keyspace, SINGLETON_KEY, storeKey } from "../../store/keyspace.ts"
 
 export const PROOF_CODES: readonly RefusalCode[] = ["CERTIFICATE_INVALID", "STATE_PROOF_INVALID"];
 
-export function signaturesIn({ certificate }: { readonly certificate: ChainCertificate }): number {
-  return certificate.signers.length + (certificate.recovery?.keys.length ?? 0);
-}
-
 export function requireSignedBy(ctx: Context, anchor: ChannelAnchor, certificate: ChainCertificate): void {
   // K-7: the recovered chain has not locked the money of a deposit in a block that the recovery omits. It
   // may also have replaced the block before the manifest.

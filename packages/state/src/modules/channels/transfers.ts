@@ -11,8 +11,10 @@ import { stateProof } from "../../merkle/proof.ts";
 import {
   type ChannelLink,
   channelId,
+  channelInflows,
   channelOutboxes,
   channelParties,
+  channelPools,
   PENDING_TRANSFERS_MAX,
   receivedTransfers,
   type SentTransfer,
@@ -27,7 +29,7 @@ import { addDependent, removeDependent } from "../identity/guards.ts";
 import { addAmounts, balanceOf, credit, DEBIT_CODES, debit, moneyFields } from "../payments/money.ts";
 import { requireChannel, requireLink, requireMember, requireSide, type Side } from "./guards.ts";
 import { changePool } from "./pool.ts";
-import { CertifiedState, headProof, PROOF_CODES, signaturesIn } from "./proofs.ts";
+import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
 
 type Transfer = TupleOf<typeof transferFields>;
 
@@ -66,11 +68,12 @@ function recordInflow(
 ): void {
   const { account, currency } = transfer;
   if (side.kind === "main") {
-    changePool(ctx, { channel, currency }, account, -change);
+    changePool(ctx, channelPools, { channel, currency }, account, -change);
     return;
   }
   const record = ctx.require(currencies, currency);
   ctx.put(currencies, currency, { ...record, supply: addAmounts(record.supply, change) });
+  changePool(ctx, channelInflows, { channel, currency }, account, change);
 }
 
 function send(ctx: Context, side: Side, channel: Id<"chan">, transfer: Transfer): void {
@@ -177,7 +180,6 @@ const provenFields = { ...transferKeyFields, certificate: chainCertificate, proo
 const relayed = {
   who: "Any participant, on either chain",
   alwaysAllowed: true,
-  signatures: signaturesIn,
   objects: ({ channel }: TransferKey) => [channel],
 } as const;
 

@@ -102,9 +102,11 @@ function lineageOf(state: StateView, first: Ancestor): readonly Ancestor[] {
   for (const { parents } of visited.values()) {
     for (const { version } of parents) {
       const name = bytesToKey(version);
+      // L-9: one read for each link, so that the charge grows with the work of dividing the price.
+      const parent = must(state.get(designVersions, version), "the parent version");
       if (visited.has(name)) continue;
       if (visited.size > ANCESTORS_MAX) refuse("LINEAGE_TOO_LARGE", { ancestors: visited.size });
-      visited.set(name, { ...must(state.get(designVersions, version), "the parent version"), version });
+      visited.set(name, { ...parent, version });
     }
   }
   return [...visited.values()].sort((a, b) => b.depth - a.depth || compareBytes(a.version, b.version));

@@ -1,5 +1,6 @@
 import type { Module } from "../../engine/module.ts";
 import { setKey } from "./custody.ts";
+import { reportMissing } from "./expiry.ts";
 import { grant, restrict, revoke, setFee } from "./permissions.ts";
 import { challenge, request, requestEnds, rule } from "./requests.ts";
 import { attach, register, registerTelemetry, rekey, remove, replace } from "./storage.ts";
@@ -12,6 +13,7 @@ export const filesModule = {
     "file.register": register,
     "file.registerTelemetry": registerTelemetry,
     "file.remove": remove,
+    "file.reportMissing": reportMissing,
     "file.attach": attach,
     "file.rekey": rekey,
     "file.replace": replace,

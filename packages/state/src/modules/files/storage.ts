@@ -35,6 +35,7 @@ import {
   isPartFile,
   machineStorageUsage,
   mediaTypeSchema,
+  missingReports,
   storageUsage,
   storedFiles,
   subjectOwner,
@@ -52,13 +53,13 @@ import { requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
 const MIB = 1024 * 1024;
 
 const stored = { file: fileId, size: fileSize, digest: digestSchema } as const;
-export const registered = event(
+const registered = event(
   "file.registered",
   1100,
   { ...stored, registrant: acct, plainDigest: optional(digestSchema) },
   readersOf(files, "file"),
 );
-const removed = event("file.removed", 1101, stored, readersOf(files, "file"));
+export const removed = event("file.removed", 1101, stored, readersOf(files, "file"));
 /** `digest` is the file's content digest. */
 const attached = event(
   "file.attached",
@@ -160,16 +161,17 @@ export const remove = operation({
   codes: ["FILE_IN_USE"],
   events: [removed],
   objects: (fields) => [fields.file],
-  run(ctx, { file: id }) {
-    const file = requireOwnFile(ctx, id);
-    const { attachedTo, pending } = file;
-    if (attachedTo !== undefined && isPartFile(ctx, file)) ctx.remove(attachments, attachedTo);
-    const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
-    check(isAttached !== true && pending === 0, "FILE_IN_USE");
-    requireNoDisputedOrder(ctx, attachedTo);
-    removeFile(ctx, id, file);
-  },
+  run: (ctx, { file }) => removeUnusedFile(ctx, file, requireOwnFile(ctx, file)),
 });
+
+export function removeUnusedFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
+  const { attachedTo, pending } = file;
+  if (attachedTo !== undefined && isPartFile(ctx, file)) ctx.remove(attachments, attachedTo);
+  const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
+  check(isAttached !== true && pending === 0, "FILE_IN_USE");
+  requireNoDisputedOrder(ctx, attachedTo);
+  removeFile(ctx, id, file);
+}
 
 function removeFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
   const { registrant, size, digest, machine } = file;
@@ -179,6 +181,7 @@ function removeFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
     ctx.remove(ciphertexts, { registrant, digest });
   }
   removeLookup(ctx, id, file);
+  ctx.remove(missingReports, id);
   keepGrantees(ctx, id, []);
   addToCounter(ctx, storageUsage, registrant, -chargeFor(size));
   addCustomerStorage(ctx, registrant, -chargeFor(size));
@@ -305,6 +308,7 @@ export const replace = operation({
     check(old.challenged === 0, "WRONG_STATUS", { reason: "the file is challenged" });
     const { registrant, size, digest } = fresh;
     removeLookup(ctx, id, old);
+    ctx.remove(missingReports, id);
     ctx.put(files, id, { ...old, ...storageOf(fresh), registeredAt: ctx.now });
     ctx.put(fileCustody, id, ctx.require(fileCustody, replacement));
     ctx.put(ciphertexts, { registrant, digest }, id);

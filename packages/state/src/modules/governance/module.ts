@@ -1,4 +1,4 @@
-import type { Module, TimerDefinition } from "../../engine/module.ts";
+import type { Module } from "../../engine/module.ts";
 import { memberVote, openProposal, proposalCloses, proposalExecutes, vote } from "./proposals.ts";
 import {
   declareValidatorReady,
@@ -25,7 +25,8 @@ export const governanceModule = {
     "evidence.deposit": depositEvidence,
     "evidence.submit": submitEvidence,
   },
-  timers: [proposalCloses, proposalExecutes, joiningEnds, depositEnds].map(
-    (it): TimerDefinition => ({ ...it, isCritical: true }),
-  ),
+  timers: [proposalCloses, proposalExecutes, joiningEnds, depositEnds].map((it) => ({
+    ...it,
+    isCritical: true,
+  })),
 } as const satisfies Module;

@@ -23,7 +23,7 @@ import {
 } from "@touchmark/core";
 import { requireWithin } from "../../engine/checks.ts";
 import { storageLimits } from "../../engine/limits/budgets.ts";
-import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { recordPause } from "../../engine/timers/outages.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
@@ -199,7 +199,7 @@ function pauseDeadlines(ctx: Context, duration: Duration): void {
   recordPause(ctx, "business", ctx.now, addNanos(ctx.now, duration));
 }
 
-const EXECUTION_EVENTS: readonly EventDefinition[] = [
+const EXECUTION_EVENTS = [
   validatorAdmitted,
   validatorLeaving,
   validatorDropped,
@@ -223,7 +223,7 @@ const EXECUTION_EVENTS: readonly EventDefinition[] = [
   ...WITHDRAWAL_EVENTS,
   holdReleased,
   ...CHANNEL_MEMBER_EVENTS,
-];
+] as const;
 
 const EXECUTION_CODES: readonly RefusalCode[] = [
   ...DEBIT_CODES,

@@ -26,8 +26,8 @@ import { holdersOf, isEndOfLife } from "../unit-lifecycle/transitions.ts";
 import { requireOrigin, requireRightToAssign } from "./prefixes.ts";
 
 const lotEventFields = { lot: lotId, ...batchFields, brand: acct } as const;
-export const lotGtinAssigned = event("lot.gtinAssigned", 2112, lotEventFields, "public");
-export const lotGtinRemoved = event("lot.gtinRemoved", 2113, lotEventFields, "public");
+const lotGtinAssigned = event("lot.gtinAssigned", 2112, lotEventFields, "public");
+const lotGtinRemoved = event("lot.gtinRemoved", 2113, lotEventFields, "public");
 
 const ASSIGN_CODES: readonly RefusalCode[] = [
   "PREFIX_UNCONFIRMED",

@@ -22,13 +22,13 @@ import { named } from "../../store/visibility.ts";
 import { requireIndependent, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
 
 const confirmationFields = { prefix: prefixSchema, holder: acct, predecessors: predecessorsSchema } as const;
-export const prefixConfirmed = event(
+const prefixConfirmed = event(
   "gtin.prefixConfirmed",
   2100,
   { ...confirmationFields, registrar: acct },
   "public",
 );
-export const prefixRevoked = event(
+const prefixRevoked = event(
   "gtin.prefixRevoked",
   2101,
   { prefix: prefixSchema, holder: acct, registrar: acct },

@@ -4,7 +4,14 @@ import { addToCounter } from "../../engine/counter.ts";
 import { allowanceUsage } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { customerStorageUsage, isAdmitted, participants, payingCustomers } from "../../records/identity.ts";
+import { storageUsage } from "../../records/files.ts";
+import {
+  customerStorageUsage,
+  isAdmitted,
+  participants,
+  payingCustomers,
+  UNPAID_STORAGE_BYTES,
+} from "../../records/identity.ts";
 
 const MIB = 1_048_576;
 /** Customers that have never paid can fill only half of the shared storage. */
@@ -28,7 +35,10 @@ export function addCustomerStorage(ctx: Context, account: Id<"acct">, bytes: num
 export function chargeCustomerStorage(ctx: Context, account: Id<"acct">, size: number): void {
   const total = addCustomerStorage(ctx, account, size);
   if (total === undefined) return;
-  const divisor = ctx.get(payingCustomers, account) === true ? 1 : UNPAID_STORAGE_DIVISOR;
+  const isPaying = ctx.get(payingCustomers, account) === true;
+  const fits = isPaying || (ctx.get(storageUsage, account) ?? 0) <= UNPAID_STORAGE_BYTES;
+  check(fits, "CUSTOMER_STORAGE_FULL", { size, quota: UNPAID_STORAGE_BYTES });
+  const divisor = isPaying ? 1 : UNPAID_STORAGE_DIVISOR;
   const quota = (ctx.parameter("customerStorageMiB") * MIB) / divisor;
   check(total <= quota, "CUSTOMER_STORAGE_FULL", { size, quota });
 }

@@ -1,6 +1,6 @@
 /** I-16: a registrar admits private customers, usually with a session key on its integration server. */
 
-import { digestSchema, HOUR } from "@touchmark/core";
+import { digestSchema, HOUR, trailing } from "@touchmark/core";
 import { type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { countryCode } from "../../records/fields.ts";
@@ -22,14 +22,20 @@ function countAdmission(ctx: Context): void {
 export const admitCustomer = operation({
   name: "participant.admit",
   number: 2600,
-  fields: { key: publicKey, proof: proofSchema, digest: digestSchema, country: countryCode },
+  fields: {
+    key: publicKey,
+    proof: proofSchema,
+    digest: digestSchema,
+    country: countryCode,
+    recoveryCode: trailing(publicKey),
+  },
   who: "A registrar, with its key or a session",
   description:
-    "Admit a private customer with a new key and a proof of possession. `digest` is a salted digest of the personal data. The account has no name and small quotas. The `admissionsPerHour` parameter limits each registrar.",
+    "Admit a private customer with a new key and a proof of possession. `digest` is a salted digest of the personal data, and `recoveryCode` the public key of the customer's recovery code. The account has no name and small quotas. The `admissionsPerHour` parameter limits each registrar.",
   codes: ["ADMISSION_LIMIT"],
   events: [participantRegistered],
   by: ["key", "session"],
-  run(ctx, { key, proof, digest, country }) {
+  run(ctx, { key, proof, digest, country, recoveryCode }) {
     const by = ctx.acting;
     requireRole(ctx, by, "registrar");
     countAdmission(ctx);
@@ -43,7 +49,8 @@ export const admitCustomer = operation({
       name: undefined,
       country,
     };
-    ctx.put(participants, id, newParticipant({ ...profile, status: "ADMITTED", registrar: by }));
+    const participant = newParticipant({ ...profile, status: "ADMITTED", registrar: by });
+    ctx.put(participants, id, { ...participant, recoveryCode });
     ctx.emit(participantRegistered, { participant: id, ...profile, by });
   },
 });

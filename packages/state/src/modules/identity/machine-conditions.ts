@@ -6,7 +6,7 @@ import { check } from "../../engine/refusal.ts";
 import { acct, conditionFields, MACHINE_CONDITIONS_MAX, machineConditions } from "../../records/identity.ts";
 import { named } from "../../store/visibility.ts";
 
-export const conditionReported = event(
+const conditionReported = event(
   "machine.conditionReported",
   2150,
   { machine: idSchema("mach"), owner: acct, ...conditionFields },

@@ -6,7 +6,7 @@
  * therefore cannot use a second rotation to cancel the owner's right to object, or to prolong the thief's.
  */
 
-import { addNanos, equalBytes, type Id, must, Nanos } from "@touchmark/core";
+import { addNanos, equalBytes, type Id, must, Nanos, trailing } from "@touchmark/core";
 import { fromNow } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -19,6 +19,7 @@ import {
   publicKey,
   type Recovery,
 } from "../../records/identity.ts";
+import { mayRecover } from "./customer-recovery.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
   requireIndependent,
@@ -246,14 +247,14 @@ export function stopRecovery(ctx: Context, id: Id<"acct">): void {
 export const recover = operation({
   name: "participant.recover",
   number: 110,
-  fields: { participant: acct, key: publicKey, proof: proofSchema },
+  fields: { participant: acct, key: publicKey, proof: proofSchema, codeProof: trailing(proofSchema) },
   who: "A registrar other than the participant",
   description:
-    "Start recovering a participant's account with a new key. A second registrar must confirm it within the `recoveryCooldown` parameter. Refused during another recovery, and for a period after it (`recoveryCooldown`).",
-  codes: ["SAME_PARTY", "COOLDOWN"],
+    "Start recovering a participant's account with a new key. A second registrar must confirm it within the `recoveryCooldown` parameter. Refused during another recovery, and for a period after it (`recoveryCooldown`). For an admitted customer, its recovery code (`codeProof`) or a payment from its known bank account must confirm the key.",
+  codes: ["SAME_PARTY", "COOLDOWN", "RECOVERY_UNPROVEN"],
   events: [recoveryStarted],
   by: ["key"],
-  run(ctx, { participant: id, key, proof }) {
+  run(ctx, { participant: id, key, proof, codeProof }) {
     requireRole(ctx, ctx.acting, "registrar");
     check(!equalBytes(id, ctx.acting), "SAME_PARTY");
     const { status, recovery, recoveryBarredUntil } = requireNotClosed(ctx, id);
@@ -262,6 +263,7 @@ export const recover = operation({
       reason: "a recovery is in progress, or this is the fund",
     });
     check(recoveryBarredUntil === undefined || ctx.now > recoveryBarredUntil, "COOLDOWN");
+    check(mayRecover(ctx, id, key, codeProof), "RECOVERY_UNPROVEN");
     // Register the key now so that it cannot be registered for anything else during the delay.
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: id, proof });

@@ -140,13 +140,13 @@ export const lotRegistered = event(
   { lot: lotId, owner: acct, ...registrationFields },
   named("owner"),
 );
-export const lotLost = event(
+const lotLost = event(
   "lot.lost",
   307,
   { lot: lotId, owner: acct, quantity: Quantity.schema },
   named("owner"),
 );
-export const lotWithdrawn = event(
+const lotWithdrawn = event(
   "lot.withdrawn",
   308,
   { lot: lotId, programme: optional(programmeId), quantity: Quantity.schema },
@@ -256,7 +256,7 @@ export const withdraw = operation({
 // programme, so its certifier can still block the result.
 
 /** Emitted once per part. */
-export const lotSplit = event(
+const lotSplit = event(
   "lot.split",
   301,
   { lot: lotId, owner: acct, part: lotId, quantity: Quantity.schema },
@@ -269,7 +269,7 @@ const lotMerged = event(
   { lot: lotId, owner: acct, quantity: Quantity.schema, digest: digestSchema },
   named("owner"),
 );
-export const lotMovedInto = event(
+const lotMovedInto = event(
   "lot.movedInto",
   314,
   { lot: lotId, into: lotId, quantity: Quantity.schema },
@@ -406,8 +406,8 @@ function earlier(a: Nanos, b: Nanos): Nanos {
   return a < b ? a : b;
 }
 
-export const lotBlocked = event("lot.blocked", 309, { lot: lotId, by: acct, reason: digestSchema }, "public");
-export const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct }, "public");
+const lotBlocked = event("lot.blocked", 309, { lot: lotId, by: acct, reason: digestSchema }, "public");
+const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct }, "public");
 
 /** A lot without a programme has no certifier, so it cannot be blocked. */
 function programmeOf(ctx: Context, { programme }: Lot): Programme {
@@ -469,7 +469,7 @@ const lotOffered = event(
   { lot: lotId, owner: acct, to: acct, quantity: Quantity.schema, price: priceSchema, until: Nanos.schema },
   named("owner", "to"),
 );
-export const lotAccepted = event(
+const lotAccepted = event(
   "lot.accepted",
   304,
   { lot: lotId, from: acct, to: acct, quantity: Quantity.schema, price: priceSchema },

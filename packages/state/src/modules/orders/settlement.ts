@@ -272,10 +272,8 @@ function isPayableByDefault(ctx: Context, { terms, received }: Order, unit: Id<"
 }
 
 export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {
-  for (const [i, unit] of voidUnits.entries()) {
-    const isValid = includesId(order.units, unit) && !includesId(voidUnits.slice(0, i), unit);
-    check(isValid, "INVALID_VOID_UNITS", { unit });
-  }
+  const remaining = new Set(order.units.map(bytesToKey));
+  for (const unit of voidUnits) check(remaining.delete(bytesToKey(unit)), "INVALID_VOID_UNITS", { unit });
 }
 
 export const rule = operation({

@@ -3,7 +3,7 @@
  * Licensing and pausing a currency take a proposal.
  */
 
-import { Amount, digestSchema, type Id, Nanos, trailing } from "@touchmark/core";
+import { Amount, type Digest, digestSchema, equalBytes, type Id, Nanos, trailing } from "@touchmark/core";
 import { requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -13,22 +13,31 @@ import {
   bankCredit,
   bankCredits,
   type Currency,
+  creditApprovals,
+  creditedToday,
   currencies,
   currencyIssuer,
+  dailyCredits,
   newCurrency,
   payerAccounts,
 } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
 import { recordPayingCustomer } from "../identity/customer-limits.ts";
+import { recordPayer } from "../identity/customer-recovery.ts";
 import { addDependent, requireIndependent, requireRole } from "../identity/guards.ts";
 import { addAmounts, credit, DEBIT_CODES, debit, moneyFields, subtractCovered } from "./money.ts";
 
-const attested = event(
-  "currency.attested",
-  500,
-  { ...moneyFields, until: Nanos.schema, digest: digestSchema },
-  "public",
-);
+const attestation = {
+  ...moneyFields,
+  until: Nanos.schema,
+  digest: digestSchema,
+  dailyLimit: trailing(Amount.schema),
+};
+const approval = { ...moneyFields, to: acct, credit: digestSchema };
+
+const attested = event("currency.attested", 500, attestation, "public");
+const approved = event("currency.approved", 2702, approval, currencyIssuer);
+const minimumSet = event("currency.minimumSet", 2703, moneyFields, "public");
 const minted = event(
   "currency.minted",
   501,
@@ -52,27 +61,62 @@ export function requireIssuer(ctx: Context, code: string): Currency {
   return currency;
 }
 
+function requireAttestor(ctx: Context, code: string): Currency {
+  const currency = ctx.require(currencies, code);
+  requireActing(ctx, currency.attestor);
+  requireRole(ctx, ctx.acting, "attestor");
+  requireIndependent(ctx, currency.issuer, ctx.acting);
+  return currency;
+}
+
 export const attest = operation({
   name: "currency.attest",
   number: 500,
-  fields: { currency: currencyCode, amount: Amount.schema, until: Nanos.schema, digest: digestSchema },
+  fields: attestation,
   who: "The currency's attestor",
   description:
-    "Attest the reserves behind a currency, which sets the limit for minting. You must be independent of the issuer. The attestation expires at `until`, which must be within the `attestationMax` parameter from now.",
+    "Attest the reserves behind a currency, which sets the limit for minting. You must be independent of the issuer. The attestation expires at `until`, which must be within the `attestationMax` parameter from now. `dailyLimit` changes how much bank credits can mint in a day without your approval.",
   events: [attested],
   by: ["key"],
-  run(ctx, { currency: code, amount, until, digest }) {
-    const currency = ctx.require(currencies, code);
-    requireActing(ctx, currency.attestor);
-    requireRole(ctx, ctx.acting, "attestor");
-    requireIndependent(ctx, currency.issuer, ctx.acting);
+  run(ctx, { currency: code, amount, until, digest, dailyLimit }) {
+    const currency = requireAttestor(ctx, code);
     check(until > ctx.now, "DEADLINE_PASSED");
     requireWithin(ctx, until, "attestationMax");
     // The attested reserves may be less than the money in circulation. That shortfall stops minting.
-    ctx.put(currencies, code, { ...currency, attested: amount, attestedUntil: until });
-    ctx.emit(attested, { currency: code, amount, until, digest });
+    const limits = { attested: amount, attestedUntil: until, dailyLimit: dailyLimit ?? currency.dailyLimit };
+    ctx.put(currencies, code, { ...currency, ...limits });
+    ctx.emit(attested, { currency: code, amount, until, digest, dailyLimit });
   },
 });
+
+export const approveCredit = operation({
+  name: "currency.approve",
+  number: 2702,
+  fields: approval,
+  who: "The currency's attestor",
+  description:
+    "Let the issuer mint one bank credit beyond the daily limit, for exactly this recipient and amount. It replaces an earlier approval of that credit.",
+  events: [approved],
+  by: ["key"],
+  run(ctx, { currency, amount, to, credit: id }) {
+    requireAttestor(ctx, currency);
+    ctx.put(creditApprovals, { currency, id }, { to, amount });
+    ctx.emit(approved, { currency, amount, to, credit: id });
+  },
+});
+
+/** BK-1, BK-10: the ledger remembers each credit and the day's total, whatever the issuer's server has lost. */
+function recordCredit(ctx: Context, currency: string, id: Digest, to: Id<"acct">, amount: Amount): void {
+  const key = { currency, id };
+  check(ctx.get(bankCredits, key) === undefined, "CREDIT_MINTED");
+  ctx.put(bankCredits, key, { to, amount });
+  const allowed = ctx.get(creditApprovals, key);
+  if (allowed !== undefined) ctx.remove(creditApprovals, key);
+  if (allowed?.amount === amount && equalBytes(allowed.to, to)) return;
+  const total = creditedToday(ctx.get(dailyCredits, { currency }), ctx.now) + amount;
+  check(total <= ctx.require(currencies, currency).dailyLimit, "CREDIT_NOT_APPROVED");
+  ctx.put(dailyCredits, { currency }, { at: ctx.now, amount: Amount.of(total) });
+}
 
 export const mint = operation({
   name: "currency.mint",
@@ -80,7 +124,7 @@ export const mint = operation({
   fields: { currency: currencyCode, to: acct, amount: Amount.schema, credit: trailing(bankCredit) },
   who: "The currency's issuer",
   description:
-    "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves. If `credit` names the bank credit that pays for the money, that credit can be minted only once.",
+    "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves. If `credit` names the bank credit that pays for the money, that credit can be minted only once, and above the daily limit only with the attestor's approval.",
   codes: [
     "AMOUNT_ZERO",
     "CURRENCY_PAUSED",
@@ -88,6 +132,7 @@ export const mint = operation({
     "RESERVES_EXCEEDED",
     "BRIDGED_CURRENCY",
     "CREDIT_MINTED",
+    "CREDIT_NOT_APPROVED",
   ],
   events: [minted],
   by: ["key"],
@@ -95,12 +140,7 @@ export const mint = operation({
     check(ctx.require(currencies, code).bridged !== true, "BRIDGED_CURRENCY");
     const currency = requireIssuer(ctx, code);
     check(amount > 0, "AMOUNT_ZERO");
-    if (source !== undefined) {
-      // BK-1: the ledger remembers each credit, so a repeat is refused whatever the issuer's server has lost.
-      const key = { currency: code, id: source.id };
-      check(ctx.get(bankCredits, key) === undefined, "CREDIT_MINTED");
-      ctx.put(bankCredits, key, { to, amount });
-    }
+    if (source !== undefined) recordCredit(ctx, code, source.id, to, amount);
     // BK-2: anyone can pay into any account, so a small payment must not decide whose account it is.
     const payee = { account: to, currency: code };
     if (source?.payer !== undefined && amount > (ctx.get(payerAccounts, payee)?.amount ?? 0))
@@ -112,6 +152,7 @@ export const mint = operation({
     ctx.put(currencies, code, { ...currency, supply });
     credit(ctx, to, code, amount);
     recordPayingCustomer(ctx, to);
+    if (source !== undefined) recordPayer(ctx, payee, amount, source);
     ctx.emit(minted, { currency: code, to, amount });
   },
 });
@@ -130,6 +171,20 @@ export const burn = operation({
     debit(ctx, ctx.acting, code, amount);
     lowerSupply(ctx, code, amount);
     ctx.emit(burned, { currency: code, amount });
+  },
+});
+
+export const setMinimum = operation({
+  name: "currency.setMinimum",
+  number: 2703,
+  fields: moneyFields,
+  who: "The currency's issuer",
+  description: "Set the smallest amount that can be redeemed. Open redemptions are unaffected.",
+  events: [minimumSet],
+  by: ["key"],
+  run(ctx, { currency, amount }) {
+    ctx.put(currencies, currency, { ...requireIssuer(ctx, currency), minWithdrawal: amount });
+    ctx.emit(minimumSet, { currency, amount });
   },
 });
 

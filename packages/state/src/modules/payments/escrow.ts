@@ -3,13 +3,13 @@
  * module account for the money.
  */
 import type { Amount, Id, IdKind } from "@touchmark/core";
-import type { Context, EventDefinition } from "../../engine/module.ts";
+import type { Context } from "../../engine/module.ts";
 import { holds } from "../../records/payments.ts";
 import { payeeOrFund, postHold, releaseHold, requireHeld, takeHold, transfer } from "./money.ts";
 import { holdPosted, holdReleased, transferred } from "./transfers.ts";
 
 /** The events that an operation or timer must declare if it calls the functions in this file. */
-export const MONEY_EVENTS: readonly EventDefinition[] = [transferred, holdPosted, holdReleased];
+export const MONEY_EVENTS = [transferred, holdPosted, holdReleased] as const;
 
 interface Debit {
   readonly currency: string;

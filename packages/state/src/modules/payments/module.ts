@@ -1,5 +1,5 @@
 import type { Module } from "../../engine/module.ts";
-import { attest, burn, mint } from "./currency.ts";
+import { approveCredit, attest, burn, mint, setMinimum } from "./currency.ts";
 import { honour, lock, redeem, redemptionExpires, refund } from "./redemptions.ts";
 import { freeze, hold, holdExpires, post, transfer, unfreeze, voidHold } from "./transfers.ts";
 
@@ -9,6 +9,8 @@ export const paymentsModule = {
   operations: {
     "currency.attest": attest,
     "currency.mint": mint,
+    "currency.approve": approveCredit,
+    "currency.setMinimum": setMinimum,
     "currency.burn": burn,
     "currency.lock": lock,
     "currency.honour": honour,

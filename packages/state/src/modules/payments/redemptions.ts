@@ -1,17 +1,38 @@
 /** A redemption is a hold that the issuer locks, pays out through its bank, and then burns or refunds. */
 
-import { Amount, addNanos, digestSchema, type Id, idSchema, Nanos, optional } from "@touchmark/core";
+import {
+  Amount,
+  addNanos,
+  boolean,
+  digestSchema,
+  type Id,
+  idSchema,
+  Nanos,
+  optional,
+  trailing,
+} from "@touchmark/core";
 import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
+import { addToCounter } from "../../engine/counter.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { currencies, currencyIssuer, holds, lockId } from "../../records/payments.ts";
+import {
+  currencies,
+  currencyIssuer,
+  freezes,
+  holds,
+  lockId,
+  openRedemptions,
+} from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
 import { closeObject, ESSENTIAL_OBJECTS, openObject } from "../identity/guards.ts";
 import { lowerSupply } from "./currency.ts";
 import { burnHold, DEBIT_CODES, moneyFields, releaseHold, takeHold } from "./money.ts";
+
+/** BK-3: for each account and currency. */
+const OPEN_REDEMPTIONS_MAX = 10;
 
 const holdId = idSchema("hold");
 const fields = { ...moneyFields, hold: holdId, holder: acct } as const;
@@ -37,6 +58,7 @@ function returnMoney(
   const { payer, currency } = ctx.require(holds, hold);
   const amount = releaseHold(ctx, hold);
   closeObject(ctx, payer);
+  addToCounter(ctx, openRedemptions, { account: payer, currency }, -1);
   ctx.emit(outcome, { currency, amount, hold, holder: payer });
 }
 
@@ -59,19 +81,22 @@ export const redeem = operation({
   who: "The account holder",
   description:
     "Ask the issuer to pay money out to a bank account. `payout` is a salted digest of the IBAN and its holder's name. The money is put on hold, and returned to you if the issuer does not lock it in time (the `redemptionTerm` parameter).",
-  codes: [...DEBIT_CODES, "BRIDGED_CURRENCY"],
+  codes: [...DEBIT_CODES, "BRIDGED_CURRENCY", "WITHDRAWAL_TOO_SMALL", "TOO_MANY_WITHDRAWALS"],
   events: [requested],
   alwaysAllowed: true,
   // BK-3: money that has left the ledger cannot be frozen or traced, so a stolen session must not withdraw it.
   by: ["key"],
   run(ctx, { currency, amount, payout }) {
-    const { issuer, bridged } = ctx.require(currencies, currency);
+    const { issuer, bridged, minWithdrawal } = ctx.require(currencies, currency);
     check(bridged !== true, "BRIDGED_CURRENCY");
     const until = fromNow(ctx, "redemptionTerm");
     const holder = ctx.acting;
     openObject(ctx, holder, ESSENTIAL_OBJECTS);
     const owner = { kind: "redemption", issuer, payout } as const;
     const hold = takeHold(ctx, { payer: holder, currency, amount, owner, until });
+    check(amount >= minWithdrawal, "WITHDRAWAL_TOO_SMALL", { min: minWithdrawal, currency });
+    const open = addToCounter(ctx, openRedemptions, { account: holder, currency }, 1);
+    check(open <= OPEN_REDEMPTIONS_MAX, "TOO_MANY_WITHDRAWALS", { max: OPEN_REDEMPTIONS_MAX });
     ctx.setTimer(redemptionExpires, until, { hold });
     ctx.emit(requested, { currency, amount, hold, holder, until });
   },
@@ -80,20 +105,23 @@ export const redeem = operation({
 export const lock = operation({
   name: "currency.lock",
   number: 2700,
-  fields: { hold: holdId, lock: lockId },
+  fields: { hold: holdId, lock: lockId, atBank: trailing(boolean) },
   who: "The currency's issuer",
   description:
-    "Lock a redemption before you instruct the bank to pay it. It then no longer expires. A redemption can be locked only once. `lock` is a random value that identifies this attempt.",
-  codes: ["HOLD_OWNED", "REDEMPTION_LOCKED"],
+    "Lock a redemption before you instruct the bank to pay it. It then no longer expires. A redemption can be locked only once. `lock` is a random value that identifies this attempt. If the holder's balance is frozen, the lock is refused unless `atBank` states that the bank already has the payment.",
+  codes: ["HOLD_OWNED", "REDEMPTION_LOCKED", "FROZEN"],
   events: [locked],
   alwaysAllowed: true,
   by: ["key"],
-  run(ctx, { hold: id, lock: chosen }) {
+  run(ctx, { hold: id, lock: chosen, atBank }) {
     const hold = requireRedemption(ctx, id);
     const { owner, until } = hold;
     requireActing(ctx, owner.issuer);
     if (until === undefined) return refuse("REDEMPTION_LOCKED");
     check(ctx.now <= until, "DEADLINE_PASSED");
+    // BK-8: a recovery can lose the lock of a payment that has left, and a freeze cannot bring that money back.
+    const isFrozen = ctx.get(freezes, { account: hold.payer, currency: hold.currency }) === true;
+    check(!isFrozen || atBank === true, "FROZEN");
     // BK-4: the bank may pay at any later time, so a timer that returned the money could pay the holder twice.
     ctx.cancelTimer(redemptionExpires, until, { hold: id });
     ctx.put(holds, id, { ...hold, owner: { ...owner, lock: { id: chosen, at: ctx.now } }, until: undefined });
@@ -119,6 +147,7 @@ export const honour = operation({
     const amount = burnHold(ctx, hold);
     lowerSupply(ctx, currency, amount);
     closeObject(ctx, payer);
+    addToCounter(ctx, openRedemptions, { account: payer, currency }, -1);
     ctx.emit(honoured, { currency, amount, hold, holder: payer });
   },
 });

@@ -7,7 +7,14 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
-import { type Balance, currencyIssuer, type Hold, type HoldOwner, holds } from "../../records/payments.ts";
+import {
+  type Balance,
+  currencyIssuer,
+  freezes,
+  type Hold,
+  type HoldOwner,
+  holds,
+} from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
 import {
   addDependent,
@@ -194,7 +201,7 @@ export const freeze = operation({
   fields: { currency: currencyCode, account: acct, order: digestSchema },
   who: "The currency's issuer",
   description:
-    "Freeze an account in your currency, citing the digest of a legal order. The account can no longer be debited. Credits and existing holds are unaffected.",
+    "Freeze an account in your currency, citing the digest of a legal order. The account can no longer be debited, and its redemptions cannot be locked. Credits and other holds are unaffected.",
   codes: ["FROZEN"],
   events: [accountFrozen],
   by: ["key"],
@@ -202,6 +209,7 @@ export const freeze = operation({
     const balance = requireFreezableBalance(ctx, currency, account);
     check(balance.frozen === undefined, "FROZEN");
     money.putBalance(ctx, { account, currency }, balance, { ...balance, frozen: order });
+    ctx.put(freezes, { account, currency }, true);
     ctx.emit(accountFrozen, { currency, account, order });
   },
 });
@@ -219,6 +227,7 @@ export const unfreeze = operation({
     const balance = requireFreezableBalance(ctx, currency, account);
     check(balance.frozen !== undefined, "NOT_FROZEN");
     money.putBalance(ctx, { account, currency }, balance, { ...balance, frozen: undefined });
+    ctx.remove(freezes, { account, currency });
     ctx.emit(accountUnfrozen, { currency, account });
   },
 });

@@ -29,7 +29,7 @@ import { fund, fundEnds, fundReturned, requireOpenRecall, returnFund } from "./f
 import { isValidLink, targetOfLink } from "./links.ts";
 import { acceptRemedy, offerRemedy } from "./remedies.ts";
 
-export const opened = event(
+const opened = event(
   "recall.opened",
   1300,
   { recall: recallId, issuer: acct, source: recallSource, reason: recallReason },
@@ -37,7 +37,7 @@ export const opened = event(
 );
 const extended = event("recall.extended", 1301, { recall: recallId, link: recallLink }, "public");
 /** `by` is absent if a governance proposal withdrew the recall. */
-export const withdrawn = event("recall.withdrawn", 1302, { recall: recallId, by: optional(acct) }, "public");
+const withdrawn = event("recall.withdrawn", 1302, { recall: recallId, by: optional(acct) }, "public");
 
 /** RC-2: appends the recall to the subject's marks. */
 function addMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): void {

@@ -14,7 +14,7 @@ import {
   text,
   trailing,
 } from "@touchmark/core";
-import { type EventDefinition, event } from "../../engine/module.ts";
+import { event } from "../../engine/module.ts";
 import { schemaOf } from "../../engine/registry.ts";
 import { verdict } from "../../records/certification.ts";
 import { perCharacteristic, versionId } from "../../records/designs.ts";
@@ -285,7 +285,7 @@ export const gtinAssigned = event("unit.gtinAssigned", 2110, gtinFields, "public
 export const gtinRemoved = event("unit.gtinRemoved", 2111, gtinFields, "public");
 
 /** U-1: every event with a `unit` field. A light client needs only these, and not the whole registry. */
-export const THREAD_EVENTS: readonly EventDefinition[] = [
+export const THREAD_EVENTS = [
   ...[made, inspected, reworked, conceded, certified, paid, scrapped, retired],
   ...LATER_LIFE_EVENTS,
   ...[offered, accepted, rescinded, offerLapsed, pledged, released, flagged],
@@ -295,7 +295,8 @@ export const THREAD_EVENTS: readonly EventDefinition[] = [
   ...[attached, activated, proven, tampered, suspected, cleared, suspended, resumed, sealRetired],
   ...METER_THREAD_EVENTS,
   ...[gtinAssigned, gtinRemoved],
-];
+] as const;
+export type ThreadEventName = (typeof THREAD_EVENTS)[number]["name"];
 
 /** Encodes these events exactly as the registry does. */
 export const threadEventSchema = schemaOf(THREAD_EVENTS);

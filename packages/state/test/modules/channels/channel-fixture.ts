@@ -193,6 +193,15 @@ export class MainFixture extends LinkFixture {
     return { kind, channel: this.id, payouts };
   }
 
+  /** Proves balances in a state that has received the deposits of `closeFunded`. */
+  claimOp(mia: number, max: number, changes: Parameters<RelayOps["block"]>[0] = {}) {
+    const rows = [
+      { account: this.account("Mia"), balance: mia, net: 60 },
+      { account: this.account("Max"), balance: max, net: 30 },
+    ];
+    return this.ops.claim("EUR", rows, changes);
+  }
+
   changeValidators(...next: readonly string[]): void {
     this.mustSend("Cy", this.ops.follow(this.ops.change(next)));
   }

@@ -1,5 +1,7 @@
 import { DAY, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { CHANNEL_ACCOUNTS_MAX } from "../../../src/records/channels.ts";
+import { mainAccountOf } from "../../support/channel-genesis.ts";
 import { amount } from "../../support/money.ts";
 import { lastEvents } from "../identity/world.ts";
 import { ChannelFixture, MainFixture, UNIT, UNIT_ENTRY } from "./channel-fixture.ts";
@@ -53,7 +55,7 @@ describe("closing", () => {
     },
   );
 
-  test("H-11 withdrawals and refunds continue during the grace period, and every proof is refused after it", () => {
+  test("H-11 withdrawals and refunds continue during the grace period, and are refused after it like anchors and disclosures", () => {
     const it = new MainFixture();
     it.mustSend("Mia", it.sendOp(10), it.sendOp(20));
     it.startClosing();
@@ -61,7 +63,7 @@ describe("closing", () => {
     it.ledger.wait(3n * DAY);
     expect([it.closure.reason, it.sent(2).status, it.pool]).toEqual(["timeout", "UNRESOLVED", 15]);
     const { ops } = it;
-    const proofs = [ops.anchor(), ops.follow(ops.change(["v1"])), ops.acknowledge(2), ops.reportFork()];
+    const proofs = [ops.anchor(), ops.acknowledge(2), ops.reportFork()];
     for (const op of [...proofs, it.receiveOp("Max", 1), it.refundOp(2), ops.disclose(UNIT, UNIT_ENTRY)])
       expect(it.code("Mia", op)).toBe("WRONG_STATUS");
     it.expectInvariants();
@@ -191,6 +193,58 @@ describe("payout", () => {
     // 70 in the ratio 60 to 30 is 46.67 and 23.33.
     expect([...balances(it), it.free("Moe")]).toEqual([40 + 47, 70 + 23, 20]);
     it.expectInvariants();
+  });
+
+  test.each([
+    ["equals", 10, 80, [50, 150]],
+    ["is less than", 60, 120, [70, 130]],
+    ["exceeds", 10, 20, [70, 130]],
+    ["is owed to no member by", 0, 0, [100, 100]],
+  ])("H-17 a pool that %s the proven balances is paid out in full", (_, mia, max, expected) => {
+    const it = new MainFixture().closeFunded();
+    it.mustSend("Max", it.claimOp(mia, max));
+    it.ledger.wait(28n * DAY);
+    expect(balances(it)).toEqual(expected);
+    it.expectInvariants();
+  });
+
+  test("H-17 a claim must prove the members, the inflows and every balance under one root", () => {
+    const it = new MainFixture().closeFunded();
+    const [claim, { link, inflows, balances: others }] = [it.claimOp(10, 80), it.claimOp(80, 10)];
+    for (const changes of [
+      { link },
+      { inflows },
+      { balances: others },
+      { balances: claim.balances.slice(0, 1) },
+    ])
+      expect(it.code("Mia", { ...claim, ...changes })).toBe("STATE_PROOF_INVALID");
+  });
+
+  test("H-17 a validator set change after the closure prevents neither a claim nor an agreement", () => {
+    const it = new MainFixture().closeFunded();
+    it.changeValidators("v3");
+    it.mustSend("Max", it.claimOp(10, 80), it.divideOp("channel.settle", { Max: 90 }));
+    expect(it.channel.status).toBe("CLOSED");
+    it.mustSend("Mia", it.divideOp("channel.settle", { Max: 90 }));
+    expect(it.channel.status).toBe("SETTLED");
+    it.expectInvariants();
+  });
+
+  test("H-17 after a fork, claims and validator set changes are refused", () => {
+    const it = new MainFixture();
+    it.mustSend("Mia", it.sendOp(60), it.ops.reportFork());
+    for (const op of [it.claimOp(0, 90), it.ops.follow(it.ops.change(["v1"]))])
+      expect(it.code("Max", op)).toBe("WRONG_STATUS");
+  });
+
+  test("H-17 a claim with the most members fits in a transaction and in a default quota", () => {
+    const it = new MainFixture().closeFunded();
+    const rows = Array.from({ length: CHANNEL_ACCOUNTS_MAX }, (_, i) => ({
+      account: mainAccountOf(`member ${i}`),
+      balance: 1,
+      net: 1,
+    }));
+    expect(it.code("Mia", it.ops.claim("EUR", rows))).toBe("ok");
   });
 
   test("H-13 the community fund receives the share of a former member that has closed its account", () => {

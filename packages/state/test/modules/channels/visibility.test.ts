@@ -2,6 +2,7 @@ import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import {
+  channelInflows,
   channelOutboxes,
   channelPools,
   channelsManifest,
@@ -27,7 +28,7 @@ function moneyReaders(it: LinkFixture): ReadonlySet<string> {
     readers(it, (member) => allows(visibility, member, { key, value }));
   const ofEvents = it.ledger.blocks
     .flatMap((block) => block.receipts.flatMap((receipt) => receipt.events))
-    .filter(({ kind }) => /^channel\.(?:transfer|paidOut|payout)/.test(kind))
+    .filter(({ kind }) => /^channel\.(?:transfer|paidOut|payout|claimed)/.test(kind))
     .map((event) => {
       const { visibility } = must(
         registry.events.find(({ name }) => name === event.kind),
@@ -37,6 +38,7 @@ function moneyReaders(it: LinkFixture): ReadonlySet<string> {
     });
   const ofEntries = [
     ofEntry(channelPools, { channel, currency: it.currency }, { amount: amount(0), deposits: [] }),
+    ofEntry(channelInflows, { channel, currency: it.currency }, { amount: amount(0), deposits: [] }),
     ofEntry(payoutProposals, { channel, account }, []),
     ofEntry(sentTransfers, { channel, seq: 1 }, it.sent(1)),
     ofEntry(receivedTransfers, { channel, seq: 1 }, true),
@@ -53,7 +55,7 @@ test("H-7 L-37 on the main chain, only current and former members and the arbite
   it.mustSend("Max", it.sendOp(30), it.sendOp(5), it.ops.acknowledge(1), it.receiveOp("Mia", 10));
   it.mustSend("Cy", it.refundOp(2));
   it.changeValidators("v1");
-  it.mustSend("Mia", it.closeOp(), it.divideOp("channel.settle", { Max: 20 }));
+  it.mustSend("Mia", it.closeOp(), it.claimOp(1, 2), it.divideOp("channel.settle", { Max: 20 }));
   expect(moneyReaders(it)).toEqual(new Set(["Mia Max Arb"]));
 });
 

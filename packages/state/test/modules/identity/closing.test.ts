@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { addDependent, removeDependent } from "../../../src/modules/identity/guards.ts";
 import { confirmSuspension } from "../../../src/modules/identity/participants.ts";
 import type { Ledger } from "../../support/ledger.ts";
-import { amount, fundedLedger } from "../../support/money.ts";
+import { amount, fundedLedger, withoutMinimum } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 import {
@@ -48,7 +48,7 @@ test("I-12 a closed account cannot act or receive money, and its keys cannot be 
 });
 
 test("I-12 an account cannot close while it has free or held money, or is frozen", () => {
-  const ledger = withNia();
+  const ledger = withoutMinimum(withNia());
   sendOk(ledger, "Cy", pay(ledger, "Nia", 10));
   expect(participantOf(ledger, ledger.id("Nia")).balances).toBe(1);
   expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");

@@ -1,5 +1,6 @@
 import { DAY, MILLISECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { allowanceUsage } from "../../../src/engine/limits/budgets.ts";
 import { payingCustomers } from "../../../src/records/identity.ts";
 import { PARAMETERS, parameters } from "../../../src/records/parameters.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
@@ -67,6 +68,28 @@ test("I-26 a flood stops neither a new customer nor a withdrawal, and only an is
   expect([signIn("desk"), code(ledger, "Nova", withdrawal(100))]).toEqual(["DAILY_BUDGET", "ok"]);
   mint(ledger, "Nova");
   expect(signIn("desk")).toBe("ok");
+});
+
+test("I-26 the results of one transaction cannot take new accounts beyond their allowances and the shared budget", () => {
+  const ledger = withCustomers();
+  const codes = ["A", "B"].map((by) => {
+    ledger.plant(allowanceUsage, { account: ledger.id(by), by: "key" }, 255 * KIB);
+    // Each session sets a timer, so the charge is many times the transaction's size.
+    const grants = Array.from({ length: 40 }, (_, i) => sessionGrant(ledger, ledger.id(by), `${by} ${i}`));
+    if (by === "B") for (const name of ["C", "D"]) flood(ledger, name);
+    return code(ledger, by, ...grants);
+  });
+  expect(codes).toEqual(["ok", "DAILY_BUDGET"]);
+});
+
+test("I-27 a customer can store only 1 MiB until it is paying", () => {
+  const fixture = new FileFixture();
+  const { ledger } = fixture;
+  sendOk(ledger, "Reg", admission(ledger, "Nova"));
+  const store = (size: number) => code(ledger, "Nova", { ...fixture.storeOp(digestOf("model")), size });
+  expect([store(MIB), store(1)]).toEqual(["ok", "CUSTOMER_STORAGE_FULL"]);
+  mint(ledger, "Nova");
+  expect(store(100 * MIB)).toBe("ok");
 });
 
 test("I-26 a customer whose order a maker accepts is paying", () => {

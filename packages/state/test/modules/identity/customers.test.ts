@@ -2,7 +2,7 @@ import { DAY, HOUR } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { allowanceOf, storageLimitOf } from "../../../src/engine/limits/budgets.ts";
 import { registry } from "../../../src/modules/all.ts";
-import { CUSTOMER_LIMITS } from "../../../src/records/identity.ts";
+import { CUSTOMER_LIMITS, payingCustomers } from "../../../src/records/identity.ts";
 import { PARAMETERS, parameters } from "../../../src/records/parameters.ts";
 import { CASES } from "../../refusals/all.ts";
 import { plantAccount } from "../../support/accounts.ts";
@@ -135,6 +135,7 @@ test.each([
 test("I-17 a customer has small quotas of its own, until a registrar verifies it", () => {
   const fixture = new FileFixture();
   const { ledger, nova } = withCustomer(fixture.ledger);
+  ledger.plant(payingCustomers, nova, true);
   const large = { ...fixture.storeOp(digestOf("model")), size: CUSTOMER_LIMITS.storageQuotaMiB * MIB };
   const small = fixture.storeOp(digestOf("note"));
   const budget = () => allowanceOf(ledger.view, { account: nova, by: "key" }, keyOf("Nova")).regular;

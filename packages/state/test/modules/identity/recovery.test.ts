@@ -9,10 +9,11 @@ import {
   roleWithdrawn,
 } from "../../../src/modules/identity/participants.ts";
 import { delegations } from "../../../src/records/identity.ts";
+import { KEY_FINGERPRINT_BYTES } from "../../../src/records/payments.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
-import { keyOf } from "../../support/parties.ts";
+import { digestOf, keyOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 import {
   code,
@@ -63,9 +64,15 @@ function recoverWithBoth(ledger: Ledger): void {
 test.each(["VERIFIED", "ADMITTED"] as const)(
   "I-7 an account that is %s gets the new key 7 days after the confirmation",
   (status) => {
-    const ledger = fundedLedger({ Mia: 1_000 }, { registry });
+    const ledger = fundedLedger({ Cy: 1_000 }, { registry });
     const customer = { roles: [], name: undefined, memberSince: undefined };
     plantAccount(ledger, ledger.id("Mia"), { status, ...(status === "ADMITTED" && customer) });
+    // I-28: a customer first confirms the new key from the bank account that has paid in its money.
+    for (const recovers of [undefined, keyOf("new").slice(0, KEY_FINGERPRINT_BYTES)]) {
+      const credit = { id: digestOf(`${ledger.blocks.length}`), payer: digestOf("Mia"), recovers };
+      const money = { to: ledger.id("Mia"), currency: "EUR", amount: amount(500) };
+      sendOk(ledger, "Iss", { kind: "currency.mint", ...money, credit });
+    }
     sendOk(ledger, "Reg", recover(ledger));
     ledger.wait(2n * DELAY);
     const due = later(ledger, DELAY + SECOND);

@@ -143,15 +143,15 @@ describe("splitting and merging", () => {
     world.expectInvariants();
   });
 
-  test("L-9 a split uses quota for each lot it creates", () => {
-    const world = new CertificationWorld({
-      genesis: { parameters: [{ number: 4, value: { kind: "number", value: 100 } }] },
-    });
+  test("L-9 a split into more lots uses more quota", () => {
+    const world = new CertificationWorld();
     const lot = world.register(1_000);
-    world.ledger.wait(60n * SECOND);
-    const quantities = Array.from({ length: 16 }, () => quantity(1));
-    const codes = Array.from({ length: 8 }, () => world.code("Sue", { kind: "lot.split", lot, quantities }));
-    expect(codes).toEqual([...Array.from({ length: 7 }, () => "ok"), "QUOTA"]);
+    const costOf = (length: number) => {
+      const quantities = Array.from({ length }, () => quantity(1));
+      expect(world.code("Sue", { kind: "lot.split", lot, quantities })).toBe("ok");
+      return world.ledger.lastCost;
+    };
+    expect(costOf(16)).toBeGreaterThan(2 * costOf(1));
   });
 
   test("B-2 the merging owner becomes a producer, and a lot can have at most 16 producers", () => {

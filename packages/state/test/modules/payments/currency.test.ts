@@ -6,6 +6,7 @@ import { currencies, payerAccounts } from "../../../src/records/payments.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
+import { later } from "../identity/world.ts";
 
 const EUR = { currency: "EUR" } as const;
 
@@ -136,4 +137,32 @@ test("BK-2 a participant keeps the bank account of its largest payment in", () =
   expect(payer()).toEqual(digestOf("one account"));
   mintCredit(ledger, "fourth", "another account", "Cy", 11);
   expect(payer()).toEqual(digestOf("another account"));
+});
+
+test("BK-10 bank credits share a daily limit, and an approval covers exactly one credit, recipient and amount", () => {
+  const ledger = new Ledger();
+  const reserves = {
+    ...EUR,
+    amount: amount(10_000),
+    until: later(ledger, 9n * DAY),
+    digest: digestOf("report"),
+  };
+  ledger.send("Att", { kind: "currency.attest", ...reserves, dailyLimit: amount(100) });
+  ledger.send("Att", { kind: "currency.attest", ...reserves });
+  const payment = (value: number, to = "Cy") => ({ ...EUR, to: ledger.id(to), amount: amount(value) });
+  const credit = (id: string, value: number, to?: string) =>
+    codeOf(
+      ledger.send("Iss", {
+        kind: "currency.mint",
+        ...payment(value, to),
+        credit: { id: digestOf(id), payer: undefined },
+      }),
+    );
+  ledger.send("Att", { kind: "currency.approve", ...payment(500), credit: digestOf("A") });
+  for (const code of [credit("B", 500), credit("A", 501), credit("A", 500, "Mia")])
+    expect(code).toBe("CREDIT_NOT_APPROVED");
+  expect([credit("A", 500), credit("A", 500)]).toEqual(["ok", "CREDIT_MINTED"]);
+  expect([credit("B", 60), credit("C", 40), credit("D", 1)]).toEqual(["ok", "ok", "CREDIT_NOT_APPROVED"]);
+  ledger.wait(3n * DAY);
+  expect([credit("D", 100), credit("E", 1)]).toEqual(["ok", "CREDIT_NOT_APPROVED"]);
 });

@@ -93,6 +93,8 @@ test("L-22 a currency is licensed once, to an issuer and an attestor, and can be
   expect(license({})).toBe("ok");
   expect(ledger.view.get(currencies, "USD")).toMatchObject({
     supply: 0,
+    minWithdrawal: 100,
+    dailyLimit: 1_000_000,
     attestedUntil: Nanos.of(0n),
     paused: false,
   });

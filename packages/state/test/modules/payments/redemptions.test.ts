@@ -6,7 +6,14 @@ import { currencies, holds } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { change, session } from "../../refusals/cases.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
-import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
+import {
+  amount,
+  expectMoneyConserved,
+  free,
+  fundedLedger,
+  held,
+  withoutMinimum,
+} from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { enact, open } from "../governance/support.ts";
 import { createdId, later } from "../identity/world.ts";
@@ -16,7 +23,7 @@ const OTHER_LOCK = digestOf("another lock");
 const REDEEM = { kind: "pay.redeem", currency: "EUR", amount: amount(60), payout: digestOf("iban") } as const;
 
 function requested() {
-  const ledger = fundedLedger({ Cy: 100 });
+  const ledger = withoutMinimum(fundedLedger({ Cy: 100 }));
   const hold = toId("hold", createdId(ledger.send("Cy", REDEEM), "hold"));
   return { ledger, hold, until: must(ledger.view.get(holds, hold)?.until, "the deadline") };
 }
@@ -33,14 +40,14 @@ function totals(ledger: Ledger): readonly (number | undefined)[] {
 }
 
 test("BK-3 a session cannot withdraw, even if its scope lists the operation", () => {
-  const ledger = fundedLedger({ Cy: 100 });
+  const ledger = withoutMinimum(fundedLedger({ Cy: 100 }));
   expect(codeOf(ledger.send(session(ledger, "Cy", 524), { ...REDEEM, amount: amount(1) }))).toBe(
     "NOT_PERMITTED",
   );
 });
 
 test("BK-3 an admitted customer can receive money from the bank and withdraw it", () => {
-  const ledger = fundedLedger({});
+  const ledger = withoutMinimum(fundedLedger({}));
   change(ledger, "Cy", { status: "ADMITTED", memberSince: undefined });
   const credit = { id: digestOf("credit"), payer: digestOf("iban") };
   const mint = {
@@ -58,6 +65,23 @@ test("BK-3 a redemption that is not locked is refunded after its term and record
   expect(ledger.block([], until).receipts.flatMap(eventsOf)).toEqual(["currency.issuerDefaulted"]);
   expect(totals(ledger)).toEqual([100, 100, 0, 0]);
   expect(lock(ledger, hold)).toBe("NOT_FOUND");
+});
+
+test("BK-3 an account has at most ten open redemptions, and each way of ending one allows another", () => {
+  const { ledger, hold } = requested();
+  const redeem = () => ledger.send("Cy", { ...REDEEM, amount: amount(1) });
+  const fill = () => Array.from({ length: 11 }, redeem).map(codeOf).indexOf("TOO_MANY_WITHDRAWALS");
+  const second = toId("hold", createdId(redeem(), "hold"));
+  lock(ledger, hold);
+  expect(fill()).toBe(8);
+  ledger.send(
+    "Iss",
+    { kind: "currency.honour", hold },
+    { kind: "currency.refund", hold: second, lock: undefined },
+  );
+  expect(fill()).toBe(2);
+  ledger.wait(6n * DAY);
+  expect(fill()).toBe(10);
 });
 
 test("BK-4 a locked redemption cannot be cancelled, locked again or time out", () => {

@@ -113,7 +113,7 @@ function publicData(offered: BidOptions): readonly string[] {
   const entries = spaces.flatMap(({ number }) =>
     [...store.entries(number)].flatMap(({ key, value }) => [key, value]),
   );
-  const receipts = blocks.flatMap((it) => it.encodedReceipts);
+  const receipts = blocks.flatMap((it) => [...it.encodedReceipts, ...it.encodedEvents]);
   const digest = bytesToHex(fixture.commitmentOf("Mia", rfq, offered));
   const texts = [...entries, ...receipts].map(bytesToHex);
   expect(texts.filter((it) => it.includes(digest))).toHaveLength(2);

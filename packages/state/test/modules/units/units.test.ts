@@ -1,16 +1,16 @@
-import { DAY, encode, type Id, must, toId } from "@touchmark/core";
+import { DAY, type Id, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { unitCertificates } from "../../../src/records/certification.ts";
 import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
 import { usageOf } from "../../../src/records/identity.ts";
-import { MADE_CHILDREN_MAX, units as unitSpace } from "../../../src/records/units.ts";
-import { storeKey } from "../../../src/store/keyspace.ts";
+import { MADE_CHILDREN_MAX } from "../../../src/records/units.ts";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { eventsOfUnit, headOf } from "../../support/threads.ts";
 import { plantRole } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
+import { plantParts } from "./parts.ts";
 
 function installOp(unit: Id<"unit">, into: Id<"unit">, slot = "left") {
   return { kind: "unit.install", unit, into, slot };
@@ -213,34 +213,12 @@ test("Q-4 a unit's certifier must be independent, and the certificate enters the
   expect(fixture.view.get(unitCertificates, unit)).toHaveLength(1);
 });
 
-/** Plants `partCount` parts in each unit. Installing that many through operations would take minutes. */
-function fill(fixture: FabricationFixture, ids: readonly Id<"unit">[], partCount: number): void {
-  const { ledger } = fixture;
-  const part = fixture.unit(fixture.liveUnit());
-  const writes = ids.flatMap((id, i) => {
-    const children = Array.from({ length: partCount }, (_, j) => {
-      return { unit: toId("unit", digestOf(`part ${i} ${j}`).subarray(0, 20)), slot: `slot ${j}` };
-    });
-    const noHolders = { owner: undefined, custodian: undefined };
-    const parts = children.map(({ unit, slot }) => {
-      return [unit, { ...part, parent: id, slot, status: "INSTALLED", ...noHolders }] as const;
-    });
-    const assembly = [id, { ...fixture.unit(id), children, height: 1 }] as const;
-    return [assembly, ...parts].map(([key, value]) => {
-      return { key: storeKey(unitSpace, key), value: encode(unitSpace.value, value) };
-    });
-  });
-  ledger.store.write(writes);
-  ledger.commitment.update(writes);
-  ledger.restart();
-}
-
 test("U-3 the maximum number of units, each with the maximum number of parts, can be scrapped in one step", () => {
   const fixture = new FabricationFixture();
   const lot = fixture.giveLot("Mia", 2_000);
   const job = fixture.running(fixture.test(), { qty: JOB_UNITS_MAX, lot });
   const tested = fixture.produce(job, JOB_UNITS_MAX);
-  fill(fixture, tested, MADE_CHILDREN_MAX);
+  plantParts(fixture, tested, MADE_CHILDREN_MAX);
   const assembly = must(tested[0], "a unit");
   expect(fixture.trySend("Mia", installOp(fixture.liveUnit(), assembly, "one more"))).toBe("LIST_FULL");
   fixture.ledger.wait(31n * DAY);

@@ -1,5 +1,5 @@
-A halted channel closes after the grace period, and its pool returns to the depositors
-rules: H-5, H-11, H-13
+A halted channel closes after the grace period, and its pool is divided by the proven balances
+rules: H-5, H-11, H-13, H-17
 after: channel-opened.story
 
 when  | who    | action | result
@@ -10,5 +10,7 @@ when  | who    | action | result
 +1 ns | Mia    | channel.requestClose channel=channel() | ok
 +3 d  | clock  | waits | runs channel.graceEnds; channel.closed reason=timeout
       | expect | transfer {channel=channel() seq=2} status=UNRESOLVED |
-+28 d | clock  | waits | runs channel.payoutDue; channel.settled basis=deposits
-      | expect | balance Max EUR free=100 |
++1 h  | Mia    | channel.claim channel=channel() currency=EUR certificate=block(9, @2 d, paid, Max, Mia, 5, EUR)
+                 ... link=claimed(link) inflows=claimed(inflows) balances=claimed(balances) | ok; channel.claimed
++28 d | clock  | waits | runs channel.payoutDue; channel.settled basis=default
+      | expect | balance Max EUR free=95 |

@@ -191,6 +191,17 @@ function dividing(kind: "channel.settle" | "channel.rule"): Draw {
   });
 }
 
+const claim: ChannelDraw = (world, id, channel) => {
+  const pool = world.pickMatching(channelPools, (_, key) => isSame(key.channel, id));
+  const rows = channel.accounts.map((account) => ({
+    account,
+    balance: world.prng.below(100),
+    net: world.prng.below(100) - 20,
+  }));
+  const op = pool && relayOf(world, id)?.claim(pool[0].currency, rows, blockChanges(world));
+  return op && world.by(member(world, channel), op);
+};
+
 const disclose: ChannelDraw = (world, id, channel) => {
   const subject = { kind: "unit", id: toId("unit", new Uint8Array(20).fill(world.prng.below(3))) } as const;
   const op = relayOf(world, id)?.disclose(subject, world.prng.bytes(8), blockChanges(world));
@@ -240,6 +251,7 @@ export const channelActions: ActionTable<keyof (typeof channelsModule)["operatio
   ],
   "channel.settle": [1, dividing("channel.settle")],
   "channel.rule": [2, dividing("channel.rule")],
+  "channel.claim": [2, withChannel(["CLOSED"], claim)],
   "channel.disclose": [0.7, withChannel(LIVE, disclose)],
 };
 

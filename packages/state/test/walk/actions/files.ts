@@ -1,5 +1,7 @@
 import { DAY, type Id, must } from "@touchmark/core";
+import { readValidatorSet } from "../../../src/engine/validators.ts";
 import type { Op } from "../../../src/modules/all.ts";
+import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
 import type { filesModule } from "../../../src/modules/files/module.ts";
 import { certificates, standards } from "../../../src/records/certification.ts";
 import { contests, designVersions } from "../../../src/records/designs.ts";
@@ -210,6 +212,17 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> 
       (file) => ({ kind: "file.remove", file }),
       () => true,
     ),
+  ],
+  "file.reportMissing": [
+    0.3,
+    (world) => {
+      const ids = world
+        .all(files)
+        .slice(-REPORTED_FILES_MAX)
+        .map(([id]) => id);
+      const sender = world.pick(readValidatorSet(world.store.view).current);
+      return ids.length === 0 ? undefined : { sender, op: { kind: "file.reportMissing", files: ids } };
+    },
   ],
   "file.registerTelemetry": [
     0.5,

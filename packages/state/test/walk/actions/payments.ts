@@ -80,6 +80,7 @@ function attest(world: World): WalkAction {
     amount: Amount.of(amount),
     until,
     digest: world.digest(),
+    ...(world.chance(0.3) && { dailyLimit: world.amountUpTo(600) }),
   });
 }
 
@@ -124,6 +125,21 @@ function receiver(world: World, from: Id<"acct">): Id<"acct"> {
 export const paymentActions: ActionTable<keyof (typeof paymentsModule)["operations"]> = {
   "currency.attest": [2, attest],
   "currency.mint": [4, mint],
+  "currency.approve": [
+    1,
+    (world) => {
+      const [currency, { attestor }] = someCurrency(world);
+      const payment = { currency, to: world.anyParticipant(), amount: world.amountUpTo(300) };
+      return world.by(attestor, { kind: "currency.approve", ...payment, credit: ZERO_DIGEST });
+    },
+  ],
+  "currency.setMinimum": [
+    2,
+    (world) => {
+      const [currency, { issuer }] = someCurrency(world);
+      return world.by(issuer, { kind: "currency.setMinimum", currency, amount: world.amountUpTo(10) });
+    },
+  ],
   "currency.burn": [
     1,
     (world) => {

@@ -5,35 +5,21 @@ import { show } from "./encoding.ts";
 const SECOND = 1_000_000_000n;
 const TIMESTAMP_LIFE = 300n * SECOND;
 const QUOTA_PERIOD = 20n * SECOND;
+/** More than any operation of a walk costs. */
+const OPERATION_COST_MAX = 100n;
+const ESSENTIAL_CHIP_OPERATIONS = ["seal.reportClone", "meter.submit"];
 
 interface Cost {
   readonly quotaKey: string | undefined;
   readonly sender: string;
   readonly cost: bigint;
   readonly time: bigint;
-  /**
-   * The cost is a lower bound: the oracle cannot see state reads or the partial work of a refused
-   * transaction.
-   */
-  readonly isLowerBound?: boolean;
+  /** The oracle cannot see the work of a handler. It knows the exact cost only of transfers. */
+  readonly costMax: bigint;
 }
 
-/** L-9: every eight events cost one unit. */
-export function costOfEvents({ length }: readonly unknown[]): bigint {
-  return BigInt(Math.floor(length / 8));
-}
-
-/** The number of signatures in all finality certificates within a value. */
-function signaturesIn(value: unknown): number {
-  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return 0;
-  if ("signers" in value && Array.isArray(value.signers)) return value.signers.length;
-  return Object.values(value).reduce((sum: number, it) => sum + signaturesIn(it), 0);
-}
-
-/** L-9: verifying a chip signature costs ten units, and each signature of a certificate adds four. */
-export function minCostOf(op: Named): bigint {
-  const { kind } = op;
-  if (kind.startsWith("channel.")) return BigInt(1 + 4 * signaturesIn(op));
+/** L-9: an operation that verifies a chip signature costs at least ten units. */
+function minCostOf({ kind }: Named): bigint {
   return ["seal.prove", "seal.bind", "seal.reportClone", "meter.submit", "code.use"].includes(kind)
     ? 10n
     : 1n;
@@ -69,27 +55,26 @@ export class AdmissionModel {
     const sender = show(transaction.sender);
     const mark = `${sender} ${transaction.at}`;
     const ops = transaction.ops.reduce((sum, op) => sum + minCostOf(op), 0n);
+    // L-9: a single essential operation needs only one free unit.
+    const needed = ESSENTIAL_CHIP_OPERATIONS.includes(transaction.ops.map((it) => it.kind).join()) ? 1n : ops;
     const expected =
-      this.checkTimes(transaction, now, mark) ?? senderRefusal ?? this.checkQuota(payer, sender, ops, now);
+      this.checkTimes(transaction, now, mark) ?? senderRefusal ?? this.checkQuota(payer, sender, needed, now);
     this.marks.set(mark, undefined);
     // L-9: a refused transaction is charged its declared cost, unless the quota itself refused it.
-    if (expected !== "QUOTA") this.costs = [...this.costs, { quotaKey: payer, sender, cost: ops, time: now }];
+    const isLowerBound =
+      transaction.ops.some((it) => it.kind !== "pay.transfer") || transaction.for !== undefined;
+    if (expected !== "QUOTA")
+      this.costs = [
+        ...this.costs,
+        {
+          quotaKey: payer,
+          sender,
+          cost: ops,
+          time: now,
+          costMax: isLowerBound ? ops * OPERATION_COST_MAX : ops,
+        },
+      ];
     return expected;
-  }
-
-  /**
-   * L-9: sets the actual cost of the last admitted transaction. It is exact only for payments, which read few
-   * entries.
-   */
-  succeeded(cost: bigint, isPayment: boolean): void {
-    this.changeLast({ cost, isLowerBound: !isPayment });
-  }
-
-  /**
-   * L-9: the last admitted transaction was refused while running, and may have cost more than it declared.
-   */
-  failed(): void {
-    this.changeLast({ isLowerBound: true });
   }
 
   /**
@@ -98,7 +83,11 @@ export class AdmissionModel {
    */
   mayExceedQuota(): boolean {
     const last = this.costs.at(-1);
-    const isUncertain = this.costs.some((it) => it.quotaKey === last?.quotaKey && it.isLowerBound === true);
+    const costs = this.costs.filter((it) => it.quotaKey === last?.quotaKey);
+    const limit = this.getParameter(last?.quotaKey === "unregistered" ? "unregisteredOps" : "quotaOps");
+    const isUncertain =
+      costs.some((it) => it.costMax > it.cost) &&
+      costs.reduce((sum, it) => sum + it.costMax, 0n) > limit / 2n;
     if (isUncertain) this.changeLast({ cost: 0n });
     return isUncertain;
   }

@@ -29,6 +29,8 @@ export interface ModelCurrency {
   readonly supply: bigint;
   readonly attested: bigint;
   readonly attestedUntil: bigint;
+  readonly minWithdrawal: bigint;
+  readonly dailyLimit: bigint;
   readonly paused: boolean;
   readonly bridged?: boolean | undefined;
 }
@@ -271,6 +273,10 @@ export class Model {
   currencies = new Map<string, ModelCurrency>();
   holds = new Map<string, ModelHold>();
   bankCredits = new Set<string>();
+  /** The recipient and the amount, by currency and credit. */
+  creditApprovals = new Map<string, string>();
+  /** By currency and day. */
+  dailyCredits = new Map<string, bigint>();
   lots = new Map<string, ModelLot>();
   programmes = new Map<string, ModelProgramme>();
   versions = new Map<string, ModelVersion>();
@@ -335,6 +341,8 @@ export class Model {
     copy.balances = new Map(this.balances);
     copy.currencies = new Map(this.currencies);
     copy.holds = new Map(this.holds);
+    copy.creditApprovals = new Map(this.creditApprovals);
+    copy.dailyCredits = new Map(this.dailyCredits);
     copy.bankCredits = new Set(this.bankCredits);
     copy.lots = new Map(this.lots);
     copy.programmes = new Map(this.programmes);

@@ -8,7 +8,7 @@ import type { Action } from "../../../src/records/governance.ts";
 import { keys, participants, type Scope } from "../../../src/records/identity.ts";
 import { parameters } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
-import { AdmissionModel, costOfEvents, minCostOf } from "./admission.ts";
+import { AdmissionModel } from "./admission.ts";
 import { differences } from "./compare.ts";
 import { show } from "./encoding.ts";
 import {
@@ -144,11 +144,6 @@ function setLimits(ctx: OracleContext, scope: string, limits: Scope["limits"]): 
   return () => void ctx.model.limits.set(scope, left);
 }
 
-/** L-9: a split costs one unit per new lot. Other operations have a fixed cost. */
-function costOf(op: Op): bigint {
-  return op.kind === "lot.split" ? BigInt(op.quantities.length) : minCostOf(op);
-}
-
 /** The events that the oracle predicts. */
 const MODELLED_EVENTS = /^(?:pay|currency|lot|programme|reward|fund)\.(?!gtin)/;
 
@@ -190,7 +185,8 @@ export class Oracle {
     for (const [code, it] of genesis.all(currencies)) {
       const none = { supply: 0n, attested: 0n, attestedUntil: 0n, paused: false, bridged: it.bridged };
       const [issuer, attestor, decimals] = [show(it.issuer), show(it.attestor), BigInt(it.decimals)];
-      this.model.currencies.set(code, { issuer, attestor, decimals, ...none });
+      const limits = { minWithdrawal: 10n ** decimals, dailyLimit: 10n ** (decimals + 4n) };
+      this.model.currencies.set(code, { issuer, attestor, decimals, ...none, ...limits });
     }
     for (const [number, { value }] of genesis.all(parameters)) this.parameters.set(number, BigInt(value));
     this.identities.setFund(fund);
@@ -225,7 +221,7 @@ export class Oracle {
         );
         last = key;
         this.check(timers < this.timersMax, "L-11 timer limit exceeded", receipt);
-        timers += Math.max(1, Number(costOfEvents(receipt.events)));
+        timers++;
         this.runTimer(receipt);
         continue;
       }
@@ -337,7 +333,7 @@ export class Oracle {
       expected === admissionRefusal ||
       (admissionRefusal === "QUOTA" && expected === undefined && this.admission.mayExceedQuota());
     // I-21: the oracle does not model the limits of staff. A transaction above one has no effect.
-    if (admissionRefusal === "APPROVAL_NEEDED" && expected === undefined) return this.admission.failed();
+    if (admissionRefusal === "APPROVAL_NEEDED" && expected === undefined) return;
     if (!isAsExpected)
       this.report(`${cause}: got ${admissionRefusal ?? "admission"}, expected ${expected ?? "admission"}`);
     if (admissionRefusal !== undefined) return;
@@ -370,14 +366,9 @@ export class Oracle {
       if (code !== undefined) break;
     }
     if (refusal !== undefined) {
-      this.admission.failed();
       this.model = before;
       return;
     }
-    const cost = ops.reduce((sum, it) => sum + costOf(it as Op), 0n);
-    const eventCost = costOfEvents(events);
-    const isPayment = ops.every((it) => it.kind.startsWith("pay."));
-    this.admission.succeeded(cost > eventCost ? cost : eventCost, isPayment);
     const at = ops.findIndex((it) => EVENT_DRIVEN_OPS.test(it.kind));
     const follower = this.createContext({ acting, scope, now: time, cause, opIndex: Math.max(at, 0) });
     this.follow(follower, events, ops as readonly Op[]);

@@ -153,7 +153,7 @@ function overlayOf(engine: Engine): Overlay {
 /** L-9: quotas are not enforced. */
 function withoutQuota(options: EngineOptions): Engine {
   const engine = new Engine(options);
-  recentOf(engine).quotas.findExceeded = () => undefined;
+  recentOf(engine).quotas.usageOf = (_payer, _sender, max) => ({ used: 0, max });
   return engine;
 }
 

@@ -71,6 +71,23 @@ export const channelSamples: Samples = {
     { kind: "channel.settle", channel, payouts },
     { kind: "channel.rule", channel, payouts },
     {
+      kind: "channel.claim",
+      channel,
+      currency: "EUR",
+      certificate,
+      link: {
+        value: {
+          id: channel,
+          currencies: ["EUR"],
+          members: [{ account, participant: holder, isRemoved: false }],
+          isClosed: true,
+        },
+        proof,
+      },
+      inflows: { value: { amount: SAMPLE_AMOUNT, deposits: [{ account, net: -5 }] }, proof },
+      balances: [{ value: { free: SAMPLE_AMOUNT, held: 1, frozen: undefined }, proof }],
+    },
+    {
       kind: "channel.disclose",
       channel,
       subject: { kind: "unit", id: sampleId("unit", 20) },
@@ -103,6 +120,7 @@ export const channelSamples: Samples = {
     { kind: "channel.closed", channel, reason: "fork" },
     { kind: "channel.closureConfirmed", channel },
     { kind: "channel.payoutProposed", channel, by: account },
+    { kind: "channel.claimed", channel, currency: "EUR", height },
     { kind: "channel.paidOut", channel, to: account, ...money },
     { kind: "channel.settled", channel, basis: "ruling" },
     { kind: "channel.disclosed", disclosure: sampleId("dscl", 22), channel, by: account },

@@ -23,6 +23,7 @@ export const fileSamples: Samples = {
     { kind: "file.register", size, mediaType: "model/stl", digest, encryption: { plainDigest, ...custody } },
     { kind: "file.registerTelemetry", size, mediaType: "text/csv", digest, encryption: undefined },
     { kind: "file.remove", file },
+    { kind: "file.reportMissing", files: [file] },
     { kind: "file.attach", ...attachment },
     { kind: "file.rekey", file, ...custody },
     { kind: "file.replace", file, replacement: sampleId("file", 13) },

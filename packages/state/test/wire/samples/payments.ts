@@ -9,10 +9,12 @@ const digest = sampleDigest(9);
 
 export const paymentsSamples: Samples = {
   operations: [
-    { kind: "currency.attest", ...money, until, digest },
+    { kind: "currency.attest", ...money, until, digest, dailyLimit: SAMPLE_AMOUNT },
     { kind: "currency.mint", ...money, to: ada, credit: { id: digest, payer: sampleDigest(8) } },
+    { kind: "currency.approve", ...money, to: ada, credit: digest },
+    { kind: "currency.setMinimum", ...money },
     { kind: "currency.burn", ...money },
-    { kind: "currency.lock", hold, lock },
+    { kind: "currency.lock", hold, lock, atBank: true },
     { kind: "currency.honour", hold },
     { kind: "currency.refund", hold, lock },
     { kind: "pay.transfer", to: ben, ...money },
@@ -28,8 +30,10 @@ export const paymentsSamples: Samples = {
     { kind: "pay.redemptionExpires", hold },
   ],
   events: [
-    { kind: "currency.attested", ...money, until, digest },
+    { kind: "currency.attested", ...money, until, digest, dailyLimit: SAMPLE_AMOUNT },
     { kind: "currency.minted", ...money, to: ada },
+    { kind: "currency.approved", ...money, to: ada, credit: digest },
+    { kind: "currency.minimumSet", ...money },
     { kind: "currency.burned", ...money },
     { kind: "currency.locked", ...money, hold, holder: ada },
     { kind: "currency.refunded", ...money, hold, holder: ada },

@@ -16,6 +16,8 @@ export class ChannelModel {
   /** Keyed by channel and number, like `received`. */
   pending = new Map<string, ModelTransfer>();
   received = new Set<string>();
+  /** H-17: the money owed to each account, keyed by channel and currency. */
+  claims = new Map<string, ReadonlyMap<string, bigint>>();
   /** In a channel: whether its closure has been proven. */
   isClosed = false;
 
@@ -25,6 +27,7 @@ export class ChannelModel {
     copy.sent = new Map(this.sent);
     copy.pending = new Map(this.pending);
     copy.received = new Set(this.received);
+    copy.claims = new Map(this.claims);
     copy.isClosed = this.isClosed;
     return copy;
   }

@@ -94,6 +94,20 @@ function end(ctx: OracleContext, op: OpOf<"channel.acknowledge" | "channel.refun
   };
 }
 
+function claim({ model }: OracleContext, op: OpOf<"channel.claim">): Effect {
+  return () => {
+    const owed = new Map(model.channels.netDeposits(show(op.channel), op.currency));
+    const add = (account: string, amount: number) =>
+      owed.set(account, (owed.get(account) ?? 0n) + BigInt(amount));
+    for (const { account, net } of op.inflows.value?.deposits ?? []) add(show(account), -net);
+    for (const [i, { account }] of op.link.value.members.entries())
+      add(show(account), (op.balances[i]?.value?.free ?? 0) + (op.balances[i]?.value?.held ?? 0));
+    const key = `${show(op.channel)} ${op.currency}`;
+    if ([...owed.values()].some((it) => it > 0n)) model.channels.claims.set(key, owed);
+    else model.channels.claims.delete(key);
+  };
+}
+
 function confirmClosure(ctx: OracleContext): Effect {
   return () => {
     ctx.model.channels.isClosed = true;
@@ -136,6 +150,8 @@ export function channelEffect(ctx: OracleContext, op: Op, state: StateEntries): 
       return withdrawAll(ctx, holderOf(state, show(op.account)), state);
     case "channel.confirmClosure":
       return confirmClosure(ctx);
+    case "channel.claim":
+      return claim(ctx, op);
     default:
       return "other";
   }
@@ -144,10 +160,12 @@ export function channelEffect(ctx: OracleContext, op: Op, state: StateEntries): 
 type Payout = Pick<ModelTransfer, "holder" | "currency" | "amount">;
 
 /** L-21: shares rounded down, then one more unit for each of the largest remainders. */
-function payoutsByDeposits(model: Model, channel: string): readonly Payout[] {
+function defaultPayouts(model: Model, channel: string): readonly Payout[] {
   return [...model.currencies.keys()].flatMap((currency) => {
     const pool = model.channels.pool(channel, currency);
-    const nets = [...model.channels.netDeposits(channel, currency)].filter(([, net]) => net > 0n).sort();
+    const weights =
+      model.channels.claims.get(`${channel} ${currency}`) ?? model.channels.netDeposits(channel, currency);
+    const nets = [...weights].filter(([, net]) => net > 0n).sort();
     const total = nets.reduce((sum, [, net]) => sum + net, 0n);
     const ranked = nets.toSorted(([, a], [, b]) => Number(((pool * b) % total) - ((pool * a) % total)));
     const leftover = nets.reduce((left, [, net]) => left - (pool * net) / total, pool);
@@ -159,7 +177,7 @@ function payoutsByDeposits(model: Model, channel: string): readonly Payout[] {
   });
 }
 
-/** H-13: pays the pool as the last division in the transaction says, or else by net deposits. */
+/** H-13: pays the pool as the last division in the transaction says, or else by default. */
 export function followSettlement({ ctx: { model }, ops, fund, violations }: Execution, event: Named): void {
   const channel = show(event["channel"]);
   const decided = ops.findLast(
@@ -172,7 +190,7 @@ export function followSettlement({ ctx: { model }, ops, fund, violations }: Exec
       holder: show(it.account),
       currency: it.currency,
       amount: BigInt(it.amount),
-    })) ?? payoutsByDeposits(model, channel);
+    })) ?? defaultPayouts(model, channel);
   for (const { holder, currency, amount } of payouts)
     addFree(model, model.closed.has(holder) ? fund : holder, currency, amount);
   for (const currency of model.currencies.keys()) {

@@ -106,7 +106,9 @@ export class IdentityModel {
     const use = this.keyOwners.get(key);
     if (use === undefined) return actsFor === undefined ? undefined : "UNKNOWN_SENDER";
     if (use.kind === "participant") return this.refusalOfPerson(use.id, key, actsFor, now);
-    if (actsFor !== undefined) return "NOT_DELEGATED";
+    // Staff can act for a company with a session, so the session itself is checked first.
+    if (actsFor !== undefined)
+      return (use.kind === "session" ? this.refusal(key, undefined, now) : undefined) ?? "NOT_DELEGATED";
     const owner = this.ownerOf(key);
     const session = this.sessions.get(use.id);
     const isEnded = use.kind === "session" && (session === undefined || now > session.until);

@@ -209,6 +209,11 @@ function redeem(ctx: OracleContext, op: OpOf<"pay.redeem">): Effect {
   const currencyRecord = model.currencies.get(currency);
   if (currencyRecord === undefined) return undefined;
   ctx.check(currencyRecord.bridged !== true, "BRIDGED_CURRENCY");
+  ctx.check(amount >= currencyRecord.minWithdrawal, "WITHDRAWAL_TOO_SMALL");
+  const open = [...model.holds.values()].filter(
+    (it) => it.owner.kind === "redemption" && it.payer === payer && it.currency === currency,
+  );
+  ctx.check(open.length < 10, "TOO_MANY_WITHDRAWALS");
   return () => {
     const owner = { kind: "redemption", issuer: currencyRecord.issuer, payout: show(op.payout) } as const;
     const id = createHold(ctx, { payer, currency, left: amount, owner, until });
@@ -235,6 +240,10 @@ function lock(ctx: OracleContext, op: OpOf<"currency.lock">): Effect {
   ctx.check(owner.issuer === ctx.acting, "NOT_YOURS");
   ctx.check(owner.lock === undefined, "REDEMPTION_LOCKED");
   ctx.check(ctx.now <= (holdRecord.until ?? ctx.now), "DEADLINE_PASSED");
+  ctx.check(
+    op.atBank === true || ctx.model.balance(fields.holder, fields.currency).frozen === undefined,
+    "FROZEN",
+  );
   return () => {
     const locked = { ...owner, lock: { id: show(op.lock), at: ctx.now } };
     ctx.model.holds.set(id, { ...holdRecord, owner: locked, until: undefined });
@@ -289,8 +298,14 @@ function attest(ctx: OracleContext, op: OpOf<"currency.attest">): Effect {
   ctx.check(until <= ctx.now + ctx.parameter("attestationMax"), "DEADLINE_OUT_OF_BOUNDS");
   return () => {
     const amount = BigInt(op.amount);
-    ctx.model.currencies.set(currency, { ...currencyRecord, attested: amount, attestedUntil: until });
-    ctx.emit("currency.attested", { currency, amount, until, digest: op.digest });
+    const dailyLimit = BigInt(op.dailyLimit ?? currencyRecord.dailyLimit);
+    ctx.model.currencies.set(currency, {
+      ...currencyRecord,
+      attested: amount,
+      attestedUntil: until,
+      dailyLimit,
+    });
+    ctx.emit("currency.attested", { currency, amount, until, digest: op.digest, dailyLimit: op.dailyLimit });
   };
 }
 
@@ -309,11 +324,36 @@ function mint(ctx: OracleContext, op: OpOf<"currency.mint">): Effect {
   checkCredit(ctx, to, currency, amount);
   const source = op.credit && `${currency} ${show(op.credit.id)}`;
   ctx.check(source === undefined || !ctx.model.bankCredits.has(source), "CREDIT_MINTED");
+  const isLimited = source !== undefined && ctx.model.creditApprovals.get(source) !== `${to} ${amount}`;
+  const day = `${currency} ${ctx.now / 86_400_000_000_000n}`;
+  const total = (ctx.model.dailyCredits.get(day) ?? 0n) + amount;
+  ctx.check(!isLimited || total <= currencyRecord.dailyLimit, "CREDIT_NOT_APPROVED");
   return () => {
+    if (isLimited) ctx.model.dailyCredits.set(day, total);
     if (source !== undefined) ctx.model.bankCredits.add(source);
     addSupply(ctx.model, currency, currencyRecord, amount);
     addFree(ctx.model, to, currency, amount);
     ctx.emit("currency.minted", { currency, amount, to });
+  };
+}
+
+function approve(ctx: OracleContext, { currency, to, amount, credit }: OpOf<"currency.approve">): Effect {
+  const currencyRecord = requireCurrency(ctx, currency);
+  if (currencyRecord === undefined) return undefined;
+  ctx.check(currencyRecord.attestor === ctx.acting, "NOT_YOURS");
+  return () => {
+    ctx.model.creditApprovals.set(`${currency} ${show(credit)}`, `${show(to)} ${amount}`);
+    ctx.emit("currency.approved", { currency, amount, to, credit });
+  };
+}
+
+function setMinimum(ctx: OracleContext, { currency, amount }: OpOf<"currency.setMinimum">): Effect {
+  const currencyRecord = requireCurrency(ctx, currency);
+  if (currencyRecord === undefined) return undefined;
+  ctx.check(currencyRecord.issuer === ctx.acting, "NOT_YOURS");
+  return () => {
+    ctx.model.currencies.set(currency, { ...currencyRecord, minWithdrawal: BigInt(amount) });
+    ctx.emit("currency.minimumSet", { currency, amount });
   };
 }
 
@@ -369,6 +409,10 @@ export function paymentEffect(ctx: OracleContext, op: Op): Effect | "other" {
       return attest(ctx, op);
     case "currency.mint":
       return mint(ctx, op);
+    case "currency.approve":
+      return approve(ctx, op);
+    case "currency.setMinimum":
+      return setMinimum(ctx, op);
     case "currency.burn":
       return burn(ctx, op);
     case "currency.lock":

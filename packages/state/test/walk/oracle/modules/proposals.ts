@@ -12,7 +12,8 @@ function license(ctx: OracleContext, action: Extract<Action, { kind: "currency.l
   return () => {
     const none = { supply: 0n, attested: 0n, attestedUntil: 0n, paused: false };
     const decimals = BigInt(action.decimals);
-    ctx.model.currencies.set(currency, { issuer, attestor, decimals, ...none });
+    const limits = { minWithdrawal: 10n ** decimals, dailyLimit: 10n ** (decimals + 4n) };
+    ctx.model.currencies.set(currency, { issuer, attestor, decimals, ...none, ...limits });
     ctx.emit("currency.licensed", { currency, issuer, attestor });
   };
 }

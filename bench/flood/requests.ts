@@ -1,0 +1,198 @@
+/** The expensive requests of each endpoint, and the data that makes them expensive. */
+import { randomBytes } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  BATCH_MAX,
+  batchRequest,
+  createToken,
+  type Endpoint,
+  EXCERPT_ENTRIES_MAX,
+  envelope,
+  excerptKeys,
+  getChallenge,
+  getEntryProofs,
+  MAILBOX_PAGE_MAX,
+  mailboxQueryDigest,
+  queryMailbox,
+  signedQuery,
+  storeMessage,
+  submitBatch,
+  submitRequest,
+  submitTransaction,
+  tokenRequest,
+  UPLOAD_CHUNK_BYTES,
+  uploadChunk,
+  uploadChunkDigest,
+  urlOf,
+} from "@touchmark/api";
+import { op, Submitter, TransactionBuilder } from "@touchmark/client";
+import { Amount, bytesToHex, must, type Schema, toJson, ZERO_DIGEST } from "@touchmark/core";
+import type { Route } from "@touchmark/services/api/router";
+import { OPS_MAX, participants, storeKey } from "@touchmark/state";
+import { findKeyring, postMessage, sealMessage } from "@touchmark/tasks/messages";
+import { casesOf } from "../../test/support/access-cases.ts";
+import { idOf, OPERATOR, type World, type WorldDevnet } from "../../test/support/access-world.ts";
+
+export interface FloodRequest {
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  /** JSON, which costs more to parse than raw bytes. */
+  readonly body?: Buffer;
+  /** The status that shows that the request reached the expensive work. */
+  readonly status: number;
+}
+
+const ATTACKER = "cy";
+/** Together they fill the largest page of a digital thread. */
+const NOTE_TRANSACTIONS = 16;
+const FILE_BYTES = 4 * UPLOAD_CHUNK_BYTES;
+/** A page of these fits the quota of one conversation. */
+const MESSAGE_BYTES = 1_024;
+/** `BATCH_MAX` transactions of this length nearly fill a batch. */
+const BATCH_OPS = 56;
+const VARIANTS_MAX = 4;
+
+export function nameOf({ method, path }: Pick<Endpoint, "method" | "path">): string {
+  return `${method} ${path}`;
+}
+
+function draftOf({ actors }: WorldDevnet) {
+  const body = { kind: "text", text: "x".repeat(MESSAGE_BYTES) } as const;
+  return { topic: { kind: "enquiry" }, to: actors.account("mia"), body } as const;
+}
+
+/** Returns the paths that read the new data, by endpoint. */
+async function addLargeData(devnet: WorldDevnet, world: World): Promise<Record<string, string>> {
+  const client = await devnet.actors.as(ATTACKER);
+  const builder = new TransactionBuilder({
+    chainId: world.chainId,
+    signer: await devnet.actors.signer("mia"),
+  });
+  const unit = must((await world.list("units", ATTACKER))[0], "a unit");
+  const note = op("unit.note", { unit: idOf("unit", unit), digest: ZERO_DIGEST, corrects: undefined });
+  const notes = Array.from({ length: NOTE_TRANSACTIONS }, () =>
+    builder.build(...Array.from({ length: OPS_MAX }, () => note)),
+  );
+  for (const transaction of notes) {
+    const outcome = await new Submitter({ apis: [client.api] }).submit(transaction);
+    if (outcome.kind !== "ok") throw new Error(`cannot add notes: ${JSON.stringify(outcome)}`);
+  }
+  for (let sent = 0; sent < MAILBOX_PAGE_MAX; sent++) await postMessage(client, draftOf(devnet));
+  const path = join(devnet.home, "large.bin");
+  writeFileSync(path, randomBytes(FILE_BYTES));
+  const { file } = JSON.parse((await devnet.attempt(`file create ${path} --as ${ATTACKER} --json`)).out);
+  const txid = bytesToHex(must(notes[0], "a transaction").txid);
+  return {
+    "GET /v1/files/{id}/content": `/v1/files/${file}/content`,
+    "GET /v1/transactions": "/v1/transactions",
+    "GET /v1/transactions/{txid}": `/v1/transactions/${txid}`,
+    "GET /v1/proofs/receipts/{txid}": `/v1/proofs/receipts/${txid}`,
+    "GET /v1/proofs/events": `/v1/proofs/events?from=${world.height}`,
+  };
+}
+
+/** Each body is built just before its flood, because transactions and challenges expire. */
+async function postRequests(devnet: WorldDevnet, world: World) {
+  const [client, signer] = [await devnet.actors.as(ATTACKER), await devnet.actors.signer(ATTACKER)];
+  const [me, key] = [await client.me(), signer.publicKey];
+  const headers = { ...world.credentials(ATTACKER), "content-type": "application/json" };
+  const post = <T>(endpoint: Endpoint, schema: Schema<T>, make: () => T | Promise<T>, status = 200) => {
+    const body = async () => Buffer.from(JSON.stringify(toJson(schema, await make())));
+    return [
+      nameOf(endpoint),
+      async () => ({ path: endpoint.path, headers, status, body: await body() }),
+    ] as const;
+  };
+  // This signature is well formed, so only a full verification rejects it.
+  const signature = signer.sign(ZERO_DIGEST);
+  const forger = new TransactionBuilder({
+    chainId: world.chainId,
+    signer: { ...signer, sign: () => signature },
+  });
+  const transfer = op("pay.transfer", { to: me, currency: "EUR", amount: Amount.of(1) });
+  const forged = (length: number) => forger.build(...Array.from({ length }, () => transfer)).bytes;
+  const accounts = must(world.ids.get("participants"), "participants");
+  const keyAt = (at: number) =>
+    storeKey(participants, idOf("acct", must(accounts[at % accounts.length], "an id")));
+  const upload = () => {
+    const chunk = {
+      file: idOf("file", world.encrypted.file),
+      offset: 0,
+      bytes: new Uint8Array(UPLOAD_CHUNK_BYTES),
+    };
+    const path = urlOf(uploadChunk, {
+      id: chunk.file,
+      key,
+      signature: signer.sign(uploadChunkDigest(client, chunk)),
+    });
+    // The node hashes and verifies the chunk before it finds that the file is smaller.
+    return {
+      path,
+      headers,
+      status: 413,
+      body: Buffer.from(JSON.stringify({ bytes: bytesToHex(chunk.bytes) })),
+    };
+  };
+  return new Map<string, () => FloodRequest | Promise<FloodRequest>>([
+    post(
+      createToken,
+      tokenRequest,
+      async () => ({ challenge: (await client.api.call(getChallenge)).challenge, key, signature }),
+      403,
+    ),
+    post(submitTransaction, submitRequest, () => ({ transaction: forged(OPS_MAX) }), 422),
+    post(submitBatch, batchRequest, () => ({
+      transactions: Array.from({ length: BATCH_MAX }, () => forged(BATCH_OPS)),
+    })),
+    post(getEntryProofs, excerptKeys, () =>
+      Array.from({ length: EXCERPT_ENTRIES_MAX }, (_, at) => keyAt(at)),
+    ),
+    post(storeMessage, envelope, () => sealMessage(client, draftOf(devnet))),
+    post(queryMailbox, signedQuery, async () => {
+      const filter = { kinds: ["enquiry"], id: undefined, peer: undefined, before: undefined } as const;
+      const query = { ...filter, mailbox: me, reader: me, signedAt: client.now(), withBoxes: true };
+      const { current } = must(await findKeyring(client), "a message key");
+      return { query, signature: current.signer.sign(mailboxQueryDigest(client, query)) };
+    }),
+    [nameOf(uploadChunk), upload],
+  ]);
+}
+
+function withLargestPage({ query }: Route, path: string): string {
+  const limit = query["limit"]?.schema["maximum"];
+  return limit === undefined ? path : `${path}${path.includes("?") ? "&" : "?"}limit=${limit}`;
+}
+
+/** For each route, a function that builds its candidates. Throws if a route has none. */
+export async function candidatesOf(
+  routes: readonly Route[],
+  devnet: WorldDevnet,
+  world: World,
+): Promise<ReadonlyMap<string, () => Promise<readonly FloodRequest[]>>> {
+  const [cases, large, posts] = [
+    await casesOf(world),
+    await addLargeData(devnet, world),
+    await postRequests(devnet, world),
+  ];
+  const builderOf = (route: Route): (() => Promise<readonly FloodRequest[]>) => {
+    const name = nameOf(route);
+    if (route.method === "POST") {
+      const build = must(posts.get(name), `a request for ${name} in bench/flood/requests.ts`);
+      return async () => [await build()];
+    }
+    const { path, more, party, expected } = must(cases.get(name), `a request for ${name} in access-cases.ts`);
+    // A party costs more than the operator, whose access needs no checks.
+    const credentials = world.credentials(route.visibility === "operator" ? OPERATOR : party);
+    const types = route.hasCsv ? ["*/*", "text/csv"] : ["*/*"];
+    const requests = [large[name] ?? path, ...more].slice(0, VARIANTS_MAX).flatMap((it) =>
+      types.map((accept) => ({
+        path: withLargestPage(route, it),
+        headers: { ...credentials, accept },
+        status: Number(expected[3]),
+      })),
+    );
+    return () => Promise.resolve(requests);
+  };
+  return new Map(routes.map((it) => [nameOf(it), builderOf(it)]));
+}

@@ -1,8 +1,0 @@
-#!/usr/bin/env node
-/** The entry point from which `touchmark-node` is bundled. */
-import { limitMainHeap } from "./runtime/heaps.ts";
-
-if (process.argv.includes("start")) limitMainHeap();
-// Imported only now, so that the program is not loaded twice.
-const { runNodeMain } = await import("./app/program.ts");
-await runNodeMain();

@@ -1,0 +1,130 @@
+/** Helpers for maintenance commands that read or copy a node's databases. */
+
+import { existsSync } from "node:fs";
+import { type Chain, type Checkpoint, startingPoint } from "@touchmark/consensus";
+import { equalBytes, type Height } from "@touchmark/core";
+import { type HomePaths, homePaths, readForks, readGenesis } from "@touchmark/node/config/home";
+import { readSecretFile } from "@touchmark/node/config/secret-file";
+import { BlockHistory } from "@touchmark/node/execution/block-history";
+import { type ChainGenesis, readChainGenesis } from "@touchmark/node/execution/chain-genesis";
+import { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { installImport } from "@touchmark/node/execution/state-import";
+import type { RecordSource } from "@touchmark/node/execution/tables";
+import { NodeError } from "@touchmark/node/runtime/errors";
+import { toStoreError } from "@touchmark/node/storage/level-protocol";
+import { LevelReader } from "@touchmark/node/storage/level-reader";
+import { LevelStore, openSharedDatabase } from "@touchmark/node/storage/level-store";
+import { attachLevel, type Database, LEVEL_OPTIONS } from "@touchmark/node/storage/open-level";
+import { createWal, readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
+import { chainSpace, SINGLETON_KEY, viewOf } from "@touchmark/state";
+import { ClassicLevel } from "classic-level";
+
+const PAGE_ENTRIES = 1_000;
+
+/** A point-in-time view of a LevelDB database. */
+export class DatabaseSnapshot implements RecordSource {
+  readonly path: string;
+  private readonly db: Database;
+  private readonly snapshot: ReturnType<Database["snapshot"]>;
+
+  private constructor(path: string, db: Database) {
+    this.path = path;
+    this.db = db;
+    this.snapshot = db.snapshot();
+  }
+
+  /** The database may be open in another thread of this process, but not in another process. */
+  static async open(path: string): Promise<DatabaseSnapshot> {
+    return new DatabaseSnapshot(path, await attachLevel(path));
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    return new LevelReader(this.db, this.path, { checksTables: false }).get(key, this.snapshot);
+  }
+
+  /** Copies the snapshot into a new database. */
+  async copyTo(path: string): Promise<void> {
+    const copy: Database = new ClassicLevel(path, { ...LEVEL_OPTIONS, errorIfExists: true });
+    const entries = this.db.iterator({ snapshot: this.snapshot });
+    try {
+      for (;;) {
+        const page = await entries.nextv(PAGE_ENTRIES);
+        if (page.length === 0) break;
+        await copy.batch(page.map(([key, value]) => ({ type: "put" as const, key, value })));
+      }
+    } catch (error) {
+      throw toStoreError(this.path, error);
+    } finally {
+      await entries.close();
+      await copy.close();
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.snapshot.close();
+    await this.db.close();
+  }
+}
+
+/** The initial state of a home directory's chain. Throws if the ledger secret is missing or wrong. */
+export function readHomeGenesis(paths: HomePaths): ChainGenesis {
+  const genesis = readGenesis(paths.genesis);
+  const start = readChainGenesis(genesis.bytes, readSecretFile(paths.secret, genesis));
+  const chain = { ...start.chain, forks: readForks(paths) };
+  return { ...start, chain };
+}
+
+export interface StoppedChain {
+  readonly paths: HomePaths;
+  readonly start: ChainGenesis;
+  /** The chain database. */
+  readonly source: LevelStore;
+  readonly blocks: BlockHistory;
+  close(): Promise<void>;
+}
+
+/** Opens the chain database of a home directory. LevelDB's lock makes this fail while the node is running. */
+export async function openStoppedChain(home: string): Promise<StoppedChain> {
+  const paths = homePaths(home);
+  if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
+  const start = readHomeGenesis(paths);
+  installImport(paths.chain);
+  if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
+  const source = await LevelStore.open({ path: paths.chain });
+  const origin = viewOf(source).get(chainSpace, SINGLETON_KEY);
+  if (origin !== undefined && equalBytes(origin.genesis, start.genesis.digest)) {
+    const blocks = new BlockHistory(source);
+    const close = (): Promise<void> => {
+      blocks.close();
+      return source.close();
+    };
+    return { paths, start, source, blocks, close };
+  }
+  await source.close();
+  throw new NodeError(origin === undefined ? "STORE_EMPTY" : "GENESIS_MISMATCH", { at: paths.chain });
+}
+
+/** N-402: checks the format and the files first, because LevelDB deletes a damaged log as it opens. */
+export async function readStoppedChain(path: string): Promise<ChainReader> {
+  if (!existsSync(path)) throw new NodeError("STORE_EMPTY", { at: path });
+  await (await openSharedDatabase(path)).close();
+  return await ChainReader.open(path);
+}
+
+export async function latestCheckpoint(
+  path: string,
+  chain: Chain,
+  stateHeight: Height,
+): Promise<Checkpoint | undefined> {
+  return startingPoint({ records: await readWalRecords(path, chain), stateHeight }).checkpoint;
+}
+
+/** Creates a WAL that holds only a checkpoint (Y-1) and nothing signed by this validator. */
+export async function createCheckpointWal(
+  path: string,
+  chain: Chain,
+  checkpoint: Checkpoint | undefined,
+): Promise<void> {
+  if (checkpoint === undefined) await createWal(path, chain, []);
+  else await createWal(path, chain, [{ kind: "checkpoint", checkpoint: { ...checkpoint, retained: [] } }]);
+}

@@ -1,0 +1,277 @@
+/**
+ * Re-executes stored blocks, for `touchmark-node verify` and `rollback`. A replay starts from genesis, a
+ * snapshot file, or a "state copy": a snapshot that the node has stored to serve to peers (N-46).
+ */
+import { existsSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { assert, equalBytes, Height, must } from "@touchmark/core";
+import { rollbackWrites } from "@touchmark/node/execution/block-records";
+import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
+import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
+import { discardImport } from "@touchmark/node/execution/state-import";
+import { requireSupportedVersion } from "@touchmark/node/execution/supported-version";
+import {
+  type BlockRecord,
+  decodeRecord,
+  decodeTableKey,
+  firstStoredHeight,
+  type RecordSource,
+  readRecord,
+  tableKey,
+  tables,
+} from "@touchmark/node/execution/tables";
+import { NodeError } from "@touchmark/node/runtime/errors";
+import { LevelStore, openState } from "@touchmark/node/storage/level-store";
+import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
+import {
+  type AppliedBlock,
+  type Chain,
+  diffStores,
+  Engine,
+  headOf,
+  registry,
+  SINGLETON_KEY,
+  Snapshot,
+  StateStore,
+  viewOf,
+  type Write,
+} from "@touchmark/state";
+import { openStoppedChain, type StoppedChain } from "./databases.ts";
+import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
+
+/** N-110: Re-executes stored blocks on a temporary state next to the chain database. */
+export class Replay {
+  readonly state: StateStore;
+  readonly store: LevelStore;
+  readonly engine: Engine;
+  private readonly chain: Chain;
+
+  private constructor({ chain }: ChainGenesis, store: LevelStore, state: StateStore) {
+    this.chain = chain;
+    this.store = store;
+    this.state = state;
+    requireSupportedVersion(store, state.head.height, store.path);
+    const { store: reader, commitment, recentList } = state;
+    this.engine = new Engine({ registry, chain, reader, commitment, recentList, containsFaults: true });
+  }
+
+  /** Starts from the state in `chunks`, or from genesis. Empties `directory` first. */
+  static async start(
+    start: ChainGenesis,
+    directory: string,
+    chunks: StateChunks | undefined,
+  ): Promise<Replay> {
+    rmSync(directory, { recursive: true, force: true });
+    const store = await LevelStore.open({
+      path: directory,
+      sync: false,
+      cacheEntries: true,
+      // Execute the next block while the previous one is being written.
+      writeBehind: true,
+    });
+    try {
+      if (chunks === undefined)
+        return new Replay(start, store, StateStore.create(start.chain, store, start.writes));
+      await importChunks(start.chain, store, chunks, { at: directory });
+      return new Replay(start, store, openState(start.chain, store));
+    } catch (error) {
+      await destroyStore(store);
+      throw error;
+    }
+  }
+
+  get height(): Height {
+    return this.state.head.height;
+  }
+
+  apply({ transactions, ...block }: BlockRecord, bodies: readonly Uint8Array[]): AppliedBlock {
+    assert(bodies.length === transactions.length, "every transaction must have a body");
+    requireSupportedVersion(this.store, block.height, this.store.path);
+    requireSaltSource(this.chain, viewOf(this.store), block.height);
+    const applied = this.engine.applyBlock({
+      ...block,
+      transactions: transactions.map((it, i) => ({ ...it, body: must(bodies[i], "a transaction body") })),
+    });
+    this.state.write(applied);
+    return applied;
+  }
+
+  close(): Promise<void> {
+    return destroyStore(this.store);
+  }
+}
+
+/** Removes the directory even if closing throws because the last write failed. */
+async function destroyStore(store: LevelStore): Promise<void> {
+  try {
+    await store.close();
+  } finally {
+    rmSync(store.path, { recursive: true, force: true });
+  }
+}
+
+/** Reads a stored block and its transaction bodies. */
+export function storedBlock({ source, blocks }: Pick<StoppedChain, "source" | "blocks">, height: Height) {
+  const block = blocks.block(height);
+  if (block === undefined)
+    throw new NodeError("STORE_CORRUPT", { at: source.path, detail: `block ${height} is missing` });
+  return { block, bodies: [...blocks.bodies(height)] };
+}
+
+export interface ReplayOptions {
+  readonly start: ChainGenesis;
+  readonly source: RecordSource;
+  /** Path of a snapshot file to start from. */
+  readonly snapshot: string | undefined;
+  /** The height to replay up to. The state that the replay starts from must not be above it. */
+  readonly to: Height;
+  /** Which available state to start from: `newest` replays the fewest blocks, `oldest` the most. */
+  readonly from: "newest" | "oldest";
+}
+
+/**
+ * N-110: Starts a replay from the snapshot file if one is given, and otherwise from genesis or a saved copy
+ * of the state. The blocks that follow the starting state must still be in the database. A state copy is
+ * verified against its root (T-12) like any untrusted snapshot.
+ */
+export async function startReplay(options: ReplayOptions): Promise<Replay> {
+  const { start, source, snapshot } = options;
+  const directory = `${source.path}.replay`;
+  const first = firstStoredHeight(source);
+  if (snapshot !== undefined) {
+    const file = SnapshotFile.open(start, snapshot);
+    try {
+      const { height } = file.head;
+      if (height >= first - 1 && height <= options.to) return await Replay.start(start, directory, file);
+      const detail = `the snapshot is at height ${height}, but the stored blocks are ${first} to ${options.to}`;
+      throw new NodeError("REPLAY_BASE_MISSING", { at: snapshot, detail });
+    } finally {
+      file.close();
+    }
+  }
+  const copies = copiesIn(`${source.path}.copies`).filter((it) => it >= first - 1 && it <= options.to);
+  const height = options.from === "newest" ? copies.at(-1) : copies[0];
+  if (first === 1 && (options.from === "oldest" || height === undefined))
+    return await Replay.start(start, directory, undefined);
+  if (height === undefined)
+    throw new NodeError("REPLAY_BASE_MISSING", {
+      at: source.path,
+      detail: `the stored blocks start at height ${first}`,
+    });
+  return await fromCopy(start, directory, join(`${source.path}.copies`, `${height}`));
+}
+
+/** The heights of the state copies, in ascending order. */
+function copiesIn(directory: string): readonly Height[] {
+  const names = existsSync(directory) ? readdirSync(directory) : [];
+  return names
+    .map(Number)
+    .filter(Height.is)
+    .sort((a, b) => a - b);
+}
+
+async function fromCopy(start: ChainGenesis, directory: string, path: string): Promise<Replay> {
+  const store = await LevelStore.open({ path, sync: false });
+  try {
+    const chunks = Snapshot.open(store);
+    if (chunks === undefined)
+      throw new NodeError("REPLAY_BASE_MISSING", { at: path, detail: "the state copy is incomplete" });
+    return await Replay.start(start, directory, chunks);
+  } finally {
+    await store.close();
+  }
+}
+
+export interface RollbackOptions {
+  readonly home: string;
+  readonly to: Height;
+  /** A snapshot file to replay from if early blocks have been pruned. */
+  readonly snapshot: string | undefined;
+}
+
+export interface RollbackResult {
+  readonly from: Height;
+  readonly to: Height;
+  readonly executed: number;
+}
+
+/**
+ * Resets the chain database to an earlier height in one atomic write. The WAL is not changed, so the
+ * next start executes the same blocks again. This repairs damage from a software or disk fault and cannot
+ * undo a final block.
+ */
+export async function rollback(
+  { home, to, snapshot }: RollbackOptions,
+  onProgress: (height: Height) => void,
+): Promise<RollbackResult> {
+  const chain = await openStoppedChain(home);
+  const { start, source } = chain;
+  try {
+    const from = headOf(source)?.height ?? Height.of(0);
+    if (to > from)
+      throw new NodeError("ROLLBACK_TOO_FAR", { at: home, detail: `the chain is at height ${from}` });
+    await checkTarget(chain, to);
+    const replay = await startReplay({ start, source, snapshot, to, from: "newest" });
+    try {
+      const baseHeight = replay.height;
+      while (replay.height < to) {
+        replayNextBlock(chain, replay);
+        onProgress(replay.height);
+      }
+      discardImport(chain.paths.chain);
+      source.write([...diffStores(source, replay.store), ...executionDeletions(chain, to, from)]);
+      return { from, to, executed: to - baseHeight };
+    } finally {
+      await replay.close();
+    }
+  } finally {
+    await chain.close();
+  }
+}
+
+/** Y-1: The node restarts from a WAL checkpoint, so the target must not be below the oldest one. */
+async function checkTarget({ paths, start, source }: StoppedChain, to: Height): Promise<void> {
+  const records = await readWalRecords(paths.wal, start.chain);
+  const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
+  const oldest = Math.min(...heights);
+  const first = firstStoredHeight(source);
+  const tooFar = (detail: string) => new NodeError("ROLLBACK_TOO_FAR", { at: source.path, detail });
+  if (heights.length > 0 && to < oldest) throw tooFar(`the WAL starts at height ${oldest}`);
+  if (to < first - 1) throw tooFar(`the stored blocks start at height ${first}`);
+}
+
+function replayNextBlock(chain: StoppedChain, replay: Replay): void {
+  const { block, bodies } = storedBlock(chain, Height.of(replay.height + 1));
+  const { stateRoot } = replay.apply(block, bodies);
+  const stored = chain.blocks.outcome(block.height)?.stateRoot;
+  if (stored !== undefined && equalBytes(stored, stateRoot)) return;
+  const detail = `replaying height ${block.height} gives a different state root than the stored one; roll back below that height`;
+  throw new NodeError("STATE_DIVERGED", { at: chain.source.path, detail });
+}
+
+/** N-115: Deletes the past state values recorded above `to`. If none remain, recording starts afresh. */
+function historyDeletions(source: StoppedChain["source"], to: Height): readonly Write[] {
+  const { history, earliestState } = tables;
+  const historyStart = readRecord(source, earliestState, SINGLETON_KEY);
+  const writes: Write[] = [];
+  if (historyStart !== undefined && historyStart > to)
+    writes.push({ key: tableKey(earliestState, SINGLETON_KEY), value: undefined });
+  for (const { key } of source.entries(history.number)) {
+    if (decodeTableKey(history, key, source.path).height > to) writes.push({ key, value: undefined });
+  }
+  return writes;
+}
+
+/** Deletes the execution results above `to`. Certificates and archived batches are kept. */
+function executionDeletions({ source, blocks }: StoppedChain, to: Height, from: Height): readonly Write[] {
+  const writes: Write[] = [];
+  for (let height = to + 1; height <= from; height++)
+    writes.push(...rollbackWrites(blocks, Height.of(height)));
+  // A validator set change at height h is recorded by block h + 1, so the change at `to` is deleted too.
+  const { number, name, value } = tables.setChanges;
+  for (const entry of source.entries(number)) {
+    const { height } = decodeRecord({ name, value }, entry.value, source.path);
+    if (height >= to) writes.push({ key: entry.key, value: undefined });
+  }
+  return [...writes, ...historyDeletions(source, to)];
+}

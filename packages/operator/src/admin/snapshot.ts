@@ -1,0 +1,364 @@
+/**
+ * `touchmark-node snapshot export` and `snapshot import`, and the snapshot file format. A snapshot holds a
+ * checkpoint (the consensus state at one height), the ledger state at that height in verifiable "chunks", and
+ * a "list" of the transactions of each recent height, which is needed to detect replays.
+ */
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeSync,
+} from "node:fs";
+import { dirname } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import {
+  type Checkpoint,
+  Committee,
+  chunkDigests,
+  type Manifest,
+  type Message,
+  MessageVerifier,
+  message,
+  PackedChunk,
+  type SetChange,
+  snapshotOf,
+} from "@touchmark/consensus";
+import {
+  decode,
+  Epoch,
+  encode,
+  equalBytes,
+  type Height,
+  isRejection,
+  u32ToBytes,
+  utf8ToBytes,
+} from "@touchmark/core";
+import { nativeVerifier } from "@touchmark/core/native";
+import { homePaths } from "@touchmark/node/config/home";
+import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
+import { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { installImport, StateImport } from "@touchmark/node/execution/state-import";
+import { NodeError } from "@touchmark/node/runtime/errors";
+import type {
+  ImportChunk,
+  ImportNeeds,
+  SnapshotRequest,
+  SnapshotResponse,
+} from "@touchmark/node/sync/snapshot-protocol";
+import {
+  type ImportCode,
+  MemoryStore,
+  numberOfKey,
+  recent,
+  type SecretHolder,
+  SnapshotImport,
+  type StateHead,
+  type Store,
+  toStateRoot,
+  type Write,
+} from "@touchmark/state";
+import { prepareDestination } from "./backup.ts";
+import { createCheckpointWal, latestCheckpoint, readHomeGenesis } from "./databases.ts";
+
+export interface ExportedSnapshot {
+  readonly snapshot: string;
+  readonly chainId: string;
+  readonly height: Height;
+}
+
+const RETRY_MS = 200;
+const SET_CHANGES_MAX = 128;
+
+/** N-113: Exports the latest checkpoint, requesting its state from the node as a peer would (N-46). */
+export async function exportSnapshot(
+  home: string,
+  to: string,
+  serve: (request: SnapshotRequest) => Promise<SnapshotResponse>,
+): Promise<ExportedSnapshot> {
+  if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
+  prepareDestination(to);
+  const paths = homePaths(home);
+  const start = readHomeGenesis(paths);
+  const { chain } = start;
+  const reader = await ChainReader.open(paths.chain);
+  try {
+    const checkpoint = await latestCheckpoint(paths.wal, chain, reader.height);
+    if (checkpoint === undefined) throw new NodeError("NO_CHECKPOINT", { at: to });
+    const { height, stateRoot } = checkpoint.finality;
+    const fetchChunk = async (request: SnapshotRequest): Promise<Uint8Array> => {
+      for (;;) {
+        const response = await serve(request);
+        if (response.kind === "chunk") return response.bytes;
+        if (response.kind !== "preparing")
+          throw invalidSnapshot(
+            to,
+            `the state at height ${height} is no longer available; retry after the next checkpoint`,
+          );
+        await setTimeout(RETRY_MS);
+      }
+    };
+    const state = {
+      head: { height, root: toStateRoot(stateRoot) },
+      chunk: (at: Uint8Array) => fetchChunk({ kind: "chunk", height, at }),
+      list: (of: Height) => fetchChunk({ kind: "list", height, of }),
+    };
+    const changes = (await setChangesOf(reader, to)).filter(({ finality }) => finality.height < height);
+    await writeSnapshotFile(start, to, { checkpoint, changes, state });
+    return { snapshot: to, chainId: chain.chainId, height };
+  } finally {
+    await reader.close();
+  }
+}
+
+/** N-86: All validator set changes since genesis. The importer trusts only the genesis validators. */
+async function setChangesOf(reader: ChainReader, at: string): Promise<readonly SetChange[]> {
+  const changes = await reader.setChanges(Epoch.of(0), SET_CHANGES_MAX + 1);
+  if (changes === undefined)
+    throw invalidSnapshot(at, "this node does not have the validator set changes since genesis");
+  if (changes.length > SET_CHANGES_MAX)
+    throw invalidSnapshot(at, `the validator set has changed more than ${SET_CHANGES_MAX} times`);
+  return changes;
+}
+
+export interface ImportedSnapshot {
+  readonly home: string;
+  readonly height: Height;
+}
+
+/** N-113: Initialises the chain database and the WAL of a home directory that has neither. */
+export async function importSnapshot(home: string, path: string): Promise<ImportedSnapshot> {
+  const paths = homePaths(home);
+  if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
+  for (const directory of [paths.chain, paths.wal])
+    if (existsSync(directory)) throw new NodeError("DESTINATION_EXISTS", { at: directory });
+  if (!existsSync(path)) throw invalidSnapshot(path, "file not found");
+  const start = readHomeGenesis(paths);
+  const file = SnapshotFile.open(start, path);
+  try {
+    await importState(start, paths.chain, file, () =>
+      createCheckpointWal(paths.wal, start.chain, file.checkpoint),
+    );
+    return { home, height: file.head.height };
+  } finally {
+    file.close();
+  }
+}
+
+/** Creates the chain database at `path` from a snapshot file. `beforeFinish` runs once the state is verified. */
+export async function importState(
+  start: ChainGenesis,
+  path: string,
+  file: SnapshotFile,
+  beforeFinish: () => Promise<void>,
+): Promise<void> {
+  const state = await StateImport.begin(path, start, file.finality);
+  try {
+    while (!state.isComplete) {
+      const error = state.accept(await nextChunk(file, state.needs, file.path));
+      if (error !== undefined) throw invalidSnapshot(file.path, error);
+    }
+    await beforeFinish();
+    await state.finish();
+  } finally {
+    await state.close();
+  }
+  // If the process dies before this step, the next start completes it.
+  installImport(path);
+}
+
+// The snapshot file format, and verified import of state chunks.
+
+type ChunkBytes = Uint8Array | undefined;
+
+/** T-10: A source of state chunks: a local state copy, a snapshot file or a running node. */
+export interface StateChunks {
+  readonly head: StateHead;
+  /** The chunk that contains the state entry whose key hashes to `at`. */
+  chunk(at: Uint8Array): ChunkBytes | Promise<ChunkBytes>;
+  list(of: Height): ChunkBytes | Promise<ChunkBytes>;
+}
+
+function invalidSnapshot(at: string, detail: string): NodeError {
+  return new NodeError("SNAPSHOT_INVALID", { at, detail });
+}
+
+/** Fetches what an import needs next: a state chunk, or else one height's list of recent transactions. */
+async function nextChunk(
+  chunks: StateChunks,
+  { chunk, lists }: ImportNeeds,
+  at: string,
+): Promise<ImportChunk> {
+  const [of] = lists;
+  const bytes = await (chunk === undefined ? of && chunks.list(of) : chunks.chunk(chunk));
+  if (bytes === undefined) throw invalidSnapshot(at, "a chunk is missing");
+  return chunk === undefined && of !== undefined ? { kind: "list", of, bytes } : { kind: "chunk", bytes };
+}
+
+/** T-12: Imports a state into an empty store. Throws if a chunk does not match the state root. */
+export async function importChunks(
+  chain: SecretHolder,
+  store: Store,
+  chunks: StateChunks,
+  { at, onChunk = () => undefined }: { readonly at: string; readonly onChunk?: (bytes: Uint8Array) => void },
+): Promise<void> {
+  const importer = SnapshotImport.begin(chain, store, chunks.head);
+  if (isRejection(importer)) throw invalidSnapshot(at, `${importer}`);
+  while (!importer.isComplete) {
+    const chunk = await nextChunk(chunks, { chunk: importer.nextChunk, lists: importer.nextLists(1) }, at);
+    const result =
+      chunk.kind === "list" ? importer.acceptList(chunk.of, chunk.bytes) : importer.acceptChunk(chunk.bytes);
+    if (isRejection<ImportCode>(result))
+      throw result.code === "CHUNK_SECRET"
+        ? new NodeError("SECRET_OUTDATED", { at })
+        : invalidSnapshot(at, `${result}`);
+    onChunk(chunk.bytes);
+  }
+}
+
+type SnapshotMessage = Extract<Message, { readonly kind: "snapshot" }>;
+
+const FORMAT = utf8ToBytes("touchmark node snapshot 1");
+const LENGTH_BYTES = 4;
+/** Limit on one entry of the file. The largest entries are lists of recent transactions. */
+const ENTRY_BYTES_MAX = 16 * 1024 * 1024;
+
+/**
+ * An export verifies its data by importing it into this store. To save memory, the store keeps only the
+ * entries that the import reads back to learn which transaction lists it needs.
+ */
+class ListIndexStore extends MemoryStore {
+  override write(batch: readonly Write[]): void {
+    super.write(batch.filter(({ key }) => [0, recent.number].includes(numberOfKey(key))));
+  }
+}
+
+interface SnapshotContents {
+  /** The checkpoint, without the messages that this validator signed (`retained`). */
+  readonly checkpoint: Omit<Checkpoint, "retained">;
+  /** N-86: Every validator set change up to the checkpoint. */
+  readonly changes: readonly SetChange[];
+  readonly state: StateChunks;
+}
+
+/**
+ * N-113: Writes a snapshot file, which is a sequence of length-prefixed entries:
+ * 1. The format name.
+ * 2. A `snapshot` message (Y-1) with the finality certificate and the set changes since genesis.
+ * 3. The chunks of consensus state.
+ * 4. The ledger state chunks and lists, in the order in which an import requests them.
+ */
+async function writeSnapshotFile(start: ChainGenesis, to: string, contents: SnapshotContents): Promise<void> {
+  const { checkpoint, changes, state } = contents;
+  const { finality, manifest, chunks } = checkpoint;
+  const header: SnapshotMessage = { kind: "snapshot", knownEpoch: Epoch.of(0), changes, finality, manifest };
+  verifyHeader(start, header, to);
+  const tempPath = `${to}.new`;
+  const file = createDestination(tempPath, to);
+  const writeEntry = (bytes: Uint8Array): void => {
+    writeSync(file, u32ToBytes(bytes.length));
+    writeSync(file, bytes);
+  };
+  try {
+    for (const bytes of [FORMAT, encode(message, header), ...chunks.map((it) => it.bytes)]) writeEntry(bytes);
+    await importChunks(start.chain, new ListIndexStore(), state, { at: to, onChunk: writeEntry });
+    fsyncSync(file);
+    renameSync(tempPath, to);
+  } finally {
+    closeSync(file);
+    if (existsSync(tempPath)) rmSync(tempPath);
+  }
+}
+
+/** Verifies the header's certificate against the validator set, traced through its changes from genesis. */
+function verifyHeader({ chain, genesis }: ChainGenesis, header: SnapshotMessage, at: string): void {
+  const committeeOf = (epoch: SnapshotMessage["knownEpoch"]) =>
+    epoch === header.knownEpoch && epoch === 0 ? new Committee(epoch, genesis.validators) : undefined;
+  const result = new MessageVerifier(chain, committeeOf, nativeVerifier).verify(header);
+  if (isRejection(result)) throw invalidSnapshot(at, `${result}`);
+}
+
+/** N-113: Reads a snapshot file sequentially. The file is untrusted, and every entry is verified. */
+export class SnapshotFile implements StateChunks {
+  readonly head: StateHead;
+  readonly finality: SnapshotMessage["finality"];
+  readonly checkpoint: Checkpoint;
+  readonly path: string;
+  private readonly file: number;
+
+  private constructor(start: ChainGenesis, path: string, file: number) {
+    this.path = path;
+    this.file = file;
+    if (!equalBytes(this.readEntry(), FORMAT))
+      throw invalidSnapshot(path, "not a snapshot file, or an unsupported format version");
+    const header = decode(message, this.readEntry());
+    if (isRejection(header) || header.kind !== "snapshot")
+      throw invalidSnapshot(path, "the header is corrupt");
+    verifyHeader(start, header, path);
+    const { finality, manifest, changes } = header;
+    const snapshot = snapshotOf(start.chain, manifest, this.chunks(start, manifest));
+    this.finality = finality;
+    this.head = { height: finality.height, root: toStateRoot(finality.stateRoot) };
+    this.checkpoint = { ...snapshot, finality, epochEnds: changes, retained: [] };
+  }
+
+  static open(start: ChainGenesis, path: string): SnapshotFile {
+    const file = openSync(path, "r");
+    try {
+      return new SnapshotFile(start, path, file);
+    } catch (error) {
+      closeSync(file);
+      throw error;
+    }
+  }
+
+  chunk(): Uint8Array {
+    return this.readEntry();
+  }
+
+  list(_of: Height): Uint8Array {
+    return this.readEntry();
+  }
+
+  close(): void {
+    closeSync(this.file);
+  }
+
+  private chunks({ chain }: ChainGenesis, manifest: Manifest): readonly PackedChunk[] {
+    return chunkDigests(manifest).map((digest) => {
+      const found = PackedChunk.verify(chain, this.readEntry(), digest);
+      if (found !== undefined) return found;
+      throw invalidSnapshot(this.path, "the consensus state does not match its signed digest");
+    });
+  }
+
+  private readEntry(): Uint8Array {
+    const length = this.read(LENGTH_BYTES);
+    const size = new DataView(length.buffer).getUint32(0);
+    if (size > ENTRY_BYTES_MAX) throw invalidSnapshot(this.path, "an entry has an invalid length");
+    return this.read(size);
+  }
+
+  private read(size: number): Uint8Array {
+    const bytes = new Uint8Array(size);
+    for (let at = 0; at < size; ) {
+      const count = readSync(this.file, bytes, at, size - at, null);
+      if (count === 0) throw invalidSnapshot(this.path, "the file is truncated");
+      at += count;
+    }
+    return bytes;
+  }
+}
+
+function createDestination(tempPath: string, to: string): number {
+  try {
+    mkdirSync(dirname(tempPath), { recursive: true, mode: 0o700 });
+    return openSync(tempPath, "w", 0o600);
+  } catch (cause) {
+    throw new NodeError("DESTINATION_UNWRITABLE", { at: to, cause });
+  }
+}

@@ -1,0 +1,87 @@
+/** N-406: the part of `touchmark-node verify` that checks the indexes and the records that a replay skips. */
+import { bytesToHex, equalBytes, Height } from "@touchmark/core";
+import { equalKeyLists } from "@touchmark/node/consensus/committees";
+import { indexWrites } from "@touchmark/node/execution/block-records";
+import { LaneHistory } from "@touchmark/node/execution/lane-history";
+import {
+  firstStoredHeight,
+  LOCATIONS_TABLE,
+  type OutcomeRecord,
+  readRecord,
+  tables,
+} from "@touchmark/node/execution/tables";
+import { numberOfKey, SINGLETON_KEY } from "@touchmark/state";
+import type { StoppedChain } from "./databases.ts";
+
+/** The first height at which the stored chain differs from what was signed. */
+export interface Difference {
+  readonly height: Height;
+  readonly detail: string;
+}
+
+/** Every entry of these indexes belongs to one stored block. Links outlive pruned blocks. */
+const COUNTED_INDEXES = new Map([
+  [LOCATIONS_TABLE, "transaction index"],
+  [tables.threads.number, "digital thread index"],
+]);
+const ADVICE = "Run `touchmark-node repair`.";
+
+/** Throws `STORE_CORRUPT` if a checksum does not match. */
+export function verifyStorage(chain: StoppedChain, to: Height): Difference | undefined {
+  const { source } = chain;
+  const stored = new Map<number, number>();
+  // Reading an entry verifies its checksum.
+  for (const number of [LOCATIONS_TABLE, ...Object.values(tables).map((it) => it.number)]) {
+    let count = 0;
+    for (const _ of source.entries(number)) count++;
+    stored.set(number, count);
+  }
+  const lanes = new LaneHistory(source);
+  try {
+    for (let height = firstStoredHeight(source); height <= to; height = Height.of(height + 1)) {
+      const detail = checkBlock(chain, height, stored) ?? checkLanes(chain, lanes, height);
+      if (detail !== undefined) return { height, detail: `${detail}. ${ADVICE}` };
+    }
+  } finally {
+    lanes.close();
+  }
+  const extra = [...COUNTED_INDEXES].find(([number]) => stored.get(number) !== 0);
+  return extra && { height: to, detail: `the ${extra[1]} has entries that belong to no block. ${ADVICE}` };
+}
+
+/** Subtracts the block's index entries from `unmatched`. */
+function checkBlock(chain: StoppedChain, height: Height, unmatched: Map<number, number>): string | undefined {
+  const { source, blocks } = chain;
+  const extent = blocks.segments.locate(height);
+  const [block, outcome] = [blocks.block(height), blocks.outcome(height)];
+  if (extent === undefined || block === undefined || outcome === undefined) return "the block is missing";
+  blocks.segments.readAll(extent);
+  for (const { key, value = new Uint8Array() } of indexWrites(block, [...blocks.receipts(height)])) {
+    const number = numberOfKey(key);
+    if (!equalBytes(source.get(key) ?? new Uint8Array(), value))
+      return `entry ${bytesToHex(key)} of the ${COUNTED_INDEXES.get(number) ?? "link index"} is missing or wrong`;
+    unmatched.set(number, (unmatched.get(number) ?? 0) - 1);
+  }
+  return checkSetChange(chain, outcome);
+}
+
+function checkSetChange(
+  { source, blocks }: StoppedChain,
+  { height, epoch, validators }: OutcomeRecord,
+): string | undefined {
+  const last = blocks.outcome(Height.of(height - 1));
+  if (last === undefined || last.epoch === epoch || equalKeyLists(last.validators, validators))
+    return undefined;
+  const change = readRecord(source, tables.setChanges, last.epoch);
+  const isStored = change?.height === last.height && equalKeyLists(change.validators, validators);
+  return isStored ? undefined : `the validator set change of epoch ${last.epoch} is missing or wrong`;
+}
+
+function checkLanes({ source }: StoppedChain, lanes: LaneHistory, height: Height): string | undefined {
+  const archived = lanes.archived(height);
+  if (archived === undefined || height < (readRecord(source, tables.firstLanes, SINGLETON_KEY) ?? 0))
+    return undefined;
+  if (archived.finality === undefined) return "the certificate that covers the cut is missing";
+  const unindexed = archived.batches.find((it) => lanes.batch(it) === undefined);
+  return unindexed && `the batch index lacks batch ${unindexed.seq} of lane ${bytesToHex(unindexed.lane)}`;
+}

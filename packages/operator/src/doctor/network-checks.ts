@@ -1,0 +1,339 @@
+/** The checks of the node's place in the network. They need a running node. */
+import type { Overview } from "@touchmark/api";
+import { bytesToHex, equalBytes, MILLISECOND } from "@touchmark/core";
+import { isNewerRelease, RELEASE } from "@touchmark/node/runtime/release";
+import type { NodeReport } from "../admin/node-report.ts";
+import {
+  countOf,
+  critical,
+  type Finding,
+  type Fix,
+  fix,
+  ok,
+  orOk,
+  roughly,
+  skipped,
+  unknown,
+  warning,
+} from "./finding.ts";
+import { type Check, type RunningNode, type Subject, withNode } from "./subject.ts";
+import { labelOf, labelOfKey, otherValidators, ownValidator } from "./validators.ts";
+
+const ASK_OPERATOR = "Ask its operator to run `touchmark doctor`.";
+const UPGRADE = "See docs/guide/upgrading.md.";
+
+export const checkNode: Check = ({ node, absence, shell }) => {
+  if (node === undefined) return absence === undefined ? [] : [absence];
+  const { status } = node.overview;
+  const own = ownValidator(node.overview);
+  if (status.halted !== undefined) {
+    // The signer check has the fix.
+    const advice =
+      node.report.signerFailure === undefined
+        ? "Keep the data directory, and save the diagnostics for a bug report."
+        : "";
+    const dump =
+      advice === "" ? [] : [shell.withAccess(shell.touchmark("node debug dump --to touchmark-dump.json"))];
+    return [critical("NODE_HALTED", `The node has halted: ${status.halted}`, fix(advice, ...dump))];
+  }
+  if (own?.status === "SUSPENDED") {
+    const advice = "Replace the key, as docs/guide/validator-set.md describes.";
+    return [
+      critical(
+        "VALIDATOR_SUSPENDED",
+        "This validator is suspended, because its key signed conflicting messages.",
+        fix(advice),
+      ),
+    ];
+  }
+  if (!node.report.isConsensusRunning) {
+    const message =
+      "The node takes no part in consensus yet. It waits for enough validators, or imports a snapshot.";
+    return [
+      critical(
+        "CONSENSUS_NOT_STARTED",
+        message,
+        fix("Connect it to more validators. Its log shows the progress.", ...shell.log),
+      ),
+    ];
+  }
+  return [
+    ok(
+      `The node runs as a ${own === undefined ? "follower" : `validator (${own.status})`} of ${status.chainId}.`,
+    ),
+  ];
+};
+
+const REJECTIONS: Readonly<Record<string, readonly [reason: string, advice: string]>> = {
+  WRONG_CHAIN: [
+    "it has another genesis",
+    "Compare the chain id with its operator, and use the same genesis file.",
+  ],
+  WRONG_VERSION: ["it speaks another protocol version", `Run compatible releases. ${UPGRADE}`],
+  OWN_KEY: [
+    "the node at its address has this node's key",
+    "Correct the address. Never run two nodes with one key.",
+  ],
+};
+
+function whyAbsent(
+  peer: NodeReport["absentPeers"][number],
+  { status }: Overview,
+  { shell, paths }: Subject,
+): readonly [string, Fix] {
+  const { addresses, failure } = peer;
+  const key = bytesToHex(peer.key);
+  if (addresses.length === 0)
+    return [
+      "this node has no address for it",
+      shell.andRestart(`Add a [[peer]] table with the key ${key} and its address.`, shell.edit(paths.config)),
+    ];
+  if (failure === "UNKNOWN_KEY") {
+    const advice = `Ask its operator to add ${bytesToHex(status.key)} to p2p.allowed-followers, or to lift its ban.`;
+    const restored = "If this node is a restored validator, run `touchmark node validator replace` instead.";
+    return ["it does not accept this node's key", fix(`${advice} ${restored}`)];
+  }
+  if (failure === "WRONG_KEY") {
+    const advice =
+      "If this node's data is older than a quorum recovery or a key replacement, it normally verifies the new key within a minute. Otherwise get the current key and address from that operator, and put them in the [[peer]] table. After a fork, also copy a validator's config/forks.txt.";
+    return ["the node at its address has another key", shell.andRestart(advice, shell.edit(paths.config))];
+  }
+  const known = failure === undefined ? undefined : REJECTIONS[failure];
+  if (known !== undefined) return [known[0], fix(known[1])];
+  const reason = `${addresses.join(" or ")} does not accept a connection${failure === undefined ? "" : ` (${failure})`}`;
+  return [
+    reason,
+    fix(`${ASK_OPERATOR} Check the address and your firewall, then dial it.`, shell.admin(`dial ${key}`)),
+  ];
+}
+
+function absentPeers({ overview, report }: RunningNode, subject: Subject): readonly Finding[] {
+  const { config, shell } = subject;
+  const configured = "peers" in config ? config.peers : [];
+  const validators = otherValidators(overview);
+  const own = ownValidator(overview);
+  const isValidator = own !== undefined;
+  // While a restored node joins, its operator's old key is still in the set, but has no node.
+  const ownName = own?.isInSet === false ? own.name : undefined;
+  const others = validators.filter((it) => ownName === undefined || it.name !== ownName);
+  // A follower needs only the peers that its operator chose. Other validators may well refuse it.
+  const wanted = isValidator ? others : configured;
+  const absent = report.absentPeers
+    .filter((peer) => wanted.some((it) => equalBytes(it.key, peer.key)))
+    .map((peer) => {
+      const [reason, remedy] = whyAbsent(peer, overview, subject);
+      return warning(
+        "PEER_DISCONNECTED",
+        `${labelOfKey(overview, peer.key)} is not connected: ${reason}.`,
+        remedy,
+      );
+    });
+  const banned = validators
+    .filter((it) => report.banned.includes(bytesToHex(it.key)))
+    .map((it) => {
+      const unban = fix(
+        "The log has the reason. If it no longer applies, lift the ban.",
+        shell.admin(`unban ${bytesToHex(it.key)}`),
+      );
+      return warning("PEER_BANNED", `This node has banned the validator ${labelOf(it)}.`, unban);
+    });
+  const silent = validators
+    .filter(
+      ({ health }) =>
+        isValidator && report.isConsensusRunning && health?.isConnected && health.ping === undefined,
+    )
+    .map((it) =>
+      warning(
+        "PEER_SILENT",
+        `${labelOf(it)} is connected, but has not answered a recent ping.`,
+        fix(ASK_OPERATOR),
+      ),
+    );
+  return [...absent, ...banned, ...silent];
+}
+
+export const checkPeers = withNode((node, subject) => {
+  const { overview } = node;
+  const { status } = overview;
+  const others = otherValidators(overview);
+  const connected = others.filter((it) => it.health?.isConnected).length;
+  const problems = absentPeers(node, subject);
+  const needed = node.report.quorum - 1;
+  const remedy =
+    problems.length > 0
+      ? fix("")
+      : subject.shell.andRestart("Add a [[peer]] table.", subject.shell.edit(subject.paths.config));
+  if (status.isValidator && connected < needed)
+    return [
+      critical(
+        "NO_QUORUM",
+        `This validator needs ${needed} others, but is connected to ${connected}.`,
+        remedy,
+      ),
+      ...problems,
+    ];
+  if (status.peers === 0 && others.length > 0)
+    return [critical("NO_PEERS", "The node has no peers.", remedy), ...problems];
+  return orOk(
+    problems,
+    `The node has ${countOf(status.peers, "peer")}, including ${countOf(connected, "validator")}.`,
+  );
+});
+
+export const checkLag = withNode(({ overview, report }, { limits, shell }) => {
+  const { status, networkHeight, time } = overview;
+  const behind = (networkHeight ?? 0) - status.finalHeight;
+  if (behind > limits["doctor.lag-blocks"]) {
+    const message = `The node is at height ${status.finalHeight}, ${countOf(behind, "block")} behind the network.`;
+    return [
+      warning(
+        "NODE_BEHIND",
+        message,
+        fix(
+          "Watch it catch up. If the gap grows, give it a faster CPU, disk or network.",
+          shell.withAccess(shell.touchmark("top")),
+        ),
+      ),
+    ];
+  }
+  const ageMs = Number((time - (status.horizon ?? report.genesisTime)) / MILLISECOND);
+  if (!report.isClockWrong && ageMs > 1_000 * limits["doctor.stall-seconds"]) {
+    const advice =
+      status.peers === 0 && otherValidators(overview).length > 0
+        ? "This node has no peers, so the chain may be running without it. Fix its connections first. This shows them:"
+        : "More than two thirds of the validators must be running and connected. This shows which are missing:";
+    return [
+      critical(
+        "CHAIN_STALLED",
+        `The node has had no new block for ${roughly(ageMs)}.`,
+        fix(advice, shell.withAccess(shell.touchmark("top --once"))),
+      ),
+    ];
+  }
+  if (networkHeight === undefined)
+    return [
+      unknown("LAG_UNKNOWN", "Not checked, because too few validators have reported their height.", fix("")),
+    ];
+  return [
+    ok(
+      `The node is at height ${status.finalHeight}, ${countOf(Math.max(0, behind), "block")} behind the network.`,
+    ),
+  ];
+});
+
+export const checkVersions = withNode(({ overview }, { shell }) => {
+  const { status, ledger } = overview;
+  const others = otherValidators(overview);
+  const findings: Finding[] = [];
+  for (const { version, from } of ledger.scheduled) {
+    const activation = `Ledger version ${version} becomes active at height ${from}`;
+    if (version > ledger.supported) {
+      const message = `${activation}. This node supports only version ${ledger.supported}, and will stop there.`;
+      findings.push(
+        critical("UPGRADE_REQUIRED", message, shell.andRestart(`Install a newer release. ${UPGRADE}`)),
+      );
+    }
+    const late = others.filter((it) => (it.health?.supported ?? version) < version).map(labelOf);
+    if (late.length > 0)
+      findings.push(
+        warning(
+          "PEER_UPGRADE_REQUIRED",
+          `${activation}, and these validators do not support it: ${late.join(", ")}.`,
+          fix("Ask their operators to upgrade."),
+        ),
+      );
+  }
+  if (status.version !== RELEASE)
+    findings.push(
+      warning(
+        "RESTART_PENDING",
+        `The node runs release ${status.version}, but ${RELEASE} is installed.`,
+        shell.andRestart(""),
+      ),
+    );
+  const newer = others.filter((it) => isNewerRelease(it.health?.release ?? "", status.version));
+  // Fewer could all be lying.
+  if (3 * newer.length >= status.validators && status.version === RELEASE) {
+    const message = `The node runs release ${status.version}, and ${countOf(newer.length, "validator")} a newer one, such as ${newer[0]?.health?.release}.`;
+    findings.push(warning("RELEASE_OLD", message, shell.andRestart(`Install the newer release. ${UPGRADE}`)));
+  }
+  return orOk(findings, `The node runs release ${status.version} and ledger version ${ledger.active}.`);
+});
+
+/** N-534. */
+export const checkFiles = withNode(({ files, overview }, { settings, shell }) => {
+  if (files.failure !== undefined) {
+    const advice = "Check the disk, or the files.s3 settings and credentials. This tries again:";
+    return [
+      critical(
+        "FILE_STORE_FAILED",
+        `The file store fails: ${files.failure}`,
+        fix(advice, shell.admin("file status")),
+      ),
+    ];
+  }
+  if (settings?.["files.replicate"] === "never" && overview.status.isValidator) {
+    const message =
+      "This validator keeps no copies of files, so each file has one copy fewer than clients expect.";
+    return [
+      warning(
+        "REPLICATION_DISABLED",
+        message,
+        shell.andRestart("Enable replication.", shell.set("files.replicate", "auto")),
+      ),
+    ];
+  }
+  if (files.overdue === undefined)
+    return [
+      unknown(
+        "FILES_UNKNOWN",
+        "Not checked, because the node has only just started.",
+        fix("Run the doctor again in a minute."),
+      ),
+    ];
+  if (files.overdue === 0)
+    return [ok(`The node stores ${countOf(files.files, "file")}, and none is overdue.`)];
+  const advice =
+    "Check the free space, files.mib-per-second and the node's log. This fetches the files again:";
+  return [
+    warning(
+      "FILES_MISSING",
+      `The node still lacks ${countOf(files.overdue, "file")} that its peers have.`,
+      fix(advice, shell.admin("file status")),
+    ),
+  ];
+});
+
+function newRecoveryKey({ shell }: Subject): Finding {
+  const create = `touchmark node recover new-key --to recovery-key.json --passphrase-file recovery-passphrase.txt --json`;
+  const remedy = shell.andRestart(
+    "Create and register one. Afterwards, store both new files offline, apart from each other.",
+    "(umask 077; set -C; head -c 24 /dev/urandom | base64 > recovery-passphrase.txt)",
+    `KEY=$(${create} | grep -oE '[0-9a-f]{64}') && ${shell.withAccess(shell.touchmark('node config set recovery.key "$KEY"'))}`,
+  );
+  return warning(
+    "RECOVERY_KEY_MISSING",
+    "This validator has no recovery key, so it cannot help to restart the chain after several lost disks.",
+    remedy,
+  );
+}
+
+export const checkRecoveryKey = withNode(({ overview }, subject) => {
+  const own = ownValidator(overview);
+  if (own === undefined) return [skipped("A follower needs no recovery key.")];
+  if (own.hasRecoveryKey) return [ok("The ledger has this validator's recovery key.")];
+  const { settings, config, shell } = subject;
+  const message = "recovery.key is set, but the key is not on the ledger yet.";
+  if (settings?.["recovery.key"])
+    return [
+      warning(
+        "RECOVERY_KEY_PENDING",
+        message,
+        fix("Wait a minute. The node registers it while the chain runs."),
+      ),
+    ];
+  const isInFile = "recovery.key" in config && config["recovery.key"] !== "";
+  return [
+    isInFile ? warning("RECOVERY_KEY_PENDING", message, shell.andRestart("")) : newRecoveryKey(subject),
+  ];
+});

@@ -1,0 +1,3 @@
+export const PACKAGE = "@touchmark/operator";
+export { callRunningNode } from "./admin/admin-server.ts";
+export { runNode, runNodeMain } from "./program/program.ts";

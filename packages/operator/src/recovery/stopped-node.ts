@@ -1,0 +1,238 @@
+/** K-5: the chain of a stopped node, as a recovery reads, extends and replaces it. */
+import { existsSync, renameSync, rmSync } from "node:fs";
+import {
+  type Block,
+  type Checkpoint,
+  type Committee,
+  type Cut,
+  defaultParams,
+  type FinalBody,
+  type FinalityCertificate,
+  OfflineReplica,
+  type Params,
+  type Position,
+  startingPoint,
+  type WalEntry,
+} from "@touchmark/consensus";
+import { bytesToKey, equalBytes, Height, isRejection, must, Nanos, secretKeyFromSeed } from "@touchmark/core";
+import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
+import { type HomePaths, readGenesis } from "@touchmark/node/config/home";
+import { BlockExecutor } from "@touchmark/node/execution/block-executor";
+import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
+import { installImport } from "@touchmark/node/execution/state-import";
+import { syncDirectoryOf } from "@touchmark/node/runtime/durable-file";
+import { NodeError } from "@touchmark/node/runtime/errors";
+import { createWal, readWal } from "@touchmark/node/storage/wal/offline-wal";
+import type { RecoveredWal } from "@touchmark/node/storage/wal/wal-recovery";
+import {
+  decodeTransaction,
+  envelopeSchema,
+  registry,
+  type StateView,
+  toMetadata,
+  viewOf,
+} from "@touchmark/state";
+import { readHomeGenesis } from "../admin/databases.ts";
+import { PreviewState } from "./preview-state.ts";
+import type { ChainData } from "./shared-directory.ts";
+
+const SHARED_KINDS: ReadonlySet<WalEntry["kind"]> = new Set([
+  "batch",
+  "cut",
+  "certificate",
+  "committed",
+  "finality",
+]);
+
+/** Other nodes may have stopped shortly before this node's checkpoint. A node further behind needs a backup. */
+const HEIGHTS_BEFORE_CHECKPOINT = 32;
+
+/** The offline replica signs nothing, so any key that owns no lane will do. */
+const OBSERVER = secretKeyFromSeed("ed25519", new Uint8Array(32));
+
+export function refused(detail: string, at = "recovery"): NodeError {
+  return new NodeError("RECOVERY_REFUSED", { at, detail: detail.replace(/\.$/, "") });
+}
+
+export class StoppedNode {
+  readonly start: ChainGenesis;
+  readonly params: Params;
+  private readonly paths: HomePaths;
+  private readonly executor: BlockExecutor;
+  private readonly wal: RecoveredWal;
+  private readonly checkpoint: Checkpoint | undefined;
+  private readonly entries: readonly WalEntry[];
+  /** The bodies that the last replay could use, by txid. */
+  private readonly bodies = new Map<string, Uint8Array>();
+  private readonly previewed: PreviewState;
+
+  private constructor(paths: HomePaths, executor: BlockExecutor, wal: RecoveredWal, params: Partial<Params>) {
+    this.paths = paths;
+    this.executor = executor;
+    this.previewed = new PreviewState(executor);
+    this.wal = wal;
+    this.start = readHomeGenesis(paths);
+    this.params = { ...defaultParams(this.start.genesis.validators.length), ...params };
+    // N-44: if a crash lost the archive before a checkpoint, the node must start from an earlier checkpoint.
+    const { store } = executor;
+    const isUnarchived = (height: Height) =>
+      height >= store.first && height <= store.height && store.block(height) === undefined;
+    const usable = wal.records.filter(
+      (it, i) => i === 0 || it.kind !== "checkpoint" || !isUnarchived(it.checkpoint.finality.height),
+    );
+    const { checkpoint, records } = startingPoint({ records: usable, stateHeight: this.height });
+    this.checkpoint = checkpoint;
+    this.entries = records;
+  }
+
+  static async open(paths: HomePaths, keepsHistory: boolean, params: Partial<Params>): Promise<StoppedNode> {
+    const { chain } = readHomeGenesis(paths);
+    installImport(paths.chain);
+    // An earlier run was interrupted between the two renames of `install`.
+    if (!existsSync(paths.wal) && existsSync(`${paths.wal}.old`)) renameSync(`${paths.wal}.old`, paths.wal);
+    const wal = await readWal(paths.wal, chain);
+    const genesis = readGenesis(paths.genesis).bytes;
+    const { secret, laterSecrets = [] } = chain;
+    const options = { path: paths.chain, genesis, secret, laterSecrets, sync: true, keepsHistory };
+    return new StoppedNode(paths, await BlockExecutor.open(options), wal, params);
+  }
+
+  get height(): Height {
+    return this.executor.store.height;
+  }
+
+  /** After a replay, the state includes the prepared block. */
+  get view(): StateView {
+    return viewOf(this.previewed);
+  }
+
+  get hasWal(): boolean {
+    return this.wal.records.length > 0;
+  }
+
+  hasBlock({ height, digest }: Pick<FinalBody, "height" | "digest">): boolean {
+    const block = this.executor.store.blocks.block(height);
+    return block !== undefined && equalBytes(block.digest, digest);
+  }
+
+  /** Also true after a rollback, which keeps the certificates and cuts of final blocks. */
+  hasBlocksOmittedBy({ height, parent }: Position): boolean {
+    const { store } = this.executor;
+    const parentHeight = Height.of(height - 1);
+    const known = store.blocks.block(parentHeight) ?? store.finality(parentHeight);
+    if (known !== undefined && !equalBytes(known.digest, parent)) return true;
+    return this.height >= height || store.finality(height) !== undefined || store.block(height) !== undefined;
+  }
+
+  /** Everything that this node knows about its latest heights. A backup has it only in its archive. */
+  get data(): ChainData {
+    const { store } = this.executor;
+    const { checkpoint } = this;
+    const records = this.entries.filter((it) => SHARED_KINDS.has(it.kind));
+    const bodies = [...this.wal.bodies.values()];
+    if (checkpoint !== undefined) records.push({ kind: "finality", finality: checkpoint.finality });
+    const first = Math.max(store.first, (checkpoint?.finality.height ?? 0) - HEIGHTS_BEFORE_CHECKPOINT);
+    for (let height = Height.of(first); height <= this.height; height = Height.of(height + 1)) {
+      const archived = store.block(height);
+      if (archived === undefined) continue;
+      const { cut, finality, batches } = archived;
+      records.push({ kind: "cut", epoch: store.outcome(height).epoch, cut }, { kind: "finality", finality });
+      for (const batch of batches) records.push({ kind: "batch", batch });
+      for (const body of store.blocks.bodies(height)) bodies.push(body);
+    }
+    return { records, bodies };
+  }
+
+  /**
+   * Executes the blocks that this node's data and the supplied data show to be committed, and previews the
+   * prepared block after them. Can be called only once.
+   */
+  replay(
+    supplied: readonly ChainData[],
+    targetOf: (committee: Committee) => Position | undefined,
+  ): OfflineReplica {
+    const own = this.data;
+    const { chain, genesis } = this.start;
+    const { executor, params, checkpoint } = this;
+    if (checkpoint === undefined && executor.store.first > 1)
+      throw refused("this node has no WAL checkpoint. Replace its data with `recover import`.");
+    const envelope = envelopeSchema(registry);
+    const bodies = [own, ...supplied]
+      .flatMap((it) => it.bodies)
+      .flatMap((bytes): readonly WalEntry[] => {
+        // A txid is the hash of the bytes, and a block needs f + 1 lanes that have checked the signature.
+        const transaction = decodeTransaction(envelope, chain.hasher, bytes);
+        if (isRejection(transaction)) return [];
+        this.bodies.set(bytesToKey(transaction.txid), bytes);
+        return [{ kind: "body", transaction: toMetadata(transaction), arrived: Nanos.min }];
+      });
+    // Only `install` may add a recovery block, because it also replaces the WAL and the peers' keys.
+    const isUsable = (it: WalEntry) =>
+      SHARED_KINDS.has(it.kind) && (it.kind !== "cut" || it.cut.recovery === undefined);
+    // A crash can lose the commit certificate of an executed block. No other block can be final at its height.
+    const isSuperseded = (it: WalEntry) =>
+      it.kind === "certificate" && it.certificate.height <= this.height && !this.hasBlock(it.certificate);
+    const all = [...bodies, ...own.records, ...supplied.flatMap((it) => it.records).filter(isUsable)];
+    const records = all.filter((it) => !isSuperseded(it));
+    const host = {
+      verifier: nativeVerifier,
+      resultAt: (height: Height) => executor.store.outcome(height),
+      execute: (block: Block) => this.execute(block),
+      preview: (block: Block) =>
+        block.height <= this.height
+          ? this.execute(block)
+          : this.previewed.execute(block, this.bodiesOf(block)),
+    };
+    const config = { chain, params, genesis, signer: nativeSigner(OBSERVER) };
+    const replica = new OfflineReplica(config, { checkpoint, records }, host, targetOf);
+    if (replica.diagnosis !== undefined) throw refused(replica.diagnosis);
+    for (const it of replica.records) if (it.kind === "finality") executor.store.storeFinality(it.finality);
+    executor.store.flush();
+    return replica;
+  }
+
+  /** The records and bodies that the replayed blocks needed. */
+  verifiedData({ records }: OfflineReplica): ChainData {
+    const txids = records.filter((it) => it.kind === "body").map((it) => bytesToKey(it.transaction.txid));
+    return { records, bodies: txids.map((it) => must(this.bodies.get(it), "a body")) };
+  }
+
+  private execute(block: Block) {
+    return this.executor.execute(block, this.bodiesOf(block)).outcome;
+  }
+
+  private bodiesOf({ transactions }: Block): readonly Uint8Array[] {
+    return transactions.map(({ txid }) => must(this.bodies.get(bytesToKey(txid)), "a body"));
+  }
+
+  /** Replaces the WAL with one from which the node delivers the recovery block. A key that has signed keeps its records (S-3). */
+  async install(replica: OfflineReplica, cut: Cut, manifest: FinalityCertificate): Promise<void> {
+    const { wal } = this.paths;
+    const { checkpoint } = this;
+    const keepsRecords = existsSync(this.paths.signed);
+    // The replay has selected the certificate of the manifest's parent, if that block has one.
+    const isKept = (it: WalEntry) =>
+      keepsRecords && (it.kind !== "finality" || it.finality.height < cut.height - 1);
+    const bodies = [...this.verifiedData(replica).bodies, ...(keepsRecords ? this.wal.bodies.values() : [])];
+    const records = [
+      ...(checkpoint === undefined
+        ? []
+        : [{ kind: "checkpoint", checkpoint: { ...checkpoint, retained: [] } } as const]),
+      ...replica.records,
+      ...this.entries.filter(isKept),
+      { kind: "cut", epoch: manifest.epoch, cut } as const,
+      { kind: "finality", finality: manifest } as const,
+    ];
+    for (const path of [`${wal}.new`, `${wal}.old`]) rmSync(path, { recursive: true, force: true });
+    await createWal(`${wal}.new`, this.start.chain, records, bodies);
+    if (existsSync(wal)) renameSync(wal, `${wal}.old`);
+    renameSync(`${wal}.new`, wal);
+    syncDirectoryOf(wal);
+    rmSync(`${wal}.old`, { recursive: true, force: true });
+  }
+
+  async close(): Promise<void> {
+    await this.executor.snapshots.close();
+    await this.executor.store.close();
+  }
+}

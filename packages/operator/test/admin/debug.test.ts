@@ -1,0 +1,80 @@
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Height, must, toDigest } from "@touchmark/core";
+import { BlockExecutor } from "@touchmark/node/execution/block-executor";
+import { balances } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { alterBlock } from "../../../node/test/execution/altered-history.ts";
+import { genesisOf, history } from "../../../node/test/execution/test-chain.ts";
+import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { run } from "../program/run.ts";
+import { alter, homeWith } from "./signed-home.ts";
+
+const GENESIS = genesisOf();
+const OTHER = toDigest(new Uint8Array(32).fill(7));
+
+async function twoHomes(heights = 20) {
+  const chain = join(temporaryDirectory(), "chain");
+  const executor = await BlockExecutor.open({ path: chain, genesis: GENESIS, sync: false });
+  for (const { block, bodies } of history(GENESIS, heights)) executor.execute(block, bodies);
+  await executor.store.close();
+  const a = await homeWith(GENESIS, chain);
+  const b = join(temporaryDirectory(), "b");
+  cpSync(a, b, { recursive: true });
+  return { a, b };
+}
+
+test("debug diff compares two homes by height and by state entry", async () => {
+  const { a, b } = await twoHomes();
+  expect(await run("debug", "diff", a, b)).toEqual({
+    code: 0,
+    out: "heights 1 to 20 are the same\n0 state entries differ\n",
+    err: "",
+  });
+  await alter(b, async (store) => {
+    const [entry] = store.entries(balances.number);
+    store.write([{ key: must(entry, "a balance").key, value: undefined }]);
+    for (const height of [Height.of(7), Height.of(9)])
+      await alterBlock(store, height, ({ outcome }) => ({ outcome: { ...outcome, stateRoot: OTHER } }));
+  });
+  const { code, out } = await run("debug", "diff", a, b, "--json");
+  expect([code, JSON.parse(out)]).toEqual([
+    1,
+    {
+      compared: { from: 1, to: 20 },
+      first: { height: 7, differences: [expect.stringMatching(/^stateRoot [\da-f]{64} and (?:07){32}$/)] },
+      entries: [{ keyspace: "balances", key: expect.any(String), a: expect.any(String) }],
+      entryCount: 1,
+    },
+  ]);
+});
+
+test("a dump has the settings and recent heights, can be diffed, and contains no keys", async () => {
+  const { a, b } = await twoHomes();
+  const file = join(temporaryDirectory(), "dump.json");
+  expect(await run("debug", "dump", "--home", a, "--to", file)).toMatchObject({ code: 0 });
+  expect((await run("debug", "dump", "--home", a, "--to", file)).err).toMatch(/^DESTINATION_EXISTS/);
+  const text = readFileSync(file, "utf8");
+  expect(JSON.parse(text)).toMatchObject({
+    running: "stopped",
+    chain: { height: 20, first: 1 },
+    config: { peers: [] },
+  });
+  expect(text).not.toMatch(/secret|passphrase|sealed/i);
+  expect(await run("debug", "diff", file, b)).toMatchObject({
+    code: 0,
+    out: "heights 1 to 20 are the same\n",
+  });
+  expect((await run("debug", "diff", file, join(a, "config", "config.toml"))).err).toMatch(/^DUMP_INVALID/);
+  // Nodes without a common height must not be reported as equal.
+  const late = join(temporaryDirectory(), "late.json");
+  const dump = JSON.parse(text);
+  dump.chain.heights = dump.chain.heights.slice(-3);
+  writeFileSync(late, JSON.stringify(dump));
+  const { a: short } = await twoHomes(5);
+  expect(await run("debug", "diff", late, short)).toMatchObject({
+    code: 3,
+    out: "",
+    err: expect.stringMatching(/^DIFF_NO_OVERLAP/),
+  });
+});

@@ -1,0 +1,89 @@
+import { join } from "node:path";
+import { type Digest, must } from "@touchmark/core";
+import { homePaths } from "@touchmark/node/config/home";
+import { BlockExecutor } from "@touchmark/node/execution/block-executor";
+import { SegmentReader } from "@touchmark/node/execution/segment-reader";
+import { LOCATIONS_TABLE, tables } from "@touchmark/node/execution/tables";
+import { localDisk } from "@touchmark/node/storage/disk";
+import { LevelStore } from "@touchmark/node/storage/level-store";
+import { balances, KEYSPACE_NUMBERS } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { type FullBlock, finalityOf, genesisOf, history } from "../../../node/test/execution/test-chain.ts";
+import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { run } from "../program/run.ts";
+import { alter, homeWith } from "./signed-home.ts";
+
+/** These tests open many databases, which is slow on a loaded host. */
+const TIMEOUT_MS = 300_000;
+const GENESIS = genesisOf();
+const blocks = [...history(GENESIS, 30, 20)];
+
+async function entriesIn(path: string): Promise<ReadonlyMap<string, string>> {
+  const store = await LevelStore.open({ path });
+  const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
+  const found = new Map<string, string>();
+  const { finalities, links, threads, history: past, earliestState, setChanges } = tables;
+  const tableNumbers = [finalities, links, threads, past, earliestState, setChanges].map((it) => it.number);
+  for (const number of [...KEYSPACE_NUMBERS, ...tableNumbers, LOCATIONS_TABLE])
+    for (const { key, value } of store.entries(number)) found.set(hex(key), hex(value));
+  // A block that is executed again has the same records, at another offset.
+  const segments = new SegmentReader("blocks", store, localDisk);
+  for (const { block } of blocks) {
+    const extent = segments.locate(block.height);
+    if (extent !== undefined)
+      found.set(`block ${block.height}`, segments.readAll(extent).flat().map(hex).join());
+  }
+  segments.close();
+  await store.close();
+  return found;
+}
+
+async function executeBlocks(path: string, all: readonly FullBlock[]): Promise<Digest> {
+  const executor = await BlockExecutor.open({ path, genesis: GENESIS, sync: false, keepsHistory: true });
+  const { store } = executor;
+  for (const { block, bodies } of all) executor.execute(block, bodies);
+  const { root } = store.state.head;
+  store.storeFinality(finalityOf(must(all.at(-1), "a block"), root));
+  store.flush();
+  await store.close();
+  return root;
+}
+
+test("N-115 after a rollback the database equals its earlier contents, and re-execution gives the same root", {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const [path, early] = [join(temporaryDirectory(), "chain"), join(temporaryDirectory(), "chain")];
+  const root = await executeBlocks(path, blocks);
+  await executeBlocks(early, blocks.slice(0, 12));
+  const home = await homeWith(GENESIS, path);
+  const { chain } = homePaths(home);
+  const { code, out } = await run("rollback", "--home", home, "--to", "12");
+  expect([code, JSON.parse(out)]).toEqual([0, { from: 30, to: 12, executed: 12 }]);
+  const [rolledBack, earlier, latest] = [
+    await entriesIn(chain),
+    await entriesIn(early),
+    await entriesIn(path),
+  ];
+  // Links are rewritten by the same events and certificates stay valid, so a rollback keeps both.
+  const isCompared = ([key]: readonly [string, string]) => !/^80(?:06|10)/.test(key);
+  expect(new Map([...rolledBack].filter(isCompared))).toEqual(new Map([...earlier].filter(isCompared)));
+  expect([...rolledBack.keys()].some((key) => key.startsWith("8006"))).toBe(true);
+  expect(await executeBlocks(chain, blocks.slice(12))).toEqual(root);
+  expect(await entriesIn(chain)).toEqual(latest);
+});
+
+test("a rollback to the current height repairs corrupt state entries", async () => {
+  const path = join(temporaryDirectory(), "chain");
+  await executeBlocks(path, blocks);
+  const home = await homeWith(GENESIS, path);
+  await alter(home, (entries) => {
+    const [entry] = entries.entries(balances.number);
+    entries.write([{ key: must(entry, "a balance").key, value: undefined }]);
+  });
+  const start = { path: homePaths(home).chain, genesis: GENESIS, sync: false };
+  await expect(BlockExecutor.open(start)).rejects.toMatchObject({ code: "STORE_CORRUPT" });
+  expect(await run("rollback", "--home", home, "--to", "30")).toMatchObject({ code: 0 });
+  const { store } = await BlockExecutor.open(start);
+  expect(store.height).toBe(30);
+  await store.close();
+});

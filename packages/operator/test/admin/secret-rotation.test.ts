@@ -1,0 +1,110 @@
+import { join } from "node:path";
+import { isRejection, must, Prng } from "@touchmark/core";
+import { nativeHasher as hasher } from "@touchmark/core/native";
+import { BlockExecutor } from "@touchmark/node/execution/block-executor";
+import {
+  balances,
+  copySnapshot,
+  entrySalt,
+  type LedgerSecret,
+  laterSecretDigest,
+  ledgerSecretDigest,
+  MemoryStore,
+  StateStore,
+  storeKey,
+  toLedgerSecret,
+} from "@touchmark/state";
+import { expect, onTestFinished, test } from "vitest";
+import { ChainBuilder, genesisOf, validatorName } from "../../../node/test/execution/test-chain.ts";
+import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { Replay } from "../../src/admin/replay.ts";
+import { importChunks } from "../../src/admin/snapshot.ts";
+
+const [secret, NEXT] = [toLedgerSecret(new Prng(1).bytes(32)), toLedgerSecret(new Prng(2).bytes(32))];
+const genesis = genesisOf({ secretDigest: ledgerSecretDigest(hasher, "payments", secret) });
+const OUTDATED = expect.objectContaining({ code: "SECRET_OUTDATED" });
+
+const builder = new ChainBuilder(genesis, secret);
+const announcement = {
+  kind: "validator.setNextSecret",
+  digest: laterSecretDigest(builder.start.chain, NEXT),
+} as const;
+const last = builder.block([
+  ...builder.funding(builder.nextTime),
+  ...[0, 1, 2, 3].map((it) => builder.transaction(validatorName(it), [announcement], builder.nextTime)),
+]);
+const first = builder.block([builder.transfer("Ada", "Reg", 731, builder.nextTime)]);
+
+function open(path: string, ...laterSecrets: readonly LedgerSecret[]): Promise<BlockExecutor> {
+  return BlockExecutor.open({ path, genesis, secret, laterSecrets, sync: false });
+}
+
+/** An executor that has run the last block of the old secret. */
+async function beforeRotation(...laterSecrets: readonly LedgerSecret[]): Promise<BlockExecutor> {
+  const executor = await open(join(temporaryDirectory(), "chain"), ...laterSecrets);
+  executor.execute(last.block, last.bodies);
+  return executor;
+}
+
+test("L-59 after a rotation, the old secret gives the salt of no entry, whether or not the entry has changed", async () => {
+  const executor = await beforeRotation(NEXT);
+  onTestFinished(() => executor.store.close());
+  const saltOf = (name: string, known: LedgerSecret) => {
+    const key = storeKey(balances, { account: builder.idOf(name), currency: "EUR" });
+    const { proof, value } = executor.prove(key);
+    return [
+      proof.kind === "present" && proof.salt,
+      entrySalt({ hasher, secret: known }, key, must(value, name)),
+    ];
+  };
+  // N-397: speculation would leave a tree that cannot prove the current height.
+  expect(executor.speculate(first.block, first.bodies)).toBeUndefined();
+  const [proven, computed] = saltOf("Ben", secret);
+  expect(proven).toEqual(computed);
+  executor.execute(first.block, first.bodies);
+  for (const name of ["Reg", "Ben"]) {
+    expect(saltOf(name, secret)[0]).not.toEqual(saltOf(name, secret)[1]);
+    expect(saltOf(name, NEXT)[0]).toEqual(saltOf(name, NEXT)[1]);
+  }
+});
+
+test("N-599 a node without the new secret stops before the rotation, and continues once it has the secret", async () => {
+  const outdated = await beforeRotation();
+  const { path } = outdated.store;
+  expect(() => outdated.execute(first.block, first.bodies)).toThrow(OUTDATED);
+  await outdated.store.close();
+  const updated = await open(path, NEXT);
+  const { stateRoot } = updated.execute(first.block, first.bodies).outcome;
+  await updated.store.close();
+  // The error is not STORE_CORRUPT, whose advice is to repair the database.
+  await expect(open(path)).rejects.toEqual(OUTDATED);
+  const restarted = await open(path, NEXT);
+  onTestFinished(() => restarted.store.close());
+  expect(restarted.store.state.head.root).toEqual(stateRoot);
+
+  const replay = await Replay.start(builder.start, join(temporaryDirectory(), "replay"), undefined);
+  onTestFinished(() => replay.close());
+  replay.apply(last.block, last.bodies);
+  expect(() => replay.apply(first.block, first.bodies)).toThrow(OUTDATED);
+});
+
+test("N-599 a snapshot names its secret, and imports only on a node that has it", async () => {
+  const executor = await beforeRotation(NEXT);
+  onTestFinished(() => executor.store.close());
+  const { chain } = executor.start;
+  const snapshotNow = () => {
+    const steps = copySnapshot(chain, executor.store.state.store.pin(), new MemoryStore());
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done !== true) continue;
+      if (isRejection(step.value)) throw new Error(`${step.value}`);
+      return step.value;
+    }
+  };
+  const before = snapshotNow();
+  executor.execute(first.block, first.bodies);
+  const [after, store] = [snapshotNow(), new MemoryStore()];
+  await importChunks(builder.start.chain, new MemoryStore(), before, { at: "before" });
+  await expect(importChunks(builder.start.chain, store, after, { at: "after" })).rejects.toEqual(OUTDATED);
+  await importChunks(chain, store, after, { at: "after" });
+  expect(StateStore.open(chain, store)).toMatchObject({ head: executor.store.state.head });
+});

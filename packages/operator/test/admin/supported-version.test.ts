@@ -1,0 +1,98 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { compareBytes, encode, Height, must } from "@touchmark/core";
+import { BlockExecutor } from "@touchmark/node/execution/block-executor";
+import { ChainStore } from "@touchmark/node/execution/chain-store";
+import { StateImport } from "@touchmark/node/execution/state-import";
+import { MemoryStore, SINGLETON_KEY, StateStore, snapshotChunk, storeKey, versions } from "@touchmark/state";
+import { expect, onTestFinished, test } from "vitest";
+import { ChainBuilder, digestOf, finalityOf, genesisOf } from "../../../node/test/execution/test-chain.ts";
+import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { Replay } from "../../src/admin/replay.ts";
+
+interface Entry {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+const GENESIS = genesisOf();
+const builder = new ChainBuilder(GENESIS);
+const { start } = builder;
+const first = builder.block([]);
+const UPGRADE_REQUIRED = expect.objectContaining({ code: "UPGRADE_REQUIRED" });
+const UNKNOWN_RECORD: Entry = { key: Uint8Array.of(0x70, 0, 1), value: Uint8Array.of(1) };
+
+function laterVersionFrom(height: number): Entry {
+  const value = encode(versions.value, [{ version: 99, from: Height.of(height) }]);
+  return { key: storeKey(versions, SINGLETON_KEY), value };
+}
+
+/** A certified snapshot of the genesis state with one more entry. It fits in one chunk. */
+async function importWith(extra: Entry) {
+  const entries = [...start.writes, extra].map(({ key, value }) => ({ key, value: must(value, "a value") }));
+  const hashOf = ({ key }: Entry) => start.chain.hasher.sha256(key);
+  const sorted = entries.toSorted((a, b) => compareBytes(hashOf(a), hashOf(b)));
+  const { root } = StateStore.create(start.chain, new MemoryStore(), entries).head;
+  const proof = { depth: 0, bits: new Uint8Array(), filled: new Uint8Array(), siblings: new Uint8Array() };
+  const path = join(temporaryDirectory(), "chain");
+  const state = await StateImport.begin(path, start, finalityOf(first, root));
+  const accept = (change = (it: Entry) => it) =>
+    state.accept({
+      kind: "chunk",
+      bytes: encode(snapshotChunk, { proof, leaves: sorted.map(change) }),
+    });
+  return { state, path, accept };
+}
+
+test("N-372 a certified record of an unknown kind stops state sync, and a forged one is the sender's fault", async () => {
+  const { state, accept } = await importWith(UNKNOWN_RECORD);
+  onTestFinished(() => state.close());
+  expect(accept((it) => ({ ...it, value: Uint8Array.of(2) }))).toBe("CHUNK_ROOT");
+  expect(() => accept()).toThrow(UPGRADE_REQUIRED);
+});
+
+test("N-372 a snapshot of a later version does not replace the node's state", async () => {
+  const { state, path, accept } = await importWith(laterVersionFrom(1));
+  expect(accept()).toBeUndefined();
+  await expect(state.finish()).rejects.toEqual(UPGRADE_REQUIRED);
+  expect(existsSync(`${path}.next`)).toBe(false);
+});
+
+test("N-372 a database of a later version does not open, and a replay stops at its first block", async () => {
+  const directory = temporaryDirectory();
+  const startWith = (height: number) => {
+    const writes = [...start.writes, laterVersionFrom(height)];
+    const stateRoot = StateStore.create(start.chain, new MemoryStore(), writes).head.root;
+    return { ...start, writes, genesis: { ...start.genesis, stateRoot } };
+  };
+  await expect(ChainStore.open({ path: join(directory, "a"), sync: false }, startWith(0))).rejects.toEqual(
+    UPGRADE_REQUIRED,
+  );
+  const replay = await Replay.start(startWith(1), join(directory, "b"), undefined);
+  onTestFinished(() => replay.close());
+  expect(() => replay.apply(first.block, [])).toThrow(UPGRADE_REQUIRED);
+});
+
+test("N-372 a node that knows of the activation does not download a snapshot from after it", async () => {
+  const executor = await BlockExecutor.open({
+    path: join(temporaryDirectory(), "chain"),
+    genesis: GENESIS,
+    sync: false,
+  });
+  onTestFinished(() => executor.store.close());
+  executor.store.state.store.write([laterVersionFrom(2)]);
+  const finality = finalityOf(first, digestOf("root"));
+  expect(executor.adopt(finality)).toBeUndefined();
+  expect(() => executor.adopt({ ...finality, height: Height.of(2) })).toThrow(UPGRADE_REQUIRED);
+});
+
+test("N-397 a block of a later version is not speculated", async () => {
+  const executor = await BlockExecutor.open({
+    path: join(temporaryDirectory(), "chain"),
+    genesis: GENESIS,
+    sync: false,
+  });
+  onTestFinished(() => executor.store.close());
+  executor.store.state.store.write([laterVersionFrom(1)]);
+  expect(executor.speculate(first.block, [])).toBeUndefined();
+});

@@ -1,0 +1,107 @@
+/**
+ * N-557: what a machine's key may read besides public data. The key is stored on an exposed host, so this is a list
+ * of what a machine needs for its work, and everything else is denied.
+ */
+
+import { listShares, recordPathOf } from "@touchmark/api";
+import { equalBytes, type Id } from "@touchmark/core";
+import {
+  budgetUsage,
+  type FileRecord,
+  fileCustody,
+  fileDigests,
+  fileRequests,
+  files,
+  firstRequests,
+  isEvent,
+  jobs,
+  type Keyspace,
+  licences,
+  lots,
+  machineConditions,
+  machineStorageUsage,
+  machines,
+  type Named,
+  routeOf,
+  type StateView,
+  stateUsage,
+  storageLimits,
+  storageUsage,
+} from "@touchmark/state";
+
+export interface MachineReader {
+  readonly id: Id<"mach">;
+  readonly owner: Id<"acct">;
+  readonly state: StateView;
+}
+
+/** The routes that need sign-in and that a machine may call. Their handlers filter each record. */
+export const MACHINE_ROUTES: ReadonlySet<string> = new Set([
+  routeOf(jobs),
+  recordPathOf(jobs),
+  routeOf(licences),
+  routeOf(machines),
+  recordPathOf(machines),
+  listShares.path,
+]);
+
+interface Rule<K, V> {
+  /** An undefined value is an absent entry. */
+  allows(machine: MachineReader, key: K, value: V | undefined): boolean;
+}
+
+function rule<K, V>(space: Keyspace<K, V>, allows: Rule<K, V>["allows"]): [number, Rule<unknown, unknown>] {
+  const typed: Rule<K, V> = { allows };
+  return [space.number, typed];
+}
+
+function isSame(id: Uint8Array | undefined, expected: Uint8Array): boolean {
+  return id !== undefined && equalBytes(id, expected);
+}
+
+/** A machine that was sold must not show the previous owner's records. */
+function isOwn({ id, owner }: MachineReader, machine: Id<"mach"> | undefined, party: Id<"acct"> | undefined) {
+  return isSame(machine, id) && isSame(party, owner);
+}
+
+function isOwnFile(machine: MachineReader, file: FileRecord | undefined): boolean {
+  return isOwn(machine, file?.machine, file?.registrant);
+}
+
+function canReadExisting<K, V>(machine: MachineReader, space: Keyspace<K, V>, key: K): boolean {
+  return machineCanRead(machine, space, key, machine.state.get(space, key));
+}
+
+const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
+  rule(machines, ({ id }, key) => isSame(key, id)),
+  rule(machineConditions, (it, key) => isOwn(it, key.machine, key.owner)),
+  rule(jobs, (it, _, job) => isOwn(it, job?.machine, job?.maker)),
+  // `job.produce` needs the lots of a job, and no index leads from a lot to its jobs.
+  rule(lots, ({ owner }, _, lot) => lot !== undefined && isSame(lot.owner, owner) && lot.reserved > 0),
+  rule(licences, (it, _, licence) => isOwn(it, licence?.machine ?? it.id, licence?.grantee)),
+  rule(files, (it, _, file) => file?.attachedTo !== undefined || isOwnFile(it, file)),
+  rule(fileCustody, (it, file) => canReadExisting(it, files, file)),
+  rule(fileDigests, (it, _, file) => file !== undefined && isOwnFile(it, it.state.get(files, file))),
+  rule(fileRequests, (it, _, request) => isOwn(it, request?.machine, request?.requester)),
+  rule(firstRequests, ({ owner }, key) => isSame(key.requester, owner)),
+  rule(storageUsage, ({ owner }, key) => isSame(key, owner)),
+  rule(stateUsage, ({ owner }, key) => isSame(key.account, owner)),
+  rule(storageLimits, ({ owner }, key) => isSame(key, owner)),
+  rule(budgetUsage, ({ owner }, { payer }) => payer?.by === "machine" && isSame(payer.account, owner)),
+  rule(machineStorageUsage, (it, key) => isOwn(it, key.machine, key.owner)),
+]);
+
+export function machineCanRead<K, V>(
+  machine: MachineReader,
+  space: Keyspace<K, V>,
+  key: K,
+  value: V | undefined,
+): boolean {
+  return ENTRY_RULES.get(space.number)?.allows(machine, key, value) ?? false;
+}
+
+/** Tasks read the ids of new records from these events. */
+export function machineCanReadEvent(machine: MachineReader, event: Named): boolean {
+  if (isEvent(event, "file.registered")) return canReadExisting(machine, files, event.file);
+  return isEvent(event, "file.requested") && canReadExisting(machine, fileRequests, event.request);
+}

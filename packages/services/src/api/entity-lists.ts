@@ -1,0 +1,195 @@
+/** N-48, N-174: lists of entities, filtered by a linked id, by status and by what the viewer may read. */
+
+import { PAGE_MAX, type Page, Problem } from "@touchmark/api";
+import {
+  bytesToHex,
+  compareBytes,
+  decode,
+  encode,
+  equalBytes,
+  fromBech32m,
+  hexToBytes,
+  ID_BYTES,
+  type Id,
+  type IdKind,
+  idFromText,
+  isRejection,
+  toId,
+} from "@touchmark/core";
+import { idsIn } from "@touchmark/node/execution/block-records";
+import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
+import { LINK_AUDIENCES, type LinkAudience } from "@touchmark/node/execution/tables";
+import { ENTITIES, isLinked, type Keyspace, type LinkedEntity, units } from "@touchmark/state";
+import type { Viewer } from "../access/viewer.ts";
+import type { Sql } from "../indexer/database.ts";
+import { unitsOfLot } from "../indexer/production/lot-trace.ts";
+import { inTurn } from "../scheduling/scheduler.ts";
+import { type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
+
+export interface EntityQuery extends PageQuery {
+  /** Only return entities linked to this id, which can be of any kind. */
+  readonly of: string | undefined;
+  readonly status: string | undefined;
+}
+
+type EntityId = Id<IdKind>;
+type EntityPage = EntryPage<EntityId, unknown>;
+
+interface Links {
+  readonly of: Uint8Array;
+  readonly audiences: readonly LinkAudience[];
+}
+
+/** Where the candidates of a list come from. */
+interface Source {
+  /** Undefined scans the whole keyspace. */
+  readonly links: Links | undefined;
+  /** If set, a record must itself contain this id. */
+  readonly mentions: Uint8Array | undefined;
+}
+
+const PRIVATE_ENTITIES = ENTITIES.filter(isLinked).filter((it) => typeof it.visibility !== "string");
+
+function isPartyTo(chain: ChainReader, viewer: Viewer, bytes: Uint8Array, prefix: string): boolean {
+  const entity = PRIVATE_ENTITIES.find((it) => it.idKind === prefix);
+  if (entity === undefined) return false;
+  const id = toId(entity.idKind, bytes);
+  return viewer.canSeeEntry(entity, id, chain.view.get(entity, id));
+}
+
+/**
+ * Links come from events, so a link from a private event is private: it shows that a rival bid on an RFQ or
+ * ordered a design. The private links of an id are read only for that participant or that record's parties.
+ * Even the number of pages then says nothing about a rival.
+ */
+function sourceOf(
+  chain: ChainReader,
+  viewer: Viewer,
+  entity: LinkedEntity,
+  text: string | undefined,
+): Source {
+  if (text === undefined) return { links: undefined, mentions: undefined };
+  const parsed = fromBech32m(text);
+  if (isRejection(parsed) || parsed.bytes.length !== ID_BYTES)
+    throw new Problem("PARAMETER_INVALID", "`of` must be a valid id.");
+  const of = parsed.bytes;
+  const everyLink = { of, audiences: LINK_AUDIENCES };
+  if (viewer.seesEverything || viewer.is(of)) return { links: everyLink, mentions: undefined };
+  if (viewer.canSeeAll(entity.visibility)) {
+    const audiences = LINK_AUDIENCES.filter((it) => it !== "private" && viewer.canSeeAll(it));
+    return { links: { of, audiences }, mentions: undefined };
+  }
+  // N-557: not for public entities, whose private links would show a machine what its owner has ordered.
+  const isInRole = viewer.rightsIn(toId("acct", of))?.reads.includes(entity.name) === true;
+  if (isInRole || viewer.isMachineOf(of) || isPartyTo(chain, viewer, of, parsed.prefix))
+    return { links: everyLink, mentions: undefined };
+  return { links: undefined, mentions: of };
+}
+
+function statusOf(record: unknown): unknown {
+  return typeof record === "object" && record !== null && "status" in record ? record.status : undefined;
+}
+
+/** A filter examines at most PAGE_MAX entities, so a page can be short or empty and still have a `next`. */
+export async function entityPage(
+  chain: ChainReader,
+  viewer: Viewer,
+  entity: LinkedEntity,
+  { of, status, after, limit }: EntityQuery,
+): Promise<EntityPage> {
+  const { links, mentions } = sourceOf(chain, viewer, entity, of);
+  const isRestricted = !viewer.canSeeAll(entity.visibility);
+  const query = { after, limit: status === undefined && !isRestricted ? limit : PAGE_MAX };
+  const examined = await (links === undefined
+    ? entryPage(chain, entity, query)
+    : linkedPage(chain, entity, links, query));
+  const matches = (id: EntityId, record: unknown) =>
+    record !== undefined &&
+    // D-12: an unlisted part is found only by its id.
+    statusOf(record) !== "UNLISTED" &&
+    (status === undefined || statusOf(record) === status) &&
+    viewer.canSeeEntry(entity, id, record) &&
+    (mentions === undefined ||
+      [...idsIn(entity.value.shape, record)].some((it) => equalBytes(it.id, mentions)));
+  // Access rules read other records, so they have a budget of their own.
+  const checked = readPage(entity, examined, ({ id, record }) => ({
+    id,
+    record: matches(id, record) ? record : undefined,
+  }));
+  const page = isRestricted ? endAtRoundId(entity, checked) : checked;
+  const found = page.items.filter((it) => it.record !== undefined);
+  const items = found.slice(0, limit);
+  const last = items.at(-1);
+  return { items, next: found.length > limit && last ? cursorOf(entity, last.id) : page.next };
+}
+
+/** No event names both a lot and a unit, so the index provides these units. */
+export async function lotUnitsPage(
+  sql: Sql,
+  { view }: ChainReader,
+  viewer: Viewer,
+  { of = "", status, after, limit }: EntityQuery,
+): Promise<EntityPage> {
+  const lot = idFromText("lot", of);
+  if (isRejection(lot)) throw new Problem("PARAMETER_INVALID", "`of` must be a valid id.");
+  const range = { after: after && Buffer.from(after, "hex").toString(), limit };
+  const { items, next } = await unitsOfLot(sql, lot, range, (id) => {
+    const record = view.get(units, id);
+    const isListed = record !== undefined && (status ?? record.status) === record.status;
+    return isListed && viewer.canSeeEntry(units, id, record) ? { id, record } : undefined;
+  });
+  return { items, next: next && Buffer.from(next).toString("hex") };
+}
+
+/**
+ * The usual cursor is the last id examined, which may belong to a hidden record. This ends the page earlier,
+ * at the shortest prefix that lies between its first and last ids, padded with zeros.
+ */
+function endAtRoundId(entity: LinkedEntity, page: EntityPage): EntityPage {
+  const [first, last] = [page.items[0]?.id, page.items.at(-1)?.id];
+  if (page.next === undefined || first === undefined || last === undefined) return page;
+  const length = last.findIndex((byte, at) => byte !== first[at]) + 1;
+  const end = toId(entity.idKind, Uint8Array.from(last).fill(0, length));
+  return { items: page.items.filter(({ id }) => compareBytes(id, end) <= 0), next: cursorOf(entity, end) };
+}
+
+function cursorOf(entity: LinkedEntity, id: EntityId): string {
+  return bytesToHex(encode(entity.key, id));
+}
+
+async function linkedPage(
+  chain: ChainReader,
+  entity: LinkedEntity,
+  links: Links,
+  { after, limit }: PageQuery,
+): Promise<EntityPage> {
+  const afterId = after === undefined ? undefined : idFromCursor(entity, after);
+  const found = await inTurn("storage", () =>
+    chain.linked({ ...links, kind: entity.linkIndex }, { after: afterId, limit: limit + 1 }),
+  );
+  const items = found.slice(0, limit).map((it) => toId(entity.idKind, it));
+  const last = found.length > limit ? items.at(-1) : undefined;
+  const next = last && cursorOf(entity, last);
+  return readPage(entity, { items, next }, (id) => ({ id, record: chain.view.get(entity, id) }));
+}
+
+/** Ends the page early if `read` spends a budget. An item without a record only advances the cursor. */
+function readPage<T>(
+  entity: LinkedEntity,
+  page: Page<T>,
+  read: (item: T) => EntityPage["items"][number],
+): EntityPage {
+  const budget = new ReadBudget();
+  const items = Array.from(budget.take(page.items), read);
+  const last = budget.hasTruncated ? items.at(-1) : undefined;
+  return { items, next: last === undefined ? page.next : cursorOf(entity, last.id) };
+}
+
+function idFromCursor<K extends EntityId>(entity: Pick<Keyspace<K, unknown>, "key">, after: string): K {
+  const bytes = hexToBytes(after);
+  const id = bytes && decode(entity.key, bytes);
+  if (id === undefined || isRejection(id))
+    throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+  return id;
+}

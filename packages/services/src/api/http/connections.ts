@@ -1,0 +1,115 @@
+/** Limits the open connections of one port, so that no client can lock out the others. */
+import type { ServerResponse } from "node:http";
+import type { Socket } from "node:net";
+import { sourceOf } from "@touchmark/node/p2p/addresses";
+import type { ApiLimits } from "../limits.ts";
+
+interface Connection {
+  /** The TCP socket. Destroying it also ends a TLS session or handshake. */
+  readonly socket: Socket;
+  readonly endpoints: string;
+  readonly source: string;
+  readonly isProxy: boolean;
+  /** The response to the latest request. */
+  response: ServerResponse | undefined;
+  /** The value of a counter when the connection opened or last sent a request. */
+  lastUsed: number;
+}
+
+/** The same for a TCP socket and the TLS socket on top of it. */
+function endpointsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return `${localAddress} ${remoteAddress} ${remotePort}`;
+}
+
+/** True if the client waits for the node. Otherwise the connection is idle, or the client is still sending or reading. */
+function isBusy({ response }: Connection): boolean {
+  return response?.req.complete === true && !response.writableEnded;
+}
+
+/**
+ * N-141: Accepts every connection, and then closes one if a limit is exceeded. The closed connection belongs to
+ * the address with the most connections, so an attacker loses its own connections first.
+ */
+export class ConnectionLimiter {
+  private readonly limits: Pick<ApiLimits, "connections" | "connectionsPerClient">;
+  private readonly isProxy: (address: string) => boolean;
+  private readonly byEndpoints = new Map<string, Connection>();
+  private readonly bySource = new Map<string, Set<Connection>>();
+  /** Keyed by the socket that requests arrive on, which is the TLS socket if there is one. */
+  private readonly bySocket = new WeakMap<Socket, Connection>();
+  private uses = 0;
+
+  constructor(limits: ConnectionLimiter["limits"], isProxy: (address: string) => boolean) {
+    this.limits = limits;
+    this.isProxy = isProxy;
+  }
+
+  get size(): number {
+    return this.byEndpoints.size;
+  }
+
+  /** Call this for each TCP connection, before any TLS handshake. */
+  add(socket: Socket): void {
+    const { remoteAddress } = socket;
+    if (remoteAddress === undefined) {
+      // The client has already reset the connection.
+      socket.destroy();
+      return;
+    }
+    const endpoints = endpointsOf(socket);
+    // A client can reuse its port before the close event of its previous connection is delivered.
+    const previous = this.byEndpoints.get(endpoints);
+    if (previous !== undefined) this.close(previous);
+    const source = sourceOf(remoteAddress);
+    const isProxy = this.isProxy(remoteAddress);
+    const connection = { socket, endpoints, source, isProxy, response: undefined, lastUsed: this.uses++ };
+    const ofSource = this.bySource.get(source) ?? new Set();
+    this.bySource.set(source, ofSource.add(connection));
+    this.byEndpoints.set(endpoints, connection);
+    socket.once("close", () => this.close(connection));
+    if (!isProxy && ofSource.size > this.limits.connectionsPerClient) this.evictOneOf(ofSource);
+    else if (this.size > this.limits.connections) this.evictOneOf(this.byEndpoints.values());
+  }
+
+  /** Call this when the headers of a request have arrived. */
+  onRequest(response: ServerResponse): void {
+    const { socket } = response.req;
+    const connection = this.bySocket.get(socket) ?? this.byEndpoints.get(endpointsOf(socket));
+    if (connection === undefined) return;
+    if (connection.response === undefined) this.bySocket.set(socket, connection);
+    connection.response = response;
+    connection.lastUsed = this.uses++;
+  }
+
+  closeAll(): void {
+    for (const connection of this.byEndpoints.values()) this.close(connection);
+  }
+
+  private evictOneOf(candidates: Iterable<Connection>): void {
+    let victim: Connection | undefined;
+    for (const it of candidates) if (victim === undefined || this.compare(it, victim) < 0) victim = it;
+    if (victim !== undefined) this.close(victim);
+  }
+
+  /** Negative if `a` is evicted before `b`. */
+  private compare(a: Connection, b: Connection): number {
+    return (
+      this.shareOf(b) - this.shareOf(a) || Number(isBusy(a)) - Number(isBusy(b)) || a.lastUsed - b.lastUsed
+    );
+  }
+
+  /** The number of connections from the same client. Each connection of a proxy counts as a separate client. */
+  private shareOf({ source, isProxy }: Connection): number {
+    return isProxy ? 1 : (this.bySource.get(source)?.size ?? 0);
+  }
+
+  /** Safe to call twice. */
+  private close(connection: Connection): void {
+    const { socket, endpoints, source } = connection;
+    const ofSource = this.bySource.get(source);
+    if (ofSource?.delete(connection) !== true) return;
+    if (ofSource.size === 0) this.bySource.delete(source);
+    this.byEndpoints.delete(endpoints);
+    socket.destroy();
+  }
+}

@@ -1,0 +1,63 @@
+import { BATCH_BYTES_MAX, BATCH_MAX, jsonBytesMax } from "@touchmark/api";
+import { assert } from "@touchmark/core";
+import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
+
+/** N-73: Size, time and concurrency limits of the API. `bodyBytes`, `subscribers` and `downloads` are per group (N-100). */
+export interface ApiLimits {
+  readonly connections: number;
+  /** N-141: Above `requestsPerClient` plus `subscribersPerClient`, so that a client at those limits gets a 429. */
+  readonly connectionsPerClient: number;
+  /** Concurrent requests from one address. */
+  readonly requestsPerClient: number;
+  readonly headerBytes: number;
+  /** Time allowed to receive the headers and body of a request. */
+  readonly receiveMs: number;
+  /** A connection that transfers nothing for this long is closed. */
+  readonly idleMs: number;
+  /** Longest wait for `wait=final`. After that the current status is returned. */
+  readonly waitMs: number;
+  /** Timeout for calls to the consensus thread. */
+  readonly linkMs: number;
+  /** Total size of the request bodies above `smallBodyBytes` that are being read or processed. */
+  readonly bodyBytes: number;
+  readonly bodyBytesPerClient: number;
+  readonly smallBodyBytes: number;
+  /** Maximum number of transactions whose outcome clients can be waiting for at once. */
+  readonly waiting: number;
+  readonly subscribers: number;
+  readonly subscribersPerClient: number;
+  readonly downloads: number;
+  readonly downloadsPerClient: number;
+  readonly heartbeatMs: number;
+  /** An event subscriber that accepts no data for this long is disconnected. */
+  readonly slowSubscriberMs: number;
+}
+
+const MIB = 1024 * 1024;
+
+export const API_LIMITS: ApiLimits = {
+  connections: 2_048,
+  connectionsPerClient: 640,
+  requestsPerClient: 512,
+  headerBytes: 16 * 1024,
+  receiveMs: 30_000,
+  idleMs: 65_000,
+  waitMs: 30_000,
+  linkMs: 5_000,
+  bodyBytes: 32 * MIB,
+  bodyBytesPerClient: 8 * MIB,
+  smallBodyBytes: 16 * 1024,
+  waiting: 50_000,
+  subscribers: 256,
+  subscribersPerClient: 32,
+  downloads: 128,
+  downloadsPerClient: 16,
+  heartbeatMs: 15_000,
+  slowSubscriberMs: 30_000,
+};
+
+assert(BATCH_BYTES_MAX > TRANSACTION_BYTES_MAX, "a batch must fit the largest transaction");
+assert(
+  API_LIMITS.bodyBytesPerClient >= jsonBytesMax(BATCH_BYTES_MAX, BATCH_MAX),
+  "the body budget must fit the largest batch",
+);

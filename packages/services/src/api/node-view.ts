@@ -1,0 +1,60 @@
+/** N-661: the consensus thread publishes its status, so that no request makes it do any work. */
+import type { Overview, ValidatorHealth, ValidatorVersion } from "@touchmark/api";
+import type { PeerKey } from "@touchmark/consensus";
+import { bytesToKey } from "@touchmark/core";
+import type { NodeStatus, TouchmarkNode } from "@touchmark/node/app/node";
+import type { ClockReport, LaneClock } from "@touchmark/node/clock/clock-monitor";
+import type { PeerReport } from "@touchmark/node/p2p/peer-manager";
+
+/** N-23: the other validators' clocks, and how far each validator is behind this node. */
+interface ValidatorClocks extends ClockReport {
+  readonly lanes: readonly (LaneClock & { readonly blocksBehind: number | undefined })[];
+}
+
+/** N-535: the part of the overview that only the consensus thread knows. */
+interface NetworkView extends Pick<Overview, "time" | "consensus" | "mempool"> {
+  readonly members: readonly { readonly key: Uint8Array; readonly health: ValidatorHealth }[];
+}
+
+export interface NodeView {
+  readonly status: NodeStatus;
+  readonly peers: PeerReport;
+  readonly clocks: ValidatorClocks;
+  /** N-373: one item for each current validator. */
+  readonly versions: readonly ValidatorVersion[];
+  readonly network: NetworkView;
+}
+
+export function nodeViewOf(node: TouchmarkNode): NodeView {
+  const { membership, transport, params } = node;
+  const { loop, mempool, follower } = node.protocol;
+  const time = node.clock.now();
+  const { uncertainty, lanes: measured } = node.clocks.report;
+  const lanes = measured.map((it) => ({ ...it, blocksBehind: loop.peerHeights.blocksBehind(it.key) }));
+  const fresh = lanes.filter((it) => time - it.measuredAt <= params.clockSampleTtl);
+  const samples = new Map(fresh.map((it) => [bytesToKey(it.key), it]));
+  const connected = new Set([node, ...transport.connections].map((it) => bytesToKey(it.key)));
+  const healthOf = (key: PeerKey): ValidatorHealth => {
+    const isConnected = connected.has(bytesToKey(key));
+    const version = isConnected ? membership.versionOf(key) : undefined;
+    const sample = isConnected ? samples.get(bytesToKey(key)) : undefined;
+    const ping = sample && {
+      clockOffset: sample.offset,
+      roundTrip: sample.roundTrip,
+      blocksBehind: sample.blocksBehind,
+    };
+    return { isConnected, release: version?.release, supported: version?.supported, ping };
+  };
+  return {
+    status: node.status(),
+    peers: node.peerManager.report,
+    clocks: { uncertainty, lanes },
+    versions: loop.committees.current.keys.map((key) => ({ key, supported: healthOf(key).supported })),
+    network: {
+      members: membership.currentMembers.map((key) => ({ key, health: healthOf(key) })),
+      time,
+      consensus: loop.leadership,
+      mempool: mempool.core.size + follower.outbox.size,
+    },
+  };
+}

@@ -1,0 +1,91 @@
+import type { Overview, OverviewValidator, StatusResponse } from "@touchmark/api";
+import { equalBytes, must, toDigest } from "@touchmark/core";
+import type { NodeStatus } from "@touchmark/node/app/node";
+import {
+  currencies,
+  findTradeGaps,
+  hasFastPeriods,
+  participants,
+  SINGLETON_KEY,
+  SUPPORTED_VERSION,
+  secretRotations,
+  type TradeGap,
+  validatorSet,
+  validators,
+} from "@touchmark/state";
+import type { Service } from "./service.ts";
+import { entryPage } from "./state-queries.ts";
+
+export function statusOf({ finality, chain }: Service, status: NodeStatus): StatusResponse {
+  const { chainId, genesis, version, key, isValidator, epoch, peers } = status;
+  return {
+    chainId,
+    genesis: toDigest(genesis),
+    version,
+    key,
+    isValidator,
+    epoch,
+    finalHeight: finality.finalHeight,
+    horizon: finality.horizon,
+    prunedUntil: finality.prunedUntil,
+    earliestStateHeight: chain.earliestState,
+    executedHeight: chain.height,
+    validators: status.validators,
+    peers,
+    fastPeriods: hasFastPeriods(chain.view) || undefined,
+    halted: finality.halted,
+    clockFault: status.clockFault,
+  };
+}
+
+/** N-535: the validators' health would show an attacker which of them to target, so only the operator gets it. */
+export async function overviewOf(service: Service, isOperator: boolean): Promise<Overview> {
+  const { link, chain, finality } = service;
+  const {
+    status,
+    network: { members, ...network },
+  } = await link.view();
+  const { view } = chain;
+  const set = must(view.get(validatorSet, SINGLETON_KEY), "the validator set");
+  const items = set.members.flatMap((key): OverviewValidator[] => {
+    const record = view.get(validators, key);
+    if (record === undefined) return [];
+    const item = {
+      key,
+      name: view.get(participants, record.participant)?.name,
+      status: record.status,
+      isInSet: set.current.some((it) => equalBytes(it, key)),
+      hasRecoveryKey: record.recovery !== undefined,
+      nextSecret: record.nextSecret,
+      health: isOperator ? members.find((it) => equalBytes(it.key, key))?.health : undefined,
+    };
+    return [item];
+  });
+  return {
+    ...network,
+    status: statusOf(service, status),
+    networkHeight: status.networkHeight,
+    ledger: {
+      ...chain.versions,
+      supported: SUPPORTED_VERSION,
+      secret: view.get(secretRotations, SINGLETON_KEY)?.at(-1),
+    },
+    activity: finality.activity.report("5m"),
+    validators: items,
+  };
+}
+
+const RECORDS_SEARCHED_MAX = 2_048;
+
+/** What the network lacks before it can take an order, for `touchmark doctor`. */
+export async function tradeGapsOf({ chain, link }: Service): Promise<readonly TradeGap[]> {
+  const query = { after: undefined, limit: RECORDS_SEARCHED_MAX };
+  const { items, next } = await entryPage(chain, participants, query);
+  return findTradeGaps({
+    state: chain.view,
+    now: (await link.view()).network.time,
+    currencies: (await entryPage(chain, currencies, query)).items.map((it) => it.record),
+    accounts:
+      next === undefined ? items.filter((it) => it.record.roles.length > 0).map((it) => it.id) : undefined,
+  });
+}

@@ -1,0 +1,52 @@
+import {
+  createToken,
+  getChallenge,
+  getParticipant,
+  getReputation,
+  listParticipants,
+  Problem,
+} from "@touchmark/api";
+import { hexToBytes, type Id, idFromText, isRejection } from "@touchmark/core";
+import { keys, NO_REPUTATION, participants, reputations, type Side } from "@touchmark/state";
+import { type Route, route } from "../router.ts";
+import type { Service } from "../service.ts";
+import { type AsOf, recordAt } from "../state-queries.ts";
+import { listRoute } from "./records.ts";
+
+/** Resolves a participant id, or a public key that belonged to the participant at that height. */
+async function participantOf({ chain }: Service, idOrKey: string, query: AsOf): Promise<Id<"acct">> {
+  const key = hexToBytes(idOrKey);
+  const owner = key === undefined ? undefined : await recordAt(chain, keys, key, query);
+  if (owner?.kind === "participant") return owner.id;
+  const id = idFromText("acct", idOrKey);
+  if (isRejection(id)) throw new Problem("RECORD_NOT_FOUND", idOrKey);
+  return id;
+}
+
+export const IDENTITY_ROUTES: readonly Route[] = [
+  route(getChallenge, async ({ link, authenticator }) => {
+    const { chainId, key } = (await link.view()).status;
+    return { chainId, node: key, challenge: authenticator.challenge() };
+  }),
+  route(createToken, async ({ link, authenticator }, { body, client }) => {
+    const { chainId, key } = (await link.view()).status;
+    return authenticator.signIn(body, { chainId, node: key }, client.host);
+  }),
+  listRoute(listParticipants, participants),
+  route(getParticipant, async (service, { path, query }) => {
+    const id = await participantOf(service, path.id, query);
+    const record = await recordAt(service.chain, participants, id, query);
+    if (record === undefined) throw new Problem("RECORD_NOT_FOUND", path.id);
+    return { id, record };
+  }),
+  route(getReputation, async ({ chain }, { path: { id }, query }) => {
+    if ((await recordAt(chain, participants, id, query)) === undefined) throw new Problem("RECORD_NOT_FOUND");
+    const reputationAs = async (side: Side) =>
+      (await recordAt(chain, reputations, { who: id, side }, query)) ?? NO_REPUTATION;
+    return {
+      id,
+      maker: await reputationAs("maker"),
+      buyer: await reputationAs("buyer"),
+    };
+  }),
+];

@@ -1,0 +1,62 @@
+import {
+  getActivity,
+  getLedgerVersions,
+  getOverview,
+  getStatus,
+  listClocks,
+  listPeers,
+  listSetChanges,
+  listValidators,
+  Problem,
+  SET_CHANGES_PAGE,
+} from "@touchmark/api";
+import { bytesToHex, Duration, Epoch, MILLISECOND, must, Nanos } from "@touchmark/core";
+import { SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
+import { inTurn } from "../../scheduling/scheduler.ts";
+import { overviewOf, statusOf } from "../overview.ts";
+import { type Route, route } from "../router.ts";
+
+function nanosOf(ms: number): Nanos {
+  return Nanos.of(BigInt(Math.trunc(ms)) * MILLISECOND);
+}
+
+export const NODE_ROUTES: readonly Route[] = [
+  route(getStatus, async (service) => statusOf(service, (await service.link.view()).status)),
+  route(getOverview, (service, { viewer }) => overviewOf(service, viewer.seesEverything)),
+  route(getLedgerVersions, async ({ link, chain }) => {
+    const { versions } = await link.view();
+    return {
+      ...chain.versions,
+      supported: SUPPORTED_VERSION,
+      validators: versions,
+    };
+  }),
+  route(getActivity, ({ finality }, { query }) => finality.activity.report(query.period)),
+  route(listValidators, ({ chain: { view } }) => {
+    const { epoch, current, members } = must(view.get(validatorSet, SINGLETON_KEY), "the validator set");
+    const isInSet = new Set(current.map((key) => bytesToHex(key)));
+    const items = members.flatMap((key) => {
+      const record = view.get(validators, key);
+      return record === undefined ? [] : [{ key, isInSet: isInSet.has(bytesToHex(key)), record }];
+    });
+    return { epoch, items };
+  }),
+  route(listSetChanges, async ({ chain }, { query: { from } }) => {
+    const items = await inTurn("storage", () => chain.setChanges(Epoch.of(from), SET_CHANGES_PAGE));
+    if (items === undefined) throw new Problem("SET_CHANGES_PRUNED", `${from}`);
+    return { items };
+  }),
+  route(listPeers, async ({ link }) => {
+    const { peers, bans } = (await link.view()).peers;
+    const items = peers.map((peer) => ({ ...peer, since: nanosOf(peer.since) }));
+    return {
+      items,
+      bans: bans.map((ban) => ({ target: ban.target, reason: ban.reason, until: nanosOf(ban.until) })),
+    };
+  }),
+  route(listClocks, async ({ link }) => {
+    const { uncertainty, lanes } = (await link.view()).clocks;
+    const duration = uncertainty === undefined ? undefined : Duration.of(BigInt(uncertainty));
+    return { uncertainty: duration, time: nanosOf(Date.now()), items: lanes };
+  }),
+];

@@ -1,0 +1,84 @@
+import {
+  getCurrency,
+  getEarnings,
+  listBalances,
+  listCurrencies,
+  listHolds,
+  listMovements,
+  Problem,
+} from "@touchmark/api";
+import { concatBytes, encode, type Id, idSchema } from "@touchmark/core";
+import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { balances, currencies } from "@touchmark/state";
+import type { RoleTest, Viewer } from "../../access/viewer.ts";
+import type { Sql } from "../../indexer/database.ts";
+import { findEarnings, findHolds, findMovements } from "../../indexer/payments/statement.ts";
+import { currentIndex } from "../index-access.ts";
+import { type Route, route } from "../router.ts";
+import type { Service } from "../service.ts";
+import { type AsOf, entryPage, type PageQuery, recordAt } from "../state-queries.ts";
+import { listRoute } from "./records.ts";
+
+/** W-3: A balance key is the array [account, currency]. This byte is the header of a two-element array. */
+const BALANCE_KEY_PREFIX = Uint8Array.of(0x92);
+
+/** Each past balance costs a scan. */
+const PAST_BALANCES_MAX = 100;
+
+type BalanceQuery = AsOf & PageQuery;
+
+async function latestBalances(chain: ChainReader, account: Id<"acct">, query: BalanceQuery) {
+  const keyPrefix = concatBytes(BALANCE_KEY_PREFIX, encode(idSchema("acct"), account));
+  const { items, next } = await entryPage(chain, balances, { ...query, keyPrefix });
+  return { items: items.map(({ id: { currency }, record }) => ({ currency, balance: record })), next };
+}
+
+/** N-115: Past balances have no index. Currencies are never deleted, so look up the balance in each one. */
+async function historicalBalances(chain: ChainReader, account: Id<"acct">, query: BalanceQuery) {
+  const currencyPage = await entryPage(chain, currencies, {
+    ...query,
+    limit: Math.min(query.limit, PAST_BALANCES_MAX),
+  });
+  const found = await Promise.all(
+    currencyPage.items.map(async ({ id: currency }) => {
+      const balance = await recordAt(chain, balances, { account, currency }, query);
+      return balance === undefined ? [] : [{ currency, balance }];
+    }),
+  );
+  return { items: found.flat(), next: currencyPage.next };
+}
+
+const readsBalances: RoleTest = (it) => it.reads.includes(balances.name);
+const readsPayments: RoleTest = (it) => it.events.includes("pay");
+
+/** These routes are as private as the balance itself. */
+function indexFor(service: Service, viewer: Viewer, account: Id<"acct">, isInRole: RoleTest): Promise<Sql> {
+  viewer.requireSelf(account, isInRole);
+  return currentIndex(service);
+}
+
+export const PAYMENT_ROUTES: readonly Route[] = [
+  listRoute(listCurrencies, currencies),
+  route(getCurrency, async ({ chain }, { path: { code }, query }) => {
+    const record = await recordAt(chain, currencies, code, query);
+    if (record === undefined) throw new Problem("RECORD_NOT_FOUND", code);
+    return { id: code, record };
+  }),
+  route(listBalances, async ({ chain }, { path: { id }, query, viewer }) => {
+    // An empty list would look like a balance of zero.
+    viewer.requireSelf(id, readsBalances);
+    const read = query.height === undefined ? latestBalances : historicalBalances;
+    const { items, next } = await read(chain, id, query);
+    return { account: id, items, next };
+  }),
+  route(listHolds, async (service, { path: { id }, viewer }) =>
+    findHolds(await indexFor(service, viewer, id, readsBalances), id),
+  ),
+  route(listMovements, async (service, { path: { id }, query, viewer }) => {
+    const sql = await indexFor(service, viewer, id, readsPayments);
+    return await findMovements(sql, service.chain, id, query);
+  }),
+  route(getEarnings, async (service, { path: { id }, viewer }) =>
+    findEarnings(await indexFor(service, viewer, id, readsPayments), service.chain, id),
+  ),
+];

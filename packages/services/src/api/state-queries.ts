@@ -1,0 +1,82 @@
+/** State queries for the ledger routes: pages of a keyspace and reads at a past height. */
+
+import { Problem } from "@touchmark/api";
+import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/core";
+import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";
+import { firstKeyOf } from "@touchmark/node/storage/level-store";
+import {
+  decodeStored,
+  KEYSPACE_NUMBER_BYTES,
+  type Keyspace,
+  type StoredEntry,
+  storeKey,
+} from "@touchmark/state";
+import { inTurn } from "../scheduling/scheduler.ts";
+
+export interface EntryPage<K, V> {
+  readonly items: readonly { readonly id: K; readonly record: V }[];
+  readonly next: string | undefined;
+}
+
+export interface PageQuery {
+  /** The `next` cursor of the previous page. */
+  readonly after: string | undefined;
+  readonly limit: number;
+  /** Only return entries whose encoded key starts with these bytes. */
+  readonly keyPrefix?: Uint8Array;
+}
+
+/** One scan loads at most this much, even if every record has its largest size. */
+const SCAN_BYTES_MAX = 8 * PAGE_BYTES;
+
+/** One page of a keyspace, ordered by store key. The order is stable but has no meaning. */
+export async function entryPage<K, V>(
+  chain: ChainReader,
+  space: Keyspace<K, V>,
+  { after, limit, keyPrefix = new Uint8Array() }: PageQuery,
+): Promise<EntryPage<K, V>> {
+  const number = firstKeyOf(space.number);
+  const afterKey = after === undefined ? undefined : hexToBytes(after);
+  if (after !== undefined && afterKey === undefined)
+    throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+  const prefix = concatBytes(number, keyPrefix);
+  const scanned = Math.min(limit + 1, Math.ceil(SCAN_BYTES_MAX / space.value.maxBytes));
+  // Decoding comes last, so that a request that waits for its next scan holds little of the heap.
+  const entries: StoredEntry[] = [];
+  const decoded = ({ key, value }: StoredEntry) => ({
+    id: decodeStored(space.key, key, space.name),
+    record: decodeStored(space.value, value, space.name),
+  });
+  for (let [last, bytes] = [afterKey, 0]; ; ) {
+    const range = { prefix, after: last && concatBytes(number, last), limit: scanned };
+    const found = await inTurn("storage", () => chain.entries(range));
+    for (const { key, value } of found) {
+      if (entries.length === limit || bytes >= PAGE_BYTES)
+        return { items: entries.map(decoded), next: last && bytesToHex(last) };
+      last = key.subarray(KEYSPACE_NUMBER_BYTES);
+      bytes += value.length;
+      entries.push({ key: last, value });
+    }
+    if (found.length < scanned) return { items: entries.map(decoded), next: undefined };
+  }
+}
+
+export interface AsOf {
+  readonly height: Height | undefined;
+}
+
+/** Reads a record from the latest state, or from the state after `height`. */
+export async function recordAt<K, V>(
+  chain: ChainReader,
+  space: Keyspace<K, V>,
+  key: K,
+  { height }: AsOf,
+): Promise<V | undefined> {
+  if (height === undefined) return chain.view.get(space, key);
+  const { earliestState } = chain;
+  if (height > chain.height) throw new Problem("HEIGHT_NOT_FOUND", `The latest height is ${chain.height}.`);
+  if (earliestState === undefined || height < earliestState) throw new Problem("STATE_PRUNED");
+  const bytes = await inTurn("storage", () => chain.entryAt(storeKey(space, key), height));
+  return bytes && decodeStored(space.value, bytes, space.name);
+}

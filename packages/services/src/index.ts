@@ -1,0 +1,2 @@
+export const PACKAGE = "@touchmark/services";
+export { ROUTES } from "./api/routes/table.ts";

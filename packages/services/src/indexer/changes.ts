@@ -1,0 +1,170 @@
+/** Collects the events and the changed records of a group of blocks, and writes their rows. */
+import { bytesToHex, bytesToKey, type Height, idToText, must, toId, toJson } from "@touchmark/core";
+import { idsIn } from "@touchmark/node/execution/block-records";
+import {
+  derived,
+  type EventName,
+  isEvent,
+  type Named,
+  type Receipt,
+  registry,
+  type StateView,
+} from "@touchmark/state";
+import { insert, queryEach, type Sql, textIn } from "./database.ts";
+import { refreshDesigns } from "./designs/catalogue.ts";
+import { indexedEntities, storedId } from "./ids.ts";
+import { timeOfReceipt } from "./payments/statement-rows.ts";
+import { isLocatingEvent, type LocatingEvent, locationOf } from "./recalls/rows.ts";
+import { DETAIL_TABLES, type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
+import { type RecordRows, rowsOf } from "./rows.ts";
+import { nameKey } from "./terms.ts";
+
+/** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
+const COUNTED_ONLY: EventName = "pay.transferred";
+const eventFields = derived(() => new Map(registry.events.map((it) => [it.name, Object.entries(it.fields)])));
+
+/** A record found by a scan has height 0, until an event names it. */
+const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
+  status = excluded.status, name = excluded.name, name_key = excluded.name_key, version = excluded.version,
+  first_position = CASE records.first_height WHEN 0 THEN excluded.first_position ELSE records.first_position END,
+  first_height = CASE records.first_height WHEN 0 THEN excluded.first_height ELSE records.first_height END`;
+
+/** These records change hands with a design, without an event of their own. */
+const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v JOIN records r ON r.version = v.id
+  WHERE v.design IN (?) AND r.kind IN ('vers', 'file')`;
+
+interface Mention extends Reference {
+  readonly height: number;
+  readonly position: number;
+}
+
+export class Changes {
+  private readonly mentions = new Map<string, Mention>();
+  private readonly events: NewRow[] = [];
+  /** The events that show where a unit is, each with its position and time. */
+  private readonly locating: (readonly [LocatingEvent, NewRow])[] = [];
+  /** The designs whose owner has changed. */
+  private readonly withNewOwner = new Set<string>();
+  private readonly counts = new Map<string, number>();
+
+  /** An estimate of the work that `write` has to do, in rows. */
+  get size(): number {
+    return this.mentions.size + this.events.length;
+  }
+
+  /** Marks a record as changed. The first mention determines its age. */
+  mention({ kind, id }: Reference, height = 0, position = 0): void {
+    // An event can carry an unchecked id, which must not hide a record of another kind with the same bytes.
+    const key = `${kind} ${bytesToKey(id)}`;
+    if (indexedEntities().has(kind) && !this.mentions.has(key))
+      this.mentions.set(key, { kind, id, height, position });
+  }
+
+  addBlock(height: Height, receipts: Iterable<Receipt>): void {
+    let position = 0;
+    for (const receipt of receipts) {
+      // L-54: a postponed timer changes its record without an event.
+      if (receipt.kind === "timer" && receipt.events.length === 0)
+        for (const it of idsIn(registry.timerSchema.shape, receipt.timer)) this.mention(it);
+      for (const event of receipt.events) {
+        this.counts.set(event.kind, (this.counts.get(event.kind) ?? 0) + 1);
+        if (event.kind !== COUNTED_ONLY) this.addEvent(event, receipt, height, position);
+        position++;
+      }
+    }
+  }
+
+  /** Events say which records changed. The rows come from `state`, which may already be at a later height. */
+  async write(sql: Sql, state: StateView): Promise<void> {
+    await insert(sql, "events", this.events);
+    await insert(sql, "unit_locations", this.locations(state));
+    await insert(
+      sql,
+      "event_counts",
+      [...this.counts].map(([kind, total]) => ({ kind, total })),
+      "ON CONFLICT (kind) DO UPDATE SET total = event_counts.total + excluded.total",
+    );
+    for (const row of await queryEach(sql, OWNED_WITH_DESIGN, [...this.withNewOwner])) {
+      const kind = textIn(row, "kind");
+      this.mention({ kind, id: storedId(kind, textIn(row, "id")) });
+    }
+    const { found, removed } = this.readRecords(state);
+    await queryEach(sql, "DELETE FROM records WHERE id IN (?)", removed);
+    await insert(sql, "records", found.map(recordRow), KEEP_FIRST_EVENT);
+    for (const [table, column] of DETAIL_TABLES) {
+      const stale = [...removed, ...found.filter((it) => table in it.details).map((it) => it.text)];
+      await queryEach(sql, `DELETE FROM ${table} WHERE ${column} IN (?)`, stale);
+      await insert(
+        sql,
+        table,
+        found.flatMap((it) => it.details[table] ?? []),
+        "ON CONFLICT DO NOTHING",
+      );
+    }
+    const metadata = found.flatMap(({ details }) =>
+      (details.versions ?? []).map((it) => ({
+        digest: it["meta_digest"],
+        status: "missing",
+        attempts: 0,
+        retry_at: 0,
+      })),
+    );
+    await insert(sql, "metadata", metadata, "ON CONFLICT DO NOTHING");
+    // The event may have attached the file.
+    const retry =
+      "UPDATE metadata SET attempts = 0, retry_at = 0 WHERE digest IN (?) AND retry_at > 0 AND status = 'missing'";
+    await queryEach(
+      sql,
+      retry,
+      metadata.map((it) => it.digest),
+    );
+    await refreshDesigns(
+      sql,
+      state,
+      found.filter((it) => it.kind === "dsgn").map((it) => it.text),
+    );
+  }
+
+  private addEvent(event: Named, receipt: Receipt, height: Height, position: number): void {
+    const data: Record<string, unknown> = {};
+    for (const [name, schema] of must(eventFields().get(event.kind), "the definition of an event")) {
+      if (event[name] !== undefined) data[name] = toJson(schema, event[name]);
+      for (const it of idsIn(schema.shape, event[name])) this.mention(it, height, position);
+    }
+    if (isEvent(event, "design.accepted")) this.withNewOwner.add(idToText("dsgn", event.design));
+    const cause = {
+      time: toMilliseconds(timeOfReceipt(receipt)),
+      txid: receipt.kind === "timer" ? undefined : bytesToHex(receipt.txid),
+    };
+    if (isLocatingEvent(event)) this.locating.push([event, { height, position, time: cause.time }]);
+    this.events.push({ height, position, ...cause, kind: event.kind, data: JSON.stringify(data) });
+  }
+
+  private locations(state: StateView): readonly NewRow[] {
+    return this.locating.flatMap(([event, position]) => {
+      const location = locationOf(event, state);
+      return location === undefined ? [] : [{ ...position, ...location }];
+    });
+  }
+
+  private readRecords(state: StateView) {
+    const found: FoundRecord[] = [];
+    const removed: string[] = [];
+    // The iteration also visits the related records that it adds.
+    for (const mention of this.mentions.values()) {
+      const text = idToText(mention.kind, toId(mention.kind, mention.id));
+      const rows = rowsOf(state, mention, text);
+      if (rows === undefined) removed.push(text);
+      else found.push({ ...mention, ...rows, text });
+      for (const it of rows?.related ?? []) this.mention(it);
+    }
+    return { found, removed };
+  }
+}
+
+type FoundRecord = Mention & RecordRows & { readonly text: string };
+
+function recordRow({ text, kind, status, name, version, height, position }: FoundRecord): NewRow {
+  const names = { name, name_key: name && nameKey(name) };
+  return { id: text, kind, status, ...names, version, first_height: height, first_position: position };
+}

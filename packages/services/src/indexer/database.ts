@@ -1,0 +1,89 @@
+/** The SQL database behind the index. Statements use `?` for parameters and run on SQLite and PostgreSQL. */
+
+export type Dialect = "sqlite" | "postgres";
+/** Numbers must be integers. Undefined stands for NULL. */
+export type SqlValue = string | number | undefined;
+export type Row = Readonly<Record<string, unknown>>;
+export type Condition = readonly [sql: string, ...parameters: SqlValue[]];
+
+export interface Sql {
+  readonly dialect: Dialect;
+  query(statement: string, parameters?: readonly SqlValue[]): Promise<readonly Row[]>;
+}
+
+export interface Database {
+  /** The connection for transactions. The caller must not run two at once. */
+  readonly writer: Sql;
+  /** Sees committed data only. */
+  readonly reader: Sql;
+  /** Like `reader`, but ends a statement that does too much work. */
+  readonly limitedReader: Sql;
+  close(): Promise<void>;
+}
+
+/** The message of the error with which `limitedReader` ends a statement. Only its text crosses threads. */
+export const TOO_MANY_ROWS = "the statement examines too many rows";
+
+/** Both databases accept at least 32,766 parameters in a statement. */
+const ROWS_PER_STATEMENT = 500;
+
+/** Ledger strings may contain U+0000, which PostgreSQL cannot store. One such name would stop the index. */
+export function toParameter(value: SqlValue): string | bigint | null {
+  if (typeof value === "string") return value.replaceAll("\0", "\ufffd");
+  // SQLite would receive a number as a floating-point value.
+  return value === undefined ? null : BigInt(value);
+}
+
+/** The parameter list for `IN (...)` or `VALUES (...)`. The list must not be empty. */
+export function marks(values: readonly unknown[]): string {
+  return values.map(() => "?").join(", ");
+}
+
+export function allOf(conditions: readonly Condition[]): Condition {
+  return [["1 = 1", ...conditions.map(([it]) => it)].join(" AND "), ...conditions.flatMap(([, ...it]) => it)];
+}
+
+function* chunksOf<T>(items: readonly T[]): Iterable<readonly T[]> {
+  for (let at = 0; at < items.length; at += ROWS_PER_STATEMENT)
+    yield items.slice(at, at + ROWS_PER_STATEMENT);
+}
+
+/** Inserts rows that all have the same columns. */
+export async function insert(
+  sql: Sql,
+  table: string,
+  rows: readonly Readonly<Record<string, SqlValue>>[],
+  onConflict = "",
+): Promise<void> {
+  const columns = Object.keys(rows[0] ?? {});
+  for (const chunk of chunksOf(rows)) {
+    const values = chunk.map(() => `(${marks(columns)})`).join(", ");
+    const parameters = chunk.flatMap((row) => columns.map((it) => row[it]));
+    await sql.query(
+      `INSERT INTO ${table} (${columns.join(", ")}) VALUES ${values} ${onConflict}`,
+      parameters,
+    );
+  }
+}
+
+/** Runs a statement whose only parameter is the list in `IN (?)`, for a list of any length. */
+export async function queryEach(
+  sql: Sql,
+  statement: string,
+  values: readonly SqlValue[],
+): Promise<readonly Row[]> {
+  const results: (readonly Row[])[] = [];
+  for (const chunk of chunksOf(values))
+    results.push(await sql.query(statement.replace("?", marks(chunk)), chunk));
+  return results.flat();
+}
+
+/** A string column. NULL reads as an empty string. */
+export function textIn(row: Row, column: string): string {
+  return String(row[column] ?? "");
+}
+
+/** An integer column. The PostgreSQL driver returns 64-bit integers as strings. */
+export function numberIn(row: Row, column: string): number {
+  return Number(row[column]);
+}

@@ -1,0 +1,82 @@
+import { type ErrorOrigin, startWorker } from "@touchmark/node/runtime/worker-rpc";
+import { currentCharge } from "../scheduling/scheduler.ts";
+import { SupervisedThread } from "../supervision/supervised-thread.ts";
+import type { Dialect, Row, SqlValue } from "./database.ts";
+import {
+  dialectOf,
+  type Index,
+  type Indexer,
+  type IndexerOptions,
+  type IndexSettings,
+  type Readiness,
+} from "./indexer.ts";
+
+/** Served by the index thread. */
+export type IndexMethods = Pick<Indexer, "final" | "reach" | "query" | "rebuild" | "close">;
+
+/** Served by the API thread. */
+export type IndexHost = Pick<IndexerOptions, "readFile" | "log" | "onIndexed">;
+
+export interface IndexThreadData extends IndexSettings {
+  readonly chainPath: string;
+  readonly origin: ErrorOrigin;
+}
+
+const ORIGIN = { code: "API_FAILED", at: "index" } as const;
+/** While no query waits, blocks are collected for this long. Larger groups cost less per block. */
+const GROUP_DELAY_MS = 1_000;
+const CALL_TIMEOUT_MS = 15_000;
+/** A database that does not respond must not delay the node's shutdown. */
+const CLOSE_TIMEOUT_MS = 2_000;
+
+/** Runs the indexer on a thread that belongs to the API thread. Consensus never waits for either. */
+export class IndexThread implements Index {
+  readonly dialect: Dialect;
+  private readonly thread: SupervisedThread<IndexMethods, IndexHost>;
+  private groupTimer: NodeJS.Timeout | undefined;
+  private finalHeight = 0;
+
+  constructor(
+    settings: IndexSettings,
+    chainPath: string,
+    host: IndexHost,
+    onFailure: (cause: string) => void,
+  ) {
+    this.dialect = dialectOf(settings);
+    const data: IndexThreadData = { ...settings, chainPath, origin: ORIGIN };
+    this.thread = new SupervisedThread<IndexMethods, IndexHost>({
+      createWorker: () => startWorker(new URL("./index-worker.ts", import.meta.url), "index", data),
+      handlers: host,
+      origin: ORIGIN,
+      timeout: { ms: CALL_TIMEOUT_MS, error: () => new Error("the index thread did not respond") },
+      onFailure,
+      onRestart: () => this.final(this.finalHeight),
+    });
+    this.thread.supervise();
+  }
+
+  final(height: number): void {
+    this.finalHeight = height;
+    this.groupTimer ??= setTimeout(() => {
+      this.groupTimer = undefined;
+      this.thread.rpc.notify("final", [this.finalHeight]);
+    }, GROUP_DELAY_MS).unref();
+  }
+
+  reach(height: number, ms: number): Promise<Readiness> {
+    return this.thread.rpc.call("reach", [height, ms]).catch(() => "failed");
+  }
+
+  query(statement: string, parameters?: readonly SqlValue[]): Promise<readonly Row[]> {
+    return this.thread.rpc.call("query", [statement, parameters], [], currentCharge());
+  }
+
+  rebuild(): Promise<void> {
+    return this.thread.rpc.call("rebuild", []);
+  }
+
+  close(): Promise<void> {
+    clearTimeout(this.groupTimer);
+    return this.thread.close(this.thread.rpc.call("close", []), CLOSE_TIMEOUT_MS);
+  }
+}

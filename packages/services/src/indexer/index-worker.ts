@@ -1,0 +1,30 @@
+/** The entry point of the index thread. */
+import { workerData } from "node:worker_threads";
+import { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { WorkerRpc, workerPort } from "@touchmark/node/runtime/worker-rpc";
+import type { IndexHost, IndexMethods, IndexThreadData } from "./index-thread.ts";
+import { Indexer } from "./indexer.ts";
+
+// Node 22 prints a warning that node:sqlite is experimental, which would corrupt the JSON log.
+process.removeAllListeners("warning");
+
+const { chainPath, origin, ...settings }: IndexThreadData = workerData;
+const chain = await ChainReader.open(chainPath);
+const handlers: IndexMethods = {
+  final: (height) => indexer.final(height),
+  reach: (height, ms) => indexer.reach(height, ms),
+  query: (statement, parameters) => indexer.query(statement, parameters),
+  rebuild: () => indexer.rebuild(),
+  async close() {
+    await indexer.close();
+    await chain.close();
+  },
+};
+const rpc = new WorkerRpc<IndexHost, IndexMethods>(workerPort(), { handlers, origin });
+const indexer: Indexer = new Indexer({
+  ...settings,
+  chain,
+  readFile: (digest, bytesMax) => rpc.call("readFile", [digest, bytesMax]),
+  onIndexed: (height) => rpc.notify("onIndexed", [height]),
+  log: (level, message, fields) => rpc.notify("log", [level, message, fields]),
+});

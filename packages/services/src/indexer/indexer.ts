@@ -1,0 +1,240 @@
+/** Keeps an index database in step with the final blocks, and answers queries on it. */
+import { existsSync, rmSync } from "node:fs";
+import { dirname } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
+import { hasReserve } from "@touchmark/node/storage/disk-space";
+import type { LogFields } from "@touchmark/node/telemetry/log";
+import { Conditions } from "./conditions.ts";
+import type { Database, Dialect, Row, Sql, SqlValue } from "./database.ts";
+import { type Attempt, type ReadFile, readDueMetadata } from "./designs/metadata-reader.ts";
+import { type IndexedChain, IndexWriter } from "./index-writer.ts";
+
+export interface IndexSettings {
+  /** The SQLite file, which is used if `url` is empty. */
+  readonly path: string;
+  /** A PostgreSQL connection URL. */
+  readonly url: string;
+  readonly chainId: string;
+  /** N-551: a SQLite index stops while its disk has less free space than this. */
+  readonly freeBytesMin?: number;
+}
+
+export interface IndexerOptions extends IndexSettings {
+  readonly chain: IndexedChain;
+  readonly readFile: ReadFile;
+  /** Reports the height that queries see, which is 0 during a scan. */
+  onIndexed(height: number): void;
+  log(level: "info" | "warn", message: string, fields: LogFields): void;
+}
+
+export type Readiness = "ready" | "behind" | "failed";
+
+/** What the API needs from the index, on the same thread or another. */
+export interface Index extends Sql {
+  /** Waits until the index includes this final height, for at most `ms` milliseconds. */
+  reach(height: number, ms: number): Promise<Readiness>;
+}
+
+/** Every change wakes the indexer, so this timeout only has to be finite. */
+const IDLE_WAIT_MS = 60_000;
+/** How long a query waits for the first attempt to read new metadata files. */
+const METADATA_WAIT_MS = 2_000;
+const METADATA_POLL_MS = 500;
+const RECONNECT_DELAY_MS = 2_000;
+/** SQLITE_CORRUPT and SQLITE_NOTADB. */
+const SQLITE_CORRUPTION_CODES = [11, 26];
+
+export function dialectOf({ url }: Pick<IndexSettings, "url">): Dialect {
+  return url === "" ? "sqlite" : "postgres";
+}
+
+/** Loads only the driver that is in use. */
+export async function openDatabase({ path, url }: IndexSettings): Promise<Database> {
+  if (url === "") return (await import("./sqlite.ts")).openSqlite(path);
+  return await (await import("./postgres.ts")).openPostgres(url);
+}
+
+export function isSqliteCorruption(error: unknown): boolean {
+  const code = error instanceof Error && "errcode" in error ? Number(error.errcode) : 0;
+  // The low byte of an extended result code is the primary code.
+  return SQLITE_CORRUPTION_CODES.includes(code & 255);
+}
+
+export function removeSqliteFiles(path: string): void {
+  for (const suffix of ["-wal", "-shm", ""]) rmSync(`${path}${suffix}`, { force: true });
+}
+
+/** One connection to the database, from opening it until the first failure. */
+interface Session {
+  readonly database: Database;
+  readonly writer: IndexWriter;
+  /** The height up to which every metadata file has had its first attempt. */
+  metadataHeight: number;
+  isOver: boolean;
+}
+
+export class Indexer implements Index {
+  readonly dialect: Dialect;
+  private readonly options: IndexerOptions;
+  private readonly conditions = new Conditions();
+  private readonly running: Promise<void>;
+  private session: Session | undefined;
+  private finalHeight = 0;
+  private failure: string | undefined;
+  private wantsRebuild = false;
+  private isClosed = false;
+
+  constructor(options: IndexerOptions) {
+    this.options = options;
+    this.dialect = dialectOf(options);
+    this.running = this.run();
+  }
+
+  final(height: number): void {
+    this.finalHeight = Math.max(this.finalHeight, height);
+    this.conditions.changed();
+  }
+
+  async reach(height: number, ms: number): Promise<Readiness> {
+    this.final(height);
+    const hasReached = () => this.session?.isOver === false && this.session.writer.hasReached(height);
+    await this.conditions.until(() => hasReached() || this.failure !== undefined, ms);
+    if (!hasReached()) return this.failure === undefined ? "behind" : "failed";
+    await this.conditions.until(() => (this.session?.metadataHeight ?? height) >= height, METADATA_WAIT_MS);
+    return "ready";
+  }
+
+  async query(statement: string, parameters?: readonly SqlValue[]): Promise<readonly Row[]> {
+    if (this.session === undefined) throw new Error("the index database is not open");
+    try {
+      return await this.session.database.limitedReader.query(statement, parameters);
+    } catch (error) {
+      this.rebuildIfCorrupt(error);
+      throw error;
+    }
+  }
+
+  /** Discards the index and builds it again. */
+  rebuild(): void {
+    this.wantsRebuild = true;
+    this.failure = undefined;
+    this.endSession();
+  }
+
+  /** N-408: SQLite has no checksums, but it reports a file whose structure is damaged. */
+  private rebuildIfCorrupt(error: unknown): void {
+    if (this.wantsRebuild || !isSqliteCorruption(error)) return;
+    this.options.log("warn", "the index file is damaged; rebuilding it", { error: `${error}` });
+    this.rebuild();
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    this.endSession();
+    await this.running;
+  }
+
+  private endSession(): void {
+    if (this.session !== undefined) this.session.isOver = true;
+    this.conditions.changed();
+  }
+
+  /** No failure leaves this loop. The indexer reconnects and continues from the stored cursor. */
+  private async run(): Promise<void> {
+    while (!this.isClosed) {
+      try {
+        await this.runSession();
+      } catch (error) {
+        const failure = `${error instanceof AggregateError ? error.errors[0] : error}`;
+        if (failure !== this.failure)
+          this.options.log("warn", "the index failed; retrying", { error: failure });
+        this.failure = failure;
+        if (isDamage(error)) reportDamage(error);
+        const wasWanted = this.wantsRebuild;
+        this.rebuildIfCorrupt(error);
+        this.conditions.changed();
+        await this.conditions.until(
+          () => this.isClosed || this.wantsRebuild !== wasWanted,
+          RECONNECT_DELAY_MS,
+        );
+      }
+    }
+  }
+
+  private requireSpace(): void {
+    const { path, freeBytesMin } = this.options;
+    if (this.dialect !== "sqlite" || freeBytesMin === undefined) return;
+    if (!hasReserve(existsSync(path) ? path : dirname(path), freeBytesMin))
+      throw new Error(`the disk of ${path} is nearly full`);
+  }
+
+  private async runSession(): Promise<void> {
+    const { chain, chainId, path } = this.options;
+    const isRebuild = this.wantsRebuild;
+    // Deleting the file also replaces one that is corrupt.
+    if (isRebuild && this.dialect === "sqlite") removeSqliteFiles(path);
+    this.requireSpace();
+    const database = await openDatabase(this.options);
+    try {
+      const writer = await IndexWriter.open(database.writer, chain, chainId);
+      if (isRebuild) {
+        await writer.rebuild();
+        this.wantsRebuild = false;
+      }
+      const session = { database, writer, metadataHeight: -1, isOver: this.isClosed || this.wantsRebuild };
+      this.session = session;
+      this.options.onIndexed(writer.committed ?? 0);
+      const loops = [
+        this.followBlocks(session),
+        this.readMetadata(session, "first"),
+        this.readMetadata(session, "retry"),
+      ];
+      const results = await Promise.allSettled(loops.map((it) => it.finally(() => this.endSession())));
+      for (const it of results) if (it.status === "rejected") throw it.reason;
+    } finally {
+      this.session = undefined;
+      await database.close();
+    }
+  }
+
+  private async followBlocks(session: Session): Promise<void> {
+    const { writer } = session;
+    while (!session.isOver) {
+      const target = this.finalHeight;
+      while (!session.isOver && !writer.hasReached(target)) {
+        this.requireSpace();
+        await writer.step(target);
+        this.options.onIndexed(writer.committed ?? 0);
+        this.conditions.changed();
+        // SQLite is synchronous, so queries run only if the loop yields.
+        await setImmediate();
+      }
+      if (this.failure !== undefined && !session.isOver) {
+        this.failure = undefined;
+        this.options.log("info", "the index has recovered", { height: target });
+      }
+      await this.conditions.until(() => session.isOver || !writer.hasReached(this.finalHeight), IDLE_WAIT_MS);
+    }
+  }
+
+  private async readMetadata(session: Session, attempt: Attempt): Promise<void> {
+    const { database, writer } = session;
+    const { chain, readFile } = this.options;
+    while (!session.isOver) {
+      const height = writer.committed;
+      const results = await readDueMetadata(database.reader, chain.view, readFile, attempt);
+      if (results.length > 0) {
+        await writer.storeMetadata(results);
+        await setImmediate();
+        continue;
+      }
+      if (attempt === "first") {
+        session.metadataHeight = height ?? -1;
+        this.conditions.changed();
+      }
+      const hasNewBlocks = () => attempt === "first" && writer.committed !== height;
+      await this.conditions.until(() => session.isOver || hasNewBlocks(), METADATA_POLL_MS);
+    }
+  }
+}

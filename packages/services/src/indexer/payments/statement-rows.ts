@@ -1,0 +1,68 @@
+/** Collects the rows behind statements and earnings for a group of blocks. */
+
+import { EARNING_SOURCES } from "@touchmark/api";
+import { bytesToKey, type Height, type Id, idToText, type Nanos } from "@touchmark/core";
+import type { Receipt, ReceiptHeader, StateView } from "@touchmark/state";
+import { insert, type Sql } from "../database.ts";
+import { accountText } from "../ids.ts";
+import { type NewRow, toMilliseconds } from "../row-rule.ts";
+import { lastHeightOfSet, withHeight } from "./block-sets.ts";
+import { movementsOf } from "./movements.ts";
+
+const EARNINGS: ReadonlySet<string> = new Set(EARNING_SOURCES);
+
+export function timeOfReceipt(receipt: ReceiptHeader): Nanos {
+  return receipt.kind === "timer" ? receipt.due : receipt.time;
+}
+
+const ADD_BLOCKS =
+  "ON CONFLICT (height, participant) DO UPDATE SET blocks = movement_blocks.blocks | excluded.blocks";
+
+interface BlockSet {
+  readonly account: Id<"acct">;
+  readonly height: number;
+  blocks: number;
+}
+
+export class StatementRows {
+  private readonly blockSets: BlockSet[] = [];
+  /** The latest set of each account. */
+  private readonly byAccount = new Map<string, BlockSet>();
+  private readonly earnings: NewRow[] = [];
+
+  get size(): number {
+    return this.blockSets.length + this.earnings.length;
+  }
+
+  /** Blocks must be added in ascending order. */
+  addBlock(height: Height, receipts: readonly Receipt[], state: StateView): void {
+    for (const receipt of receipts) {
+      for (const { account, reason, currency, amount, version } of movementsOf(receipt.events, state)) {
+        this.addHeight(account, height);
+        if (amount < 0 || !EARNINGS.has(reason)) continue;
+        const origin = { source: reason, version: version && idToText("vers", version) };
+        const time = toMilliseconds(timeOfReceipt(receipt));
+        this.earnings.push({ payee: accountText(account), height, time, ...origin, currency, amount });
+      }
+    }
+  }
+
+  private addHeight(account: Id<"acct">, height: Height): void {
+    const key = bytesToKey(account);
+    let set = this.byAccount.get(key);
+    if (set === undefined || set.height < height) {
+      set = { account, height: lastHeightOfSet(height), blocks: 0 };
+      this.byAccount.set(key, set);
+      this.blockSets.push(set);
+    }
+    set.blocks = withHeight(set.blocks, height);
+  }
+
+  async write(sql: Sql): Promise<void> {
+    const rows = this.blockSets.map(({ account, height, blocks }) => {
+      return { participant: accountText(account), height, blocks };
+    });
+    await insert(sql, "movement_blocks", rows, ADD_BLOCKS);
+    await insert(sql, "earnings", this.earnings);
+  }
+}

@@ -1,0 +1,90 @@
+/** The rows that the index holds for a record. They depend only on the ledger state. */
+
+import { type Id, idToText, must, type Shape, toId } from "@touchmark/core";
+import { idsIn } from "@touchmark/node/execution/block-records";
+import { holds, type StateView } from "@touchmark/state";
+import { CERTIFICATION_ROWS } from "./certification/rows.ts";
+import { CHANNEL_ROWS } from "./channels/rows.ts";
+import { CONTRACT_ROWS } from "./contracts/rows.ts";
+import { DESIGN_ROWS } from "./designs/rows.ts";
+import { FILE_ROWS } from "./files/rows.ts";
+import { FINANCE_ROWS } from "./finance/rows.ts";
+import { IDENTITY_ROWS } from "./identity/rows.ts";
+import { accountText, indexedEntities } from "./ids.ts";
+import { PAYMENT_ROWS } from "./payments/rows.ts";
+import { PRODUCTION_ROWS } from "./production/rows.ts";
+import { RECALL_ROWS } from "./recalls/rows.ts";
+import { REWARD_ROWS } from "./rewards/rows.ts";
+import type { NewRow, Reference, Specifics } from "./row-rule.ts";
+import { SERVICE_ROWS } from "./service/rows.ts";
+import { TRADE_ROWS } from "./trade/rows.ts";
+import { UNIT_ROWS } from "./units/rows.ts";
+
+export interface RecordRows extends Required<Pick<Specifics, "details" | "related">> {
+  readonly status: string | undefined;
+  readonly name: string | undefined;
+  readonly version: string | undefined;
+}
+
+const SPECIFICS = new Map([
+  ...CERTIFICATION_ROWS,
+  ...CHANNEL_ROWS,
+  ...CONTRACT_ROWS,
+  ...DESIGN_ROWS,
+  ...FILE_ROWS,
+  ...FINANCE_ROWS,
+  ...IDENTITY_ROWS,
+  ...PAYMENT_ROWS,
+  ...PRODUCTION_ROWS,
+  ...RECALL_ROWS,
+  ...REWARD_ROWS,
+  ...SERVICE_ROWS,
+  ...TRADE_ROWS,
+  ...UNIT_ROWS,
+]);
+
+function holdRows(state: StateView, record: string, held: NonNullable<Specifics["held"]>): readonly NewRow[] {
+  return Object.entries(held).flatMap(([purpose, id]) => {
+    const hold = id && state.get(holds, id);
+    return id && hold
+      ? [{ record, purpose, hold: idToText("hold", id), payer: accountText(hold.payer) }]
+      : [];
+  });
+}
+
+function fieldOf(value: unknown, name: string): unknown {
+  return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
+}
+
+/** Every participant that a value names. Its role is the name of the field, looking inside an order's terms. */
+function* partiesIn(shape: Shape, value: unknown): Iterable<readonly [role: string, id: Id<"acct">]> {
+  if (shape.kind !== "tuple") return;
+  for (const [name, of] of Object.entries(shape.fields)) {
+    const field = fieldOf(value, name);
+    if (of.kind === "tuple" && (name === "terms" || name === "agreement")) yield* partiesIn(of, field);
+    else for (const { kind, id } of idsIn(of, field)) if (kind === "acct") yield [name, toId("acct", id)];
+  }
+}
+
+/** Undefined if the record does not exist or is not indexed. */
+export function rowsOf(state: StateView, { kind, id }: Reference, text: string): RecordRows | undefined {
+  const entity = must(indexedEntities().get(kind), "an indexed kind");
+  const record = state.get(entity, toId(kind, id));
+  // A hold that another record manages is created and emptied without events of its own.
+  const isManagedHold = kind === "hold" && state.get(holds, toId("hold", id))?.owner.kind === "object";
+  if (record === undefined || isManagedHold) return undefined;
+  const specifics = SPECIFICS.get(kind)?.(state, id, text) ?? {};
+  const { name, version, held, details, related = [] } = specifics;
+  const parties = [
+    ...partiesIn(entity.value.shape, record),
+    ...Object.entries(specifics.parties ?? {}),
+  ].flatMap(([role, it]) => (it === undefined ? [] : [{ record: text, participant: accountText(it), role }]));
+  const status = fieldOf(record, "status");
+  return {
+    status: typeof status === "string" ? status : undefined,
+    name,
+    version: version && idToText("vers", version),
+    details: { ...details, ...(held && { holds: holdRows(state, text, held) }), parties },
+    related,
+  };
+}

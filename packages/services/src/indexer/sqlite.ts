@@ -1,0 +1,64 @@
+import { Sqlite } from "@touchmark/client/native";
+import { type Database, type Sql, TOO_MANY_ROWS, toParameter } from "./database.ts";
+import { TABLE_NAMES } from "./schema.ts";
+
+const WRITER_CACHE_KIB = 16_384;
+/** Every commit empties the cache of the reader, so a large one would only hold memory. */
+const READER_CACHE_KIB = 4_096;
+/** About 64 MB. Each checkpoint syncs the disk that the consensus WAL also uses. */
+const CHECKPOINT_PAGES = 16_000;
+const ROWS_EXAMINED_MAX = 1_000_000;
+
+function sqlOf(connection: Sqlite): Sql {
+  return {
+    dialect: "sqlite",
+    query: (statement, parameters = []) =>
+      new Promise((resolve) => resolve(connection.all(statement, parameters.map(toParameter)))),
+  };
+}
+
+/** Node cannot interrupt SQLite. A temporary view therefore hides each table, and counts the rows read from it. */
+function limitedSqlOf(connection: Sqlite): Sql {
+  let rowsLeft = Number.POSITIVE_INFINITY;
+  connection.defineFunction("examine", () => {
+    if (--rowsLeft < 0) throw new Error(TOO_MANY_ROWS);
+    return 1;
+  });
+  // The argument makes a join call the function for each row of this table, and not of the outermost one.
+  for (const name of TABLE_NAMES)
+    connection.define(`CREATE TEMP VIEW ${name} AS SELECT * FROM main.${name} WHERE examine(rowid)`);
+  return {
+    dialect: "sqlite",
+    query(statement, parameters) {
+      rowsLeft = ROWS_EXAMINED_MAX;
+      // The statement runs before the promise is returned.
+      const rows = sqlOf(connection).query(statement, parameters);
+      rowsLeft = Number.POSITIVE_INFINITY;
+      return rows;
+    },
+  };
+}
+
+/** Write-ahead logging lets analysts read the file while the node writes to it. */
+export function openSqlite(path: string): Database {
+  // The index needs no durability. But the kernel writes unsynced pages in bursts, which stall the consensus WAL.
+  const setup = `PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
+    PRAGMA cache_size = -${WRITER_CACHE_KIB}; PRAGMA wal_autocheckpoint = ${CHECKPOINT_PAGES}`;
+  const writer = new Sqlite(path, { setup });
+  try {
+    const reader = new Sqlite(path, { readOnly: true, setup: `PRAGMA cache_size = -${READER_CACHE_KIB}` });
+    return {
+      writer: sqlOf(writer),
+      reader: sqlOf(reader),
+      limitedReader: limitedSqlOf(reader),
+      close() {
+        reader.close();
+        writer.close();
+        return Promise.resolve();
+      },
+    };
+  } catch (error) {
+    writer.close();
+    throw error;
+  }
+}

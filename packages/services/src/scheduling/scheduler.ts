@@ -1,0 +1,188 @@
+/** N-100: charges callers for the time that their work takes, and decides whose work runs next. */
+import { Problem, RETRY_AFTER } from "@touchmark/api";
+import { type Metered, TimeMeter } from "./time-meter.ts";
+
+/** The caller that pays for some work. All groups have the same share, however many callers they have. */
+export interface Payer {
+  readonly group: "submit" | "batch" | "signIn" | "member" | "customer" | "anonymous" | "peer" | "local";
+  readonly id: string;
+}
+
+export interface SchedulerClock {
+  now(): number;
+  /** Calls back in a later iteration of the event loop. Returns a function that cancels the call. */
+  after(ms: number, callback: () => void): () => void;
+}
+
+const SYSTEM_CLOCK: SchedulerClock = {
+  now: () => performance.now(),
+  after(ms, callback) {
+    const timer = ms > 0 ? setTimeout(callback, Math.ceil(ms)).unref() : setImmediate(callback);
+    return () => timer[Symbol.dispose]();
+  },
+};
+
+export interface SchedulerSettings {
+  /** The value of `api.client-time-percent`. */
+  readonly clientTimePercent?: number;
+  readonly clock?: SchedulerClock;
+}
+
+/** The part of one core that a group may use. */
+const GROUP_SHARE = 0.5;
+/** Used time decays exponentially with this time constant. An idle caller may use its share of it at once. */
+const DECAY_MS = 1_000;
+export const QUEUE_WAIT_MS = 5_000;
+/** The scheduler yields to the event loop after this time. */
+const SLICE_MS = 2;
+/** The caller with the oldest request is forgotten first. */
+const BUDGETS_MAX = 32_768;
+
+class Budget {
+  /** When the used time has decayed to the allowed amount. The less was used, the earlier it is. */
+  readyAt = -Number.MAX_VALUE;
+
+  charge(ms: number, share: number, now: number): void {
+    const used = Math.exp((this.readyAt - now) / DECAY_MS) + ms / (share * DECAY_MS);
+    if (used > 0) this.readyAt = now + DECAY_MS * Math.log(used);
+  }
+}
+
+type Thread = "api" | "executor" | "index" | "storage";
+
+/** The turns of one caller on one thread, oldest first. Empty queues are removed. */
+interface Queue {
+  readonly group: Budget;
+  readonly caller: Budget;
+  /** Names the group and the thread. Undefined for the API thread, which a waiting job does not occupy. */
+  readonly slot: string | undefined;
+  readonly turns: { readonly expiresAt: number; resolve(): void; reject(problem: Problem): void }[];
+}
+
+interface Job extends Metered {
+  isDone: boolean;
+  inTurn<T>(thread: Thread, work: () => T | Promise<T>): Promise<T>;
+}
+
+const meter = new TimeMeter<Job>();
+
+/**
+ * Runs `work` in the current caller's next turn. Use it for each call to another thread, and for heavy work after
+ * a wait. A group has one call on each other thread at a time, so no backlog forms where the order is not fair.
+ */
+export async function inTurn<T>(thread: Thread, work: () => T | Promise<T>): Promise<T> {
+  return await (meter.current === undefined ? work() : meter.current.inTurn(thread, work));
+}
+
+/** The function that charges the current caller for time that this thread cannot measure. */
+export function currentCharge(): ((ms: number) => void) | undefined {
+  return meter.current?.charge;
+}
+
+function precedes(a: Queue, b: Queue): boolean {
+  if (a.group !== b.group) return a.group.readyAt < b.group.readyAt;
+  // A caller finishes its started requests before it starts more.
+  return a.caller === b.caller ? b.slot === undefined : a.caller.readyAt < b.caller.readyAt;
+}
+
+export class Scheduler {
+  private readonly clock: SchedulerClock;
+  private readonly clientShare: number;
+  private readonly budgets = new Map<string, Budget>();
+  private readonly queues = new Map<string, Queue>();
+  private readonly busySlots = new Set<string>();
+  private isAwake = false;
+  private cancelTimer: (() => void) | undefined;
+
+  constructor({ clientTimePercent = 100, clock = SYSTEM_CLOCK }: SchedulerSettings = {}) {
+    this.clock = clock;
+    this.clientShare = clientTimePercent / 100;
+  }
+
+  /** Runs `work` at the payer's expense. Rejects with RATE_LIMITED if a turn does not come in time. */
+  async run<T>(payer: Payer, work: () => T | Promise<T>): Promise<T> {
+    const name = `${payer.group} ${payer.id}`;
+    const [group, caller] = [this.budgetOf(payer.group), this.budgetOf(name)];
+    const share = payer.group === "local" ? 1 : this.clientShare;
+    const job: Job = {
+      isDone: false,
+      now: () => this.clock.now(),
+      charge(ms) {
+        caller.charge(ms, share, job.now());
+        group.charge(ms, Math.max(share, GROUP_SHARE), job.now());
+      },
+      inTurn: async (thread, step) => {
+        const slot = thread === "api" ? undefined : `${thread} ${payer.group}`;
+        await this.enqueue(`${thread} ${name}`, { group, caller, slot, turns: [] });
+        try {
+          return await meter.run(job, step);
+        } finally {
+          if (slot !== undefined && this.busySlots.delete(slot)) this.wake();
+        }
+      },
+    };
+    try {
+      return await job.inTurn("api", work);
+    } finally {
+      job.isDone = true;
+    }
+  }
+
+  private budgetOf(name: string): Budget {
+    const { budgets } = this;
+    const budget = budgets.get(name) ?? new Budget();
+    budgets.delete(name);
+    if (budgets.size >= BUDGETS_MAX) budgets.delete(budgets.keys().next().value ?? name);
+    budgets.set(name, budget);
+    return budget;
+  }
+
+  private enqueue(name: string, empty: Queue): Promise<void> {
+    const queue = this.queues.get(name) ?? empty;
+    this.queues.set(name, queue);
+    this.wake();
+    const expiresAt = this.clock.now() + QUEUE_WAIT_MS;
+    return new Promise((resolve, reject) => queue.turns.push({ expiresAt, resolve, reject }));
+  }
+
+  private wake(): void {
+    if (this.isAwake) return;
+    this.isAwake = true;
+    this.cancelTimer?.();
+    this.clock.after(0, () => this.dispatch(this.clock.now() + SLICE_MS));
+  }
+
+  private dispatch(sliceEnd: number): void {
+    const now = this.clock.now();
+    const { next, wakeAt } = this.select(now);
+    if (next === undefined || now >= sliceEnd) {
+      this.isAwake = false;
+      if (next !== undefined) this.wake();
+      else if (this.queues.size > 0) this.cancelTimer = this.clock.after(wakeAt - now, () => this.wake());
+      return;
+    }
+    if (next.slot !== undefined) this.busySlots.add(next.slot);
+    next.turns.shift()?.resolve();
+    // This tick follows all pending microtasks, so the turn has been charged before the next one is chosen.
+    queueMicrotask(() => process.nextTick(() => this.dispatch(sliceEnd)));
+  }
+
+  /** Rejects expired turns, and returns the queue to serve now or the time to look again. */
+  private select(now: number): { readonly next: Queue | undefined; readonly wakeAt: number } {
+    let next: Queue | undefined;
+    let wakeAt = Number.POSITIVE_INFINITY;
+    for (const [name, queue] of this.queues) {
+      const { group, caller, slot, turns } = queue;
+      while (turns[0] !== undefined && turns[0].expiresAt <= now)
+        turns
+          .shift()
+          ?.reject(new Problem("RATE_LIMITED", "The request was queued for too long.", RETRY_AFTER));
+      const isBlocked = slot !== undefined && this.busySlots.has(slot);
+      const readyAt = isBlocked ? Number.POSITIVE_INFINITY : Math.max(group.readyAt, caller.readyAt);
+      if (turns[0] === undefined) this.queues.delete(name);
+      else if (readyAt > now) wakeAt = Math.min(wakeAt, readyAt, turns[0].expiresAt);
+      else if (next === undefined || precedes(queue, next)) next = queue;
+    }
+    return { next, wakeAt };
+  }
+}

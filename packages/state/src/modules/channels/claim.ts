@@ -1,0 +1,82 @@
+/** H-17: the members' balances in a closed channel, proven under one state root, decide the default payout. */
+import { equalBytes, Height, type Id, list, optional, type TupleOf, tuple } from "@touchmark/core";
+import { chainCertificate } from "../../engine/certificates.ts";
+import { includesId, withoutId } from "../../engine/checks.ts";
+import { event, operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { stateProof } from "../../merkle/proof.ts";
+import {
+  CHANNEL_ACCOUNTS_MAX,
+  type ChannelPool,
+  channelId,
+  channelInflows,
+  channelLink,
+  channelParties,
+  channelPools,
+} from "../../records/channels.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { balances } from "../../records/payments.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { acceptsClaims, requireChannel } from "./guards.ts";
+import { requireUnpaid } from "./payout.ts";
+import { netOf } from "./pool.ts";
+import { CertifiedState, PROOF_CODES } from "./proofs.ts";
+
+const poolFields = { channel: channelId, currency: currencyCode } as const;
+const claimed = event("channel.claimed", 2043, { ...poolFields, height: Height.schema }, channelParties);
+
+const provenFields = {
+  link: tuple({ value: channelLink.value, proof: stateProof }),
+  inflows: tuple({ value: optional(channelInflows.value), proof: stateProof }),
+  /** One for each member in `link`, in the same order. */
+  balances: list(tuple({ value: optional(balances.value), proof: stateProof }), 1, CHANNEL_ACCOUNTS_MAX),
+} as const;
+
+/** Each account's balance, plus the net deposits that the proven state has not counted. Held money is its payer's. */
+export function moneyOwed(
+  accounts: readonly Id<"acct">[],
+  deposits: ChannelPool["deposits"],
+  proven: TupleOf<typeof provenFields>,
+): ChannelPool["deposits"] {
+  return accounts.flatMap((account) => {
+    const index = proven.link.value.members.findIndex((it) => equalBytes(it.account, account));
+    const { free = 0, held = 0 } = proven.balances[index]?.value ?? {};
+    const uncounted = netOf(deposits, account) - netOf(proven.inflows.value?.deposits ?? [], account);
+    const net = Math.min(free + held + uncounted, Number.MAX_SAFE_INTEGER);
+    return net > 0 ? [{ account, net }] : [];
+  });
+}
+
+export const claim = operation({
+  name: "channel.claim",
+  number: 2042,
+  fields: { ...poolFields, certificate: chainCertificate, ...provenFields },
+  who: "A current or former member of the closed channel, on the main chain",
+  description:
+    "Prove every member's balance in one currency, at the anchored block or a later one. Without an agreement or a ruling, the pool is divided by the latest balances proven. A channel that has forked has no claims.",
+  codes: ["MAIN_CHAIN_ONLY", "NOT_A_MEMBER", "ANCHOR_NOT_NEW", ...PROOF_CODES],
+  events: [claimed],
+  alwaysAllowed: true,
+  objects: ({ channel }) => [channel],
+  run(ctx, { channel: id, currency, certificate, ...proven }) {
+    const channel = requireChannel(ctx, id);
+    check(includesId(channel.accounts, ctx.acting), "NOT_A_MEMBER");
+    requireUnpaid(ctx, channel);
+    check(acceptsClaims(channel), "WRONG_STATUS", { reason: "the channel has forked" });
+    const key = { channel: id, currency };
+    const pool = ctx.require(channelPools, key);
+    const state = new CertifiedState(ctx, id, certificate);
+    const [{ height }, anchoredHeight] = [certificate, pool.claim?.height ?? state.anchor.height];
+    check(height >= anchoredHeight, "ANCHOR_NOT_NEW", { height, anchoredHeight });
+    state.requireEntry(channelLink, SINGLETON_KEY, proven.link.value, proven.link.proof);
+    state.requireEntry(channelInflows, key, proven.inflows.value, proven.inflows.proof);
+    for (const [index, { participant }] of proven.link.value.members.entries()) {
+      const { value, proof } = proven.balances[index] ?? refuse("STATE_PROOF_INVALID");
+      state.requireEntry(balances, { account: participant, currency }, value, proof);
+    }
+    const owed = moneyOwed(channel.accounts, pool.deposits, proven);
+    const by = [...withoutId(pool.claim?.by ?? [], ctx.acting), ctx.acting];
+    ctx.put(channelPools, key, { ...pool, claim: { height, owed, by } });
+    ctx.emit(claimed, { ...key, height });
+  },
+});

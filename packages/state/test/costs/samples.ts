@@ -1,0 +1,203 @@
+/** Successful transactions of every operation: those of the stories, and some on the largest records. */
+import { assert, DAY, encode, must, toId } from "@touchmark/core";
+import { allEntries } from "../../src/engine/all-entries.ts";
+import {
+  CHANNEL_ACCOUNTS_MAX,
+  CHANNEL_CURRENCIES_MAX,
+  channelPools,
+  channels,
+} from "../../src/records/channels.ts";
+import {
+  ANCESTORS_MAX,
+  CHARACTERISTICS_MAX,
+  designVersions,
+  VERSION_PARENTS_MAX,
+  type Version,
+} from "../../src/records/designs.ts";
+import { JOB_UNITS_MAX } from "../../src/records/fabrication.ts";
+import { participants } from "../../src/records/identity.ts";
+import { ORDER_UNITS_MAX } from "../../src/records/orders.ts";
+import { MADE_CHILDREN_MAX } from "../../src/records/units.ts";
+import { idIn } from "../modules/certification/world.ts";
+import { MainFixture } from "../modules/channels/channel-fixture.ts";
+import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
+import { OrderFixture } from "../modules/orders/order-fixture.ts";
+import { plantParts } from "../modules/units/parts.ts";
+import { load, STORIES } from "../stories/files.ts";
+import { runStory } from "../stories/run.ts";
+import { Ledger } from "../support/ledger.ts";
+import { amount, fundedLedger } from "../support/money.ts";
+import { digestOf } from "../support/parties.ts";
+import { envelope, type Sample } from "./trial.ts";
+
+/** Keeps one sample of each operation. It prefers few operations, then a large input, then many events. */
+class Recorder {
+  readonly samples = new Map<string, Sample>();
+  private readonly ranks = new Map<string, readonly number[]>();
+
+  /** Records until the ledger restarts, which `plant` also does. */
+  watch(ledger: Ledger): Ledger {
+    const { engine, chain, store } = ledger;
+    const apply = engine.applyBlock.bind(engine);
+    engine.applyBlock = (block) => {
+      const applied = apply(block);
+      const receipts = applied.receipts.filter((it) => it.kind === "transaction");
+      for (const [index, { body, time }] of block.transactions.entries()) {
+        const { refusal, events } = must(receipts[index], "a receipt");
+        if (refusal !== undefined || body instanceof Uint8Array) continue;
+        const rank = [-body.ops.length, encode(envelope, body).length, events.length];
+        const before = { ...block, transactions: block.transactions.slice(0, index) };
+        for (const { kind } of body.ops.filter((it) => this.isBetter(it.kind, rank))) {
+          const state = { entries: [...allEntries(store)], lists: new Map(ledger.lists) };
+          this.samples.set(kind, { chain, ...state, block: before, time, transaction: body });
+          this.ranks.set(kind, rank);
+        }
+      }
+      return applied;
+    };
+    return ledger;
+  }
+
+  private isBetter(kind: string, rank: readonly number[]): boolean {
+    const best = this.ranks.get(kind);
+    return best === undefined || (rank.map((it, i) => it - (best[i] ?? 0)).find((it) => it !== 0) ?? 0) > 0;
+  }
+}
+
+export function storySamples(): ReadonlyMap<string, Sample> {
+  const recorder = new Recorder();
+  for (const file of STORIES) {
+    const failure = runStory(load(file), load, undefined, (options) => recorder.watch(new Ledger(options)));
+    assert(failure === undefined, `story ${file} failed: ${failure}`);
+  }
+  return recorder.samples;
+}
+
+/** The cheapest transfer: signed with the payer's own key, to an account that has a balance. */
+export function transferSample(): Sample {
+  const recorder = new Recorder();
+  const ledger = recorder.watch(fundedLedger({ Mia: 100, Max: 100 }));
+  ledger.send("Mia", { kind: "pay.transfer", to: ledger.id("Max"), currency: "EUR", amount: amount(1) });
+  return must(recorder.samples.get("pay.transfer"), "the transfer");
+}
+
+function recordJobs(recorder: Recorder): void {
+  const it = new FabricationFixture();
+  const limits = { nominal: 100, lower: 95, upper: 105, unit: "um" } as const;
+  const characteristics = Array.from({ length: CHARACTERISTICS_MAX }, (_, i) => ({
+    code: `D${i}`,
+    ...limits,
+  }));
+  it.plantVersion({ characteristics });
+  const job = it.running(it.test(), { qty: JOB_UNITS_MAX, lot: it.giveLot("Mia", 2_000) });
+  const [unit, purchase] = [it.liveUnit(), it.plantPurchase({}, { qty: JOB_UNITS_MAX })];
+  recorder.watch(it.ledger);
+  it.mustSend("Mia", {
+    ...it.inspectOp(unit),
+    values: characteristics.map(({ code }) => ({ code, value: 100 })),
+  });
+  it.mustSend("Mia", it.declareOp(purchase, JOB_UNITS_MAX));
+  plantParts(it, it.produce(job, JOB_UNITS_MAX), MADE_CHILDREN_MAX);
+  recorder.watch(it.ledger);
+  it.mustSend("Mia", { kind: "job.abort", job });
+}
+
+function recordOrder(recorder: Recorder, end: "confirmation" | "agreement"): void {
+  const it = new FabricationFixture();
+  const [qty, zero, digest] = [ORDER_UNITS_MAX, amount(0), digestOf("reasons")];
+  const free = {
+    inspector: undefined,
+    inspectionFee: zero,
+    releaseInspection: false,
+    bond: zero,
+    arbiterFee: zero,
+  };
+  const terms = {
+    ...free,
+    version: it.version,
+    qty,
+    kit: undefined,
+    activation: "buyer",
+    unitPrice: amount(200),
+  } as const;
+  it.mustSend("Iss", {
+    kind: "currency.mint",
+    currency: "EUR",
+    to: it.ledger.id("Cy"),
+    amount: amount(60_000),
+  });
+  const order = idIn(it.mustSend("Cy", new OrderFixture().placeOp(terms)), "order.placed", "ordr", "order");
+  it.mustSend("Mia", { kind: "order.accept", order });
+  const job = it.running(
+    { kind: "order", order },
+    { qty, lot: it.giveLot("Mia", 2_000), dueBy: it.after(DAY) },
+  );
+  const units = it.produce(job, qty);
+  it.mustSend("Mia", { kind: "job.close", job });
+  recorder.watch(it.ledger);
+  it.mustSend("Mia", { kind: "order.ship", order });
+  for (const unit of units) it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
+  if (end === "confirmation") {
+    it.mustSend("Cy", { kind: "order.confirm", order });
+    return;
+  }
+  const ruling = { voidUnits: units, buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
+  it.mustSend("Cy", { kind: "order.dispute", order, digest });
+  it.mustSend("Arb", { kind: "order.rule", order, ruling, digest });
+  const proposal = { kind: "settle", ruling: { ...ruling, buyerBps: 1 } };
+  it.mustSend("Mia", { kind: "order.propose", order, proposal });
+  it.mustSend("Cy", { kind: "order.approve", order, proposal });
+}
+
+function recordLineage(recorder: Recorder): void {
+  const it = new FabricationFixture();
+  const record = must(it.view.get(designVersions, it.version), "the version");
+  const levels = ANCESTORS_MAX / VERSION_PARENTS_MAX;
+  let parents: Version["parents"] = [];
+  for (let depth = 0; depth < levels; depth++) {
+    const ids = Array.from({ length: VERSION_PARENTS_MAX }, (_, i) =>
+      toId("vers", digestOf(`ancestor ${depth} ${i}`).slice(0, 20)),
+    );
+    for (const id of ids) it.ledger.plant(designVersions, id, { ...record, parents, depth });
+    parents = ids.map((version) => ({ version, bps: 1_001, minIn: amount(0) }));
+  }
+  it.plantVersion({ parents, depth: levels });
+  recorder.watch(it.ledger);
+  it.mustSend("Ada", { kind: "design.reprice", version: it.version, price: amount(99_999) });
+}
+
+function recordPayout(recorder: Recorder): void {
+  const it = new MainFixture().closeFunded();
+  const { ledger, id: channel } = it;
+  const member = must(ledger.view.get(participants, ledger.id("Mia")), "a member");
+  const pool = must(ledger.view.get(channelPools, { channel, currency: "EUR" }), "the pool");
+  const accounts = Array.from({ length: CHANNEL_ACCOUNTS_MAX }, (_, i) =>
+    toId("acct", digestOf(`member ${i}`).slice(0, 20)),
+  );
+  const currencies = Array.from({ length: CHANNEL_CURRENCIES_MAX }, (_, i) => ({
+    code: `EU${i}`,
+    decimals: 2,
+  }));
+  for (const account of accounts) ledger.plant(participants, account, member);
+  for (const { code } of currencies)
+    ledger.plant(channelPools, { channel, currency: code }, { ...pool, amount: amount(accounts.length) });
+  ledger.plant(channels, channel, { ...it.channel, accounts, currencies });
+  const payouts = currencies.flatMap(({ code }) =>
+    accounts.map((account) => ({ account, currency: code, amount: amount(1) })),
+  );
+  recorder.watch(ledger);
+  it.mustSend("Mia", { kind: "channel.settle", channel, payouts });
+  ledger.wait(it.closure.agreeBy - ledger.now);
+  it.mustSend("Arb", { kind: "channel.rule", channel, payouts });
+}
+
+/** The operations whose largest input or work needs a state that no story has. */
+export function largeSamples(): ReadonlyMap<string, Sample> {
+  const recorder = new Recorder();
+  recordJobs(recorder);
+  recordOrder(recorder, "confirmation");
+  recordOrder(recorder, "agreement");
+  recordPayout(recorder);
+  recordLineage(recorder);
+  return recorder.samples;
+}

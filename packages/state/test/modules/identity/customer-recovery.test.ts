@@ -1,0 +1,72 @@
+import { expect, test } from "vitest";
+import { recoveryCodeDigest } from "../../../src/modules/identity/customer-recovery.ts";
+import { KEY_FINGERPRINT_BYTES } from "../../../src/records/payments.ts";
+import { amount, fundedLedger } from "../../support/money.ts";
+import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
+import { admission, code, newKey, sendOk } from "./world.ts";
+
+const UNPROVEN = "RECOVERY_UNPROVEN";
+
+/** Nova is a customer. The registrar believes every request, as it would if only a mailbox were checked. */
+function setUp() {
+  const ledger = fundedLedger({ Mia: 100 });
+  sendOk(ledger, "Reg", { ...admission(ledger, "Nova"), recoveryCode: keyOf("code") });
+  const participant = ledger.id("Nova");
+  const money = (value: number) => ({ to: participant, currency: "EUR", amount: amount(value) });
+  const recover = (key: string, codeProof?: Uint8Array) =>
+    code(ledger, "Reg", {
+      kind: "participant.recover",
+      participant,
+      ...newKey(ledger, participant, key),
+      codeProof,
+    });
+  const payIn = (payer: string, value: number, key?: string) => {
+    const recovers = key === undefined ? undefined : keyOf(key).slice(0, KEY_FINGERPRINT_BYTES);
+    const credit = { id: digestOf(`${ledger.blocks.length}`), payer: digestOf(payer), recovers };
+    sendOk(ledger, "Iss", { kind: "currency.mint", ...money(value), credit });
+  };
+  return { ledger, participant, money, recover, payIn };
+}
+
+test("I-28 a request alone recovers no customer, until a registrar has verified the person", () => {
+  const { ledger, participant, recover } = setUp();
+  expect(recover("new")).toBe(UNPROVEN);
+  sendOk(ledger, "Reg", { kind: "participant.verify", participant });
+  expect(recover("new")).toBe("ok");
+});
+
+test("I-28 only the customer's recovery code authorises a key, and only the key that it has signed", () => {
+  const { ledger, participant, recover } = setUp();
+  const signed = (by: string) =>
+    signerOf(by).sign(recoveryCodeDigest(ledger.chain, participant, keyOf("new")));
+  expect(recover("new", signed("guess"))).toBe(UNPROVEN);
+  expect(recover("thief", signed("code"))).toBe(UNPROVEN);
+  expect(recover("new", signed("code"))).toBe("ok");
+});
+
+test("I-28 a payment from the known bank account authorises only the key that it names", () => {
+  const { recover, payIn } = setUp();
+  payIn("Nova", 50);
+  expect(recover("new")).toBe(UNPROVEN);
+  payIn("Nova", 1, "new");
+  expect([recover("thief"), recover("new")]).toEqual([UNPROVEN, "ok"]);
+});
+
+test.each([
+  ["more than the customer", { Nova: 50, thief: 60 }],
+  ["before the customer", { thief: 1, Nova: 50 }],
+])("I-28 a thief that pays %s cannot recover even an emptied account", (_, payments) => {
+  const { ledger, money, recover, payIn } = setUp();
+  for (const [payer, value] of Object.entries(payments)) payIn(payer, value);
+  sendOk(ledger, "Nova", { kind: "pay.transfer", ...money(50), to: ledger.id("Mia") });
+  payIn("thief", 100, "thief");
+  expect(recover("thief")).toBe(UNPROVEN);
+});
+
+test("I-28 a bank account cannot recover more money than it has paid in", () => {
+  const { ledger, money, recover, payIn } = setUp();
+  payIn("thief", 100);
+  payIn("thief", 100, "thief");
+  sendOk(ledger, "Mia", { kind: "pay.transfer", ...money(1) });
+  expect(recover("thief")).toBe(UNPROVEN);
+});

@@ -1,0 +1,356 @@
+/** A devnet in members mode after the demos, with the operator's knowledge of what is on it. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Api, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { ProofBuilder } from "@touchmark/client/light";
+import {
+  Amount,
+  addNanos,
+  bytesToHex,
+  DAY,
+  Duration,
+  encode,
+  HOUR,
+  type Id,
+  type IdKind,
+  idFromText,
+  isRejection,
+  must,
+  Nanos,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import type { Op } from "@touchmark/state";
+import {
+  advances,
+  agreementSchema,
+  decodeStored,
+  ENTITIES,
+  invoices,
+  isListed,
+  offerTermsSchema,
+  orders,
+  rewards,
+  services,
+} from "@touchmark/state";
+import { acceptStaffInvitation, inviteStaff } from "@touchmark/tasks/identity";
+import type { TestDevnet } from "./devnet.ts";
+
+export const ANONYMOUS = "anonymous";
+export const OPERATOR = "operator";
+
+/** Amounts that the test adds to the demo's. */
+export const DESIGN_PRICE = 77_771;
+export const PAYMENT = 4_321;
+
+export interface Answer {
+  readonly status: number;
+  /** For the event feed, the list of events. For a file, its text. */
+  readonly json: unknown;
+}
+
+export function idOf<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {
+  const id = idFromText(kind, text);
+  if (isRejection(id)) throw new Error(`${text}: ${id}`);
+  return id;
+}
+
+const MEMBERS = "dave max cy mia moe ivo ben financier alice bob carol registrar operator-0".split(" ");
+
+/** Benchmarks run outside Vitest, so they cannot use a whole `TestDevnet`. */
+export interface WorldDevnet extends Pick<TestDevnet, "home" | "url" | "actors"> {
+  attempt(line: string): Promise<{ readonly out: string }>;
+}
+
+export class World {
+  /** Every record's id, by the path of its list. */
+  readonly ids = new Map<string, readonly string[]>();
+  readonly txids: string[] = [];
+  /** Alice's payment of PAYMENT to Bob, which is the last transaction. */
+  payment: SignedTransaction | undefined;
+  /** An encrypted file that only Cy may read, and Cy's request for its key. */
+  encrypted = { file: "", request: "" };
+  chainId = "";
+  height = 0;
+  private readonly devnet: WorldDevnet;
+  private readonly tokens = new Map<string, string>();
+  private readonly accounts = new Map<string, string>();
+
+  constructor(devnet: WorldDevnet) {
+    this.devnet = devnet;
+  }
+
+  /** Signs the members in, and adds the kinds of record that the demos do not create. */
+  async prepare(): Promise<void> {
+    const issued = await this.devnet.attempt(
+      `node admin api-key issue crawl --home ${this.devnet.home}/node-0`,
+    );
+    const apiKey = issued.out.trim();
+    this.tokens.set(OPERATOR, apiKey);
+    const api = new Api({ url: this.devnet.url, credentials: { apiKey } });
+    this.chainId = (await api.status()).chainId;
+    for (const name of MEMBERS) {
+      const signer = await this.devnet.actors.signer(name);
+      this.tokens.set(name, bytesToHex((await api.signIn(signer)).token));
+      const { json } = await this.get(ANONYMOUS, `/v1/participants/${bytesToHex(signer.publicKey)}`);
+      this.accounts.set(name, (json as { id: string }).id);
+    }
+    await this.addEncryptedFile();
+    await this.addMissingRecords(api);
+    for (const { path } of ENTITIES.filter(isListed)) this.ids.set(path, await this.list(path));
+    this.height = (await api.status()).finalHeight;
+    for (let height = 1; height <= this.height; height++) {
+      const { json } = await this.get(OPERATOR, `/v1/blocks/${height}`);
+      this.txids.push(...(json as { transactions: { txid: string }[] }).transactions.map((it) => it.txid));
+    }
+  }
+
+  account(name: string): string {
+    return must(this.accounts.get(name), name);
+  }
+
+  /** The ids that the operator finds in a list. */
+  async list(path: string, of?: string): Promise<readonly string[]> {
+    const { json } = await this.get(
+      OPERATOR,
+      `/v1/${path}${of === undefined ? "" : `?of=${this.account(of)}`}`,
+    );
+    return (json as { items: { id: string }[] }).items.map((it) => it.id);
+  }
+
+  file(name: string): string {
+    return readFileSync(join(this.devnet.home, name), "utf8");
+  }
+
+  credentials(caller: string): Readonly<Record<string, string>> {
+    return caller === ANONYMOUS ? {} : { authorization: `Bearer ${must(this.tokens.get(caller), caller)}` };
+  }
+
+  async get(caller: string, path: string, init: RequestInit = {}): Promise<Answer> {
+    const response = await fetch(`${this.devnet.url}${path}`, {
+      ...init,
+      headers: { ...init.headers, ...this.credentials(caller) },
+    });
+    if (/^(?:application\/octet-stream|text\/csv)/.test(response.headers.get("content-type") ?? ""))
+      return { status: response.status, json: await response.text() };
+    const isFeed = response.headers.get("content-type") === "text/event-stream";
+    return { status: response.status, json: await (isFeed ? this.readFeed(response) : response.json()) };
+  }
+
+  /** Reads up to the cursor of the last payment, which arrives as an event or as a `withheld` message. */
+  private async readFeed({ body }: Response): Promise<readonly unknown[]> {
+    const { json } = await this.get(
+      OPERATOR,
+      `/v1/transactions/${bytesToHex(must(this.payment, "a payment").txid)}`,
+    );
+    const end = new RegExp(
+      `^id: ${(json as { height: number }).height}\\.[1-9]\\d*\\n(?:data: .*\\n)?\\n`,
+      "m",
+    );
+    let text = "";
+    for await (const chunk of must(body ?? undefined, "a body").pipeThrough(new TextDecoderStream())) {
+      text += chunk;
+      if (end.test(text)) break;
+    }
+    return [...text.matchAll(/^data: (.*)\n/gm)].map(([, data = ""]) => JSON.parse(data));
+  }
+
+  private async addEncryptedFile(): Promise<void> {
+    const run = async (line: string): Promise<World["encrypted"]> =>
+      JSON.parse((await this.devnet.attempt(`file ${line} --as cy --json`)).out);
+    const { file } = await run(`create ${this.devnet.home}/genesis.json`);
+    this.encrypted = await run(`download ${file} --out ${this.devnet.home}/copy`);
+  }
+
+  /** Alice funds a programme, and Cy claims from it for a repair of its own unit. */
+  private async addRewardClaim(
+    api: Api,
+    send: (name: string, operation: Op) => Promise<unknown>,
+    until: Nanos,
+  ) {
+    const amount = Amount.of(10);
+    const rates = [{ activity: "repair", amount }] as const;
+    const terms = {
+      name: "Repairs",
+      currency: "EUR",
+      budget: amount,
+      cap: amount,
+      rates,
+      until,
+      reviewTerm: HOUR,
+    };
+    const attestors = [idOf("acct", this.account("ivo"))];
+    await send("alice", op("reward.open", { ...terms, attestors, designs: [], regions: [] }));
+    const {
+      units: [unit],
+    } = must((await api.list(orders)).items[0], "an order").record;
+    const work = { kind: "repair", id: must(unit, "a unit") } as const;
+    const details = {
+      summary: "",
+      removed: [],
+      installed: [],
+      report: ZERO_DIGEST,
+      file: undefined,
+      certificates: [],
+    };
+    await send("cy", op("service.record", { unit: work.id, work: "repair", ...details }));
+    const reward = must((await api.list(rewards)).items[0], "a programme").id;
+    const service = (await api.list(services)).items.find((it) => it.record.work === "repair")?.id;
+    await send("cy", op("reward.claim", { reward, work, service }));
+  }
+
+  /** Carol buys a repaired unit against a core deposit, claims under its warranty and gives it back to Cy. */
+  private async addDepositAndClaim(
+    api: Api,
+    send: (name: string, operation: Op) => Promise<unknown>,
+    until: Nanos,
+  ) {
+    const { terms, units } = must((await api.list(orders)).items[0], "an order").record;
+    const unit = must(units.at(-1), "a unit");
+    const warranty = {
+      term: HOUR,
+      arbiter: terms.arbiter,
+      backupArbiter: terms.backupArbiter,
+      fee: undefined,
+    };
+    await send("cy", op("unit.refurbish", { unit, work: "repaired", digest: ZERO_DIGEST, warranty }));
+    const sale = { unit, what: "ownership", price: undefined } as const;
+    const coreCharge = { currency: "EUR", amount: Amount.of(5), term: HOUR };
+    await send(
+      "cy",
+      op("unit.offer", { ...sale, to: idOf("acct", this.account("carol")), until, coreCharge }),
+    );
+    await send("carol", op("unit.accept", { ...sale, coreCharge }));
+    await send("carol", op("warranty.claim", { unit, warranty: 1, digest: ZERO_DIGEST }));
+    await send("carol", op("unit.offer", { ...sale, to: terms.buyer, until }));
+    await send("cy", op("unit.accept", sale));
+  }
+
+  /** Mia borrows against a second order like the demo's. Its cancellation leaves an invoice against her. */
+  private async addAdvance(api: Api, send: (name: string, operation: Op) => Promise<unknown>, dueAt: Nanos) {
+    const { terms } = must((await api.list(orders)).items[0], "an order").record;
+    const agreement = decodeStored(agreementSchema, encode(agreementSchema, terms), "terms");
+    const deal = { maker: terms.maker, kit: undefined, unitPrice: Amount.of(910), acceptBy: dueAt, dueAt };
+    await send("cy", op("order.place", { ...deal, agreement }));
+    const order = must((await api.list(orders, { status: "PLACED" })).items[0], "the new order").id;
+    await send("mia", op("order.accept", { order, licence: undefined }));
+    const loan = {
+      amount: Amount.of(300),
+      repayment: Amount.of(310),
+      lateInterest: { bpsPerYear: 0, capBps: 0 },
+    };
+    await send(
+      "mia",
+      op("advance.request", { order, financier: idOf("acct", this.account("financier")), ...loan }),
+    );
+    const advance = must((await api.list(advances)).items[0], "an advance").id;
+    const proposal = { kind: "cancel" } as const;
+    await Promise.all([
+      send("financier", op("advance.fund", { advance })),
+      send("mia", op("order.propose", { order, proposal })),
+    ]);
+    await send("financier", op("advance.consent", { advance, proposal }));
+    await send("cy", op("order.approve", { order, proposal }));
+    // Paying the loan into the pool restores the free balance that the demo left.
+    const invoice = must((await api.list(invoices)).items[0], "an invoice").id;
+    await send("mia", op("invoice.pay", { invoice, amount: loan.amount }));
+  }
+
+  /** The demos leave no offer, design offer, channel, session, proposal or refused transaction. */
+  private async addMissingRecords(api: Api): Promise<void> {
+    const send = async (name: string, operation: Op, expected = "ok", company?: Id<"acct">) => {
+      const builder = new TransactionBuilder({
+        chainId: this.chainId,
+        signer: await this.devnet.actors.signer(name),
+        for: company,
+      });
+      const transaction = builder.build(operation);
+      const outcome = await new Submitter({ apis: [api] }).submit(transaction);
+      if (outcome.kind !== expected) throw new Error(`${operation.kind}: ${JSON.stringify(outcome)}`);
+      return transaction;
+    };
+    const until = addNanos(Nanos.of(BigInt(Date.now()) * 1_000_000n), HOUR);
+    const { terms } = must((await api.list(orders)).items[0], "an order").record;
+    // Encoding drops the terms that only an order has.
+    const shared = decodeStored(offerTermsSchema, encode(offerTermsSchema, terms), "terms");
+    const agreement = { ...shared, inspectionFee: Amount.of(0), bond: Amount.of(700) };
+    const offer = {
+      agreement,
+      kit: undefined,
+      licence: undefined,
+      machineModel: "P400",
+      region: "",
+      qty: 1,
+      firm: false,
+    };
+    await send("mia", op("offer.publish", { ...offer, unitPrice: Amount.of(900), leadTime: HOUR, until }));
+    const design = idOf("dsgn", must((await this.list("designs", "ben"))[0], "Ben's design"));
+    const [cy, bob] = [idOf("acct", this.account("cy")), idOf("acct", this.account("bob"))];
+    await send(
+      "ben",
+      op("design.offer", {
+        design,
+        to: cy,
+        price: { currency: "EUR", amount: Amount.of(DESIGN_PRICE) },
+        until,
+      }),
+    );
+    await this.addDepositAndClaim(api, send, until);
+    const [price, zero] = [Amount.of(800), Amount.of(0)];
+    await send(
+      "cy",
+      op("contract.offer", {
+        unit: idOf("unit", must((await this.list("units", "cy"))[0], "Cy's unit")),
+        ...{ customer: terms.maker, arbiter: terms.arbiter, termsDigest: terms.termsDigest, currency: "EUR" },
+        ...{ meter: undefined, usagePrice: zero, periodPrice: price, minimum: price, cap: price },
+        ...{
+          availabilityCredit: zero,
+          deposit: zero,
+          arbiterFee: zero,
+          period: HOUR,
+          periods: 1,
+          acceptBy: until,
+        },
+      }),
+    );
+    await this.addRewardClaim(api, send, until);
+    await this.addAdvance(api, send, until);
+    // The recall is withdrawn, so that the passports of Cy's units stay genuine.
+    const source = { kind: "version", id: terms.version } as const;
+    await send("ben", op("recall.open", { source, reason: "Weak pin", notice: undefined, certificates: [] }));
+    const recall = idOf("rcll", must((await this.list("recalls"))[0], "a recall"));
+    await send("ben", op("recall.withdraw", { recall }));
+    const reader = signerOf(newKey());
+    const channelTerms = { arbiter: terms.arbiter, anchorTimeout: Duration.of(DAY), currencies: [] };
+    const registration = {
+      name: "parts",
+      genesis: ZERO_DIGEST,
+      validators: [reader.publicKey],
+      ...channelTerms,
+    };
+    await send("cy", op("channel.register", { registration }));
+    const proof = new ProofBuilder(this.chainId).sessionKey(reader, cy);
+    const scope = { ops: [], objects: undefined, limits: [], until, read: true };
+    await send("cy", op("session.grant", { key: reader.publicKey, proof, ...scope }));
+    await send("cy", op("notification.set", { registrar: idOf("acct", this.account("registrar")) }));
+    const [owner, clerk] = [await this.devnet.actors.as("cy"), await this.devnet.actors.as("otto")];
+    await inviteStaff(owner, { member: await clerk.me(), role: "buyer" });
+    await acceptStaffInvitation(clerk, { company: cy });
+    await send(
+      "otto",
+      op("approval.request", { operations: Uint8Array.of(0x90), cost: undefined }),
+      "ok",
+      cy,
+    );
+    await send("operator-0", op("proposal.open", { action: { kind: "fundBps", bps: 100 }, closesAt: until }));
+    await send(
+      "cy",
+      op("pay.transfer", { to: bob, currency: "EUR", amount: Amount.of(99_999_999) }),
+      "failed",
+    );
+    this.payment = await send(
+      "alice",
+      op("pay.transfer", { to: bob, currency: "EUR", amount: Amount.of(PAYMENT) }),
+    );
+  }
+}
