@@ -146,16 +146,16 @@ export class BenchChain {
 
   private constructor(prng: Prng, resources: Resources, cacheSize: number | undefined) {
     this.resources = resources;
-    const { store, commitment, recentList } = resources.state;
+    const { reader, commitment, recentList } = resources.state;
     this.engine = new Engine({
       registry,
       chain,
-      reader: store,
+      reader,
       commitment: {
         root: commitment.root,
         update: (changes) => this.timed("tree", () => commitment.update(changes)),
         undo: () => commitment.undo(),
-        resalt: (keying, entries) => commitment.resalt(keying, entries),
+        resalt: (keying) => commitment.resalt(keying, reader),
       },
       recentList,
       ...(cacheSize === undefined ? {} : { cacheSize }),

@@ -44,7 +44,16 @@ export {
 } from "./engine/secret-rotation.ts";
 export { type Share, split } from "./engine/split.ts";
 export { requestedOperations } from "./engine/staff.ts";
-export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "./engine/state-store.ts";
+export {
+  diffStores,
+  headOf,
+  type OpenOptions,
+  type PinnedState,
+  readSavedTree,
+  type StateCode,
+  type StateHead,
+  StateStore,
+} from "./engine/state-store.ts";
 export { type BusinessTime, pausedUpTo, pauses } from "./engine/timers/outages.ts";
 export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/timers/parked-timers.ts";
 export * from "./engine/transaction.ts";
@@ -61,6 +70,7 @@ export {
   versions,
   withdrawn,
 } from "./engine/versions.ts";
+export type { BuildListener } from "./merkle/build.ts";
 export { CHANGES_MAX, ChangeList } from "./merkle/changes.ts";
 export {
   CHUNK_LEAVES_MAX,
@@ -90,6 +100,7 @@ export { entrySalt } from "./merkle/entry-hasher.ts";
 export * from "./merkle/ledger-secret.ts";
 export * from "./merkle/list-tree.ts";
 export * from "./merkle/mountain-range.ts";
+export type { PageStore, Paging } from "./merkle/page-store.ts";
 export {
   type Claim,
   type ProofCode,

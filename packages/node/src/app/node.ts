@@ -94,6 +94,8 @@ interface StartOptions extends NodeOptions {
   startServices(node: TouchmarkNode): Promise<NodeServices>;
 }
 
+const MIB = 1024 * 1024;
+
 type Storage = Awaited<ReturnType<typeof openStorage>>;
 
 /** Opens the key, the chain database and the WAL, and checks that they belong together. */
@@ -111,6 +113,11 @@ async function openStorage(home: OpenedHome, log: Log, lifecycle: Lifecycle, par
       sync: config["storage.sync"],
       freeBytesMin: thresholdsOf(config).reserve.bytes,
       keepsHistory: config["storage.history"],
+      treeCacheBytes: config["storage.tree-cache-mib"] * MIB,
+      onTreeProgress: (entries, total) =>
+        total === undefined
+          ? log.info("reading the entries to build the state tree", { entries })
+          : log.info("building the state tree", { entries, total }),
       ...pruningOf(config["storage.retention-days"], config["storage.archive"], params.retainedHeights),
     }),
   );
@@ -291,6 +298,9 @@ export class TouchmarkNode {
     await this.finalHeights.restore(this.executor);
     await this.startNetwork();
     this.services = await startServices(this);
+    this.executor.startBackgroundWork((percent) =>
+      this.log.info("preparing the next ledger secret", { percent }),
+    );
     void this.startConsensus(records, previous === undefined);
   }
 

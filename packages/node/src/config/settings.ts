@@ -196,6 +196,13 @@ export const SETTINGS = {
     description:
       "Pause the node when its disk has less free space than this. It resumes by itself at 32 MiB more",
   },
+  "storage.tree-cache-mib": {
+    kind: "integer",
+    defaultValue: 128,
+    min: 0,
+    max: 4_096,
+    description: "Memory for pages of the state tree. Each MiB holds about 3,800 entries",
+  },
   "storage.archive": {
     kind: "switch",
     defaultValue: true,

@@ -1,18 +1,19 @@
 import { randomInt } from "node:crypto";
 import { inspect } from "node:util";
 import type { FinalityCertificate } from "@touchmark/consensus";
-import { assert, bytesToHex, type Digest, equalBytes, type Height, isRejection, must } from "@touchmark/core";
+import { assert, bytesToHex, type Digest, equalBytes, type Height, must } from "@touchmark/core";
 import {
   type AppliedBlock,
   admissionChanges,
   type BlockInput,
   Engine,
   registry,
-  verifyProof,
   viewOf,
 } from "@touchmark/state";
 import type { LedgerSecrets } from "../config/secret-file.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { isDamage, reportDamage } from "../storage/damage-reports.ts";
+import { markDamaged } from "../storage/level-files/damage-marker.ts";
 import { SharedVerifier } from "../verify/shared-checks.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import { type ChainGenesis, readChainGenesis } from "./chain-genesis.ts";
@@ -20,6 +21,7 @@ import { type ChainStorage, ChainStore, type ChainStoreOptions } from "./chain-s
 import { Pruner, type PruningOptions } from "./pruner.ts";
 import { requireSaltSource } from "./secret-at-height.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
+import { scrubState } from "./state-scrubber.ts";
 import { isSupportedAt, requireSupportedVersion } from "./supported-version.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 
@@ -69,6 +71,7 @@ export class BlockExecutor {
   /** L-50: called after a block in which handlers faulted, once for each handler. */
   onFault: (report: FaultReport) => void = () => undefined;
   private readonly engine: Engine;
+  private scrubbing: Iterator<undefined> | undefined;
 
   private constructor(start: ChainGenesis, store: ChainStore, options: ExecutorOptions) {
     this.start = start;
@@ -80,7 +83,7 @@ export class BlockExecutor {
       options.freeBytesMin,
     );
     this.pruner = new Pruner(store, options);
-    const { store: reader, commitment, recentList } = store.state;
+    const { reader, commitment, recentList } = store.state;
     this.engine = new Engine({
       registry,
       chain: { ...start.chain, verifier: this.verifier },
@@ -162,16 +165,32 @@ export class BlockExecutor {
   /** T-7: proves the value or the absence of an entry in the latest state. */
   prove(key: Uint8Array) {
     this.engine.hideSpeculation();
-    const { commitment, head, store } = this.store.state;
-    const value = store.get(key);
-    const proof = commitment.prove(key, value);
-    // N-401: the executor's reads can miss damage that hides an entry. The tree is in memory, and shows it.
-    if (isRejection(verifyProof(this.start.chain.hasher, head.root, { key, value }, proof)))
-      throw new NodeError("STORE_CORRUPT", {
-        at: this.store.path,
-        detail: "an entry does not match the state root",
-      });
-    return { height: head.height, stateRoot: head.root, value, proof };
+    const { commitment, head, reader } = this.store.state;
+    const value = reader.get(key);
+    return { height: head.height, stateRoot: head.root, value, proof: commitment.prove(key, value) };
+  }
+
+  /** T-18: does one step towards the next ledger secret, if there is one. Returns the share that is done. */
+  prepareRotation(): number | undefined {
+    this.engine.hideSpeculation();
+    return this.store.state.prepareRotation(this.start.chain);
+  }
+
+  /** T-17: does one step of the scrubber. Returns true at the end of a pass, which damage also ends. */
+  scrub(): boolean {
+    this.engine.hideSpeculation();
+    const { state, database, path } = this.store;
+    this.scrubbing ??= scrubState(state, database);
+    try {
+      if (this.scrubbing.next().done !== true) return false;
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      reportDamage(error);
+      // Other threads read entries without the tree. The marker stops them.
+      if (error.code === "STORE_CORRUPT") markDamaged(path, error.detail ?? error.at);
+    }
+    this.scrubbing = undefined;
+    return true;
   }
 
   private requireExecutable(height: Height): void {

@@ -9,8 +9,10 @@ import {
 import { encode, equalBytes, Height } from "@touchmark/core";
 import {
   type AppliedBlock,
+  type BuildListener,
   chainSpace,
   ledgerHead,
+  type OpenOptions,
   SINGLETON_KEY,
   StateStore,
   viewOf,
@@ -20,7 +22,8 @@ import { equalKeyLists } from "../consensus/committees.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { BufferedStore, type DurableStore } from "../storage/buffered-store.ts";
 import { type Disk, localDisk } from "../storage/disk.ts";
-import { firstKeyOf, LevelStore, openState } from "../storage/level-store.ts";
+import { firstKeyOf, LevelStore, requireState } from "../storage/level-store.ts";
+import { DEFAULT_TREE_CACHE_BYTES, PageFiles } from "../storage/page-files.ts";
 import { WriteBuffer } from "../storage/write-buffer.ts";
 import { BlockHistory, blockLogRecords, type DeliveredBlock } from "./block-history.ts";
 import { indexWrites, pruneWrites } from "./block-records.ts";
@@ -50,6 +53,10 @@ export interface ChainStoreOptions {
   readonly keepsHistory?: boolean;
   /** The size at which a segment file is closed. */
   readonly segmentBytes?: number;
+  /** T-15: the memory for pages of the Merkle tree. */
+  readonly treeCacheBytes?: number;
+  /** T-5: called only if the tree has to be built from the entries. */
+  readonly onTreeProgress?: BuildListener | undefined;
 }
 
 /** Where a chain is stored. Tests replace both parts with ones that can crash. */
@@ -84,7 +91,8 @@ export class ChainStore implements ArchiveStore {
   /** N-395: the blocks that the previous run executed but did not flush. The executor removes and repeats them. */
   readonly unflushed: DeliveredBlock[] = [];
   private readonly logs: Logs;
-  private readonly database: DurableStore;
+  readonly database: DurableStore;
+  private readonly pages: PageFiles;
   private readonly store: BufferedStore;
   private readonly start: ChainGenesis;
   private readonly keepsHistory: boolean;
@@ -98,9 +106,11 @@ export class ChainStore implements ArchiveStore {
   private constructor(
     { database, disk }: ChainStorage,
     logs: Logs,
+    pages: PageFiles,
     start: ChainGenesis,
-    keepsHistory: boolean,
+    options: ChainStoreOptions,
   ) {
+    const { keepsHistory = false, treeCacheBytes: cacheBytes = DEFAULT_TREE_CACHE_BYTES } = options;
     const buffer = WriteBuffer.sharedFor(database.path) ?? WriteBuffer.create();
     const store = new BufferedStore(database, buffer, [logs.blocks, logs.lanes]);
     this.database = database;
@@ -108,7 +118,17 @@ export class ChainStore implements ArchiveStore {
     this.logs = logs;
     this.blocks = new BlockHistory(store, disk);
     this.lanes = new LaneHistory(store, disk);
-    this.state = openChainState(store, start);
+    this.pages = pages;
+    const state = openChainState(store, start, {
+      paging: { pages, cacheBytes },
+      onProgress: options.onTreeProgress,
+    });
+    this.state = state;
+    store.addFiles({
+      prepareFlush: (batch) => ({ writes: state.prepareFlush(batch), paths: pages.takeUnsynced() }),
+      completeFlush: () => state.completeFlush(),
+    });
+    state.requestSave();
     this.start = start;
     this.keepsHistory = keepsHistory;
     this.first = firstStoredHeight(store);
@@ -128,17 +148,20 @@ export class ChainStore implements ArchiveStore {
     start: ChainGenesis,
     storage?: ChainStorage,
   ): Promise<ChainStore> {
-    const { path, sync, segmentBytes, keepsHistory = false } = options;
+    const { path, sync, segmentBytes } = options;
     const { database, disk } = storage ?? { database: await openDatabase(options), disk: localDisk };
+    let pages: PageFiles | undefined;
     try {
+      pages = await PageFiles.open(database.path, { disk, sync, segmentBytes });
       const unflushed = readUnflushedBlocks(database, disk);
       const blocks = await SegmentWriter.open("blocks", database, { disk, sync, segmentBytes });
       const lanes = await SegmentWriter.open("lanes", database, { disk, sync, segmentBytes });
-      const opened = new ChainStore({ database, disk }, { blocks, lanes }, start, keepsHistory);
+      const opened = new ChainStore({ database, disk }, { blocks, lanes }, pages, start, options);
       requireSupportedVersion(database, opened.height, path);
       for (const it of unflushed) opened.unflushed.push(it);
       return opened;
     } catch (error) {
+      await pages?.close();
       await database.close();
       throw error;
     }
@@ -266,8 +289,8 @@ export class ChainStore implements ArchiveStore {
     try {
       if (this.hasUnflushedWrites) this.flush();
     } finally {
-      const { blocks, lanes, logs, database } = this;
-      for (const it of [blocks, lanes, logs.blocks, logs.lanes, database]) await it.close();
+      const { blocks, lanes, logs, pages, database } = this;
+      for (const it of [blocks, lanes, logs.blocks, logs.lanes, pages, database]) await it.close();
     }
   }
 
@@ -290,7 +313,7 @@ async function openDatabase({ path, sync }: ChainStoreOptions): Promise<LevelSto
 }
 
 /** L-20, L-23: opens the stored state, or creates the genesis state in an empty database. */
-function openChainState(store: BufferedStore, start: ChainGenesis): StateStore {
+function openChainState(store: BufferedStore, start: ChainGenesis, options: OpenOptions): StateStore {
   const { path } = store;
   const origin = viewOf(store).get(chainSpace, SINGLETON_KEY);
   if (origin !== undefined && !equalBytes(origin.genesis, start.genesis.digest))
@@ -298,7 +321,7 @@ function openChainState(store: BufferedStore, start: ChainGenesis): StateStore {
       at: path,
       detail: `the database belongs to chain ${origin.name}`,
     });
-  const state = openOrCreateState(store, start);
+  const state = openOrCreateState(store, start, options);
   const { height, root } = state.head;
   const finality = readRecord(store, tables.finalities, height);
   if (finality !== undefined && !equalBytes(finality.stateRoot, root))
@@ -309,12 +332,16 @@ function openChainState(store: BufferedStore, start: ChainGenesis): StateStore {
   return state;
 }
 
-function openOrCreateState(store: BufferedStore, { chain, writes }: ChainGenesis): StateStore {
+function openOrCreateState(
+  store: BufferedStore,
+  { chain, writes }: ChainGenesis,
+  options: OpenOptions,
+): StateStore {
   try {
-    return openState(chain, store);
+    return requireState(chain, store, options);
   } catch (error) {
     if (!(error instanceof NodeError) || error.code !== "STORE_EMPTY") throw error;
-    return StateStore.create(chain, store, writes);
+    return StateStore.create(chain, store, writes, options.paging);
   }
 }
 

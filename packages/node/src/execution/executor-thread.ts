@@ -1,4 +1,4 @@
-import { once } from "node:events";
+import { on } from "node:events";
 import { resolve } from "node:path";
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import {
@@ -15,6 +15,7 @@ import { encode, encodeEach, type Height, must, packList, unpackList } from "@to
 import {
   type Allowance,
   type Budget,
+  type BuildListener,
   budgetLevel,
   ledgerHead,
   SINGLETON_KEY,
@@ -84,6 +85,9 @@ export class ExecutorThread implements ExecutorPort {
   onFault: (report: FaultReport) => void = ignore;
   /** Called at most once. Nothing is executed afterwards. */
   onFailure: (error: NodeError) => void = ignore;
+  /** T-18: how much of the tree of the next ledger secret is built. Undefined if there is no such secret. */
+  rotationPercent: number | undefined;
+  private onRotationProgress: (percent: number) => void = ignore;
   private readonly worker: Worker;
   private readonly rpc: WorkerRpc<ExecutorApi, ExecutorEvents>;
   private readonly database: Database;
@@ -112,6 +116,10 @@ export class ExecutorThread implements ExecutorPort {
         speculated: (report) => this.onSpeculated(report),
         stateMissing: (height, needs) => this.onStateMissing(height, needs),
         faulted: (report) => this.onFault(report),
+        rotationPrepared: (percent) => {
+          this.rotationPercent = percent;
+          this.onRotationProgress(percent);
+        },
         failed: (error) => this.fail(deserializeError(error)),
       },
     });
@@ -121,7 +129,7 @@ export class ExecutorThread implements ExecutorPort {
     onWorkerFailure(worker, ORIGIN, (error) => this.fail(error));
   }
 
-  static async start(options: ExecutorOptions): Promise<ExecutorThread> {
+  static async start({ onTreeProgress, ...options }: ExecutorOptions): Promise<ExecutorThread> {
     const path = resolve(options.path);
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
     openPaths.add(path);
@@ -134,9 +142,7 @@ export class ExecutorThread implements ExecutorPort {
         ...options,
         path,
       });
-      const [message]: Startup[] = await once(worker, "message");
-      const startup = must(message, "the executor's startup message");
-      if ("error" in startup) throw deserializeError(startup.error);
+      const startup = await startupOf(worker, onTreeProgress);
       return new ExecutorThread(
         worker,
         startup,
@@ -188,6 +194,12 @@ export class ExecutorThread implements ExecutorPort {
 
   allowPruning(below: Height): void {
     this.send("allowPruning", [below]);
+  }
+
+  /** Starts the scrubber (T-17), and builds the tree of the next ledger secret (T-18). */
+  startBackgroundWork(onRotationProgress: (percent: number) => void): void {
+    this.onRotationProgress = onRotationProgress;
+    this.send("startBackgroundWork", []);
   }
 
   whenDurable(run: () => void): void {
@@ -313,6 +325,16 @@ export class ExecutorThread implements ExecutorPort {
     this.rpc.abort(error);
     this.onFailure(error);
   }
+}
+
+async function startupOf(worker: Worker, onTreeProgress: BuildListener | undefined): Promise<ExecutorInfo> {
+  for await (const [message] of on(worker, "message", { close: ["exit"] })) {
+    const startup: Startup = message;
+    if ("error" in startup) throw deserializeError(startup.error);
+    if (!("treeProgress" in startup)) return startup;
+    onTreeProgress?.(...startup.treeProgress);
+  }
+  throw new NodeError(ORIGIN.code, { at: ORIGIN.at, detail: "the thread exited during startup" });
 }
 
 function openChainDatabase(path: string): Promise<Database> {

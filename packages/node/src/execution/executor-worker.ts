@@ -11,7 +11,7 @@ import {
   serveFromArchive,
 } from "@touchmark/consensus";
 import { encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
-import type { ImportCode } from "@touchmark/state";
+import type { BuildListener, ImportCode } from "@touchmark/state";
 import type { SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { TimeBudgets } from "../runtime/time-budgets.ts";
@@ -50,6 +50,7 @@ export interface ExecutorApi {
    */
   storeFinals(finals: Uint8Array): void;
   allowPruning(below: Height): void;
+  startBackgroundWork(): void;
   flush(): void;
   readArchive(request: ArchiveRequest, peer?: PeerKey): readonly Uint8Array[];
   serveProofs(port: MessagePort): void;
@@ -64,6 +65,7 @@ export interface ExecutorEvents {
   speculated(report: SpeculatedReport): void;
   stateMissing(height: Height, needs: ImportNeeds): void;
   faulted(report: FaultReport): void;
+  rotationPrepared(percent: number): void;
   failed(error: SerializedError): void;
 }
 
@@ -80,8 +82,11 @@ export interface ExecutorInfo {
   readonly genesis: Genesis;
 }
 
-/** The thread's first message, sent before any RPC. */
-export type Startup = ExecutorInfo | { readonly error: SerializedError };
+/** The thread's first messages, sent before any RPC. Only `treeProgress` is followed by another. */
+export type Startup =
+  | ExecutorInfo
+  | { readonly error: SerializedError }
+  | { readonly treeProgress: Parameters<BuildListener> };
 
 const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
 /**
@@ -89,6 +94,12 @@ const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
  * varies. Otherwise all validators would slow down after the same block.
  */
 const FLUSH_AFTER_MS = { min: 700, max: 1_300 };
+
+/** After a step, background work rests for this many times the step's duration. */
+const REST_FACTORS = { rotation: 2, scrubbing: 99 };
+/** The scrubber first lets a restarted node catch up, and later pauses between passes. */
+const [SCRUB_DELAY_MS, SCRUB_PAUSE_MS] = [60_000, 600_000];
+const PROGRESS_INTERVAL_MS = 5_000;
 
 const port = workerPort();
 
@@ -157,6 +168,30 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
 
   allowPruning(below: Height): void {
     this.updateChain(() => this.executor.pruner.allowPruning(below));
+  }
+
+  startBackgroundWork(): void {
+    let reported: number | undefined;
+    this.repeat(REST_FACTORS.rotation, () => {
+      const share = this.executor.prepareRotation();
+      if (share === undefined) return undefined;
+      const percent = Math.floor(100 * share);
+      if (percent !== reported) this.rpc.notify("rotationPrepared", [percent]);
+      reported = percent;
+      return share < 1 ? 0 : undefined;
+    });
+    const scrub = () => (this.executor.scrub() ? SCRUB_PAUSE_MS : 0);
+    setTimeout(() => this.repeat(REST_FACTORS.scrubbing, scrub), SCRUB_DELAY_MS).unref();
+  }
+
+  /** Runs steps between blocks. A step returns an extra pause in milliseconds, or undefined to stop. */
+  private repeat(restFactor: number, step: () => number | undefined): void {
+    this.updateChain(() => {
+      const startedAt = performance.now();
+      const pauseMs = step();
+      const restMs = restFactor * (performance.now() - startedAt);
+      if (pauseMs !== undefined) setTimeout(() => this.repeat(restFactor, step), restMs + pauseMs).unref();
+    });
   }
 
   flush(): void {
@@ -294,8 +329,15 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   }
 }
 
+let reportedAt = performance.now();
+const onTreeProgress: BuildListener = (...treeProgress) => {
+  if (performance.now() - reportedAt < PROGRESS_INTERVAL_MS) return;
+  reportedAt = performance.now();
+  port.postMessage({ treeProgress } satisfies Startup);
+};
+
 try {
-  const executor = await BlockExecutor.open(workerData);
+  const executor = await BlockExecutor.open({ ...workerData, onTreeProgress });
   new ExecutorService(executor);
   const { chain, genesis } = executor.start;
   port.postMessage({ height: executor.store.height, chainId: chain.chainId, genesis } satisfies Startup);

@@ -49,7 +49,7 @@ const STILL_WAITING =
 export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" | "fault" | "isCutOff"> {
   readonly home: OpenedHome;
   readonly signer: Signer;
-  readonly executor: Pick<ExecutorThread, "reader" | "chainId">;
+  readonly executor: Pick<ExecutorThread, "reader" | "chainId" | "rotationPercent">;
   /** N-102: the hasher for everything that is signed. */
   readonly hasher: Hasher;
   readonly transport: Libp2pTransport;
@@ -146,7 +146,7 @@ export class Membership {
       ...signing,
       encryptionKey,
       recoveryKey,
-      secretDigest,
+      preparedSecret: () => (options.executor.rotationPercent === 100 ? secretDigest : undefined),
       isCaughtUp,
       submit,
       log,

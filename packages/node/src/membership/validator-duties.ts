@@ -62,8 +62,8 @@ export interface ValidatorDutiesOptions {
   readonly encryptionKey?: Uint8Array | undefined;
   /** K-1: the configured public recovery key. */
   readonly recoveryKey?: Uint8Array | undefined;
-  /** L-59: the digest of the newest ledger secret in the node's home, unless that is the secret of the genesis. */
-  readonly secretDigest?: Digest | undefined;
+  /** T-18: the digest of the newest ledger secret in the node's home, once the node has built its tree. */
+  preparedSecret?(): Digest | undefined;
   readonly clock: Clock;
   /** Whether this node has reached the height that its peers report. */
   isCaughtUp(): boolean;
@@ -156,7 +156,8 @@ export class ValidatorDuties {
   }
 
   private announceSecret(announced: Digest | undefined, now: Nanos): void {
-    const { view, secretDigest: digest } = this.options;
+    const { view } = this.options;
+    const digest = this.options.preparedSecret?.();
     if (digest === undefined || now < this.nextSecretAt || wasSecretUsed(view, digest)) return;
     if (announced !== undefined && equalBytes(announced, digest)) return;
     this.nextSecretAt = now + RESUBMIT_AFTER;

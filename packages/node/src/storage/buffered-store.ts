@@ -25,7 +25,7 @@ export interface PreparedFlush {
 
 /** Files that the store's entries point into. */
 export interface ReferencedFiles {
-  prepareFlush(): PreparedFlush;
+  prepareFlush(batch: readonly Write[]): PreparedFlush;
   /** Called once the flush is durable, and before the next one is prepared. */
   completeFlush(): void;
 }
@@ -38,7 +38,7 @@ export class BufferedStore implements SnapshotStore {
   readonly path: string;
   private readonly database: DurableStore;
   private readonly buffer: WriteBuffer;
-  private readonly files: readonly ReferencedFiles[];
+  private files: readonly ReferencedFiles[];
   /** A failed fsync can discard data and then succeed when repeated, so a failed flush is never retried. */
   private failure: { readonly error: unknown } | undefined;
   /** The part of the buffer that the database is writing. It stays in the buffer until it is durable. */
@@ -49,6 +49,10 @@ export class BufferedStore implements SnapshotStore {
     this.database = database;
     this.buffer = buffer;
     this.files = files;
+  }
+
+  addFiles(files: ReferencedFiles): void {
+    this.files = [...this.files, files];
   }
 
   get hasUnflushedWrites(): boolean {
@@ -98,7 +102,7 @@ export class BufferedStore implements SnapshotStore {
 
   private startCommit(batch: readonly Write[]): void {
     this.attempt(() => {
-      const prepared = this.files.map((it) => it.prepareFlush());
+      const prepared = this.files.map((it) => it.prepareFlush(batch));
       const paths = prepared.flatMap((it) => it.paths);
       this.database.startWrite(batch.concat(prepared.flatMap((it) => it.writes)), paths);
     });

@@ -11,7 +11,7 @@ interface DamageReport {
 }
 
 export function isDamage(error: unknown): error is NodeError {
-  return error instanceof NodeError && error.code === "STORE_CORRUPT";
+  return error instanceof NodeError && (error.code === "STORE_CORRUPT" || error.code === "TREE_DAMAGED");
 }
 
 export function reportDamage({ at, message }: NodeError): void {

@@ -32,6 +32,8 @@ export interface DiskFile {
   size(): number;
   /** Returns fewer than `length` bytes only at the end of the file. */
   read(position: number, length: number): Uint8Array;
+  /** Like `read`, but into the start of `bytes`. Returns the number of bytes read. */
+  readInto(bytes: Uint8Array, position: number, length: number): number;
   /** Blocks the calling thread. */
   write(bytes: Uint8Array, position: number): void;
   /** Writes on the thread pool. `bytes` must not change until the promise settles. */
@@ -75,12 +77,17 @@ class LocalFile implements DiskFile {
 
   read(position: number, length: number): Uint8Array {
     const bytes = new Uint8Array(length);
+    const count = this.readInto(bytes, position, length);
+    return count === length ? bytes : bytes.subarray(0, count);
+  }
+
+  readInto(bytes: Uint8Array, position: number, length: number): number {
     for (let done = 0; done < length; ) {
       const count = readSync(this.descriptor, bytes, done, length - done, position + done);
-      if (count === 0) return bytes.subarray(0, done);
+      if (count === 0) return done;
       done += count;
     }
-    return bytes;
+    return length;
   }
 
   write(bytes: Uint8Array, position: number): void {

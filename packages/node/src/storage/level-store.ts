@@ -1,6 +1,10 @@
-import { resolve } from "node:path";
+import { rmSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { assert, concatBytes, isRejection, must, utf8ToBytes } from "@touchmark/core";
 import {
+  type BuildListener,
+  type OpenOptions,
+  type Paging,
   type PinnedReader,
   type SecretHolder,
   type SnapshotStore,
@@ -9,11 +13,13 @@ import {
   type Write,
 } from "@touchmark/state";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
+import { localDisk } from "./disk.ts";
 import { EntryCache } from "./entry-cache.ts";
 import { BlockingLevelClient } from "./level-client.ts";
 import { pack, toStoreError, unpack } from "./level-protocol.ts";
 import { LevelReader } from "./level-reader.ts";
 import { type Database, openLevel } from "./open-level.ts";
+import { DEFAULT_TREE_CACHE_BYTES, PageFiles } from "./page-files.ts";
 
 export interface LevelStoreOptions {
   /** A directory for this store alone. Created if it does not exist. */
@@ -38,6 +44,9 @@ const BLOCK_CACHE_BYTES = 8 * 1024 * 1024;
 const ENTRY_CACHE_BYTES = 128 * 1024 * 1024;
 const NUMBER_BYTES = 2;
 const NUMBER_MAX = 0xffff;
+
+/** The directory for the pages of a tree that a tool builds. The database's lock protects it. */
+const TEMPORARY_PAGES = "tree.tmp";
 
 const FORMAT = utf8ToBytes("touchmark store 2");
 
@@ -91,6 +100,7 @@ export class LevelStore implements SnapshotStore {
   private readonly client: BlockingLevelClient;
   private readonly cache: EntryCache | undefined;
   private readonly writeBehind: boolean;
+  private readonly temporaryPages: PageFiles[] = [];
   private isOpen = true;
   private writes = 0;
   /** Listing every keyspace of a new store would otherwise take hundreds of requests to the database thread. */
@@ -121,6 +131,7 @@ export class LevelStore implements SnapshotStore {
     let db: Database | undefined;
     try {
       db = await openLevel({ path, format: FORMAT, cacheBytes });
+      rmSync(join(path, TEMPORARY_PAGES), { recursive: true, force: true });
       const wasEmpty = await isEmptyDatabase(db, path);
       const client = await BlockingLevelClient.start({ path, sync, scrubs });
       return new LevelStore({ ...options, path }, db, client, wasEmpty);
@@ -227,12 +238,22 @@ export class LevelStore implements SnapshotStore {
     }
   }
 
+  /** An empty page store, which is deleted when this store closes. */
+  temporaryPaging(): Paging {
+    const directory = join(this.path, TEMPORARY_PAGES, `${this.temporaryPages.length}`);
+    const pages = new PageFiles(directory, { disk: localDisk, sync: false });
+    this.temporaryPages.push(pages);
+    return { pages, cacheBytes: DEFAULT_TREE_CACHE_BYTES };
+  }
+
   async close(): Promise<void> {
     if (!this.isOpen) return;
     this.isOpen = false;
     try {
       await this.client.close();
     } finally {
+      for (const pages of this.temporaryPages) await pages.close();
+      rmSync(join(this.path, TEMPORARY_PAGES), { recursive: true, force: true });
       await this.db.close();
       openPaths.delete(this.path);
     }
@@ -257,11 +278,24 @@ const CODES = {
 } as const satisfies Readonly<Record<string, NodeErrorCode>>;
 
 /**
- * L-23: opens the stored state and checks its integrity. A caller that has a finality certificate for the
- * height should also compare the root with it.
+ * L-23: opens the stored state for a tool, and checks every entry against the root.
+ * A caller that has a finality certificate for the height should also compare the root with it.
  */
-export function openState(chain: SecretHolder, store: SnapshotStore & { readonly path: string }): StateStore {
-  const state = StateStore.open(chain, store);
+export function openState(chain: SecretHolder, store: LevelStore, onProgress?: BuildListener): StateStore {
+  return requireState(chain, store, { paging: store.temporaryPaging(), onProgress });
+}
+
+/** L-20: like `openState`, for the genesis state in an empty store. */
+export function createState(chain: SecretHolder, store: LevelStore, writes: readonly Write[]): StateStore {
+  return StateStore.create(chain, store, writes, store.temporaryPaging());
+}
+
+export function requireState(
+  chain: SecretHolder,
+  store: SnapshotStore & { readonly path: string },
+  options: OpenOptions,
+): StateStore {
+  const state = StateStore.open(chain, store, options);
   if (!isRejection(state)) return state;
   throw new NodeError(CODES[state.code], { at: store.path, detail: state.toString() });
 }

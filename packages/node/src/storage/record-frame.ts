@@ -18,10 +18,15 @@ export function sealFrame(buffer: Uint8Array, at: number, payloadBytes: number, 
   return end;
 }
 
+/** The size that the header at `at` claims for its frame. */
+export function frameBytes(buffer: Uint8Array, at: number): number {
+  return FRAME_HEADER_BYTES + readUint32(buffer, at + CHECKSUM_BYTES);
+}
+
 /** Returns a view of the payload of the frame at `at`, or undefined if the frame is incomplete or damaged. */
 export function readFrame(buffer: Uint8Array, at: number, seed: number): Uint8Array | undefined {
   const start = at + FRAME_HEADER_BYTES;
-  const end = start + readUint32(buffer, at + CHECKSUM_BYTES);
+  const end = at + frameBytes(buffer, at);
   // Frames are never empty, so that zeroed space cannot pass as a frame.
   if (end === start || end > buffer.length) return undefined;
   return checksumOf(buffer, at, end, seed) === readUint32(buffer, at)

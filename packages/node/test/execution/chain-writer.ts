@@ -17,6 +17,9 @@ const thread = await ExecutorThread.start({
   path,
   genesis,
   sync: true,
+  treeCacheBytes: 0,
+  segmentBytes: 4_096,
+
   retention: { heights: RETAINED, time: 0n },
 });
 thread.onFailure = (error) => {

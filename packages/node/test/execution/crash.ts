@@ -52,14 +52,18 @@ export async function runAndKill({
   return text.split("\n").slice(0, -1);
 }
 
+const onTreeProgress = () => expect.unreachable("the pages of the last flush must survive a crash");
+
 /** Returns the database's height, after checking its root. */
 export async function heightOf(path: string, roots: readonly string[], archived = 0): Promise<number> {
-  const { store } = await BlockExecutor.open({ path, genesis: genesisOf(), sync: false });
+  const { store } = await BlockExecutor.open({ path, genesis: genesisOf(), sync: false, onTreeProgress });
   try {
     const { height, root } = store.state.head;
     if (height === 0) return 0;
     expect(bytesToHex(root)).toBe(roots[height]);
     expect(store.outcome(height).stateRoot).toEqual(root);
+    const { commitment, store: entries } = store.state;
+    commitment.entriesOf([...commitment.tree.leaves()], entries);
     // N-49: each height is pruned completely or not at all.
     for (let at = 1; at < store.first; at++) expect(store.block(Height.of(at))).toBeUndefined();
     for (let at = Math.max(store.first, store.firstLanes ?? 1); at <= archived; at++)

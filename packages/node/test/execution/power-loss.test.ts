@@ -104,9 +104,10 @@ function executeAt(executor: BlockExecutor, height: number): void {
 }
 
 function open(storage: Storage): Promise<BlockExecutor> {
+  const tree = { treeCacheBytes: 0, onTreeProgress: () => expect.unreachable("the state tree was lost") };
   const pruning = { retention: { heights: 4, time: 0n }, laneHeights: 2 };
   return BlockExecutor.open(
-    { path: PATH, genesis: GENESIS, sync: true, segmentBytes: 600, ...pruning },
+    { path: PATH, genesis: GENESIS, sync: true, segmentBytes: 600, ...pruning, ...tree },
     storage,
   );
 }
@@ -228,6 +229,15 @@ test.each([
   expect(() => {
     for (const crash of crashes) checkHistory(crash, 0);
   }).toThrow(expect.objectContaining({ code: "STORE_CORRUPT" }));
+});
+
+test.each(["file", "directory"])("T-15 a missing fsync of a %s of the tree is caught", async (kind) => {
+  const disk = new SimulatedDisk();
+  disk.skipsSync = (it, path) => it === kind && path.startsWith("/chain/tree");
+  const recoverAll = async () => {
+    for (const crash of (await crashesOf(disk, "power loss")).toReversed()) await checkRecovery(crash);
+  };
+  await expect(recoverAll()).rejects.toThrow("state tree");
 });
 
 test("N-392 a flush that has failed is not repeated, even if the disk works again", async () => {

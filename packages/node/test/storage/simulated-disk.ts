@@ -152,6 +152,11 @@ export class SimulatedDisk implements Disk {
     return {
       size: () => inode.current.length,
       read: (position, length) => inode.current.slice(position, position + length),
+      readInto: (bytes, position, length) => {
+        const part = inode.current.subarray(position, position + length);
+        bytes.set(part);
+        return part.length;
+      },
       write: (bytes, position) => {
         const changes = change("write", splitIntoSectors(bytes, position));
         if (mode === "write-through") persist(mode, changes);

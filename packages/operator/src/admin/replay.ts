@@ -21,7 +21,7 @@ import {
   tables,
 } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
-import { LevelStore, openState } from "@touchmark/node/storage/level-store";
+import { createState, LevelStore, openState } from "@touchmark/node/storage/level-store";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import {
   type AppliedBlock,
@@ -32,7 +32,7 @@ import {
   registry,
   SINGLETON_KEY,
   Snapshot,
-  StateStore,
+  type StateStore,
   viewOf,
   type Write,
 } from "@touchmark/state";
@@ -71,7 +71,7 @@ export class Replay {
     });
     try {
       if (chunks === undefined)
-        return new Replay(start, store, StateStore.create(start.chain, store, start.writes));
+        return new Replay(start, store, createState(start.chain, store, start.writes));
       await importChunks(start.chain, store, chunks, { at: directory });
       return new Replay(start, store, openState(start.chain, store));
     } catch (error) {

@@ -81,9 +81,11 @@ test("a rollback to the current height repairs corrupt state entries", async () 
     entries.write([{ key: must(entry, "a balance").key, value: undefined }]);
   });
   const start = { path: homePaths(home).chain, genesis: GENESIS, sync: false };
-  await expect(BlockExecutor.open(start)).rejects.toMatchObject({ code: "STORE_CORRUPT" });
+  expect(await run("verify", "--home", home)).not.toMatchObject({ code: 0 });
   expect(await run("rollback", "--home", home, "--to", "30")).toMatchObject({ code: 0 });
   const { store } = await BlockExecutor.open(start);
   expect(store.height).toBe(30);
+  const { commitment, store: repaired } = store.state;
+  commitment.entriesOf([...commitment.tree.leaves()], repaired);
   await store.close();
 });

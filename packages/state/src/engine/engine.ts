@@ -31,7 +31,6 @@ import { DEFAULT_CACHE_SIZE, Overlay } from "../store/overlay.ts";
 import { type Reader, readAll, type Write } from "../store/store.ts";
 import { UndoLog } from "../store/undo-log.ts";
 import { acceptsSender } from "./admission.ts";
-import { allEntries } from "./all-entries.ts";
 import { RunContext } from "./context.ts";
 import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
@@ -183,7 +182,7 @@ export class Engine {
     if (speculation === undefined) {
       const output = this.run(block, false);
       const { execution } = this;
-      if (execution.startsSecret(block.height)) commitment.resalt(execution.salts, allEntries(reader));
+      if (execution.startsSecret(block.height)) commitment.resalt(execution.salts, reader);
       return { ...output, stateRoot: commitment.update(output.writes) };
     }
     if (!speculation.isInCommitment) commitment.update(speculation.applied.writes);

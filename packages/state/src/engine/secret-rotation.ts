@@ -50,6 +50,19 @@ export function saltSourceAt(chain: SecretHolder, state: StateView, height: numb
   return saltSourceOf(chain, rotationAt(state, height)?.digest);
 }
 
+/** The node's newest secret, unless it has come into force by this height. */
+export function nextSaltSource(
+  chain: SecretHolder,
+  state: StateView,
+  height: number,
+): SaltSource | undefined {
+  const secret = chain.laterSecrets?.at(-1);
+  if (secret === undefined) return undefined;
+  const digest = laterSecretDigest(chain, secret);
+  const rotation = state.get(secretRotations, SINGLETON_KEY)?.find((it) => equalBytes(it.digest, digest));
+  return rotation !== undefined && rotation.from <= height ? undefined : saltSourceOf(chain, digest);
+}
+
 /** Runs at the end of every block, because the last validator to lack the secret may leave instead of announcing it. */
 export function rotateSecretIfAgreed(state: StateWriter, height: Height): void {
   const members = readMembers(state);

@@ -1,6 +1,7 @@
 /**
  * L-23: persists the state together with its metadata: the head (height and root), the recent-transaction
- * lists (L-13) and the progress of a snapshot import. Metadata keys use the reserved keyspace number 0 and
+ * lists (L-13), the location of the tree's pages (T-15) and the progress of a snapshot import.
+ * Metadata keys use the reserved keyspace number 0 and
  * are not in the Merkle tree.
  */
 import {
@@ -14,6 +15,7 @@ import {
   equalBytes,
   Height,
   isRejection,
+  must,
   optional,
   type Result,
   reject,
@@ -21,15 +23,18 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
+import { type BuildListener, buildTree } from "../merkle/build.ts";
 import { stateRootSchema, toStateRoot } from "../merkle/digest.ts";
 import type { TreeKeying } from "../merkle/entry-hasher.ts";
+import type { Paging } from "../merkle/page-store.ts";
 import { KEYSPACE_NUMBERS } from "../records/all.ts";
-import { TreeCommitment } from "../store/commitment.ts";
+import { type SavedCommitment, savedCommitment, TreeCommitment } from "../store/commitment.ts";
+import { decodeStored } from "../store/keyspace.ts";
 import { type Reader, readAll, type SnapshotStore, viewOf, type Write } from "../store/store.ts";
 import { allEntries } from "./all-entries.ts";
 import type { AppliedBlock } from "./engine.ts";
 import { recent, recentListDigest } from "./recent-transactions.ts";
-import { type SecretHolder, saltSourceAt } from "./secret-rotation.ts";
+import { nextSaltSource, type SecretHolder, saltSourceAt } from "./secret-rotation.ts";
 
 /** Identifies a state by its height and the root that a finality certificate confirms. */
 export const stateHead = tuple({ height: Height.schema, root: stateRootSchema });
@@ -39,13 +44,14 @@ export type StateHead = ValueOf<typeof stateHead>;
 export const importProgress = tuple({ head: stateHead, next: optional(binary(DIGEST_BYTES)) });
 export type ImportProgress = ValueOf<typeof importProgress>;
 
-const [HEAD, LIST, IMPORT] = [1, 2, 3];
+const [HEAD, LIST, IMPORT, TREE] = [1, 2, 3, 4];
 
 function metadataKey(kind: number, rest: Uint8Array = new Uint8Array()): Uint8Array {
   return concatBytes(Uint8Array.of(0, 0, kind), rest);
 }
 
 const HEAD_KEY: Uint8Array = metadataKey(HEAD);
+const TREE_KEY: Uint8Array = metadataKey(TREE);
 export const IMPORT_KEY: Uint8Array = metadataKey(IMPORT);
 
 export function listKey(height: Height): Uint8Array {
@@ -70,6 +76,15 @@ export function headWrite(head: StateHead): Write {
   return { key: HEAD_KEY, value: encode(stateHead, head) };
 }
 
+export function readSavedTree(reader: Reader): SavedCommitment | undefined {
+  return readMetadata(reader, TREE_KEY, savedCommitment);
+}
+
+/** T-15: the pages must be durable before this write is. */
+export function savedTreeWrite(saved: SavedCommitment): Write {
+  return { key: TREE_KEY, value: encode(savedCommitment, saved) };
+}
+
 export type StateCode =
   /** The store is empty. Initialise it from genesis or from a snapshot. */
   | "STATE_NONE"
@@ -80,47 +95,89 @@ export type StateCode =
   /** The entries do not match the stored root, or a recent-transaction list does not match its digest. */
   | "STATE_DAMAGED";
 
-/** A store whose entries have been checked against its recorded state root. */
+export interface OpenOptions {
+  /** Without it, the whole tree is in memory. */
+  readonly paging?: Paging;
+  readonly onProgress?: BuildListener | undefined;
+}
+
+/** The state at one height, which later blocks do not change. */
+export interface PinnedState {
+  readonly head: StateHead;
+  readonly reader: Reader;
+  readonly commitment: TreeCommitment;
+  release(): void;
+}
+
+/** A pinned tree is read in order, so it gains little from a cache. */
+const PINNED_CACHE_BYTES = 2 * 1024 * 1024;
+
+/** A store and the Merkle tree of its entries. */
 export class StateStore {
   readonly store: SnapshotStore;
   readonly commitment: TreeCommitment;
+  /** T-17: checks each state entry against the tree, which must not include a block that the store lacks. */
+  readonly reader: Reader;
+  private readonly paging: Paging | undefined;
   private current: StateHead;
+  /** Each releases the pages of one flush, oldest first. */
+  private readonly flushed: (() => void)[] = [];
 
-  private constructor(store: SnapshotStore, commitment: TreeCommitment, head: StateHead) {
+  private constructor(store: SnapshotStore, commitment: TreeCommitment, head: StateHead, paging?: Paging) {
     this.store = store;
     this.commitment = commitment;
+    this.reader = checkedReader(store, commitment);
+    this.paging = paging;
     this.current = head;
   }
 
   /** L-20: writes the genesis state to an empty store. */
-  static create(chain: TreeKeying, store: SnapshotStore, writes: readonly Write[]): StateStore {
+  static create(
+    chain: TreeKeying,
+    store: SnapshotStore,
+    writes: readonly Write[],
+    paging?: Paging,
+  ): StateStore {
     assert(isEmpty(store), "the genesis state must be written to an empty store");
-    const commitment = new TreeCommitment(chain);
+    const commitment = new TreeCommitment(chain, paging);
     const head = { height: Height.of(0), root: toStateRoot(commitment.update(writes)) };
     store.write([...writes, headWrite(head)]);
-    return new StateStore(store, commitment, head);
+    return new StateStore(store, commitment, head, paging);
   }
 
   /**
-   * L-23: opens an existing store. A disk can lose writes silently, so this rebuilds the Merkle tree from all
-   * entries and compares its root with the stored one.
+   * L-23: opens an existing store. If the page store has the tree of the stored root, no entry is scanned.
+   * Otherwise this builds the tree from all entries, and compares the roots.
    */
-  static open(chain: SecretHolder, store: SnapshotStore): Result<StateStore, StateCode> {
+  static open(
+    chain: SecretHolder,
+    store: SnapshotStore,
+    { paging, onProgress }: OpenOptions = {},
+  ): Result<StateStore, StateCode> {
     const head = headOf(store);
     if (readImportProgress(store) !== undefined) return reject("STATE_UNFINISHED");
     if (head === undefined) return isEmpty(store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
     const { height } = head;
     const salts = saltSourceAt(chain, viewOf(store), height);
     if (salts === undefined) return reject("STATE_SECRET", { height });
-    const commitment = new TreeCommitment(salts);
-    commitment.resalt(salts, allEntries(store));
+    const saved = readSavedTree(store);
+    const opened =
+      paging && saved && equalBytes(saved.tree.root, head.root)
+        ? TreeCommitment.open(salts, paging, saved, nextSaltSource(chain, viewOf(store), height))
+        : undefined;
+    if (opened === undefined) paging?.pages.releaseBefore(paging.pages.end);
+    const commitment =
+      opened ?? new TreeCommitment(salts, paging, buildTree(salts, allEntries(store), paging, onProgress));
     if (!equalBytes(commitment.root, head.root)) return reject("STATE_DAMAGED", { height });
     for (const [listHeight, digest] of readAll(store, recent)) {
       const list = store.get(listKey(listHeight));
       const isValid = list !== undefined && equalBytes(recentListDigest(chain, list), digest);
       if (!isValid) return reject("STATE_DAMAGED", { height, list: listHeight });
     }
-    return new StateStore(store, commitment, head);
+    const state = new StateStore(store, commitment, head, paging);
+    if (opened && paging) state.flushed.push(paging.pages.retainFrom(0));
+    paging?.pages.releaseBefore(commitment.oldestPage);
+    return state;
   }
 
   /** The height and root of the last block written. */
@@ -145,7 +202,80 @@ export class StateStore {
     if (recentList !== undefined) lists.push({ key: listKey(height), value: recentList });
     this.store.write([...writes, ...lists, headWrite(head), ...extraWrites]);
     this.current = head;
+    this.paging?.pages.releaseBefore(this.commitment.oldestPage);
   }
+
+  /** Makes the next flush save the tree, even if no block is written before it. */
+  requestSave(): void {
+    this.store.write([headWrite(this.current)]);
+  }
+
+  /**
+   * T-15: writes the pages of the head in this batch, and returns the writes to add to it. The tree may be one
+   * block ahead of that head. If it is further ahead, nothing is saved, and a restart builds it again.
+   */
+  prepareFlush(batch: readonly Write[]): readonly Write[] {
+    const written = batch.findLast((it) => equalBytes(it.key, HEAD_KEY))?.value;
+    if (written === undefined) return [];
+    const { oldestPage } = this.commitment;
+    const saved = this.commitment.save(decodeStored(stateHead, written, "the state head").root);
+    if (saved === undefined) return [{ key: TREE_KEY, value: undefined }];
+    this.flushed.push(must(this.paging, "a page store").pages.retainFrom(oldestPage));
+    return [savedTreeWrite(saved)];
+  }
+
+  /** Call when the prepared flush is durable. */
+  completeFlush(): void {
+    for (const release of this.flushed.splice(0, this.flushed.length - 1)) release();
+  }
+
+  /** Copies nothing, unless the whole tree is in memory. */
+  pin(): PinnedState {
+    const { head, paging } = this;
+    const reader = this.store.pin();
+    const { keying, oldestPage } = this.commitment;
+    if (paging === undefined) {
+      const commitment = new TreeCommitment(keying, undefined, buildTree(keying, allEntries(reader)));
+      return { head, reader, commitment, release: () => reader.release() };
+    }
+    const { pages } = paging;
+    const saved = must(this.commitment.save(head.root), "the tree of the last block");
+    const commitment = TreeCommitment.open(keying, { pages, cacheBytes: PINNED_CACHE_BYTES }, saved);
+    if (commitment === undefined) throw pages.damaged("page", "the root page is damaged");
+    const releasePages = pages.retainFrom(oldestPage);
+    const release = () => {
+      reader.release();
+      releasePages();
+    };
+    return { head, reader, commitment, release };
+  }
+
+  /**
+   * T-18: does one step of building the tree of the node's newest secret. Returns the share that is built, or
+   * undefined if that secret is already in force. The tree must not include a speculative block.
+   */
+  prepareRotation(chain: SecretHolder): number | undefined {
+    const salts = nextSaltSource(chain, viewOf(this.store), this.current.height);
+    if (salts === undefined) return undefined;
+    this.requestSave();
+    return this.commitment.prepareResalt(salts, this.store);
+  }
+}
+
+function checkedReader(store: Reader, commitment: TreeCommitment): Reader {
+  return {
+    get(key) {
+      const value = store.get(key);
+      commitment.check({ key, value });
+      return value;
+    },
+    *entries(...range) {
+      for (const entry of store.entries(...range)) {
+        commitment.check(entry);
+        yield entry;
+      }
+    },
+  };
 }
 
 /** The writes that turn `from` into `to`, including the recent-transaction lists and the head. */

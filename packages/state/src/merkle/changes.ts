@@ -9,6 +9,8 @@ import { copyDigest, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 export const CHANGES_MAX = 0x100_0000;
 
 const INITIAL_CAPACITY = 1_024;
+/** For a leaf whose entry is never read through the tree. */
+export const NO_KEY: Uint8Array = new Uint8Array();
 
 export class ChangeList {
   /** One row per change: the key hash, then the value hash. Rows beyond `length` are stale. */
@@ -17,47 +19,54 @@ export class ChangeList {
   words: Uint32Array = new Uint32Array(this.rows.buffer);
   /** 1 for each change that removes its key. */
   removals: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
-  #length = 0;
+  /** The key of each change. The bytes must not change while the update can be undone. */
+  keys: Uint8Array[] = [];
 
   get length(): number {
-    return this.#length;
+    return this.keys.length;
   }
 
-  put(keyHash: KeyHash, valueHash: ValueHash): void {
-    const at = this.#append(keyHash);
+  put(keyHash: KeyHash, valueHash: ValueHash, key: Uint8Array = NO_KEY): void {
+    const at = this.#append(keyHash, key);
     this.rows.set(valueHash, at * LEAF_BYTES + DIGEST_BYTES);
     this.removals[at] = 0;
   }
 
   /** Removing an absent key has no effect. */
-  remove(keyHash: KeyHash): void {
-    const at = this.#append(keyHash);
+  remove(keyHash: KeyHash, key: Uint8Array = NO_KEY): void {
+    const at = this.#append(keyHash, key);
     this.removals[at] = 1;
   }
 
-  /** Adds a change, reading its hashes at word offsets `key` and `value`. Omit `values` to remove the key. */
-  add(keys: Uint32Array, key: number, values: Uint32Array | undefined, value: number): void {
-    const at = this.#allocate();
-    copyDigest(this.words, at * WORDS_PER_ROW, keys, key);
+  /** Adds a change, reading its hashes at word offsets `hash` and `value`. Omit `values` to remove the key. */
+  add(
+    key: Uint8Array,
+    hashes: Uint32Array,
+    hash: number,
+    values: Uint32Array | undefined,
+    value: number,
+  ): void {
+    const at = this.#allocate(key);
+    copyDigest(this.words, at * WORDS_PER_ROW, hashes, hash);
     if (values !== undefined) copyDigest(this.words, at * WORDS_PER_ROW + WORDS_PER_DIGEST, values, value);
     this.removals[at] = values === undefined ? 1 : 0;
   }
 
   clear(): void {
-    this.#length = 0;
+    this.keys = [];
   }
 
-  #append(keyHash: KeyHash): number {
-    const at = this.#allocate();
+  #append(keyHash: KeyHash, key: Uint8Array): number {
+    const at = this.#allocate(key);
     this.rows.set(keyHash, at * LEAF_BYTES);
     return at;
   }
 
-  #allocate(): number {
-    const at = this.#length;
+  #allocate(key: Uint8Array): number {
+    const at = this.keys.length;
     assert(at < CHANGES_MAX, `an update can change at most ${CHANGES_MAX} leaves`);
     if (at === this.removals.length) this.#grow();
-    this.#length = at + 1;
+    this.keys.push(key);
     return at;
   }
 

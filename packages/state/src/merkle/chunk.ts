@@ -157,7 +157,7 @@ export function prefixStart({ bits }: Prefix): Uint8Array {
 }
 
 /** The first key hash after the prefix's range, or undefined if the range extends to the end. */
-function prefixEnd({ depth, bits }: Prefix): Uint8Array | undefined {
+export function prefixEnd({ depth, bits }: Prefix): Uint8Array | undefined {
   const next = prefixStart({ depth, bits });
   for (let at = depth - 1; at >= 0; at--) {
     const mask = 0x80 >> (at & 7);

@@ -18,7 +18,7 @@ export interface TreeKeying {
 }
 
 /** An undefined value removes the entry. */
-interface EntryChange {
+export interface EntryChange {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
 }
@@ -50,11 +50,13 @@ export class EntryHasher {
   changesOf(entries: Iterable<EntryChange>, changes: ChangeList = new ChangeList()): ChangeList {
     const hasher = this.#hasher;
     changes.clear();
+    let hasValues = false;
     for (const { key, value } of entries) {
-      if (value === undefined) changes.remove(keyHashOf(hasher, key));
-      else changes.put(keyHashOf(hasher, key), toValueHash(hasher.sha256(value)));
+      hasValues ||= value !== undefined;
+      if (value === undefined) changes.remove(keyHashOf(hasher, key), key);
+      else changes.put(keyHashOf(hasher, key), toValueHash(hasher.sha256(value)), key);
     }
-    for (let first = 0; first < changes.length; first += BATCH_ENTRIES)
+    for (let first = 0; hasValues && first < changes.length; first += BATCH_ENTRIES)
       this.#salt(changes.words, first, Math.min(BATCH_ENTRIES, changes.length - first));
     return changes;
   }

@@ -1,5 +1,3 @@
-import { assert, must } from "@touchmark/core";
-
 /**
  * The tree's memory layout. Each leaf and node is a 64-byte row that holds the input to its hash: the key
  * hash and value hash of a leaf, or the two child digests of a node. A node can therefore be hashed, and a
@@ -12,6 +10,10 @@ import { assert, must } from "@touchmark/core";
 export const WORDS_PER_DIGEST = 8;
 export const WORDS_PER_ROW = 2 * WORDS_PER_DIGEST;
 export const ROOT_SLOT = 0;
+/** The other slot of row 0. A page is decoded there before it is verified. */
+export const SPARE_SLOT = 1;
+/** The reference to a node whose page is not loaded. */
+export const ON_DISK = 0x3fff_ffff;
 
 export const BYTES_PER_WORD = 4;
 export const BYTES_PER_ROW: number = WORDS_PER_ROW * BYTES_PER_WORD;
@@ -31,70 +33,94 @@ export function toLeafRow(ref: number): number {
   return -1 - ref;
 }
 
+export function wordsFor(bytes: number): number {
+  return (bytes + BYTES_PER_WORD - 1) >> 2;
+}
+
 export class Rows {
-  /** Growth replaces these three arrays. Call `reserve` before keeping a reference to one. */
+  /** `allocate` can replace these three arrays. */
   words = new Uint32Array(0);
   /** A byte view of `words`. */
   bytes = new Uint8Array(0);
   refs = new Int32Array(0);
 
-  readonly #refsPerRow: 0 | 2;
-  readonly #free: number[] = [];
+  protected rowBytes: number = BYTES_PER_ROW + 2 * BYTES_PER_WORD;
+  #free = new Int32Array(0);
+  #freeCount = 0;
   /** The first row that has never been allocated. */
-  #end: number;
-  #capacity = 0;
+  #end = 0;
 
-  constructor(kind: "leaves" | "nodes") {
-    this.#refsPerRow = kind === "nodes" ? 2 : 0;
-    this.#end = kind === "nodes" ? 1 : 0;
-    this.#resize(INITIAL_ROWS);
-  }
-
-  /** The number of rows in use, including node row 0. */
-  get used(): number {
-    return this.#end - this.#free.length;
+  /** The memory of the rows in use. */
+  get usedBytes(): number {
+    return (this.#end - this.#freeCount) * this.rowBytes;
   }
 
   /** The memory used by every row that was ever allocated. */
   get memoryBytes(): number {
-    return this.#end * (BYTES_PER_ROW + this.#refsPerRow * BYTES_PER_WORD);
-  }
-
-  /** Ensures that this many rows can be allocated without replacing the arrays. */
-  reserve(rows: number): void {
-    const required = this.#end + Math.max(0, rows - this.#free.length);
-    // Growing copies everything, so the capacity doubles. Untouched capacity costs only address space.
-    if (required > this.#capacity) this.#resize(2 * Math.max(required, this.#capacity));
+    return this.#end * this.rowBytes;
   }
 
   allocate(): number {
-    const free = this.#free.pop();
-    if (free !== undefined) return free;
-    assert(this.#end < this.#capacity, "rows must be reserved before they are allocated");
+    if (this.#freeCount > 0) return this.#free[--this.#freeCount] ?? 0;
+    // Growing copies everything, so the capacity doubles. Untouched capacity costs only address space.
+    if (this.#end === this.#free.length) this.resize(Math.max(INITIAL_ROWS, 2 * this.#end));
     return this.#end++;
   }
 
   release(row: number): void {
-    this.#free.push(row);
+    this.#free[this.#freeCount++] = row;
   }
 
-  #resize(rows: number): void {
+  protected resize(rows: number): void {
     const memory = new ArrayBuffer(ALIGNMENT_BYTES + rows * BYTES_PER_ROW);
-    const words = new Uint32Array(memory, ALIGNMENT_BYTES, rows * WORDS_PER_ROW);
-    words.set(this.words);
-    this.words = words;
+    this.words = filledFrom(this.words, new Uint32Array(memory, ALIGNMENT_BYTES));
     this.bytes = new Uint8Array(memory, ALIGNMENT_BYTES);
-    if (this.#refsPerRow > 0) {
-      const refs = new Int32Array(rows * this.#refsPerRow);
-      refs.set(this.refs);
-      this.refs = refs;
-    }
-    this.#capacity = rows;
+    this.refs = filledFrom(this.refs, new Int32Array(2 * rows));
+    this.#free = new Int32Array(rows);
   }
 }
 
-export function refAt(refs: Int32Array, slot: number): number {
-  return must(refs[slot], "a slot reference");
+export class Nodes extends Rows {
+  /** T-15: for each slot at which an unchanged page starts, the page's address. Zero for any other slot. */
+  addresses = new Float64Array(0);
+  /** 1 for each slot that was used since eviction last passed it. */
+  isUsed = new Uint8Array(0);
+
+  constructor() {
+    super();
+    this.rowBytes += 2 * (this.addresses.BYTES_PER_ELEMENT + this.isUsed.BYTES_PER_ELEMENT);
+    this.allocate();
+  }
+
+  override release(row: number): void {
+    this.addresses[2 * row] = 0;
+    this.addresses[2 * row + 1] = 0;
+    super.release(row);
+  }
+
+  protected override resize(rows: number): void {
+    super.resize(rows);
+    this.addresses = filledFrom(this.addresses, new Float64Array(2 * rows));
+    this.isUsed = filledFrom(this.isUsed, new Uint8Array(2 * rows));
+  }
+}
+
+function filledFrom<T extends { set(values: ArrayLike<number>): void }>(
+  values: ArrayLike<number>,
+  array: T,
+): T {
+  array.set(values);
+  return array;
+}
+
+export function equalDigests(a: Uint32Array, aWord: number, b: Uint32Array, bWord: number): boolean {
+  for (let i = 0; i < WORDS_PER_DIGEST; i++) if (a[aWord + i] !== b[bWord + i]) return false;
+  return true;
+}
+
+export function copyRow(to: Uint32Array, toWord: number, from: Uint32Array, fromWord: number): void {
+  copyDigest(to, toWord, from, fromWord);
+  copyDigest(to, toWord + WORDS_PER_DIGEST, from, fromWord + WORDS_PER_DIGEST);
 }
 
 /** Copies one digest. Both offsets are in words. */

@@ -1,59 +1,88 @@
-import { assert, copyBytes, DIGEST_BYTES, type Digest, equalBytes, type Hasher, must } from "@touchmark/core";
+/**
+ * The sparse Merkle tree over the hashes of state entries. Its root depends only on the set of leaves (T-3, T-4).
+ * With a page store, only the pages in the cache are in memory (T-15).
+ */
+import {
+  assert,
+  copyBytes,
+  DIGEST_BYTES,
+  type Digest,
+  equalBytes,
+  type Hasher,
+  integer,
+  must,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { type ChangeList, sortedIndexes } from "./changes.ts";
+import { FIRST_KEY_HASH, prefixEnd, toPrefix } from "./chunk.ts";
 import {
   bitAt,
   type KeyHash,
-  type Leaf,
   type StateRoot,
-  toKeyHash,
+  stateRootSchema,
   toStateRoot,
-  toValueHash,
   type ValueHash,
 } from "./digest.ts";
+import { type KeyedLeaf, Leaves } from "./leaves.ts";
+import type { Paging } from "./page-store.ts";
+import { Pager, savedPages } from "./pager.ts";
 import { type StateProof, toPath } from "./proof.ts";
-import { BYTES_PER_ROW, ROOT_SLOT, Rows, refAt, toLeafRow } from "./rows.ts";
+import { equalDigests, Nodes, ROOT_SLOT, toLeafRow, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 import { Updater } from "./update.ts";
 
-/**
- * The in-memory sparse Merkle tree over the hashes of state entries. Its root depends only on the set of
- * leaves (T-3, T-4). The tree is not persisted: it is rebuilt from the store at startup.
- */
+/** `leaves` loads this many at a time. */
+const LISTED_LEAVES = 1_024;
 
-/** The tree is built this many sorted leaves at a time, so that each subtree is contiguous in memory. */
-const BUILD_RUN = 4_096;
-/** A tree of random keys has 1 / ln 2 = 1.4427 nodes per leaf. */
-const NODES_PER_LEAF = 1.45;
+/** Everything needed to open a tree from its pages. */
+export const savedTree = tuple({
+  root: stateRootSchema,
+  size: integer(0, Number.MAX_SAFE_INTEGER),
+  pages: savedPages,
+});
+export type SavedTree = ValueOf<typeof savedTree>;
 
-/** The leaf or empty subtree at the end of a key's path, and the sibling digests from the root down. */
-interface Descent {
-  readonly ref: number;
+export interface Subtree {
+  readonly depth: number;
+  /** The sibling digests on its path, from the root down. */
   readonly siblings: readonly Uint8Array[];
+  /** In key hash order. */
+  readonly leaves: readonly KeyedLeaf[];
+  /** The first key hash after its range. Undefined if the range extends to the end. */
+  readonly next: Uint8Array | undefined;
 }
 
 export class StateTree {
-  readonly #nodes = new Rows("nodes");
-  readonly #leaves = new Rows("leaves");
+  readonly #nodes = new Nodes();
+  readonly #leaves = new Leaves();
+  readonly #pager: Pager | undefined;
   readonly #updater: Updater;
   /** T-6: the changes that undo the last update, if it can still be undone. */
   #inverse: ChangeList | undefined;
   /** Counts updates, to detect modification during iteration. */
   #version = 0;
+  /** An update that fails halfway leaves rows that must be neither read nor saved. */
+  #failure: { readonly error: unknown } | undefined;
 
-  constructor(hasher: Hasher) {
-    this.#updater = new Updater(hasher, this.#nodes, this.#leaves);
+  constructor(hasher: Hasher, paging?: Paging) {
+    this.#pager = paging && new Pager(hasher, this.#nodes, this.#leaves, paging);
+    this.#updater = new Updater(hasher, this.#nodes, this.#leaves, this.#pager);
   }
 
-  /** T-5: builds a tree from leaves in any order. */
+  /** T-5: builds a tree in memory, from leaves in any order. */
   static fromLeaves(hasher: Hasher, leaves: ChangeList): StateTree {
     assert(!leaves.removals.subarray(0, leaves.length).includes(1), "a tree cannot be built from removals");
     const tree = new StateTree(hasher);
-    const indexes = sortedIndexes(leaves);
-    tree.#leaves.reserve(indexes.length);
-    tree.#nodes.reserve(Math.floor(indexes.length * NODES_PER_LEAF));
-    for (let from = 0; from < indexes.length; from += BUILD_RUN) {
-      tree.#updater.apply(leaves, indexes.subarray(from, from + BUILD_RUN));
-    }
+    tree.#updater.apply(leaves, sortedIndexes(leaves));
     return tree;
+  }
+
+  /** Reads only the root page. Returns undefined if that page is missing or damaged. */
+  static open(hasher: Hasher, paging: Paging, { root, size, pages }: SavedTree): StateTree | undefined {
+    const tree = new StateTree(hasher, paging);
+    tree.#nodes.bytes.set(root, ROOT_SLOT * DIGEST_BYTES);
+    tree.#updater.size = size;
+    return tree.#pager?.open(pages) === true ? tree : undefined;
   }
 
   get root(): StateRoot {
@@ -62,7 +91,7 @@ export class StateTree {
 
   /** The number of leaves. */
   get size(): number {
-    return this.#leaves.used;
+    return this.#updater.size;
   }
 
   /** The memory used by leaves and nodes, excluding update buffers. */
@@ -70,27 +99,53 @@ export class StateTree {
     return this.#nodes.memoryBytes + this.#leaves.memoryBytes;
   }
 
+  /** The tree needs no page before this address. */
+  get oldestPage(): number {
+    return this.#pager?.oldest ?? 0;
+  }
+
   /** T-4: applies the changes and returns the new root. */
   update(changes: ChangeList): StateRoot {
+    const indexes = sortedIndexes(changes);
     this.#version += 1;
-    this.#inverse = this.#updater.apply(changes, sortedIndexes(changes));
+    this.#inverse = this.#modify(() => this.#updater.apply(changes, indexes));
     return this.root;
   }
 
   /** T-6: undoes the last update. Earlier updates cannot be undone. */
   undo(): StateRoot {
-    const inverse = this.#inverse;
-    assert(inverse !== undefined, "only the last update can be undone, and only once");
-    const root = this.update(inverse);
+    const root = this.#applyInverse();
     this.#inverse = undefined;
     return root;
   }
 
+  /** Writes the changed pages. Later updates leave them intact. */
+  save(): SavedTree {
+    const pages = this.#modify(() => must(this.#pager, "a page store").save());
+    return { root: this.root, size: this.size, pages };
+  }
+
+  /** Saves the tree as it was before the last update. That update stays applied, and can still be undone. */
+  savePrevious(): SavedTree {
+    this.#applyInverse();
+    const saved = this.save();
+    this.#applyInverse();
+    return saved;
+  }
+
   get(keyHash: KeyHash): ValueHash | undefined {
-    const { ref } = this.#walk(keyHash, false);
-    if (ref >= 0) return undefined;
-    const leaf = this.#leafAt(ref);
-    return equalBytes(leaf.keyHash, keyHash) ? leaf.valueHash : undefined;
+    const ref = this.#walk(keyHash);
+    const leaf = ref < 0 ? this.#leaves.hashesOf(toLeafRow(ref)) : undefined;
+    return leaf && equalBytes(leaf.keyHash, keyHash) ? leaf.valueHash : undefined;
+  }
+
+  /** Whether the first change would have no effect. Unlike `get`, this allocates nothing. */
+  includes({ rows, words, removals }: ChangeList): boolean {
+    const ref = this.#walk(rows);
+    const [leaves, at] = [this.#leaves.words, toLeafRow(ref) * WORDS_PER_ROW];
+    const isPresent = ref < 0 && equalDigests(leaves, at, words, 0);
+    if (removals[0] === 1) return !isPresent;
+    return isPresent && equalDigests(leaves, at + WORDS_PER_DIGEST, words, WORDS_PER_DIGEST);
   }
 
   /**
@@ -98,49 +153,102 @@ export class StateTree {
    * its salt from the caller. `TreeCommitment.prove` computes it.
    */
   prove(keyHash: KeyHash, salt: Digest): StateProof {
-    const { ref, siblings } = this.#walk(keyHash, true);
-    const path = toPath(siblings);
+    const slots: number[] = [];
+    const ref = this.#walk(keyHash, slots);
+    const path = toPath(this.#siblingsOf(slots));
     if (ref === 0) return { kind: "vacant", ...path };
-    const leaf = this.#leafAt(ref);
+    const leaf = this.#leaves.hashesOf(toLeafRow(ref));
     if (equalBytes(leaf.keyHash, keyHash)) return { kind: "present", ...path, salt };
     return { kind: "occupied", ...path, ...leaf };
   }
 
-  /** Every leaf in key hash order. The tree must not be modified during iteration. */
-  *leaves(): Generator<Leaf> {
-    const version = this.#version;
-    const pending = [refAt(this.#nodes.refs, ROOT_SLOT)];
-    while (pending.length > 0) {
-      assert(this.#version === version, "the tree was modified during iteration");
-      const ref = must(pending.pop(), "a tree reference");
-      if (ref < 0) yield this.#leafAt(ref);
-      if (ref > 0) pending.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
+  /** The largest subtree that has this key hash in its range and at most `leavesMax` leaves, which is at least 1. */
+  subtreeAt(keyHash: Uint8Array, leavesMax: number): Subtree {
+    const slots: number[] = [];
+    let room = leavesMax - (this.#walk(keyHash, slots) < 0 ? 1 : 0);
+    for (let slot = slots.at(-1); slot !== undefined; slot = slots.at(-1)) {
+      room = this.#roomAfter(slot ^ 1, room);
+      if (room < 0) break;
+      slots.pop();
     }
+    const leaves: KeyedLeaf[] = [];
+    this.#collect(slots.at(-1) ?? ROOT_SLOT, leaves);
+    const depth = slots.length;
+    return { depth, siblings: this.#siblingsOf(slots), leaves, next: prefixEnd(toPrefix(keyHash, depth)) };
+  }
+
+  /** Every leaf in key hash order. The tree must not be modified during iteration. */
+  *leaves(): Generator<KeyedLeaf> {
+    const version = this.#version;
+    for (let from: Uint8Array | undefined = FIRST_KEY_HASH; from !== undefined; ) {
+      const { leaves, next } = this.subtreeAt(from, LISTED_LEAVES);
+      for (const leaf of leaves) {
+        assert(this.#version === version, "the tree was modified during iteration");
+        yield leaf;
+      }
+      from = next;
+    }
+  }
+
+  #modify<T>(action: () => T): T {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    try {
+      return action();
+    } catch (error) {
+      this.#failure = { error };
+      throw error;
+    }
+  }
+
+  readonly #trim = (): void => this.#pager?.trim();
+
+  #applyInverse(): StateRoot {
+    assert(this.#inverse !== undefined, "only the last update can be undone, and only once");
+    return this.update(this.#inverse);
   }
 
   #digestAt(slot: number): Uint8Array {
     return copyBytes(this.#nodes.bytes, slot * DIGEST_BYTES, (slot + 1) * DIGEST_BYTES);
   }
 
-  #leafAt(ref: number): Leaf {
-    const at = toLeafRow(ref) * BYTES_PER_ROW;
-    const { bytes } = this.#leaves;
-    return {
-      keyHash: toKeyHash(copyBytes(bytes, at, at + DIGEST_BYTES)),
-      valueHash: toValueHash(copyBytes(bytes, at + DIGEST_BYTES, at + BYTES_PER_ROW)),
-    };
+  /** A sibling is the other slot of the same row. */
+  #siblingsOf(slots: readonly number[]): readonly Uint8Array[] {
+    return slots.map((slot) => this.#digestAt(slot ^ 1));
   }
 
-  #walk(keyHash: KeyHash, withSiblings: boolean): Descent {
-    const { refs } = this.#nodes;
-    const siblings: Uint8Array[] = [];
-    let ref = refAt(refs, ROOT_SLOT);
+  /** Loads the slot's page if it has one. */
+  #refAt(slot: number): number {
+    this.#pager?.use(slot);
+    return this.#nodes.refs[slot] ?? 0;
+  }
+
+  /** Returns the leaf or empty subtree at the end of a key's path, and lists the path's slots below the root. */
+  #walk(keyHash: Uint8Array, slots?: number[]): number {
+    this.#modify(this.#trim);
+    let ref = this.#refAt(ROOT_SLOT);
     for (let depth = 0; ref > 0; depth++) {
       const slot = 2 * ref + bitAt(keyHash, depth);
-      // The sibling is the other slot of the same row.
-      if (withSiblings) siblings.push(this.#digestAt(slot ^ 1));
-      ref = refAt(refs, slot);
+      slots?.push(slot);
+      ref = this.#refAt(slot);
     }
-    return { ref, siblings };
+    return ref;
+  }
+
+  /** Subtracts a subtree's leaves from `room`, and stops once the result is negative. */
+  #roomAfter(slot: number, room: number): number {
+    const ref = room < 0 ? 0 : this.#refAt(slot);
+    if (ref <= 0) return ref === 0 ? room : room - 1;
+    return this.#roomAfter(2 * ref + 1, this.#roomAfter(2 * ref, room));
+  }
+
+  #collect(slot: number, leaves: KeyedLeaf[]): void {
+    const ref = this.#refAt(slot);
+    if (ref < 0) {
+      const { keyHash, valueHash } = this.#leaves.hashesOf(toLeafRow(ref));
+      leaves.push({ keyHash, valueHash, key: this.#leaves.keyOf(toLeafRow(ref)) });
+    } else if (ref > 0) {
+      this.#collect(2 * ref, leaves);
+      this.#collect(2 * ref + 1, leaves);
+    }
   }
 }

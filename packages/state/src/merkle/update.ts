@@ -1,13 +1,16 @@
-import { DIGEST_BYTES, type Hasher } from "@touchmark/core";
-import { ChangeList } from "./changes.ts";
+import type { Hasher } from "@touchmark/core";
+import { ChangeList, NO_KEY } from "./changes.ts";
 import { bitAt, KIND_BIT, NOT_KIND_BIT } from "./digest.ts";
+import type { Leaves } from "./leaves.ts";
+import type { Pager } from "./pager.ts";
+import { PairBatch } from "./pair-batch.ts";
 import {
   BYTES_PER_ROW,
-  BYTES_PER_WORD,
   clearDigest,
   copyDigest,
+  equalDigests,
+  type Nodes,
   ROOT_SLOT,
-  type Rows,
   toLeafRef,
   toLeafRow,
   WORDS_PER_DIGEST,
@@ -17,30 +20,32 @@ import {
 /** Sorted changes are applied in groups ("runs") of this many, so that their data stays in the CPU cache. */
 const RUN_LENGTH = 256;
 
-/**
- * Hashes the batch and writes the digests to `words`. `bytes` must be a view of the same buffer. The masks
- * mark each digest as a leaf or a node (T-2).
- */
+/** Applies changes level by level: it descends to the leaves, and then hashes each level in bulk on the way up. */
 export class Updater {
   /** Prefetched values are written here so that the compiler cannot optimise the loads away. */
   prefetchSink = 0;
+  /** The number of leaves, including those that are not loaded. */
+  size = 0;
 
-  readonly #nodes: Rows;
-  readonly #leaves: Rows;
+  readonly #nodes: Nodes;
+  readonly #leaves: Leaves;
+  readonly #pager: Pager | undefined;
   readonly #batch: PairBatch;
   readonly #visits = new VisitList();
   /** T-6: the inverse of the current update, and of the previous one. */
   #inverse = new ChangeList();
   #previousInverse = new ChangeList();
 
-  /** The current run in key hash order: leaf preimages, removal flags and leaf digests. */
+  /** The current run in key hash order: leaf preimages, keys, removal flags and leaf digests. */
   readonly #leafWords = new Uint32Array(RUN_LENGTH * WORDS_PER_ROW);
   readonly #leafBytes = new Uint8Array(this.#leafWords.buffer);
+  readonly #keys: Uint8Array[] = [];
   readonly #removals = new Uint8Array(RUN_LENGTH);
   readonly #digests = new Uint32Array(RUN_LENGTH * WORDS_PER_DIGEST);
   readonly #digestBytes = new Uint8Array(this.#digests.buffer);
 
-  constructor(hasher: Hasher, nodes: Rows, leaves: Rows) {
+  constructor(hasher: Hasher, nodes: Nodes, leaves: Leaves, pager: Pager | undefined) {
+    this.#pager = pager;
     this.#nodes = nodes;
     this.#leaves = leaves;
     this.#batch = new PairBatch(hasher);
@@ -52,6 +57,7 @@ export class Updater {
     [this.#inverse, this.#previousInverse] = [this.#previousInverse, this.#inverse];
     this.#inverse.clear();
     for (let from = 0; from < indexes.length; from += RUN_LENGTH) {
+      this.#pager?.trim();
       this.#run(changes, indexes.subarray(from, from + RUN_LENGTH));
     }
     return this.#inverse;
@@ -85,6 +91,7 @@ export class Updater {
       const index = indexes[i] ?? 0;
       const [from, at] = [index * WORDS_PER_ROW, i * WORDS_PER_ROW];
       copyDigest(this.#leafWords, at, rows, from);
+      this.#keys[i] = changes.keys[index] ?? NO_KEY;
       const isRemoval = changes.removals[index] === 1;
       this.#removals[i] = isRemoval ? 1 : 0;
       if (isRemoval) continue;
@@ -101,10 +108,9 @@ export class Updater {
   #descend(from: number, end: number, depth: number): void {
     const visits = this.#visits;
     const nodes = this.#nodes;
-    nodes.reserve(end - from);
     visits.reserve(2 * (end - from));
-    const { refs } = nodes;
     const { slots, starts, ends, oldRefs } = visits;
+    this.#modifyPages(from, end);
     this.#prefetch(from, end);
     for (let at = from; at < end; at++) {
       const slot = slots[at] ?? 0;
@@ -116,8 +122,20 @@ export class Updater {
         row = this.#putNode(slot, row, depth);
       }
       const middle = this.#split(start, stop, depth);
-      if (start < middle) visits.push(2 * row, start, middle, refs);
-      if (middle < stop) visits.push(2 * row + 1, middle, stop, refs);
+      if (start < middle) visits.push(2 * row, start, middle, nodes.refs);
+      if (middle < stop) visits.push(2 * row + 1, middle, stop, nodes.refs);
+    }
+  }
+
+  /** T-15: loads the pages that start at this level, and marks them as changed. */
+  #modifyPages(from: number, end: number): void {
+    const { slots, oldRefs } = this.#visits;
+    const nodes = this.#nodes;
+    for (let at = from; this.#pager !== undefined && at < end; at++) {
+      const slot = slots[at] ?? 0;
+      if (nodes.addresses[slot] === 0) continue;
+      this.#pager.modify(slot);
+      oldRefs[at] = nodes.refs[slot] ?? 0;
     }
   }
 
@@ -148,12 +166,19 @@ export class Updater {
     const leaves = this.#leaves;
     const key = change * WORDS_PER_ROW;
     const value = toLeafRow(ref) * WORDS_PER_ROW + WORDS_PER_DIGEST;
-    this.#inverse.add(this.#leafWords, key, ref === 0 ? undefined : leaves.words, value);
+    this.#inverse.add(
+      this.#keys[change] ?? NO_KEY,
+      this.#leafWords,
+      key,
+      ref === 0 ? undefined : leaves.words,
+      value,
+    );
     const at = slot * WORDS_PER_DIGEST;
     if (isRemoval) {
       refs[slot] = 0;
       clearDigest(words, at);
       leaves.release(toLeafRow(ref));
+      this.size--;
       return true;
     }
     if (ref === 0) refs[slot] = this.#putLeaf(change);
@@ -163,26 +188,18 @@ export class Updater {
   }
 
   #isKeyOf(leafRow: number, change: number): boolean {
-    const { words } = this.#leaves;
-    const [a, b] = [leafRow * WORDS_PER_ROW, change * WORDS_PER_ROW];
-    for (let i = 0; i < WORDS_PER_DIGEST; i++) if (words[a + i] !== this.#leafWords[b + i]) return false;
-    return true;
+    return equalDigests(this.#leaves.words, leafRow * WORDS_PER_ROW, this.#leafWords, change * WORDS_PER_ROW);
   }
 
   #putLeaf(change: number): number {
-    const leaves = this.#leaves;
-    leaves.reserve(1);
-    const row = leaves.allocate();
-    const [to, from] = [row * WORDS_PER_ROW, change * WORDS_PER_ROW];
-    copyDigest(leaves.words, to, this.#leafWords, from);
-    copyDigest(leaves.words, to + WORDS_PER_DIGEST, this.#leafWords, from + WORDS_PER_DIGEST);
-    return toLeafRef(row);
+    this.size++;
+    return toLeafRef(this.#leaves.add(this.#leafWords, change * WORDS_PER_ROW, this.#keys[change] ?? NO_KEY));
   }
 
   /** Inserts a node into an empty slot, or above the leaf in that slot. */
   #putNode(slot: number, ref: number, depth: number): number {
-    const { refs, words } = this.#nodes;
     const row = this.#nodes.allocate();
+    const { refs, words } = this.#nodes;
     const at = row * WORDS_PER_ROW;
     clearDigest(words, at);
     clearDigest(words, at + WORDS_PER_DIGEST);
@@ -284,52 +301,5 @@ class VisitList {
     this.starts.set(starts.subarray(0, count));
     this.ends.set(ends.subarray(0, count));
     this.oldRefs.set(oldRefs.subarray(0, count));
-  }
-}
-
-/** Large enough to amortise the call into the hasher, and small enough to stay in the CPU cache. */
-const PAIRS_MAX = 1_024;
-
-/** Collects 64-byte preimages, hashes them in one call, and writes each digest to its target. */
-class PairBatch {
-  readonly #hasher: Hasher;
-  readonly #level = new Uint8Array(PAIRS_MAX * 2 * DIGEST_BYTES);
-  readonly #levelWords = new Uint32Array(this.#level.buffer);
-  readonly #digests = new Uint8Array(PAIRS_MAX * DIGEST_BYTES);
-  readonly #digestWords = new Uint32Array(this.#digests.buffer);
-  /** The word offset at which each digest is written. */
-  readonly #targets = new Int32Array(PAIRS_MAX);
-  #count = 0;
-
-  constructor(hasher: Hasher) {
-    this.#hasher = hasher;
-  }
-
-  /** Returns true if the batch is now full and must be flushed. */
-  add(from: Uint32Array, fromWord: number, target: number): boolean {
-    const at = this.#count++;
-    const level = this.#levelWords;
-    const start = at * WORDS_PER_ROW;
-    copyDigest(level, start, from, fromWord);
-    copyDigest(level, start + WORDS_PER_DIGEST, from, fromWord + WORDS_PER_DIGEST);
-    this.#targets[at] = target;
-    return this.#count === PAIRS_MAX;
-  }
-
-  /**
-   * Hashes the batch into `words`, which `bytes` also views. The masks mark digests as leaf or node (T-2).
-   */
-  flush(words: Uint32Array, bytes: Uint8Array, andMask: number, orMask: number): void {
-    const count = this.#count;
-    this.#count = 0;
-    if (count === 0) return;
-    const level = this.#level.subarray(0, count * 2 * DIGEST_BYTES);
-    this.#hasher.sha256Pairs(level, this.#digests.subarray(0, count * DIGEST_BYTES));
-    for (let i = 0; i < count; i++) {
-      const target = this.#targets[i] ?? 0;
-      copyDigest(words, target, this.#digestWords, i * WORDS_PER_DIGEST);
-      const at = target * BYTES_PER_WORD;
-      bytes[at] = ((bytes[at] ?? 0) & andMask) | orMask;
-    }
   }
 }

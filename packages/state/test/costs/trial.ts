@@ -35,7 +35,7 @@ export class Trial {
     const reader = new MemoryStore();
     reader.write(entries);
     const commitment = new TreeCommitment(chain);
-    commitment.resalt(chain, allEntries(reader));
+    commitment.update([...allEntries(reader)]);
     this.chain = chain;
     // Without a cache, each run decodes its records again. `preverify` turns the dry runs on (L-24).
     const settings = { cacheSize: 0, containsFaults: true, preverify: () => undefined };

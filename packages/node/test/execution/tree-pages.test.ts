@@ -1,0 +1,128 @@
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { bytesToHex, isRejection, must, Prng } from "@touchmark/core";
+import { nativeHasher } from "@touchmark/core/native";
+import { balances, verifyProof, type Write } from "@touchmark/state";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
+import { BlockExecutor } from "../../src/execution/block-executor.ts";
+import { requireUndamaged } from "../../src/storage/level-files/damage-marker.ts";
+import { treeDirectory } from "../../src/storage/page-files.ts";
+import { genesisOf, history, rootsInMemory } from "./test-chain.ts";
+import { temporaryDirectory } from "./threads.ts";
+
+const genesis = genesisOf();
+const blocks = [...history(genesis, 30)];
+const roots = rootsInMemory(genesis, blocks);
+const CORRUPT = expect.objectContaining({ code: "STORE_CORRUPT" });
+
+async function open(path = join(temporaryDirectory(), "chain"), onTreeProgress?: () => void) {
+  const options = { path, genesis, sync: false, treeCacheBytes: 0, segmentBytes: 512, onTreeProgress };
+  const executor = await BlockExecutor.open(options);
+  onTestFinished(() => executor.store.close().catch(() => undefined));
+  return executor;
+}
+
+function executeTo(executor: BlockExecutor, height: number): BlockExecutor {
+  for (const { block, bodies } of blocks.slice(executor.store.height, height))
+    expect(bytesToHex(executor.execute(block, bodies).outcome.stateRoot)).toBe(roots[block.height - 1]);
+  return executor;
+}
+
+function scrubOnce(executor: BlockExecutor): void {
+  for (let isDone = false; !isDone; ) isDone = executor.scrub();
+}
+
+test("L-23 a restart builds the tree only if its pages are missing, also after a flush during speculation", async () => {
+  const executor = executeTo(await open(), 10);
+  const { path } = executor.store;
+  const next = must(blocks[10], "a block");
+  executor.speculate(next.block, next.bodies);
+  await executor.store.close();
+  const onBuild = vi.fn();
+  await executeTo(await open(path, onBuild), 20).store.close();
+  expect(onBuild).not.toHaveBeenCalled();
+  rmSync(treeDirectory(path), { recursive: true });
+  await (await open(path, onBuild)).store.close();
+  expect(onBuild).toHaveBeenCalled();
+  scrubOnce(executeTo(await open(path, onBuild.mockClear()), 30));
+  expect(onBuild).not.toHaveBeenCalled();
+  requireUndamaged(path);
+});
+
+test("T-16 a pinned state keeps its page files until it is released", async () => {
+  const executor = executeTo(await open(), 3);
+  const { state, path } = executor.store;
+  const pinned = state.pin();
+  const files = readdirSync(treeDirectory(path));
+  for (let height = 4; height <= 30; height++) executeTo(executor, height).store.flush();
+  const { commitment, reader } = pinned;
+  expect(bytesToHex(commitment.root)).toBe(roots[2]);
+  expect(commitment.entriesOf([...commitment.tree.leaves()], reader).length).toBe(commitment.tree.size);
+  pinned.release();
+  await executor.store.close();
+  expect(readdirSync(treeDirectory(path)).filter((it) => files.includes(it))).toEqual([]);
+});
+
+test.each<[string, (entry: Write) => Write]>([
+  ["lost", ({ key }) => ({ key, value: undefined })],
+  ["changed", ({ key }) => ({ key, value: Uint8Array.of(1) })],
+  ["added", ({ key, value }) => ({ key: Uint8Array.of(...key, 0), value })],
+])(
+  "T-17 an entry that was %s is neither executed on nor proved, and the scrubber finds it",
+  async (kind, alter) => {
+    const first = executeTo(await open(), 5);
+    const { path, state } = first.store;
+    const writes = [...state.store.entries(balances.number)].map(alter);
+    state.store.write(writes);
+    await first.store.close();
+    const executor = await open(path);
+    if (kind !== "added") expect(() => executeTo(executor, 6)).toThrow(CORRUPT);
+    expect(() => executor.prove(must(writes[0], "a write").key)).toThrow(CORRUPT);
+    scrubOnce(executor);
+    expect(() => requireUndamaged(path)).toThrow(CORRUPT);
+    await executor.store.close();
+    await expect(open(path)).rejects.toEqual(CORRUPT);
+  },
+);
+
+const DAMAGE: Readonly<Record<string, (bytes: Buffer, at: number) => Buffer>> = {
+  "flipped bit": (bytes, at) => bytes.fill(bytes.readUInt8(at) ^ (1 << (at % 8)), at, at + 1),
+  "torn page": (bytes, at) => bytes.fill(0, at, Math.min(bytes.length, at + 512)),
+  "truncated file": (bytes, at) => bytes.subarray(0, at),
+};
+
+test.each(Object.entries(DAMAGE))(
+  "T-17 a %s gives no wrong root or proof, and a restart repairs it",
+  async (_, damage) => {
+    const prng = new Prng(9);
+    const onBuild = vi.fn();
+    for (let round = 0; round < sampleSize({ quick: 2, full: 70 }); round++) {
+      const { store } = executeTo(await open(), 20);
+      const keys = [...store.state.commitment.tree.leaves()].map((it) => it.key);
+      await store.close();
+      const directory = treeDirectory(store.path);
+      for (const name of readdirSync(directory)) {
+        const bytes = readFileSync(join(directory, name));
+        writeFileSync(join(directory, name), damage(bytes, prng.below(bytes.length)));
+      }
+      const run = async () => {
+        const executor = await open(store.path, onBuild);
+        try {
+          executeTo(executor, 20 + (round % 2));
+          for (const key of keys) {
+            const { stateRoot, value, proof } = executor.prove(key);
+            expect(isRejection(verifyProof(nativeHasher, stateRoot, { key, value }, proof))).toBe(false);
+          }
+        } finally {
+          await executor.store.close();
+        }
+      };
+      await run().catch((error: unknown) => {
+        expect(error).toMatchObject({ code: "TREE_DAMAGED" });
+        return run();
+      });
+    }
+    expect(onBuild).toHaveBeenCalled();
+  },
+);

@@ -1,0 +1,163 @@
+/**
+ * T-15, T-16: decides which pages are in memory, and reclaims the space of replaced pages. Both jobs move a cursor
+ * through the key hashes, so neither needs a table of pages.
+ */
+import { type Hasher, integer, tuple, type ValueOf } from "@touchmark/core";
+import type { Leaves } from "./leaves.ts";
+import { hasLinks, PageCodec } from "./page-codec.ts";
+import type { Paging } from "./page-store.ts";
+import { type Nodes, ON_DISK, ROOT_SLOT } from "./rows.ts";
+
+/** A cursor is the first 30 bits of a key hash. It never stops inside a deeper subtree, whose width is 0. */
+const CURSOR_RANGE = 2 ** 30;
+/** One eviction frees this share of the cache, but no more than these bytes, so that its pause is short. */
+const [EVICTED_SHARE, EVICTED_BYTES_MAX] = [1 / 8, 8 * 1024 * 1024];
+/** The rest of the current lap, one lap that clears every mark, and one that evicts. */
+const EVICTION_LAPS_MAX = 3;
+/** Compaction visits this many pages for each page that an update replaces. A higher rate needs less disk. */
+const COMPACTION_RATE = 0.5;
+
+const address = integer(1, Number.MAX_SAFE_INTEGER);
+
+export const savedPages = tuple({
+  root: address,
+  /** The tree has no page before this address. */
+  oldest: address,
+  /** Where the current compaction pass began to write. No page behind its cursor is older. */
+  passStart: address,
+  cursor: integer(0, CURSOR_RANGE),
+});
+type SavedPages = ValueOf<typeof savedPages>;
+
+export class Pager {
+  readonly #nodes: Nodes;
+  readonly #leaves: Leaves;
+  readonly #paging: Paging;
+  readonly #codec: PageCodec;
+  #oldest: number;
+  #passStart: number;
+  #compactionCursor = 0;
+  /** The number of pages that compaction has yet to visit. */
+  #compactionDue = 0;
+  #evictionCursor = 0;
+
+  constructor(hasher: Hasher, nodes: Nodes, leaves: Leaves, paging: Paging) {
+    this.#nodes = nodes;
+    this.#leaves = leaves;
+    this.#paging = paging;
+    this.#codec = new PageCodec(hasher, nodes, leaves, paging.pages);
+    this.#oldest = paging.pages.end;
+    this.#passStart = paging.pages.end;
+  }
+
+  get oldest(): number {
+    return this.#oldest;
+  }
+
+  /** Loads the root page. Returns false if it is missing or does not match the root's digest. */
+  open({ root, oldest, passStart, cursor }: SavedPages): boolean {
+    [this.#oldest, this.#passStart, this.#compactionCursor] = [oldest, passStart, cursor];
+    this.#nodes.addresses[ROOT_SLOT] = root;
+    const page = this.#paging.pages.read(root);
+    return page !== undefined && this.#codec.load(ROOT_SLOT, page);
+  }
+
+  /** Loads the slot's page if necessary. This can replace the arrays of the rows. */
+  use(slot: number): void {
+    if (this.#nodes.refs[slot] === ON_DISK) this.#load(slot, this.#read(slot));
+    this.#nodes.isUsed[slot] = 1;
+  }
+
+  /** Like `use`, for a page that is about to change. */
+  modify(slot: number): void {
+    this.use(slot);
+    this.#nodes.addresses[slot] = 0;
+    this.#compactionDue += COMPACTION_RATE;
+  }
+
+  /** Writes every changed page. */
+  save(): SavedPages {
+    if (this.#compactionDue > 0) this.#compact(ROOT_SLOT, 0, CURSOR_RANGE);
+    const { addresses } = this.#nodes;
+    if (addresses[ROOT_SLOT] === 0) this.#codec.store(ROOT_SLOT);
+    if (this.#compactionCursor === CURSOR_RANGE) {
+      [this.#oldest, this.#passStart] = [this.#passStart, this.#paging.pages.end];
+      [this.#compactionCursor, this.#compactionDue] = [0, 0];
+    }
+    const root = addresses[ROOT_SLOT] ?? 0;
+    return { root, oldest: this.#oldest, passStart: this.#passStart, cursor: this.#compactionCursor };
+  }
+
+  /** Evicts pages if the cache is full. Call it only between operations, because it frees rows. */
+  trim(): void {
+    const { cacheBytes } = this.#paging;
+    if (this.#usedBytes <= cacheBytes) return;
+    this.save();
+    const target = cacheBytes - Math.min(cacheBytes * EVICTED_SHARE, EVICTED_BYTES_MAX);
+    for (let lap = 0; lap < EVICTION_LAPS_MAX && this.#usedBytes > target; lap++) {
+      this.#evict(ROOT_SLOT, 0, CURSOR_RANGE, target);
+      this.#evictionCursor %= CURSOR_RANGE;
+    }
+  }
+
+  get #usedBytes(): number {
+    return this.#nodes.usedBytes + this.#leaves.usedBytes;
+  }
+
+  #read(slot: number): Uint32Array {
+    const page = this.#paging.pages.read(this.#nodes.addresses[slot] ?? 0);
+    if (page === undefined) throw this.#damaged(slot, "is missing or fails its checksum");
+    return page;
+  }
+
+  #load(slot: number, page: Uint32Array): void {
+    if (!this.#codec.load(slot, page)) throw this.#damaged(slot, "does not match the state root");
+  }
+
+  #damaged(slot: number, problem: string): Error {
+    return this.#paging.pages.damaged("page", `tree page ${this.#nodes.addresses[slot]} ${problem}`);
+  }
+
+  /** The clock algorithm: unloads the pages that were not used since the previous lap. Returns true to stop. */
+  #evict(slot: number, start: number, width: number, target: number): boolean {
+    if (width > 0 && start + width <= this.#evictionCursor) return false;
+    const { refs, addresses, isUsed } = this.#nodes;
+    const row = refs[slot] ?? 0;
+    const isLoaded = row > 0 && row !== ON_DISK;
+    const isEvicted = isLoaded && slot !== ROOT_SLOT && addresses[slot] !== 0 && isUsed[slot] === 0;
+    if (isEvicted) this.#codec.unload(slot);
+    else if (isLoaded) {
+      const half = width >> 1;
+      if (this.#evict(2 * row, start, half, target)) return true;
+      if (this.#evict(2 * row + 1, start + half, half, target)) return true;
+      isUsed[slot] = 0;
+    }
+    this.#evictionCursor = start + width;
+    return isEvicted && this.#usedBytes <= target;
+  }
+
+  /** Moves the pages that are older than the current pass. Returns whether the parent's page must be rewritten. */
+  #compact(slot: number, start: number, width: number): boolean {
+    const end = start + width;
+    if (width > 0 && (end <= this.#compactionCursor || this.#compactionDue <= 0)) return false;
+    const nodes = this.#nodes;
+    const current = nodes.addresses[slot] ?? 0;
+    let isMoved = current !== 0 && current < this.#passStart;
+    if (nodes.refs[slot] === ON_DISK) {
+      const page = this.#read(slot);
+      if (hasLinks(page)) this.#load(slot, page);
+      else if (isMoved) nodes.addresses[slot] = this.#paging.pages.append(page);
+    }
+    const row = nodes.refs[slot] ?? 0;
+    const hasChildren = row > 0 && row !== ON_DISK;
+    if (hasChildren) {
+      const half = width >> 1;
+      if (this.#compact(2 * row, start, half)) isMoved = true;
+      if (this.#compact(2 * row + 1, start + half, half)) isMoved = true;
+    }
+    if (isMoved && row !== ON_DISK) nodes.addresses[slot] = 0;
+    if (!hasChildren || width === 1) this.#compactionCursor = end;
+    if (current !== 0 && end <= this.#compactionCursor) this.#compactionDue--;
+    return isMoved;
+  }
+}
