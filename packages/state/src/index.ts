@@ -56,6 +56,7 @@ export {
 } from "./engine/state-store.ts";
 export { type BusinessTime, pausedUpTo, pauses } from "./engine/timers/outages.ts";
 export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/timers/parked-timers.ts";
+export { deadlinesToMove } from "./engine/timers/timer-queue.ts";
 export * from "./engine/transaction.ts";
 export { recoveryCount, validatorSet, validators } from "./engine/validators.ts";
 export {

@@ -11,7 +11,7 @@ import {
 } from "@touchmark/consensus";
 import { bytesToHex, Epoch, equalBytes, type Height } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { parkingOf } from "@touchmark/state";
+import { deadlinesToMove, parkingOf } from "@touchmark/state";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
@@ -445,7 +445,7 @@ export class TouchmarkNode {
     const { first, versions } = executor.reader;
     metrics.updateStatus(this.status(), first);
     metrics.updateVersions(versions);
-    metrics.updateParkedTimers(parkingOf(executor.reader.view).count);
+    metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
     return metrics.toText();
   }

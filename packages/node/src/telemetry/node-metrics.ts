@@ -82,6 +82,10 @@ export class NodeMetrics {
     "parked_timers",
     "Timers that wait for a retry or a refund",
   );
+  private readonly deadlinesToMove = this.metrics.gauge(
+    "deadlines_to_move",
+    "Deadlines to extend before transactions resume",
+  );
   private readonly upgradeHeight = this.metrics.gauge("upgrade_height", "Height that needs a newer binary");
   private readonly ledgerVersion = this.metrics.gauge("ledger_version", "Ledger version by stage", ["stage"]);
   private readonly activationHeight = this.metrics.gauge(
@@ -137,8 +141,9 @@ export class NodeMetrics {
     this.faultyRuns.inc(count);
   }
 
-  updateParkedTimers(count: number): void {
-    this.parkedTimers.set(count);
+  updateTimers(parked: number, toMove: number): void {
+    this.parkedTimers.set(parked);
+    this.deadlinesToMove.set(toMove);
   }
 
   messageRejected(code: string): void {

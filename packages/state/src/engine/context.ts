@@ -56,10 +56,11 @@ import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
 import { latestVersion, versionOfNumber } from "./version-numbers.ts";
 
-/** Timer changes made by a transaction or timer. They reach the timer queue only if it succeeds. */
-export interface TimerChanges {
-  readonly set: readonly TimerKey[];
-  readonly removed: number;
+/** A change reaches the timer queue only if its transaction or timer succeeds, so a preview never reads the queue. */
+interface TimerChange {
+  readonly kind: "set" | "cancelled";
+  readonly key: TimerKey;
+  readonly entry: TimerEntry;
 }
 
 type Handler = Pick<Operation, "name" | "codes">;
@@ -74,6 +75,7 @@ export class RunContext implements Context {
   now: Nanos = Nanos.of(0n);
   opIndex = 0;
   events: Named[] = [];
+  timerChanges: TimerChange[] = [];
   readonly work = new WorkMeter();
   /** L-50: whether a fault becomes a refusal instead of an exception. */
   containsFaults = false;
@@ -91,8 +93,6 @@ export class RunContext implements Context {
   private currentCause: Digest | undefined;
   private declaredEvents: readonly EventDefinition[] = [];
   private idCount = 0;
-  private timersSet: TimerKey[] = [];
-  private timersRemoved = 0;
   private isDryRun = false;
   private lateBy: Duration | undefined;
 
@@ -113,8 +113,7 @@ export class RunContext implements Context {
     this.events = [];
     this.staffEffects.length = 0;
     this.work.start();
-    this.timersSet = [];
-    this.timersRemoved = 0;
+    this.timerChanges = [];
   }
 
   beginOperation(opIndex: number, declaredEvents: readonly EventDefinition[]): void {
@@ -123,8 +122,8 @@ export class RunContext implements Context {
     this.idCount = 0;
   }
 
-  takeTimerChanges(): TimerChanges {
-    return { set: this.timersSet, removed: this.timersRemoved };
+  get timersSet(): number {
+    return this.timerChanges.reduce((count, it) => count + Number(it.kind === "set"), 0);
   }
 
   /** L-6, L-50: returns the handler's refusal, which is HANDLER_FAULT if it throws or does not declare the code. */
@@ -274,14 +273,14 @@ export class RunContext implements Context {
     const key = this.timerKey(entry.timer, due);
     if (this.overlay.get(this.registry.timerSpace, key) !== undefined) return;
     this.overlay.put(this.registry.timerSpace, key, entry);
-    this.timersSet.push(key);
+    this.timerChanges.push({ kind: "set", key, entry });
   }
 
   cancelTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
     this.work.charge(WORK.write);
     const key = this.timerKey({ kind: timer.name, ...fields }, due);
     if (this.overlay.get(this.registry.timerSpace, key) === undefined) return;
-    if (removeTimer(this.overlay, this.registry, key).parked === undefined) this.timersRemoved++;
+    this.timerChanges.push({ kind: "cancelled", key, entry: removeTimer(this.overlay, this.registry, key) });
   }
 
   endParkedTimer(number: number): boolean {
@@ -326,8 +325,8 @@ export class RunContext implements Context {
   }
 
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined {
-    const { overlay, idCount, timersRemoved, isDryRun } = this;
-    const [mark, events, timers] = [overlay.mark(), this.events.length, this.timersSet.length];
+    const { overlay, idCount, isDryRun } = this;
+    const [mark, events, timers] = [overlay.mark(), this.events.length, this.timerChanges.length];
     const staffEffects = this.staffEffects.length;
     this.isDryRun ||= mode === "dryRun";
     let isApplied = false;
@@ -341,9 +340,8 @@ export class RunContext implements Context {
       if (!isApplied) {
         overlay.revert(mark);
         this.events.length = events;
-        this.timersSet.length = timers;
+        this.timerChanges.length = timers;
         this.staffEffects.length = staffEffects;
-        this.timersRemoved = timersRemoved;
         this.idCount = idCount;
       }
     }

@@ -28,7 +28,7 @@ import type { Commitment } from "../store/commitment.ts";
 import { type HashSecret, NO_SECRET } from "../store/key-table.ts";
 import { SINGLETON_KEY } from "../store/keyspace.ts";
 import { DEFAULT_CACHE_SIZE, Overlay } from "../store/overlay.ts";
-import { type Reader, readAll, type Write } from "../store/store.ts";
+import { type Reader, viewOf, type Write } from "../store/store.ts";
 import { UndoLog } from "../store/undo-log.ts";
 import { acceptsSender } from "./admission.ts";
 import { RunContext } from "./context.ts";
@@ -299,7 +299,7 @@ class Execution {
     const context = new RunContext(this.overlay, registry, chain);
     context.containsFaults = options.containsFaults === true;
     this.context = context;
-    this.timers = new TimerRunner({ overlay: this.overlay, registry, context, undo }, reader);
+    this.timers = new TimerRunner({ overlay: this.overlay, registry, context });
     this.runner = new Runner({
       encodeOutput: (encode) => this.encodeOutput(encode),
       overlay: this.overlay,
@@ -309,10 +309,14 @@ class Execution {
       recent: this.recent,
       timers: this.timers,
     });
-    this.ring = new BlockRing(this.overlay, reader, undo);
+    this.ring = new BlockRing(this.overlay, undo);
     this.envelope = envelopeSchema(registry);
     this.stored = storedSchemas(registry);
-    for (const [height, digest] of readAll(reader, recent)) {
+    // L-92: a list expires before its block leaves the ring. These entries are read once, so they bypass the cache.
+    const stored = viewOf(reader);
+    for (const height of this.ring.heights()) {
+      const digest = stored.get(recent, height);
+      if (digest === undefined) continue;
       const bytes = must(options.recentList(height), `the recent-transaction list of height ${height}`);
       this.recent.restore(height, bytes, digest);
     }

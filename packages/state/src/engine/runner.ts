@@ -195,7 +195,8 @@ export class Runner {
       return new Refusal("VALID_TOO_LONG", { validUntil });
     if (now > validUntil) return new Refusal("EXPIRED", { validUntil });
     // L-54: otherwise a party could act on a deadline that is about to move.
-    if (this.deps.timers.isPostponing) return new Refusal("RESUMING", {});
+    const { movesLeft } = this.deps.timers;
+    if (movesLeft > 0) return new Refusal("RESUMING", { deadlinesLeft: movesLeft });
     const actor = resolveActor(overlay, now, sender, transaction.for);
     if (isRejection(actor)) return new Refusal(actor.code, {});
     const group = groupOf(overlay, charged);
@@ -251,14 +252,13 @@ export class Runner {
       overlay.revert(mark);
       return refusedReceipt(transaction, time, failed.refusal, failed.opIndex);
     }
-    const newTimers = context.takeTimerChanges().set.length;
-    const overQuota = this.deps.encodeOutput(() => meter.addResults(mark, context.events, newTimers));
+    const overQuota = this.deps.encodeOutput(() => meter.addResults(mark, context.events, context.timersSet));
     if (overQuota !== undefined) {
       overlay.revert(mark);
       return refusedReceipt(transaction, time, overQuota);
     }
-    overlay.commit();
     this.deps.timers.applyChanges();
+    overlay.commit();
     return { kind: "transaction", txid, time, refusal: undefined, events: context.events };
   }
 }

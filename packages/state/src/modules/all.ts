@@ -10,6 +10,7 @@ import { createRegistry, type Registry, updateRegistry } from "../engine/registr
 import { secretRotations } from "../engine/secret-rotation.ts";
 import { pauses } from "../engine/timers/outages.ts";
 import { parkedTimers, parking } from "../engine/timers/parked-timers.ts";
+import { timerPages, timerQueues } from "../engine/timers/timer-queue.ts";
 import { recoveryCount, validatorSet, validators } from "../engine/validators.ts";
 import { versions, withdrawn } from "../engine/versions.ts";
 import { KEYSPACES, setCustomManifests } from "../records/all.ts";
@@ -112,6 +113,8 @@ function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
     pauses,
     parkedTimers,
     parking,
+    timerQueues,
+    timerPages,
     ...KEYSPACES.filter((it): it is Keyspace<unknown, unknown> => "visibility" in it),
   ];
 }

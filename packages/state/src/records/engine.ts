@@ -21,6 +21,8 @@ export const ENGINE_KEYSPACES = {
   pauses: 690,
   parkedTimers: 691,
   parking: 692,
+  timerQueues: 693,
+  timerPages: 694,
   recoveryCount: 742,
   secretRotations: 743,
   allowanceUsage: 792,
@@ -78,7 +80,7 @@ export const engineManifest = {
     RESUMING: [
       98,
       "Chain is still extending deadlines after an outage",
-      "Wait a few seconds and sign a new transaction.",
+      "Wait and sign a new transaction. The `deadlinesLeft` field in the error details shows the progress.",
     ],
     // Common codes, which any operation can use without declaring them.
     NOT_PERMITTED: [20, "This kind of key cannot sign the operation", "Use a key that the operation allows."],

@@ -27,7 +27,7 @@ export interface StoredEntry {
 export interface Reader {
   /** `key` includes the keyspace number. */
   get(key: Uint8Array): Uint8Array | undefined;
-  /** All entries of a keyspace, in ascending key order. May be slow: the engine only calls it at startup. */
+  /** All entries of a keyspace, in ascending key order. May be slow, and damage can hide an entry (L-92). */
   entries(number: number): Iterable<StoredEntry>;
 }
 

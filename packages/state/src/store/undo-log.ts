@@ -1,6 +1,6 @@
 /**
  * N-397: records how to reverse a speculative block's changes to the engine's memory. Discarding a block then
- * takes time in proportion to the block, whereas reloading from the store would grow with the state.
+ * takes time in proportion to the block, whereas a reload would read every recent transaction.
  */
 export class UndoLog {
   private steps: (() => void)[] | undefined;

@@ -4,9 +4,8 @@ import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { AppliedBlock, BlockInput } from "../../src/engine/engine.ts";
 import { FatalError } from "../../src/engine/fault.ts";
 import { QuotaUsage } from "../../src/engine/limits/quota.ts";
-import { createRegistry, type Named, type TimerKey } from "../../src/engine/registry.ts";
+import { createRegistry, type Named } from "../../src/engine/registry.ts";
 import { ReplayMarkers, SEGMENT_MARKERS } from "../../src/engine/replay-markers.ts";
-import { TimerQueue } from "../../src/engine/timers/timer-queue.ts";
 import { PARAMETERS, parameters as parameterSpace } from "../../src/records/parameters.ts";
 import { NO_SECRET } from "../../src/store/key-table.ts";
 import { UndoLog } from "../../src/store/undo-log.ts";
@@ -233,19 +232,4 @@ test("N-397 a rollback restores shared quotas, also after the window has passed 
     const charge = randomCharge(now);
     expect(charge(usage)).toEqual(charge(reference));
   }
-});
-
-test("N-397 a rollback restores the timers that were popped or compacted away", () => {
-  const undo = new UndoLog();
-  const queue = new TimerQueue(undo);
-  const dues = Array.from({ length: 2_000 }, (_, i) => Nanos.of(BigInt(i)));
-  for (const due of dues) queue.push({ due, id: digestOf("timer") });
-  const isFrom = (first: bigint) => (key: TimerKey) => key.due >= first;
-  undo.start();
-  for (let i = 0; i < 1_990; i++) queue.markRemoved();
-  queue.peek(isFrom(10n));
-  queue.compact(isFrom(1_990n));
-  queue.peek(isFrom(1_995n));
-  undo.rollback();
-  expect(dues.map((due) => queue.peek(isFrom(due))?.due)).toEqual(dues);
 });

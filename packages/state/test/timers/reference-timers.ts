@@ -23,12 +23,15 @@ function lengthPrefixed(text: string): Buffer {
 }
 
 function idOf(chainId: string, { due, tag, left }: ToyTimer): string {
+  // Hand-encoded MessagePack: [kind number, tag, left].
+  return timerIdOf(chainId, due, [0x93, 1, tag, left]);
+}
+
+export function timerIdOf(chainId: string, due: bigint, value: readonly number[]): string {
   const dueBytes = Buffer.alloc(8);
   dueBytes.writeBigUInt64BE(due);
-  // Hand-encoded MessagePack: [kind number, tag, left].
-  const value = Buffer.from([0x93, 1, tag, left]);
   const domain = [lengthPrefixed("touchmark/v1/timer"), lengthPrefixed(chainId), Buffer.alloc(8)];
-  return hash("sha256", Buffer.concat([...domain, dueBytes, value, SECRET]), "hex");
+  return hash("sha256", Buffer.concat([...domain, dueBytes, Buffer.from(value), SECRET]), "hex");
 }
 
 export class ReferenceTimers {

@@ -1,23 +1,16 @@
 /** L-16: keeps recent blocks in the state, so that a signed statement can cite one to prove it is fresh. */
-import {
-  addNanos,
-  Duration,
-  digestSchema,
-  Height,
-  MINUTE,
-  Nanos,
-  tuple,
-  type ValueOf,
-} from "@touchmark/core";
+import { addNanos, digestSchema, Height, Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";
-import { keyspace } from "../../store/keyspace.ts";
+import { TIMESTAMP_TTL } from "../../records/parameters.ts";
+import { keyspace, SINGLETON_KEY } from "../../store/keyspace.ts";
 import type { Overlay } from "../../store/overlay.ts";
-import { type Reader, readAll } from "../../store/store.ts";
 import type { UndoLog } from "../../store/undo-log.ts";
+import { ledgerHead } from "../ledger-header.ts";
 
 /** A block is removed only when it is more than RING_BLOCKS behind and older than RING_AGE. */
 export const RING_BLOCKS = 1_024;
-const RING_AGE: Duration = Duration.of(5n * MINUTE);
+/** L-92: the ring must include every block that still has replay markers. */
+const RING_AGE = TIMESTAMP_TTL;
 
 const blockRecord = tuple({ hash: digestSchema, time: Nanos.schema, receiptsRoot: digestSchema });
 export type BlockRecord = ValueOf<typeof blockRecord>;
@@ -32,12 +25,21 @@ export class BlockRing {
   private oldest: number;
   private newest: number;
 
-  constructor(overlay: Overlay, reader: Reader, undo: UndoLog) {
+  constructor(overlay: Overlay, undo: UndoLog) {
     this.undo = undo;
     this.overlay = overlay;
-    const heights = [...readAll(reader, blocks)].map(([height]) => height);
-    this.oldest = heights.reduce((min, height) => Math.min(min, height), heights[0] ?? 1);
-    this.newest = heights.reduce((max, height) => Math.max(max, height), 0);
+    this.newest = overlay.get(ledgerHead, SINGLETON_KEY)?.header.height ?? 0;
+    // The ring has no gaps, so a binary search finds its start.
+    this.oldest = 1;
+    for (let present = this.newest; this.oldest < present; ) {
+      const middle = Math.floor((this.oldest + present) / 2);
+      if (overlay.get(blocks, Height.of(middle)) === undefined) this.oldest = middle + 1;
+      else present = middle;
+    }
+  }
+
+  *heights(): Iterable<Height> {
+    for (let height = this.oldest; height <= this.newest; height++) yield Height.of(height);
   }
 
   /** The height of the last executed block. */
