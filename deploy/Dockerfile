@@ -34,7 +34,8 @@ WORKDIR /var/lib/touchmark
 VOLUME /var/lib/touchmark
 EXPOSE 7701 7702 7703
 
-HEALTHCHECK --interval=10s --timeout=10s --start-period=2m --retries=3 \
+# A start that rebuilds the Merkle tree of a large state can take hours. The first success ends the start period.
+HEALTHCHECK --interval=10s --timeout=10s --start-period=24h --retries=3 \
   CMD ["/opt/touchmark/runtime/bin/node", "--eval", "fetch('http://127.0.0.1:' + process.env.TOUCHMARK_METRICS_PORT + '/health').then(async (it) => { console.log(await it.text()); process.exit(it.ok ? 0 : 1); })"]
 
 # Process 1 ignores signals that it has no handler for. Under tini, SIGTERM also ends a command such as `verify`.

@@ -1,6 +1,6 @@
 /**
  * The client side of a node's admin socket. A connection carries one request and one response, each a line of
- * JSON. The response is `{ result }` or `{ error: { code, at, detail } }`.
+ * JSON. The response is `{ result }` or `{ error: { code, at, detail } }`. Lines of `{ progress }` may precede it.
  */
 import { existsSync } from "node:fs";
 import { connect, type Socket } from "node:net";
@@ -8,6 +8,8 @@ import { join } from "node:path";
 import type { Json } from "@touchmark/core";
 
 const RESPONSE_BYTES_MAX = 64 * 1024 * 1024;
+/** Admits no control characters, because the text is printed to a terminal. */
+const PROGRESS_LINE = /^\{"progress":"([ -~]*)"\}$/;
 
 /** The home of the node that runs as a systemd service. */
 export const SERVICE_HOME = "/var/lib/touchmark";
@@ -31,17 +33,23 @@ export function adminSocketPath(home: string): string {
   return join(home, "data", "admin.sock");
 }
 
-/** Reads up to the first newline, the end of the stream or the size limit. */
-export function readLine(socket: Socket, maxBytes: number): Promise<string> {
+/** Reads the first line that `skip` does not consume, up to a newline, the end of the stream or the size limit. */
+export function readLine(
+  socket: Socket,
+  maxBytes: number,
+  skip?: (line: string) => boolean,
+): Promise<string> {
   return new Promise((resolve, reject) => {
-    let text = "";
+    let line = "";
     const finish = (): void => {
       socket.off("data", append);
-      resolve(text.split("\n")[0] ?? "");
+      resolve(line);
     };
     const append = (chunk: string): void => {
-      text += chunk;
-      if (chunk.includes("\n") || text.length > maxBytes) finish();
+      const [first, ...rest] = chunk.split("\n");
+      line += first;
+      while (rest.length > 0 && skip?.(line)) line = rest.shift() ?? "";
+      if (rest.length > 0 || line.length > maxBytes) finish();
     };
     socket.setEncoding("utf8").on("data", append).once("end", finish).on("error", reject);
   });
@@ -52,6 +60,7 @@ export async function sendAdminRequest(
   home: string,
   request: object,
   signal?: AbortSignal,
+  onProgress?: (line: string) => void,
 ): Promise<Json | undefined> {
   const socket = connect({ path: adminSocketPath(home), ...(signal && { signal }) });
   const isConnected = await new Promise<boolean>((resolve) => {
@@ -59,5 +68,10 @@ export async function sendAdminRequest(
   });
   if (!isConnected) return undefined;
   socket.end(`${JSON.stringify(request)}\n`);
-  return JSON.parse((await readLine(socket, RESPONSE_BYTES_MAX)) || "null");
+  const response = await readLine(socket, RESPONSE_BYTES_MAX, (line) => {
+    const progress = PROGRESS_LINE.exec(line)?.[1];
+    if (progress !== undefined) onProgress?.(progress);
+    return progress !== undefined;
+  });
+  return JSON.parse(response || "null");
 }

@@ -84,7 +84,8 @@ spec:
             httpGet: { path: /metrics, port: metrics }
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 720
+            # One day, because a start that rebuilds the Merkle tree of a large state can take hours.
+            failureThreshold: 17280
           livenessProbe:
             httpGet: { path: /metrics, port: metrics }
             periodSeconds: 20

@@ -2,14 +2,16 @@ import {
   closeSync,
   constants,
   copyFileSync,
+  type Dirent,
   fsyncSync,
   linkSync,
+  opendirSync,
   openSync,
-  readdirSync,
   renameSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
+import { withProgress } from "./progress.ts";
 
 /** Atomically and durably writes a file with mode 0600, replacing any existing file. */
 export function writePrivateFile(path: string, contents: string | Uint8Array): void {
@@ -32,9 +34,22 @@ export function linkOrCopy(from: string, to: string): void {
   }
 }
 
+/** Lists everything below a directory lazily, because a node can store millions of files. */
+export function* walkDirectory(path: string): Iterable<Dirent> {
+  const directory = opendirSync(path);
+  try {
+    for (let entry = directory.readSync(); entry !== null; entry = directory.readSync()) {
+      if (entry.isDirectory()) yield* walkDirectory(join(path, entry.name));
+      yield entry;
+    }
+  } finally {
+    directory.closeSync();
+  }
+}
+
 export function syncTree(directory: string): void {
-  for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" }))
-    syncPath(join(directory, name));
+  for (const { parentPath, name } of withProgress("Syncing files", walkDirectory(directory)))
+    syncPath(join(parentPath, name));
   syncPath(directory);
 }
 

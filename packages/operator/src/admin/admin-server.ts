@@ -30,6 +30,7 @@ import type { PeerManager } from "@touchmark/node/p2p/peer-manager";
 import { isKey } from "@touchmark/node/p2p/peer-score";
 import { writePrivateFile } from "@touchmark/node/runtime/durable-file";
 import { isNodeErrorCode, NodeError } from "@touchmark/node/runtime/errors";
+import { type ProgressListener, relayProgress } from "@touchmark/node/runtime/progress";
 import { profileWithSources } from "@touchmark/node/runtime/source-maps";
 import { onWorkerFailure, startWorker, stopWorker, WorkerRpc } from "@touchmark/node/runtime/worker-rpc";
 import { hasReserve, thresholdsOf } from "@touchmark/node/storage/disk-space";
@@ -51,7 +52,7 @@ import { nodeReport, reportOf } from "./node-report.ts";
 const REQUEST_BYTES_MAX = 8_192;
 const SPACE_CHECK_MS = 50;
 
-type AdminHandler = (request: AdminRequest) => Promise<unknown>;
+type AdminHandler = (request: AdminRequest, progress: ProgressListener) => Promise<unknown>;
 
 export interface AdminListener {
   close(): Promise<void>;
@@ -83,7 +84,10 @@ export async function listenOnAdminSocket(path: string, handler: AdminHandler): 
 async function respond(socket: Socket, path: string, handler: AdminHandler): Promise<void> {
   try {
     const request = parseRequest(await readLine(socket, REQUEST_BYTES_MAX), path);
-    socket.end(`${JSON.stringify({ result: await handler(request) })}\n`);
+    const result = await handler(request, (progress) => {
+      if (socket.writable) socket.write(`${JSON.stringify({ progress })}\n`);
+    });
+    socket.end(`${JSON.stringify({ result })}\n`);
   } catch (cause) {
     const error = cause instanceof NodeError ? cause : new NodeError("ADMIN_SOCKET", { at: path, cause });
     // For an error from a worker, `cause` is a stack trace. Its first line is the original message.
@@ -113,7 +117,7 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
 
 /** Sends a request to the node that runs in `home` and rethrows its error. Returns undefined if no node is running. */
 export async function callRunningNode(home: string, request: object): Promise<unknown> {
-  const response: unknown = await sendAdminRequest(home, request);
+  const response: unknown = await sendAdminRequest(home, request, undefined, relayProgress);
   if (response === undefined) return undefined;
   if (isRecord(response) && "result" in response) return response["result"];
   const { code, at, detail } = isRecord(response) && isRecord(response["error"]) ? response["error"] : {};
@@ -174,10 +178,14 @@ export async function startAdminServer(
   const workers = new Map<Worker, string>();
 
   /** N-113: Backups and exports get their own thread, so they delay neither consensus nor execution. */
-  async function runInWorker(method: keyof MaintenanceMethods, to: string): Promise<object> {
+  async function runInWorker(
+    method: keyof MaintenanceMethods,
+    to: string,
+    progress: ProgressListener,
+  ): Promise<object> {
     const origin = { code: "STORE_IO", at: to } as const;
     const worker = startWorker(new URL("./maintenance-worker.ts", import.meta.url), "maintenance", origin);
-    const handlers: MaintenanceHost = { serveState: (request) => executor.serveSnapshot(request) };
+    const handlers: MaintenanceHost = { serveState: (request) => executor.serveSnapshot(request), progress };
     const rpc = new WorkerRpc<MaintenanceMethods, MaintenanceHost>(worker, { handlers, origin });
     onWorkerFailure(worker, origin, (error) => rpc.abort(error));
     workers.set(worker, to);
@@ -207,14 +215,18 @@ export async function startAdminServer(
     return result;
   }
 
-  async function copyData(kind: keyof MaintenanceMethods, to: string): Promise<object> {
+  async function copyData(
+    kind: keyof MaintenanceMethods,
+    to: string,
+    progress: ProgressListener,
+  ): Promise<object> {
     // A backup copies only what is flushed, and must include every block that clients have seen.
     await executor.flush();
-    const result = await runInWorker(kind, to);
+    const result = await runInWorker(kind, to, progress);
     return kind === "backup" ? { ...result, keys: unlockedKeys(home) } : result;
   }
 
-  async function handle(request: AdminRequest): Promise<unknown> {
+  async function handle(request: AdminRequest, progress: ProgressListener): Promise<unknown> {
     if (request.kind === "overview") return toJson(overviewResponse, await api.overview());
     if (request.kind === "report") return toJson(nodeReport, await reportOf(node, await api.tradeGaps()));
     if (request.kind === "apiKeyIssue" || request.kind === "apiKeyList" || request.kind === "apiKeyRevoke")
@@ -223,7 +235,7 @@ export async function startAdminServer(
     if (request.kind === "addresses" || request.kind === "allowReplacement")
       return executeMemberRequest(node, request);
     if (request.kind === "backup" || request.kind === "snapshot")
-      return await copyData(request.kind, request.to);
+      return await copyData(request.kind, request.to, progress);
     if (request.kind === "reindex")
       return (await api.reindex())
         ? success("The index is being rebuilt. Searches fail until it has caught up.")

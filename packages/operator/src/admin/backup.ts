@@ -14,8 +14,8 @@ import { directorySize } from "@touchmark/node/storage/open-level";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { DirectoryStore, storeDirectoryOf } from "@touchmark/services/files/directory-store";
 import { copyMessages } from "@touchmark/services/messages/message-store";
-import { copyRemainingSegments, linkClosedSegments, verifySegments } from "./copy-history.ts";
-import { createCheckpointWal, DatabaseSnapshot, readHomeGenesis } from "./databases.ts";
+import { copyChain, linkClosedSegments, verifySegments } from "./copy-history.ts";
+import { createCheckpointWal, readHomeGenesis } from "./databases.ts";
 
 export interface StagedBackup {
   /** The latest height in the copy. */
@@ -96,16 +96,6 @@ export function requireSpace(directory: string, bytes: number): void {
 
 function megabytes(bytes: number): string {
   return `${Math.ceil(bytes / 1e6)} MB`;
-}
-
-async function copyChain(from: string, to: string): Promise<void> {
-  const snapshot = await DatabaseSnapshot.open(from);
-  try {
-    copyRemainingSegments(snapshot, to);
-    await snapshot.copyTo(to);
-  } finally {
-    await snapshot.close();
-  }
 }
 
 /** L-23: Returns the copy's height. Opening the state throws if its entries do not match its root. */

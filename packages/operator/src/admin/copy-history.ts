@@ -1,4 +1,4 @@
-/** Copies the history logs of a chain database that a running node may append to and prune. */
+/** Copies a chain database and its history logs, which a running node may append to and prune. */
 import { copyFileSync, existsSync, mkdirSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -18,8 +18,10 @@ import {
 } from "@touchmark/node/execution/tables";
 import { linkOrCopy } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import { localDisk } from "@touchmark/node/storage/disk";
 import type { LevelStore } from "@touchmark/node/storage/level-store";
+import { DatabaseSnapshot } from "./databases.ts";
 
 /** Call before the database snapshot is taken, so that few segments are left to copy afterwards. */
 export function linkClosedSegments(from: string, to: string): void {
@@ -58,15 +60,28 @@ export function copyRemainingSegments(snapshot: RecordSource, to: string): void 
   }
 }
 
+/** Copies the database and the history as of one moment. Call `linkClosedSegments` first. */
+export async function copyChain(from: string, to: string): Promise<void> {
+  const snapshot = await DatabaseSnapshot.open(from);
+  try {
+    copyRemainingSegments(snapshot, to);
+    await snapshot.copyTo(to);
+  } finally {
+    await snapshot.close();
+  }
+}
+
 /** Throws `STORE_CORRUPT` unless every record that the database refers to matches its checksum. */
 export function verifySegments(store: LevelStore): void {
   for (const log of LOG_NAMES) {
     const index = LOG_INDEXES[log];
+    const highest = readRecord(store, tables.logBounds, log)?.highest;
     const segments = new SegmentReader(log, store, localDisk);
     try {
       for (const { key, value } of store.entries(index.number)) {
         const height = decodeTableKey(index, key, store.path);
         segments.readAll(new Extent(height, decodeRecord(index, value, store.path)));
+        reportProgress(`Checking ${log}`, height, highest);
       }
     } finally {
       segments.close();

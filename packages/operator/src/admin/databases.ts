@@ -11,12 +11,13 @@ import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { installImport } from "@touchmark/node/execution/state-import";
 import type { RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import { toStoreError } from "@touchmark/node/storage/level-protocol";
 import { LevelReader } from "@touchmark/node/storage/level-reader";
 import { LevelStore, openSharedDatabase } from "@touchmark/node/storage/level-store";
 import { attachLevel, type Database, LEVEL_OPTIONS } from "@touchmark/node/storage/open-level";
 import { createWal, readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
-import { chainSpace, SINGLETON_KEY, viewOf } from "@touchmark/state";
+import { chainSpace, diffStores, type Reader, SINGLETON_KEY, viewOf, type Write } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
 
 const PAGE_ENTRIES = 1_000;
@@ -47,10 +48,12 @@ export class DatabaseSnapshot implements RecordSource {
     const copy: Database = new ClassicLevel(path, { ...LEVEL_OPTIONS, errorIfExists: true });
     const entries = this.db.iterator({ snapshot: this.snapshot });
     try {
-      for (;;) {
+      for (let copied = 0; ; ) {
         const page = await entries.nextv(PAGE_ENTRIES);
         if (page.length === 0) break;
         await copy.batch(page.map(([key, value]) => ({ type: "put" as const, key, value })));
+        copied += page.length;
+        reportProgress("Copying database entries", copied);
       }
     } catch (error) {
       throw toStoreError(this.path, error);
@@ -64,6 +67,18 @@ export class DatabaseSnapshot implements RecordSource {
     await this.snapshot.close();
     await this.db.close();
   }
+}
+
+/** The writes that turn one state into another. Progress counts the entries read, because few may differ. */
+export function diffStates(from: Reader, to: Reader): Iterable<Write> {
+  let compared = 0;
+  function* entries(number: number) {
+    for (const entry of from.entries(number)) {
+      reportProgress("Comparing state entries", ++compared);
+      yield entry;
+    }
+  }
+  return diffStores({ get: (key) => from.get(key), entries }, to);
 }
 
 /** The initial state of a home directory's chain. Throws if the ledger secret is missing or wrong. */

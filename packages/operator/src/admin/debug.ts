@@ -18,8 +18,9 @@ import { type HomePaths, homePaths, readGenesis, readJsonFile } from "@touchmark
 import { loadHomeModules } from "@touchmark/node/config/home-modules";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { NodeError } from "@touchmark/node/runtime/errors";
-import { diffStores, KEYSPACES, numberOfKey } from "@touchmark/state";
-import { openStoppedChain, readStoppedChain, type StoppedChain } from "./databases.ts";
+import { reportProgress } from "@touchmark/node/runtime/progress";
+import { KEYSPACES, numberOfKey } from "@touchmark/state";
+import { diffStates, openStoppedChain, readStoppedChain, type StoppedChain } from "./databases.ts";
 
 const HEIGHTS_MAX = 1_000;
 
@@ -191,12 +192,13 @@ function compare(a: DiffSource, b: DiffSource): NodesDiff {
   for (let at = compared.from; at <= compared.to && first === undefined; at = Height.of(at + 1)) {
     const differences = differencesAt(a.at(at), b.at(at));
     if (differences.length > 0) first = { height: at, differences };
+    reportProgress("Comparing blocks", at, compared.to);
   }
   if (a.chain === undefined || b.chain === undefined || a.height !== b.height)
     return { compared, first, entries: undefined, entryCount: 0 };
   const entries: EntryDifference[] = [];
   let entryCount = 0;
-  for (const { key, value } of diffStores(a.chain.source, b.chain.source)) {
+  for (const { key, value } of diffStates(a.chain.source, b.chain.source)) {
     const keyspace = KEYSPACES.find((it) => it.number === numberOfKey(key))?.name;
     if (keyspace === undefined) continue;
     entryCount++;

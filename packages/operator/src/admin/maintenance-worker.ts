@@ -1,5 +1,6 @@
 /** The worker thread in which a running node copies its data for a backup or exports a snapshot. */
 import { workerData } from "node:worker_threads";
+import { setProgressListener } from "@touchmark/node/runtime/progress";
 import { decodeTrusted, WorkerRpc, workerPort } from "@touchmark/node/runtime/worker-rpc";
 import {
   type SnapshotRequest,
@@ -17,12 +18,14 @@ export interface MaintenanceMethods {
 export interface MaintenanceHost {
   /** N-46: Requests snapshot data from the executor. The response is encoded as it would be for a peer. */
   serveState(request: SnapshotRequest): Promise<Uint8Array>;
+  progress(line: string): void;
 }
 
 const rpc = new WorkerRpc<MaintenanceHost, MaintenanceMethods>(workerPort(), {
   origin: workerData,
   handlers: { backup: stageBackup, snapshot: (home, to) => exportSnapshot(home, to, serveState) },
 });
+setProgressListener((line) => rpc.notify("progress", [line]));
 
 async function serveState(request: SnapshotRequest): Promise<SnapshotResponse> {
   return decodeTrusted(snapshotResponse, await rpc.call("serveState", [request]));

@@ -37,6 +37,7 @@ import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import type { ArchivedHeight } from "@touchmark/node/execution/lane-history";
 import type { BlockRecord, OutcomeRecord } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import {
   chainSpace,
   decodeTransaction,
@@ -57,10 +58,7 @@ export interface AuditOptions {
   readonly to: Height | undefined;
 }
 
-export interface AuditListener {
-  mismatch(height: Height, detail: string): void;
-  progress(height: Height, to: Height): void;
-}
+type MismatchListener = (height: Height, detail: string) => void;
 
 export interface AuditSummary {
   readonly from: Height;
@@ -74,17 +72,15 @@ export interface AuditSummary {
   readonly missingBodies: number;
 }
 
-const PROGRESS_EVERY = 1_000;
-
 /** N-45: Audits the home directory of a stopped node. */
 export async function auditHome(
   home: string,
   range: Pick<AuditOptions, "from" | "to">,
-  listener: AuditListener,
+  onMismatch: MismatchListener,
 ): Promise<AuditSummary> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  return await auditOrder({ path: paths.chain, start: readHomeGenesis(paths), ...range }, listener);
+  return await auditOrder({ path: paths.chain, start: readHomeGenesis(paths), ...range }, onMismatch);
 }
 
 export function formatAuditSummary(summary: AuditSummary): string {
@@ -95,10 +91,10 @@ export function formatAuditSummary(summary: AuditSummary): string {
   return `audit: ${parts.join(", ")}`;
 }
 
-export async function auditOrder(options: AuditOptions, listener: AuditListener): Promise<AuditSummary> {
+export async function auditOrder(options: AuditOptions, onMismatch: MismatchListener): Promise<AuditSummary> {
   const reader = await readStoppedChain(options.path);
   try {
-    return await auditRange(reader, options, listener);
+    return await auditRange(reader, options, onMismatch);
   } finally {
     await reader.close();
   }
@@ -107,7 +103,7 @@ export async function auditOrder(options: AuditOptions, listener: AuditListener)
 async function auditRange(
   reader: ChainReader,
   options: AuditOptions,
-  listener: AuditListener,
+  onMismatch: MismatchListener,
 ): Promise<AuditSummary> {
   const { path, start, from } = options;
   const origin = reader.withSnapshot(({ view }) => view.get(chainSpace, SINGLETON_KEY));
@@ -129,15 +125,15 @@ async function auditRange(
   for (let height = Height.of(1); height <= to; height = Height.of(height + 1)) {
     const { ordered, mismatches: found } = audit.audit(height);
     if (height >= from || ordered === undefined) {
-      for (const detail of found) listener.mismatch(height, detail);
+      for (const detail of found) onMismatch(height, detail);
       mismatches += found.length;
     }
     if (ordered === undefined) break;
     if (height >= from) transactions += ordered;
     computed = height;
-    if (height % PROGRESS_EVERY === 0) listener.progress(height, to);
+    reportProgress("Ordering blocks", height, to);
   }
-  return { from, to, computed, transactions, mismatches, missingBodies: audit.missingBodies.size };
+  return { from, to, computed, transactions, mismatches, missingBodies: audit.missingBodies };
 }
 
 type TransactionRecord = ReturnType<TransactionTable["use"]>;
@@ -163,7 +159,7 @@ const envelope = envelopeSchema(registry);
  */
 class OrderAudit {
   /** Transactions that appear in a lane but whose body is in no block. */
-  readonly missingBodies = new Set<string>();
+  missingBodies = 0;
   private readonly start: ChainGenesis;
   private readonly reader: ChainReader;
   private readonly table = new TransactionTable();
@@ -275,7 +271,7 @@ class OrderAudit {
       this.table.hold(record, toMetadata(transaction), Nanos.min);
       return;
     }
-    this.missingBodies.add(bytesToKey(record.txid));
+    this.missingBodies++;
     this.table.hold(record, { txid, sender: ZERO_KEY, validUntil: Nanos.min, bytes: 0 }, Nanos.min);
   }
 

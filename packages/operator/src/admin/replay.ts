@@ -4,39 +4,23 @@
  */
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { assert, equalBytes, Height, must } from "@touchmark/core";
-import { rollbackWrites } from "@touchmark/node/execution/block-records";
+import { assert, Height, must } from "@touchmark/core";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
-import { discardImport } from "@touchmark/node/execution/state-import";
 import { requireSupportedVersion } from "@touchmark/node/execution/supported-version";
-import {
-  type BlockRecord,
-  decodeRecord,
-  decodeTableKey,
-  firstStoredHeight,
-  type RecordSource,
-  readRecord,
-  tableKey,
-  tables,
-} from "@touchmark/node/execution/tables";
+import { type BlockRecord, firstStoredHeight, type RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { createState, LevelStore, openState } from "@touchmark/node/storage/level-store";
-import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import {
   type AppliedBlock,
   type Chain,
-  diffStores,
   Engine,
-  headOf,
   registry,
-  SINGLETON_KEY,
   Snapshot,
   type StateStore,
   viewOf,
-  type Write,
 } from "@touchmark/state";
-import { openStoppedChain, type StoppedChain } from "./databases.ts";
+import type { StoppedChain } from "./databases.ts";
 import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
 
 /** N-110: Re-executes stored blocks on a temporary state next to the chain database. */
@@ -180,98 +164,4 @@ async function fromCopy(start: ChainGenesis, directory: string, path: string): P
   } finally {
     await store.close();
   }
-}
-
-export interface RollbackOptions {
-  readonly home: string;
-  readonly to: Height;
-  /** A snapshot file to replay from if early blocks have been pruned. */
-  readonly snapshot: string | undefined;
-}
-
-export interface RollbackResult {
-  readonly from: Height;
-  readonly to: Height;
-  readonly executed: number;
-}
-
-/**
- * Resets the chain database to an earlier height in one atomic write. The WAL is not changed, so the
- * next start executes the same blocks again. This repairs damage from a software or disk fault and cannot
- * undo a final block.
- */
-export async function rollback(
-  { home, to, snapshot }: RollbackOptions,
-  onProgress: (height: Height) => void,
-): Promise<RollbackResult> {
-  const chain = await openStoppedChain(home);
-  const { start, source } = chain;
-  try {
-    const from = headOf(source)?.height ?? Height.of(0);
-    if (to > from)
-      throw new NodeError("ROLLBACK_TOO_FAR", { at: home, detail: `the chain is at height ${from}` });
-    await checkTarget(chain, to);
-    const replay = await startReplay({ start, source, snapshot, to, from: "newest" });
-    try {
-      const baseHeight = replay.height;
-      while (replay.height < to) {
-        replayNextBlock(chain, replay);
-        onProgress(replay.height);
-      }
-      discardImport(chain.paths.chain);
-      source.write([...diffStores(source, replay.store), ...executionDeletions(chain, to, from)]);
-      return { from, to, executed: to - baseHeight };
-    } finally {
-      await replay.close();
-    }
-  } finally {
-    await chain.close();
-  }
-}
-
-/** Y-1: The node restarts from a WAL checkpoint, so the target must not be below the oldest one. */
-async function checkTarget({ paths, start, source }: StoppedChain, to: Height): Promise<void> {
-  const records = await readWalRecords(paths.wal, start.chain);
-  const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
-  const oldest = Math.min(...heights);
-  const first = firstStoredHeight(source);
-  const tooFar = (detail: string) => new NodeError("ROLLBACK_TOO_FAR", { at: source.path, detail });
-  if (heights.length > 0 && to < oldest) throw tooFar(`the WAL starts at height ${oldest}`);
-  if (to < first - 1) throw tooFar(`the stored blocks start at height ${first}`);
-}
-
-function replayNextBlock(chain: StoppedChain, replay: Replay): void {
-  const { block, bodies } = storedBlock(chain, Height.of(replay.height + 1));
-  const { stateRoot } = replay.apply(block, bodies);
-  const stored = chain.blocks.outcome(block.height)?.stateRoot;
-  if (stored !== undefined && equalBytes(stored, stateRoot)) return;
-  const detail = `replaying height ${block.height} gives a different state root than the stored one; roll back below that height`;
-  throw new NodeError("STATE_DIVERGED", { at: chain.source.path, detail });
-}
-
-/** N-115: Deletes the past state values recorded above `to`. If none remain, recording starts afresh. */
-function historyDeletions(source: StoppedChain["source"], to: Height): readonly Write[] {
-  const { history, earliestState } = tables;
-  const historyStart = readRecord(source, earliestState, SINGLETON_KEY);
-  const writes: Write[] = [];
-  if (historyStart !== undefined && historyStart > to)
-    writes.push({ key: tableKey(earliestState, SINGLETON_KEY), value: undefined });
-  for (const { key } of source.entries(history.number)) {
-    if (decodeTableKey(history, key, source.path).height > to) writes.push({ key, value: undefined });
-  }
-  return writes;
-}
-
-/** Deletes the execution results above `to`. Certificates and archived batches are kept. */
-function executionDeletions({ source, blocks }: StoppedChain, to: Height, from: Height): readonly Write[] {
-  const writes: Write[] = [];
-  for (let height = to + 1; height <= from; height++)
-    writes.push(...rollbackWrites(blocks, Height.of(height)));
-  // A validator set change at height h is recorded by block h + 1, so the change at `to` is deleted too.
-  const { number, name, value } = tables.setChanges;
-  for (const entry of source.entries(number)) {
-    const { height } = decodeRecord({ name, value }, entry.value, source.path);
-    if (height >= to) writes.push({ key: entry.key, value: undefined });
-  }
-  return [...writes, ...historyDeletions(source, to)];
 }

@@ -10,6 +10,7 @@ import {
   readRecord,
   tables,
 } from "@touchmark/node/execution/tables";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import { numberOfKey, SINGLETON_KEY } from "@touchmark/state";
 import type { StoppedChain } from "./databases.ts";
 
@@ -30,17 +31,19 @@ const ADVICE = "Run `touchmark-node repair`.";
 export function verifyStorage(chain: StoppedChain, to: Height): Difference | undefined {
   const { source } = chain;
   const stored = new Map<number, number>();
+  let read = 0;
   // Reading an entry verifies its checksum.
   for (const number of [LOCATIONS_TABLE, ...Object.values(tables).map((it) => it.number)]) {
-    let count = 0;
-    for (const _ of source.entries(number)) count++;
-    stored.set(number, count);
+    const before = read;
+    for (const _ of source.entries(number)) reportProgress("Checking index entries", ++read);
+    stored.set(number, read - before);
   }
   const lanes = new LaneHistory(source);
   try {
     for (let height = firstStoredHeight(source); height <= to; height = Height.of(height + 1)) {
       const detail = checkBlock(chain, height, stored) ?? checkLanes(chain, lanes, height);
       if (detail !== undefined) return { height, detail: `${detail}. ${ADVICE}` };
+      reportProgress("Checking the indexes of blocks", height, to);
     }
   } finally {
     lanes.close();

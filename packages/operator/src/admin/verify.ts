@@ -22,6 +22,7 @@ import {
   tableKey,
   tables,
 } from "@touchmark/node/execution/tables";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import { checkAllFiles } from "@touchmark/node/storage/level-files/check-files";
 import { openState } from "@touchmark/node/storage/level-store";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
@@ -55,14 +56,6 @@ export interface VerifySummary {
   readonly difference: Difference | undefined;
 }
 
-export interface VerifyProgress {
-  readonly height: Height;
-  readonly to: Height;
-  readonly blocksPerSecond: number;
-}
-
-const PROGRESS_INTERVAL_MS = 1_000;
-
 /** P-2: Certification lags behind ordering, so the last few heights may have no certificate yet. */
 const UNCERTIFIED_MAX = 16;
 
@@ -72,10 +65,11 @@ const UNCERTIFIED_MAX = 16;
  * trusted only for the transaction order and, unless `checkSignatures` is set, for the validity of sender
  * signatures.
  */
-export async function verifyChain(
-  { home, snapshot, checkSignatures }: VerifyOptions,
-  onProgress: (progress: VerifyProgress) => void,
-): Promise<VerifySummary> {
+export async function verifyChain({
+  home,
+  snapshot,
+  checkSignatures,
+}: VerifyOptions): Promise<VerifySummary> {
   const chain = await openStoppedChain(home);
   try {
     const { start, source } = chain;
@@ -87,7 +81,7 @@ export async function verifyChain(
     const replay = await startReplay({ start, source, snapshot, to: head.height, from: "oldest" });
     const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
     try {
-      const summary = await new ChainVerifier(chain, replay, senders).run(head.height, onProgress);
+      const summary = await new ChainVerifier(chain, replay, senders).run(head.height);
       const detail = compareDigests("the root of the latest state", head.root, replay.state.head.root);
       const inState = detail === undefined ? undefined : { height: head.height, detail };
       return { ...summary, difference: summary.difference ?? inState ?? verifyStorage(chain, head.height) };
@@ -125,10 +119,9 @@ class ChainVerifier {
     this.certifiedTo = replay.height;
   }
 
-  async run(to: Height, onProgress: (progress: VerifyProgress) => void): Promise<VerifySummary> {
+  async run(to: Height): Promise<VerifySummary> {
     const from = this.replay.height;
     const startedAt = performance.now();
-    let reportedAt = startedAt;
     let detail = this.checkState(from);
     let height = from;
     while (detail === undefined && this.senders?.first === undefined && height < to) {
@@ -136,10 +129,7 @@ class ChainVerifier {
       const { block, bodies } = storedBlock({ source: this.source, blocks: this.blocks }, height);
       detail = this.check(block, bodies);
       if (detail === undefined) await this.senders?.add(height, bodies);
-      const now = performance.now();
-      if (now < reportedAt + PROGRESS_INTERVAL_MS) continue;
-      reportedAt = now;
-      onProgress({ height, to, blocksPerSecond: Math.round((1_000 * (height - from)) / (now - startedAt)) });
+      reportProgress("Executing blocks", height - from, to - from);
     }
     await this.senders?.drain();
     const seconds = Math.round(performance.now() - startedAt) / 1_000;
@@ -269,7 +259,7 @@ interface SignatureFailure {
 /** N-110: Verifies sender signatures on worker threads while blocks are being replayed. */
 class SignatureChecker {
   private readonly pool: VerifierPool;
-  private readonly failed: Promise<never>;
+  private readonly failed = new AbortController();
   private currentGroup: Promise<void>[] = [];
   private groupSize = 0;
   private previousGroup: Promise<unknown> = Promise.resolve();
@@ -278,12 +268,9 @@ class SignatureChecker {
   verifiedCount = 0;
 
   constructor(chainId: string) {
-    const { promise, reject: onFailure } = Promise.withResolvers<never>();
+    const onFailure = (error: unknown) => this.failed.abort(error);
     // Leave one core for the replay.
     this.pool = new VerifierPool({ chainId, threads: Math.max(1, availableParallelism() - 1), onFailure });
-    this.failed = promise;
-    // The rejection is handled where results are awaited.
-    promise.catch(() => undefined);
   }
 
   /** The earliest known failure in chain order. Workers finish out of order. */
@@ -300,19 +287,28 @@ class SignatureChecker {
     if (this.groupSize < GROUP_SIZE) return;
     this.groupSize = 0;
     const { previousGroup, currentGroup } = this;
-    // Drop the results, or the race against `failed` would keep them in memory.
-    this.previousGroup = Promise.all(currentGroup).then(() => undefined);
+    this.previousGroup = Promise.all(currentGroup);
     this.currentGroup = [];
-    await Promise.race([previousGroup, this.failed]);
+    await this.waitFor(previousGroup);
   }
 
   /** Waits until every queued transaction is verified. */
   async drain(): Promise<void> {
-    await Promise.race([Promise.all([this.previousGroup, ...this.currentGroup]), this.failed]);
+    await this.waitFor(Promise.all([this.previousGroup, ...this.currentGroup]));
   }
 
   close(): Promise<void> {
     return this.pool.close();
+  }
+
+  /** A race against one long-lived promise would keep memory for every group. */
+  private waitFor(group: Promise<unknown>): Promise<unknown> {
+    const { signal } = this.failed;
+    return new Promise((resolve, reject) => {
+      signal.throwIfAborted();
+      signal.onabort = () => reject(signal.reason);
+      group.then(resolve, reject);
+    });
   }
 
   private async verify(height: Height, bodies: readonly Uint8Array[]): Promise<void> {

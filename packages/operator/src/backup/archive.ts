@@ -25,6 +25,7 @@ import {
 import { createDirectory, passphraseIdentity, passphraseRecipient } from "@touchmark/client/native";
 import { syncDirectoryOf } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import { createTarDecoder, createTarPacker, type TarPackController } from "modern-tar";
 
 /** Keeps the header below the size that a reader accepts (N-190). */
@@ -61,7 +62,7 @@ function streamOf(path: string): ReadableStream<Uint8Array> {
   return ReadableStream.from<Uint8Array>(createReadStream(path));
 }
 
-async function pack(entries: readonly Entry[], tar: TarPackController): Promise<void> {
+async function pack(entries: Iterable<Entry>, tar: TarPackController): Promise<void> {
   for (const entry of entries) {
     const header = { name: entry.name, size: sizeOf(entry), type: "file", mode: OWNER_ONLY } as const;
     const body = "text" in entry ? ReadableStream.from([Buffer.from(entry.text)]) : streamOf(entry.path);
@@ -70,15 +71,28 @@ async function pack(entries: readonly Entry[], tar: TarPackController): Promise<
   tar.finalize();
 }
 
-function hashing(): { readonly stream: TransformStream<Uint8Array, Uint8Array>; digest(): string } {
+function hashing(onChunk?: (bytes: number) => void): {
+  readonly stream: TransformStream<Uint8Array, Uint8Array>;
+  digest(): string;
+} {
   const hash = createHash("sha256");
   const stream = new TransformStream<Uint8Array, Uint8Array>({
     transform(chunk, controller) {
       hash.update(chunk);
+      onChunk?.(chunk.length);
       controller.enqueue(chunk);
     },
   });
   return { stream, digest: () => hash.digest("hex") };
+}
+
+function byteProgress(step: string, total: number): (bytes: number) => void {
+  let done = 0;
+  return (bytes) => {
+    done += bytes;
+    // The total of a new archive leaves out its headers.
+    reportProgress(`${step}, MB`, Math.ceil(done / 1e6), Math.ceil(Math.max(done, total) / 1e6));
+  };
 }
 
 /** Returns what opens the file. The host has no secret of a recipient, so a temporary key is added. */
@@ -116,14 +130,16 @@ function moveWithoutReplacing(from: string, to: string): void {
  */
 export async function writeArchive(
   to: string,
-  entries: readonly Entry[],
+  entries: Iterable<Entry>,
   encryption: Encryption,
+  expectedBytes = 0,
 ): Promise<string> {
   const temporary = `${to}.${randomBytes(4).toString("hex")}.new`;
   try {
     const { readable, controller } = createTarPacker();
     pack(entries, controller).catch((error: unknown) => controller.error(error));
-    const [written, stored, read] = [hashing(), hashing(), hashing()];
+    const written = hashing(byteProgress("Encrypting the backup", expectedBytes));
+    const [stored, read] = [hashing(), hashing(byteProgress("Checking the backup", expectedBytes))];
     const decryption = await encryptTo(temporary, readable.pipeThrough(written.stream), encryption);
     const plain = await decrypt(to, streamOf(temporary).pipeThrough(stored.stream), decryption);
     await plain.pipeThrough(read.stream).pipeTo(new WritableStream());
@@ -199,7 +215,7 @@ function requireReadable(path: string): void {
 }
 
 /**
- * N-594: Passes on regular files with safe and distinct names, and throws for any other entry. A truncated file
+ * N-594: Passes on regular files with safe names, and throws for any other entry. A truncated file
  * is noticed only at its end, so the caller must discard everything if this throws. Returns the file's SHA-256.
  */
 export async function readArchive(
@@ -208,7 +224,7 @@ export async function readArchive(
   onEntry: EntryHandler,
 ): Promise<string> {
   requireReadable(path);
-  const stored = hashing();
+  const stored = hashing(byteProgress("Unpacking the backup", statSync(path).size));
   const plain = await decrypt(path, streamOf(path).pipeThrough(stored.stream), decryption);
   const names = new Set<string>();
   try {
@@ -218,11 +234,14 @@ export async function readArchive(
       if (type !== "file") throw invalidBackup(path, `${shown} is not a regular file`);
       if (name.length > NAME_CHARS_MAX || !SAFE_NAME.test(name) || names.has(name))
         throw invalidBackup(path, `${shown} is an unsafe or repeated name`);
-      names.add(name);
+      // There can be millions of data files, so `extract` detects their repeats.
+      if (!name.startsWith("data/")) names.add(name);
       await onEntry(name, size, body);
     }
     return stored.digest();
   } catch (cause) {
+    if (cause instanceof Error && "code" in cause && cause.code === "EEXIST")
+      throw invalidBackup(path, "a file name is repeated", cause);
     throw readError(path, "it is truncated or was changed, or is not a tar archive", cause);
   }
 }

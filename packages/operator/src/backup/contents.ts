@@ -1,9 +1,10 @@
 /** N-592: What a backup holds. Names are paths in a home directory. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { parseEncryptionKeys } from "@touchmark/client/native";
 import { Height } from "@touchmark/core";
+import { walkDirectory } from "@touchmark/node/runtime/durable-file";
 import { type Decryption, type Entry, extract, invalidBackup, readArchive } from "./archive.ts";
 
 const MANIFEST = "backup.json";
@@ -41,12 +42,12 @@ export function manifestEntry(manifest: Manifest): Entry {
 }
 
 /** The files below `root/directory`, named by their paths from `root`. */
-export function entriesUnder(root: string, directory: string): readonly Entry[] {
-  if (!existsSync(join(root, directory))) return [];
-  return readdirSync(join(root, directory), { recursive: true, withFileTypes: true })
-    .filter((it) => it.isFile())
-    .map((it) => join(it.parentPath, it.name))
-    .map((path) => ({ name: relative(root, path), path }));
+export function* entriesUnder(root: string, directory: string): Iterable<Entry> {
+  if (!existsSync(join(root, directory))) return;
+  for (const entry of walkDirectory(join(root, directory))) {
+    const path = join(entry.parentPath, entry.name);
+    if (entry.isFile()) yield { name: relative(root, path), path };
+  }
 }
 
 function parseManifest(at: string, text: string): Manifest {

@@ -7,6 +7,7 @@ import { Height } from "@touchmark/core";
 import { readConfig, readOverrides } from "@touchmark/node/config/config";
 import { type HomePaths, homePaths, readGenesis, toHomeError } from "@touchmark/node/config/home";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { withProgress } from "@touchmark/node/runtime/progress";
 import { thresholdsOf } from "@touchmark/node/storage/disk-space";
 import { callRunningNode } from "../admin/admin-server.ts";
 import { prepareDestination, requireSpace, stageBackup } from "../admin/backup.ts";
@@ -78,8 +79,15 @@ function configEntries({ home, config }: HomePaths): readonly Entry[] {
     .map((it) => ({ name: TLS_FILES[it], path: resolve(home, settings[it] ?? "") }))
     .filter((it) => it.path.startsWith(`${resolve(home)}/`));
   const files = [...CONFIG_FILES.map((name) => ({ name, path: join(home, name) })), ...tls];
-  const modules = entriesUnder(home, "config/modules").filter((it) => MODULE_FILE.test(it.name));
+  const modules = [...entriesUnder(home, "config/modules")].filter((it) => MODULE_FILE.test(it.name));
   return [...files.filter((it) => existsSync(it.path)), ...modules];
+}
+
+function* withStagedFiles(entries: readonly Entry[], staging: string): Iterable<Entry> {
+  yield* entries;
+  yield* entriesUnder(staging, "data");
+  // An abandoned copy is renamed before it is deleted, so the list is complete if the copy is still here.
+  statSync(staging);
 }
 
 function destinationOf({ to }: BackupOptions, chainId: string, time: Date): string {
@@ -121,12 +129,10 @@ export async function createBackup(options: BackupOptions): Promise<BackupResult
         keys ?? formatEncryptionKeys(await readEncryptionKeys(paths.encryptionKeys, options.passphrase));
       entries.push({ name: ENCRYPTION_KEYS, text }, ...configEntries(paths));
     }
-    const all = [...entries, ...entriesUnder(staging, "data")];
-    // An abandoned copy is renamed before it is deleted, so the list is complete if the copy is still here.
-    statSync(staging);
-    const bytes = all.reduce((sum, it) => sum + sizeOf(it), 0);
+    let bytes = 0;
+    for (const it of withProgress("Listing files", withStagedFiles(entries, staging))) bytes += sizeOf(it);
     requireSpace(dirname(backup), bytes + nodeMinimumAt(dirname(backup), paths));
-    const sha256 = await writeArchive(backup, all, options.encryption);
+    const sha256 = await writeArchive(backup, withStagedFiles(entries, staging), options.encryption, bytes);
     if (!isExport) recordBackup(home, { time: time.getTime(), height, path: backup });
     return { backup, chainId, height, bytes: statSync(backup).size, sha256 };
   } catch (error) {

@@ -2,7 +2,6 @@
 import { type EncryptionKeyPair, recipientFromText } from "@touchmark/client/files";
 import { KeyFileError, readEncryptionKeys } from "@touchmark/client/native";
 import { type Command, InvalidArgumentError } from "commander";
-import type { VerifyProgress } from "../admin/verify.ts";
 import { type Decryption, type Encryption, RECIPIENTS_MAX } from "../backup/archive.ts";
 import { createBackup } from "../backup/create.ts";
 import { describeRestore } from "../backup/next-steps.ts";
@@ -13,7 +12,6 @@ import { importBackup } from "../recovery/import-backup.ts";
 interface Run {
   readonly home: string;
   readonly flags: { readonly passphraseFile?: string };
-  readonly io: { err(text: string): void };
   passphrase(): string | undefined;
   requirePassphrase(): Promise<string>;
   newPassphrase(flags: object): string | undefined;
@@ -125,8 +123,7 @@ export function addTransferCommands(run: Run, recover: Command): void {
     .description("replace this home's data with an export or a backup, after executing its blocks again")
     .option("--snapshot <file>", "replay from this snapshot if early blocks have been pruned")
     .action(async (flags: ReadFlags & { readonly snapshot?: string }) => {
-      const onProgress = (it: VerifyProgress) => run.io.err(`import: height ${it.height} of ${it.to}\n`);
-      const options = { home: run.home, backup: flags.backup, snapshot: flags.snapshot, onProgress };
+      const options = { home: run.home, backup: flags.backup, snapshot: flags.snapshot };
       const height = await importBackup({ ...options, decryption: await decryptionOf(run, flags) });
       const next = "Next, run `touchmark node recover quorum`.";
       run.print({ height }, `Imported and verified the blocks up to height ${height}. ${next}`);

@@ -25,6 +25,7 @@ import { flagOf, SETTING_NAMES, SETTINGS, type SettingName } from "@touchmark/no
 import { categoryOf, causeOf, NodeError } from "@touchmark/node/runtime/errors";
 import { limitHeapGrowth } from "@touchmark/node/runtime/heaps";
 import { onParentExit } from "@touchmark/node/runtime/parent-exit";
+import { setProgressListener } from "@touchmark/node/runtime/progress";
 import { stackWithSources } from "@touchmark/node/runtime/source-maps";
 import { usesRemoteSigner } from "@touchmark/node/signer/signer-endpoint";
 import { Log } from "@touchmark/node/telemetry/log";
@@ -36,7 +37,7 @@ import { issueOperatorKey } from "../admin/api-keys.ts";
 import { diffNodes, dumpStoppedNode, formatDiff } from "../admin/debug.ts";
 import { auditHome, formatAuditSummary } from "../admin/order-audit.ts";
 import { recoverHome } from "../admin/recover.ts";
-import { rollback } from "../admin/replay.ts";
+import { rollback } from "../admin/rollback.ts";
 import { importSnapshot } from "../admin/snapshot.ts";
 import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
 import { formatIndexSummary, verifyIndex } from "../admin/verify-index.ts";
@@ -337,9 +338,7 @@ function addChainCommands(run: Invocation): void {
     .option("--rebuild-index", "rebuild the search index if it differs from the ledger")
     .action(async ({ snapshot, signatures, rebuildIndex }: VerifyFlags) => {
       const options = { home: run.home, snapshot, checkSignatures: signatures === true };
-      const summary = await verifyChain(options, ({ height, to, blocksPerSecond }) =>
-        io.err(`verify: height ${height} of ${to}, ${blocksPerSecond} blocks/s\n`),
-      );
+      const summary = await verifyChain(options);
       if (!run.flags.json) io.out(`${formatVerifySummary(summary)}\n`);
       // Only an intact ledger can show whether the index is correct.
       const index =
@@ -358,10 +357,9 @@ function addChainCommands(run: Invocation): void {
     .option("--from <height>", "first height to report", parseHeight, Height.of(1))
     .option("--to <height>", "last height (default: the latest archived height)", parseHeight)
     .action(async (range: { readonly from: Height; readonly to: Height | undefined }) => {
-      const summary = await auditHome(run.home, range, {
-        mismatch: (height, detail) => run.print({ height, detail }, `height ${height}: ${detail}`),
-        progress: (height, to) => io.err(`audit: height ${height} of ${to}\n`),
-      });
+      const summary = await auditHome(run.home, range, (height, detail) =>
+        run.print({ height, detail }, `height ${height}: ${detail}`),
+      );
       run.print(summary, formatAuditSummary(summary));
       if (summary.mismatches > 0) run.exitCode = EXIT.mismatch;
     });
@@ -371,10 +369,7 @@ function addChainCommands(run: Invocation): void {
     .requiredOption("--to <height>", "target height", parseHeight)
     .option(...BASE_SNAPSHOT)
     .action(async ({ to, snapshot }: { readonly to: Height; readonly snapshot?: string }) => {
-      const onProgress = (height: Height): void => {
-        if (height % 1_000 === 0) io.err(`rollback: height ${height} of ${to}\n`);
-      };
-      run.print(await rollback({ home: run.home, to, snapshot }, onProgress));
+      run.print(await rollback({ home: run.home, to, snapshot }));
     });
 }
 
@@ -403,10 +398,7 @@ function addRepairCommand(run: Invocation): void {
           const peers = [...home.config.peers, ...extraPeers];
           return await connectToPeers(home, peers, (message) => io.err(`repair: ${message}\n`));
         };
-        const onProgress = (height: Height, to: Height): void => {
-          if (height % 1_000 === 0) io.err(`repair: height ${height} of ${to}\n`);
-        };
-        run.print(await repairChain({ home: run.home, snapshot, connect, onProgress }));
+        run.print(await repairChain({ home: run.home, snapshot, connect }));
       },
     );
 }
@@ -526,6 +518,7 @@ export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
       onParentExit(stop);
     },
   };
+  setProgressListener((line) => io.err(`${line}\n`));
   // The limits apply to the whole process, so a caller of `runNode` does not get them.
   if (process.argv.includes("start")) limitHeapGrowth();
   process.exitCode = await runNode(process.argv.slice(2), io, options);

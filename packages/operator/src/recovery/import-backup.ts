@@ -15,13 +15,8 @@ import {
   openStoppedChain,
   type StoppedChain,
 } from "../admin/databases.ts";
-import { rollback } from "../admin/replay.ts";
-import {
-  formatVerifySummary,
-  type VerifyProgress,
-  type VerifySummary,
-  verifyChain,
-} from "../admin/verify.ts";
+import { rollback } from "../admin/rollback.ts";
+import { formatVerifySummary, type VerifySummary, verifyChain } from "../admin/verify.ts";
 import type { Decryption } from "../backup/archive.ts";
 import { invalidBackup } from "../backup/archive.ts";
 import { unpackBackup } from "../backup/contents.ts";
@@ -33,7 +28,6 @@ interface ImportOptions {
   readonly decryption: Decryption;
   /** A snapshot to replay from, if the backup's early blocks are pruned. */
   readonly snapshot: string | undefined;
-  readonly onProgress: (progress: VerifyProgress) => void;
 }
 
 /** Only the outcomes from the height `from` onwards have been verified. */
@@ -66,16 +60,16 @@ async function keepOnlyCheckpoint(home: string, { from, certifiedTo }: VerifySum
 }
 
 /** Removes everything from the copy that no certificate covers, and returns its height. */
-async function verifyCopy(copy: HomePaths, { backup, snapshot, onProgress }: ImportOptions): Promise<Height> {
+async function verifyCopy(copy: HomePaths, { backup, snapshot }: ImportOptions): Promise<Height> {
   const { home } = copy;
   // N-395: opening the chain executes any unflushed blocks, so that must happen before the verification.
   await (await StoppedNode.open(copy, false, {})).close();
-  const summary = await verifyChain({ home, snapshot, checkSignatures: false }, onProgress);
+  const summary = await verifyChain({ home, snapshot, checkSignatures: false });
   if (summary.difference !== undefined)
     throw refused(`${formatVerifySummary(summary)}. Get another backup.`, backup);
   await keepOnlyCheckpoint(home, summary);
   const { certifiedTo } = summary;
-  if (certifiedTo < summary.to) await rollback({ home, to: certifiedTo, snapshot }, () => undefined);
+  if (certifiedTo < summary.to) await rollback({ home, to: certifiedTo, snapshot });
   return certifiedTo;
 }
 

@@ -1,19 +1,32 @@
 /** K-5: executes blocks in memory, on top of the stored state, because the manifest may omit them. */
 import type { Block } from "@touchmark/consensus";
-import { bytesToKey, type Height } from "@touchmark/core";
+import { bytesToKey, compareBytes, type Height } from "@touchmark/core";
 import { type BlockExecutor, inputOf, outcomeOf } from "@touchmark/node/execution/block-executor";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 import { requireSupportedVersion } from "@touchmark/node/execution/supported-version";
 import type { OutcomeRecord } from "@touchmark/node/execution/tables";
 import {
   Engine,
-  MemoryStore,
+  numberOfKey,
   type Reader,
   registry,
   type StoredEntry,
   viewOf,
   type Write,
 } from "@touchmark/state";
+
+/** Applies writes with distinct keys to sorted entries. It is lazy, because a keyspace may not fit in memory. */
+export function* withWrites(stored: Iterable<StoredEntry>, writes: readonly Write[]): Iterable<StoredEntry> {
+  const written = new Set(writes.map((it) => bytesToKey(it.key)));
+  const added = writes.flatMap(({ key, value }) => (value === undefined ? [] : { key, value }));
+  const sorted = added.sort((a, b) => compareBytes(a.key, b.key)).values();
+  let next = sorted.next();
+  for (const entry of stored) {
+    for (; !next.done && compareBytes(next.value.key, entry.key) < 0; next = sorted.next()) yield next.value;
+    if (!written.has(bytesToKey(entry.key))) yield entry;
+  }
+  for (; !next.done; next = sorted.next()) yield next.value;
+}
 
 /** Reads return the state before the recovery block. A preview changes the executor's tree, so it must be closed. */
 export class PreviewState implements Reader {
@@ -31,10 +44,11 @@ export class PreviewState implements Reader {
     return write === undefined ? this.executor.store.state.store.get(key) : write.value;
   }
 
-  entries(number: number): Iterable<StoredEntry> {
-    const merged = new MemoryStore();
-    merged.write([...this.executor.store.state.store.entries(number), ...this.writes.values()]);
-    return merged.entries(number);
+  entries(number: number, from?: Uint8Array): Iterable<StoredEntry> {
+    const writes = [...this.writes.values()].filter(
+      ({ key }) => numberOfKey(key) === number && compareBytes(key, from ?? key) >= 0,
+    );
+    return withWrites(this.executor.store.state.store.entries(number, from), writes);
   }
 
   execute(block: Block, bodies: readonly Uint8Array[]): OutcomeRecord {

@@ -22,6 +22,7 @@ import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { installImport } from "@touchmark/node/execution/state-import";
 import { syncDirectoryOf } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import { createWal, readWal } from "@touchmark/node/storage/wal/offline-wal";
 import type { RecoveredWal } from "@touchmark/node/storage/wal/wal-recovery";
 import {
@@ -46,6 +47,12 @@ const SHARED_KINDS: ReadonlySet<WalEntry["kind"]> = new Set([
 
 /** Other nodes may have stopped shortly before this node's checkpoint. A node further behind needs a backup. */
 const HEIGHTS_BEFORE_CHECKPOINT = 32;
+
+/**
+ * N-732: without a checkpoint, a replay holds every block since genesis in memory. It is limited to this multiple
+ * of the heights that a pruning node retains.
+ */
+const RETAINED_MULTIPLE_MAX = 4;
 
 /** The offline replica signs nothing, so any key that owns no lane will do. */
 const OBSERVER = secretKeyFromSeed("ed25519", new Uint8Array(32));
@@ -124,6 +131,15 @@ export class StoppedNode {
     return this.height >= height || store.finality(height) !== undefined || store.block(height) !== undefined;
   }
 
+  private get firstShared(): Height {
+    const { checkpoint, params, executor } = this;
+    const first =
+      checkpoint === undefined
+        ? this.height + 1 - RETAINED_MULTIPLE_MAX * params.retainedHeights
+        : checkpoint.finality.height - HEIGHTS_BEFORE_CHECKPOINT;
+    return Height.of(Math.max(executor.store.first, first));
+  }
+
   /** Everything that this node knows about its latest heights. A backup has it only in its archive. */
   get data(): ChainData {
     const { store } = this.executor;
@@ -131,8 +147,7 @@ export class StoppedNode {
     const records = this.entries.filter((it) => SHARED_KINDS.has(it.kind));
     const bodies = [...this.wal.bodies.values()];
     if (checkpoint !== undefined) records.push({ kind: "finality", finality: checkpoint.finality });
-    const first = Math.max(store.first, (checkpoint?.finality.height ?? 0) - HEIGHTS_BEFORE_CHECKPOINT);
-    for (let height = Height.of(first); height <= this.height; height = Height.of(height + 1)) {
+    for (let height = this.firstShared; height <= this.height; height = Height.of(height + 1)) {
       const archived = store.block(height);
       if (archived === undefined) continue;
       const { cut, finality, batches } = archived;
@@ -151,11 +166,13 @@ export class StoppedNode {
     supplied: readonly ChainData[],
     targetOf: (committee: Committee) => Position | undefined,
   ): OfflineReplica {
-    const own = this.data;
     const { chain, genesis } = this.start;
     const { executor, params, checkpoint } = this;
-    if (checkpoint === undefined && executor.store.first > 1)
-      throw refused("this node has no WAL checkpoint. Replace its data with `recover import`.");
+    if (checkpoint === undefined && this.firstShared > 1)
+      throw refused(
+        "this node has no WAL checkpoint. Run the command without --key to supply its latest blocks. Then replace its data with `recover import`.",
+      );
+    const own = this.data;
     const envelope = envelopeSchema(registry);
     const bodies = [own, ...supplied]
       .flatMap((it) => it.bodies)
@@ -198,6 +215,7 @@ export class StoppedNode {
   }
 
   private execute(block: Block) {
+    reportProgress("Executing blocks", block.height);
     return this.executor.execute(block, this.bodiesOf(block)).outcome;
   }
 

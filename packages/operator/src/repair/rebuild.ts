@@ -14,6 +14,7 @@ import type { HistoryPart } from "@touchmark/node/execution/history-protocol";
 import { laneHeaderOf } from "@touchmark/node/execution/lane-history";
 import { type BlockRecord, blockRecord, type OutcomeRecord } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import { unlessDamaged } from "@touchmark/node/storage/damage-reports";
 import {
   areBodiesOf,
@@ -57,8 +58,9 @@ export class Rebuild {
   /** The sets that may sign the next certificate. An unconfirmed block never changes them. */
   private trustedSets: readonly (readonly ValidatorKey[])[];
   private previousCut: Cut | undefined;
-  /** Lanes are stored with the certificate that covers them. */
-  private uncertifiedLanes: Lanes[] = [];
+  private certifiedTo: Height;
+  /** Lanes are stored with the certificate that covers them. Local ones are read again then, to save memory. */
+  private readonly fetchedLanes = new Map<number, Lanes>();
 
   constructor(executor: BlockExecutor, old: SalvagedChain, peers: HistoryPeers) {
     const { start, store } = executor;
@@ -67,11 +69,12 @@ export class Rebuild {
     this.chain = start.chain;
     this.old = old;
     this.peers = peers;
+    this.certifiedTo = store.height;
     this.parentHash = base?.blockHash ?? start.genesis.digest;
     this.trustedSets = base === undefined ? [start.genesis.validators] : setsAfter(base);
   }
 
-  async run(onProgress: (height: Height, to: Height) => void): Promise<void> {
+  async run(): Promise<void> {
     const { store } = this.executor;
     const required = this.old.stateHeight;
     const to = Height.of(Math.max(required, this.old.scanned.blocks.highest));
@@ -79,7 +82,7 @@ export class Rebuild {
     while (store.height < to || this.suspects.length > 0) {
       const height = Height.of(store.height + 1);
       if (height > to + UNCERTIFIED_MAX) throw this.mismatch(to);
-      if (await this.restore(height)) onProgress(height, to);
+      if (await this.restore(height)) reportProgress("Executing blocks", height, Math.max(height, to));
       // A crash can leave the newest height incomplete. It is above the state, so the WAL still has it.
       else if (height > required && height === to && this.suspects.length === 0) return;
       else throw new NodeError("REPAIR_INCOMPLETE", { at: this.old.path, detail: `height ${height}` });
@@ -97,14 +100,14 @@ export class Rebuild {
     const accept = (items: readonly Uint8Array[]) => (areBodiesOf(chain, found, items) ? items : undefined);
     const bodies =
       (localBodies && accept(localBodies)) ?? (await this.fetch("bodies", height, accept))?.value;
-    if (fetched !== undefined) this.suspects.push(fetched.from);
+    if (fetched !== undefined && !this.suspects.some((it) => equalBytes(it, fetched.from)))
+      this.suspects.push(fetched.from);
     if (bodies === undefined) return false;
     const lanes = old.hadLanes(height) ? await this.findLanes(found) : undefined;
     if (lanes !== undefined && lanes.cut.horizon !== found.horizon) throw this.mismatch(height);
     const { outcome } = this.executor.execute(local ?? withExpiryFlags(found, bodies), bodies);
     this.parentHash = found.blockHash;
     this.previousCut = lanes?.cut;
-    if (lanes !== undefined) this.uncertifiedLanes.push(lanes);
     await this.certify(found, outcome);
     if (this.suspects.length === 0) this.trustedSets = setsAfter(outcome);
     return true;
@@ -120,10 +123,7 @@ export class Rebuild {
 
   private async findLanes(block: BlockRecord): Promise<Lanes | undefined> {
     const { chain, previousCut } = this;
-    const local = unlessDamaged(() => {
-      const found = this.old.lanes.archived(block.height);
-      return found && { cut: found.cut, batches: found.batches };
-    });
+    const local = this.old.intactLanes(block.height);
     if (local !== undefined) return local;
     const fetched = await this.fetch("lanes", block.height, ([first, ...rest]) => {
       const found = decodeItem(cut, first);
@@ -133,6 +133,7 @@ export class Rebuild {
       return isValid && batches.every((it) => isSignedBatch(chain, it)) ? lanes : undefined;
     });
     if (fetched === undefined) this.counts.lostLanes++;
+    else this.fetchedLanes.set(block.height, fetched.value);
     return fetched?.value;
   }
 
@@ -157,12 +158,14 @@ export class Rebuild {
     if (!isSameBlock || !equalBytes(finality.stateRoot, stateRoot)) throw this.mismatch(height);
     const { store } = this.executor;
     store.storeFinality(finality);
-    for (const lanes of this.uncertifiedLanes)
-      store.archive(
-        laneHeaderOf({ ...lanes, finality }),
-        lanes.batches.map((it) => encode(laneBatch, it)),
-      );
-    this.uncertifiedLanes = [];
+    while (this.certifiedTo < height) {
+      this.certifiedTo = Height.of(this.certifiedTo + 1);
+      const lanes = this.fetchedLanes.get(this.certifiedTo) ?? this.old.intactLanes(this.certifiedTo);
+      if (lanes === undefined) continue;
+      const batches = lanes.batches.map((it) => encode(laneBatch, it));
+      store.archive(laneHeaderOf({ ...lanes, finality }), batches);
+    }
+    this.fetchedLanes.clear();
     this.suspects = [];
   }
 

@@ -21,7 +21,6 @@ export interface RepairOptions {
   readonly snapshot: string | undefined;
   /** Called only if something has to be fetched. */
   connect(): Promise<PeerConnections>;
-  onProgress(height: Height, to: Height): void;
 }
 
 export interface RepairResult extends RebuildCounts {
@@ -68,7 +67,7 @@ async function rebuild(
   paths: HomePaths,
   path: string,
   { old, peers }: { readonly old: SalvagedChain; readonly peers: HistoryPeers },
-  { snapshot, onProgress }: RepairOptions,
+  { snapshot }: RepairOptions,
 ): Promise<RepairResult> {
   const genesis = readGenesis(paths.genesis);
   const chain = { genesis: genesis.bytes, ...readSecretFile(paths.secret, genesis) };
@@ -82,7 +81,7 @@ async function rebuild(
     const executor = await BlockExecutor.open({ ...chain, path, sync: true, keepsHistory });
     const attempt = new Rebuild(executor, old, peers);
     try {
-      await attempt.run(onProgress);
+      await attempt.run();
       return { height: executor.store.height, ...attempt.counts, rejectedPeers: [...rejectedPeers] };
     } catch (error) {
       // A forged block can fail in any way, including an assertion of the engine.

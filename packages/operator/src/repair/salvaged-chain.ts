@@ -18,6 +18,7 @@ import { salvageFiles } from "@touchmark/node/storage/level-files/salvage";
 import type { EntryVersion } from "@touchmark/node/storage/level-files/table";
 import { LevelStore } from "@touchmark/node/storage/level-store";
 import { headOf, numberOfKey, SINGLETON_KEY, type Write } from "@touchmark/state";
+import type { Lanes } from "./checks.ts";
 import { scanLog } from "./segment-scan.ts";
 
 /** State metadata, and the tables that executing the blocks again does not recompute. */
@@ -41,7 +42,7 @@ interface HeightRange {
 export class SalvagedChain implements RecordSource {
   readonly path: string;
   readonly blocks: BlockHistory;
-  readonly lanes: LaneHistory;
+  private readonly lanes: LaneHistory;
   /** The heights that the segment files have. */
   readonly scanned: Readonly<Record<LogName, HeightRange>> = {
     blocks: { lowest: Number.POSITIVE_INFINITY, highest: 0 },
@@ -92,6 +93,14 @@ export class SalvagedChain implements RecordSource {
   hadLanes(height: Height): boolean {
     const { lowest, highest } = this.scanned.lanes;
     return height <= highest && height >= (readRecord(this, tables.firstLanes, SINGLETON_KEY) ?? lowest);
+  }
+
+  intactLanes(height: Height): Lanes | undefined {
+    if (!this.hadLanes(height)) return undefined;
+    return unlessDamaged(() => {
+      const found = this.lanes.archived(height);
+      return found && { cut: found.cut, batches: found.batches };
+    });
   }
 
   certificate(height: Height): FinalityCertificate | undefined {

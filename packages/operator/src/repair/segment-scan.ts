@@ -11,6 +11,7 @@ import {
   segmentPath,
 } from "@touchmark/node/execution/segment-reader";
 import { type LogName, outcomeRecord } from "@touchmark/node/execution/tables";
+import { withProgress } from "@touchmark/node/runtime/progress";
 import { localDisk } from "@touchmark/node/storage/disk";
 import { FRAME_HEADER_BYTES, readFrame, readUint32, writeUint32 } from "@touchmark/node/storage/record-frame";
 
@@ -21,7 +22,8 @@ export interface ScannedHeight {
 }
 
 export function* scanLog(chainPath: string, log: LogName): Iterable<ScannedHeight> {
-  for (const segment of listSegments(localDisk, chainPath, log)) {
+  const segments = listSegments(localDisk, chainPath, log);
+  for (const segment of withProgress(`Scanning the files of ${log}`, segments, segments.length)) {
     const bytes = readFileSync(segmentPath(chainPath, log, segment));
     for (let at = 0; at < bytes.length; ) {
       const height = heightAt(bytes, at, log);

@@ -16,6 +16,7 @@ import {
   callRunningNode,
   listenOnAdminSocket,
 } from "../../src/admin/admin-server.ts";
+import { recordProgress } from "../program/progress.ts";
 
 let directory = "";
 beforeEach(() => {
@@ -131,5 +132,19 @@ test("the admin socket rejects unknown, out-of-range and oversized requests", as
     await expect(callRunningNode(directory, request)).rejects.toMatchObject({
       code: "ADMIN_REQUEST_INVALID",
     });
+  await listener.close();
+});
+
+test("N-730 a command receives the progress of a running node before its result", async () => {
+  const [{ data, adminSocket }, lines] = [homePaths(directory), recordProgress()];
+  mkdirSync(data);
+  const listener = await listenOnAdminSocket(adminSocket, async (_, progress) => {
+    progress("Copying: 1");
+    await until(() => lines.length > 0);
+    progress("Copying: 2");
+    return { height: 7 };
+  });
+  expect(await callRunningNode(directory, { kind: "backup", to: "copy" })).toEqual({ height: 7 });
+  expect(lines).toEqual(["Copying: 1", "Copying: 2"]);
   await listener.close();
 });

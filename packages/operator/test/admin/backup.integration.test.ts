@@ -38,8 +38,6 @@ async function copyOfSignedHome(): Promise<SignedHome> {
   return { home, ...rest };
 }
 
-function ignoreProgress(): void {}
-
 /** The flags that write a backup for a new recipient, and that read it. */
 async function newRecipient() {
   const identity = join(temporaryDirectory(), "identity.txt");
@@ -192,9 +190,7 @@ test("N-596 a restored home has a new key, the encryption keys, and a WAL withou
   expect(walRecords).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
   const { checkpoint } = walRecords[0] as { readonly checkpoint: Checkpoint };
   expect([checkpoint.retained, checkpoint.finality.height <= height]).toEqual([[], true]);
-  expect(
-    await verifyChain({ home: restored, snapshot: undefined, checkSignatures: false }, ignoreProgress),
-  ).toMatchObject({
+  expect(await verifyChain({ home: restored, snapshot: undefined, checkSignatures: false })).toMatchObject({
     to: height,
     difference: undefined,
   });
@@ -248,7 +244,7 @@ test("N-113 an exported snapshot initialises another home and serves as a base f
   expect((await run("snapshot", "import", "--home", other, "--snapshot", file)).err).toMatch(
     /^DESTINATION_EXISTS/,
   );
-  expect(await verifyChain({ home, snapshot: file, checkSignatures: true }, ignoreProgress)).toMatchObject({
+  expect(await verifyChain({ home, snapshot: file, checkSignatures: true })).toMatchObject({
     from: height,
     difference: undefined,
   });
@@ -257,9 +253,8 @@ test("N-113 an exported snapshot initialises another home and serves as a base f
     home,
     snapshot: file,
     connect: () => Promise.resolve(peers),
-    onProgress: ignoreProgress,
   });
-  expect(await verifyChain({ home, snapshot: file, checkSignatures: false }, ignoreProgress)).toMatchObject({
+  expect(await verifyChain({ home, snapshot: file, checkSignatures: false })).toMatchObject({
     difference: undefined,
   });
 });

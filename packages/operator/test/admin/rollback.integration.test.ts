@@ -1,15 +1,18 @@
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Digest, must } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { SegmentReader } from "@touchmark/node/execution/segment-reader";
 import { LOCATIONS_TABLE, tables } from "@touchmark/node/execution/tables";
+import { setProgressListener } from "@touchmark/node/runtime/progress";
 import { localDisk } from "@touchmark/node/storage/disk";
 import { LevelStore } from "@touchmark/node/storage/level-store";
 import { balances, KEYSPACE_NUMBERS } from "@touchmark/state";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { type FullBlock, finalityOf, genesisOf, history } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { recordProgress } from "../program/progress.ts";
 import { run } from "../program/run.ts";
 import { alter, homeWith } from "./signed-home.ts";
 
@@ -57,7 +60,18 @@ test("N-115 after a rollback the database equals its earlier contents, and re-ex
   await executeBlocks(early, blocks.slice(0, 12));
   const home = await homeWith(GENESIS, path);
   const { chain } = homePaths(home);
+  // N-731: a failure after some batches have been written changes nothing.
+  setProgressListener((line) => expect(line).not.toContain("past values"), 0);
+  const failed = await run("rollback", "--home", home, "--to", "12");
+  const lines = recordProgress();
+  expect([failed.code, await entriesIn(chain)]).toEqual([1, await entriesIn(path)]);
+  expect(readdirSync(homePaths(home).data)).not.toContain("chain.rollback");
+  const write = vi.spyOn(LevelStore.prototype, "write");
+  onTestFinished(() => write.mockRestore());
   const { code, out } = await run("rollback", "--home", home, "--to", "12");
+  const deletions = write.mock.calls.map(([batch]) => batch.filter((it) => it.value === undefined).length);
+  expect(Math.max(...deletions)).toBe(256);
+  expect(lines).toContain("Executing blocks: 6 of 12 (50%)");
   expect([code, JSON.parse(out)]).toEqual([0, { from: 30, to: 12, executed: 12 }]);
   const [rolledBack, earlier, latest] = [
     await entriesIn(chain),

@@ -29,10 +29,9 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 let undamaged: Promise<ReadonlyMap<string, Answer>> | undefined;
 export const freshHome = () => copyHome(chain, temporaryDirectory());
-export const verify = (home: string) =>
-  verifyChain({ home, snapshot: undefined, checkSignatures: false }, () => undefined);
+export const verify = (home: string) => verifyChain({ home, snapshot: undefined, checkSignatures: false });
 export const repair = (home: string, ...peers: readonly PeerBehaviour[]) =>
-  repairChain({ home, snapshot: undefined, connect: peersOf(chain, peers), onProgress: () => undefined });
+  repairChain({ home, snapshot: undefined, connect: peersOf(chain, peers) });
 
 export async function expectRestored(home: string): Promise<void> {
   undamaged ??= answersIn(freshHome(), chain);

@@ -102,7 +102,6 @@ export async function flipRandomBits(options: { flips: number; repairEvery: numb
         home,
         snapshot: undefined,
         connect: peersOf(chain, [honest]),
-        onProgress: () => undefined,
       });
       expect(await answersIn(home, chain), `${label}, repaired`).toEqual(baseline.answers);
       count("repaired");

@@ -1,9 +1,20 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { blockHash } from "@touchmark/consensus";
-import { byteAt, bytesToHex, decode, encode, isRejection, must, packList, unpackList } from "@touchmark/core";
+import {
+  byteAt,
+  bytesToHex,
+  decode,
+  encode,
+  Height,
+  isRejection,
+  must,
+  packList,
+  unpackList,
+} from "@touchmark/core";
 import { logDamage } from "@touchmark/node/app/damage-log";
 import { homePaths } from "@touchmark/node/config/home";
+import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { historyRequest } from "@touchmark/node/execution/history-protocol";
 import { segmentPath } from "@touchmark/node/execution/segment-reader";
 import { blockRecord } from "@touchmark/node/execution/tables";
@@ -15,6 +26,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { flipBit } from "../../../node/test/storage/bit-flips.ts";
 import { call, hexTxid, post, problem, txidOf } from "../../../services/test/api/node.ts";
 import { stageBackup } from "../../src/admin/backup.ts";
+import { recordProgress } from "../program/progress.ts";
 import {
   BLOCK,
   BODIES,
@@ -144,7 +156,21 @@ test("N-407 with every LevelDB file and the lanes of a height lost, repair rebui
   flipBit(segmentPath(path, "lanes", 0), 8 * 5_000);
   const withoutBatches: PeerBehaviour = (_, correct) =>
     packList((unpackList(correct ?? new Uint8Array()) ?? []).slice(0, 1));
-  const fetched = { block: 0, bodies: 0, lanes: 1, certificate: chain.height };
-  expect(await repair(home, withoutBatches, honest)).toMatchObject({ fetched, lostLanes: 0 });
+  // The next certificate then covers the lanes of three heights.
+  const withGap: PeerBehaviour = (body, correct) => {
+    const request = decode(historyRequest, body);
+    return !isRejection(request) && request.part === "certificate" && request.height <= 2
+      ? undefined
+      : correct;
+  };
+  const fetched = { block: 0, bodies: 0, lanes: 1, certificate: chain.height - 2 };
+  const lines = recordProgress();
+  const peers: PeerBehaviour[] = [(body, correct) => withGap(body, withoutBatches(body, correct)), withGap];
+  expect(await repair(home, ...peers)).toMatchObject({ fetched, lostLanes: 0 });
+  expect(lines.join()).toMatch(/Salvaging.*Scanning.*Executing/);
+  const reader = await ChainReader.open(path);
+  const covering = [1, 2, 3, 4].map((it) => reader.archived(Height.of(it))?.finality?.height);
+  await reader.close();
+  expect(covering).toEqual([3, 3, 3, 4]);
   expect((await verify(home)).difference).toBeUndefined();
 });

@@ -140,7 +140,7 @@ export class Consortium {
       recipients: [key.publicKey],
     });
     const decryption = { identities: [key], passphrase: () => Promise.resolve("") };
-    const options = { backup, decryption, snapshot: undefined, onProgress: () => undefined };
+    const options = { backup, decryption, snapshot: undefined };
     return await importBackup({ home: this.home(node), ...options });
   }
 

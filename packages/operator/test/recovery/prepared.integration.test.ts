@@ -49,7 +49,7 @@ test("K-5 P-11 a block for which the only survivor holds only a prepare certific
   await it.finish(ALL);
   expect(await it.pay([1, 2, 3])).toContain(txid);
   const options = { home: it.home(1), snapshot: undefined, checkSignatures: false };
-  expect(await verifyChain(options, () => undefined)).toMatchObject({ difference: undefined });
+  expect(await verifyChain(options)).toMatchObject({ difference: undefined });
 });
 
 test("K-5 a certificate of a higher view replaces the prepared block that the operators have prevoted on", async () => {

@@ -5,7 +5,7 @@ import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { keyOf, signerOf, validatorName } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
-import { rollback } from "../../src/admin/replay.ts";
+import { rollback } from "../../src/admin/rollback.ts";
 import { verifyChain } from "../../src/admin/verify.ts";
 import { type Statement, statementDigest } from "../../src/recovery/shared-directory.ts";
 import { ALL, builder, Consortium, chain, HEIGHT } from "./consortium.ts";
@@ -54,6 +54,18 @@ test("K-5 a home refuses another operator's recovery key, before and after it ha
   const it = await retired([0]);
   for (const node of [0, 2])
     await expect(it.quorum(1, { home: it.home(node) })).rejects.toThrow("this home belongs to");
+});
+
+test("N-732 a node that has lost its WAL supplies its latest blocks, and does not load a long chain", async () => {
+  const it = stopped.copy();
+  rmSync(it.path("home-0/data/wal"), { recursive: true });
+  const params = { retainedHeights: 1 };
+  await it.quorum(0, { ...FOLLOWER, params });
+  const heights = it.shared.data.records.flatMap((record) =>
+    record.kind === "cut" ? record.cut.height : [],
+  );
+  expect(heights).toEqual([2, 3, 4, HEIGHT]);
+  await expect(it.quorum(0, { params })).rejects.toThrow("no WAL checkpoint");
 });
 
 test("K-5 a payment with a forged signature in the shared directory is not executed after the recovery", async () => {
@@ -123,7 +135,7 @@ test("K-4 locked operators sign no second manifest, and the first needs --accept
   await reveal();
   expect(await it.each([FAULTY, 2, 0, 1], { round: 2 })).toEqual(["votes", "votes", "data", "data"]);
   const flags = { round: 3, acceptsLoss: true };
-  await rollback({ home: it.home(2), to: Height.of(HEIGHT), snapshot: undefined }, () => undefined);
+  await rollback({ home: it.home(2), to: Height.of(HEIGHT), snapshot: undefined });
   await expect(it.quorum(2, flags)).rejects.toThrow("omits blocks");
   await it.importBackup(2, await it.backup(0));
   await it.finish(CORRECT, flags);
@@ -206,7 +218,7 @@ test("K-3 a second recovery needs no block after the first, and ignores the firs
   await it.finish(CORRECT, WITHOUT_ABSENT);
   await it.pay(CORRECT);
   const options = { home: it.home(0), snapshot: undefined, checkSignatures: false };
-  expect(await verifyChain(options, () => undefined)).toMatchObject({ difference: undefined });
+  expect(await verifyChain(options)).toMatchObject({ difference: undefined });
 });
 
 test("K-5 operators first certify an epoch's last block if its finality certificate is lost", async () => {

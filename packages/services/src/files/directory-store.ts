@@ -1,5 +1,6 @@
 import { copyFile, link, mkdir, readdir, rename, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import { type ByteRange, type Chunks, type Content, nameOf, parseName } from "./content.ts";
 import { flush, ignoreMissing, OWNER_ONLY_DIRECTORY, readChunks } from "./disk.ts";
 import type { FileStore } from "./file-store.ts";
@@ -50,11 +51,13 @@ export class DirectoryStore implements FileStore {
 
   /** Copies a file that cannot be linked, and skips one that is deleted in the meantime. */
   async linkTo(other: DirectoryStore): Promise<void> {
+    let linked = 0;
     for await (const content of this.list()) {
       const path = other.pathOf(content);
       await mkdir(dirname(path), OWNER_ONLY_DIRECTORY);
       const from = this.pathOf(content);
       await link(from, path).catch(() => copyFile(from, path).catch(ignoreMissing));
+      reportProgress("Linking stored files", ++linked);
     }
   }
 

@@ -5,13 +5,15 @@
 import { closeSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { NodeError } from "../../runtime/errors.ts";
+import { withProgress } from "../../runtime/progress.ts";
 import { FieldReader } from "./encoding.ts";
 import { intactRecords } from "./log.ts";
 import { type EntryVersion, openTable, TableIndex, VALUE_TYPE } from "./table.ts";
 
 /** Yields the versions in each table and log file, in no particular order. */
 export function* salvageFiles(directory: string): Iterable<readonly EntryVersion[]> {
-  for (const name of readdirSync(directory)) {
+  const names = readdirSync(directory);
+  for (const name of withProgress("Salvaging database files", names, names.length)) {
     const path = join(directory, name);
     if (/^\d+\.ldb$/.test(name)) yield tableVersions(path);
     else if (/^\d+\.log$/.test(name))

@@ -39,9 +39,8 @@ async function archivedChain() {
 async function runAudit(path: string, genesis: Uint8Array, range: { from?: Height; to?: Height } = {}) {
   const found: [number, string][] = [];
   const { from = Height.of(1), to } = range;
-  const summary = await auditOrder(
-    { path, start: readChainGenesis(genesis), from, to },
-    { mismatch: (height, detail) => found.push([height, detail]), progress: () => undefined },
+  const summary = await auditOrder({ path, start: readChainGenesis(genesis), from, to }, (height, detail) =>
+    found.push([height, detail]),
   );
   expect(summary.mismatches).toBe(found.length);
   return { ...summary, found };

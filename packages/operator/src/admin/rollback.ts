@@ -1,0 +1,144 @@
+/** `touchmark-node rollback`. */
+import { rmSync } from "node:fs";
+import { equalBytes, Height } from "@touchmark/core";
+import { rollbackWrites } from "@touchmark/node/execution/block-records";
+import { discardImport, replaceChain } from "@touchmark/node/execution/state-import";
+import {
+  decodeRecord,
+  decodeTableKey,
+  firstStoredHeight,
+  readRecord,
+  tableKey,
+  tables,
+} from "@touchmark/node/execution/tables";
+import { syncTree } from "@touchmark/node/runtime/durable-file";
+import { NodeError } from "@touchmark/node/runtime/errors";
+import { reportProgress, withProgress } from "@touchmark/node/runtime/progress";
+import { checkAllFiles } from "@touchmark/node/storage/level-files/check-files";
+import { LevelStore } from "@touchmark/node/storage/level-store";
+import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
+import { headOf, SINGLETON_KEY, type Write } from "@touchmark/state";
+import { copyChain, linkClosedSegments } from "./copy-history.ts";
+import { diffStates, openStoppedChain, type StoppedChain } from "./databases.ts";
+import { type Replay, startReplay, storedBlock } from "./replay.ts";
+
+const BATCH_WRITES_MAX = 256;
+
+export interface RollbackOptions {
+  readonly home: string;
+  readonly to: Height;
+  /** A snapshot file to replay from if early blocks have been pruned. */
+  readonly snapshot: string | undefined;
+}
+
+export interface RollbackResult {
+  readonly from: Height;
+  readonly to: Height;
+  readonly executed: number;
+}
+
+/**
+ * N-731: Resets the chain database to an earlier height. The WAL is not changed, so the next start executes the
+ * same blocks again. This repairs damage from a software or disk fault and cannot undo a final block.
+ */
+export async function rollback(options: RollbackOptions): Promise<RollbackResult> {
+  const chain = await openStoppedChain(options.home);
+  const directory = `${chain.paths.chain}.rollback`;
+  try {
+    rmSync(directory, { recursive: true, force: true });
+    const result = await createEarlierCopy(chain, directory, options).finally(() => chain.close());
+    discardImport(chain.paths.chain);
+    replaceChain(chain.paths.chain, directory);
+    return result;
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+/** Changes a copy, because the changes can be too large for one atomic write. */
+async function createEarlierCopy(
+  chain: StoppedChain,
+  directory: string,
+  { home, to, snapshot }: RollbackOptions,
+): Promise<RollbackResult> {
+  const { start, source } = chain;
+  const from = headOf(source)?.height ?? Height.of(0);
+  if (to > from)
+    throw new NodeError("ROLLBACK_TOO_FAR", { at: home, detail: `the chain is at height ${from}` });
+  await checkTarget(chain, to);
+  // The copy would give a damaged table valid checksums.
+  checkAllFiles(source.path);
+  const replay = await startReplay({ start, source, snapshot, to, from: "newest" });
+  try {
+    linkClosedSegments(source.path, directory);
+    await copyChain(source.path, directory);
+    const executed = to - replay.height;
+    for (let done = 1; done <= executed; done++) {
+      replayNextBlock(chain, replay);
+      reportProgress("Executing blocks", done, executed);
+    }
+    await writeInBatches(directory, changesOf(chain, replay, from));
+    syncTree(directory);
+    return { from, to, executed };
+  } finally {
+    await replay.close();
+  }
+}
+
+async function writeInBatches(path: string, writes: Iterable<Write>): Promise<void> {
+  const store = await LevelStore.open({ path, sync: false });
+  try {
+    const batch: Write[] = [];
+    for (const write of writes) if (batch.push(write) === BATCH_WRITES_MAX) store.write(batch.splice(0));
+    store.write(batch);
+  } finally {
+    await store.close();
+  }
+}
+
+/** Y-1: The node restarts from a WAL checkpoint, so the target must not be below the oldest one. */
+async function checkTarget({ paths, start, source }: StoppedChain, to: Height): Promise<void> {
+  const records = await readWalRecords(paths.wal, start.chain);
+  const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
+  const oldest = Math.min(...heights);
+  const first = firstStoredHeight(source);
+  const tooFar = (detail: string) => new NodeError("ROLLBACK_TOO_FAR", { at: source.path, detail });
+  if (heights.length > 0 && to < oldest) throw tooFar(`the WAL starts at height ${oldest}`);
+  if (to < first - 1) throw tooFar(`the stored blocks start at height ${first}`);
+}
+
+function replayNextBlock(chain: StoppedChain, replay: Replay): void {
+  const { block, bodies } = storedBlock(chain, Height.of(replay.height + 1));
+  const { stateRoot } = replay.apply(block, bodies);
+  const stored = chain.blocks.outcome(block.height)?.stateRoot;
+  if (stored !== undefined && equalBytes(stored, stateRoot)) return;
+  const detail = `replaying height ${block.height} gives a different state root than the stored one; roll back below that height`;
+  throw new NodeError("STATE_DIVERGED", { at: chain.source.path, detail });
+}
+
+/** N-115: Deletes the past state values recorded above `to`. If none remain, recording starts afresh. */
+function* historyDeletions(source: StoppedChain["source"], to: Height): Iterable<Write> {
+  const { history, earliestState } = tables;
+  const historyStart = readRecord(source, earliestState, SINGLETON_KEY);
+  if (historyStart !== undefined && historyStart > to)
+    yield { key: tableKey(earliestState, SINGLETON_KEY), value: undefined };
+  for (const { key } of withProgress("Reading past values", source.entries(history.number)))
+    if (decodeTableKey(history, key, source.path).height > to) yield { key, value: undefined };
+}
+
+/** Restores the replay's state, and deletes the later results. Certificates and archived batches are kept. */
+function* changesOf({ source, blocks }: StoppedChain, replay: Replay, from: Height): Iterable<Write> {
+  const to = replay.height;
+  yield* diffStates(source, replay.store);
+  for (let height = to + 1; height <= from; height++) {
+    yield* rollbackWrites(blocks, Height.of(height));
+    reportProgress("Removing blocks", height - to, from - to);
+  }
+  // A validator set change at height h is recorded by block h + 1, so the change at `to` is deleted too.
+  const { number, name, value } = tables.setChanges;
+  for (const entry of source.entries(number)) {
+    const { height } = decodeRecord({ name, value }, entry.value, source.path);
+    if (height >= to) yield { key: entry.key, value: undefined };
+  }
+  yield* historyDeletions(source, to);
+}
