@@ -74,6 +74,8 @@ export interface Context {
   readonly workload: Workload;
   /** The number of validator processes of `net`, `manufacturing` and `soak`. */
   readonly validators: number;
+  /** The size of the state in `state` and `sync`, unless it is their default. */
+  readonly entries?: number | undefined;
 }
 
 /** Creates its inputs, then measures all of its figures together. */

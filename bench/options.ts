@@ -6,6 +6,7 @@ import { type Bench, WORKLOADS, type Workload } from "./figure.ts";
 import type { Plan } from "./harness.ts";
 import { NODES } from "./net/load.ts";
 import type { Part } from "./scale-plots.ts";
+import { SMALL_STATE } from "./state/state.ts";
 
 export const HELP = `Usage: pnpm bench [suite ...] [flags]
        pnpm bench peer --program PATH [flags]
@@ -17,7 +18,8 @@ Suites:
   micro           codec, hashes, signatures, ordering, Merkle tree and operations
   block           whole blocks, without a network
   costs           time per quota unit of every operation, against a transfer
-  scale           cost per transaction as the state, the validator set and the chain grow
+  scale           cost per transaction as the validator set and the chain grow
+  state           memory, restart time and block validation of a node with a large state (Linux only)
   net             validator processes: idle, at peak throughput, overloaded and with delay
   manufacturing   peak rate and latency of orders, jobs, seals and passport reads
   fairness        how often transactions are reordered, also with a Byzantine leader
@@ -34,7 +36,7 @@ peer alternates runs of a CometBFT binary and of net --quick, and prints the med
 plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
   validators      net --quick with 4, 7 and 10 validator processes
   regions         4 to 31 simulated validators in five regions
-  state           block validation with 10,000 to 10 million state entries
+  state           the state suite with 10,000 to 20 million entries, or up to --entries
 
 compare shows the changes between two files written with --json. flame renders a CPU profile (from
 touchmark node admin profile or node --cpu-prof) as an SVG, optionally limited to one function.
@@ -45,6 +47,7 @@ Flags:
   --html FILE     also write an HTML page with plots
   --protocol FILE run the nodes of a network suite with this consensus fork
   --validators N  validator processes of net, manufacturing, flood and soak, 4 to 31 (default: 4)
+  --entries N     state entries of state (default: 1000000) and sync (default: 5000000)
   --program PATH  the binary that peer runs
   --out DIRECTORY where plot writes its files (default: out/scale)
   --json          print one JSON line per figure instead of a table
@@ -88,6 +91,7 @@ export interface Options {
   readonly rate: number;
   readonly workload: Workload;
   readonly validators: number;
+  readonly entries: number | undefined;
 }
 
 /** A usage error. */
@@ -101,6 +105,7 @@ const FLAGS = {
   html: { type: "string" },
   protocol: { type: "string" },
   validators: { type: "string" },
+  entries: { type: "string" },
   program: { type: "string" },
   out: { type: "string" },
   json: { type: "boolean" },
@@ -117,12 +122,13 @@ type Values = Readonly<Partial<Record<keyof typeof FLAGS, string | boolean>>>;
 const COMMON_FLAGS = ["protocol", "seed", "runs", "tiny", "help"];
 const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Map([
   ["peer", [...COMMON_FLAGS, "program"]],
-  ["plot", [...COMMON_FLAGS, "out"]],
+  ["plot", [...COMMON_FLAGS, "out", "entries"]],
 ]);
 const SUITE_FLAGS = Object.keys(FLAGS).filter((it) => it !== "program" && it !== "out");
 const SWITCHES: ReadonlySet<string> = new Set(["quick", "json", "tiny", "help"]);
-const MINIMUMS: Readonly<Record<string, number>> = { runs: 1, minutes: 1, rate: 1, validators: NODES };
+const MINIMUMS: Readonly<Record<string, number>> = { runs: 1, minutes: 1, rate: 1, validators: NODES, entries: SMALL_STATE };
 const VALIDATORS_MAX = 31;
+const ENTRIES_MAX = 1_000_000_000;
 const PEER_RUNS = 3;
 const OUT = "out/scale";
 const RUNS_MAX = 999;
@@ -264,6 +270,7 @@ function parse(args: readonly string[], suites: Suites, parts: readonly Part[]):
     rate: toInteger("rate", values.rate, RATE, RATE_MAX),
     workload: toWorkload(values.workload),
     validators: toInteger("validators", values.validators, NODES, VALIDATORS_MAX),
+    entries: values.entries === undefined ? undefined : toInteger("entries", values.entries, 0, ENTRIES_MAX),
   };
 }
 

@@ -2,9 +2,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { linePlot } from "@touchmark/cli/load";
-import { must } from "@touchmark/core";
+import { must, Prng } from "@touchmark/core";
 import { measureProtocol, NETWORKS, PROTOCOLS } from "@touchmark/simulator";
-import { KEYS, keysBench } from "./block/scale.ts";
+import { MEDIUM_STATE, measureStates, SMALL_STATE } from "./state/state.ts";
 import { hostInfo } from "./host.ts";
 import { markdownTable } from "./markdown.ts";
 import { headlineBench } from "./net/network.ts";
@@ -36,6 +36,7 @@ const [PROCESSES, PROCESSES_TINY] = [[4, 7, 10], [5]];
 const [SIMULATED, SIMULATED_TINY] = [[4, 7, 10, 16, 22, 31], [4]];
 /** The same workload as `pnpm sim compare`. */
 const [PAIRS, PAIRS_TINY] = [30, 1];
+const LARGE_STATE = 20_000_000;
 const NS_PER_MICROSECOND = 1_000;
 const BYTES_PER_KB = 1_000;
 
@@ -83,21 +84,17 @@ function* measureRegions({ isTiny, seed }: Options): Iterable<Sample> {
 }
 
 async function* measureState(options: Options): AsyncIterable<Sample> {
-  const figures = await runBench(keysBench, options);
-  const figureOf = (size: number, suffix: string) => figureNamed(figures, `scale.keys-${size}${suffix}`);
-  for (const size of KEYS) {
-    const times = {
-      "With verification": figureOf(size, ".whole").value / NS_PER_MICROSECOND,
-      "Without verification": figureOf(size, "").value / NS_PER_MICROSECOND,
-    };
-    // The memory at the smallest size is the baseline of the other sizes.
-    const megabytes =
-      size === KEYS[0] ? figureOf(KEYS[1], ".memory").baseline : figureOf(size, ".memory").value;
+  const { entries = options.isTiny ? SMALL_STATE : LARGE_STATE } = options;
+  const sizes = [...[SMALL_STATE, MEDIUM_STATE, LARGE_STATE].filter((it) => it < entries), entries];
+  for (const it of await measureStates(sizes, { ...options, prng: new Prng(options.seed) })) {
+    const rates = { "Warm cache": it.rate, "Without signatures": it.executionRate, "Cold cache": it.coldRate };
+    const memory = { "Under load": it.megabytes, "After the start": it.idleMegabytes };
     const panels = [
-      { name: "time", title: "Block validation time per transfer", unit: "µs", values: times },
-      { name: "memory", title: "Memory during block validation", unit: "MB", values: { Memory: megabytes } },
+      { name: "rate", title: "Block validation on random accounts", unit: "transfers/s", values: rates },
+      { name: "memory", title: "Memory of a node, without mapped files", unit: "MB", values: memory },
+      { name: "restart", title: "Restart after a crash", unit: "ms", values: { Restart: it.restartMs } },
     ];
-    yield { size, panels };
+    yield { size: it.entries, panels };
   }
 }
 

@@ -25,6 +25,7 @@ import { manufacturingBench } from "./net/manufacturing.ts";
 import { netBenches } from "./net/network.ts";
 import { soakBenches } from "./net/soak.ts";
 import { searchBench } from "./search.ts";
+import { stateBench } from "./state/state.ts";
 
 /** The suites, by their command line names. */
 export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
@@ -52,6 +53,7 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
   ["block", blockBenches],
   ["costs", [costsBench]],
   ["scale", scaleBenches],
+  ["state", [stateBench]],
   ["net", netBenches],
   ["manufacturing", [manufacturingBench]],
   ["fairness", fairnessBenches],

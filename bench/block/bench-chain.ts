@@ -18,6 +18,7 @@ import {
   Epoch,
   Height,
   ID_BYTES,
+  type Id,
   isRejection,
   must,
   Nanos,
@@ -30,6 +31,10 @@ import {
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { ChainStore, indexWrites, outcomeOf, VerifierPool } from "@touchmark/node";
 import {
+  type Chain,
+  ledgerHead,
+  SINGLETON_KEY,
+  viewOf,
   Engine,
   envelopeSchema,
   OPS_MAX,
@@ -82,7 +87,7 @@ const [WARMED_MAX, WARMING_BLOCK] = [400_000, 1_000];
 /** Accounts are created in batches, because a large ledger does not fit in memory at once. */
 const ACCOUNTS_AT_ONCE = 50_000;
 const envelope = envelopeSchema(registry);
-const chain = {
+const CHAIN = {
   chainId: CHAIN_ID,
   secret: ZERO_SECRET,
   hasher: nativeHasher,
@@ -94,15 +99,16 @@ const chain = {
 type Verified = Awaited<ReturnType<BenchChain["verify"]>>;
 
 interface Resources {
-  readonly directory: string;
+  /** Removed when the chain closes. */
+  readonly directory?: string;
+  readonly chain: Chain;
   readonly store: ChainStore;
-  readonly pool: VerifierPool;
-  readonly state: StateStore;
-  /** All account ids, concatenated. */
-  readonly ids: Uint8Array;
+  /** The number of verifier threads. */
+  readonly threads: number;
+  readonly accounts: number;
   readonly senders: Senders;
-  /** The distance between two sending accounts. */
-  readonly stride: number;
+  readonly idAt: (account: number) => Id<"acct">;
+  readonly accountOfSender: (sender: number) => number;
 }
 
 function write(state: StateStore, entries: readonly Write[]): void {
@@ -125,7 +131,8 @@ async function createAccounts(prng: Prng, { state }: ChainStore, { accounts }: C
     // Yield, so that signal handlers can run.
     await new Promise((resolve) => setImmediate(resolve));
   }
-  return { state, ids, stride };
+  const idAt = (at: number) => toId("acct", copyBytes(ids, ID_BYTES * at, ID_BYTES * (at + 1)));
+  return { accounts, idAt, accountOfSender: (sender: number) => sender * stride };
 }
 
 /**
@@ -137,6 +144,8 @@ export class BenchChain {
   readonly ms = new Map<Stage, number>();
   private readonly resources: Resources;
   private readonly engine: Engine;
+  private readonly pool: VerifierPool;
+  private readonly startTime: Nanos;
   private readonly lanes: readonly ValidatorKey[];
   private readonly table = new TransactionTable();
   private readonly orderEngine: OrderEngine;
@@ -144,9 +153,13 @@ export class BenchChain {
   private drawn = 0;
   private sent = 0;
 
-  private constructor(prng: Prng, resources: Resources, cacheSize: number | undefined) {
+  constructor(prng: Prng, resources: Resources, cacheSize?: number) {
     this.resources = resources;
-    const { reader, commitment, recentList } = resources.state;
+    const { chain, store, threads } = resources;
+    const { reader, commitment, recentList } = store.state;
+    const onFailure = (error: unknown) => assert(false, `${error}`);
+    this.pool = new VerifierPool({ chainId: chain.chainId, threads, onFailure });
+    this.startTime = viewOf(reader).get(ledgerHead, SINGLETON_KEY)?.header.time ?? Nanos.of(GENESIS);
     this.engine = new Engine({
       registry,
       chain,
@@ -164,7 +177,7 @@ export class BenchChain {
     const limits = { ttl: TTL, blockTransactionsMax: LIMIT, blockBytesMax: LIMIT };
     this.orderEngine = OrderEngine.atGenesis(
       { limits, table: this.table, hasher: nativeHasher },
-      Nanos.of(GENESIS),
+      this.startTime,
       this.lanes,
     );
   }
@@ -174,13 +187,12 @@ export class BenchChain {
     const directory = makeDirectory();
     const genesis = { digest: ZERO_DIGEST, time: Nanos.of(GENESIS), stateRoot: ZERO_DIGEST, validators: [] };
     const options = { path: join(directory, "chain"), sync: true };
-    const store = await ChainStore.open(options, { chain, genesis, writes: [] });
-    const onFailure = (error: unknown) => assert(false, `${error}`);
-    const pool = new VerifierPool({ chainId: CHAIN_ID, threads, onFailure });
+    const store = await ChainStore.open(options, { chain: CHAIN, genesis, writes: [] });
     const resources = {
       directory,
       store,
-      pool,
+      chain: CHAIN,
+      threads,
       senders,
       ...(await createAccounts(prng, store, sizes, senders)),
     };
@@ -188,14 +200,14 @@ export class BenchChain {
   }
 
   async close(): Promise<void> {
-    const { pool, store, directory } = this.resources;
-    await pool.close();
+    const { store, directory } = this.resources;
+    await this.pool.close();
     await store.close();
-    removeDirectory(directory);
+    if (directory !== undefined) removeDirectory(directory);
   }
 
   private get accounts(): number {
-    return this.resources.ids.length / ID_BYTES;
+    return this.resources.accounts;
   }
 
   async warmUp(): Promise<void> {
@@ -221,24 +233,23 @@ export class BenchChain {
   }
 
   private sign({ transactions, ops }: BlockShape, payeeOf: (payment: number) => number): Bodies {
-    const { ids, senders, stride } = this.resources;
+    const { chain, idAt, senders, accountOfSender } = this.resources;
     this.drawn++;
     const first = this.sent;
     this.sent += transactions;
-    const at = addNanos(Nanos.of(GENESIS), Duration.of(BigInt(this.drawn) * BLOCK_GAP));
+    const at = addNanos(this.startTime, Duration.of(BigInt(this.drawn) * BLOCK_GAP));
     const validUntil = addNanos(at, VALID_FOR);
     return Array.from({ length: transactions }, (_, i) => {
       const turn = (first + i) % senders.length;
       const payments = Array.from({ length: ops }, (_unused, j) => {
         const payee = payeeOf(i * ops + j);
         // An account cannot pay itself.
-        const other = payee === turn * stride ? payee + 1 : payee;
-        const start = ID_BYTES * (other % this.accounts);
-        const to = toId("acct", copyBytes(ids, start, start + ID_BYTES));
+        const other = payee === accountOfSender(turn) ? payee + 1 : payee;
+        const to = idAt(other % this.accounts);
         return { kind: "pay.transfer", to, currency: "EUR", amount: Amount.of(1) } as const;
       });
       const signer = must(senders.at(turn), "a sender");
-      const content = { chainId: CHAIN_ID, for: undefined, at, validUntil, ops: payments };
+      const content = { chainId: chain.chainId, for: undefined, at, validUntil, ops: payments };
       return signTransaction(envelope, nativeHasher, signer, content);
     });
   }
@@ -246,7 +257,7 @@ export class BenchChain {
   /** Decodes and verifies the transactions on the verifier threads. */
   async verify(bodies: Bodies) {
     const startedAt = performance.now();
-    const results = await this.resources.pool.verifyTransactions(bodies);
+    const results = await this.pool.verifyTransactions(bodies);
     this.add("verify", performance.now() - startedAt);
     return results.map(({ metadata }) => must(metadata, "the metadata of a valid transaction"));
   }
@@ -285,7 +296,7 @@ export class BenchChain {
   private order(metadata: Verified): OrderPoint {
     const parent = this.point ?? this.orderEngine.settled;
     const height = Height.of(parent.height + 1);
-    const startTime = GENESIS + BigInt(height) * BLOCK_GAP;
+    const startTime = this.startTime + BigInt(height) * BLOCK_GAP;
     const records = metadata.map((it) => {
       const record = this.table.use(it.txid);
       record.metadata = it;

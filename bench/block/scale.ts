@@ -1,23 +1,12 @@
-import { fork } from "node:child_process";
-import { once } from "node:events";
-import { join } from "node:path";
 import { must, type Prng } from "@touchmark/core";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { mean } from "../harness.ts";
 import { signatureNanos } from "../verifying.ts";
 import { BenchChain } from "./bench-chain.ts";
 import { busyNanos } from "./busy-validators.ts";
-import type { KeysPlan, KeysResult } from "./keys-process.ts";
 import { nextBlock } from "./next-block.ts";
 
-/**
- * Measures the cost of a transaction as the state, the validator set and the chain grow. Uses means, so that
- * pauses count.
- */
-export const KEYS = [10_000, 100_000, 1_000_000, 10_000_000] as const;
-/** Larger sizes are reported without a target. */
-const KEYS_WITH_TARGET_MAX = 1_000_000;
-const KEYS_TINY = [300, 600, 900, 1_200] as const;
+/** Measures the cost of a transaction as the validator set and the chain grow. Uses means, so that pauses count. */
 const VALIDATORS = [4, 7, 13, 31] as const;
 const [BLOCK, BLOCK_TINY] = [1_000, 20] as const;
 /** The workload of the simulated validators. */
@@ -31,69 +20,11 @@ const [HEIGHTS, HEIGHTS_TINY] = [2_000, 20] as const;
 const [PER_HEIGHT, PER_HEIGHT_TINY] = [100, 1] as const;
 const NS_PER_MS = 1e6;
 const FLAT = { of: "ratio", max: 1.3 } as const;
-const SEEDS = 1_000_000;
 
 /** The smallest size uses one signature verification as its baseline. The others use the smallest size. */
 function relativeToSmallest(values: readonly number[]): readonly Measured[] {
   const smallest = must(values[0], "the smallest size");
   return values.map((value, at) => ({ value, baseline: at === 0 ? signatureNanos() : smallest }));
-}
-
-/** A ledger in a separate process, so that the sizes do not share a heap. */
-class Ledger {
-  readonly nanos: number[] = [];
-  readonly wholeNanos: number[] = [];
-  megabytes = 0;
-  private readonly child;
-  /** Resolves to no result when the process exits. */
-  private readonly ended: Promise<KeysResult[]>;
-
-  constructor(plan: KeysPlan) {
-    this.child = fork(join(import.meta.dirname, "keys-process.ts"), [JSON.stringify(plan)]);
-    this.ended = once(this.child, "exit").then(() => []);
-  }
-
-  /** Waits for the next result. The process sends one after set-up and one per turn. */
-  async nextResult(): Promise<KeysResult> {
-    const [result]: KeysResult[] = await Promise.race([once(this.child, "message"), this.ended]);
-    return must(result, "a result, but the process exited");
-  }
-
-  async turn(): Promise<void> {
-    const result = this.nextResult();
-    this.child.send("next");
-    const { nanos, wholeNanos, megabytes } = await result;
-    this.nanos.push(nanos);
-    this.wholeNanos.push(wholeNanos);
-    this.megabytes = megabytes;
-  }
-
-  async end(): Promise<void> {
-    if (this.child.connected) this.child.disconnect();
-    await this.ended;
-  }
-}
-
-async function measureKeys({ prng, plan, isTiny }: Context): Promise<readonly Measured[]> {
-  const transactions = isTiny ? BLOCK_TINY : BLOCK;
-  const ledgers: Ledger[] = [];
-  try {
-    for (const keys of isTiny ? KEYS_TINY : KEYS) {
-      const ledger = new Ledger({ keys, transactions, seed: prng.below(SEEDS) });
-      ledgers.push(ledger);
-      await ledger.nextResult();
-    }
-    // Alternate between sizes, so that other load on the host affects all of them.
-    for (let i = 0; i < 4 * plan.runs; i++) for (const it of ledgers) await it.turn();
-  } finally {
-    for (const it of ledgers) await it.end();
-  }
-  const smallest = must(ledgers[0], "the smallest size").megabytes;
-  return [
-    ...relativeToSmallest(ledgers.map((it) => mean(it.nanos))),
-    ...relativeToSmallest(ledgers.map((it) => mean(it.wholeNanos))),
-    ...ledgers.slice(1).map((it) => ({ value: it.megabytes, baseline: smallest })),
-  ];
 }
 
 async function measureValidators({ prng, plan, isTiny }: Context): Promise<readonly Measured[]> {
@@ -141,27 +72,7 @@ function kindOf(bench: string, baselineLabel: string): FigureKind {
   return { bench: `scale.${bench}`, unit: "ns", baselineLabel, isRelative: baselineLabel !== ONE_SIGNATURE };
 }
 
-export const keysBench: Bench = {
-  kinds: [
-    // Each size is reported without signature verification, and with it (`.whole`).
-    ...["", ".whole"].flatMap((part) =>
-      KEYS.map((keys, at) => ({
-        ...kindOf(`keys-${keys}${part}`, at === 0 ? ONE_SIGNATURE : `with ${KEYS[0]} keys`),
-        ...(at > 0 && keys <= KEYS_WITH_TARGET_MAX && { target: FLAT }),
-      })),
-    ),
-    ...KEYS.slice(1).map((keys) => ({
-      bench: `scale.keys-${keys}.memory`,
-      unit: "MB" as const,
-      baselineLabel: `the same process with ${KEYS[0]} keys`,
-      isRelative: true,
-    })),
-  ],
-  run: measureKeys,
-};
-
 export const scaleBenches: readonly Bench[] = [
-  keysBench,
   {
     kinds: VALIDATORS.map((count, at) =>
       kindOf(`validators-${count}`, at === 0 ? ONE_SIGNATURE : `with ${VALIDATORS[0]} validators`),

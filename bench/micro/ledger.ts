@@ -100,17 +100,17 @@ export function unitOf({ id }: Account): Unit {
   };
 }
 
-/** The state entries of funded accounts. */
+const BALANCE = { free: Amount.of(FUNDS), held: Amount.of(0), frozen: undefined };
+
+/** The state entries of a funded account. */
+export const ACCOUNT_ENTRIES: readonly ((account: Account) => Write)[] = [
+  ({ id, key }) => entry(participants, id, participantOf(key)),
+  ({ id, key }) => entry(keys, key, { kind: "participant", id }),
+  ({ id }) => entry(balances, { account: id, currency: "EUR" }, BALANCE),
+];
+
 export function accountEntries(accounts: readonly Account[]): readonly Write[] {
-  return accounts.flatMap(({ id, key }) => [
-    entry(participants, id, participantOf(key)),
-    entry(keys, key, { kind: "participant", id }),
-    entry(
-      balances,
-      { account: id, currency: "EUR" },
-      { free: Amount.of(FUNDS), held: Amount.of(0), frozen: undefined },
-    ),
-  ]);
+  return accounts.flatMap((account) => ACCOUNT_ENTRIES.map((entryOf) => entryOf(account)));
 }
 
 /** The state entries of the currency and of a set with one validator. */

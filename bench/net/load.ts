@@ -69,6 +69,15 @@ export interface NetworkProxy {
   open(network: TestNetwork, nodes: number): Promise<void>;
 }
 
+interface LoadOptions {
+  readonly proxy?: NetworkProxy;
+  readonly nodes?: number;
+  /** Flags for every start of a node. */
+  readonly flags?: readonly string[];
+  /** Runs before any node has started. */
+  readonly prepare?: (network: TestNetwork) => Promise<void>;
+}
+
 /**
  * A network of validators and a load generator that sends pre-signed transactions to all of them in batches.
  */
@@ -88,9 +97,10 @@ export class Load {
     this.apis = network.apis;
   }
 
-  static async start({ proxy, nodes = NODES }: { proxy?: NetworkProxy; nodes?: number } = {}): Promise<Load> {
+  static async start({ proxy, nodes = NODES, flags = [], prepare }: LoadOptions = {}): Promise<Load> {
     const network = await TestNetwork.create({
       validators: nodes,
+      flags,
       parties: PARTIES,
       others: FACTORY_PARTICIPANTS,
       parameters: RAISED_BUDGET,
@@ -98,6 +108,7 @@ export class Load {
     });
     const load = new Load(network);
     try {
+      await prepare?.(network);
       await load.launch(proxy);
       return load;
     } catch (error) {
@@ -146,8 +157,12 @@ export class Load {
 
   /** A transaction with `ops` transfers. */
   transfer(number: number, ops = 1): SignedTransaction {
-    const to = this.partyAfter(number);
-    return this.build(number, op("pay.transfer", { to, currency: "EUR", amount: Amount.of(1) }), ops);
+    return this.transfersTo(number, new Array(ops).fill(this.partyAfter(number)));
+  }
+
+  transfersTo(number: number, payees: readonly Id<"acct">[]): SignedTransaction {
+    const transfers = payees.map((to) => op("pay.transfer", { to, currency: "EUR", amount: Amount.of(1) }));
+    return must(this.builders[number % PARTIES], "a builder").build(...transfers);
   }
 
   /** A transaction with `ops` holds, each of which adds state entries. */

@@ -47,6 +47,8 @@ export { requestedOperations } from "./engine/staff.ts";
 export {
   diffStores,
   headOf,
+  headWrite,
+  savedTreeWrite,
   type OpenOptions,
   type PinnedState,
   readSavedTree,
@@ -71,7 +73,7 @@ export {
   versions,
   withdrawn,
 } from "./engine/versions.ts";
-export type { BuildListener } from "./merkle/build.ts";
+export { type BuildListener, buildTree } from "./merkle/build.ts";
 export { CHANGES_MAX, ChangeList } from "./merkle/changes.ts";
 export {
   CHUNK_LEAVES_MAX,

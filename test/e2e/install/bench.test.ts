@@ -28,6 +28,13 @@ test("bench measures whole blocks, and reports, plots and compares the figures",
   expect(await bench("compare", results, results)).toMatch(/^block\.one-core .* 0 %/m);
 });
 
+test("bench state builds a state, restarts a node on it and validates blocks", async () => {
+  const lines = (await bench("state", "--tiny", "--json", "--runs", "1")).trimEnd().split("\n");
+  const values = new Map(lines.map((line) => JSON.parse(line)).map((it) => [it.bench, it.value]));
+  for (const name of ["memory", "restart", "validation", "validation.cold"])
+    expect(values.get(`state.${name}`), name).toBeGreaterThan(0);
+});
+
 test("bench peer prints the figures of both programs, and the cost of a block", async () => {
   const line = { at100P50Ms: 1, at100P99Ms: 2, restP50Ms: 3, txPerS: 4_000, residentMb: 5 };
   const program = scratchFile("peer", `#!/bin/sh\necho '${JSON.stringify(line)}'\n`);

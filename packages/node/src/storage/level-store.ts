@@ -117,7 +117,7 @@ export class LevelStore implements SnapshotStore {
     this.writeBehind = writeBehind;
     this.path = path;
     this.db = db;
-    // N-401: too slow for execution. A wrong read there gives a state root that no quorum signs.
+    // N-401: too slow for execution. It checks each state entry against the Merkle tree instead (T-17).
     this.reader = new LevelReader(db, path, { checksTables: false });
     this.client = client;
     this.wasEmpty = wasEmpty;

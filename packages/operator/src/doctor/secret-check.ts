@@ -28,7 +28,7 @@ export const checkSecret = withNode(({ overview }, { paths }) => {
     const message = `The rotation to the ledger secret ${bytesToHex(next)} waits for ${late.join(", ")}.`;
     const advice = lacks(next)
       ? `This node lacks that secret. ${INSTALL}`
-      : "Ask their operators to run `touchmark node secret install` and to restart their nodes.";
+      : "Ask their operators to run `touchmark node secret install` and to restart their nodes. Each node then logs its progress, which can take hours with a large state.";
     findings.push(warning("SECRET_ROTATION_PENDING", message, fix(advice)));
   }
   const inForce =
