@@ -39,6 +39,7 @@ export class EntryHasher {
   /** Rows of (salt, unsalted value digest). */
   readonly #valueInputs = new Uint32Array(BATCH_ENTRIES * WORDS_PER_ROW);
   readonly #digests = new Uint32Array(BATCH_ENTRIES * WORDS_PER_DIGEST);
+  readonly #digestBytes = new Uint8Array(this.#digests.buffer);
 
   constructor({ hasher, secret }: TreeKeying) {
     this.#hasher = hasher;
@@ -88,9 +89,9 @@ export class EntryHasher {
 
   /** Writes the digest of each row to `#digests`. */
   #hashRows(rows: Uint32Array, first: number, count: number): void {
-    this.#hasher.sha256Pairs(
-      new Uint8Array(rows.buffer, first * LEAF_BYTES, count * LEAF_BYTES),
-      new Uint8Array(this.#digests.buffer, 0, count * DIGEST_BYTES),
-    );
+    const inputs = new Uint8Array(rows.buffer, first * LEAF_BYTES, count * LEAF_BYTES);
+    // T-17 checks one entry at a time, and on some processors a bulk call takes twice as long as one hash.
+    if (count === 1) this.#digestBytes.set(this.#hasher.sha256(inputs));
+    else this.#hasher.sha256Pairs(inputs, this.#digestBytes.subarray(0, count * DIGEST_BYTES));
   }
 }

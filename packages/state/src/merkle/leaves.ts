@@ -1,6 +1,6 @@
 import { copyBytes, DIGEST_BYTES } from "@touchmark/core";
 import { type Leaf, toKeyHash, toValueHash } from "./digest.ts";
-import { BYTES_PER_ROW, copyRow, Rows, WORDS_PER_DIGEST, WORDS_PER_ROW, wordsFor } from "./rows.ts";
+import { BYTES_PER_ROW, copyRow, Rows, WORDS_PER_ROW, wordsFor } from "./rows.ts";
 
 /** T-15: a leaf also has the key of its entry, so that entries can be listed in key hash order. */
 export interface KeyedLeaf extends Leaf {
@@ -8,7 +8,8 @@ export interface KeyedLeaf extends Leaf {
 }
 
 /** Where the hashes and the key start in an encoded leaf. Its first word is the key's length in bytes. */
-const [HASHES_AT, KEY_AT] = [1, 1 + 2 * WORDS_PER_DIGEST];
+export const HASHES_AT = 1;
+const KEY_AT = HASHES_AT + WORDS_PER_ROW;
 
 export function encodedLeafWords(keyBytes: number): number {
   return KEY_AT + wordsFor(keyBytes);

@@ -4,8 +4,8 @@
  * digest. Loading computes the others, which verifies the page against the digest in its parent.
  */
 import type { Hasher } from "@touchmark/core";
-import { KIND_BIT, NOT_KIND_BIT } from "./digest.ts";
-import { encodedLeafWords, type Leaves } from "./leaves.ts";
+import { bitAt, KIND_BIT, NOT_KIND_BIT } from "./digest.ts";
+import { encodedLeafWords, HASHES_AT, type Leaves } from "./leaves.ts";
 import type { PageStore } from "./page-store.ts";
 import { PairBatch } from "./pair-batch.ts";
 import {
@@ -14,7 +14,6 @@ import {
   equalDigests,
   type Nodes,
   ON_DISK,
-  SPARE_SLOT,
   toLeafRef,
   toLeafRow,
   WORDS_PER_DIGEST,
@@ -25,16 +24,57 @@ import {
 const PAGE_LEAVES_MAX = 16;
 /** Above those subtrees, a new page starts at every multiple of this depth. */
 const PAGE_LEVELS = 4;
+/** A page with this many links and leaves or fewer would not be worth its read, and stays in its parent. */
+const MERGED_ITEMS_MAX = 4;
 /** The first word of an item. A lower value is the key length of a leaf. */
 const [NODE, EMPTY, LINK] = [0x1_0000, 0x1_0001, 0x1_0002];
 /** The tag, two words of address, and the digest. */
 const [LINK_DIGEST_AT, LINK_WORDS] = [3, 3 + WORDS_PER_DIGEST];
 const WORD_RANGE = 2 ** 32;
 /** Holds the unfinished pages of the deepest possible path, with keys of the largest size. */
-const BUFFER_WORDS = 256 * 1024;
+const BUFFER_WORDS = 1024 * 1024;
 
 export function hasLinks(page: Uint32Array): boolean {
   return page[0] !== 0;
+}
+
+function itemWords(tag: number): number {
+  if (tag < NODE) return encodedLeafWords(tag);
+  return tag === LINK ? LINK_WORDS : 1;
+}
+
+function linkAt(page: Uint32Array, at: number): number {
+  return (page[at + 1] ?? 0) * WORD_RANGE + (page[at + 2] ?? 0);
+}
+
+/** The word at which the hashes of a leaf start. It is negative for an empty subtree. */
+export interface LeafLocation {
+  readonly words: Uint32Array;
+  readonly at: number;
+}
+
+/** Follows a key's path from the page at this depth, without loading any page. */
+export function searchPages(
+  read: (address: number) => Uint32Array,
+  address: number,
+  firstDepth: number,
+  keyHash: Uint8Array,
+): LeafLocation {
+  let words = read(address);
+  for (let at = 1, depth = firstDepth; ; ) {
+    const tag = words[at] ?? EMPTY;
+    if (tag === LINK) {
+      words = read(linkAt(words, at));
+      at = 1;
+    } else if (tag === NODE) at = bitAt(keyHash, depth++) === 0 ? at + 1 : subtreeEnd(words, at + 1);
+    else return { words, at: tag < NODE ? at + HASHES_AT : -1 };
+  }
+}
+
+function subtreeEnd(page: Uint32Array, start: number): number {
+  let at = start;
+  for (let open = 1; open > 0; at += itemWords(page[at] ?? EMPTY)) open += page[at] === NODE ? 1 : -1;
+  return at;
 }
 
 export class PageCodec {
@@ -47,6 +87,8 @@ export class PageCodec {
   #at = 0;
   /** The decoded slots that need a digest, by their height in the page. Leaves have height 0. */
   readonly #unhashed: number[][] = [];
+  /** A page is decoded below a spare slot until it is verified. */
+  readonly #unverified: { readonly slot: number; readonly spare: number }[] = [];
 
   constructor(hasher: Hasher, nodes: Nodes, leaves: Leaves, pages: PageStore) {
     this.#nodes = nodes;
@@ -55,17 +97,29 @@ export class PageCodec {
     this.#batch = new PairBatch(hasher);
   }
 
-  /** Loads the page of a slot. Returns false, and changes nothing, if it does not match the slot's digest. */
-  load(slot: number, page: Uint32Array): boolean {
-    const nodes = this.#nodes;
+  /** Decodes the page of a slot. The slot gets it with the next `verify`, which hashes many pages at once. */
+  load(slot: number, page: Uint32Array): void {
+    const spare = 2 * this.#nodes.allocate();
     this.#at = 1;
-    const height = this.#decode(SPARE_SLOT, page);
-    for (let level = 0; level <= height; level++) this.#hash(level);
-    const { words, refs } = nodes;
-    const isValid = equalDigests(words, SPARE_SLOT * WORDS_PER_DIGEST, words, slot * WORDS_PER_DIGEST);
-    if (isValid) refs[slot] = refs[SPARE_SLOT] ?? 0;
-    else this.unload(SPARE_SLOT);
-    return isValid;
+    this.#decode(spare, page);
+    this.#unverified.push({ slot, spare });
+  }
+
+  /** Discards each loaded page that does not match the digest of its slot, and returns one such slot. */
+  verify(): number | undefined {
+    if (this.#unverified.length === 0) return undefined;
+    for (let height = 0; height < this.#unhashed.length; height++) this.#hash(height);
+    const { words, refs } = this.#nodes;
+    let invalid: number | undefined;
+    for (const { slot, spare } of this.#unverified.splice(0)) {
+      if (equalDigests(words, spare * WORDS_PER_DIGEST, words, slot * WORDS_PER_DIGEST)) refs[slot] = refs[spare] ?? 0;
+      else {
+        this.unload(spare);
+        invalid = slot;
+      }
+      this.#nodes.release(spare / 2);
+    }
+    return invalid;
   }
 
   /** Frees the rows below a slot. */
@@ -91,21 +145,20 @@ export class PageCodec {
   /** Returns the height of the slot. */
   #decode(slot: number, page: Uint32Array): number {
     const nodes = this.#nodes;
-    const at = this.#at++;
+    const at = this.#at;
     const tag = page[at] ?? EMPTY;
+    this.#at += itemWords(tag);
     let height = 0;
     if (tag < NODE) {
       nodes.refs[slot] = toLeafRef(this.#leaves.decode(page, at));
-      this.#at = at + encodedLeafWords(tag);
     } else if (tag === NODE) {
       const row = nodes.allocate();
       nodes.refs[slot] = row;
       height = 1 + Math.max(this.#decode(2 * row, page), this.#decode(2 * row + 1, page));
     } else if (tag === LINK) {
       nodes.refs[slot] = ON_DISK;
-      nodes.addresses[slot] = (page[at + 1] ?? 0) * WORD_RANGE + (page[at + 2] ?? 0);
+      nodes.addresses[slot] = linkAt(page, at);
       copyDigest(nodes.words, slot * WORDS_PER_DIGEST, page, at + LINK_DIGEST_AT);
-      this.#at = at + LINK_WORDS;
     } else {
       nodes.refs[slot] = 0;
       clearDigest(nodes.words, slot * WORDS_PER_DIGEST);
@@ -139,6 +192,14 @@ export class PageCodec {
     return this.#roomAfter(2 * ref + 1, this.#roomAfter(2 * ref, room));
   }
 
+  /** Like `#roomAfter`, but counts the links and leaves that a page at this slot would have. */
+  #itemsLeft(slot: number, room: number): number {
+    const ref = this.#nodes.refs[slot] ?? 0;
+    if (room < 0 || ref === 0) return room;
+    if (this.#nodes.addresses[slot] !== 0 || this.#isSmall(slot)) return room - 1;
+    return this.#itemsLeft(2 * ref + 1, this.#itemsLeft(2 * ref, room));
+  }
+
   /** Encodes a subtree without links, and returns its end. */
   #encodeWhole(slot: number, at: number): number {
     const ref = this.#nodes.refs[slot] ?? 0;
@@ -161,7 +222,8 @@ export class PageCodec {
     if ((refs[slot] ?? 0) <= 0) return this.#encodeWhole(slot, at);
     if (addresses[slot] === 0) {
       const isSmall = this.#isSmall(slot);
-      if (!isSmall && depth % PAGE_LEVELS !== 0) return this.#encodeTop(slot, depth, start, at);
+      const startsPage = isSmall || (depth % PAGE_LEVELS === 0 && this.#itemsLeft(slot, MERGED_ITEMS_MAX) < 0);
+      if (!startsPage) return this.#encodeTop(slot, depth, start, at);
       this.store(slot, depth, at, isSmall);
     }
     const address = addresses[slot] ?? 0;

@@ -4,7 +4,7 @@
  */
 import { type Hasher, integer, tuple, type ValueOf } from "@touchmark/core";
 import type { Leaves } from "./leaves.ts";
-import { hasLinks, PageCodec } from "./page-codec.ts";
+import { hasLinks, type LeafLocation, PageCodec, searchPages } from "./page-codec.ts";
 import type { Paging } from "./page-store.ts";
 import { type Nodes, ON_DISK, ROOT_SLOT } from "./rows.ts";
 
@@ -40,6 +40,7 @@ export class Pager {
   /** The number of pages that compaction has yet to visit. */
   #compactionDue = 0;
   #evictionCursor = 0;
+  #hasBeenFull = false;
 
   constructor(hasher: Hasher, nodes: Nodes, leaves: Leaves, paging: Paging) {
     this.#nodes = nodes;
@@ -59,7 +60,9 @@ export class Pager {
     [this.#oldest, this.#passStart, this.#compactionCursor] = [oldest, passStart, cursor];
     this.#nodes.addresses[ROOT_SLOT] = root;
     const page = this.#paging.pages.read(root);
-    return page !== undefined && this.#codec.load(ROOT_SLOT, page);
+    if (page === undefined) return false;
+    this.#codec.load(ROOT_SLOT, page);
+    return this.#codec.verify() === undefined;
   }
 
   /** Loads the slot's page if necessary. This can replace the arrays of the rows. */
@@ -68,11 +71,28 @@ export class Pager {
     this.#nodes.isUsed[slot] = 1;
   }
 
-  /** Like `use`, for a page that is about to change. */
-  modify(slot: number): void {
-    this.use(slot);
-    this.#nodes.addresses[slot] = 0;
-    this.#compactionDue += COMPACTION_RATE;
+  /**
+   * Finds the end of a key's path below a slot that is on disk. Returns undefined until the cache has been full,
+   * because loading is then better. Only checksums are verified, which is enough to confirm an entry.
+   */
+  search(slot: number, depth: number, keyHash: Uint8Array): LeafLocation | undefined {
+    if (!this.#hasBeenFull || this.#nodes.refs[slot] !== ON_DISK) return undefined;
+    return searchPages(this.#readAt, this.#nodes.addresses[slot] ?? 0, depth, keyHash);
+  }
+
+  /** Like `use`, for the slots in this range of `slots`, which are about to change. */
+  modify(slots: Int32Array, from: number, end: number): void {
+    const nodes = this.#nodes;
+    for (let at = from; at < end; at++) {
+      const slot = slots[at] ?? 0;
+      if (nodes.refs[slot] === ON_DISK) this.#codec.load(slot, this.#read(slot));
+    }
+    this.#verify();
+    for (let at = from; at < end; at++) {
+      const slot = slots[at] ?? 0;
+      if (nodes.addresses[slot] !== 0) this.#compactionDue += COMPACTION_RATE;
+      nodes.addresses[slot] = 0;
+    }
   }
 
   /** Writes every changed page. */
@@ -92,6 +112,7 @@ export class Pager {
   trim(): void {
     const { cacheBytes } = this.#paging;
     if (this.#usedBytes <= cacheBytes) return;
+    this.#hasBeenFull = true;
     this.save();
     const target = cacheBytes - Math.min(cacheBytes * EVICTED_SHARE, EVICTED_BYTES_MAX);
     for (let lap = 0; lap < EVICTION_LAPS_MAX && this.#usedBytes > target; lap++) {
@@ -105,17 +126,26 @@ export class Pager {
   }
 
   #read(slot: number): Uint32Array {
-    const page = this.#paging.pages.read(this.#nodes.addresses[slot] ?? 0);
-    if (page === undefined) throw this.#damaged(slot, "is missing or fails its checksum");
-    return page;
+    return this.#readAt(this.#nodes.addresses[slot] ?? 0);
   }
+
+  readonly #readAt = (at: number): Uint32Array => {
+    const { pages } = this.#paging;
+    const page = pages.read(at);
+    if (page === undefined) throw pages.damaged("page", `tree page ${at} is missing or fails its checksum`);
+    return page;
+  };
 
   #load(slot: number, page: Uint32Array): void {
-    if (!this.#codec.load(slot, page)) throw this.#damaged(slot, "does not match the state root");
+    this.#codec.load(slot, page);
+    this.#verify();
   }
 
-  #damaged(slot: number, problem: string): Error {
-    return this.#paging.pages.damaged("page", `tree page ${this.#nodes.addresses[slot]} ${problem}`);
+  #verify(): void {
+    const invalid = this.#codec.verify();
+    if (invalid === undefined) return;
+    const detail = `tree page ${this.#nodes.addresses[invalid]} does not match the state root`;
+    throw this.#paging.pages.damaged("page", detail);
   }
 
   /** The clock algorithm: unloads the pages that were not used since the previous lap. Returns true to stop. */

@@ -10,8 +10,6 @@
 export const WORDS_PER_DIGEST = 8;
 export const WORDS_PER_ROW = 2 * WORDS_PER_DIGEST;
 export const ROOT_SLOT = 0;
-/** The other slot of row 0. A page is decoded there before it is verified. */
-export const SPARE_SLOT = 1;
 /** The reference to a node whose page is not loaded. */
 export const ON_DISK = 0x3fff_ffff;
 

@@ -52,6 +52,13 @@ export interface Subtree {
   readonly next: Uint8Array | undefined;
 }
 
+/** `at` is the word at which the hashes of the leaf on the key's path start. It is negative if there is none. */
+function isUnchangedBy({ words, removals }: ChangeList, leaves: Uint32Array, at: number): boolean {
+  const isPresent = at >= 0 && equalDigests(leaves, at, words, 0);
+  if (removals[0] === 1) return !isPresent;
+  return isPresent && equalDigests(leaves, at + WORDS_PER_DIGEST, words, WORDS_PER_DIGEST);
+}
+
 export class StateTree {
   readonly #nodes = new Nodes();
   readonly #leaves = new Leaves();
@@ -139,13 +146,16 @@ export class StateTree {
     return leaf && equalBytes(leaf.keyHash, keyHash) ? leaf.valueHash : undefined;
   }
 
-  /** Whether the first change would have no effect. Unlike `get`, this allocates nothing. */
-  includes({ rows, words, removals }: ChangeList): boolean {
-    const ref = this.#walk(rows);
-    const [leaves, at] = [this.#leaves.words, toLeafRow(ref) * WORDS_PER_ROW];
-    const isPresent = ref < 0 && equalDigests(leaves, at, words, 0);
-    if (removals[0] === 1) return !isPresent;
-    return isPresent && equalDigests(leaves, at + WORDS_PER_DIGEST, words, WORDS_PER_DIGEST);
+  /** Whether the first change would have no effect. This is much faster than `get` for a page that is on disk. */
+  includes(change: ChangeList): boolean {
+    this.#modify(this.#trim);
+    for (let slot = ROOT_SLOT, depth = 0; ; depth++) {
+      const found = this.#pager?.search(slot, depth, change.rows);
+      if (found !== undefined) return isUnchangedBy(change, found.words, found.at);
+      const ref = this.#refAt(slot);
+      if (ref <= 0) return isUnchangedBy(change, this.#leaves.words, toLeafRow(ref) * WORDS_PER_ROW);
+      slot = 2 * ref + bitAt(change.rows, depth);
+    }
   }
 
   /**

@@ -129,14 +129,11 @@ export class Updater {
 
   /** T-15: loads the pages that start at this level, and marks them as changed. */
   #modifyPages(from: number, end: number): void {
+    if (this.#pager === undefined) return;
     const { slots, oldRefs } = this.#visits;
-    const nodes = this.#nodes;
-    for (let at = from; this.#pager !== undefined && at < end; at++) {
-      const slot = slots[at] ?? 0;
-      if (nodes.addresses[slot] === 0) continue;
-      this.#pager.modify(slot);
-      oldRefs[at] = nodes.refs[slot] ?? 0;
-    }
+    this.#pager.modify(slots, from, end);
+    const { refs } = this.#nodes;
+    for (let at = from; at < end; at++) oldRefs[at] = refs[slots[at] ?? 0] ?? 0;
   }
 
   /**

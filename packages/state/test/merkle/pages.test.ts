@@ -80,6 +80,9 @@ test.each(CASES)("T-15 keys $shape, $cacheBytes bytes of cache: roots and proofs
     else state = new Map([...new Map([...state, ...changes])].flatMap(([k, v]) => (v ? [[k, v]] : [])));
     if (prng.chance(0.3)) tree = reopen(tree.save());
     pages.releaseBefore(tree.oldestPage);
+    for (const hash of [...changes.keys()].slice(0, 5))
+      for (const value of [state.get(hash), undefined, hash])
+        expect(tree.includes(listOf([[hash, value]]))).toBe(value === state.get(hash));
     for (const hash of [...changes.keys()].slice(0, 2).map(keyOf))
       expect(toHex(encode(stateProof, tree.prove(hash, SALT)))).toBe(
         toHex(encode(stateProof, inMemory.prove(hash, SALT))),
@@ -145,7 +148,7 @@ test("T-17 a changed page with a valid checksum gives no wrong proof, and a fail
 
 test("T-5 a build through temporary pages gives the same tree, and needs none of them afterwards", () => {
   // All keys fall into two buckets, so that a small state overflows their buffers.
-  const sha256 = (bytes: Uint8Array) => hasher.sha256(bytes).fill(bytes.length % 2, 0, 2);
+  const sha256 = (bytes: Uint8Array) => hasher.sha256(bytes).fill(bytes.length % 2, 0, bytes.length === 64 ? 0 : 2);
   const keying = { ...OLD, hasher: { ...hasher, sha256 } };
   const entries = [...drawEntries(new Prng(6), 4_500), ...drawEntries(new Prng(7), 500, 101)];
   const pages = new MemoryPages();
