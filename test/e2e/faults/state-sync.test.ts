@@ -28,13 +28,14 @@ beforeAll(async () => {
 
 afterAll(() => TestNetwork.stopAll());
 
-test("Y-1 state sync bans a peer that sends corrupt chunks, and reaches the certified state", async () => {
+test("Y-1 state sync bans a peer that sends corrupt chunks, and the synced follower serves one without a validator link", async () => {
   const corrupt = await network.addNode([]);
   onTestFinished(await serveCorruptState(network, corrupt));
   const node = await network.addNode([0, corrupt]);
+  const last = await network.addNode([node]);
   // The validator waits, so that the corrupt peer is connected when the download starts.
   network.signal(0, "SIGSTOP");
-  await network.startNodes([node], ...NOT_ARCHIVE);
+  await network.startNodes([node], ...NOT_ARCHIVE, "--p2p-allowed-followers", network.keyOf(last));
   await network.untilLogged(node, "peer up");
   network.signal(0, "SIGCONT");
   await network.untilLogged(node, "state sync complete");
@@ -43,20 +44,23 @@ test("Y-1 state sync bans a peer that sends corrupt chunks, and reaches the cert
   await network.pay(node);
   await network.expectAtHead([node]);
   await expect(network.api(node).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
-  await network.kill(node);
-});
 
-test("Y-1 an archive follower replays every block, and serves state sync to a follower without a validator link", async () => {
-  const bridge = await network.addNode([0]);
-  const last = await network.addNode([bridge]);
-  await network.startNodes([bridge], "--p2p-allowed-followers", network.keyOf(last));
-  await network.expectAtHead([bridge]);
-  expect(network.outputOf(bridge)).not.toContain("starting state sync");
+  // The only peer lacks the first blocks. Otherwise block sync could finish before state sync starts.
+  while ((await network.heightOf(node)) < STATE_SYNC_HEIGHT + TEST_PARAMS.snapshotEvery)
+    await network.pay(node);
   await network.startNodes([last], ...NOT_ARCHIVE, "--p2p-dial-validators", "false");
   await network.untilLogged(last, "state sync complete");
   await network.pay(0);
-  await network.expectAtHead([bridge, last]);
-  for (const node of [bridge, last]) await network.kill(node);
+  await network.expectAtHead([node, last]);
+  for (const it of [node, last]) await network.kill(it);
+});
+
+test("Y-1 an archive follower replays every block", async () => {
+  const archive = await network.addNode([0]);
+  await network.startNodes([archive]);
+  await network.expectAtHead([archive]);
+  expect(network.outputOf(archive)).not.toContain("starting state sync");
+  await network.kill(archive);
 });
 
 test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and old and new proofs verify", async () => {

@@ -308,8 +308,13 @@ export class Inbox {
   private onBlock(from: PeerKey, message: MessageOf<"block">): void {
     const { state, open, lanes, requests, catchUp } = this.parts;
     const { height } = message.cut;
-    const isWanted =
-      height > state.delivered.height && height <= state.delivered.height + BLOCKS_ACCEPTED_AHEAD;
+    if (height <= state.delivered.height) {
+      // The cut and the batches have overtaken the block, but a snapshot still needs its certificate.
+      this.parts.delivery.adoptFinality(message.finality);
+      this.parts.checkpoints.onLateCertificate(message.finality);
+      return;
+    }
+    const isWanted = height <= state.delivered.height + BLOCKS_ACCEPTED_AHEAD;
     if (!isWanted || message.finality.epoch !== state.committee.epoch) return;
     if (requests.onBlock(height, from)) catchUp.onBlock(height, estimateBytes(message.batches));
     open.add(message.cut, message.finality.digest);

@@ -34,6 +34,8 @@ export class Checkpoints {
   private readonly maker: SnapshotMaker;
   private readonly drafts = new Map<number, Draft>();
   private readonly pending = new Map<number, Snapshot>();
+  /** The newest final snapshot, while the certificate of its own height is missing. */
+  private uncertified: Snapshot | undefined;
   /** In height order. */
   private served: readonly FinalSnapshot[] = [];
   private readonly fetchedAt = new WeakMap<FinalSnapshot, bigint>();
@@ -104,9 +106,17 @@ export class Checkpoints {
   markFinal(height: number, finality: FinalityCertificate): readonly FinalSnapshot[] {
     const snapshot = this.pending.get(height);
     this.pending.delete(height);
-    // Only the height's own certificate signs the snapshot. Without it, wait for the next snapshot height.
-    if (snapshot === undefined || finality.height !== height) return [];
-    return [this.serve({ ...snapshot, finality })];
+    if (snapshot === undefined) return [];
+    // Only the height's own certificate signs the snapshot.
+    this.uncertified = finality.height === height ? undefined : snapshot;
+    return this.uncertified === undefined ? [this.serve({ ...snapshot, finality })] : [];
+  }
+
+  /** Y-1: serves a snapshot whose certificate arrives after a later one has made its height final. */
+  onLateCertificate(finality: FinalityCertificate): void {
+    if (this.uncertified?.manifest.height !== finality.height) return;
+    this.serve({ ...this.uncertified, finality });
+    this.uncertified = undefined;
   }
 
   private serve(snapshot: FinalSnapshot): FinalSnapshot {

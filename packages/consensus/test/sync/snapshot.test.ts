@@ -1,5 +1,6 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import type { Message } from "../../src/protocol/messages.ts";
 import { assertOneChain, hashesOf, MS, signedTwice } from "../support/cluster-checks.ts";
 import { SmallCluster, type SmallNode } from "../support/small-cluster.ts";
 
@@ -122,6 +123,26 @@ describe("snapshot sync", () => {
     assertOneChain(cluster);
     expect(highestOf(offline)).toBe(highestOf(cluster.at(0)));
     expect([offline.halted, signedTwice(offline)]).toEqual([undefined, []]);
+  });
+
+  test("Y-1 a replica whose block sync was overtaken by cuts and batches still offers the newest snapshot", () => {
+    const cluster = new SmallCluster(4, { params: { snapshotEvery: 4 } });
+    const [source, late] = [cluster.at(0), cluster.at(3)];
+    cluster.crash(late);
+    order(cluster, 10);
+    // A node verifies blocks on another thread, which can be much slower than the consensus thread.
+    const delayed: Message[] = [];
+    cluster.drops = (_, to, message) => to === late && message.kind === "block" && delayed.push(message) > 0;
+    cluster.restart(late);
+    cluster.run(cluster.now + 2_000n * MS);
+    expect(highestOf(late)).toBe(10);
+    for (const message of delayed) cluster.inject(source, late, message);
+    cluster.inject(source, late, { kind: "getSnapshot", epoch: core.Epoch.of(0), height: core.Height.of(0) });
+    cluster.run(cluster.now + MS);
+    const offered = late.sent.flatMap(({ message }) =>
+      message.kind === "snapshot" ? message.manifest.height : [],
+    );
+    expect(offered).toEqual([8]);
   });
 
   test("P-6, Y-1 a flood of snapshot requests gets at most one manifest per second", () => {
