@@ -32,7 +32,7 @@ export type { FetchResponse, TokenNeed, TokenSource } from "./http/authorizer.ts
 export { BusyRetries, backoffMs, type RetryTimer, systemTimer } from "./http/backoff.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./http/events.ts";
 export { type CallOptions, type Fetch, LightApi } from "./http/light-api.ts";
-export { allItems, eachPage, type PageReader } from "./http/pages.ts";
+export { allItems, eachPage, type PageReader, withinRateLimit } from "./http/pages.ts";
 export { SseError, SseParser } from "./http/sse.ts";
 export {
   bindSeal,

@@ -31,7 +31,11 @@ export function comparisonSuite(database: NewDatabase): void {
       "INSERT INTO earnings SELECT * FROM earnings LIMIT 1",
       /^table earnings .* has the unexpected row [^ ]*$/,
     ],
-    ["DELETE FROM parties WHERE role = 'buyer'", /^table parties \([^)]*\) lacks the row/],
+    ["UPDATE event_rows SET id1 = id1 + 1", /^table events .* unexpected row/],
+    [
+      "DELETE FROM party_rows WHERE role = (SELECT number FROM strings WHERE value = 'buyer')",
+      /^table parties \([^)]*\) lacks the row/,
+    ],
     ["UPDATE index_state SET height = height + 1000", /its position does not match the ledger/],
     ["UPDATE index_state SET state_root = '00'", /its position does not match the ledger/],
   ])("the comparison reports the result of: %s", async (statement, expected) => {

@@ -1,8 +1,9 @@
 /** Tests of how the index follows a chain. They run on both databases. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Height } from "@touchmark/core";
-import { expect, onTestFinished, test } from "vitest";
+import { bytesToHex, Height, must, toJson, tuple } from "@touchmark/core";
+import { registry } from "@touchmark/state";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import {
   IndexedNode,
@@ -12,7 +13,7 @@ import {
   type Sql,
 } from "../../../packages/services/test/indexer/indexed-node.ts";
 import { plantedDesigner } from "../../../packages/services/test/indexer/planted-designs.ts";
-import { differenceIn } from "./difference.ts";
+import { differenceIn, withWriter } from "./difference.ts";
 import { eventCountsIn, PlayedStory, stateRowsIn } from "./stories.ts";
 
 /** Creates an empty database for one test. */
@@ -61,7 +62,79 @@ export async function expectSameAsScan(it: PlayedStory, database: NewDatabase): 
   expect(await differenceIn(settings, it.chain())).toBeUndefined();
 }
 
+function restartTests(database: NewDatabase): void {
+  test("an index that is ahead of the state after a crash waits for the blocks, and scans nothing", async () => {
+    const settings = { ...(await database()), replayWaitMs: EVENTUALLY.timeout };
+    await (await caughtUp(story().chain(), settings)).indexer.close();
+    const chain = story().chain(4);
+    const [scans, heightReads] = [vi.spyOn(chain, "entries"), vi.spyOn(chain, "height", "get")];
+    const node = startNode(chain, settings);
+    await vi.waitFor(() => expect(heightReads).toHaveBeenCalled(), EVENTUALLY);
+    for (const block of story().ledger.blocks.slice(4)) chain.append(block);
+    await expect.poll(() => node.catchUp(), EVENTUALLY).toBe("ready");
+    expect(scans).not.toHaveBeenCalled();
+  });
+
+  test("a scan that is interrupted after every page continues, and reports its progress", async () => {
+    const chain = story().chain();
+    const expected = await scannedRows(chain, database);
+    const steps: string[] = [];
+    await withWriter(await database(), async (sql) => {
+      const open = () => IndexWriter.open(sql, chain, "test");
+      for (let writer = await open(); !writer.hasReached(0); writer = await open()) {
+        expect(steps).not.toContain(writer.progress);
+        steps.push(writer.progress);
+        await writer.step(0);
+      }
+      expect(await stateRowsIn(sql)).toEqual(expected);
+    });
+    expect(steps.join()).toContain("indexed 0% of units");
+  });
+}
+
+function schemaTests(database: NewDatabase): void {
+  test("the events view has each event's kind, txid and fields, also after a change of schema", async () => {
+    const [settings, chain] = [await database(), story().chain()];
+    await withWriter(settings, async (sql) => {
+      await IndexWriter.open(sql, chain, settings.chainId);
+      await sql.query("UPDATE index_state SET schema_version = 0");
+    });
+    const { indexer } = await caughtUp(chain, settings);
+    const rows = await indexer.query("SELECT kind, txid, data FROM events ORDER BY height, position");
+    const expected = story()
+      .ledger.blocks.flatMap((it) => chain.events(it.height))
+      .filter(({ event }) => event.kind !== "pay.transferred")
+      .map(({ event, receipt }) => {
+        const { fields } = must(
+          registry.events.find((it) => it.name === event.kind),
+          "an event",
+        );
+        const txid = receipt.kind === "timer" ? null : bytesToHex(receipt.txid);
+        return { kind: event.kind, txid, data: toJson(tuple(fields), event) };
+      });
+    expect(rows.map((it) => ({ ...it, data: JSON.parse(`${it["data"]}`) }))).toEqual(expected);
+  });
+
+  test("the schema reference names every column, and its example queries return rows", async () => {
+    const { indexer } = await caughtUp(story().chain(), await database());
+    const page = readFileSync(join(import.meta.dirname, "../../../docs/guide/index-database.md"), "utf8");
+    const examples = [...page.matchAll(/```sql\n([^`]+)```/g)].map(([, it = ""]) => it);
+    expect(examples.length).toBeGreaterThan(2);
+    for (const it of examples) expect(await indexer.query(it), it).not.toEqual([]);
+    const columns = await indexer.query(
+      indexer.dialect === "sqlite"
+        ? "SELECT t.name AS t, c.name AS c FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type IN ('table', 'view') AND t.name NOT LIKE 'design_terms_%'"
+        : "SELECT table_name AS t, column_name AS c FROM information_schema.columns WHERE table_schema = 'touchmark'",
+    );
+    const lineOf = (table: unknown) => page.split("\n").find((it) => it.startsWith(`| \`${table}\``)) ?? "";
+    expect(columns.filter(({ t, c }) => !lineOf(t).includes(`\`${c}\``))).toEqual([]);
+  });
+}
+
 export function indexingSuite(database: NewDatabase): void {
+  restartTests(database);
+  schemaTests(database);
+
   test("an index that follows each block equals one built from a snapshot", async () => {
     await expectSameAsScan(story(), database);
   });
@@ -123,7 +196,7 @@ export function indexingSuite(database: NewDatabase): void {
     const second = await IndexWriter.open(opened.writer, chain, settings.chainId);
     await first.step(chain.height);
     // Without these rows, no primary key can catch the repetition.
-    for (const table of ["events", "movement_blocks"]) await opened.writer.query(`DELETE FROM ${table}`);
+    for (const table of ["event_rows", "movement_blocks"]) await opened.writer.query(`DELETE FROM ${table}`);
     await expect(second.step(chain.height)).rejects.toThrow("another process has written");
     expect(await eventCountsIn(opened.reader)).toEqual(story().eventCounts);
   });
@@ -157,7 +230,7 @@ export function indexingSuite(database: NewDatabase): void {
     const rows = await stateRowsIn(before.indexer);
     await before.indexer.close();
     const opened = await openDatabase(settings);
-    await opened.writer.query("DELETE FROM parties");
+    await opened.writer.query("DELETE FROM party_rows");
     await opened.close();
     const node = await caughtUp(chain, settings);
     expect(await stateRowsIn(node.indexer)).not.toEqual(rows);
@@ -171,20 +244,5 @@ export function indexingSuite(database: NewDatabase): void {
     const node = startNode(story().chain(), await database());
     expect(await node.indexer.reach(node.chain.height, 0)).toBe("behind");
     expect((await node.get("/v1/names", { query: { kind: "unit", q: "B3" } })).items).toHaveLength(1);
-  });
-
-  test("the schema reference names every column, and its example queries return rows", async () => {
-    const { indexer } = await caughtUp(story().chain(), await database());
-    const page = readFileSync(join(import.meta.dirname, "../../../docs/guide/index-database.md"), "utf8");
-    const examples = [...page.matchAll(/```sql\n([^`]+)```/g)].map(([, it = ""]) => it);
-    expect(examples.length).toBeGreaterThan(2);
-    for (const it of examples) expect(await indexer.query(it), it).not.toEqual([]);
-    const columns = await indexer.query(
-      indexer.dialect === "sqlite"
-        ? "SELECT t.name AS t, c.name AS c FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type = 'table' AND t.name NOT LIKE 'design_terms_%'"
-        : "SELECT table_name AS t, column_name AS c FROM information_schema.columns WHERE table_schema = 'touchmark'",
-    );
-    const lineOf = (table: unknown) => page.split("\n").find((it) => it.startsWith(`| \`${table}\``)) ?? "";
-    expect(columns.filter(({ t, c }) => !lineOf(t).includes(`\`${c}\``))).toEqual([]);
   });
 }

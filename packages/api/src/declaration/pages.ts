@@ -61,8 +61,8 @@ export function afterId<Kind extends IdKind>(kind: Kind) {
   return writtenAs(optionalId(kind, AFTER), (next: string) => next);
 }
 
-/** The id of a unit, or a prefix of one. */
-export const afterUnit = afterText(/^unit1[a-z0-9]{1,85}$/);
+/** The starts of the ids that lead to a unit, such as those of its lot, its job and itself. */
+export const afterUnit = afterText(/^[a-z0-9-]{1,90}$/);
 
 export const afterOffset = writtenAs(integerParameter(AFTER, { defaultValue: 0 }), (next: string) => next);
 

@@ -12,7 +12,6 @@ import {
 } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
-  afterId,
   afterText,
   afterUnit,
   INDEX_PROBLEMS,
@@ -41,7 +40,7 @@ export const getRecallSteps = get("/v1/recalls/{id}/steps", {
   description:
     "Lists up to 1,024 links that `recall.extend` would add, in order. Once there are none, it lists the parts that need `recall.updateAssemblies`. More pages may follow a short one.",
   parameters: { id: idParameter("rcll") },
-  query: { after: afterId("unit") },
+  query: { after: afterUnit },
   response: jsonResponse("The next steps.", recallSteps),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
 });
@@ -81,6 +80,7 @@ export const recallProgress = tuple({
   outOfService: countSchema,
   /** Capped at RECALL_STEPS_MAX. */
   pendingLinks: countSchema,
+  next: cursor,
 });
 export type RecallProgress = ValueOf<typeof recallProgress>;
 
@@ -97,8 +97,10 @@ export function completionOf({
 
 export const getRecallProgress = get("/v1/recalls/{id}/progress", {
   visibility: "members",
-  description: "Counts the units that a recall has reached, by remedy, and the links that are still missing.",
+  description:
+    "Counts the units that a recall has reached, by remedy, and the links that are still missing. A page counts up to 10,000 units, so add up the counts of all pages.",
   parameters: { id: idParameter("rcll") },
+  query: { after: afterUnit },
   response: jsonResponse("The counts.", recallProgress),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
 });

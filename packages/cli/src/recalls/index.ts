@@ -1,12 +1,12 @@
 /** The commands that show a recall and its units. */
 
-import { completionOf, getRecallProgress, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { completionOf, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { allItems } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
-import { describeRecallSource, resolveRecall } from "@touchmark/tasks/recalls";
+import { describeRecallSource, readRecallProgress, resolveRecall } from "@touchmark/tasks/recalls";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
@@ -19,7 +19,7 @@ async function showRecall(cli: Invocation, text: string): Promise<void> {
   const { id, record } = await resolve(client, recalls, text);
   const fund = await client.get(recallFunds, id);
   // The counts need a sign-in and an index. The recall itself is public, and must be shown without them.
-  const progress = await client.api.call(getRecallProgress, { id }).catch((error: unknown) => {
+  const progress = await readRecallProgress(client, id).catch((error: unknown) => {
     cli.warn(
       `The node did not report the recall's progress: ${error instanceof Error ? error.message : error}`,
     );

@@ -17,7 +17,7 @@ export type PageReader<Item, Cursor = string> = (
 ) => Promise<CursorPage<Item, Cursor>>;
 
 /** A long list needs more requests than a node's rate limit allows at once. */
-async function withinRateLimit<T>(read: () => Promise<T>): Promise<T> {
+export async function withinRateLimit<T>(read: () => Promise<T>): Promise<T> {
   for (let retries = 0; ; retries++) {
     try {
       return await read();

@@ -1,5 +1,5 @@
 /** N-40: the index entries that are written with each block, and deleted with it. */
-import { bytesToKey, type Height, must, type Shape, toId } from "@touchmark/core";
+import { bytesToKey, concatBytes, type Height, must, type Shape, toId } from "@touchmark/core";
 import {
   derived,
   ENTITIES,
@@ -14,6 +14,7 @@ import type { BlockHistory } from "./block-history.ts";
 import { toValidatorKeys } from "./chain-genesis.ts";
 import {
   type BlockRecord,
+  LINK_AUDIENCES,
   type LinkAudience,
   type RecordSource,
   readRecord,
@@ -76,7 +77,7 @@ export function rollbackWrites(blocks: BlockHistory, height: Height): readonly W
 // N-48: a secondary index built from events. An event that mentions an entity and another id links the two.
 // This finds an account's orders, for example, without scanning all orders.
 
-const linkIndexes = derived(() => new Map(ENTITIES.filter(isLinked).map((it) => [it.idKind, it.linkIndex])));
+const linkedEntities = derived(() => new Map(ENTITIES.filter(isLinked).map((it) => [it.idKind, it])));
 
 export interface Link {
   /** The id, of any kind, that the entity is linked to. */
@@ -85,6 +86,16 @@ export interface Link {
   readonly kind: number;
   readonly audience: LinkAudience;
   readonly entity: Uint8Array;
+}
+
+/** Ids are hashes, so nobody can create a record whose id shares this many bytes with another party's. */
+const LINKED_ID_BYTES = 12;
+const NO_VALUE = new Uint8Array();
+
+/** The key ends with the entity's id. */
+export function linkKey({ of, kind, audience, entity }: Link): Uint8Array {
+  const group = Uint8Array.of(kind >> 8, kind & 255, LINK_AUDIENCES.indexOf(audience));
+  return tableKey(tables.links, concatBytes(of.subarray(0, LINKED_ID_BYTES), group, entity));
 }
 
 interface FoundId {
@@ -112,7 +123,7 @@ const eventsByName = derived(() => new Map(registry.events.map((it) => [it.name,
 
 /** Whether a value of this shape can contain the id of a linked entity. */
 function mayLink(shape: Shape): boolean {
-  if (shape.kind === "id") return linkIndexes().has(shape.of);
+  if (shape.kind === "id") return linkedEntities().has(shape.of);
   if (shape.kind === "optional" || shape.kind === "list") return mayLink(shape.of);
   if (shape.kind === "tuple") return Object.values(shape.fields).some(mayLink);
   return shape.kind === "variant" && Object.values(shape.kinds).some((it) => Object.values(it).some(mayLink));
@@ -136,18 +147,20 @@ function linksOf(events: Iterable<Named>): readonly Link[] {
       eventsByName().get(event.kind),
       "the definition of an event",
     );
-    const audience = visibility === "public" || visibility === "members" ? visibility : "private";
+    const ofEvent = visibility === "public" || visibility === "members" ? visibility : "private";
     const fields = Object.entries(schemas);
     const ids = fields.flatMap(([name, { shape }]) => [...idsIn(shape, event[name])]);
     for (const [name, { shape }] of fields) {
       const { kind, id: entity } = [...idsIn(shape, event[name])][0] ?? {};
-      const linked = linkIndexes().get(kind ?? "");
+      const linked = linkedEntities().get(kind ?? "");
       if (linked === undefined || entity === undefined || shape.kind === "list") continue;
+      // A list of private entities reads the links of every audience, so one link is enough.
+      const audience = typeof linked.visibility === "string" ? ofEvent : "private";
       for (const { id: of } of ids) {
         if (of !== entity)
           links.set(`${bytesToKey(of)}${bytesToKey(entity)}${audience}`, {
             of,
-            kind: linked,
+            kind: linked.linkIndex,
             audience,
             entity,
           });
@@ -161,5 +174,5 @@ export function linkWrites(receipts: readonly Receipt[]): readonly Write[] {
   const linking: Named[] = [];
   const kinds = linkingEvents();
   for (const { events } of receipts) for (const it of events) if (kinds.has(it.kind)) linking.push(it);
-  return linksOf(linking).map((it) => recordWrite(tables.links, it, it.entity));
+  return linksOf(linking).map((it) => ({ key: linkKey(it), value: NO_VALUE }));
 }

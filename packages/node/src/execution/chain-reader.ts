@@ -34,7 +34,7 @@ import { NodeError } from "../runtime/errors.ts";
 import type { LevelReaderOptions } from "../storage/level-reader.ts";
 import { LiveDatabase, type ScanOptions } from "../storage/live-database.ts";
 import { BlockHistory, type IndexedEvent } from "./block-history.ts";
-import type { Link } from "./block-records.ts";
+import { type Link, linkKey } from "./block-records.ts";
 import { type ArchivedHeight, LaneHistory, type LaneTimestamp } from "./lane-history.ts";
 import { countDecoded, countRead } from "./read-budget.ts";
 import { unlessPruned } from "./segment-reader.ts";
@@ -268,9 +268,12 @@ export class ChainReader {
     const scans = audiences.map((audience) => {
       const first = { of, kind, audience, entity: after ?? new Uint8Array(ID_BYTES) };
       const last = { of, kind, audience, entity: new Uint8Array(ID_BYTES).fill(0xff) };
-      return this.scan(tables.links, first, last, { limit: limit + 1 });
+      return this.source.scan({ first: linkKey(first), last: linkKey(last) }, { limit: limit + 1 });
     });
-    const ids = new Map((await Promise.all(scans)).flat().map((id) => [bytesToKey(id), id]));
+    const found = (await Promise.all(scans))
+      .flat()
+      .map(({ key }) => Uint8Array.from(key.subarray(-ID_BYTES)));
+    const ids = new Map(found.map((id) => [bytesToKey(id), id]));
     if (after !== undefined) ids.delete(bytesToKey(after));
     return [...ids.values()].sort(compareBytes).slice(0, limit);
   }

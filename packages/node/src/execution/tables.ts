@@ -15,7 +15,6 @@ import {
   Epoch,
   encode,
   Height,
-  ID_BYTES,
   idSchema,
   integer,
   isRejection,
@@ -146,18 +145,8 @@ export const tables = {
   /** N-393: the lowest height in the lane log. Absent until a height is archived. */
   firstLanes: { name: "first lanes", number: 0x8035, key: chainSpace.key, value: Height.schema },
   finalities: { name: "finality", number: 0x8006, key: Height.schema, value: finalityCertificate },
-  /** N-48: the entities linked to an id, by kind. */
-  links: {
-    name: "link",
-    number: 0x8010,
-    key: tuple({
-      of: binary(ID_BYTES),
-      kind: integer(1, 65_535),
-      audience: choice(LINK_AUDIENCES),
-      entity: binary(ID_BYTES),
-    }),
-    value: binary(ID_BYTES),
-  },
+  /** N-48: the entities linked to an id, by kind. `linkKey` builds the key, and the value is empty. */
+  links: { name: "link", number: 0x8010, key: binary(1, ENTRY_KEY_BYTES_MAX) },
   /** E-1: for each epoch that ended with a validator set change, its last height and the new set. */
   setChanges: {
     name: "validator set change",

@@ -1,17 +1,24 @@
 /** The part of `touchmark-node verify` that compares the search index with the ledger. */
 import { existsSync } from "node:fs";
 import { readAllBytes } from "@touchmark/client/files";
-import { bytesToHex } from "@touchmark/core";
 import { type ConfigSources, readConfig } from "@touchmark/node/config/config";
 import { homePaths, readGenesis } from "@touchmark/node/config/home";
+import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { registeredContents } from "@touchmark/services/api/file-ports";
 import { type Content, ContentMismatch, verified, wholeOf } from "@touchmark/services/files/content";
 import { fileSettingsOf, openFileStore } from "@touchmark/services/files/file-settings";
 import type { FileStore } from "@touchmark/services/files/file-store";
 import { compareIndex, UNUSABLE } from "@touchmark/services/indexer/compare";
 import type { Sql } from "@touchmark/services/indexer/database";
 import type { ReadFile } from "@touchmark/services/indexer/designs/metadata-reader";
-import { ForeignIndexError, type IndexedChain, IndexWriter } from "@touchmark/services/indexer/index-writer";
+import {
+  ForeignIndexError,
+  type IndexedChain,
+  IndexWriter,
+  type OnProgress,
+  throttled,
+} from "@touchmark/services/indexer/index-writer";
 import {
   dialectOf,
   type IndexSettings,
@@ -32,20 +39,24 @@ export type IndexSummary =
   | { readonly status: "absent" | "matches" | "unusable" }
   | { readonly status: "differs" | "rebuilt"; readonly detail: string };
 
-export async function verifyIndex({ home, env, rebuild }: VerifyIndexOptions): Promise<IndexSummary> {
+export async function verifyIndex(
+  { home, env, rebuild }: VerifyIndexOptions,
+  report: OnProgress,
+): Promise<IndexSummary> {
   const paths = homePaths(home);
   const config = readConfig({ path: paths.config, flags: {}, env });
   const genesis = readGenesis(paths.genesis);
   const settings = { path: paths.index, url: config["index.url"], chainId: genesis.chainId };
   const isSqlite = dialectOf(settings) === "sqlite";
   if (!config["index.enabled"] || (isSqlite && !existsSync(paths.index))) return { status: "absent" };
-  const readFile = fileReaderOf(openFileStore(fileSettingsOf({ paths, config, genesis }, env)));
+  const store = openFileStore(fileSettingsOf({ paths, config, genesis }, env));
+  const onProgress = throttled(report);
   const chain = await readStoppedChain(paths.chain);
   try {
-    const detail = await differenceOf(settings, chain, readFile);
+    const detail = await differenceOf(settings, chain, fileReaderOf(chain, store), onProgress);
     if (detail === undefined) return { status: "matches" };
     if (!rebuild) return detail === UNUSABLE ? { status: "unusable" } : { status: "differs", detail };
-    await rebuildIndex(settings, chain);
+    await rebuildIndex(settings, chain, onProgress);
     return { status: "rebuilt", detail };
   } catch (cause) {
     if (cause instanceof NodeError) throw cause;
@@ -68,7 +79,12 @@ function withStatementErrors(sql: Sql): Sql {
   };
 }
 
-async function differenceOf(settings: IndexSettings, chain: IndexedChain, readFile: ReadFile) {
+async function differenceOf(
+  settings: IndexSettings,
+  chain: IndexedChain,
+  readFile: ReadFile,
+  onProgress: OnProgress,
+) {
   const { chainId } = settings;
   const path = `${settings.path}.expected`;
   removeSqliteFiles(path);
@@ -76,7 +92,9 @@ async function differenceOf(settings: IndexSettings, chain: IndexedChain, readFi
   try {
     const stored = await openDatabase(settings);
     const databases = { stored: withStatementErrors(stored.writer), expected: expected.writer };
-    return await compareIndex({ chain, chainId, readFile, ...databases }).finally(() => stored.close());
+    return await compareIndex({ chain, chainId, readFile, onProgress, ...databases }).finally(() =>
+      stored.close(),
+    );
   } catch (error) {
     if (error instanceof StatementError || isSqliteCorruption(error)) return `the database reports: ${error}`;
     // A PostgreSQL database may really belong to another node, so it is never rebuilt for this reason.
@@ -90,27 +108,28 @@ async function differenceOf(settings: IndexSettings, chain: IndexedChain, readFi
 }
 
 /** The node reads the metadata files again after it starts. */
-async function rebuildIndex(settings: IndexSettings, chain: IndexedChain): Promise<void> {
+async function rebuildIndex(
+  settings: IndexSettings,
+  chain: IndexedChain,
+  onProgress: OnProgress,
+): Promise<void> {
   if (dialectOf(settings) === "sqlite") removeSqliteFiles(settings.path);
   const database = await openDatabase(settings);
   try {
     const writer = await IndexWriter.open(database.writer, chain, settings.chainId);
     await writer.rebuild();
-    await writer.catchUp();
+    await writer.catchUp(onProgress);
   } finally {
     await database.close();
   }
 }
 
 /** Reads only this node's copies. A damaged copy counts as missing, because the node replaces it by itself. */
-function fileReaderOf(store: FileStore): ReadFile {
-  let small: Map<string, Content> | undefined;
+function fileReaderOf(chain: ChainReader, store: FileStore): ReadFile {
   return async (digest, bytesMax) => {
-    if (small === undefined) {
-      small = new Map();
-      for await (const it of store.list()) if (it.size <= bytesMax) small.set(bytesToHex(it.digest), it);
-    }
-    const content = small.get(bytesToHex(digest));
+    let content: Content | undefined;
+    for await (const page of registeredContents(chain, digest))
+      for (const it of page) if (it.size <= bytesMax && (await store.has(it))) content = it;
     if (content === undefined) return undefined;
     return await readAllBytes(verified(content, store.read(content, wholeOf(content)))).catch(
       (error: unknown) => (error instanceof ContentMismatch ? undefined : Promise.reject(error)),

@@ -1,5 +1,5 @@
 /** Connects the file and message services to the chain database and to the consensus thread. */
-import { concatBytes, digestSchema, encode, type Id, must, Nanos } from "@touchmark/core";
+import { concatBytes, type Digest, digestSchema, encode, type Id, must, Nanos } from "@touchmark/core";
 import type { ApiRequestName } from "@touchmark/node/app/api-requests";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import {
@@ -31,6 +31,11 @@ async function* pagesOf<K, V>(chain: ChainReader, space: Keyspace<K, V>, keyPref
   } while (after !== undefined);
 }
 
+export async function* registeredContents(chain: ChainReader, digest: Digest | undefined) {
+  const prefix = digest && concatBytes(STORED_KEY_PREFIX, encode(digestSchema, digest));
+  for await (const page of pagesOf(chain, storedFiles, prefix)) yield page.map((it) => it.id);
+}
+
 export function fileLedgerOf(chain: ChainReader, finality: FinalityTracker, link: NodeLink): FileLedger {
   const { view } = chain;
   return {
@@ -43,18 +48,16 @@ export function fileLedgerOf(chain: ChainReader, finality: FinalityTracker, link
       return record?.status === "LIVE" ? record : undefined;
     },
     isRegistered: (content) => view.get(storedFiles, content) !== undefined,
-    async *pages(digest) {
-      const prefix = digest && concatBytes(STORED_KEY_PREFIX, encode(digestSchema, digest));
-      for await (const page of pagesOf(chain, storedFiles, prefix)) yield page.map((it) => it.id);
-    },
+    pages: (digest) => registeredContents(chain, digest),
     async reportMissing(names) {
       const { horizon = Nanos.min } = finality;
-      const overdue: { id: Id<"file">; size: number }[] = [];
-      for await (const page of pagesOf(chain, files))
+      let largest: { id: Id<"file">; size: number }[] = [];
+      for await (const page of pagesOf(chain, files)) {
         for (const { id, record } of page)
           if (names.has(nameOf(record)) && uploadStage(view, record, horizon) === "overdue")
-            overdue.push({ id, size: record.size });
-      const largest = overdue.sort((a, b) => b.size - a.size).slice(0, PAGE_SIZE);
+            largest.push({ id, size: record.size });
+        largest = largest.sort((a, b) => b.size - a.size).slice(0, PAGE_SIZE);
+      }
       link.reportMissingFiles(largest.map((it) => it.id));
     },
     validators: () => must(view.get(validatorSet, SINGLETON_KEY), "L-19: the validator set").current,

@@ -43,9 +43,9 @@ export class DirectoryStore implements FileStore {
 
   async *list(): AsyncIterable<Content> {
     const shards = (await readdir(this.root).catch(ignoreMissing)) ?? [];
-    for (const shard of shards.filter((it) => SHARD.test(it))) {
+    for (const shard of shards.filter((it) => SHARD.test(it)).sort()) {
       const names = (await readdir(join(this.root, shard)).catch(ignoreMissing)) ?? [];
-      yield* names.flatMap((name) => (name.startsWith(shard) && parseName(name)) || []);
+      yield* names.sort().flatMap((name) => (name.startsWith(shard) && parseName(name)) || []);
     }
   }
 

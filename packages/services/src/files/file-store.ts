@@ -10,6 +10,6 @@ export interface FileStore {
   add(content: Content, path: string): Promise<void>;
   /** Does nothing if there is no copy. */
   remove(content: Content): Promise<void>;
-  /** Skips anything that the store did not write. */
+  /** In order of digest. Skips anything that the store did not write. */
   list(): AsyncIterable<Content>;
 }

@@ -23,7 +23,7 @@ export interface LocalCopiesOptions {
 /** This node's copies. Only verified bytes enter the store, and a copy that fails verification leaves it. */
 export class LocalCopies {
   private readonly options: LocalCopiesOptions;
-  /** During a sweep, the copies that were reported as present. */
+  /** During a step of a sweep, the copies that were reported as present. */
   private reported: Set<string> | undefined;
   private removal: { readonly name: string; readonly done: Promise<unknown> } | undefined;
 
@@ -74,8 +74,8 @@ export class LocalCopies {
   }
 
   /**
-   * N-187: runs a sweep, whose `remove` spares the copies that were reported as present since the sweep began.
-   * Such a copy may belong to a record that the sweep's scan missed, and its owner will not upload it again.
+   * N-187: runs a step of a sweep, whose `remove` spares the copies that were reported as present since it began.
+   * Such a copy may belong to a record that the step did not see, and its owner will not upload it again.
    */
   async sweeping(sweep: (remove: (content: Content) => Promise<boolean>) => Promise<void>): Promise<void> {
     const reported = new Set<string>();

@@ -11,7 +11,7 @@ export interface FileLedger {
   waitForHeight(height: Height): Promise<unknown>;
   contentOf(id: Id<"file">): Content | undefined;
   isRegistered(content: Content): boolean;
-  /** The registered contents, or only those with this digest. */
+  /** The registered contents in order of digest, or only those with this digest. */
   pages(digest?: Digest): AsyncIterable<readonly Content[]>;
   /** F-12: reports the overdue records of the contents with these names. */
   reportMissing(names: ReadonlySet<string>): Promise<void>;

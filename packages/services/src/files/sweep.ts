@@ -1,4 +1,6 @@
 /** N-186, N-187: compares the store with the ledger's file records. */
+import { setImmediate } from "node:timers/promises";
+import { compareBytes } from "@touchmark/core";
 import type { BlockList } from "./block-list.ts";
 import { type Content, nameOf, parseName } from "./content.ts";
 import type { FilePeers } from "./file-peers.ts";
@@ -25,89 +27,113 @@ export interface SweepParts {
   replicates(): Promise<boolean>;
 }
 
+/** The names of missing files that a sweep holds in one set. It holds nothing else that grows with the files. */
+const NAMES_MAX = 50_000;
+
 /** Queues the missing files for fetching, and deletes the copies and partial files that are not needed. */
-export function sweep(parts: SweepParts): Promise<void> {
-  const { network, store, local, partials, blocked, telemetry } = parts;
-  return local.sweeping(async (remove) => {
-    // The list precedes the scan, so every listed copy had its record before the scan began.
-    const stored = new Map<string, Content>();
-    for await (const content of store.list()) stored.set(nameOf(content), content);
-    // A node that is behind, such as after a restore, does not know the records of its newest files.
-    const { isCaughtUp, isValidator } = await network.status();
-    const { needed, missing, available } = await scan(parts, stored);
-    const totals = { files: 0, bytes: 0, missing: missing.size };
-    for (const [name, content] of stored) {
-      const isGarbage = blocked.has(content.digest) || (isCaughtUp && !needed.has(name));
-      if (isGarbage && (await remove(content))) continue;
+export async function sweep(parts: SweepParts): Promise<void> {
+  const { network, store, partials, telemetry, signal } = parts;
+  // A node that is behind, such as after a restore, does not know the records of its newest files.
+  const { isCaughtUp, isValidator } = await network.status();
+  const replicates = await parts.replicates();
+  const totals = { files: 0, bytes: 0 };
+  for await (const batch of batchesOf(store.list())) {
+    signal.throwIfAborted();
+    for (const { size } of await removeGarbage(parts, batch, { isCaughtUp, replicates })) {
       totals.files++;
-      totals.bytes += content.size;
+      totals.bytes += size;
     }
-    for (const name of await partials.names()) {
-      const isGarbage = isCaughtUp && !isInTransfer(parts, name, stored);
-      if (isGarbage || (await partials.isAbandoned(name))) await partials.remove(name);
+  }
+  for (const name of await partials.names()) {
+    const isGarbage = isCaughtUp && !(await isInTransfer(parts, name));
+    if (isGarbage || (await partials.isAbandoned(name))) await partials.remove(name);
+  }
+  const { missing, available } = await fetchMissing(
+    parts,
+    replicates ? missingFiles(parts) : [],
+    isValidator && isCaughtUp,
+  );
+  telemetry.totals = { ...totals, missing };
+  telemetry.swept(available);
+}
+
+/** Returns the copies that remain. */
+async function removeGarbage(
+  parts: SweepParts,
+  copies: readonly Content[],
+  { isCaughtUp, replicates }: { readonly isCaughtUp: boolean; readonly replicates: boolean },
+): Promise<readonly Content[]> {
+  const { ledger, local, blocked } = parts;
+  const remaining: Content[] = [];
+  await local.sweeping(async (remove) => {
+    const registered = copies.filter((it) => !blocked.has(it.digest) && ledger.isRegistered(it));
+    const needed = new Set(replicates ? registered : await offer(parts, registered));
+    for (const it of copies) {
+      const isGarbage = blocked.has(it.digest) || (isCaughtUp && !needed.has(it));
+      if (!(isGarbage && (await remove(it)))) remaining.push(it);
     }
-    telemetry.totals = totals;
-    telemetry.swept(available);
-    const nowhere = new Set([...missing].filter((it) => !available.has(it)));
-    if (isValidator && isCaughtUp && nowhere.size > 0) await parts.ledger.reportMissing(nowhere);
   });
+  // The lookups are synchronous, so requests run only if the sweep yields.
+  await setImmediate();
+  return remaining;
 }
 
 /** The partial file of a fetch is named after its content, and that of an upload after its record. */
-function isInTransfer(
-  { ledger, blocked }: SweepParts,
-  name: string,
-  stored: ReadonlyMap<string, Content>,
-): boolean {
+async function isInTransfer({ ledger, blocked, store }: SweepParts, name: string): Promise<boolean> {
   const id = fileOfUpload(name);
   const content = id === undefined ? parseName(name) : ledger.contentOf(id);
   if (content === undefined || blocked.has(content.digest)) return false;
-  return ledger.isRegistered(content) && !stored.has(nameOf(content));
+  return ledger.isRegistered(content) && !(await store.has(content));
 }
 
-/** Returns the names of the copies to keep, of the missing files, and of those that a peer has. */
-async function scan(parts: SweepParts, stored: ReadonlyMap<string, Content>) {
-  const { ledger, blocked, signal } = parts;
-  const replicates = await parts.replicates();
-  const needed = new Set<string>();
-  const available = new Set<string>();
-  const missing = new Set<string>();
+/** Reads the ledger and the store side by side, since both are in order of digest. */
+async function* missingFiles({ ledger, store, blocked, signal }: SweepParts): AsyncIterable<Content> {
+  const copies = store.list()[Symbol.asyncIterator]();
+  let copy = await copies.next();
   for await (const page of ledger.pages()) {
     signal.throwIfAborted();
-    const files = page.filter((it) => !blocked.has(it.digest));
-    const { held = [], absent = [] } = Object.groupBy(files, (it) =>
-      stored.has(nameOf(it)) ? "held" : "absent",
-    );
-    for (const file of replicates ? held : await offer(parts, held)) needed.add(nameOf(file));
-    if (!replicates) continue;
-    for (const file of absent) missing.add(nameOf(file));
-    for (const file of await fetchAvailable(parts, absent)) available.add(nameOf(file));
+    for (const file of page) {
+      while (!copy.done && compareBytes(copy.value.digest, file.digest) < 0) copy = await copies.next();
+      const isListed = !copy.done && nameOf(copy.value) === nameOf(file);
+      // Some S3 servers list in another order, so only a lookup shows that a copy is missing.
+      if (!isListed && !blocked.has(file.digest) && !(await store.has(file))) yield file;
+    }
   }
-  return { needed, missing, available };
 }
 
-/** Asks in batches first, because many records may never have been uploaded. */
-async function fetchAvailable({ peers, replicator }: SweepParts, files: readonly Content[]) {
-  const available: Content[] = [];
-  for (const batch of batchesOf(files)) {
+/** Returns the number of missing files, and the names of the first ones that a peer has. */
+async function fetchMissing({ ledger, peers, replicator }: SweepParts, files: Contents, reports: boolean) {
+  const available = new Set<string>();
+  const nowhere = new Set<string>();
+  let missing = 0;
+  // Asks in batches first, because many records may never have been uploaded.
+  for await (const batch of batchesOf(files)) {
+    missing += batch.length;
     const holders = await peers.holdersOfEach(batch, false);
-    const held = batch.filter((_, at) => holders[at]?.[0] !== undefined);
-    for (const file of held) replicator.want(file);
-    available.push(...held);
+    for (const [at, file] of batch.entries()) {
+      if (holders[at]?.[0] !== undefined) {
+        replicator.want(file);
+        if (available.size < NAMES_MAX) available.add(nameOf(file));
+      } else if (reports) nowhere.add(nameOf(file));
+    }
+    if (nowhere.size < NAMES_MAX) continue;
+    await ledger.reportMissing(nowhere);
+    nowhere.clear();
   }
-  return available;
+  if (nowhere.size > 0) await ledger.reportMissing(nowhere);
+  return { missing, available };
 }
 
 /** A node that does not replicate keeps an upload until f + 1 validators have it. Returns the files to keep. */
 async function offer({ peers }: SweepParts, files: readonly Content[]): Promise<readonly Content[]> {
-  const kept: Content[] = [];
-  for (const batch of batchesOf(files)) {
-    const holders = await peers.holdersOfEach(batch, true);
-    kept.push(...batch.filter((_, at) => peers.countValidators(holders[at] ?? []) < peers.requiredCopies));
-  }
-  return kept;
+  const holders = files.length === 0 ? [] : await peers.holdersOfEach(files, true);
+  return files.filter((_, at) => peers.countValidators(holders[at] ?? []) < peers.requiredCopies);
 }
 
-function* batchesOf(files: readonly Content[]): Iterable<readonly Content[]> {
-  for (let at = 0; at < files.length; at += FILES_PER_QUERY) yield files.slice(at, at + FILES_PER_QUERY);
+type Contents = AsyncIterable<Content> | Iterable<Content>;
+
+async function* batchesOf(files: Contents): AsyncIterable<readonly Content[]> {
+  const batch: Content[] = [];
+  for await (const file of files) if (batch.push(file) === FILES_PER_QUERY) yield batch.splice(0);
+  if (batch.length > 0) yield batch;
 }

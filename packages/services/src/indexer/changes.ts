@@ -1,5 +1,5 @@
 /** Collects the events and the changed records of a group of blocks, and writes their rows. */
-import { bytesToHex, bytesToKey, type Height, idToText, must, toId, toJson } from "@touchmark/core";
+import { bytesToKey, type Height, idToText, must, toId, toJson } from "@touchmark/core";
 import { idsIn } from "@touchmark/node/execution/block-records";
 import {
   derived,
@@ -10,7 +10,14 @@ import {
   registry,
   type StateView,
 } from "@touchmark/state";
-import { insert, queryEach, type Sql, textIn } from "./database.ts";
+import {
+  categoryOf,
+  type EventField,
+  eventDataColumns,
+  insertEvents,
+  replaceParties,
+} from "./compact-rows.ts";
+import { insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
 import { refreshDesigns } from "./designs/catalogue.ts";
 import { indexedEntities, storedId } from "./ids.ts";
 import { timeOfReceipt } from "./payments/statement-rows.ts";
@@ -27,11 +34,12 @@ const eventFields = derived(() => new Map(registry.events.map((it) => [it.name, 
 const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
   status = excluded.status, name = excluded.name, name_key = excluded.name_key, version = excluded.version,
   first_position = CASE records.first_height WHEN 0 THEN excluded.first_position ELSE records.first_position END,
-  first_height = CASE records.first_height WHEN 0 THEN excluded.first_height ELSE records.first_height END`;
+  first_height = CASE records.first_height WHEN 0 THEN excluded.first_height ELSE records.first_height END
+  RETURNING id, first_height`;
 
 /** These records change hands with a design, without an event of their own. */
-const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v JOIN records r ON r.version = v.id
-  WHERE v.design IN (?) AND r.kind IN ('vers', 'file')`;
+const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v CROSS JOIN records r
+  WHERE r.version = v.id AND v.design IN (?) AND r.kind IN ('vers', 'file')`;
 
 interface Mention extends Reference {
   readonly height: number;
@@ -76,7 +84,7 @@ export class Changes {
 
   /** Events say which records changed. The rows come from `state`, which may already be at a later height. */
   async write(sql: Sql, state: StateView): Promise<void> {
-    await insert(sql, "events", this.events);
+    await insertEvents(sql, this.events);
     await insert(sql, "unit_locations", this.locations(state));
     await insert(
       sql,
@@ -90,7 +98,10 @@ export class Changes {
     }
     const { found, removed } = this.readRecords(state);
     await queryEach(sql, "DELETE FROM records WHERE id IN (?)", removed);
-    await insert(sql, "records", found.map(recordRow), KEEP_FIRST_EVENT);
+    const written = await insert(sql, "records", found.map(recordRow), KEEP_FIRST_EVENT);
+    const firstHeights = new Map(written.map((it) => [textIn(it, "id"), numberIn(it, "first_height")]));
+    const parties = found.flatMap((it) => partyRows(it, firstHeights.get(it.text)));
+    await replaceParties(sql, [...removed, ...firstHeights.keys()], parties);
     for (const [table, column] of DETAIL_TABLES) {
       const stale = [...removed, ...found.filter((it) => table in it.details).map((it) => it.text)];
       await queryEach(sql, `DELETE FROM ${table} WHERE ${column} IN (?)`, stale);
@@ -126,18 +137,19 @@ export class Changes {
   }
 
   private addEvent(event: Named, receipt: Receipt, height: Height, position: number): void {
-    const data: Record<string, unknown> = {};
+    const fields: EventField[] = [];
     for (const [name, schema] of must(eventFields().get(event.kind), "the definition of an event")) {
-      if (event[name] !== undefined) data[name] = toJson(schema, event[name]);
+      const isId = (schema.shape.kind === "optional" ? schema.shape.of : schema.shape).kind === "id";
+      if (event[name] !== undefined) fields.push({ name, json: toJson(schema, event[name]), isId });
       for (const it of idsIn(schema.shape, event[name])) this.mention(it, height, position);
     }
     if (isEvent(event, "design.accepted")) this.withNewOwner.add(idToText("dsgn", event.design));
     const cause = {
       time: toMilliseconds(timeOfReceipt(receipt)),
-      txid: receipt.kind === "timer" ? undefined : bytesToHex(receipt.txid),
+      txid: receipt.kind === "timer" ? undefined : receipt.txid,
     };
     if (isLocatingEvent(event)) this.locating.push([event, { height, position, time: cause.time }]);
-    this.events.push({ height, position, ...cause, kind: event.kind, data: JSON.stringify(data) });
+    this.events.push({ height, position, ...cause, kind: event.kind, ...eventDataColumns(fields) });
   }
 
   private locations(state: StateView): readonly NewRow[] {
@@ -167,4 +179,16 @@ type FoundRecord = Mention & RecordRows & { readonly text: string };
 function recordRow({ text, kind, status, name, version, height, position }: FoundRecord): NewRow {
   const names = { name, name_key: name && nameKey(name) };
   return { id: text, kind, status, ...names, version, first_height: height, first_position: position };
+}
+
+function partyRows(
+  { text, kind, status, parties }: FoundRecord,
+  firstHeight: number | undefined,
+): readonly NewRow[] {
+  return parties.map((it) => ({
+    ...it,
+    record: text,
+    category: categoryOf(kind, it.role, status),
+    first_height: firstHeight,
+  }));
 }

@@ -13,9 +13,9 @@ import {
 } from "./database.ts";
 import { metadataColumns } from "./designs/catalogue.ts";
 import type { ReadFile } from "./designs/metadata-reader.ts";
-import { HISTORY_TABLES, type IndexedChain, IndexWriter } from "./index-writer.ts";
+import { HISTORY_TABLES, type IndexedChain, IndexWriter, type OnProgress } from "./index-writer.ts";
 import { lastHeightOfSet } from "./payments/block-sets.ts";
-import { columnsOf, TABLE_NAMES } from "./schema.ts";
+import { COMPACT_TABLES, columnsOf, TABLE_NAMES } from "./schema.ts";
 
 export interface IndexComparison {
   readonly chain: IndexedChain;
@@ -25,6 +25,7 @@ export interface IndexComparison {
   /** An empty SQLite database for the new index. */
   readonly expected: Sql;
   readonly readFile: ReadFile;
+  readonly onProgress?: OnProgress;
 }
 
 /** The result for an index that a node discards. A crash, a rollback or a restore can leave one behind. */
@@ -38,12 +39,15 @@ const ORDER_COLUMNS = ["records.first_height", "records.first_position", "design
 interface Selection {
   readonly table: string;
   readonly columns: readonly string[];
+  /** Where the ends of the ranges come from, if the table would have to be sorted to find them. */
+  readonly keys?: string;
+  /** Lower bounds on the first column. */
   readonly conditions: readonly Condition[];
 }
 
 /** Describes the first difference, or returns undefined if there is none. */
 export async function compareIndex(comparison: IndexComparison): Promise<string | undefined> {
-  const { chain, chainId, stored, expected, readFile } = comparison;
+  const { chain, chainId, stored, expected, readFile, onProgress } = comparison;
   const damage = await structuralDamage(stored);
   if (damage !== undefined) return damage;
   // The stored index may lag behind the chain. It catches up in a transaction that is never committed.
@@ -51,14 +55,14 @@ export async function compareIndex(comparison: IndexComparison): Promise<string 
   try {
     const resumed = await IndexWriter.open(withoutCommits(stored), chain, chainId);
     if (resumed.committed === undefined) return UNUSABLE;
-    await resumed.catchUp();
+    await resumed.catchUp(onProgress);
     const writer = await IndexWriter.open(expected, chain, chainId);
     const wrongMetadata = await copyMetadata(stored, expected, readFile);
     if (wrongMetadata !== undefined) return wrongMetadata;
-    await writer.catchUp();
+    await writer.catchUp(onProgress);
     for (const sql of [stored, expected]) await listTerms(sql);
     for (const selection of selections(chain)) {
-      const difference = await compareRows(stored, expected, selection);
+      const difference = await compareRows(comparison, selection);
       if (difference !== undefined) return difference;
     }
     return undefined;
@@ -142,6 +146,8 @@ async function listTerms(sql: Sql): Promise<void> {
 function selections({ first }: IndexedChain): readonly Selection[] {
   const isPruned = first > 1;
   const tables = TABLE_NAMES.filter((it) => it !== "index_state" && it !== "metadata")
+    // The numbers of strings differ between two correct indexes, so the views are compared instead.
+    .filter((it) => it !== "strings" && !COMPACT_TABLES.includes(it))
     .filter((it) => !(isPruned && it === "event_counts"))
     .map((table): Selection => {
       const columns = columnsOf(table).filter((it) => !ORDER_COLUMNS.includes(`${table}.${it}`));
@@ -150,27 +156,46 @@ function selections({ first }: IndexedChain): readonly Selection[] {
       const others = columns.filter((it) => it !== "height");
       return { table, columns: ["height", ...others], conditions: isPruned ? [["height >= ?", from]] : [] };
     });
-  return [...tables, { table: "search_terms", columns: ["design", "term"], conditions: [] }];
+  return [
+    {
+      table: "events",
+      columns: ["height", "position", "time", "txid", "kind", "data"],
+      conditions: isPruned ? [["height >= ?", first]] : [],
+    },
+    ...tables,
+    {
+      table: "parties",
+      columns: ["record", "participant", "role", "category"],
+      keys: "(SELECT id AS record FROM records)",
+      conditions: [],
+    },
+    { table: "search_terms", columns: ["design", "term"], conditions: [] },
+  ];
 }
 
 /** Compares one range of keys at a time, so that a table need not fit in memory. */
-async function compareRows(stored: Sql, expected: Sql, selection: Selection): Promise<string | undefined> {
-  const { table, columns, conditions } = selection;
+async function compareRows(
+  { stored, expected, onProgress }: IndexComparison,
+  selection: Selection,
+): Promise<string | undefined> {
+  const { table, columns, keys = table, conditions } = selection;
   const key = columns[0];
-  for (let lower: readonly Condition[] = []; ; ) {
-    const [rest, ...restParameters] = allOf([...conditions, ...lower]);
+  let compared = 0;
+  // Each bound replaces the previous one. With two lower bounds, SQLite may start every page at the first.
+  for (let lower = conditions; ; ) {
+    const [rest, ...restParameters] = allOf(lower);
     const [boundary] = await expected.query(
-      `SELECT ${key} AS last FROM ${table} WHERE ${rest} ORDER BY ${key} LIMIT 1 OFFSET ${PAGE_ROWS}`,
+      `SELECT ${key} AS last FROM ${keys} WHERE ${rest} ORDER BY ${key} LIMIT 1 OFFSET ${PAGE_ROWS}`,
       restParameters,
     );
     const last = toValue(boundary?.["last"]);
     const upper: readonly Condition[] = last === undefined ? [] : [[`${key} <= ?`, last]];
-    const [where, ...parameters] = allOf([...conditions, ...lower, ...upper]);
+    const [where, ...parameters] = allOf([...lower, ...upper]);
     const statement = `SELECT ${columns.join(", ")} FROM ${table} WHERE ${where}`;
-    const difference = firstDifference(
-      await stored.query(statement, parameters),
-      await expected.query(statement, parameters),
-    );
+    const rows = await expected.query(statement, parameters);
+    const difference = firstDifference(await stored.query(statement, parameters), rows);
+    compared += rows.length;
+    onProgress?.(`compared ${compared} rows of table ${table}`);
     if (difference !== undefined) return `table ${table} (${columns.join(", ")}) ${difference}`;
     if (last === undefined) return undefined;
     lower = [[`${key} > ?`, last]];

@@ -2,7 +2,7 @@
 
 export type Dialect = "sqlite" | "postgres";
 /** Numbers must be integers. Undefined stands for NULL. */
-export type SqlValue = string | number | undefined;
+export type SqlValue = string | number | Uint8Array | undefined;
 export type Row = Readonly<Record<string, unknown>>;
 export type Condition = readonly [sql: string, ...parameters: SqlValue[]];
 
@@ -28,7 +28,8 @@ export const TOO_MANY_ROWS = "the statement examines too many rows";
 const ROWS_PER_STATEMENT = 500;
 
 /** Ledger strings may contain U+0000, which PostgreSQL cannot store. One such name would stop the index. */
-export function toParameter(value: SqlValue): string | bigint | null {
+export function toParameter(value: SqlValue): string | bigint | Uint8Array | null {
+  if (value instanceof Uint8Array) return value;
   if (typeof value === "string") return value.replaceAll("\0", "\ufffd");
   // SQLite would receive a number as a floating-point value.
   return value === undefined ? null : BigInt(value);
@@ -43,27 +44,33 @@ export function allOf(conditions: readonly Condition[]): Condition {
   return [["1 = 1", ...conditions.map(([it]) => it)].join(" AND "), ...conditions.flatMap(([, ...it]) => it)];
 }
 
+/** Each statement keeps its own order and limit, so it can read the start of one range of an index. */
+export function unionOf(selects: readonly Condition[]): Condition {
+  const union = selects.map(([it]) => `SELECT * FROM (${it}) part`).join(" UNION ");
+  return [union, ...selects.flatMap(([, ...it]) => it)];
+}
+
 function* chunksOf<T>(items: readonly T[]): Iterable<readonly T[]> {
   for (let at = 0; at < items.length; at += ROWS_PER_STATEMENT)
     yield items.slice(at, at + ROWS_PER_STATEMENT);
 }
 
-/** Inserts rows that all have the same columns. */
+/** Inserts rows that all have the same columns. Returns the rows of a RETURNING clause in `suffix`. */
 export async function insert(
   sql: Sql,
   table: string,
   rows: readonly Readonly<Record<string, SqlValue>>[],
-  onConflict = "",
-): Promise<void> {
+  suffix = "",
+): Promise<readonly Row[]> {
+  const returned: Row[] = [];
   const columns = Object.keys(rows[0] ?? {});
   for (const chunk of chunksOf(rows)) {
     const values = chunk.map(() => `(${marks(columns)})`).join(", ");
     const parameters = chunk.flatMap((row) => columns.map((it) => row[it]));
-    await sql.query(
-      `INSERT INTO ${table} (${columns.join(", ")}) VALUES ${values} ${onConflict}`,
-      parameters,
-    );
+    const statement = `INSERT INTO ${table} (${columns.join(", ")}) VALUES ${values} ${suffix}`;
+    returned.push(...(await sql.query(statement, parameters)));
   }
+  return returned;
 }
 
 /** Runs a statement whose only parameter is the list in `IN (?)`, for a list of any length. */

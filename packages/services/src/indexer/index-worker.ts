@@ -8,6 +8,9 @@ import { Indexer } from "./indexer.ts";
 // Node 22 prints a warning that node:sqlite is experimental, which would corrupt the JSON log.
 process.removeAllListeners("warning");
 
+/** A follower must first reach a peer. A rebuild can take hours, so it is worth a long wait. */
+const REPLAY_WAIT_MS = 300_000;
+
 const { chainPath, origin, ...settings }: IndexThreadData = workerData;
 const chain = await ChainReader.open(chainPath);
 const handlers: IndexMethods = {
@@ -24,6 +27,7 @@ const rpc = new WorkerRpc<IndexHost, IndexMethods>(workerPort(), { handlers, ori
 const indexer: Indexer = new Indexer({
   ...settings,
   chain,
+  replayWaitMs: REPLAY_WAIT_MS,
   readFile: (digest, bytesMax) => rpc.call("readFile", [digest, bytesMax]),
   onIndexed: (height) => rpc.notify("onIndexed", [height]),
   log: (level, message, fields) => rpc.notify("log", [level, message, fields]),

@@ -1,22 +1,15 @@
 /** Moves an index database forward. Each step is one SQL transaction that includes the cursor. */
-import { bytesToHex, Height } from "@touchmark/core";
+import { byteAt, bytesToHex, compareBytes, Height, hexToBytes, ID_BYTES } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { firstKeyOf } from "@touchmark/node/storage/level-store";
-import { keyOf } from "@touchmark/state";
+import { KEYSPACE_NUMBER_BYTES, keyOf } from "@touchmark/state";
 import { Changes } from "./changes.ts";
 import { insert, numberIn, type Row, type Sql, textIn } from "./database.ts";
 import { type MetadataResult, storeMetadata } from "./designs/catalogue.ts";
-import { indexedEntities } from "./ids.ts";
+import { type IndexedEntity, indexedEntities } from "./ids.ts";
 import { StatementRows } from "./payments/statement-rows.ts";
 import type { NewRow } from "./row-rule.ts";
-import {
-  clearTables,
-  createTables,
-  dropTables,
-  hasSchema,
-  SCHEMA_VERSION,
-  type TableName,
-} from "./schema.ts";
+import { clearTables, createTables, dropTables, hasTable, SCHEMA_VERSION, type TableName } from "./schema.ts";
 import { meterRows } from "./service/meter-rows.ts";
 
 /** The part of the chain database that the indexer reads. */
@@ -32,20 +25,44 @@ export type IndexedChain = Pick<
 const GROUP_ROWS_MAX = 10_000;
 const GROUP_RECEIPTS_MAX = 10_000;
 const GROUP_BLOCKS_MAX = 10_000;
+/** A page of the scan loads at most this much, even if every record has its largest size. */
+const SCAN_BYTES_MAX = 32 * 1024 * 1024;
+const SCAN_START = firstKeyOf(1);
 
 /** The index keeps these rows for as long as the node keeps their blocks. */
 export const HISTORY_TABLES: readonly TableName[] = [
-  "events",
+  "event_rows",
   "meter_readings",
   "unit_locations",
   "movement_blocks",
   "earnings",
 ];
 
-interface ScanPosition {
-  /** The kinds that are not complete yet. */
-  readonly kinds: readonly string[];
-  readonly after: Uint8Array | undefined;
+/** The kinds of record whose keys do not all precede this store key, in the order of the scan. */
+function entitiesFrom(key: Uint8Array): readonly IndexedEntity[] {
+  const keyspace = key.subarray(0, KEYSPACE_NUMBER_BYTES);
+  return [...indexedEntities().values()]
+    .filter((it) => compareBytes(firstKeyOf(it.number), keyspace) >= 0)
+    .sort((a, b) => a.number - b.number);
+}
+
+export async function readIndexState(sql: Sql): Promise<Row | undefined> {
+  return (await hasTable(sql, "index_state")) ? (await sql.query("SELECT * FROM index_state"))[0] : undefined;
+}
+
+/** Receives a description of the current step of long work. It is called often. */
+export type OnProgress = (step: string) => void;
+
+const PROGRESS_INTERVAL_MS = 10_000;
+
+/** Passes on one step per interval, so short work reports nothing. */
+export function throttled(report: OnProgress): OnProgress {
+  let reportedAt = performance.now();
+  return (step) => {
+    if (performance.now() - reportedAt < PROGRESS_INTERVAL_MS) return;
+    reportedAt = performance.now();
+    report(step);
+  };
 }
 
 export class ForeignIndexError extends Error {}
@@ -59,8 +76,8 @@ export class IndexWriter {
   private readonly chainId: string;
   /** The state's height when the scan began. Blocks up to it only add history, so they may be missing. */
   private scanHeight = 0;
-  /** Undefined once every record has been scanned. */
-  private scan: ScanPosition | undefined;
+  /** The store key after which the scan continues. Undefined once every record has been scanned. */
+  private scan: Uint8Array | undefined;
   private queue: Promise<unknown> = Promise.resolve();
 
   private constructor(sql: Sql, chain: IndexedChain, chainId: string) {
@@ -80,6 +97,16 @@ export class IndexWriter {
     return this.committed !== undefined && this.committed >= height;
   }
 
+  get progress(): string {
+    const { scan } = this;
+    if (scan === undefined) return `indexed height ${this.height} of ${this.chain.height}`;
+    const [entity, ...later] = entitiesFrom(scan);
+    if (entity === undefined) return "indexed every record";
+    // Ids are uniformly distributed, so the first byte shows the share that is done.
+    const share = scan.length > KEYSPACE_NUMBER_BYTES ? byteAt(scan, scan.length - ID_BYTES) / 256 : 0;
+    return `indexed ${Math.floor(100 * share)}% of ${entity.name}, with ${later.length} more kinds of record to follow`;
+  }
+
   /** Applies the next group of blocks up to `finalHeight`, or the next page of the scan. */
   step(finalHeight: number): Promise<void> {
     return this.transaction(async () => {
@@ -91,8 +118,11 @@ export class IndexWriter {
   }
 
   /** Applies every stored block. The chain must not grow meanwhile. */
-  async catchUp(): Promise<void> {
-    while (!this.hasReached(this.chain.height)) await this.step(this.chain.height);
+  async catchUp(onProgress?: OnProgress): Promise<void> {
+    while (!this.hasReached(this.chain.height)) {
+      await this.step(this.chain.height);
+      onProgress?.(this.progress);
+    }
   }
 
   rebuild(): Promise<void> {
@@ -124,17 +154,19 @@ export class IndexWriter {
 
   private async resume(): Promise<void> {
     const { sql } = this;
-    const [stored] = (await hasSchema(sql)) ? await sql.query("SELECT * FROM index_state") : [];
+    const stored = await readIndexState(sql);
     if (stored !== undefined && textIn(stored, "chain_id") !== this.chainId)
       throw new ForeignIndexError(
         `the database holds the index of chain ${textIn(stored, "chain_id")}, and this node runs ${this.chainId}; use another database`,
       );
     if (stored === undefined || numberIn(stored, "schema_version") !== SCHEMA_VERSION) {
-      if (await hasSchema(sql)) await dropTables(sql);
+      if (await hasTable(sql, "index_state")) await dropTables(sql);
       await createTables(sql);
     } else if (this.canContinue(stored)) {
       this.height = numberIn(stored, "height");
       this.scanHeight = numberIn(stored, "scan_height");
+      this.scan =
+        stored["scan_key"] === null ? undefined : (hexToBytes(textIn(stored, "scan_key")) ?? SCAN_START);
       return;
     }
     await this.restart();
@@ -142,9 +174,8 @@ export class IndexWriter {
 
   /** After a rollback or a restore, the index may hold records that the state does not have. */
   private canContinue(stored: Row): boolean {
-    const root = this.stateRootAt(numberIn(stored, "height"));
+    const root = this.stateRootAt(numberIn(stored, "state_height"));
     return (
-      stored["scan_height"] !== null &&
       Math.max(numberIn(stored, "height"), numberIn(stored, "state_height")) <= this.chain.height &&
       (root === undefined || root === textIn(stored, "state_root"))
     );
@@ -159,32 +190,27 @@ export class IndexWriter {
   private async restart(): Promise<void> {
     await clearTables(this.sql);
     const row = { chain_id: this.chainId, schema_version: SCHEMA_VERSION, height: 0, state_height: 0 };
-    await insert(this.sql, "index_state", [row]);
     this.height = 0;
     this.scanHeight = this.chain.height;
-    this.scan = { kinds: [...indexedEntities().keys()], after: undefined };
+    await insert(this.sql, "index_state", [{ ...row, scan_height: this.scanHeight }]);
+    await this.moveScan(SCAN_START);
   }
 
-  private async scanPage({ kinds, after }: ScanPosition): Promise<void> {
-    const entity = indexedEntities().get(kinds[0] ?? "");
-    if (entity === undefined) {
-      await this.sql.query("UPDATE index_state SET scan_height = ?", [this.scanHeight]);
-      this.scan = undefined;
-      return;
-    }
-    const entries = await this.chain.entries({
-      prefix: firstKeyOf(entity.number),
-      after,
-      limit: GROUP_ROWS_MAX,
-    });
+  private async scanPage(after: Uint8Array): Promise<void> {
+    const [entity] = entitiesFrom(after);
+    if (entity === undefined) return await this.moveScan(undefined);
+    const limit = Math.min(GROUP_ROWS_MAX, Math.ceil(SCAN_BYTES_MAX / entity.value.maxBytes));
+    const entries = await this.chain.entries({ prefix: firstKeyOf(entity.number), after, limit });
     const changes = new Changes();
     for (const { key } of entries) changes.mention({ kind: entity.idKind, id: keyOf(entity, key) });
     await changes.write(this.sql, this.chain.view);
+    await this.moveScan(entries[limit - 1]?.key ?? firstKeyOf(entity.number + 1));
+  }
+
+  private async moveScan(key: Uint8Array | undefined): Promise<void> {
+    await this.sql.query("UPDATE index_state SET scan_key = ?", [key && bytesToHex(key)]);
     await this.moveCursor(0);
-    const isComplete = entries.length < GROUP_ROWS_MAX;
-    this.scan = isComplete
-      ? { kinds: kinds.slice(1), after: undefined }
-      : { kinds, after: entries.at(-1)?.key };
+    this.scan = key;
   }
 
   private async applyBlocks(from: number, finalHeight: number): Promise<void> {
@@ -222,9 +248,10 @@ export class IndexWriter {
 
   /** Fails if another writer has moved the cursor, which discards the whole transaction. */
   private async moveCursor(height: number): Promise<void> {
+    const stateHeight = this.chain.height;
     const updated = await this.sql.query(
       "UPDATE index_state SET height = ?, state_root = ?, state_height = ? WHERE height = ? RETURNING height",
-      [height, this.stateRootAt(height), this.chain.height, this.height],
+      [height, this.stateRootAt(stateHeight), stateHeight, this.height],
     );
     if (updated.length !== 1) throw new Error("another process has written to the index database");
     this.height = height;

@@ -8,7 +8,7 @@ import type { LogFields } from "@touchmark/node/telemetry/log";
 import { Conditions } from "./conditions.ts";
 import type { Database, Dialect, Row, Sql, SqlValue } from "./database.ts";
 import { type Attempt, type ReadFile, readDueMetadata } from "./designs/metadata-reader.ts";
-import { type IndexedChain, IndexWriter } from "./index-writer.ts";
+import { type IndexedChain, IndexWriter, readIndexState, throttled } from "./index-writer.ts";
 
 export interface IndexSettings {
   /** The SQLite file, which is used if `url` is empty. */
@@ -23,6 +23,8 @@ export interface IndexSettings {
 export interface IndexerOptions extends IndexSettings {
   readonly chain: IndexedChain;
   readonly readFile: ReadFile;
+  /** How long an index that is ahead of the state waits for the node to catch up, before it is rebuilt. */
+  readonly replayWaitMs?: number;
   /** Reports the height that queries see, which is 0 during a scan. */
   onIndexed(height: number): void;
   log(level: "info" | "warn", message: string, fields: LogFields): void;
@@ -177,6 +179,8 @@ export class Indexer implements Index {
     this.requireSpace();
     const database = await openDatabase(this.options);
     try {
+      await this.waitForReplay(database.writer);
+      if (this.isClosed) return;
       const writer = await IndexWriter.open(database.writer, chain, chainId);
       if (isRebuild) {
         await writer.rebuild();
@@ -198,13 +202,25 @@ export class Indexer implements Index {
     }
   }
 
+  /** A crash loses the unflushed blocks, which the index may already have. The node soon executes them again. */
+  private async waitForReplay(sql: Sql): Promise<void> {
+    const { chain, replayWaitMs = 0 } = this.options;
+    const needed = Number((await readIndexState(sql))?.["state_height"] ?? 0);
+    await this.conditions.until(
+      () => this.isClosed || this.wantsRebuild || chain.height >= needed,
+      replayWaitMs,
+    );
+  }
+
   private async followBlocks(session: Session): Promise<void> {
     const { writer } = session;
     while (!session.isOver) {
       const target = this.finalHeight;
+      const report = throttled((step) => this.options.log("info", "building the index", { step }));
       while (!session.isOver && !writer.hasReached(target)) {
         this.requireSpace();
         await writer.step(target);
+        report(writer.progress);
         this.options.onIndexed(writer.committed ?? 0);
         this.conditions.changed();
         // SQLite is synchronous, so queries run only if the loop yields.

@@ -5,9 +5,9 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { programmes, publicLots, routeOf, type StateView } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import { numberIn, type Row, type Sql, type SqlValue, textIn } from "./database.ts";
+import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
-import { NEWEST_FIRST } from "./records.ts";
+import { hasParty, NEWEST_FIRST, reachesLimit, recordRanges } from "./records.ts";
 import { nameKey } from "./terms.ts";
 
 export interface NameQuery {
@@ -19,27 +19,45 @@ export interface NameQuery {
 
 /** The records examined for a viewer that may not read all of them. Its own records come first. */
 const CANDIDATES_MAX = 1_000;
+/** The rows that a search reads from one range of an index. */
+const RANGE_ROWS_MAX = 5_000;
 
-/** A subquery for the ids that match. It may include other kinds. */
-function matching(kind: string, text: string, isPrefix: boolean): readonly [string, ...SqlValue[]] {
-  if (isPrefix) return ["SELECT id FROM records WHERE id >= ? AND id < ?", text, `${text}~`];
-  const key = nameKey(text);
-  if (kind === "vers" || kind === "dsgn")
-    // A retired design must not make the title of an available one ambiguous.
-    return [
-      `SELECT ${kind === "vers" ? "version" : "id"} FROM designs WHERE title_key = ?
-       AND is_available = (SELECT MAX(is_available) FROM designs WHERE title_key = ?)`,
-      key,
-      key,
-    ];
-  return [
-    `SELECT id FROM records WHERE name_key = ? UNION ALL
-     SELECT o.id FROM metadata t CROSS JOIN versions w CROSS JOIN records o
-     WHERE t.title_key = ? AND w.meta_digest = t.digest AND o.version = w.id AND o.kind = ?`,
-    key,
-    key,
-    kind,
+interface Matching {
+  /** Subqueries for the first ids that match. */
+  readonly ranges: readonly Condition[];
+  /** Whether the record `r` with the metadata `m` matches. */
+  readonly test: Condition;
+}
+
+function matching(kind: string, text: string, isPrefix: boolean): Matching {
+  const range = (...[select, ...parameters]: Condition): Condition => [
+    `${select} LIMIT ${RANGE_ROWS_MAX}`,
+    ...parameters,
   ];
+  if (isPrefix)
+    return {
+      ranges: [range("SELECT id FROM records WHERE id >= ? AND id < ? ORDER BY id", text, `${text}~`)],
+      test: [`substr(r.id, 1, ${text.length}) = ?`, text],
+    };
+  const key = nameKey(text);
+  if (kind === "vers" || kind === "dsgn") {
+    // A retired design must not make the title of an available one ambiguous.
+    const column = kind === "vers" ? "version" : "id";
+    const titled = `SELECT d.${column} AS id FROM designs d WHERE d.title_key = ? AND d.is_available =
+      COALESCE((SELECT 1 FROM designs WHERE title_key = ? AND is_available = 1 LIMIT 1), 0)`;
+    const design = kind === "vers" ? "v.design" : "r.id";
+    return {
+      ranges: [range(`${titled} ORDER BY d.number DESC`, key, key)],
+      test: [`r.id = (${titled} AND d.id = ${design})`, key, key],
+    };
+  }
+  const named = "SELECT id FROM records WHERE name_key = ? AND kind = ? ORDER BY first_height DESC";
+  const titled = `SELECT o.id FROM metadata t CROSS JOIN versions w CROSS JOIN records o
+    WHERE t.title_key = ? AND w.meta_digest = t.digest AND o.version = w.id AND o.kind = ?`;
+  return {
+    ranges: [range(named, key, kind), range(titled, key, kind)],
+    test: ["? IN (r.name_key, m.title_key)", key],
+  };
 }
 
 /** N-174: a lot's supplier and certifier must find it to recall or block it. Its public record leads to both. */
@@ -62,15 +80,20 @@ export async function findNames(
   const seesAll = viewer.canSeeAll(entity.visibility) || (kind === "unit" && !isPrefix);
   if (!seesAll && viewer.participant === undefined && !viewer.isMachineOn(routeOf(entity)))
     throw viewer.denial();
-  const [ids, ...parameters] = matching(kind, text, isPrefix);
+  const { ranges, test } = matching(kind, text, isPrefix);
+  // The records of other participants must not hide the party's own.
+  const isCrowded = party !== undefined && (await reachesLimit(sql, ranges, RANGE_ROWS_MAX));
+  const own = isCrowded ? await recordRanges(sql, kind, { party, limit: RANGE_ROWS_MAX }) : [];
+  const [ids, ...parameters] = unionOf([...ranges, ...own]);
+  const [matches, ...testParameters] = test;
   const rows = await sql.query(
     `SELECT r.id, r.name, m.title, r.first_height, r.first_position FROM records r
      LEFT JOIN versions v ON v.id = r.version LEFT JOIN metadata m ON m.digest = v.meta_digest
-     WHERE r.id IN (${ids}) AND substr(r.id, 1, ${kind.length + 1}) = ?
-     ORDER BY EXISTS (SELECT 1 FROM parties WHERE record = r.id AND participant = ?) DESC, ${NEWEST_FIRST} LIMIT ?`,
+     WHERE r.id IN (${ids}) AND ${matches}
+     ORDER BY ${hasParty("r.id")} DESC, ${NEWEST_FIRST} LIMIT ?`,
     [
       ...parameters,
-      `${kind}1`,
+      ...testParameters,
       party === undefined ? "" : accountText(party),
       seesAll ? NAMES_MAX : CANDIDATES_MAX,
     ],

@@ -9,7 +9,6 @@ export type NewRow = Readonly<Record<string, SqlValue>>;
 
 /** The tables that hold the details of a record, each with the column that names the record. */
 export const DETAIL_TABLES = [
-  ["parties", "record"],
   ["versions", "id"],
   ["bill_lines", "assembly"],
   ["orders", "id"],

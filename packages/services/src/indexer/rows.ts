@@ -21,6 +21,7 @@ import { TRADE_ROWS } from "./trade/rows.ts";
 import { UNIT_ROWS } from "./units/rows.ts";
 
 export interface RecordRows extends Required<Pick<Specifics, "details" | "related">> {
+  readonly parties: readonly { readonly participant: string; readonly role: string }[];
   readonly status: string | undefined;
   readonly name: string | undefined;
   readonly version: string | undefined;
@@ -78,13 +79,14 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
   const parties = [
     ...partiesIn(entity.value.shape, record),
     ...Object.entries(specifics.parties ?? {}),
-  ].flatMap(([role, it]) => (it === undefined ? [] : [{ record: text, participant: accountText(it), role }]));
+  ].flatMap(([role, it]) => (it === undefined ? [] : [{ participant: accountText(it), role }]));
   const status = fieldOf(record, "status");
   return {
     status: typeof status === "string" ? status : undefined,
     name,
     version: version && idToText("vers", version),
-    details: { ...details, ...(held && { holds: holdRows(state, text, held) }), parties },
+    details: { ...details, ...(held && { holds: holdRows(state, text, held) }) },
+    parties,
     related,
   };
 }

@@ -2,18 +2,23 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 7;
+export const SCHEMA_VERSION = 8;
+
+/** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
+export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
 
 const TABLES = {
   index_state: `chain_id TEXT NOT NULL, schema_version INTEGER NOT NULL, height INTEGER NOT NULL,
-    state_root TEXT, state_height INTEGER NOT NULL, scan_height INTEGER`,
-  events: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, txid TEXT,
-    kind TEXT NOT NULL, data TEXT NOT NULL, PRIMARY KEY (height, position)`,
+    state_root TEXT, state_height INTEGER NOT NULL, scan_height INTEGER NOT NULL, scan_key TEXT`,
+  strings: "number INTEGER PRIMARY KEY, value TEXT NOT NULL UNIQUE",
+  event_rows: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, txid BLOB,
+    kind INTEGER NOT NULL, template INTEGER NOT NULL, ${EVENT_ID_COLUMNS.map((it) => `${it} INTEGER`).join(", ")},
+    rest TEXT NOT NULL, PRIMARY KEY (height, position)`,
   event_counts: "kind TEXT PRIMARY KEY, total INTEGER NOT NULL",
   records: `id TEXT PRIMARY KEY, kind TEXT NOT NULL, status TEXT, name TEXT, name_key TEXT, version TEXT,
     first_height INTEGER NOT NULL, first_position INTEGER NOT NULL`,
-  parties:
-    "record TEXT NOT NULL, participant TEXT NOT NULL, role TEXT NOT NULL, PRIMARY KEY (record, participant, role)",
+  party_rows: `record INTEGER NOT NULL, participant INTEGER NOT NULL, role INTEGER NOT NULL,
+    category INTEGER NOT NULL, first_height INTEGER NOT NULL, PRIMARY KEY (record, participant, role)`,
   versions: `id TEXT PRIMARY KEY, design TEXT NOT NULL, seq INTEGER NOT NULL, meta_digest TEXT NOT NULL,
     is_available INTEGER NOT NULL`,
   bill_lines:
@@ -75,15 +80,30 @@ export type TableName = keyof typeof TABLES;
 export const TABLE_NAMES = Object.keys(TABLES).filter((it): it is TableName => it in TABLES);
 
 export function columnsOf(table: TableName): readonly string[] {
-  return TABLES[table].match(/\w+(?= (?:TEXT|INTEGER)\b)/g) ?? [];
+  return TABLES[table].match(/\w+(?= (?:TEXT|INTEGER|BLOB)\b)/g) ?? [];
+}
+
+/** The largest tables. They hold numbers from `strings` instead of text, and have no rowid in SQLite. */
+export const COMPACT_TABLES: readonly TableName[] = ["event_rows", "party_rows"];
+
+/** The compact tables as text, for analysts and for the comparison of two indexes. */
+function viewsIn(dialect: Dialect) {
+  const text = (column: string) => `(SELECT value FROM strings WHERE number = ${column})`;
+  const [format, txid] =
+    dialect === "sqlite" ? ["printf", "NULLIF(lower(hex(txid)), '')"] : ["format", "encode(txid, 'hex')"];
+  return {
+    events: `SELECT height, position, time, ${txid} AS txid, ${text("kind")} AS kind,
+      ${format}(${["template", ...EVENT_ID_COLUMNS].map(text).join(", ")}) || rest AS data FROM event_rows`,
+    parties: `SELECT r.value AS record, a.value AS participant, ${text("role")} AS role, ${text("category")} AS category
+      FROM strings r JOIN party_rows p ON p.record = r.number JOIN strings a ON a.number = p.participant`,
+  };
 }
 
 const INDEXES = {
   records_by_status: "records (kind, status, first_height)",
-  records_by_name: "records (name_key) WHERE name_key IS NOT NULL",
-  records_by_version: "records (version, kind) WHERE version IS NOT NULL",
-  parties_by_participant: "parties (participant, record)",
-  parties_by_role: "parties (participant, role, record)",
+  records_by_name: "records (name_key, kind, first_height) WHERE name_key IS NOT NULL",
+  records_by_version: "records (version, kind, first_height DESC) WHERE version IS NOT NULL",
+  parties_by_participant: "party_rows (participant, category, first_height)",
   versions_by_design: "versions (design, is_available, seq)",
   versions_by_metadata: "versions (meta_digest)",
   bills_by_part: "bill_lines (part, assembly)",
@@ -92,16 +112,18 @@ const INDEXES = {
   designs_by_title: "designs (title_key, number)",
   designs_by_owner: "designs (owner)",
   designs_by_price: "designs (currency, price, number)",
+  makers_by_record: "makers (completed DESC, disputed, late, id)",
   machines_by_owner: "machines (owner, id)",
   qualifications_by_holder: "qualifications (holder, standard)",
   lots_by_parent: "lot_parents (parent)",
-  jobs_by_lot: "job_lots (lot)",
-  units_by_job: "units (job)",
-  units_by_version: "units (version)",
+  jobs_by_lot: "job_lots (lot, job)",
+  units_by_job: "units (job, id)",
+  units_by_version: "units (version, id)",
+  units_with_recalled_parts: "units (id) WHERE recalled_parts > 0",
   jobs_by_machine: "job_machines (machine, worked_until)",
   marks_by_recall: "recall_marks (recall, subject)",
   readings_by_height: "meter_readings (height)",
-  holds_by_payer: "holds (payer)",
+  holds_by_payer: "holds (payer, record, purpose)",
   movements_by_participant: "movement_blocks (participant, height)",
   earnings_by_payee: "earnings (payee, time)",
   earnings_by_height: "earnings (height)",
@@ -120,17 +142,21 @@ const TERMS_TABLE: Readonly<Record<Dialect, readonly string[]>> = {
 };
 
 /** Gives PostgreSQL the 64-bit integers and the bytewise text order of SQLite. */
-function columnsIn(dialect: Dialect, columns: string): string {
-  if (dialect === "sqlite") return columns;
-  return columns.replaceAll("INTEGER", "BIGINT").replaceAll("TEXT", 'TEXT COLLATE "C"');
+function definitionIn(dialect: Dialect, table: TableName): string {
+  const columns = `(${TABLES[table]})`;
+  if (dialect === "sqlite") return COMPACT_TABLES.includes(table) ? `${columns} WITHOUT ROWID` : columns;
+  return columns
+    .replaceAll("INTEGER", "BIGINT")
+    .replaceAll("TEXT", 'TEXT COLLATE "C"')
+    .replaceAll("BLOB", "BYTEA");
 }
 
-export async function hasSchema(sql: Sql): Promise<boolean> {
+export async function hasTable(sql: Sql, name: string): Promise<boolean> {
   const statement =
     sql.dialect === "sqlite"
-      ? "SELECT 1 FROM sqlite_master WHERE name = 'index_state'"
-      : "SELECT 1 FROM pg_tables WHERE schemaname = current_schema() AND tablename = 'index_state'";
-  return (await sql.query(statement)).length > 0;
+      ? "SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = ?"
+      : "SELECT 1 FROM pg_tables WHERE schemaname = current_schema() AND tablename = ?";
+  return (await sql.query(statement, [name])).length > 0;
 }
 
 /** Empties the tables and keeps them, so that the grants and views of analysts survive a rebuild. */
@@ -140,12 +166,14 @@ export async function clearTables(sql: Sql): Promise<void> {
 }
 
 export async function dropTables(sql: Sql): Promise<void> {
-  for (const name of [...TABLE_NAMES, "design_terms"]) await sql.query(`DROP TABLE IF EXISTS ${name}`);
+  for (const name of [...Object.keys(viewsIn(sql.dialect)), ...TABLE_NAMES, "design_terms"])
+    await sql.query(`DROP ${(await hasTable(sql, name)) ? "TABLE" : "VIEW IF EXISTS"} ${name}`);
 }
 
 export async function createTables(sql: Sql): Promise<void> {
-  for (const [name, columns] of Object.entries(TABLES))
-    await sql.query(`CREATE TABLE ${name} (${columnsIn(sql.dialect, columns)})`);
+  for (const name of TABLE_NAMES) await sql.query(`CREATE TABLE ${name} ${definitionIn(sql.dialect, name)}`);
+  for (const [name, select] of Object.entries(viewsIn(sql.dialect)))
+    await sql.query(`CREATE VIEW ${name} AS ${select}`);
   for (const [name, definition] of Object.entries(INDEXES))
     await sql.query(`CREATE INDEX ${name} ON ${definition}`);
   for (const statement of TERMS_TABLE[sql.dialect]) await sql.query(statement);

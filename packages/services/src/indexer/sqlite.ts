@@ -1,6 +1,6 @@
 import { Sqlite } from "@touchmark/client/native";
 import { type Database, type Sql, TOO_MANY_ROWS, toParameter } from "./database.ts";
-import { TABLE_NAMES } from "./schema.ts";
+import { COMPACT_TABLES, columnsOf, TABLE_NAMES } from "./schema.ts";
 
 const WRITER_CACHE_KIB = 16_384;
 /** Every commit empties the cache of the reader, so a large one would only hold memory. */
@@ -18,19 +18,21 @@ function sqlOf(connection: Sqlite): Sql {
 }
 
 /** Node cannot interrupt SQLite. A temporary view therefore hides each table, and counts the rows read from it. */
-function limitedSqlOf(connection: Sqlite): Sql {
+function limitedSqlOf(connection: Sqlite, rowsMax: number): Sql {
   let rowsLeft = Number.POSITIVE_INFINITY;
   connection.defineFunction("examine", () => {
     if (--rowsLeft < 0) throw new Error(TOO_MANY_ROWS);
     return 1;
   });
   // The argument makes a join call the function for each row of this table, and not of the outermost one.
-  for (const name of TABLE_NAMES)
-    connection.define(`CREATE TEMP VIEW ${name} AS SELECT * FROM main.${name} WHERE examine(rowid)`);
+  for (const name of TABLE_NAMES) {
+    const key = COMPACT_TABLES.includes(name) ? columnsOf(name)[0] : "rowid";
+    connection.define(`CREATE TEMP VIEW ${name} AS SELECT * FROM main.${name} WHERE examine(${key})`);
+  }
   return {
     dialect: "sqlite",
     query(statement, parameters) {
-      rowsLeft = ROWS_EXAMINED_MAX;
+      rowsLeft = rowsMax;
       // The statement runs before the promise is returned.
       const rows = sqlOf(connection).query(statement, parameters);
       rowsLeft = Number.POSITIVE_INFINITY;
@@ -40,7 +42,7 @@ function limitedSqlOf(connection: Sqlite): Sql {
 }
 
 /** Write-ahead logging lets analysts read the file while the node writes to it. */
-export function openSqlite(path: string): Database {
+export function openSqlite(path: string, rowsExaminedMax = ROWS_EXAMINED_MAX): Database {
   // The index needs no durability. But the kernel writes unsynced pages in bursts, which stall the consensus WAL.
   const setup = `PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
     PRAGMA cache_size = -${WRITER_CACHE_KIB}; PRAGMA wal_autocheckpoint = ${CHECKPOINT_PAGES}`;
@@ -50,7 +52,7 @@ export function openSqlite(path: string): Database {
     return {
       writer: sqlOf(writer),
       reader: sqlOf(reader),
-      limitedReader: limitedSqlOf(reader),
+      limitedReader: limitedSqlOf(reader, rowsExaminedMax),
       close() {
         reader.close();
         writer.close();

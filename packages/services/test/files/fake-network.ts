@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { readAllBytes, type StoredFile } from "@touchmark/client/files";
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
-import { equalBytes, Height, must, toId, type ValueOf } from "@touchmark/core";
+import { compareBytes, equalBytes, Height, must, toId, type ValueOf } from "@touchmark/core";
 import { decodeTrusted } from "@touchmark/node/runtime/worker-rpc";
 import { Metrics } from "@touchmark/node/telemetry/metrics";
 import { onTestFinished } from "vitest";
@@ -83,8 +83,6 @@ class FileNode {
 
 export class FileNetworkFake {
   readonly nodes: FileNode[] = [];
-  /** Runs when a sweep has read the last record. */
-  afterScan: (() => Promise<void>) | undefined;
   readonly reported: string[] = [];
   private records: readonly StoredFile[] = [];
   private readonly requests = new Set<Promise<unknown>>();
@@ -147,7 +145,7 @@ export class FileNetworkFake {
   }
 
   private async *pages(digest: Uint8Array | undefined) {
-    yield this.records.filter((it) => digest === undefined || equalBytes(it.digest, digest));
-    await this.afterScan?.();
+    const found = this.records.filter((it) => digest === undefined || equalBytes(it.digest, digest));
+    yield* [found.sort((a, b) => compareBytes(a.digest, b.digest))];
   }
 }

@@ -6,7 +6,7 @@ import { BlockList } from "../../src/files/block-list.ts";
 import { CHUNK_BYTES, ContentMismatch, nameOf, SMALL_FILE_BYTES, wholeOf } from "../../src/files/content.ts";
 import { DirectoryStore } from "../../src/files/directory-store.ts";
 import { executeFileAdmin } from "../../src/files/file-admin.ts";
-import { fileRequest } from "../../src/files/file-protocol.ts";
+import { FILES_PER_QUERY, fileRequest } from "../../src/files/file-protocol.ts";
 import { DiskFull, PARTIAL_LIFETIME_MS } from "../../src/files/partial-files.ts";
 import { Throttle } from "../../src/files/throttle.ts";
 import { FileNetworkFake } from "./fake-network.ts";
@@ -177,13 +177,32 @@ test("N-187 a removed file is deleted, but not by a node that is behind or while
   a.isCaughtUp = true;
   await a.sweep();
   expect(a.holds(file)).toBe(false);
-  // The new record appears behind the sweep's cursor, and the node reports the file as stored.
-  network.afterScan = async () => {
-    const again = network.register(bytes);
-    expect(await b.service.uploads.receive(again, 0, new Uint8Array(0))).toMatchObject({ isStored: true });
-  };
+  // The new record appears just after the sweep's lookup, and the node reports the file as stored.
+  let copies: Promise<unknown> | undefined;
+  vi.spyOn(network.ledger, "isRegistered").mockImplementationOnce(() => {
+    copies = b.service.copies(network.register(bytes));
+    return false;
+  });
+  const remove = vi.spyOn(DirectoryStore.prototype, "remove");
+  onTestFinished(() => remove.mockRestore());
   await b.sweep();
-  expect(b.holds(file)).toBe(true);
+  await must(copies, "a report");
+  expect([b.holds(file), remove.mock.calls]).toEqual([true, []]);
+});
+
+test("N-186 a sweep holds one batch of the store's list at a time", async () => {
+  const [a] = new FileNetworkFake().validators();
+  let [held, heldMax] = [0, 0];
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(DirectoryStore.prototype, "remove").mockImplementation(async () => void held--);
+  vi.spyOn(DirectoryStore.prototype, "list").mockImplementationOnce(async function* () {
+    for (let i = 0; i < 5 * FILES_PER_QUERY; i++) {
+      heldMax = Math.max(heldMax, ++held);
+      yield* [contentOf(randomFile(10))];
+    }
+  });
+  await a.sweep();
+  expect([held, heldMax]).toEqual([0, FILES_PER_QUERY]);
 });
 
 test("N-182 partial uploads end with their record or after a day, and never use the reserved disk space", async () => {

@@ -2,8 +2,8 @@ import type { Inbox } from "@touchmark/api";
 import type { Id, IdKind, Nanos } from "@touchmark/core";
 import type { AppliedBlock, StateView } from "@touchmark/state";
 import { Changes } from "../../src/indexer/changes.ts";
+import { storedId } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
-import { findRecords } from "../../src/indexer/records.ts";
 import type { Reference } from "../../src/indexer/row-rule.ts";
 import { createTables } from "../../src/indexer/schema.ts";
 import { openSqlite } from "../../src/indexer/sqlite.ts";
@@ -34,7 +34,7 @@ export async function indexedIdsOf(view: StateView, mentions: readonly Reference
   const changes = new Changes();
   for (const it of mentions) changes.mention(it);
   await changes.write(database.writer, view);
-  const ids = await findRecords(database.writer, kind, { limit: mentions.length });
+  const rows = await database.writer.query("SELECT id FROM records WHERE kind = ?", [kind]);
   await database.close();
-  return ids;
+  return rows.map((it) => storedId(kind, `${it["id"]}`));
 }

@@ -44,7 +44,7 @@ export class IndexedNode {
   /** `files` holds the stored files by hexadecimal digest. */
   constructor(
     chain: FakeChainReader,
-    settings: IndexSettings,
+    settings: IndexSettings & { readonly replayWaitMs?: number },
     files: ReadonlyMap<string, Uint8Array> = new Map(),
   ) {
     this.chain = chain;

@@ -1,74 +1,147 @@
 import { join } from "node:path";
 import { allItems } from "@touchmark/client";
-import { ID_BYTES, idToText, must, toId } from "@touchmark/core";
+import { ID_BYTES, type Id, type IdKind, idToText, must, Nanos, toId } from "@touchmark/core";
+import type { Recall } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { ANONYMOUS } from "../../src/access/caller.ts";
+import { Viewer } from "../../src/access/viewer.ts";
 import { currentIndex } from "../../src/api/index-access.ts";
+import { categoryOf, replaceParties } from "../../src/indexer/compact-rows.ts";
 import { insert, type Sql } from "../../src/indexer/database.ts";
+import { indexedEntities } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
+import { findNames } from "../../src/indexer/names.ts";
 import { unitsOfLot } from "../../src/indexer/production/lot-trace.ts";
-import { findDiversions } from "../../src/indexer/recalls/reports.ts";
+import { heldUnits } from "../../src/indexer/recalls/inbox.ts";
+import { findDiversions, findProgress } from "../../src/indexer/recalls/reports.ts";
+import { reachedUnits } from "../../src/indexer/recalls/steps.ts";
+import { findRecords } from "../../src/indexer/records.ts";
+import { unitPage } from "../../src/indexer/unit-pages.ts";
 import { digestOf, FakeChainReader } from "./fake-chain-reader.ts";
 import { createTables, openSqlite } from "./indexed-node.ts";
 
-const LOT = toId("lot", new Uint8Array(ID_BYTES));
-const UNITS = Array.from({ length: 2_500 }, (_, i) =>
-  idToText("unit", toId("unit", digestOf(`${i}`).slice(0, ID_BYTES))),
-).sort();
 const LARGE_JOIN = "SELECT 1 FROM units a CROSS JOIN units b WHERE b.serial || a.serial = 'none'";
+const LOT = idOf("lot", 0);
+const RECALL = { id: idOf("rcll", 0), record: { status: "WITHDRAWN" } as Recall };
+const OWNER = idOf("acct", 0);
+const NO_STATE = { get: () => undefined };
 
-/** An index in which all units were made from the lot. */
-async function openIndex() {
-  const database = openSqlite(join(temporaryDirectory(), "index.sqlite"));
+function idOf<Kind extends IdKind>(kind: Kind, number: number): Id<Kind> {
+  return toId(kind, digestOf(`${kind} ${number}`).slice(0, ID_BYTES));
+}
+
+function textOf(kind: IdKind, number: number): string {
+  return idToText(kind, idOf(kind, number));
+}
+
+/**
+ * Half of the units are from one job, and the others from small ones. Each job used the lot and a lot derived from
+ * it. The recall marks every job and one unit. Another account owns the oldest unit, and `OWNER` the others.
+ */
+async function openIndex({ count = 2_500, rowsExaminedMax = 100_000 } = {}) {
+  const database = openSqlite(join(temporaryDirectory(), "index.sqlite"), rowsExaminedMax);
   onTestFinished(() => database.close());
   const { writer, limitedReader } = database;
   await writer.query("BEGIN");
   await createTables(writer);
-  const lot = idToText("lot", LOT);
-  await insert(writer, "records", [{ id: lot, kind: "lot", first_height: 0, first_position: 0 }]);
-  await insert(writer, "job_lots", [{ job: "job", lot }]);
-  const unit = { job: "job", maker: "", serial: "", version: "", recalled_parts: 0 };
-  await insert(
-    writer,
-    "units",
-    UNITS.map((id) => ({ id, ...unit })),
-  );
+  const units = Array.from({ length: count }, (_, i) => textOf("unit", i));
+  const jobs = Array.from({ length: 400 }, (_, i) => textOf("job", i));
+  const [lot, derived, recall] = [textOf("lot", 0), textOf("lot", 1), textOf("rcll", 0)];
+  const record = { status: "LIVE", name_key: "same", first_position: 0 };
+  const unit = { maker: "", serial: "", version: "vers", recalled_parts: 0 };
+  const tables = {
+    records: [lot, ...units].map((id, i) => ({ ...record, id, kind: id.split("1")[0], first_height: i })),
+    lot_parents: [{ lot: derived, parent: lot }],
+    job_lots: jobs.flatMap((job) => [lot, derived].map((it) => ({ job, lot: it }))),
+    units: units.map((id, i) => ({ ...unit, id, job: jobs[i < count / 2 ? 0 : i % jobs.length] })),
+    recall_marks: [lot, ...jobs, units[0]].map((subject) => ({ subject, recall })),
+  };
+  for (const [table, rows] of Object.entries(tables)) await insert(writer, table, rows);
+  const [owner, other] = [textOf("acct", 0), textOf("acct", 1)];
+  const party = { role: "owner", category: categoryOf("unit", "owner", "LIVE") };
+  const parties = units.map((id, i) => ({
+    ...party,
+    record: id,
+    participant: i > 0 ? owner : other,
+    first_height: i,
+  }));
+  await replaceParties(writer, [], parties);
   await writer.query("COMMIT");
   const index = { ...limitedReader, reach: () => Promise.resolve("ready" as const) };
-  return {
-    writer,
-    sql: await currentIndex({ index, finality: { finalHeight: 0 }, link: { log: () => undefined } }),
-  };
+  const sql = await currentIndex({ index, finality: { finalHeight: 0 }, link: { log: () => undefined } });
+  return { writer, sql, units };
 }
 
 test("N-174 a trace of hidden units ends after a fixed number, at a cursor that reveals no id", async () => {
-  const { sql } = await openIndex();
+  const { sql, units } = await openIndex();
   let examined = 0;
   const hidden = (after: string | undefined) =>
     unitsOfLot(sql, LOT, { after, limit: 10 }, () => void examined++);
-  expect(await hidden(undefined)).toEqual({ items: [], next: expect.stringMatching(/^unit1...$/) });
+  expect(await hidden(undefined)).toEqual({ items: [], next: expect.stringMatching(/^\w{24}(-\w{24})+$/) });
   expect(examined).toBeLessThanOrEqual(1_000);
-  const id = must(UNITS[7], "a unit");
-  expect(await hidden(id.slice(0, -1))).toEqual(await hidden(id));
+  const path = `${[textOf("lot", 0), textOf("lot", 1)].sort()[0]}-${textOf("job", 0)}-${units[7]}`;
+  expect(await hidden(path.slice(0, -1))).toEqual(await hidden(path));
 });
 
 test("the short pages of a trace together have each visible unit once", async () => {
-  const { sql } = await openIndex();
-  const visible = [...UNITS.slice(995, 1_010), ...UNITS.slice(-1)];
+  const { sql, units } = await openIndex();
+  const visible = [...units.slice(995, 1_010), ...units.slice(-9)].sort();
   const found = await allItems((after) =>
     unitsOfLot(sql, LOT, { after, limit: 7 }, (id) => visible[visible.indexOf(idToText("unit", id))]),
   );
-  expect(found).toEqual(visible);
+  expect(found.toSorted()).toEqual(visible);
+});
+
+test("N-73 a page of a trace, a recall or a participant's records reads rows in proportion to its size", async () => {
+  const { sql, units } = await openIndex({ rowsExaminedMax: 300 });
+  const pick = (id: Id<"unit">) => idToText("unit", id);
+  const traced = await allItems(
+    (after) => unitsOfLot(sql, LOT, { after, limit: 30 }, pick),
+    units.length - 30,
+  );
+  expect(new Set(traced).size).toBe(units.length - 30);
+  const recalled = await allItems((after) =>
+    unitPage(reachedUnits(sql, RECALL.id), { after, limit: 30 }, pick),
+  );
+  expect(recalled.toSorted()).toEqual(units.toSorted());
+  for (const query of [{ party: OWNER }, { statuses: ["LIVE", "MADE"] }])
+    expect((await findRecords(sql, "unit", { ...query, limit: 30 })).map(pick)).toEqual(
+      units.slice(-30).reverse(),
+    );
+  expect(await findRecords(sql, "unit", { party: OWNER, statuses: ["MADE"], limit: 30 })).toEqual([]);
+});
+
+test("N-73 a large recall is counted in pages, and a common name or prefix finds the caller's old record", async () => {
+  const { sql, units } = await openIndex({ count: 11_000, rowsExaminedMax: 30_000 });
+  const first = await findProgress(sql, NO_STATE, RECALL, undefined);
+  const second = await findProgress(sql, NO_STATE, RECALL, must(first.next, "a cursor"));
+  expect([first.units + second.units, second.next]).toEqual([units.length, undefined]);
+  const viewer = new Viewer("public", ANONYMOUS, { state: NO_STATE, now: () => Nanos.min });
+  const query = { entity: must(indexedEntities().get("unit"), "units"), party: idOf("acct", 1) };
+  for (const text of ["Same", textOf("unit", 0).slice(0, 6)])
+    expect((await findNames(sql, NO_STATE, viewer, { ...query, text })).items.map((it) => it.id)).toContain(
+      units[0],
+    );
+});
+
+test("the inbox finds the oldest unit of a large holder from the recall that marks it", async () => {
+  const { sql, writer, units } = await openIndex({ count: 20_100, rowsExaminedMax: 300_000 });
+  const recall = textOf("rcll", 1);
+  await insert(writer, "records", [
+    { id: recall, kind: "rcll", status: "OPEN", first_height: 0, first_position: 0 },
+  ]);
+  await insert(writer, "recall_marks", [{ subject: units[1], recall }]);
+  expect(await heldUnits(sql, OWNER)).toEqual({ ids: [idOf("unit", 1)], isComplete: true });
 });
 
 test("a page of diversions ends after a fixed number of other participants' locations", async () => {
-  const { sql, writer } = await openIndex();
+  const { sql, writer } = await openIndex({ rowsExaminedMax: 110_000 });
   await writer.query(
     "INSERT INTO unit_locations SELECT a.rowid, b.rowid, 0, '', '', '' FROM units a, units b LIMIT 60000",
   );
-  const read = (after: string | undefined) =>
-    findDiversions(sql, { get: () => undefined }, toId("acct", LOT), { after, limit: 1 });
+  const read = (after: string | undefined) => findDiversions(sql, NO_STATE, OWNER, { after, limit: 1 });
   const { next } = await read(undefined);
   expect(next).toBeDefined();
   expect(await read(next)).toEqual({ items: [], next: undefined });
@@ -80,7 +153,7 @@ test("N-73 a statement that examines too many rows fails, and makes an inbox inc
   await expect(tooLarge).rejects.toMatchObject({ code: "QUERY_TOO_LARGE" });
   const flooded: Sql = {
     ...sql,
-    query: (text, values) => (text.includes("FROM parties") ? tooLarge : sql.query(text, values)),
+    query: (text, values) => (text.includes("FROM party_rows") ? tooLarge : sql.query(text, values)),
   };
   const builder = new ChainBuilder(genesisOf());
   const present = { state: new FakeChainReader(builder.start.writes).view, now: builder.nextTime };

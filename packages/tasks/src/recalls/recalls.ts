@@ -1,7 +1,7 @@
 /** Creating, extending, funding and cancelling recalls. */
 
-import { getRecallSteps, type RecallSteps } from "@touchmark/api";
-import { InputError, op } from "@touchmark/client";
+import { getRecallProgress, getRecallSteps, type RecallProgress, type RecallSteps } from "@touchmark/api";
+import { allItems, InputError, op, withinRateLimit } from "@touchmark/client";
 import { shortId, timeFromText, timeToText } from "@touchmark/client/text";
 import { type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
 import {
@@ -213,7 +213,8 @@ async function extendInRun(client: TaskClient, run: Run, recall: Id<"rcll">): Pr
   let done = 0;
   return await followRecallSteps(
     recall,
-    (after) => client.api.call(getRecallSteps, { id: recall, after, signal: client.signal }),
+    (after) =>
+      withinRateLimit(() => client.api.call(getRecallSteps, { id: recall, after, signal: client.signal })),
     async (ops) => {
       client.progress({ message: `Extending the recall (${done} steps done)` });
       await run.submit(`extend ${attempt} ${done}`, () => ops);
@@ -252,6 +253,28 @@ export async function followRecallSteps(
     if (links.length === 0 && next === undefined) return total;
     after = next;
   }
+}
+
+/** Adds up the pages of a recall's progress. */
+export async function readRecallProgress(
+  { api, signal }: TaskClient,
+  id: Id<"rcll">,
+): Promise<RecallProgress> {
+  const pages = await allItems(async (after: string | undefined) => {
+    const page = await api.call(getRecallProgress, { id, after, signal });
+    return { items: [page], next: page.next };
+  });
+  const sum = (name: Exclude<keyof RecallProgress, "next">) =>
+    pages.reduce((total, it) => total + it[name], 0);
+  return {
+    units: sum("units"),
+    repaired: sum("repaired"),
+    replaced: sum("replaced"),
+    refunded: sum("refunded"),
+    outOfService: sum("outOfService"),
+    pendingLinks: sum("pendingLinks"),
+    next: undefined,
+  };
 }
 
 export const OWN_RECALL = field

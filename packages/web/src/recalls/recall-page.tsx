@@ -1,16 +1,10 @@
-import {
-  completionOf,
-  getRecallProgress,
-  listRecalledUnits,
-  type RecalledUnit,
-  SEARCH_PAGE_MAX,
-} from "@touchmark/api";
+import { completionOf, listRecalledUnits, type RecalledUnit, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { allItems } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { type TaskClient, tasksIn } from "@touchmark/tasks";
 import * as recallTasks from "@touchmark/tasks/recalls";
-import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
+import { describeRecallSource, extendRecall, readRecallProgress } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { useLiveRead, useRead } from "../account/reads.tsx";
@@ -108,11 +102,11 @@ const COLUMNS: readonly Column<RecalledUnit>[] = [
 
 /** These queries are costly for a large recall, so they do not run again with each block. */
 function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpen: boolean }) {
-  const read = ({ api }: TaskClient) =>
+  const read = (client: TaskClient) =>
     Promise.all([
-      api.call(getRecallProgress, { id: recall }),
+      readRecallProgress(client, recall),
       allItems(
-        (after) => api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }),
+        (after) => client.api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }),
         SEARCH_PAGE_MAX,
       ),
     ]);

@@ -29,9 +29,9 @@ export const RECALL_ROUTES: readonly Route[] = [
     const recall = requireRecall(service, id);
     return await findRecalledUnits(sql, service.chain.view, viewer, recall, query);
   }),
-  route(getRecallProgress, async (service, { path: { id } }) => {
+  route(getRecallProgress, async (service, { path: { id }, query: { after } }) => {
     const sql = await currentIndex(service);
-    return await findProgress(sql, service.chain.view, requireRecall(service, id));
+    return await findProgress(sql, service.chain.view, requireRecall(service, id), after);
   }),
   route(listDiversions, async (service, { query: { participant, ...page }, viewer }) => {
     viewer.requireSelf(participant);

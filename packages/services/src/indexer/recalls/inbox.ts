@@ -1,10 +1,10 @@
 /** Inbox rules for the holders of recalled units, and for the issuers of recalls. */
 import type { Id } from "@touchmark/core";
 import { recalledParts, recalls, remedies, subjectsOfUnit, units } from "@touchmark/state";
-import { type Sql, textIn } from "../database.ts";
+import { type Condition, type Sql, textIn, unionOf } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
-import { findRecords } from "../records.ts";
+import { findRecords, hasParty, reachesLimit, recordRanges } from "../records.ts";
 import { recallsOn } from "./rows.ts";
 import { findLinks } from "./steps.ts";
 
@@ -12,13 +12,44 @@ import { findLinks } from "./steps.ts";
 const HELD_UNITS_MAX = 100;
 /** Each recall costs a search for links. */
 const OWN_RECALLS_MAX = 20;
+/** The units that the search reads from one range of an index. */
+const RANGE_UNITS_MAX = 20_000;
+const HOLDER_ROLES = ["owner", "custodian"];
 
-const HELD_UNITS = `SELECT DISTINCT u.id FROM parties p JOIN units u ON u.id = p.record JOIN records s ON s.id = u.id
-  WHERE p.participant = ? AND p.role IN ('owner', 'custodian') AND s.status IN ('MADE', 'LIVE')
-  AND (u.recalled_parts > 0 OR EXISTS (SELECT 1 FROM recall_marks m JOIN records r ON r.id = m.recall
-    WHERE m.subject IN (u.id, u.job, u.version) AND r.status = 'OPEN'
+const OPEN_MARKS = `SELECT m.subject AS id FROM records r CROSS JOIN recall_marks m
+  WHERE r.kind = 'rcll' AND r.status = 'OPEN' AND m.recall = r.id`;
+
+const RECALLED_RANGES = [
+  "SELECT id FROM units WHERE recalled_parts > 0",
+  OPEN_MARKS,
+  ...["job", "version"].map(
+    (it) =>
+      `SELECT u.id FROM (${OPEN_MARKS} LIMIT ${RANGE_UNITS_MAX}) m CROSS JOIN units u WHERE u.${it} = m.id`,
+  ),
+].map((it): Condition => [`${it} LIMIT ${RANGE_UNITS_MAX}`]);
+
+const IS_WAITING = `(u.recalled_parts > 0 OR EXISTS (SELECT 1 FROM recall_marks m CROSS JOIN records r
+    WHERE m.subject IN (u.id, u.job, u.version) AND r.id = m.recall AND r.status = 'OPEN'
     AND NOT EXISTS (SELECT 1 FROM remedies d WHERE d.unit = u.id AND d.recall = m.recall)))
-  ORDER BY u.id LIMIT ?`;
+  AND ${hasParty("u.id", HOLDER_ROLES)} AND (SELECT status FROM records WHERE id = u.id) IN ('MADE', 'LIVE')`;
+
+/** Searches the holder's units. If it has too many, the search also starts from the open recalls. */
+export async function heldUnits(sql: Sql, party: Id<"acct">) {
+  const [anyRecall] = await sql.query("SELECT 1 FROM recall_marks LIMIT 1");
+  const query = { party, roles: HOLDER_ROLES, statuses: ["MADE", "LIVE"], limit: RANGE_UNITS_MAX };
+  const own = anyRecall === undefined ? [] : await recordRanges(sql, "unit", query);
+  if (own.length === 0) return { ids: [], isComplete: true };
+  const recalled = (await reachesLimit(sql, own, RANGE_UNITS_MAX)) ? RECALLED_RANGES : [];
+  const [candidates, ...parameters] = unionOf([...own, ...recalled]);
+  const rows = await sql.query(
+    `SELECT u.id FROM units u WHERE u.id IN (${candidates}) AND ${IS_WAITING} ORDER BY u.id LIMIT ?`,
+    [...parameters, accountText(party), HELD_UNITS_MAX + 1],
+  );
+  return {
+    ids: rows.slice(0, HELD_UNITS_MAX).map((it) => storedId("unit", textIn(it, "id"))),
+    isComplete: rows.length <= HELD_UNITS_MAX && !(await reachesLimit(sql, recalled, RANGE_UNITS_MAX)),
+  };
+}
 
 /** An installed part is reported through its top-level assembly. */
 function* holderEntries(ctx: InboxContext, id: Id<"unit">): Iterable<InboxEntry> {
@@ -39,12 +70,8 @@ export async function recallEntries(
   sql: Sql,
   ctx: InboxContext,
 ): Promise<{ readonly entries: readonly InboxEntry[]; readonly isComplete: boolean }> {
-  const [anyRecall] = await sql.query("SELECT 1 FROM recall_marks LIMIT 1");
-  const held =
-    anyRecall === undefined ? [] : await sql.query(HELD_UNITS, [accountText(ctx.acting), HELD_UNITS_MAX + 1]);
-  const entries = held
-    .slice(0, HELD_UNITS_MAX)
-    .flatMap((it) => [...holderEntries(ctx, storedId("unit", textIn(it, "id")))]);
+  const held = await heldUnits(sql, ctx.acting);
+  const entries = held.ids.flatMap((it) => [...holderEntries(ctx, it)]);
   const own = await findRecords(sql, "rcll", {
     party: ctx.acting,
     statuses: ["OPEN"],
@@ -55,5 +82,5 @@ export async function recallEntries(
     const otherwise = "Some affected units can be sold without an acknowledgement.";
     if (links.length > 0) entries.push(about("rcll", id, entry("recall.extend", undefined, otherwise)));
   }
-  return { entries, isComplete: held.length <= HELD_UNITS_MAX && own.length <= OWN_RECALLS_MAX };
+  return { entries, isComplete: held.isComplete && own.length <= OWN_RECALLS_MAX };
 }

@@ -7,19 +7,21 @@ import {
   type RecalledUnit,
   type RecallProgress,
 } from "@touchmark/api";
-import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
+import { type Id, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { holdersOf, remedies, type StateView, type Unit, units } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { numberIn, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { countriesOf } from "../trade/makers.ts";
 import { type UnitRange, unitPage } from "../unit-pages.ts";
-import { findLinks, type IndexedRecall, REACHED_UNITS } from "./steps.ts";
+import { findLinks, type IndexedRecall, reachedUnits } from "./steps.ts";
 
 /** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 1_000;
 /** The locations of all participants that one page of diversions examines. */
 const LOCATIONS_EXAMINED_MAX = 50_000;
+/** The units that one page of a recall's progress counts. */
+const COUNTED_MAX = 10_000;
 
 function assembliesOf(state: StateView, { parent }: Unit): RecalledUnit["assemblies"] {
   const assembly = parent && state.get(units, parent);
@@ -36,8 +38,7 @@ export function findRecalledUnits(
   { id: recall, record }: IndexedRecall,
   range: UnitRange,
 ): Promise<Page<RecalledUnit>> {
-  const select = `${REACHED_UNITS} SELECT id FROM reached WHERE id > ?`;
-  return unitPage(sql, [select, idToText("rcll", recall)], range, (id) => {
+  return unitPage(reachedUnits(sql, recall), range, (id) => {
     const unit = must(state.get(units, id), "an indexed unit");
     const isReadable = viewer.canSeeEntry(units, id, unit);
     if (!isReadable && !viewer.is(record.issuer)) return undefined;
@@ -52,24 +53,22 @@ export async function findProgress(
   sql: Sql,
   state: StateView,
   recall: IndexedRecall,
+  after: string | undefined,
 ): Promise<RecallProgress> {
-  const id = idToText("rcll", recall.id);
-  const rows = await sql.query(
-    `${REACHED_UNITS} SELECT COALESCE(m.kind, r.status) AS outcome, COUNT(*) AS total FROM reached
-      JOIN records r ON r.id = reached.id LEFT JOIN remedies m ON m.unit = reached.id AND m.recall = ? GROUP BY 1`,
-    [id, id],
+  const range = { after, limit: COUNTED_MAX, workMax: COUNTED_MAX };
+  const { items, next } = await unitPage(reachedUnits(sql, recall.id), range, (_, row) =>
+    textIn(row, "outcome"),
   );
-  const totals = new Map(rows.map((it) => [textIn(it, "outcome"), numberIn(it, "total")]));
-  const sum = (...outcomes: readonly string[]) =>
-    outcomes.reduce((total, it) => total + (totals.get(it) ?? 0), 0);
-  const links = await findLinks(sql, state, recall, RECALL_STEPS_MAX);
+  const sum = (...outcomes: readonly string[]) => items.filter((it) => outcomes.includes(it)).length;
+  const links = after === undefined ? await findLinks(sql, state, recall, RECALL_STEPS_MAX) : [];
   return {
-    units: sum(...totals.keys()),
+    units: items.length,
     repaired: sum("repair"),
     replaced: sum("replacement"),
     refunded: sum("refund"),
     outOfService: sum("SCRAPPED", "RETIRED"),
     pendingLinks: links.length,
+    next,
   };
 }
 

@@ -16,17 +16,37 @@ import {
 import { queryEach, type Row, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { toMilliseconds } from "../row-rule.ts";
+import { type Level, rowsFrom, unitPage } from "../unit-pages.ts";
 
 export interface IndexedRecall {
   readonly id: Id<"rcll">;
   readonly record: Recall;
 }
 
-/** The units that a recall has reached. */
-export const REACHED_UNITS = `WITH marked AS (SELECT subject FROM recall_marks WHERE recall = ?),
-  reached AS (SELECT u.id, u.parent FROM marked JOIN units u ON u.id = marked.subject
-    UNION SELECT u.id, u.parent FROM marked JOIN units u ON u.job = marked.subject
-    UNION SELECT u.id, u.parent FROM marked JOIN units u ON u.version = marked.subject)`;
+/** By kind of marked record: its column in `units`, and the wider records under which a unit is listed instead. */
+const UNITS_OF_MARK = [
+  { prefix: "unit1", column: "u.id", wider: "u.job, u.version" },
+  { prefix: "job1", column: "u.job", wider: "u.version" },
+  { prefix: "vers1", column: "u.version", wider: "''" },
+];
+
+/** The units that a recall has reached. Each row has its `parent`, and its remedy or status as `outcome`. */
+export function reachedUnits(sql: Sql, id: Id<"rcll">): readonly Level[] {
+  const recall = idToText("rcll", id);
+  const marks: Level = (_, from) =>
+    rowsFrom(sql, ["SELECT subject AS id FROM recall_marks WHERE recall = ?", recall], "subject", from);
+  const units: Level = (subject, from) => {
+    const mark = UNITS_OF_MARK.find((it) => subject.startsWith(it.prefix));
+    if (mark === undefined) return [];
+    const select = `SELECT u.id, u.parent,
+      (SELECT 1 FROM recall_marks WHERE recall = ? AND subject IN (${mark.wider}) LIMIT 1) AS is_skipped,
+      COALESCE((SELECT kind FROM remedies WHERE unit = u.id AND recall = ?),
+        (SELECT status FROM records WHERE id = u.id)) AS outcome
+      FROM units u WHERE ${mark.column} = ?`;
+    return rowsFrom(sql, [select, recall, recall, subject], "u.id", from);
+  };
+  return [marks, units];
+}
 
 /** Bounds each search for links. The next search continues once the links that it found are on the ledger. */
 const EXAMINED_MAX = 4 * RECALL_STEPS_MAX;
@@ -53,9 +73,10 @@ function linkOf(row: Row): RecallLink {
 /** The links from marked lots and reached units to records without a mark. */
 async function frontierOf(sql: Sql, recall: string, limit: number): Promise<readonly Row[]> {
   const fromMarked = ({ table, from, to }: Edge) => `SELECT e.${from} AS source, e.${to} AS target
-    FROM recall_marks m JOIN ${table} e ON e.${from} = m.subject WHERE m.recall = ? AND ${unmarked(`e.${to}`)}`;
-  const recycled = `SELECT r.unit AS source, r.lot AS target FROM recycled_lots r JOIN units u ON u.id = r.unit
-    WHERE EXISTS (SELECT 1 FROM recall_marks m WHERE m.recall = ? AND m.subject IN (u.id, u.job, u.version))
+    FROM recall_marks m CROSS JOIN ${table} e WHERE e.${from} = m.subject AND m.recall = ?
+    AND m.subject > 'lot1' AND m.subject < 'lot2' AND ${unmarked(`e.${to}`)}`;
+  const recycled = `SELECT r.unit AS source, r.lot AS target FROM recycled_lots r CROSS JOIN units u
+    WHERE u.id = r.unit AND EXISTS (SELECT 1 FROM recall_marks m WHERE m.recall = ? AND m.subject IN (u.id, u.job, u.version))
     AND ${unmarked("r.lot")}`;
   const queries = [fromMarked(EDGES.lots), fromMarked(EDGES.jobs), recycled];
   const rows = await Promise.all(queries.map((it) => sql.query(`${it} LIMIT ?`, [recall, recall, limit])));
@@ -127,16 +148,13 @@ export async function findSteps(
   sql: Sql,
   state: StateView,
   recall: IndexedRecall,
-  after: Id<"unit"> | undefined,
+  after: string | undefined,
 ): Promise<RecallSteps> {
   const limit = RECALL_STEPS_MAX;
   const links = after === undefined ? await findLinks(sql, state, recall, limit) : [];
   if (links.length > 0) return { links, parts: [], next: undefined };
-  const rows = await sql.query(
-    `${REACHED_UNITS} SELECT id FROM reached WHERE parent IS NOT NULL AND id > ? ORDER BY id LIMIT ?`,
-    [idToText("rcll", recall.id), after === undefined ? "" : idToText("unit", after), limit],
+  const { items, next } = await unitPage(reachedUnits(sql, recall.id), { after, limit }, (id, row) =>
+    row["parent"] !== null && isCountStale(state, id) ? id : undefined,
   );
-  const installed = rows.map((it) => textIn(it, "id"));
-  const parts = installed.map((it) => storedId("unit", it)).filter((it) => isCountStale(state, it));
-  return { links, parts, next: installed[limit - 1] };
+  return { links, parts: items, next };
 }
