@@ -364,16 +364,17 @@ const DELETE_BATCH_SIZE = 10_000;
 async function deleteEndedHistory(store: LevelStore): Promise<void> {
   const { number } = tables.history;
   if (hasHistory(store)) return;
-  let hasAny = false;
+  // Each batch continues from the last, because LevelDB would otherwise pass all earlier deletions again.
+  let last: Uint8Array | undefined;
   for (;;) {
     const batch: Write[] = [];
-    for (const { key } of store.entries(number)) {
+    for (const { key } of store.entries(number, last)) {
       batch.push({ key, value: undefined });
       if (batch.length === DELETE_BATCH_SIZE) break;
     }
     if (batch.length === 0) break;
-    hasAny = true;
+    last = batch.at(-1)?.key;
     store.write(batch);
   }
-  if (hasAny) await store.compact(firstKeyOf(number), firstKeyOf(number + 1));
+  if (last !== undefined) await store.compact(firstKeyOf(number), firstKeyOf(number + 1));
 }

@@ -6,8 +6,8 @@ import { checkedValue } from "./level-checksum.ts";
 import { checkLogFiles, checkTable } from "./level-files/check-files.ts";
 import { markDamaged } from "./level-files/damage-marker.ts";
 import { Manifest, type TableFile } from "./level-files/manifest.ts";
-import { replacedTables, retain, retainedDirectory } from "./level-files/retained-tables.ts";
-import { openTable, TableIndex } from "./level-files/table.ts";
+import { compareRetained, retain, retainedDirectory, retainedPath } from "./level-files/retained-tables.ts";
+import { type FileOnDisk, openTable, TableIndex } from "./level-files/table.ts";
 import { toStoreError } from "./level-protocol.ts";
 import { FIRST_DATA_KEY } from "./open-level.ts";
 
@@ -21,9 +21,10 @@ const BLOCKS_PER_TURN = 64;
 export class Scrubber {
   private readonly path: string;
   private readonly manifest: Manifest;
-  private retained: ReadonlySet<TableFile> = new Set();
-  /** A crash can leave some. */
-  private hasReplacedTables = true;
+  private readonly live: Set<TableFile>;
+  private unlinked: FileOnDisk[] = [];
+  /** The links that have yet to be verified and deleted. A crash can leave some. */
+  private readonly replaced: Set<FileOnDisk>;
   private timer: NodeJS.Timeout | undefined;
   private running: Promise<void> | undefined;
   /** The tables that the current pass has yet to read, and the position in the last of them. */
@@ -34,7 +35,10 @@ export class Scrubber {
   constructor(path: string) {
     this.path = path;
     this.manifest = new Manifest(path);
-    this.retainNewTables();
+    this.live = new Set(this.manifest.tables());
+    const { unlinked, replaced } = compareRetained(path, [...this.live]);
+    this.replaced = new Set(replaced);
+    retain(path, unlinked);
   }
 
   start(): void {
@@ -86,30 +90,32 @@ export class Scrubber {
     }
   }
 
-  private retainNewTables(): readonly TableFile[] {
-    const live = this.manifest.tables();
-    for (const table of live) if (!this.retained.has(table)) retain(table);
-    this.retained = new Set(live);
-    return live;
-  }
-
+  /** N-733: follows the manifest's changes, so that a step does not depend on the number of tables. */
   private async checkReplacedTables(): Promise<void> {
-    const before = this.retained;
-    const live = this.retainNewTables();
-    if (!this.hasReplacedTables && [...before].every((it) => this.retained.has(it))) return;
-    this.hasReplacedTables = true;
-    for (const table of replacedTables(this.path, live)) {
+    this.manifest.update({
+      added: (table) => {
+        this.live.add(table);
+        this.unlinked.push(table);
+      },
+      removed: (table) => {
+        this.live.delete(table);
+        this.replaced.add({ path: retainedPath(table), size: table.size });
+      },
+    });
+    retain(this.path, this.unlinked);
+    this.unlinked = [];
+    for (const table of this.replaced) {
       for (const block of checkTable(table)) if (block % BLOCKS_PER_TURN === 0) await nextTurn();
-      rmSync(table.path);
+      rmSync(table.path, { force: true });
+      this.replaced.delete(table);
     }
-    this.hasReplacedTables = false;
   }
 
   /** Reads the files directly. LevelDB maps them into memory, so an iterator would make all of them resident. */
   private checkNextBlocks(): void {
-    if (this.unchecked.length === 0) this.unchecked = [...this.retained];
+    if (this.unchecked.length === 0) this.unchecked = [...this.live];
     const table = this.unchecked.at(-1);
-    if (table !== undefined && this.retained.has(table) && !this.checkEntries(table)) return;
+    if (table !== undefined && this.live.has(table) && !this.checkEntries(table)) return;
     this.unchecked.pop();
     this.nextBlock = 0;
     if (this.unchecked.length > 0) return;

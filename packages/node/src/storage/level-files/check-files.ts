@@ -1,16 +1,17 @@
 /** Checks of whole files, for a database that LevelDB has not opened yet. */
-import { closeSync, existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { closeSync, readdirSync, readFileSync } from "node:fs";
+import { withProgress } from "../../runtime/progress.ts";
+import { basename, join } from "node:path";
 import { requireUndamaged } from "./damage-marker.ts";
 import { corruptFile } from "./encoding.ts";
 import { readLog } from "./log.ts";
 import { Manifest } from "./manifest.ts";
-import { replacedTables } from "./retained-tables.ts";
+import { compareRetained } from "./retained-tables.ts";
 import { type FileOnDisk, openTable, TableIndex } from "./table.ts";
 
 /** N-402: when LevelDB opens a database, it drops damaged log records and deletes the log. */
-export function checkLogFiles(directory: string): void {
-  new Manifest(directory).tables();
+export function checkLogFiles(directory: string, manifest = new Manifest(directory)): void {
+  manifest.update();
   for (const name of readdirSync(directory).filter((it) => /^\d+\.log$/.test(it))) {
     const path = join(directory, name);
     const bytes = readUnlessDeleted(path);
@@ -33,25 +34,26 @@ function readUnlessDeleted(path: string): Uint8Array | undefined {
  * is before the scrubber runs (N-403). Together these levels hold a few tens of megabytes.
  */
 export function checkBeforeOpening(directory: string): void {
-  checkLogFiles(directory);
-  checkTables(directory, 1);
+  for (const table of tablesToCheck(directory, 1)) Array.from(checkTable(table));
 }
 
 /** Verifies every checksum that LevelDB has stored in the directory. */
 export function checkAllFiles(directory: string): void {
   requireUndamaged(directory);
-  checkLogFiles(directory);
-  checkTables(directory, Number.POSITIVE_INFINITY);
+  const tables = tablesToCheck(directory, Number.POSITIVE_INFINITY);
+  for (const table of withProgress("Checking database files", tables, tables.length)) Array.from(checkTable(table));
 }
 
-function checkTables(directory: string, levelMax: number): void {
+/** Throws if the manifest or a log is damaged, or a table of any level is missing. */
+function tablesToCheck(directory: string, levelMax: number): readonly FileOnDisk[] {
   const manifest = new Manifest(directory);
+  checkLogFiles(directory, manifest);
   const live = manifest.tables();
-  for (const table of [...live.filter((it) => it.level <= levelMax), ...replacedTables(directory, live)])
-    Array.from(checkTable(table));
+  const names = new Set(readdirSync(directory));
   // Another process may have the database open, and have replaced the table just now.
-  const missing = live.find((it) => !existsSync(it.path) && manifest.tables().includes(it));
+  const missing = live.find((it) => !names.has(basename(it.path)) && manifest.tables().includes(it));
   if (missing !== undefined) throw corruptFile(missing.path, "the file is missing");
+  return [...live.filter((it) => it.level <= levelMax), ...compareRetained(directory, live).replaced];
 }
 
 /** Verifies one block per step, and yields its number. */

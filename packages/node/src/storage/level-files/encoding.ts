@@ -80,7 +80,7 @@ export class FieldReader {
 
   /** A stored key of `length` bytes, without LevelDB's suffix. */
   key(length: number): Uint8Array {
-    return this.take(length).subarray(0, length - KEY_SUFFIX_BYTES);
+    return this.bytes.subarray(this.skip(length), this.offset - KEY_SUFFIX_BYTES);
   }
 
   private skip(length: number): number {

@@ -1,20 +1,17 @@
 import { closeSync, existsSync } from "node:fs";
 import { compareBytes } from "@touchmark/core";
 import { requireUndamaged } from "./damage-marker.ts";
-import { Manifest, type TableFile } from "./manifest.ts";
+import { Manifest, overlaps, type TableFile, type TableRange } from "./manifest.ts";
 import { retainedPath } from "./retained-tables.ts";
 import { openTable, TableIndex } from "./table.ts";
 
-/** An index takes about 100 kB of memory. */
-const CACHED_INDEXES_MAX = 32;
+/** An index takes about 25 kB of memory. */
+const CACHED_INDEXES_MAX = 128;
 /** A typical number of entries in a block. */
 const BLOCK_ENTRIES = 64;
 
-/** What has been checked since the thread last yielded. One request often reads the same blocks many times. */
-interface Round {
-  readonly tables: readonly TableFile[];
-  readonly checkedBlocks: Map<TableFile, Set<number>>;
-}
+/** The blocks checked since the thread last yielded. One request often reads the same blocks many times. */
+type Round = Map<TableFile, Set<number>>;
 
 /**
  * N-401: verifies the parts of LevelDB's table files that decide a read. LevelDB stores a checksum with each
@@ -33,13 +30,13 @@ export class RangeChecker {
   /** The database must be open. */
   constructor(directory: string) {
     this.directory = directory;
-    this.manifest = new Manifest(directory, (it) => this.replaced.push({ ...it, path: retainedPath(it) }));
+    this.manifest = new Manifest(directory);
   }
 
   /** Throws if damage can affect the keys from `from` to `to`, inclusive. */
   check(from: Uint8Array, to: Uint8Array | undefined): void {
     const round = this.round ?? this.startRound();
-    for (const table of round.tables) if (overlaps(table, from, to)) this.checkTable(round, table, from, to);
+    for (const table of this.overlapping({ from, to })) this.checkTable(round, table, from, to);
   }
 
   /**
@@ -48,22 +45,30 @@ export class RangeChecker {
    */
   checkStart(from: Uint8Array, to: Uint8Array | undefined, limit: number): void {
     const round = this.round ?? this.startRound();
-    const tables = round.tables.filter((it) => overlaps(it, from, to));
-    let reach = to;
-    for (const table of tables.sort((a, b) => compareBytes(a.smallest, b.smallest))) {
-      if (!overlaps(table, from, reach)) break;
+    const reach = { from, to };
+    for (const table of this.overlapping(reach)) {
       const index = this.checkTable(round, table, from, from);
       const key = index?.lastKeyOf(index.blocksBetween(from, from)[0] + Math.ceil(limit / BLOCK_ENTRIES));
-      if (key !== undefined && (reach === undefined || compareBytes(key, reach) < 0)) reach = key;
+      if (key !== undefined && (reach.to === undefined || compareBytes(key, reach.to) < 0)) reach.to = key;
     }
-    this.check(from, reach);
+    this.check(from, reach.to);
+  }
+
+  private *overlapping(range: TableRange): Iterable<TableFile> {
+    yield* this.manifest.overlapping(range);
+    for (const table of this.replaced) if (overlaps(table, range)) yield table;
   }
 
   private startRound(): Round {
     requireUndamaged(this.directory);
-    const live = this.manifest.tables();
     this.replaced = this.replaced.filter((it) => existsSync(it.path));
-    this.round = { tables: [...live, ...this.replaced], checkedBlocks: new Map() };
+    this.manifest.update({
+      removed: (table) => {
+        const path = retainedPath(table);
+        if (existsSync(path)) this.replaced.push({ ...table, path });
+      },
+    });
+    this.round = new Map();
     queueMicrotask(() => {
       this.round = undefined;
     });
@@ -74,11 +79,13 @@ export class RangeChecker {
     const fd = openTable(table);
     if (fd === undefined) return undefined;
     try {
+      // A maintenance command can read the whole database without yielding.
+      if (round.size > CACHED_INDEXES_MAX) round.clear();
       const cached = this.indexes.get(table);
-      if (!round.checkedBlocks.has(table)) cached?.checkMetadata(fd);
+      if (!round.has(table)) cached?.checkMetadata(fd);
       const index = this.remember(table, cached ?? new TableIndex(table, fd));
-      const checked = round.checkedBlocks.get(table) ?? new Set();
-      round.checkedBlocks.set(table, checked);
+      const checked = round.get(table) ?? new Set();
+      round.set(table, checked);
       const [first, last] = index.blocksBetween(from, to);
       for (let block = first; block <= last; block++) {
         if (!checked.has(block)) index.checkBlock(fd, block);
@@ -97,8 +104,4 @@ export class RangeChecker {
     if (oldest !== undefined && this.indexes.size > CACHED_INDEXES_MAX) this.indexes.delete(oldest);
     return index;
   }
-}
-
-function overlaps({ smallest, largest }: TableFile, from: Uint8Array, to: Uint8Array | undefined): boolean {
-  return compareBytes(largest, from) >= 0 && (to === undefined || compareBytes(smallest, to) <= 0);
 }

@@ -15,24 +15,28 @@ export function retainedPath({ path }: FileOnDisk): string {
   return join(retainedDirectory(dirname(path)), basename(path));
 }
 
-/** Does nothing if LevelDB has already deleted the table. */
-export function retain(table: FileOnDisk): void {
-  mkdirSync(retainedDirectory(dirname(table.path)), { recursive: true });
-  try {
-    linkSync(table.path, retainedPath(table));
-  } catch (error) {
-    const code = error instanceof Error && "code" in error ? error.code : undefined;
-    if (code !== "ENOENT" && code !== "EEXIST") throw error;
+/** Skips a table that LevelDB has already deleted. */
+export function retain(database: string, tables: readonly FileOnDisk[]): void {
+  if (tables.length > 0) mkdirSync(retainedDirectory(database), { recursive: true });
+  for (const table of tables) {
+    try {
+      linkSync(table.path, retainedPath(table));
+    } catch (error) {
+      const code = error instanceof Error && "code" in error ? error.code : undefined;
+      if (code !== "ENOENT" && code !== "EEXIST") throw error;
+    }
   }
 }
 
-/** The retained tables that are no longer part of the database. */
-export function replacedTables(database: string, live: readonly FileOnDisk[]): readonly FileOnDisk[] {
+/** The live tables that have no link, and the links of tables that are no longer part of the database. */
+export function compareRetained(database: string, live: readonly FileOnDisk[]): Record<"unlinked" | "replaced", FileOnDisk[]> {
   const directory = retainedDirectory(database);
-  const liveNames = new Set(live.map((it) => basename(it.path)));
-  return (existsSync(directory) ? readdirSync(directory) : []).flatMap((name) => {
+  const names = new Set(existsSync(directory) ? readdirSync(directory) : []);
+  const unlinked = live.filter((it) => !names.delete(basename(it.path)));
+  const replaced = [...names].flatMap((name) => {
     const path = join(directory, name);
-    const size = liveNames.has(name) ? undefined : statSync(path, { throwIfNoEntry: false })?.size;
+    const size = statSync(path, { throwIfNoEntry: false })?.size;
     return size === undefined ? [] : [{ path, size }];
   });
+  return { unlinked, replaced };
 }

@@ -3,8 +3,9 @@
  * footer. Each block ends with its compression type and a checksum.
  */
 import { openSync, readSync } from "node:fs";
+import { firstIndex } from "./search.ts";
 import { crc32 } from "node:zlib";
-import { byteAt, bytesToHex, compareBytes, concatBytes, must } from "@touchmark/core";
+import { byteAt, bytesToHex, compareBytes, concatBytes } from "@touchmark/core";
 import type { StoredEntry, Write } from "@touchmark/state";
 import {
   corruptFile,
@@ -20,6 +21,7 @@ const FOOTER_BYTES = 48;
 const MAGIC = "57fb808b247547db";
 const MAGIC_BYTES = 8;
 const TRAILER_BYTES = 5;
+const OFFSET_BYTES = 4;
 const SNAPPY = 1;
 /** The type of an entry that is not a deletion. */
 export const VALUE_TYPE = 1;
@@ -57,7 +59,9 @@ let scratch = new Uint8Array();
 /** The verified index of a table file. Every method reads the file again. */
 export class TableIndex {
   private readonly table: FileOnDisk;
-  private readonly blocks: readonly IndexEntry[];
+  readonly blockCount: number;
+  /** Decoded on demand, because a read in a large database seldom finds the index cached. */
+  private readonly index: Uint8Array;
   /** Where the filter, the indexes and the footer start. */
   private readonly metadataAt: number;
   private readonly metadataChecksum: number;
@@ -69,15 +73,12 @@ export class TableIndex {
     if (bytesToHex(footer.subarray(-MAGIC_BYTES)) !== MAGIC) throw corruptFile(table.path, "invalid footer");
     const handles = new FieldReader(footer, table.path);
     const [metaIndex, index] = [readHandle(handles), readHandle(handles)];
-    const filters = this.readIndex(fd, metaIndex);
+    const filters = this.readEntries(fd, metaIndex).map((it) => readHandle(new FieldReader(it.value, table.path)));
     for (const filter of filters) this.readBlock(fd, filter);
-    this.blocks = this.readIndex(fd, index);
+    this.index = this.readContents(fd, index);
+this.blockCount = wordFromEnd(this.index, 1);
     this.metadataAt = (filters[0] ?? metaIndex).offset;
     this.metadataChecksum = this.checksumMetadata(fd);
-  }
-
-  get blockCount(): number {
-    return this.blocks.length;
   }
 
   /** Much faster than the constructor's check, because `zlib.crc32` is native code. */
@@ -87,11 +88,11 @@ export class TableIndex {
   }
 
   checkBlock(fd: number, block: number): void {
-    this.readBlock(fd, must(this.blocks[block], "a block of the table"));
+    this.readBlock(fd, this.entryOf(block));
   }
 
   versions(fd: number, block: number): readonly EntryVersion[] {
-    return this.readEntries(fd, must(this.blocks[block], "a block of the table")).map((stored) => {
+    return this.readEntries(fd, this.entryOf(block)).map((stored) => {
       const fields = new FieldReader(stored.key, this.table.path);
       const key = fields.take(stored.key.length - KEY_SUFFIX_BYTES);
       const value = fields.fixed(1) === VALUE_TYPE ? stored.value : undefined;
@@ -101,43 +102,41 @@ export class TableIndex {
 
   /** An upper bound for the keys of a block. Undefined if the table has no such block. */
   lastKeyOf(block: number): Uint8Array | undefined {
-    return this.blocks[block]?.key;
+    return block < this.blockCount ? this.entryOf(block).key : undefined;
   }
 
   /** The first and last block that can hold keys from `from` to `to`, inclusive. */
   blocksBetween(from: Uint8Array, to: Uint8Array | undefined): readonly [number, number] {
-    const last = to === undefined ? this.blocks.length : this.search((key) => compareBytes(key, to) > 0);
-    return [this.search((key) => compareBytes(key, from) >= 0), Math.min(last, this.blocks.length - 1)];
+    const last = to === undefined ? this.blockCount : this.search((key) => compareBytes(key, to) > 0);
+    return [this.search((key) => compareBytes(key, from) >= 0), Math.min(last, this.blockCount - 1)];
   }
 
   private search(isAfter: (key: Uint8Array) => boolean): number {
-    let [low, high] = [0, this.blocks.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (isAfter(must(this.blocks[middle], "a block of the table").key)) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return firstIndex(this.blockCount, (block) => isAfter(this.entryOf(block).key));
   }
 
   private checksumMetadata(fd: number): number {
     return crc32(this.read(fd, this.metadataAt, this.table.size - this.metadataAt));
   }
 
-  private readIndex(fd: number, handle: BlockHandle): readonly IndexEntry[] {
-    const { path } = this.table;
-    return this.readEntries(fd, handle).map(({ key, value }) => {
-      return { key: new FieldReader(key, path).key(key.length), ...readHandle(new FieldReader(value, path)) };
-    });
+  /** An index block ends with the offset of every entry, and its keys share no prefixes. */
+  private entryOf(block: number): IndexEntry {
+    const fields = new FieldReader(this.index, this.table.path);
+    fields.offset = wordFromEnd(this.index, 1 + this.blockCount - block);
+    const [, keyLength] = [fields.varint(), fields.varint(), fields.varint()];
+    return { key: fields.key(keyLength), offset: fields.varint(), size: fields.varint() };
+  }
+
+  private readContents(fd: number, handle: BlockHandle): Uint8Array {
+    const stored = this.readBlock(fd, handle);
+    const contents = stored.slice(0, handle.size);
+    return byteAt(stored, handle.size) === SNAPPY ? uncompress(contents, this.table.path) : contents;
   }
 
   private readEntries(fd: number, handle: BlockHandle): readonly StoredEntry[] {
-    const { path } = this.table;
-    const stored = this.readBlock(fd, handle);
-    const contents = stored.slice(0, handle.size);
-    const block = byteAt(stored, handle.size) === SNAPPY ? uncompress(contents, path) : contents;
-    const restarts = viewOfBytes(block).getUint32(block.length - 4, true);
-    const fields = new FieldReader(block.subarray(0, block.length - 4 * (restarts + 1)), path);
+    const block = this.readContents(fd, handle);
+    const restarts = wordFromEnd(block, 1);
+    const fields = new FieldReader(block.subarray(0, -OFFSET_BYTES * (restarts + 1)), this.table.path);
     const entries: StoredEntry[] = [];
     for (let key: Uint8Array = new Uint8Array(); !fields.isDone; ) {
       // Each key omits the prefix that it shares with the previous one.
@@ -164,6 +163,11 @@ export class TableIndex {
     if (readSync(fd, scratch, 0, length, offset) < length) throw corruptFile(path, "the file is truncated");
     return scratch.subarray(0, length);
   }
+}
+
+/** A block ends with a list of offsets and then their number, which is word 1. */
+function wordFromEnd(block: Uint8Array, word: number): number {
+  return viewOfBytes(block).getUint32(block.length - OFFSET_BYTES * word, true);
 }
 
 function readHandle(fields: FieldReader): BlockHandle {
