@@ -13,6 +13,7 @@ import {
   type Write,
 } from "@touchmark/state";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
+import { reportProgress } from "../runtime/progress.ts";
 import { localDisk } from "./disk.ts";
 import { EntryCache } from "./entry-cache.ts";
 import { BlockingLevelClient } from "./level-client.ts";
@@ -290,12 +291,15 @@ export function createState(chain: SecretHolder, store: LevelStore, writes: read
   return StateStore.create(chain, store, writes, store.temporaryPaging());
 }
 
+const reportBuild: BuildListener = (entries, total) =>
+  reportProgress(total === undefined ? "Reading state entries" : "Building the state tree", entries, total);
+
 export function requireState(
   chain: SecretHolder,
   store: SnapshotStore & { readonly path: string },
   options: OpenOptions,
 ): StateStore {
-  const state = StateStore.open(chain, store, options);
+  const state = StateStore.open(chain, store, { ...options, onProgress: options.onProgress ?? reportBuild });
   if (!isRejection(state)) return state;
   throw new NodeError(CODES[state.code], { at: store.path, detail: state.toString() });
 }

@@ -26,7 +26,16 @@ function emptyManifest() {
     for (let [rest, isFirst] = [fields.flat(), true]; rest.length > 0; isFirst = false) {
       const payload = rest.splice(0, 32_768 - (statSync(path).size % 32_768) - 7);
       const [endingType, continuingType] = isFirst ? [1, 2] : [4, 3];
-      const bytes = Buffer.from([0, 0, 0, 0, 0, 0, rest.length === 0 ? endingType : continuingType, ...payload]);
+      const bytes = Buffer.from([
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        rest.length === 0 ? endingType : continuingType,
+        ...payload,
+      ]);
       bytes.writeUint32LE(maskedCrc32c(bytes.subarray(6)));
       bytes.writeUint16LE(payload.length, 4);
       appendFileSync(path, bytes);
@@ -55,7 +64,12 @@ test("N-733 a search among 10,000 tables compares a few of them, and follows com
     return found.sort((a, b) => a - b);
   }
   expect(search(50_000, 50_000)).toEqual([4_999, 5_000, 20_000, 20_002]);
-  append([removal(0, 20_000), removal(4, 5_000), addition(4, 20_003, 50_000, 50_004), addition(4, 20_004, 50_000, 50_000)]);
+  append([
+    removal(0, 20_000),
+    removal(4, 5_000),
+    addition(4, 20_003, 50_000, 50_004),
+    addition(4, 20_004, 50_000, 50_000),
+  ]);
   append([removal(0, 20_002), addition(1, 20_002, 3, 50_000)]);
   expect(search(50_000, 50_000)).toEqual([4_999, 20_002, 20_003, 20_004]);
   expect(search(50_001, 50_020)).toEqual([5_001, 5_002, 20_003]);

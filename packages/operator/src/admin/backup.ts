@@ -63,6 +63,7 @@ export async function stageBackup(home: string, to: string): Promise<StagedBacku
     createDirectory(copy.data);
     const messageBytes = statSync(paths.messages, { throwIfNoEntry: false })?.size ?? 0;
     const linkedBytes = LOG_NAMES.reduce((sum, it) => sum + directorySize(join(paths.chain, it)), 0);
+    // The tree is not copied, but the check of the copy builds a temporary one.
     requireSpace(paths.data, directorySize(paths.chain) - linkedBytes + messageBytes);
     checkAllFiles(paths.chain);
     linkClosedSegments(paths.chain, copy.chain);

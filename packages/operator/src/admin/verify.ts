@@ -30,6 +30,7 @@ import { VerifierPool } from "@touchmark/node/verify/verifier-pool";
 import { type AppliedBlock, SINGLETON_KEY } from "@touchmark/state";
 import { openStoppedChain, type StoppedChain } from "./databases.ts";
 import { type Replay, startReplay, storedBlock } from "./replay.ts";
+import { verifyPages } from "./verify-pages.ts";
 import { type Difference, verifyStorage } from "./verify-storage.ts";
 
 export interface VerifyOptions {
@@ -78,6 +79,7 @@ export async function verifyChain({
     await readWalRecords(chain.paths.wal, start.chain);
     // L-23: Opening the state checks that the stored entries match the root of the last block.
     const { head } = openState(start.chain, source);
+    await verifyPages(chain, head);
     const replay = await startReplay({ start, source, snapshot, to: head.height, from: "oldest" });
     const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
     try {

@@ -95,7 +95,8 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
     await unpackBackup({
       ...options,
       directory: copy.home,
-      isWanted: (name) => /^data\/(?:chain|wal|files)\//.test(name),
+      // No certificate covers the keys and addresses in tree pages, so this node builds its own.
+      isWanted: (name) => /^data\/(?:chain(?!\/tree\/)|wal|files)\//.test(name),
       check(manifest) {
         if (manifest.chainId !== chainId)
           throw invalidBackup(backup, `it belongs to the chain ${manifest.chainId}, not ${chainId}`);

@@ -34,6 +34,7 @@ export class PreviewState implements Reader {
   private readonly writes = new Map<string, Write>();
   private readonly recentLists = new Map<Height, Uint8Array | undefined>();
   private engine: Engine | undefined;
+  private hasRecoveryBlock = false;
 
   constructor(executor: BlockExecutor) {
     this.executor = executor;
@@ -41,14 +42,22 @@ export class PreviewState implements Reader {
 
   get(key: Uint8Array): Uint8Array | undefined {
     const write = this.writes.get(bytesToKey(key));
-    return write === undefined ? this.executor.store.state.store.get(key) : write.value;
+    const value = write === undefined ? this.executor.store.state.store.get(key) : write.value;
+    return this.checked({ key, value }).value;
   }
 
-  entries(number: number, from?: Uint8Array): Iterable<StoredEntry> {
+  *entries(number: number, from?: Uint8Array): Iterable<StoredEntry> {
     const writes = [...this.writes.values()].filter(
       ({ key }) => numberOfKey(key) === number && compareBytes(key, from ?? key) >= 0,
     );
-    return withWrites(this.executor.store.state.store.entries(number, from), writes);
+    const stored = this.executor.store.state.store.entries(number, from);
+    for (const entry of withWrites(stored, writes)) yield this.checked(entry);
+  }
+
+  /** T-17: the tree includes the previewed blocks, so it matches these reads until the recovery block. */
+  private checked<T extends Write>(entry: T): T {
+    if (!this.hasRecoveryBlock) this.executor.store.state.commitment.check(entry);
+    return entry;
   }
 
   execute(block: Block, bodies: readonly Uint8Array[]): OutcomeRecord {
@@ -64,7 +73,8 @@ export class PreviewState implements Reader {
       containsFaults: true,
     });
     const applied = this.engine.applyBlock(inputOf(block, bodies));
-    if (block.keyChanges === undefined) {
+    this.hasRecoveryBlock = block.keyChanges !== undefined;
+    if (!this.hasRecoveryBlock) {
       for (const write of applied.writes) this.writes.set(bytesToKey(write.key), write);
       this.recentLists.set(block.height, applied.recentList);
     }

@@ -19,9 +19,12 @@ import { historyRequest } from "@touchmark/node/execution/history-protocol";
 import { segmentPath } from "@touchmark/node/execution/segment-reader";
 import { blockRecord } from "@touchmark/node/execution/tables";
 import { locationKey } from "@touchmark/node/execution/transaction-index";
+import { LevelStore } from "@touchmark/node/storage/level-store";
 import { attachLevel } from "@touchmark/node/storage/open-level";
+import { treeDirectory } from "@touchmark/node/storage/page-files";
 import { Log } from "@touchmark/node/telemetry/log";
 import { NodeMetrics } from "@touchmark/node/telemetry/node-metrics";
+import { readSavedTree } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { flipBit } from "../../../node/test/storage/bit-flips.ts";
 import { call, hexTxid, post, problem, txidOf } from "../../../services/test/api/node.ts";
@@ -77,6 +80,22 @@ test("N-406 verify reports a flipped bit in the WAL", async () => {
   await expect(verify(home)).rejects.toMatchObject({ code: "WAL_CORRUPT" });
 });
 
+test("N-406 verify reports a damaged page of the state tree, and the next start replaces it", async () => {
+  const home = freshHome();
+  const store = await LevelStore.open({ path: homePaths(home).chain });
+  const rootOffset = must(readSavedTree(store), "a tree").tree.pages.root % 2 ** 26;
+  await store.close();
+  const tree = treeDirectory(store.path);
+  const newest = join(tree, must(readdirSync(tree).sort().at(-1), "a page file"));
+  // A child's page is written just before the root's.
+  flipBit(newest, 8 * (rootOffset - 1));
+  await expect(verify(home)).rejects.toMatchObject({ code: "TREE_DAMAGED" });
+  flipBit(newest, 8 * rootOffset);
+  await expect(verify(home)).rejects.toThrow("the root page");
+  await (await openNode(home)).close();
+  expect((await verify(home)).difference).toBeUndefined();
+});
+
 test("N-406 verify reports a flipped bit in a key of the transaction index", async () => {
   const home = freshHome();
   const db = await attachLevel(homePaths(home).chain);
@@ -107,7 +126,10 @@ test("N-405, N-406 a final transaction that the index has lost is never expired,
 test("a backup has the whole history, and fails if a record of it is damaged", async () => {
   const home = freshHome();
   const [first, second] = [join(home, "first"), join(home, "second")];
+  const lines = recordProgress();
   expect(await stageBackup(home, first)).toMatchObject({ height: chain.height });
+  expect(lines.join()).toMatch(/Copying.*Checking blocks/);
+  expect(readdirSync(homePaths(first).chain).join()).not.toContain("tree");
   cpSync(join(home, "config"), join(first, "config"), { recursive: true });
   expect(await verify(first)).toMatchObject({ to: chain.height, difference: undefined });
   await damageRecords(home, RECEIPTS);

@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { blockHash, finalDigest, isValidatorIndex, type WalRecord } from "@touchmark/consensus";
 import { Epoch, Height, must } from "@touchmark/core";
@@ -110,11 +110,14 @@ test("K-5 an import keeps only the checkpoint of the backup's WAL, and refuses a
   await expect(stopped.rebuild(3, altered)).rejects.toThrow("that the validators have signed");
 });
 
-test("K-5 an import refuses a home whose key has signed, and the backup of another chain", async () => {
+test("K-5 an import refuses a home whose key has signed and the backup of another chain, and takes no tree pages", async () => {
   const backup = await stopped.backup(0);
   await expect(stopped.importBackup(1, backup)).rejects.toThrow("has signed messages");
+  mkdirSync(join(backup, "data/chain/tree"));
+  writeFileSync(join(backup, "data/chain/tree/forged"), "");
   await stopped.rebuild(3, backup);
   const before = readdirSync(stopped.home(3), { recursive: true });
+  expect(before).not.toContain("data/chain/tree/forged");
   await expect(stopped.importBackup(3, backup, "other-0123")).rejects.toThrow(
     "belongs to the chain other-0123",
   );

@@ -2,12 +2,14 @@ import { cpSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { bytesToHex, equalBytes, Height, must, SECOND } from "@touchmark/core";
 import { generateKeyFile, homePaths, readForks } from "@touchmark/node/config/home";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
+import { validators } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { keyOf, signerOf, validatorName } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { rollback } from "../../src/admin/rollback.ts";
 import { verifyChain } from "../../src/admin/verify.ts";
 import { type Statement, statementDigest } from "../../src/recovery/shared-directory.ts";
+import { alter } from "../admin/signed-home.ts";
 import { ALL, builder, Consortium, chain, HEIGHT } from "./consortium.ts";
 import { txidKey } from "./home-network.ts";
 
@@ -54,6 +56,14 @@ test("K-5 a home refuses another operator's recovery key, before and after it ha
   const it = await retired([0]);
   for (const node of [0, 2])
     await expect(it.quorum(1, { home: it.home(node) })).rejects.toThrow("this home belongs to");
+});
+
+test("T-17 a recovery does not use an entry that differs from the state root", async () => {
+  const it = stopped.copy();
+  await alter(it.home(0), (store) => {
+    store.write([...store.entries(validators.number)].map(({ key }) => ({ key, value: undefined })));
+  });
+  await expect(it.quorum(0)).rejects.toMatchObject({ code: "STORE_CORRUPT" });
 });
 
 test("N-732 a node that has lost its WAL supplies its latest blocks, and does not load a long chain", async () => {

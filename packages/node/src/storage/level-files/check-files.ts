@@ -1,7 +1,7 @@
 /** Checks of whole files, for a database that LevelDB has not opened yet. */
 import { closeSync, readdirSync, readFileSync } from "node:fs";
-import { withProgress } from "../../runtime/progress.ts";
 import { basename, join } from "node:path";
+import { withProgress } from "../../runtime/progress.ts";
 import { requireUndamaged } from "./damage-marker.ts";
 import { corruptFile } from "./encoding.ts";
 import { readLog } from "./log.ts";
@@ -41,7 +41,8 @@ export function checkBeforeOpening(directory: string): void {
 export function checkAllFiles(directory: string): void {
   requireUndamaged(directory);
   const tables = tablesToCheck(directory, Number.POSITIVE_INFINITY);
-  for (const table of withProgress("Checking database files", tables, tables.length)) Array.from(checkTable(table));
+  for (const table of withProgress("Checking database files", tables, tables.length))
+    Array.from(checkTable(table));
 }
 
 /** Throws if the manifest or a log is damaged, or a table of any level is missing. */

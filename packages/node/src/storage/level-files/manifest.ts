@@ -1,10 +1,10 @@
 /** LevelDB's manifest: a log of the table files that were added to the database and removed from it. */
 import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
-import { compareBytes, must } from "@touchmark/core";
-import { firstIndex } from "./search.ts";
 import { join } from "node:path";
+import { compareBytes, must } from "@touchmark/core";
 import { corruptFile, FieldReader } from "./encoding.ts";
 import { readLog } from "./log.ts";
+import { firstIndex } from "./search.ts";
 
 const [COMPARATOR, COMPACTION_POINTER, REMOVED_TABLE, ADDED_TABLE] = [1, 5, 6, 7];
 const FILE_NUMBER_DIGITS = 6;
@@ -82,7 +82,10 @@ export class Manifest {
     for (const [level, tables] of this.levels) {
       const tableAt = (index: number) => must(tables[index], "a table of the level");
       // Only the few tables of level 0 can overlap each other.
-      let at = level === 0 ? 0 : firstIndex(tables.length, (it) => compareBytes(tableAt(it).largest, range.from) >= 0);
+      let at =
+        level === 0
+          ? 0
+          : firstIndex(tables.length, (it) => compareBytes(tableAt(it).largest, range.from) >= 0);
       for (; at < tables.length; at++) {
         if (overlaps(tableAt(at), range)) yield tableAt(at);
         else if (level > 0) break;

@@ -29,7 +29,10 @@ export function retain(database: string, tables: readonly FileOnDisk[]): void {
 }
 
 /** The live tables that have no link, and the links of tables that are no longer part of the database. */
-export function compareRetained(database: string, live: readonly FileOnDisk[]): Record<"unlinked" | "replaced", FileOnDisk[]> {
+export function compareRetained(
+  database: string,
+  live: readonly FileOnDisk[],
+): Record<"unlinked" | "replaced", FileOnDisk[]> {
   const directory = retainedDirectory(database);
   const names = new Set(existsSync(directory) ? readdirSync(directory) : []);
   const unlinked = live.filter((it) => !names.delete(basename(it.path)));

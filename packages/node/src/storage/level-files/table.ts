@@ -3,7 +3,6 @@
  * footer. Each block ends with its compression type and a checksum.
  */
 import { openSync, readSync } from "node:fs";
-import { firstIndex } from "./search.ts";
 import { crc32 } from "node:zlib";
 import { byteAt, bytesToHex, compareBytes, concatBytes } from "@touchmark/core";
 import type { StoredEntry, Write } from "@touchmark/state";
@@ -16,6 +15,7 @@ import {
   viewOfBytes,
 } from "./encoding.ts";
 import type { TableFile } from "./manifest.ts";
+import { firstIndex } from "./search.ts";
 
 const FOOTER_BYTES = 48;
 const MAGIC = "57fb808b247547db";
@@ -73,10 +73,12 @@ export class TableIndex {
     if (bytesToHex(footer.subarray(-MAGIC_BYTES)) !== MAGIC) throw corruptFile(table.path, "invalid footer");
     const handles = new FieldReader(footer, table.path);
     const [metaIndex, index] = [readHandle(handles), readHandle(handles)];
-    const filters = this.readEntries(fd, metaIndex).map((it) => readHandle(new FieldReader(it.value, table.path)));
+    const filters = this.readEntries(fd, metaIndex).map((it) =>
+      readHandle(new FieldReader(it.value, table.path)),
+    );
     for (const filter of filters) this.readBlock(fd, filter);
     this.index = this.readContents(fd, index);
-this.blockCount = wordFromEnd(this.index, 1);
+    this.blockCount = wordFromEnd(this.index, 1);
     this.metadataAt = (filters[0] ?? metaIndex).offset;
     this.metadataChecksum = this.checksumMetadata(fd);
   }
