@@ -7,12 +7,12 @@ export function upgradeRequired(at: string, need: string): NodeError {
   return new NodeError("UPGRADE_REQUIRED", { at, detail });
 }
 
-export function isSupportedAt(store: Reader, height: number): boolean {
+export function isSupportedAt(store: Pick<Reader, "get">, height: number): boolean {
   return versionAt(viewOf(store), height) <= SUPPORTED_VERSION;
 }
 
 /** L-18: `height` is the height of the store's state, or a later one. */
-export function requireSupportedVersion(store: Reader, height: number, at: string): void {
+export function requireSupportedVersion(store: Pick<Reader, "get">, height: number, at: string): void {
   const version = versionAt(viewOf(store), height);
   if (version > SUPPORTED_VERSION) throw upgradeRequired(at, `height ${height} requires version ${version}`);
 }

@@ -17,9 +17,9 @@ export function setProgressListener(listener: ProgressListener | undefined, inte
 }
 
 /** Cheap enough to call for every item. `step` names the items, as in "Executing blocks". */
-export function reportProgress(step: string, done: number, total?: number): void {
+export function reportProgress(step: string, done: number | string, total?: number): void {
   if (output === undefined || performance.now() - reportedAt < output.intervalMs) return;
-  const share = total ? ` of ${total} (${Math.floor((100 * done) / total)}%)` : "";
+  const share = total ? ` of ${total} (${Math.floor((100 * Number(done)) / total)}%)` : "";
   relayProgress(`${step}: ${done}${share}`);
 }
 

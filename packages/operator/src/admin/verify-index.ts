@@ -12,13 +12,7 @@ import type { FileStore } from "@touchmark/services/files/file-store";
 import { compareIndex, UNUSABLE } from "@touchmark/services/indexer/compare";
 import type { Sql } from "@touchmark/services/indexer/database";
 import type { ReadFile } from "@touchmark/services/indexer/designs/metadata-reader";
-import {
-  ForeignIndexError,
-  type IndexedChain,
-  IndexWriter,
-  type OnProgress,
-  throttled,
-} from "@touchmark/services/indexer/index-writer";
+import { ForeignIndexError, type IndexedChain, IndexWriter } from "@touchmark/services/indexer/index-writer";
 import {
   dialectOf,
   type IndexSettings,
@@ -39,10 +33,7 @@ export type IndexSummary =
   | { readonly status: "absent" | "matches" | "unusable" }
   | { readonly status: "differs" | "rebuilt"; readonly detail: string };
 
-export async function verifyIndex(
-  { home, env, rebuild }: VerifyIndexOptions,
-  report: OnProgress,
-): Promise<IndexSummary> {
+export async function verifyIndex({ home, env, rebuild }: VerifyIndexOptions): Promise<IndexSummary> {
   const paths = homePaths(home);
   const config = readConfig({ path: paths.config, flags: {}, env });
   const genesis = readGenesis(paths.genesis);
@@ -50,13 +41,12 @@ export async function verifyIndex(
   const isSqlite = dialectOf(settings) === "sqlite";
   if (!config["index.enabled"] || (isSqlite && !existsSync(paths.index))) return { status: "absent" };
   const store = openFileStore(fileSettingsOf({ paths, config, genesis }, env));
-  const onProgress = throttled(report);
   const chain = await readStoppedChain(paths.chain);
   try {
-    const detail = await differenceOf(settings, chain, fileReaderOf(chain, store), onProgress);
+    const detail = await differenceOf(settings, chain, fileReaderOf(chain, store));
     if (detail === undefined) return { status: "matches" };
     if (!rebuild) return detail === UNUSABLE ? { status: "unusable" } : { status: "differs", detail };
-    await rebuildIndex(settings, chain, onProgress);
+    await rebuildIndex(settings, chain);
     return { status: "rebuilt", detail };
   } catch (cause) {
     if (cause instanceof NodeError) throw cause;
@@ -79,12 +69,7 @@ function withStatementErrors(sql: Sql): Sql {
   };
 }
 
-async function differenceOf(
-  settings: IndexSettings,
-  chain: IndexedChain,
-  readFile: ReadFile,
-  onProgress: OnProgress,
-) {
+async function differenceOf(settings: IndexSettings, chain: IndexedChain, readFile: ReadFile) {
   const { chainId } = settings;
   const path = `${settings.path}.expected`;
   removeSqliteFiles(path);
@@ -92,9 +77,7 @@ async function differenceOf(
   try {
     const stored = await openDatabase(settings);
     const databases = { stored: withStatementErrors(stored.writer), expected: expected.writer };
-    return await compareIndex({ chain, chainId, readFile, onProgress, ...databases }).finally(() =>
-      stored.close(),
-    );
+    return await compareIndex({ chain, chainId, readFile, ...databases }).finally(() => stored.close());
   } catch (error) {
     if (error instanceof StatementError || isSqliteCorruption(error)) return `the database reports: ${error}`;
     // A PostgreSQL database may really belong to another node, so it is never rebuilt for this reason.
@@ -108,17 +91,13 @@ async function differenceOf(
 }
 
 /** The node reads the metadata files again after it starts. */
-async function rebuildIndex(
-  settings: IndexSettings,
-  chain: IndexedChain,
-  onProgress: OnProgress,
-): Promise<void> {
+async function rebuildIndex(settings: IndexSettings, chain: IndexedChain): Promise<void> {
   if (dialectOf(settings) === "sqlite") removeSqliteFiles(settings.path);
   const database = await openDatabase(settings);
   try {
     const writer = await IndexWriter.open(database.writer, chain, settings.chainId);
     await writer.rebuild();
-    await writer.catchUp(onProgress);
+    await writer.catchUp();
   } finally {
     await database.close();
   }

@@ -343,9 +343,7 @@ function addChainCommands(run: Invocation): void {
       // Only an intact ledger can show whether the index is correct.
       const index =
         summary.difference === undefined
-          ? await verifyIndex({ home: run.home, env: io.env, rebuild: rebuildIndex === true }, (step) =>
-              io.err(`verify: ${step}\n`),
-            )
+          ? await verifyIndex({ home: run.home, env: io.env, rebuild: rebuildIndex === true })
           : undefined;
       if (run.flags.json) run.print({ ...summary, index });
       else if (index !== undefined) io.out(`${formatIndexSummary(index)}\n`);

@@ -1,6 +1,7 @@
 /** Finds changed values in an index by comparing it with a new index of the same chain. */
 import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client/files";
 import { DIGEST_BYTES, hexToBytes, isRejection, toDigest } from "@touchmark/core";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import {
   allOf,
   type Condition,
@@ -13,7 +14,7 @@ import {
 } from "./database.ts";
 import { metadataColumns } from "./designs/catalogue.ts";
 import type { ReadFile } from "./designs/metadata-reader.ts";
-import { HISTORY_TABLES, type IndexedChain, IndexWriter, type OnProgress } from "./index-writer.ts";
+import { HISTORY_TABLES, type IndexedChain, IndexWriter } from "./index-writer.ts";
 import { lastHeightOfSet } from "./payments/block-sets.ts";
 import { COMPACT_TABLES, columnsOf, TABLE_NAMES } from "./schema.ts";
 
@@ -25,7 +26,6 @@ export interface IndexComparison {
   /** An empty SQLite database for the new index. */
   readonly expected: Sql;
   readonly readFile: ReadFile;
-  readonly onProgress?: OnProgress;
 }
 
 /** The result for an index that a node discards. A crash, a rollback or a restore can leave one behind. */
@@ -47,7 +47,7 @@ interface Selection {
 
 /** Describes the first difference, or returns undefined if there is none. */
 export async function compareIndex(comparison: IndexComparison): Promise<string | undefined> {
-  const { chain, chainId, stored, expected, readFile, onProgress } = comparison;
+  const { chain, chainId, stored, expected, readFile } = comparison;
   const damage = await structuralDamage(stored);
   if (damage !== undefined) return damage;
   // The stored index may lag behind the chain. It catches up in a transaction that is never committed.
@@ -55,11 +55,11 @@ export async function compareIndex(comparison: IndexComparison): Promise<string 
   try {
     const resumed = await IndexWriter.open(withoutCommits(stored), chain, chainId);
     if (resumed.committed === undefined) return UNUSABLE;
-    await resumed.catchUp(onProgress);
+    await resumed.catchUp();
     const writer = await IndexWriter.open(expected, chain, chainId);
     const wrongMetadata = await copyMetadata(stored, expected, readFile);
     if (wrongMetadata !== undefined) return wrongMetadata;
-    await writer.catchUp(onProgress);
+    await writer.catchUp();
     for (const sql of [stored, expected]) await listTerms(sql);
     for (const selection of selections(chain)) {
       const difference = await compareRows(comparison, selection);
@@ -175,7 +175,7 @@ function selections({ first }: IndexedChain): readonly Selection[] {
 
 /** Compares one range of keys at a time, so that a table need not fit in memory. */
 async function compareRows(
-  { stored, expected, onProgress }: IndexComparison,
+  { stored, expected }: IndexComparison,
   selection: Selection,
 ): Promise<string | undefined> {
   const { table, columns, keys = table, conditions } = selection;
@@ -195,7 +195,7 @@ async function compareRows(
     const rows = await expected.query(statement, parameters);
     const difference = firstDifference(await stored.query(statement, parameters), rows);
     compared += rows.length;
-    onProgress?.(`compared ${compared} rows of table ${table}`);
+    reportProgress(`Comparing rows of ${table}`, compared);
     if (difference !== undefined) return `table ${table} (${columns.join(", ")}) ${difference}`;
     if (last === undefined) return undefined;
     lower = [[`${key} > ?`, last]];

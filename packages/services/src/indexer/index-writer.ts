@@ -1,6 +1,7 @@
 /** Moves an index database forward. Each step is one SQL transaction that includes the cursor. */
 import { byteAt, bytesToHex, compareBytes, Height, hexToBytes, ID_BYTES } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import { firstKeyOf } from "@touchmark/node/storage/level-store";
 import { KEYSPACE_NUMBER_BYTES, keyOf } from "@touchmark/state";
 import { Changes } from "./changes.ts";
@@ -51,7 +52,7 @@ export async function readIndexState(sql: Sql): Promise<Row | undefined> {
 }
 
 /** Receives a description of the current step of long work. It is called often. */
-export type OnProgress = (step: string) => void;
+type OnProgress = (step: string) => void;
 
 const PROGRESS_INTERVAL_MS = 10_000;
 
@@ -118,10 +119,10 @@ export class IndexWriter {
   }
 
   /** Applies every stored block. The chain must not grow meanwhile. */
-  async catchUp(onProgress?: OnProgress): Promise<void> {
+  async catchUp(): Promise<void> {
     while (!this.hasReached(this.chain.height)) {
       await this.step(this.chain.height);
-      onProgress?.(this.progress);
+      reportProgress("Building the search index", this.progress);
     }
   }
 

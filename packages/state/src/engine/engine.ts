@@ -114,7 +114,7 @@ export interface AppliedBlock extends ConsensusState {
 export interface EngineOptions {
   readonly registry: Registry;
   readonly chain: Chain;
-  readonly reader: Reader;
+  readonly reader: Pick<Reader, "get">;
   readonly commitment: Commitment;
   /** Returns the `recentList` that the block at this height produced. */
   readonly recentList: (height: Height) => Uint8Array | undefined;

@@ -29,7 +29,7 @@ export interface Commitment {
   /** T-6: reverses the last update. */
   undo(): void;
   /** L-59: salts the current entries, which `reader` has, with another secret. This cannot be undone. */
-  resalt(keying: TreeKeying, reader: Reader): void;
+  resalt(keying: TreeKeying, reader: Pick<Reader, "get">): void;
 }
 
 /** The most entries that one step adds to the tree of the next secret. */
@@ -160,7 +160,7 @@ export class TreeCommitment implements Commitment {
     return next.cursor === undefined ? 1 : next.commitment.tree.size / (this.tree.size + 1);
   }
 
-  resalt(keying: TreeKeying, reader: Reader): void {
+  resalt(keying: TreeKeying, reader: Pick<Reader, "get">): void {
     for (let share = 0; share < 1; ) share = this.prepareResalt(keying, reader);
     const { tree, entries } = must(this.next, "the tree of the next secret").commitment;
     [this.tree, this.entries, this.keying, this.next] = [tree, entries, keying, undefined];
