@@ -21,7 +21,7 @@ import {
   type RelaySource,
 } from "@touchmark/tasks/channels";
 import { expect, test } from "vitest";
-import { anchorBlockOp } from "../../support/cross-chain-ops.ts";
+import { anchorBlockOp, claimOp } from "../../support/cross-chain-ops.ts";
 import { START_BALANCE, startMainChain, TestChannel } from "../../support/linked-chains.ts";
 import { MemoryChain, NATIVE_CRYPTO } from "../../support/memory-chain.ts";
 
@@ -59,7 +59,7 @@ function setUp() {
   const { chain, id } = supply;
   const nodes = { main: new TestNode(main), channel: new TestNode(chain) };
   const options = { id, ...nodes, crypto: NATIVE_CRYPTO };
-  const newRelayer = () => new Relayer({ ...options, now: () => main.clock.now });
+  const newRelayer = () => new Relayer({ ...options, now: () => main.clock.now, claims: true });
   const relayer = newRelayer();
   /** Lets time pass on both chains. */
   const wait = (duration: bigint) => {
@@ -308,3 +308,28 @@ test("a node cannot make a relayer report a fork with an unsigned certificate", 
   expect(problems[0]?.message).toContain("cannot report a fork");
   expect(nodes.main.sent).toEqual(["channel.anchor ok", "channel.anchor ok"]);
 });
+
+test.each(["runs", "has halted"])(
+  "H-17 after the time to agree, a relayer claims the balances of a channel that %s",
+  async (status) => {
+    const { main, supply, chain, id, drain, refusals } = setUp();
+    supply.deliverDeposit(supply.deposit("bolt", 500));
+    const earlier = claimOp(chain, id);
+    chain.run("bolt", op("pay.transfer", { to: chain.id("acme"), currency: "EUR", amount: Amount.of(200) }));
+    for (const name of supply.founders) main.run(name, op("channel.close", { channel: id, approves: true }));
+    const stepsAfter = async (duration: bigint) => {
+      main.clock.advance(duration);
+      main.block();
+      if (status === "runs") chain.block();
+      return (await drain()).filter((it) => it.endsWith("main"));
+    };
+    // The balances stay private while the members can still agree.
+    expect(await stepsAfter(8n * DAY)).toEqual([]);
+    main.run("bolt", earlier);
+    expect(await stepsAfter(7n * DAY)).toEqual(["claim main"]);
+    expect(await stepsAfter(MINUTE)).toEqual([]);
+    expect(await stepsAfter(7n * DAY)).toEqual(status === "runs" ? ["claim main"] : []);
+    await stepsAfter(7n * DAY);
+    expect([main.balance("acme"), refusals()]).toEqual([START_BALANCE + 200, []]);
+  },
+);

@@ -28,7 +28,7 @@ import { runExample } from "./support/examples.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 const RELAY_OPERATIONS =
-  "channel.anchor,channel.receive,channel.acknowledge,channel.refund,channel.reportFork,channel.confirmClosure";
+  "channel.anchor,channel.receive,channel.acknowledge,channel.refund,channel.reportFork,channel.confirmClosure,channel.claim";
 const METRICS_OFFSET = 3;
 const START = 1_000_000;
 const PATIENT = { timeout: 90_000, interval: 250 };
@@ -196,6 +196,7 @@ test("a vote to remove a member is recorded once", async () => {
 });
 
 test("members close the channel and divide its pool, also without its nodes", async () => {
+  await succeeds("governance proposal create set payoutAgreementTerm 1s --as operator-0 -y");
   await succeeds("pay transfer max 10 --channel supply --as mia -y");
   await fails("channel close supply --request --as mia -y", "Try again after");
   await fails("channel settle supply --by-deposits --as mia -y", "is OPEN, not CLOSED");
@@ -204,20 +205,26 @@ test("members close the channel and divide its pool, also without its nodes", as
   await succeeds("channel close supply --as max -y");
   expect(await runExample(closeChannel, network)).toContain("Closed channel supply");
   await fails("pay transfer max 1 --channel supply --as mia -y", "the channel is closed");
-  expect(await succeeds("channel relay supply --as max")).toContain("the channel is closed");
 
   await fails("channel settle supply --by-balances --as max -y", "--channel-api-key-file");
   const issued = await succeeds("node admin api-key issue settlement --channel supply");
   const keyFile = join(network.home, "settlement.key");
   writeFileSync(keyFile, /tmk_[0-9a-f]+/.exec(issued)?.[0] ?? "");
   await succeeds(`channel settle supply --by-balances --channel-api-key-file ${keyFile} --as max -y`);
+  const relayer = await startProcess(
+    `channel relay supply --channel-api-key-file ${keyFile} --interval 200ms --as relayer`,
+  );
+  await expect.poll(() => relayer.out, PATIENT).toContain("claim the EUR balances: done");
   await runExample(claimChannelPool, network, {}, `--channel-api-key-file ${keyFile}`);
   expect(await succeeds("channel show supply --as arbiter")).toMatch(/balances claimed .*max 110\.00 EUR/);
 
   await network.nodes.stop();
+  // It keeps running until the payout, because it may have to claim again.
+  await expect.poll(() => relayer.out, PATIENT).toContain("cannot connect");
+  relayer.child.kill("SIGINT");
+  await relayer.ended;
   expect(await fails("channel relay supply --once --as max", "cannot connect")).toBe(EXIT.unreachable);
   expect(await succeeds("channel show supply --as mia")).toMatch(/max: .*110\.00 EUR to max/);
-  await fails("channel settle supply --by-deposits --as arbiter -y", "A waiting period has not ended");
   await fails("channel settle supply --pay mia=400 --as mia -y", "but the pool is 490.00 EUR");
   await fails("channel settle supply --pay sue=490 --as mia -y", "a payee has never been a member");
   expect(await succeeds("channel settle supply --pay mia=490EUR --as mia -y")).toContain("Recorded");
@@ -250,8 +257,7 @@ async function openSilentChannel(anchorTimeout: Duration): Promise<string> {
 }
 
 test("one member closes a channel that never anchors, and the arbiter divides its pool", async () => {
-  for (const name of ["channelGrace", "payoutAgreementTerm"])
-    await succeeds(`governance proposal create set ${name} 1s --as operator-0 -y`);
+  await succeeds("governance proposal create set channelGrace 1s --as operator-0 -y");
   const show = () => succeeds("channel show silent --as arbiter");
   // The command compares deadlines with the time of the last block, and an idle chain makes one block a minute.
   const showAfterBlock = () => succeeds("pay transfer max 0.01 --as mia -y").then(show);

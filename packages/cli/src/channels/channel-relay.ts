@@ -2,6 +2,7 @@
 
 import { timeToText } from "@touchmark/client/text";
 import { Duration, MILLISECOND, MINUTE } from "@touchmark/core";
+import { acceptsClaims } from "@touchmark/state";
 import { CHAIN_NAMES, type ChainName, isFailure, Relayer, type RelayRound } from "@touchmark/tasks/channels";
 import { command } from "../session/command.ts";
 import { onMainChain, savedChannelId } from "../session/find-channel.ts";
@@ -18,16 +19,17 @@ const REPEAT_MS = 5 * 60_000;
 const ONCE_ROUNDS_MAX = 50;
 const CHAIN_LABELS: Readonly<Record<ChainName, string>> = { main: "main chain", channel: "channel" };
 
-const DETAILS = `The relayer carries proofs between the main chain and a channel. It anchors blocks and validator set changes, delivers and refunds transfers, and reports forks. At least one member must keep it running, or the channel can be closed after its anchor timeout.
+const DETAILS = `The relayer carries proofs between the main chain and a channel. It anchors blocks and validator set changes, delivers and refunds transfers, and reports forks. At least one member must keep it running, or the channel can be closed after its anchor timeout. After a closure, it claims the balances, for which it needs --channel-api-key-file.
 
 It cannot move money by itself, stores nothing, and can be stopped at any time. Several can run at once. To run it without your main key, grant one session key on both chains:
 
-  OPS=channel.anchor,channel.receive,channel.acknowledge,channel.refund,channel.reportFork,channel.confirmClosure
+  OPS=channel.anchor,channel.receive,channel.acknowledge,channel.refund,channel.reportFork,channel.confirmClosure,channel.claim
   touchmark participant session create relayer --allow $OPS --read --expires 90d
   touchmark participant session create relayer --allow $OPS --read --expires 90d --channel supply`;
 
 interface RelayFlags {
   readonly as?: string;
+  readonly channelApiKeyFile?: string;
   readonly once?: true;
   readonly interval: string;
   readonly metricsPort?: string;
@@ -103,7 +105,9 @@ async function relayUntilStopped(
     for (;;) {
       const round = await relayer.round();
       observe(round);
-      if (round.state.channel?.link.isClosed && round.state.channel.pending.length === 0) return;
+      const { main, channel } = round.state;
+      const mayClaim = main?.record.value.closure === undefined || acceptsClaims(main.record.value);
+      if (channel?.link.isClosed && channel.pending.length === 0 && !mayClaim) return;
       // A delivery is followed by its acknowledgement at once.
       if (round.executed.length === 0) await client.sleep(intervalMs);
     }
@@ -119,9 +123,15 @@ async function relay(main: Invocation, channel: Invocation, name: string, flags:
   await main.client.signer();
   await channel.client.signer();
   const clients = { main: main.client, channel: channel.client };
-  const relayer = Relayer.connect(clients, savedChannelId(main.session, name));
+  const relayer = Relayer.connect(clients, savedChannelId(main.session, name), { claims: true });
   const log = new RelayLog(main);
   if (flags.once) return await relayOnce(relayer, log);
+  if (flags.channelApiKeyFile === undefined)
+    log.line(
+      "warn",
+      undefined,
+      "pass --channel-api-key-file, so that balances can be claimed after a closure",
+    );
   const metrics = new RelayMetrics(name);
   const stopMetrics = port ? await metrics.serve(flags.metricsHost, port) : undefined;
   log.line(
@@ -151,13 +161,16 @@ export const addChannelRelayCommands = onMainChain(
       ["--interval <duration>", "How often to look for work", "2s"],
       ["--metrics-port <port>", "Serve Prometheus metrics at /metrics on this port"],
       ["--metrics-host <address>", "The address on which the metrics are served", "127.0.0.1"],
+      ["--channel-api-key-file <file>", "An API key of your channel node, to read the balances"],
       ["--as <key>", "A member's key or session key (env: TOUCHMARK_AS)"],
     ],
   }).onSession((session, name: string, flags: RelayFlags) => {
     // An invocation would read --once as an idempotency key.
     const { once: _, ...shared } = flags;
     return withInvocation(session, shared, (main) =>
-      withInvocation(session.on(name), shared, (channel) => relay(main, channel, name, flags)),
+      withInvocation(session.on(name).withApiKeyFile(flags.channelApiKeyFile), shared, (channel) =>
+        relay(main, channel, name, flags),
+      ),
     );
   }),
 );

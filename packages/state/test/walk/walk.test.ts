@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { MODULES } from "../../src/modules/all.ts";
 import { type Coverage, timesOf } from "../support/transition-table.ts";
+import { isChannelWalk } from "./generator.ts";
 import { Summary, uncoveredTransitions, violationLines } from "./report.ts";
 import { type WalkResult, walk } from "./walk.ts";
 
@@ -25,11 +26,18 @@ test.each(SEEDS)("B-1 G-1 I-12 L-10 L-22 Q-3 invariants hold after every block o
 test.each([
   ["on the main chain", 13, ["deposit", "receive", "acknowledge", "refund"]],
   ["in a channel", 14, ["withdraw", "receive", "acknowledge", "refund"]],
-])("H-3 H-7 H-8 H-10 invariants hold in a short walk of transfers %s", (_, seed, verbs) => {
-  const result = walk(seed, { ops: 300, focus: "channels" });
-  summary.add(result);
-  expect(lines(result)).toEqual([]);
-  expect(verbs.filter((it) => timesOf(result.coverage, `channel.${it}`, "ok") === 0)).toEqual([]);
+])("H-3 H-7 H-8 H-10 invariants hold in short walks of transfers %s", (_, first, verbs) => {
+  let missing = verbs;
+  // Any change to the generator changes what one seed covers.
+  for (let seed = first, walks = 0; missing.length > 0 && walks < FOCUSED_WALKS_MAX; seed++) {
+    if (isChannelWalk(seed) !== isChannelWalk(first)) continue;
+    walks++;
+    const result = walk(seed, { ops: 300, focus: "channels" });
+    summary.add(result);
+    expect(lines(result)).toEqual([]);
+    missing = missing.filter((it) => timesOf(result.coverage, `channel.${it}`, "ok") === 0);
+  }
+  expect(missing).toEqual([]);
 });
 
 const FOCUSED_WALKS_MIN = sampleSize({ quick: 1, full: 8 });

@@ -13,7 +13,8 @@ import {
 import type { TaskClient } from "../runtime/client.ts";
 import { channelClientOf } from "./channel-field.ts";
 import { NodeChain } from "./node-chain.ts";
-import { readChannelState } from "./relay-state.ts";
+import type { ReadableChain } from "./relay-chain.ts";
+import { type ChannelState, readChannelState } from "./relay-state.ts";
 
 function explainDenial(error: unknown): never {
   ignoreDenial(error);
@@ -31,11 +32,20 @@ export async function proveBalances(
   currency: string,
 ): Promise<OpOf<"channel.claim">> {
   const chain = new NodeChain(await channelClientOf(main, channel));
-  const { link, head, isFresh } = await readChannelState(chain, channel);
-  if (!isFresh)
+  const state = await readChannelState(chain, channel);
+  if (!state.isFresh)
     main.warn(
-      `The balances are from a block of ${timeToText(head.value.header.time)}. Check with another member that the channel has no later block.`,
+      `The balances are from a block of ${timeToText(state.head.value.header.time)}. Check with another member that the channel has no later block.`,
     );
+  return await claimOf(chain, state, currency);
+}
+
+export async function claimOf(
+  chain: ReadableChain,
+  { link, head }: ChannelState,
+  currency: string,
+): Promise<OpOf<"channel.claim">> {
+  const channel = link.id;
   const balanceKeys = link.members.map((it) => storeKey(balances, { account: it.participant, currency }));
   const [linkKey, inflowsKey] = [
     storeKey(channelLink, SINGLETON_KEY),

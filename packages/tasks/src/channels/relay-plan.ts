@@ -6,6 +6,8 @@ import { PORTABLE_CRYPTO } from "@touchmark/client/light";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { Duration, equalBytes, type Id, MINUTE, type Nanos } from "@touchmark/core";
 import {
+  acceptsClaims,
+  channelPools,
   type Keyspace,
   type Op,
   receivedTransfers,
@@ -14,6 +16,7 @@ import {
 } from "@touchmark/state";
 import { AnchoredSet } from "./anchored-set.ts";
 import { deliveryObstacle } from "./delivery-obstacle.ts";
+import { claimOf } from "./pool-claims.ts";
 import {
   type CertifiedEntry,
   CHAIN_NAMES,
@@ -39,7 +42,15 @@ export interface TransferRef {
 }
 
 export interface RelayStep {
-  readonly kind: "validators" | "anchor" | "receive" | "acknowledge" | "refund" | "fork" | "closure";
+  readonly kind:
+    | "validators"
+    | "anchor"
+    | "receive"
+    | "acknowledge"
+    | "refund"
+    | "fork"
+    | "closure"
+    | "claim";
   readonly op: Op;
   /** For example "deliver deposit 3". */
   readonly description: string;
@@ -71,6 +82,8 @@ interface PlanOptions {
   readonly select?: ((from: ChainName, pending: readonly number[]) => readonly number[]) | undefined;
   /** Plans only transfers and the validator set changes that they need. */
   readonly transfersOnly?: boolean | undefined;
+  /** Whether to plan the claim that has this description. The default is no claims. */
+  readonly selectClaim?: ((description: string) => boolean) | undefined;
 }
 
 const ANCHOR_INTERVAL_MAX = 10n * MINUTE;
@@ -87,7 +100,7 @@ export function transientMessage(error: unknown): string {
   const isTransient =
     error instanceof ApiError ||
     (error instanceof ClientError && error.code !== "ABORTED") ||
-    (error instanceof InputError && error.code === "NOT_FOUND");
+    (error instanceof InputError && (error.code === "NOT_FOUND" || error.code === "ACCESS_DENIED"));
   if (isTransient) return error.message;
   throw error;
 }
@@ -151,6 +164,7 @@ class Planner {
       if (!transfersOnly) this.planAnchor(to);
     }
     if (!transfersOnly) this.planClosure();
+    await this.planClaims().catch(this.failed("channel"));
     for (const from of CHAIN_NAMES)
       for (const seq of select(from, this.state[from].pending)) await this.planTransfer({ from, seq });
     return this.steps;
@@ -238,6 +252,27 @@ class Planner {
       op: op("channel.confirmClosure", { record, certificate, proof }),
       description: "confirm the channel's closure",
     });
+  }
+
+  /** H-17: claims each later block, because another member's claim may be of an earlier state that suits it. */
+  private async planClaims(): Promise<void> {
+    const [{ id, now, channel, selectClaim }, { record, isFresh }] = [this.options, this.state.main];
+    const { closure, currencies } = record.value;
+    if (closure === undefined || !acceptsClaims(record.value) || !isFresh) return;
+    // A claim reveals the balances, so it waits for an agreement. Trust in a halted chain could expire meanwhile.
+    if (closure.reason === "agreement" && now <= closure.agreeBy) return;
+    for (const { code: currency } of currencies) {
+      const description = `claim the ${currency} balances`;
+      if (selectClaim?.(description) !== true) continue;
+      const { value: pool } = await this.prove("main", channelPools, { channel: id, currency });
+      if (!pool?.amount || (pool.claim?.height ?? 0) >= this.state.channel.head.certificate.height) continue;
+      await this.planSetChanges("main");
+      this.steps.main.push({
+        kind: "claim",
+        op: await claimOf(channel, this.state.channel, currency),
+        description,
+      });
+    }
   }
 
   private async planTransfer(transfer: TransferRef): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { refusalTitle } from "@touchmark/client";
 import type { LightCrypto } from "@touchmark/client/light";
-import { type Id, type Nanos, SECOND } from "@touchmark/core";
+import { HOUR, type Id, type Nanos, SECOND } from "@touchmark/core";
 import type { TaskClient } from "../runtime/client.ts";
 import { NodeChain } from "./node-chain.ts";
 import { CHAIN_NAMES, type ChainName, type RelayChain } from "./relay-chain.ts";
@@ -30,6 +30,8 @@ export interface RelayerOptions {
   readonly crypto?: LightCrypto | undefined;
   /** Relays only this transfer, and the validator set changes that it needs. */
   readonly only?: TransferRef | undefined;
+  /** H-17: also claims the balances of a closed channel, which reveals them on the main chain. */
+  readonly claims?: boolean | undefined;
 }
 
 export interface RelayRound {
@@ -46,6 +48,8 @@ export interface RelayRound {
 const ROUND_TRANSFERS_MAX = 32;
 const RETRY_DELAY_MIN = 2n * SECOND;
 const RETRY_DELAY_MAX = 60n * SECOND;
+/** A closed channel can keep making blocks. */
+const CLAIM_INTERVAL = HOUR;
 /** The refusals of a step that has been executed already. */
 const SUPERSEDED_CODES: readonly string[] = ["DUPLICATE", "ANCHOR_NOT_NEW", "WRONG_STATUS"];
 
@@ -75,25 +79,31 @@ export class Relayer {
   private readonly options: RelayerOptions;
   /** The transfers and other steps whose last attempt failed. */
   private readonly retries = new Map<string, Retry>();
+  private readonly nextClaims = new Map<string, bigint>();
 
   constructor(options: RelayerOptions) {
     this.options = options;
   }
 
   /** A relayer that uses the nodes and the keys of these clients. */
-  static connect({ main, channel }: ChannelClients, id: Id<"chan">, only?: TransferRef): Relayer {
+  static connect(
+    { main, channel }: ChannelClients,
+    id: Id<"chan">,
+    scope?: Pick<RelayerOptions, "only" | "claims">,
+  ): Relayer {
     const chains = { main: new NodeChain(main), channel: new NodeChain(channel) };
-    return new Relayer({ id, ...chains, now: () => main.now(), crypto: main.options.crypto, only });
+    return new Relayer({ id, ...chains, now: () => main.now(), crypto: main.options.crypto, ...scope });
   }
 
   /** Plans and sends once. Failures of a node or a step are in the result, and are not thrown. */
   async round(): Promise<RelayRound> {
-    const { only, now, ...options } = this.options;
+    const { only, claims, now, ...options } = this.options;
     const { state, steps, problems } = await planRelay({
       ...options,
       now: now(),
       select: (from, pending) => this.select(from, pending),
       transfersOnly: only !== undefined,
+      selectClaim: (it) => claims === true && (this.nextClaims.get(it) ?? 0n) <= now(),
     });
     for (const { transfer } of problems)
       if (transfer !== undefined) this.postpone(describeTransfer(transfer));
@@ -132,6 +142,7 @@ export class Relayer {
     const failure = await this.options[to].send(step.op).catch(transientMessage);
     if (failure === undefined) {
       this.retries.delete(name);
+      if (step.kind === "claim") this.nextClaims.set(step.description, this.options.now() + CLAIM_INTERVAL);
       results.executed.push({ ...step, to });
       return true;
     }

@@ -225,7 +225,7 @@ async function awaitOutcome(
 ): Promise<SentTransfer["status"]> {
   const [source, destination] = [clients[transfer.from], clients[otherChain(transfer.from)]];
   const key = { channel: id, seq: transfer.seq };
-  let relayer: Relayer | undefined = Relayer.connect(clients, id, transfer);
+  let relayer: Relayer | undefined = Relayer.connect(clients, id, { only: transfer });
   // The money has left already. If the user declines to sign a relayed step, another relayer can still send it.
   const relay = () =>
     relayer?.round().catch((error: unknown) => {
