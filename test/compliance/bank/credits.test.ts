@@ -6,7 +6,7 @@ import { payerAccounts, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
 import { recoveryTransferText } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { OWN_IBAN } from "../../../packages/integrations/test/bank/support.ts";
-import { admission, code, newKey } from "../../../packages/state/test/modules/identity/world.ts";
+import { admission, code, newCode, newKey } from "../../../packages/state/test/modules/identity/world.ts";
 import { close } from "../../../packages/state/test/refusals/cases.ts";
 import { amount, fundedLedger } from "../../../packages/state/test/support/money.ts";
 import { notificationXml, PAYER_IBAN, PAYER_NAME, statementXml } from "../../support/bank-files.ts";
@@ -219,6 +219,7 @@ test("I-28 a transfer from a customer's bank account confirms the key in its tex
     ...newKey(ledger, participant, "new"),
   } as const;
   await issuer.run(statementXml([credit("A", { text: issuer.reference("Nova") })]));
+  ledger.send("Nova", newCode(true));
   expect(code(ledger, "Reg", recover)).toBe("RECOVERY_UNPROVEN");
   await issuer.run(
     statementXml([credit("B", { text: inGroups(recoveryTransferText(participant, recover.key)) })]),

@@ -102,3 +102,11 @@ test("BK-9 a deposit that arrives during a run of withdrawals waits for only one
   await issuer.run();
   expect(sent()).toEqual(["currency.lock", "currency.mint", "currency.lock", "currency.lock"]);
 });
+
+test("BK-9 a withdrawal waits for only one of each other account's many requests", async () => {
+  const { issuer, flood } = setup();
+  flood(100, true);
+  const hold = issuer.withdraw();
+  await issuer.run();
+  expect(issuer.bank.withdrawals.get(hold)?.status).toBe("sent");
+});

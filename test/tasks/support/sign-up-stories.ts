@@ -199,6 +199,17 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
       .toEqual(["Something waits for you on Touchmark", "Someone is recovering your Touchmark account"]);
     await story.run("participant object --as dana");
     expect(await listAs("registrar")).toEqual([]);
+
+    const byBank = "participant set-recovery-code --by-bank --as dana";
+    expect(await story.failure(byBank)).toContain("no known bank account");
+    const replaced = await story.example(identity.setRecoveryCode);
+    const line = `participant request-recovery ${participant} --key thief`;
+    expect(await story.failure(line, { typed: [`${recoveryCode}`] })).toContain(
+      "does not have this recovery code",
+    );
+    expect(await story.json(line, { typed: [`${replaced["recoveryCode"]}`] })).toMatchObject({
+      codeProof: expect.any(String),
+    });
   },
 
   async "I-18 an applicant gets no other account by a recovery"(story) {

@@ -91,7 +91,9 @@ const requestRecoveryCommand = command("participant request-recovery <participan
   const recoveryCode = isCustomer ? await cli.session.io.promptHidden("Recovery code, if any: ") : undefined;
   const text = recoveryTransferText(participant, signer.publicKey);
   if (isCustomer && !recoveryCode)
-    cli.client.warn(`Repeat your first bank transfer, with any amount and this text: ${text}`);
+    cli.client.warn(
+      `If you have allowed recovery by bank, repeat your first transfer, with any amount and this text: ${text}`,
+    );
   printKeyRequest(
     cli,
     await requestRecovery(cli.client, { participant, signer, recoveryCode }),

@@ -19,6 +19,9 @@ export interface Withdrawal {
 const UNUSED_PAYOUT_MS = DAY_MS;
 /** How often a withdrawal that cannot be paid is read again. */
 const RETRY_SECONDS = 3_600;
+/** BK-9: the distance in the queue between two requests of one account, and the most that one is moved back. */
+const TURN_SECONDS = 3_600;
+const TURN_DELAY_SECONDS_MAX = 86_400;
 export const PAYOUTS_PER_ACCOUNT_MAX = 32;
 
 function withdrawalOf(row: Row): Withdrawal {
@@ -42,7 +45,7 @@ export class WithdrawalStore {
     db.define(`
       CREATE TABLE IF NOT EXISTS bank_withdrawals (
         hold BLOB PRIMARY KEY, account BLOB NOT NULL, amount INTEGER NOT NULL, requested_at TEXT NOT NULL,
-        status TEXT NOT NULL, needs_work INTEGER NOT NULL, retry_at INTEGER NOT NULL);
+        status TEXT NOT NULL, needs_work INTEGER NOT NULL, retry_at INTEGER NOT NULL, turn INTEGER NOT NULL);
       CREATE INDEX IF NOT EXISTS bank_withdrawals_account ON bank_withdrawals (account);
       CREATE INDEX IF NOT EXISTS bank_withdrawals_work ON bank_withdrawals (hold) WHERE needs_work;
       CREATE TABLE IF NOT EXISTS bank_payouts (
@@ -51,8 +54,13 @@ export class WithdrawalStore {
   }
 
   add({ hold, account, amount, requestedAt }: Omit<Withdrawal, "status">): void {
-    const values = [hold, account, amount, `${requestedAt}`];
-    this.db.run("INSERT OR IGNORE INTO bank_withdrawals VALUES (?, ?, ?, ?, 'requested', 1, 0)", values);
+    const last = this.db.get("SELECT turn FROM bank_withdrawals WHERE account = ? ORDER BY rowid DESC", [
+      account,
+    ]);
+    const now = Number(requestedAt / SECOND);
+    const next = last === undefined ? now : Math.max(now, Number(last["turn"]) + TURN_SECONDS);
+    const values = [hold, account, amount, `${requestedAt}`, Math.min(next, now + TURN_DELAY_SECONDS_MAX)];
+    this.db.run("INSERT OR IGNORE INTO bank_withdrawals VALUES (?, ?, ?, ?, 'requested', 1, 0, ?)", values);
   }
 
   get(hold: Id<"hold">): Withdrawal | undefined {
@@ -68,7 +76,8 @@ export class WithdrawalStore {
 
   /** The withdrawals that may need a lock or a file. */
   unprocessed(now: Nanos): readonly Withdrawal[] {
-    const statement = "SELECT * FROM bank_withdrawals WHERE needs_work AND retry_at <= ? ORDER BY rowid";
+    const statement =
+      "SELECT * FROM bank_withdrawals WHERE needs_work AND retry_at <= ? ORDER BY turn, rowid";
     return this.db.all(statement, [Number(now / SECOND)]).map(withdrawalOf);
   }
 

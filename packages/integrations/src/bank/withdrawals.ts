@@ -22,7 +22,7 @@ export function applyEvent(bank: Bank, event: Named, time: Nanos): void {
     if (event.kind === "currency.approved") bank.store.retryApprovals(event.credit);
     else if (event.dailyLimit !== undefined) bank.store.retryApprovals();
   }
-  if (!isEvent(event, "pay.redeeming", "currency.honoured", "currency.refunded", "currency.issuerDefaulted"))
+  if (!isEvent(event, "pay.redeeming", "currency.honoured", "currency.refunded", "pay.redemptionExpired"))
     return;
   const { kind, currency, hold, holder, amount } = event;
   if (currency !== bank.account.code) return;

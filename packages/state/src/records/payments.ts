@@ -141,6 +141,8 @@ export const knownPayers = keyspace(
     currency: currencyCode,
     payer: optional(digestSchema),
     paid: Amount.schema,
+    /** Anyone can be the first to pay, so the customer must confirm that the bank account is its own. */
+    isConfirmed: boolean,
     recovers: optional(keyFingerprint),
   }),
   keyParties("The participant", (id) => [id]),

@@ -5,6 +5,7 @@ import {
   admission,
   code,
   later,
+  newCode,
   newKey,
   participantOf,
   recoveryKey,
@@ -217,6 +218,10 @@ const KEYS = casesOf(setup, {
         recoveryKey(it, it.id("Mia"), "recovery key 2"),
       ),
     ...keyRefusals((it, key) => code(it, "Mia", { ...recoveryKey(it, it.id("Mia"), "recovery key"), key })),
+  },
+  "participant.setRecoveryCode": {
+    ok: (it) => [sendOk(it, "Reg", admission(it, "Nova")), code(it, "Nova", newCode())],
+    WRONG_STATUS: (it) => code(it, "Mia", newCode()),
   },
   "participant.recover": {
     ok: (it) => code(it, "Reg", recover(it)),

@@ -10,7 +10,7 @@ export * from "./participant-keys.ts";
 export * from "./participants.ts";
 export * from "./personal-data.ts";
 export * from "./profiles.ts";
-export { checkRecoveryCode, newRecoveryCode } from "./recovery-code.ts";
+export { checkRecoveryCode, newRecoveryCode, setRecoveryCode } from "./recovery-code.ts";
 export * from "./recovery-requests.ts";
 export * from "./registrar-api.ts";
 export * from "./registration.ts";

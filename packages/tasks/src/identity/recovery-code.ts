@@ -1,9 +1,12 @@
 /** I-28: a recovery code is the seed of a signing key, so neither a registrar nor the ledger ever sees it. */
-import { InputError } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
 import { keyFromSeed, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, equalBytes, type Id, portableHasher, utf8ToBytes } from "@touchmark/core";
-import { participants } from "@touchmark/state";
+import { knownPayers, participants } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { moneyLine } from "../runtime/summary.ts";
+import { task } from "../runtime/task.ts";
 
 /** Its public key is on the ledger, so a code must withstand an offline search. */
 const CODE_BYTES = 16;
@@ -22,7 +25,42 @@ export async function checkRecoveryCode(client: TaskClient, id: Id<"acct">, code
   if (recoveryCode !== undefined && equalBytes(recoveryCode, signerOfCode(code).publicKey)) return;
   throw new InputError(
     "the ledger does not have this recovery code for the account",
-    "Check the code. If it is the one from your sign-up, ask your registrar.",
+    "Check the code. If it is the one that you got last, ask your registrar.",
     "CODE_INVALID",
   );
 }
+
+export const setRecoveryCode = task({
+  name: "participant.set-recovery-code",
+  title: "Replace your recovery code",
+  summary:
+    "Replace your recovery code as a private customer, and choose whether your bank account can recover",
+  examples: ["--as dana", "--by-bank --as dana"],
+  input: {
+    byBank: field.flag(
+      "Allow recovery by bank transfer",
+      "Also accept a transfer from the bank account that first added money",
+    ),
+  },
+  async execute(client, { byBank }, run) {
+    const code = new TextDecoder().decode(await run.remember("code", () => utf8ToBytes(newRecoveryCode())));
+    await run.submitOnly(async () => {
+      const known = byBank ? await client.get(knownPayers, await client.me()) : undefined;
+      const paid =
+        known && (await moneyLine(client, "The bank account has paid in", known.paid, known.currency));
+      await client.confirm({
+        title: "Replace your recovery code",
+        lines: [{ label: "New code", value: code }, ...(paid ? [paid] : [])],
+        notes: [
+          "Write down the new code, and do not email it. The old code stops working.",
+          byBank
+            ? "Continue only if you paid exactly this total yourself. The payer can take over your account."
+            : "A bank transfer cannot recover your account.",
+        ],
+      });
+      return op("participant.setRecoveryCode", { recoveryCode: signerOfCode(code).publicKey, byBank });
+    });
+    return code;
+  },
+  report: ({ result }) => ({ message: "Replaced your recovery code.", fields: { recoveryCode: result } }),
+});

@@ -1,12 +1,13 @@
 import { shortIdText } from "@touchmark/client/text";
 import { bytesToHex } from "@touchmark/core";
-import { createSession, setRecoveryKey } from "@touchmark/tasks/identity";
+import { createSession, setRecoveryCode, setRecoveryKey } from "@touchmark/tasks/identity";
 import { type Me, useConnection } from "../account/account.ts";
 import type { Connection } from "../account/connection.ts";
 import type { StoredKey } from "../account/database.ts";
 import { signInOf, storedKey } from "../account/stored-keys.ts";
 import { isInChannel } from "../network/chains.ts";
 import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
@@ -109,6 +110,7 @@ function Account({ me }: { readonly me: Me }) {
           <NewKeyButton task={createSession} fileName="session-key.json">
             Create a session key
           </NewKeyButton>
+          {record.status === "ADMITTED" && <TaskButton task={setRecoveryCode} />}
         </div>
       </Card>
       {record.status === "ADMITTED" ? (

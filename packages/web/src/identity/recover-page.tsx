@@ -173,7 +173,8 @@ function Steps({ choices }: { readonly choices: Choices }) {
     >
       {request.codeProof === undefined && (
         <Notice title="A private customer must also confirm by bank transfer">
-          Repeat your first transfer, between the same bank accounts, with any amount and this text:{" "}
+          This works only if you have allowed it in your account. Repeat your first transfer, between the same
+          bank accounts, with any amount and this text:{" "}
           <code class="fingerprint">{recoveryTransferText(request.participant, request.key)}</code>
         </Notice>
       )}

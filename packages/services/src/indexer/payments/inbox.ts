@@ -6,5 +6,5 @@ export function* holdEntries(ctx: InboxContext, { owner, until }: Hold): Iterabl
   if (owner.kind === "parties" && isMe(ctx, owner.releaser))
     yield entry("hold.post", until, "The money returns to the payer.");
   if (owner.kind === "redemption" && owner.lock === undefined && isMe(ctx, owner.issuer))
-    yield entry("hold.honour", until, "The money returns to the holder, and your default is recorded.");
+    yield entry("hold.honour", until, "The money returns to the holder.");
 }

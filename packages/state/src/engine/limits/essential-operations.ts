@@ -51,6 +51,7 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "participant.rotate",
   "participant.setMessageKey",
   "participant.setRecoveryKey",
+  "participant.setRecoveryCode",
   "participant.recover",
   "participant.recoverSecond",
   "session.revoke",

@@ -1,6 +1,7 @@
 import type { Module } from "../../engine/module.ts";
 import * as approvals from "./approvals.ts";
 import * as credentials from "./credentials.ts";
+import { setRecoveryCode } from "./customer-recovery.ts";
 import { admitCustomer } from "./customers.ts";
 import * as delegations from "./delegations.ts";
 import * as equipment from "./equipment.ts";
@@ -27,6 +28,7 @@ export const identityModule = {
     "participant.reinstate": participants.reinstateParticipant,
     "participant.rotate": keys.rotateKey,
     "participant.setRecoveryKey": keys.setRecoveryKey,
+    "participant.setRecoveryCode": setRecoveryCode,
     "participant.setMessageKey": setMessageKey,
     "participant.recover": keys.recover,
     "participant.object": keys.raiseObjection,

@@ -42,7 +42,7 @@ const requested = event("pay.redeeming", 524, { ...fields, until: Nanos.schema }
 const locked = event("currency.locked", 2700, fields, parties);
 const honoured = event("currency.honoured", 503, fields, parties);
 export const redemptionRefunded = event("currency.refunded", 2701, fields, parties);
-const issuerDefaulted = event("currency.issuerDefaulted", 504, fields, parties);
+const expired = event("pay.redemptionExpired", 504, fields, parties);
 
 function requireRedemption(ctx: Context, id: Id<"hold">) {
   const hold = ctx.require(holds, id);
@@ -53,7 +53,7 @@ function requireRedemption(ctx: Context, id: Id<"hold">) {
 function returnMoney(
   ctx: Context,
   hold: Id<"hold">,
-  outcome: typeof issuerDefaulted | typeof redemptionRefunded,
+  outcome: typeof expired | typeof redemptionRefunded,
 ): void {
   const { payer, currency } = ctx.require(holds, hold);
   const amount = releaseHold(ctx, hold);
@@ -66,11 +66,10 @@ export const redemptionExpires = timer({
   name: "pay.redemptionExpires",
   number: 501,
   fields: { hold: holdId },
-  description:
-    "Return the money of a redemption that was not locked in time, and record the issuer's default.",
-  events: [issuerDefaulted],
-  run: (ctx, { hold }) => returnMoney(ctx, hold, issuerDefaulted),
-  refund: (ctx, { hold }) => returnMoney(ctx, hold, issuerDefaulted),
+  description: "Return the money of a redemption that was not locked in time.",
+  events: [expired],
+  run: (ctx, { hold }) => returnMoney(ctx, hold, expired),
+  refund: (ctx, { hold }) => returnMoney(ctx, hold, expired),
   postpone: (ctx, { hold }, by) => postponeUntil(ctx, holds, hold, by),
 });
 

@@ -3,7 +3,7 @@ import { recoveryCodeDigest } from "../../../src/modules/identity/customer-recov
 import { KEY_FINGERPRINT_BYTES } from "../../../src/records/payments.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
-import { admission, code, newKey, sendOk } from "./world.ts";
+import { admission, code, newCode, newKey, sendOk } from "./world.ts";
 
 const UNPROVEN = "RECOVERY_UNPROVEN";
 
@@ -25,7 +25,8 @@ function setUp() {
     const credit = { id: digestOf(`${ledger.blocks.length}`), payer: digestOf(payer), recovers };
     sendOk(ledger, "Iss", { kind: "currency.mint", ...money(value), credit });
   };
-  return { ledger, participant, money, recover, payIn };
+  const allowBank = (byBank = true) => code(ledger, "Nova", newCode(byBank));
+  return { ledger, participant, money, recover, payIn, allowBank };
 }
 
 test("I-28 a request alone recovers no customer, until a registrar has verified the person", () => {
@@ -35,18 +36,25 @@ test("I-28 a request alone recovers no customer, until a registrar has verified 
   expect(recover("new")).toBe("ok");
 });
 
-test("I-28 only the customer's recovery code authorises a key, and only the key that it has signed", () => {
+test("I-28 only the customer's latest recovery code authorises a key, and only the key that it has signed", () => {
   const { ledger, participant, recover } = setUp();
   const signed = (by: string) =>
     signerOf(by).sign(recoveryCodeDigest(ledger.chain, participant, keyOf("new")));
   expect(recover("new", signed("guess"))).toBe(UNPROVEN);
   expect(recover("thief", signed("code"))).toBe(UNPROVEN);
-  expect(recover("new", signed("code"))).toBe("ok");
+  sendOk(ledger, "Nova", newCode());
+  expect([recover("new", signed("code")), recover("new", signed("new code"))]).toEqual([UNPROVEN, "ok"]);
 });
 
 test("I-28 a payment from the known bank account authorises only the key that it names", () => {
-  const { recover, payIn } = setUp();
+  const { recover, payIn, allowBank } = setUp();
+  expect(allowBank()).toBe("WRONG_STATUS");
   payIn("Nova", 50);
+  allowBank();
+  allowBank(false);
+  payIn("Nova", 1, "new");
+  expect(recover("new")).toBe(UNPROVEN);
+  allowBank();
   expect(recover("new")).toBe(UNPROVEN);
   payIn("Nova", 1, "new");
   expect([recover("thief"), recover("new")]).toEqual([UNPROVEN, "ok"]);
@@ -55,18 +63,30 @@ test("I-28 a payment from the known bank account authorises only the key that it
 test.each([
   ["more than the customer", { Nova: 50, thief: 60 }],
   ["before the customer", { thief: 1, Nova: 50 }],
+  ["the same amount first", { thief: 50, Nova: 50 }],
 ])("I-28 a thief that pays %s cannot recover even an emptied account", (_, payments) => {
-  const { ledger, money, recover, payIn } = setUp();
-  for (const [payer, value] of Object.entries(payments)) payIn(payer, value);
+  const { ledger, money, recover, payIn, allowBank } = setUp();
+  for (const [payer, value] of Object.entries(payments)) {
+    payIn(payer, value);
+    allowBank();
+  }
   sendOk(ledger, "Nova", { kind: "pay.transfer", ...money(50), to: ledger.id("Mia") });
   payIn("thief", 100, "thief");
   expect(recover("thief")).toBe(UNPROVEN);
 });
 
 test("I-28 a bank account cannot recover more money than it has paid in", () => {
-  const { ledger, money, recover, payIn } = setUp();
+  const { ledger, money, recover, payIn, allowBank } = setUp();
   payIn("thief", 100);
+  allowBank();
   payIn("thief", 100, "thief");
   sendOk(ledger, "Mia", { kind: "pay.transfer", ...money(1) });
+  expect(recover("thief")).toBe(UNPROVEN);
+});
+
+test("I-28 a thief that is the only payer cannot recover the account", () => {
+  const { recover, payIn } = setUp();
+  payIn("thief", 1);
+  payIn("thief", 1, "thief");
   expect(recover("thief")).toBe(UNPROVEN);
 });

@@ -138,3 +138,7 @@ export function expectInvariants(ledger: Ledger): void {
   const timers = ledger.blocks.flatMap((it) => it.receipts).filter((it) => it.kind === "timer");
   expect(timers.filter((it) => it.refusal !== undefined)).toEqual([]);
 }
+
+export function newCode(byBank = false) {
+  return { kind: "participant.setRecoveryCode", recoveryCode: keyOf("new code"), byBank } as const;
+}

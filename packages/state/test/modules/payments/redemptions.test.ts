@@ -60,9 +60,9 @@ test("BK-3 an admitted customer can receive money from the bank and withdraw it"
   expect([ledger.send("Iss", mint), ledger.send("Cy", REDEEM)].map(codeOf)).toEqual(["ok", "ok"]);
 });
 
-test("BK-3 a redemption that is not locked is refunded after its term and records a default", () => {
+test("BK-3 a redemption that is not locked is refunded after its term", () => {
   const { ledger, hold, until } = requested();
-  expect(ledger.block([], until).receipts.flatMap(eventsOf)).toEqual(["currency.issuerDefaulted"]);
+  expect(ledger.block([], until).receipts.flatMap(eventsOf)).toEqual(["pay.redemptionExpired"]);
   expect(totals(ledger)).toEqual([100, 100, 0, 0]);
   expect(lock(ledger, hold)).toBe("NOT_FOUND");
 });

@@ -10,6 +10,7 @@ when | who                     | action                                         
                                  ... proof=possession(participant, Nova, digest(Nova), profile(none, DE), Reg) -> acct Nova
                                  ... | ok; participant.registered participant=Nova by=Reg name=none
      | expect                  | participant Nova status=ADMITTED registrar=Reg memberSince=none |
++1 s | Nova                    | participant.setRecoveryCode recoveryCode=key(code) byBank=no | ok; participant.recoveryCodeSet
 +1 s | Reg with session server | participant.verify participant=Nova              | NOT_PERMITTED
 +1 s | Reg                     | participant.grant participant=Nova role=maker    | NOT_VERIFIED
 +1 s | Reg                     | participant.verify participant=Nova              | ok; participant.verified by=Reg

@@ -1,4 +1,4 @@
-An issuer must lock a redemption within five days, or it defaults and the money is returned
+An issuer must lock a redemption within five days, or the money is returned
 rules: L-22, L-10, BK-3, BK-4, BK-5
 participants: Iss issuer, Att attestor, Mia maker
 balances: Mia 1000
@@ -11,7 +11,7 @@ when  | who    | action                                                         
 # The first redemption is locked in its last nanosecond, so its timer never runs.
 @6 d  | Iss    | currency.lock hold=first lock=digest(one)                                | ok; currency.locked amount=300 holder=Mia
 +1 ns | clock  | waits                                                                    | runs pay.redemptionExpires hold=second;
-                 ... currency.issuerDefaulted amount=200 holder=Mia
+                 ... pay.redemptionExpired amount=200 holder=Mia
 +1 ns | Iss    | currency.lock hold=second lock=digest(two)                               | NOT_FOUND
 +9 d  | Iss    | currency.honour hold=first                                               | ok; currency.honoured amount=300 holder=Mia
 +1 s  | Mia    | pay.redeem currency=EUR amount=100 payout=digest(closed) -> hold third   | ok

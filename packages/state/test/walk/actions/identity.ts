@@ -369,6 +369,15 @@ export const identityActions: ActionTable<keyof (typeof identityModule)["operati
       });
     },
   ],
+  "participant.setRecoveryCode": [
+    0.5,
+    (world) =>
+      world.by(pickParticipant(world, (it) => it.status === "ADMITTED") ?? world.anyParticipant(), {
+        kind: "participant.setRecoveryCode",
+        recoveryCode: world.digest(),
+        byBank: world.chance(0.2),
+      }),
+  ],
   "participant.recover": [1, startRecovery],
   "participant.object": [1.5, objection],
   "participant.recoverSecond": [1.5, confirmRecovery],

@@ -73,6 +73,7 @@ export const identitySamples: Samples = {
       orderKey: key,
       previousSecret: proof,
     },
+    { kind: "participant.setRecoveryCode", recoveryCode: key, byBank: true },
     { kind: "participant.setServer", url: "https://example.org" },
   ],
   timers: [
@@ -130,6 +131,7 @@ export const identitySamples: Samples = {
     { kind: "credential.issued", credential, issuer: reg, subject: ada, type: "ISO 9001", digest, until },
     { kind: "credential.revoked", credential, issuer: reg, subject: ada },
     { kind: "participant.messageKeySet", participant: ada, number: 1 },
+    { kind: "participant.recoveryCodeSet", participant: ada },
     { kind: "participant.serverSet", participant: reg, url: "https://example.org" },
   ],
 };

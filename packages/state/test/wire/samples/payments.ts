@@ -38,7 +38,7 @@ export const paymentsSamples: Samples = {
     { kind: "currency.locked", ...money, hold, holder: ada },
     { kind: "currency.refunded", ...money, hold, holder: ada },
     { kind: "currency.honoured", ...money, hold, holder: ada },
-    { kind: "currency.issuerDefaulted", ...money, hold, holder: ada },
+    { kind: "pay.redemptionExpired", ...money, hold, holder: ada },
     { kind: "currency.licensed", currency: "EUR", issuer: ada, attestor: ben },
     { kind: "currency.paused", currency: "EUR" },
     { kind: "currency.resumed", currency: "EUR" },

@@ -437,6 +437,6 @@ export function expireHold(
   const { currency, payer, left: amount } = holdRecord;
   refundHold(ctx, id, holdRecord);
   const recipient = kind === "pay.holdExpires" ? { payer } : { holder: payer };
-  const eventKind = kind === "pay.holdExpires" ? "pay.released" : "currency.issuerDefaulted";
+  const eventKind = kind === "pay.holdExpires" ? "pay.released" : "pay.redemptionExpired";
   ctx.emit(eventKind, { currency, amount, hold: id, ...recipient });
 }
