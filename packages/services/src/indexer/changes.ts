@@ -60,8 +60,9 @@ export class Changes {
       this.mentions.set(key, { kind, id, height, position });
   }
 
-  addBlock(height: Height, receipts: Iterable<Receipt>): void {
-    let position = 0;
+  /** For a part of a block, `firstEvent` is the number of events before it. */
+  addBlock(height: Height, receipts: Iterable<Receipt>, firstEvent = 0): void {
+    let position = firstEvent;
     for (const receipt of receipts) {
       // L-54: a postponed timer changes its record without an event.
       if (receipt.kind === "timer" && receipt.events.length === 0)

@@ -189,17 +189,20 @@ export class IndexWriter {
 
   private async applyBlocks(from: number, finalHeight: number): Promise<void> {
     const { chain, sql } = this;
-    const changes = new Changes();
-    const statements = new StatementRows();
-    const readings: NewRow[] = [];
+    let changes = new Changes();
+    let statements = new StatementRows();
+    let readings: NewRow[] = [];
+    let hasWritten = false;
+    const write = async () => {
+      await changes.write(sql, chain.view);
+      await statements.write(sql);
+      await insert(sql, "meter_readings", readings);
+      [changes, statements, readings, hasWritten] = [new Changes(), new StatementRows(), [], true];
+    };
     const last = Math.min(finalHeight, from + GROUP_BLOCKS_MAX);
     let height = Height.of(from);
     let receipts = 0;
-    while (
-      height < last &&
-      changes.size + statements.size < GROUP_ROWS_MAX &&
-      receipts < GROUP_RECEIPTS_MAX
-    ) {
+    while (height < last && !hasWritten && receipts < GROUP_RECEIPTS_MAX) {
       const next = Height.of(height + 1);
       const outcome = chain.outcome(next);
       // The block was pruned a moment ago. The next step finds the gap.
@@ -207,14 +210,17 @@ export class IndexWriter {
       if (outcome === undefined) throw new Error(`the chain database lacks the final block ${next}`);
       height = next;
       receipts += outcome.receipts;
-      const block = [...chain.receipts(height)];
-      changes.addBlock(height, block);
-      for (const row of meterRows(height, block)) readings.push(row);
-      statements.addBlock(height, block, chain.view);
+      let position = 0;
+      for (const receipt of chain.receipts(height)) {
+        changes.addBlock(height, [receipt], position);
+        for (const row of meterRows(height, [receipt], position)) readings.push(row);
+        statements.addBlock(height, [receipt], chain.view);
+        position += receipt.events.length;
+        // N-660: the rows of a whole block can exceed the memory limit, which would end each restart too.
+        if (changes.size + statements.size + readings.length >= GROUP_ROWS_MAX) await write();
+      }
     }
-    await changes.write(sql, chain.view);
-    await statements.write(sql);
-    await insert(sql, "meter_readings", readings);
+    await write();
     for (const table of HISTORY_TABLES)
       await sql.query(`DELETE FROM ${table} WHERE height < ?`, [chain.first]);
     await this.moveCursor(height);

@@ -1,4 +1,4 @@
-/** Collects the rows of `meter_readings` for one block. */
+/** Collects the rows of `meter_readings` for a part of a block. */
 import { type Height, idToText } from "@touchmark/core";
 import { isEvent, type Receipt } from "@touchmark/state";
 import { timeOfReceipt } from "../payments/statement-rows.ts";
@@ -6,9 +6,13 @@ import { type NewRow, toMilliseconds } from "../row-rule.ts";
 
 const SOURCES = { "meter.bound": "binding", "meter.read": "reading", "meter.certified": "certification" };
 
-export function meterRows(height: Height, receipts: readonly Receipt[]): readonly NewRow[] {
+export function meterRows(
+  height: Height,
+  receipts: readonly Receipt[],
+  firstEvent: number,
+): readonly NewRow[] {
   const rows: NewRow[] = [];
-  let position = -1;
+  let position = firstEvent - 1;
   for (const receipt of receipts)
     for (const event of receipt.events) {
       position++;
