@@ -17,9 +17,6 @@ import { overviewOf, tradeGapsOf } from "./overview.ts";
 import { servePeer } from "./peer-requests.ts";
 import { ApiServer } from "./server.ts";
 
-// Node 22 prints a warning that node:sqlite is experimental, which would corrupt the JSON log.
-process.removeAllListeners("warning");
-
 const {
   path,
   proofPort,
@@ -68,6 +65,7 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
         Math.max(0, server.finality.finalHeight - indexedHeight),
       );
     const metricsServer = await startMetricsServer({
+      ...(config.clientTimePercent && { clientTimePercent: config.clientTimePercent }),
       listen: metrics,
       link,
       metrics: server.metrics,

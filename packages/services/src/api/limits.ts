@@ -7,11 +7,17 @@ export interface ApiLimits {
   readonly connections: number;
   /** N-141: Above `requestsPerClient` plus `subscribersPerClient`, so that a client at those limits gets a 429. */
   readonly connectionsPerClient: number;
+  /** Above this many requests in progress, each address may have only a few. */
+  readonly requests: number;
   /** Concurrent requests from one address. */
   readonly requestsPerClient: number;
   readonly headerBytes: number;
   /** Time allowed to receive the headers and body of a request. */
   readonly receiveMs: number;
+  /** N-141: The time for handshakes and parsing that an idle address may use at once. */
+  readonly receiveBurstMs: number;
+  /** N-141: Total size of the responses above `smallBodyBytes` that clients have not read yet. */
+  readonly unsentBytes: number;
   /** A connection that transfers nothing for this long is closed. */
   readonly idleMs: number;
   /** Longest wait for `wait=final`. After that the current status is returned. */
@@ -22,7 +28,7 @@ export interface ApiLimits {
   readonly bodyBytes: number;
   readonly bodyBytesPerClient: number;
   readonly smallBodyBytes: number;
-  /** Maximum number of transactions whose outcome clients can be waiting for at once. */
+  /** Above this many awaited transactions, each address may await only `BATCH_MAX`. */
   readonly waiting: number;
   readonly subscribers: number;
   readonly subscribersPerClient: number;
@@ -38,9 +44,12 @@ const MIB = 1024 * 1024;
 export const API_LIMITS: ApiLimits = {
   connections: 2_048,
   connectionsPerClient: 640,
+  requests: 4_096,
   requestsPerClient: 512,
   headerBytes: 16 * 1024,
   receiveMs: 30_000,
+  receiveBurstMs: 1_500,
+  unsentBytes: 64 * MIB,
   idleMs: 65_000,
   waitMs: 30_000,
   linkMs: 5_000,

@@ -1,4 +1,12 @@
-import { type BatchItem, busy, mayExecuteAfter, PROBLEMS, Problem, signedEnvelope } from "@touchmark/api";
+import {
+  BATCH_MAX,
+  type BatchItem,
+  busy,
+  mayExecuteAfter,
+  PROBLEMS,
+  Problem,
+  signedEnvelope,
+} from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { statusOfCode } from "@touchmark/client/light";
 import type { SubmitResult } from "@touchmark/consensus";
@@ -80,6 +88,8 @@ export class Service {
   readonly received = new ReceivedTransactions();
   private readonly hasher: Hasher;
   private readonly expired = new Set<string>();
+  /** The number of transactions that each address waits for. */
+  private readonly awaited = new Map<string, number>();
 
   constructor({
     access,
@@ -131,14 +141,13 @@ export class Service {
     wait: WaitMode,
     address: string,
   ): Promise<readonly BatchItem[]> {
-    const { finality, limits } = this;
+    const { finality } = this;
     if (finality.halted !== undefined) throw new Problem("NODE_HALTED", finality.halted);
-    if (finality.waiting + transactions.length > limits.waiting) throw busy();
     const submissions = transactions.map((bytes) => this.parseHeader(bytes));
     const outcomes = submissions.map((it) => this.finalOutcome(it));
     const pending = submissions.filter((_, at) => outcomes[at] === undefined);
     const results =
-      wait === "final" ? await this.admitAndWait(pending, address) : await this.admit(pending, address);
+      wait === "final" ? await this.waitWithinLimit(pending, address) : await this.admit(pending, address);
     let next = 0;
     return outcomes.map((it) => it ?? results[next++] ?? BUSY);
   }
@@ -180,6 +189,24 @@ export class Service {
       if (admissions[at]?.status === "rejected")
         currentCharge()?.(REJECTED_MS.transaction + REJECTED_MS.byte * bytes.length);
     return pending.map((it, at) => this.resultOf(it, admissions[at]));
+  }
+
+  /** N-73: anyone can await copies of a transaction that is never ordered, so each address keeps a reserve. */
+  private async waitWithinLimit(
+    pending: readonly Submission[],
+    address: string,
+  ): Promise<readonly BatchItem[]> {
+    const { awaited, finality, limits } = this;
+    const own = (awaited.get(address) ?? 0) + pending.length;
+    if (own > BATCH_MAX && finality.waiting + pending.length > limits.waiting) throw busy();
+    awaited.set(address, own);
+    try {
+      return await this.admitAndWait(pending, address);
+    } finally {
+      const left = (awaited.get(address) ?? 0) - pending.length;
+      if (left > 0) awaited.set(address, left);
+      else awaited.delete(address);
+    }
   }
 
   private async admitAndWait(pending: readonly Submission[], address: string): Promise<readonly BatchItem[]> {

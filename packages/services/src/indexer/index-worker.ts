@@ -5,9 +5,6 @@ import { WorkerRpc, workerPort } from "@touchmark/node/runtime/worker-rpc";
 import type { IndexHost, IndexMethods, IndexThreadData } from "./index-thread.ts";
 import { Indexer } from "./indexer.ts";
 
-// Node 22 prints a warning that node:sqlite is experimental, which would corrupt the JSON log.
-process.removeAllListeners("warning");
-
 const { chainPath, origin, ...settings }: IndexThreadData = workerData;
 const chain = await ChainReader.open(chainPath);
 const handlers: IndexMethods = {

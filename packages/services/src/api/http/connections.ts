@@ -3,6 +3,10 @@ import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { sourceOf } from "@touchmark/node/p2p/addresses";
 import type { ApiLimits } from "../limits.ts";
+import { ReceiveBudgets } from "./receive-budgets.ts";
+
+/** The requests of one connection that may await a response. One read can hold thousands. */
+const PIPELINE_MAX = 4;
 
 interface Connection {
   /** The TCP socket. Destroying it also ends a TLS session or handshake. */
@@ -10,6 +14,10 @@ interface Connection {
   readonly endpoints: string;
   readonly source: string;
   readonly isProxy: boolean;
+  /** False for a trusted proxy and for this host. */
+  readonly isCharged: boolean;
+  /** The requests whose response has not been sent. */
+  pending: number;
   /** The response to the latest request. */
   response: ServerResponse | undefined;
   /** The value of a counter when the connection opened or last sent a request. */
@@ -27,11 +35,12 @@ function isBusy({ response }: Connection): boolean {
 }
 
 /**
- * N-141: Accepts every connection, and then closes one if a limit is exceeded. The closed connection belongs to
+ * N-141: Accepts a connection, and then closes one if there are too many. The closed connection belongs to
  * the address with the most connections, so an attacker loses its own connections first.
  */
 export class ConnectionLimiter {
-  private readonly limits: Pick<ApiLimits, "connections" | "connectionsPerClient">;
+  private readonly limits: ApiLimits;
+  private readonly budgets: ReceiveBudgets;
   private readonly isProxy: (address: string) => boolean;
   private readonly byEndpoints = new Map<string, Connection>();
   private readonly bySource = new Map<string, Set<Connection>>();
@@ -39,7 +48,8 @@ export class ConnectionLimiter {
   private readonly bySocket = new WeakMap<Socket, Connection>();
   private uses = 0;
 
-  constructor(limits: ConnectionLimiter["limits"], isProxy: (address: string) => boolean) {
+  constructor(limits: ApiLimits, isProxy: (address: string) => boolean, clientTimePercent = 100) {
+    this.budgets = new ReceiveBudgets(clientTimePercent / 100, limits.receiveBurstMs);
     this.limits = limits;
     this.isProxy = isProxy;
   }
@@ -49,7 +59,7 @@ export class ConnectionLimiter {
   }
 
   /** Call this for each TCP connection, before any TLS handshake. */
-  add(socket: Socket): void {
+  add(socket: Socket, isTls: boolean): void {
     const { remoteAddress } = socket;
     if (remoteAddress === undefined) {
       // The client has already reset the connection.
@@ -62,7 +72,21 @@ export class ConnectionLimiter {
     if (previous !== undefined) this.close(previous);
     const source = sourceOf(remoteAddress);
     const isProxy = this.isProxy(remoteAddress);
-    const connection = { socket, endpoints, source, isProxy, response: undefined, lastUsed: this.uses++ };
+    const isCharged = !isProxy && remoteAddress !== socket.localAddress;
+    if (isCharged && !this.budgets.admit(source, isTls)) {
+      socket.destroy();
+      return;
+    }
+    const connection = {
+      socket,
+      endpoints,
+      source,
+      isProxy,
+      isCharged,
+      pending: 0,
+      response: undefined,
+      lastUsed: this.uses++,
+    };
     const ofSource = this.bySource.get(source) ?? new Set();
     this.bySource.set(source, ofSource.add(connection));
     this.byEndpoints.set(endpoints, connection);
@@ -71,14 +95,30 @@ export class ConnectionLimiter {
     else if (this.size > this.limits.connections) this.evictOneOf(this.byEndpoints.values());
   }
 
-  /** Call this when the headers of a request have arrived. */
-  onRequest(response: ServerResponse): void {
-    const { socket } = response.req;
-    const connection = this.bySocket.get(socket) ?? this.byEndpoints.get(endpointsOf(socket));
+  /** Call this with the socket that requests will arrive on, after any TLS handshake. */
+  onReady(socket: Socket): void {
+    const connection = this.byEndpoints.get(endpointsOf(socket));
     if (connection === undefined) return;
-    if (connection.response === undefined) this.bySocket.set(socket, connection);
+    this.bySocket.set(socket, connection);
+    if (!connection.isCharged) return;
+    // Each other connection of the address may have as much input waiting.
+    this.budgets.meter(connection.source, socket, () => {
+      for (const it of this.bySource.get(connection.source) ?? []) this.close(it);
+    });
+  }
+
+  /** Call this when the headers of a request have arrived. Returns false if it has closed the connection. */
+  admit(response: ServerResponse): boolean {
+    const { socket } = response.req;
+    const connection = this.bySocket.get(socket);
+    if (connection === undefined || ++connection.pending > PIPELINE_MAX) {
+      socket.destroy();
+      return false;
+    }
+    response.on("finish", () => connection.pending--);
     connection.response = response;
     connection.lastUsed = this.uses++;
+    return true;
   }
 
   closeAll(): void {

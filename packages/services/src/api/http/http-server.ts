@@ -1,5 +1,6 @@
 /** The Fastify setup that the API port and the metrics port share. */
 
+import { constants } from "node:crypto";
 import type { RequestListener, Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { isIP, type Socket } from "node:net";
@@ -10,13 +11,15 @@ import { isLoopback, normalizeAddress, sourceOf } from "@touchmark/node/p2p/addr
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
 import { errorCodes, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from "fastify";
+import type { SchedulerSettings } from "../../scheduling/scheduler.ts";
 import type { ApiLimits } from "../limits.ts";
 import type { ListenAddress } from "../node-link.ts";
 import { ConnectionLimiter } from "./connections.ts";
 import { INCOMPLETE_HEADER } from "./csv.ts";
 import { hostNameOf, OwnHosts } from "./hosts.ts";
+import { UnsentResponses } from "./unsent-responses.ts";
 
-export interface HttpSettings {
+export interface HttpSettings extends Pick<SchedulerSettings, "clientTimePercent"> {
   /** N-140: The names of this node. */
   readonly hosts?: readonly string[];
   /** N-142: Addresses of trusted reverse proxies. */
@@ -79,7 +82,7 @@ export class HttpServer {
     const proxies = new Set(options.proxies?.map(normalizeAddress));
     this.isProxy = (address) => proxies.has(normalizeAddress(address));
     this.hosts = new OwnHosts(options.hosts ?? []);
-    this.connections = new ConnectionLimiter(limits, this.isProxy);
+    this.connections = new ConnectionLimiter(limits, this.isProxy, options.clientTimePercent);
     const onError = (error: unknown, _: FastifyRequest, reply: FastifyReply): void => {
       if (isDamage(error)) reportDamage(error);
       const problem = problemOf(error);
@@ -103,6 +106,13 @@ export class HttpServer {
     });
     this.app.setErrorHandler(onError);
     this.app.decorateRequest("origin");
+    const unsent = new UnsentResponses(limits.unsentBytes);
+    this.app.addHook("onSend", (request, reply, payload, done) => {
+      // The only buffers are the web app's files, which all responses share.
+      if (typeof payload === "string" && payload.length > limits.smallBodyBytes)
+        unsent.add(reply.raw, request.origin.source, payload.length);
+      done();
+    });
     this.app.addHook("preClose", (done) => {
       this.connections.closeAll();
       done();
@@ -178,6 +188,7 @@ export class HttpServer {
   /** N-73, N-141: Every phase of a connection has a timeout. */
   private createNodeServer({ limits, tls }: HttpServerOptions, handler: RequestListener): Server {
     const options = {
+      requireHostHeader: false,
       maxHeaderSize: limits.headerBytes,
       headersTimeout: limits.receiveMs,
       requestTimeout: limits.receiveMs,
@@ -187,15 +198,22 @@ export class HttpServer {
     const server =
       tls === undefined
         ? createServer(options)
-        : createTlsServer({ ...options, ...tls, handshakeTimeout: limits.receiveMs });
+        : createTlsServer({
+            ...options,
+            ...tls,
+            handshakeTimeout: limits.receiveMs,
+            secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
+          });
     server.maxHeadersCount = HEADERS_COUNT_MAX;
     // Closes the connection of a client that stops reading a response.
     server.timeout = limits.idleMs;
-    server.on("connection", (socket: Socket) => this.connections.add(socket));
-    server.on("request", (request, response) => {
-      this.connections.onRequest(response);
-      handler(request, response);
-    });
+    server.on("connection", (socket: Socket) => this.connections.add(socket, tls !== undefined));
+    server.on(tls ? "secureConnection" : "connection", (socket: Socket) => this.connections.onReady(socket));
+    const onRequest: RequestListener = (request, response) => {
+      if (this.connections.admit(response)) handler(request, response);
+    };
+    // Node's own responses to an unknown Expect header or a missing Host header would bypass the limits.
+    server.on("request", onRequest).on("checkExpectation", onRequest);
     return server;
   }
 }

@@ -4,7 +4,7 @@ import type { ApiLimits } from "../limits.ts";
 import type { ListenAddress, NodeLink } from "../node-link.ts";
 import { HttpServer, type HttpSettings, sendText } from "./http-server.ts";
 
-export interface MetricsServerOptions extends Pick<HttpSettings, "hosts"> {
+export interface MetricsServerOptions extends Pick<HttpSettings, "hosts" | "clientTimePercent"> {
   readonly listen: ListenAddress;
   readonly link: NodeLink;
   /** The metrics of the API thread. */

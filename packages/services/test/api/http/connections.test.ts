@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Readable } from "node:stream";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { issueCertificate } from "../../../../node/test/config/certificate.ts";
 import { temporaryDirectory } from "../../../../node/test/execution/threads.ts";
 import { HttpServer, type HttpSettings } from "../../../src/api/http/http-server.ts";
@@ -9,7 +9,10 @@ import { EVENTUALLY, head, openRaw, type RawConnection, statusOf, TLS_RECORD_STA
 
 const [A, B, C, D] = ["127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5"];
 
-/** A server with three routes: `/` responds, `/wait` never responds, and `/endless` has an endless body. */
+/** More than the kernel buffers for a connection. */
+const LARGE_BYTES = 12_000_000;
+
+/** `/` and `/large` respond, `/wait` never responds, and `/endless` has an endless body. */
 async function startServer(limits: Partial<ApiLimits>, settings: HttpSettings = {}) {
   const server = await HttpServer.create({
     ...settings,
@@ -19,6 +22,7 @@ async function startServer(limits: Partial<ApiLimits>, settings: HttpSettings = 
   onTestFinished(() => server.close());
   const state = { waiting: 0 };
   server.app.get("/", () => "ok");
+  server.app.get("/large", () => "x".repeat(LARGE_BYTES));
   server.app.all("/wait", () => {
     state.waiting++;
   });
@@ -132,4 +136,75 @@ test("N-141 TLS handshakes count as idle connections, and do not displace a requ
   const handshakes = [await openRaw(port, A, TLS_RECORD_START), await openRaw(port, A)];
   await expectClosed(handshakes, [true, false]);
   expect(await statusOf(`${url}/`, { ca, localAddress: B })).toBe(200);
+});
+
+/** Makes each measurement of the server return `ms`. */
+function measureAs(ms: number): { time: number } {
+  const clock = { time: 0 };
+  const spy = vi.spyOn(performance, "now").mockImplementation(() => {
+    clock.time += ms;
+    return clock.time;
+  });
+  onTestFinished(() => spy.mockRestore());
+  return clock;
+}
+
+test("N-141 attack: an address that repeats TLS handshakes is refused for a while, and others are served", async () => {
+  const { ca, tls } = tlsSettings();
+  const { port } = await startServer({ receiveBurstMs: 6 }, { tls, proxies: [C] });
+  const clock = measureAs(0);
+  const status = (localAddress: string) =>
+    statusOf(`https://127.0.0.1:${port}/`, { ca, localAddress }).catch(() => "refused");
+  for (const address of [A, A, C, C, C, C]) expect(await status(address)).toBe(200);
+  expect([await status(A), await status(B)]).toEqual(["refused", 200]);
+  clock.time += 100;
+  expect(await status(A)).toBe(200);
+});
+
+test.each([
+  [
+    "chunks of one byte",
+    head("POST /wait", "content-type: text/plain", "transfer-encoding: chunked"),
+    "1\r\nx\r\n",
+  ],
+  ["empty lines", "", "\r\n"],
+])(
+  "N-141 attack: an address that occupies the parser with %s loses its connections",
+  async (_, start, piece) => {
+    const { port, openBusy } = await startServer(
+      { receiveBurstMs: 100, receiveMs: 60_000 },
+      { clientTimePercent: 1 },
+    );
+    measureAs(0);
+    const all = [await openBusy(B), await openBusy(A), await openRaw(port, A, start)];
+    measureAs(60);
+    all[2]?.socket.write(piece.repeat(100_000));
+    await expectClosed(all, [false, true, true]);
+  },
+);
+
+test.each([
+  ["ordinary requests", head("GET /")],
+  ["requests without a host", "GET / HTTP/1.1\r\n\r\n"],
+  ["requests with an unknown expectation", head("GET /", "expect: more")],
+])("N-141 attack: a connection with a long pipeline of %s is closed", async (_, request) => {
+  const { port } = await startServer({});
+  await expectClosed([await openRaw(port, A, head("GET /wait") + request.repeat(10))], [true]);
+});
+
+test("N-141 attack: unread responses have a memory limit, and the address with the most loses one", async () => {
+  const { port, untilOpen } = await startServer({ unsentBytes: 2.5 * LARGE_BYTES });
+  const openSlow = async (address: string) => {
+    const connection = await openRaw(port, address, head("GET /large"));
+    await new Promise((resolve) => connection.socket.once("data", () => resolve(connection.socket.pause())));
+    return connection;
+  };
+  const honest = await openSlow(B);
+  for (let i = 0; i < 2; i++) await openSlow(A);
+  await untilOpen(2);
+  // A response that was read no longer counts.
+  honest.socket.resume();
+  await expect.poll(() => honest.received.length, EVENTUALLY).toBeGreaterThan(LARGE_BYTES);
+  await openSlow(C);
+  await untilOpen(3);
 });

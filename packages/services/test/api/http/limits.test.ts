@@ -1,6 +1,9 @@
 import { connect } from "node:net";
+import { BATCH_MAX } from "@touchmark/api";
 import { packList } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { RequestSlots } from "../../../src/api/http/request-slots.ts";
+import { API_LIMITS } from "../../../src/api/limits.ts";
 import { call, payment, post, problem, startNode } from "../node.ts";
 import { EVENTUALLY, head, openRaw } from "./raw-http.ts";
 
@@ -96,13 +99,39 @@ test("N-73 a GET with a body is rejected", async () => {
 });
 
 test("N-73 a busy node responds with Retry-After", async () => {
-  const { loop, url } = await startNode({ limits: { waiting: 2 } });
-  const three = packList([payment(loop), payment(loop), payment(loop)]);
-  const busy = await post(url, "/v1/transactions/batch", three);
+  const { loop, url } = await startNode();
+  loop.submitOverride = () => ({ status: "busy" });
+  const busy = await post(url, "/v1/transactions", payment(loop));
   expect(busy).toMatchObject({ status: 503, body: { code: "NODE_BUSY" } });
   expect(busy.headers.get("retry-after")).toBe("1");
-  loop.submitOverride = () => ({ status: "busy" });
-  expect(await problem(post(url, "/v1/transactions", payment(loop)))).toBe("503 NODE_BUSY");
+});
+
+test("N-73 attack: an address that fills the limit of awaited transactions blocks only itself", async () => {
+  const { loop, server } = await startNode({ limits: { waiting: 2 * BATCH_MAX } });
+  const body = payment(loop);
+  const submit = (address: string, length: number) =>
+    server.service.submit(
+      Array.from({ length }, () => body),
+      "final",
+      address,
+    );
+  const flood = [submit("attacker", BATCH_MAX), submit("attacker", BATCH_MAX)];
+  await expect.poll(() => server.finality.waiting, EVENTUALLY).toBe(2 * BATCH_MAX);
+  await expect(submit("attacker", 1)).rejects.toMatchObject({ code: "NODE_BUSY" });
+  const [honest] = await Promise.all([submit("honest", 1), loop.commit(), ...flood]);
+  expect(honest).toMatchObject([{ status: "ok" }]);
+  expect(await submit("attacker", 1)).toMatchObject([{ status: "ok" }]);
+});
+
+test("N-73 attack: many addresses cannot each hold their full number of requests in memory", () => {
+  const slots = new RequestSlots({ ...API_LIMITS, requests: 100 });
+  const acquire = (address: string, length: number) =>
+    Array.from({ length }, () => slots.acquire(address, "submit", 0));
+  const releases = acquire("first", 100);
+  expect(() => acquire("second", 50)).toThrow(expect.objectContaining({ code: "TOO_MANY_REQUESTS" }));
+  expect(acquire("honest", 6)).toHaveLength(6);
+  for (const release of releases) release();
+  expect(acquire("second", 50)).toHaveLength(50);
 });
 
 test("N-73 request bodies share one memory budget, which is released after each response", async () => {
