@@ -3,7 +3,7 @@ import { scaleBenches } from "./block/scale.ts";
 import { cliStartBench } from "./cli-start.ts";
 import { costsBench } from "./costs.ts";
 import type { Bench } from "./figure.ts";
-import { floodBench } from "./flood/flood.ts";
+import { floodBench } from "./flood.ts";
 import { clockBenches } from "./micro/clock.ts";
 import { codecBenches } from "./micro/codec.ts";
 import { commitBenches } from "./micro/commit.ts";

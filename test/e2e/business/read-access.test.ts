@@ -22,6 +22,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/services/test/api/handlers.ts";
 import { balanceKeyOf, type Case, casesOf, proofPath } from "../../support/access-cases.ts";
 import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "../../support/access-world.ts";
+import { ROUTES } from "@touchmark/services";
+import { candidatesOf } from "../../support/flood-requests.ts";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";
 
 /** Takes part in the payments demo only. */
@@ -212,4 +214,14 @@ test("without signing in, only the unencrypted files of a published design can b
   const answers = await Promise.all(added.map((it) => world.get(ANONYMOUS, `/v1/files/${it}/content`)));
   expect(answers.map((it) => it.status).sort()).toEqual([200, 401, 401]);
   expect(answers.find((it) => it.status === 200)?.json).toContain("Flange");
+});
+
+// This test is last, because it adds large records.
+test("the flood benchmark has a request for every route, and each POST reaches its expensive work", async () => {
+  for (const [name, candidates] of await candidatesOf(ROUTES, devnet, world)) {
+    const { path, headers, body, status } = must((await candidates())[0], `a request for ${name}`);
+    if (body === undefined) continue;
+    const response = await fetch(devnet.url + path, { method: "POST", headers, body: new Uint8Array(body) });
+    expect.soft(response.status, `${name}: ${(await response.text()).slice(0, 200)}`).toBe(status);
+  }
 });

@@ -13,7 +13,7 @@ export interface EntryProof {
   readonly proof: StateProof;
 }
 
-export interface Proofs<Proof = EntryProof> {
+interface Proofs<Proof = EntryProof> {
   /** One proof for each key, all in the latest executed state. */
   readonly proofs: readonly Proof[];
   /** The time that the executor spent on them. */

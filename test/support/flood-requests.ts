@@ -1,4 +1,4 @@
-/** The expensive requests of each endpoint, and the data that makes them expensive. */
+/** The expensive requests of each endpoint, and the data that makes them expensive, for `pnpm bench flood`. */
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -31,8 +31,8 @@ import { Amount, bytesToHex, must, type Schema, toJson, ZERO_DIGEST } from "@tou
 import type { Route } from "@touchmark/services/api/router";
 import { OPS_MAX, participants, storeKey } from "@touchmark/state";
 import { findKeyring, postMessage, sealMessage } from "@touchmark/tasks/messages";
-import { casesOf } from "../../test/support/access-cases.ts";
-import { idOf, OPERATOR, type World, type WorldDevnet } from "../../test/support/access-world.ts";
+import { casesOf } from "./access-cases.ts";
+import { idOf, OPERATOR, type World, type WorldDevnet } from "./access-world.ts";
 
 export interface FloodRequest {
   readonly path: string;
@@ -178,7 +178,7 @@ export async function candidatesOf(
   const builderOf = (route: Route): (() => Promise<readonly FloodRequest[]>) => {
     const name = nameOf(route);
     if (route.method === "POST") {
-      const build = must(posts.get(name), `a request for ${name} in bench/flood/requests.ts`);
+      const build = must(posts.get(name), `a request for ${name} in flood-requests.ts`);
       return async () => [await build()];
     }
     const { path, more, party, expected } = must(cases.get(name), `a request for ${name} in access-cases.ts`);
