@@ -110,9 +110,6 @@ importers:
       '@touchmark/state':
         specifier: workspace:*
         version: link:../packages/state
-      '@touchmark/tasks':
-        specifier: workspace:*
-        version: link:../packages/tasks
       classic-level:
         specifier: 3.0.0
         version: 3.0.0

@@ -12,10 +12,10 @@ import { Actors, existingDevnet } from "@touchmark/devnet";
 import { ROUTES } from "@touchmark/services/api/routes/table";
 import { World, type WorldDevnet } from "../test/support/access-world.ts";
 import { startDevnetWith, TOUCHMARK } from "../test/support/devnet-process.ts";
+import { candidatesOf, type FloodRequest, nameOf } from "../test/support/flood-requests.ts";
 import type { Bench, Context, Measured } from "./figure.ts";
 import { median } from "./harness.ts";
 import { until } from "./until.ts";
-import { candidatesOf, type FloodRequest, nameOf } from "../test/support/flood-requests.ts";
 
 const [ATTACKER_ADDRESS, HONEST_ADDRESS] = ["192.0.2.1", "192.0.2.2"];
 /** The nodes take the client's address from X-Forwarded-For, so their limits apply. */

@@ -1,4 +1,3 @@
-export const PACKAGE = "@touchmark/node";
 export { NodeClock } from "./clock/clock.ts";
 export { parsePeerFlag, readConfig } from "./config/config.ts";
 export { createHome } from "./config/home.ts";

@@ -1,3 +1,2 @@
-export const PACKAGE = "@touchmark/operator";
 export { callRunningNode } from "./admin/admin-server.ts";
 export { runNode, runNodeMain } from "./program/program.ts";

@@ -1,2 +1,1 @@
-export const PACKAGE = "@touchmark/services";
 export { ROUTES } from "./api/routes/table.ts";

@@ -1,6 +1,7 @@
 import { describeEntry } from "@touchmark/client/text";
 import { Amount, bytesToHex, type Digest, encode, hexToBytes, must, toDigest, toId } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
+import { ROUTES } from "@touchmark/services";
 import {
   balances,
   entrySalt,
@@ -22,9 +23,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/services/test/api/handlers.ts";
 import { balanceKeyOf, type Case, casesOf, proofPath } from "../../support/access-cases.ts";
 import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "../../support/access-world.ts";
-import { ROUTES } from "@touchmark/services";
-import { candidatesOf } from "../../support/flood-requests.ts";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";
+import { candidatesOf } from "../../support/flood-requests.ts";
 
 /** Takes part in the payments demo only. */
 const UNRELATED = "dave";

@@ -60,7 +60,7 @@ function initialWallOffset(sources: TimeSources): bigint {
   return must(sorted[sorted.length >> 1], "the median sample");
 }
 
-export interface ClockListener {
+interface ClockListener {
   /** The wall clock was stepped. The node's clock ignores the step. */
   jumped(by: bigint): void;
   /** The process or the whole host was suspended for this long. */

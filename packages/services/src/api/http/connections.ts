@@ -112,6 +112,7 @@ export class ConnectionLimiter {
     const { socket } = response.req;
     const connection = this.bySocket.get(socket);
     if (connection === undefined || ++connection.pending > PIPELINE_MAX) {
+      if (connection?.isCharged) this.budgets.chargeDropped(connection.source);
       socket.destroy();
       return false;
     }

@@ -1,8 +1,8 @@
 /** N-141: limits the time that each address takes before the scheduler sees a request. */
 import type { Socket } from "node:net";
 
-/** Estimates of the work in native code, which cannot be measured. */
-const NATIVE_MS = { connection: 0.3, tlsConnection: 2, read: 0.02 };
+/** The work inside Node that cannot be measured. */
+const ESTIMATE_MS = { connection: 0.3, tlsConnection: 2, read: 0.02, droppedRequest: 0.3 };
 /** A longer measurement means that the host paused the thread. */
 const READ_MS_MAX = 200;
 /** The part of a burst that new connections may use. The rest keeps the open connections working. */
@@ -24,10 +24,15 @@ export class ReceiveBudgets {
 
   /** Charges for a new connection, or returns false if the address cannot afford one. */
   admit(source: string, isTls: boolean): boolean {
-    const ms = isTls ? NATIVE_MS.tlsConnection : NATIVE_MS.connection;
+    const ms = isTls ? ESTIMATE_MS.tlsConnection : ESTIMATE_MS.connection;
     if (this.charge(source, 0) + ms > CONNECTIONS_PART * this.burstMs) return false;
     this.charge(source, ms);
     return true;
+  }
+
+  /** When the connection has closed, Node aborts each of its requests. That costs more than parsing them. */
+  chargeDropped(source: string): void {
+    this.charge(source, ESTIMATE_MS.droppedRequest);
   }
 
   /** Charges for parsing the socket's input. Its size is no measure, because a chunk can have a single byte. */
@@ -36,7 +41,7 @@ export class ReceiveBudgets {
       const startedAt = performance.now();
       // This runs after the HTTP parser and the stream callbacks that it has scheduled.
       queueMicrotask(() => {
-        const ms = NATIVE_MS.read + Math.min(READ_MS_MAX, performance.now() - startedAt);
+        const ms = ESTIMATE_MS.read + Math.min(READ_MS_MAX, performance.now() - startedAt);
         if (this.charge(source, ms) > this.burstMs) onExceeded();
       });
     });

@@ -187,9 +187,13 @@ test.each([
   ["ordinary requests", head("GET /")],
   ["requests without a host", "GET / HTTP/1.1\r\n\r\n"],
   ["requests with an unknown expectation", head("GET /", "expect: more")],
-])("N-141 attack: a connection with a long pipeline of %s is closed", async (_, request) => {
-  const { port } = await startServer({});
-  await expectClosed([await openRaw(port, A, head("GET /wait") + request.repeat(10))], [true]);
+])("N-141 attack: a connection with a long pipeline of %s is closed and charged", async (_, request) => {
+  const { port, openBusy } = await startServer({ receiveBurstMs: 10 });
+  measureAs(0);
+  const pipeline = (length: number) => openRaw(port, A, head("GET /wait") + request.repeat(length));
+  const other = await openBusy(A);
+  await expectClosed([other, await pipeline(10)], [false, true]);
+  await expectClosed([other, await pipeline(100)], [true, true]);
 });
 
 test("N-141 attack: unread responses have a memory limit, and the address with the most loses one", async () => {
