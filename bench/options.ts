@@ -20,6 +20,7 @@ Suites:
   costs           time per quota unit of every operation, against a transfer
   scale           cost per transaction as the validator set and the chain grow
   state           memory, restart time and block validation of a node with a large state (Linux only)
+  sync            a rotation of the ledger secret and a state sync, at 100 transfers per second
   net             validator processes: idle, at peak throughput, overloaded and with delay
   manufacturing   peak rate and latency of orders, jobs, seals and passport reads
   fairness        how often transactions are reordered, also with a Byzantine leader

@@ -26,6 +26,7 @@ import { netBenches } from "./net/network.ts";
 import { soakBenches } from "./net/soak.ts";
 import { searchBench } from "./search.ts";
 import { stateBench } from "./state/state.ts";
+import { syncBench } from "./state/sync.ts";
 
 /** The suites, by their command line names. */
 export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
@@ -54,6 +55,7 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
   ["costs", [costsBench]],
   ["scale", scaleBenches],
   ["state", [stateBench]],
+  ["sync", [syncBench]],
   ["net", netBenches],
   ["manufacturing", [manufacturingBench]],
   ["fairness", fairnessBenches],

@@ -10,7 +10,7 @@ const [OUTAGE_MS, OUTAGE_MS_TINY] = [120_000, 500];
 const SEND_EVERY_MS = 10;
 
 /** Sends transfers to the first `nodes` nodes until the signal is aborted. Rejected transfers are not resent. */
-async function sendSteadily(load: Load, nodes: number, signal: AbortSignal): Promise<void> {
+export async function sendSteadily(load: Load, nodes: number, signal: AbortSignal): Promise<void> {
   const startedAt = performance.now();
   const requests: Promise<unknown>[] = [];
   for (let number = 0; !signal.aborted; number++) {

@@ -13,7 +13,7 @@ import { StateTree } from "./tree.ts";
 
 const BATCH_ENTRIES = 4_096;
 const BUCKET_BITS = 10;
-const BUCKETS = 2 ** BUCKET_BITS;
+const BUCKETS = 1 << BUCKET_BITS;
 /** The buffers of all buckets take 32 MiB. */
 const BUCKET_WORDS = 8_192;
 /** The most leaves in one update. A bucket has this many in a state of 134 million entries. */

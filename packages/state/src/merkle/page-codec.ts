@@ -30,7 +30,7 @@ const MERGED_ITEMS_MAX = 4;
 const [NODE, EMPTY, LINK] = [0x1_0000, 0x1_0001, 0x1_0002];
 /** The tag, two words of address, and the digest. */
 const [LINK_DIGEST_AT, LINK_WORDS] = [3, 3 + WORDS_PER_DIGEST];
-const WORD_RANGE = 2 ** 32;
+const WORD_RANGE = 0x1_0000_0000;
 /** Holds the unfinished pages of the deepest possible path, with keys of the largest size. */
 const BUFFER_WORDS = 1024 * 1024;
 

@@ -9,7 +9,7 @@ import type { Paging } from "./page-store.ts";
 import { type Nodes, ON_DISK, ROOT_SLOT } from "./rows.ts";
 
 /** A cursor is the first 30 bits of a key hash. It never stops inside a deeper subtree, whose width is 0. */
-const CURSOR_RANGE = 2 ** 30;
+const CURSOR_RANGE = 1 << 30;
 /** One eviction frees this share of the cache, but no more than these bytes, so that its pause is short. */
 const [EVICTED_SHARE, EVICTED_BYTES_MAX] = [1 / 8, 8 * 1024 * 1024];
 /** The rest of the current lap, one lap that clears every mark, and one that evicts. */

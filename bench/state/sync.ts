@@ -1,0 +1,111 @@
+/** `pnpm bench sync`: a rotation of the ledger secret and a state sync, on a large state and under steady load. */
+import { copyFileSync, cpSync } from "node:fs";
+import { defaultParams } from "@touchmark/consensus";
+import { assert } from "@touchmark/core";
+import { homePaths } from "@touchmark/node/config/home";
+import type { TestNetwork } from "../../test/support/network.ts";
+import { makeUnit, passportAt } from "../../test/support/network-unit.ts";
+import type { Bench, Context, Measured } from "../figure.ts";
+import { Load } from "../net/load.ts";
+import { readNodes } from "../net/node-figures.ts";
+import { sendSteadily } from "../net/outage.ts";
+import { until } from "../until.ts";
+import { Accounts } from "./accounts.ts";
+import { SMALL_STATE } from "./state.ts";
+
+const ENTRIES = 5_000_000;
+/** Five indexes that scan the state would take most of a small host. */
+const FLAGS = ["--storage-archive", "false", "--index-enabled", "false", "--p2p-max-followers", "1"];
+const POLL_MS = 1_000;
+/** The new node has caught up when it is at most this many heights behind. */
+const LAG_MAX = 10;
+
+/** Returns the milliseconds until the condition holds. There is no timeout, but an error in a node's log throws. */
+async function timeUntil(network: TestNetwork, nodes: readonly number[], isDone: () => Promise<boolean>) {
+  const startedAt = performance.now();
+  while (!(await isDone().catch(() => false))) {
+    const errors = nodes.flatMap((it) => network.errorsOf(it));
+    assert(errors.length === 0, errors.join("\n"));
+    await until(performance.now() + POLL_MS);
+  }
+  return performance.now() - startedAt;
+}
+
+function copySecret(network: TestNetwork, to: number): void {
+  copyFileSync(homePaths(network.homeOf(0)).secret, homePaths(network.homeOf(to)).secret);
+}
+
+async function rotateAndSync(load: Load, buildMs: number): Promise<readonly Measured[]> {
+  const { network } = load;
+  const { validators } = network;
+  const viewChanges = async () => Math.max(...(await readNodes(load)).map((it) => it.viewChanges));
+  const before = await viewChanges();
+  const rotationMs = await timeUntil(network, validators, async () => {
+    const { secret } = (await network.api(0).overview()).ledger;
+    return secret !== undefined && (await network.heightOf(0)) > secret.from + LAG_MAX;
+  });
+  const during = (await viewChanges()) - before;
+  process.stderr.write(`The secret changed after ${Math.round(rotationMs)} ms and ${during} view changes.\n`);
+
+  // Y-1: a new node would replay a shorter chain, and its genesis lacks the accounts.
+  const { retainedHeights, snapshotEvery } = defaultParams(validators.length);
+  await timeUntil(network, validators, async () => (await network.heightOf(0)) > retainedHeights + snapshotEvery);
+  const node = await network.addNode(validators);
+  copySecret(network, node);
+  network.start(node);
+  const isCaughtUp = async () => (await network.heightOf(0)) <= (await network.heightOf(node)) + LAG_MAX;
+  const syncMs = await timeUntil(network, [...validators, node], isCaughtUp);
+  assert((await passportAt(network, node)).failure === undefined, "the oldest passport must verify on the new node");
+  return [
+    { value: rotationMs, baseline: buildMs },
+    { value: during, baseline: 1 },
+    { value: syncMs, baseline: buildMs },
+  ];
+}
+
+async function run({ isTiny, entries = isTiny ? SMALL_STATE : ENTRIES, validators: nodes }: Context) {
+  let buildMs = 0;
+  const prepare = async (created: TestNetwork) => {
+    const startedAt = performance.now();
+    await new Accounts(entries).writeTo(created.homeOf(0));
+    buildMs = performance.now() - startedAt;
+    const chainOf = (node: number) => homePaths(created.homeOf(node)).chain;
+    for (const it of created.validators.slice(1)) cpSync(chainOf(0), chainOf(it), { recursive: true });
+  };
+  const load = await Load.start({ nodes, flags: FLAGS, prepare });
+  const { network } = load;
+  try {
+    await makeUnit(network);
+    await network.run("secret", "rotate", "--home", network.homeOf(0));
+    for (const it of network.validators.slice(1)) copySecret(network, it);
+    await Promise.all(network.validators.map((it) => network.kill(it, "SIGTERM")));
+    await network.startNodes(network.validators);
+    for (const it of network.validators) await load.submit(load.transfer(it), it);
+    const done = new AbortController();
+    const [measured] = await Promise.all([
+      rotateAndSync(load, buildMs).finally(() => done.abort()),
+      sendSteadily(load, nodes, done.signal),
+    ]);
+    return measured;
+  } finally {
+    await load.stop();
+  }
+}
+
+const BUILD = { unit: "ms", baselineLabel: "building the state directly", isRelative: true } as const;
+
+export const syncBench: Bench = {
+  isOnce: true,
+  kinds: [
+    { bench: "sync.rotation", ...BUILD },
+    {
+      bench: "sync.rotation.view-changes",
+      unit: "views",
+      baselineLabel: "one view change",
+      isRelative: true,
+      target: { of: "value", max: 0 },
+    },
+    { bench: "sync.new-node", ...BUILD },
+  ],
+  run,
+};
