@@ -2,6 +2,7 @@
 import { ClientError } from "@touchmark/client";
 import {
   type AuthenticitySubject,
+  isOnlyUnavailable,
   isPublicEvent,
   type PassportSource,
   readPassport,
@@ -207,6 +208,19 @@ test("one unproven detail makes a genuine unit unverified, but does not hide a c
   expect(await resultOf()).toEqual(["genuine", "unverified", undefined]);
   fixture.clone(sealed);
   expect(await resultOf()).toEqual(["suspected clone", "suspected clone", undefined]);
+});
+
+test("N-711 a missing digital thread is unavailable, unlike a forged one, and does not hide a clone", async () => {
+  const sealed = fixture.sealed();
+  const resultOf = async (code: ClientError["code"]) => {
+    const thread = () => Promise.reject(new ClientError(code, "node"));
+    const { authenticity } = await readPassport({ ...source, thread }, sealed);
+    return [authenticity.result, isOnlyUnavailable(authenticity)];
+  };
+  expect(await resultOf("THREAD_UNAVAILABLE")).toEqual(["unverified", true]);
+  expect(await resultOf("UNPROVEN")).toEqual(["unverified", false]);
+  fixture.clone(sealed);
+  expect(await resultOf("THREAD_UNAVAILABLE")).toEqual(["suspected clone", false]);
 });
 
 test("an unknown id is not found, which is no fault of the node", async () => {

@@ -1,6 +1,6 @@
 /** A channel that makes sealed units, and its main chain. Both answer as a node would, with real proofs. */
 
-import type { ProofResponse, ThreadItem } from "@touchmark/api";
+import type { ProofResponse, ThreadEntry } from "@touchmark/api";
 import { op } from "@touchmark/client";
 import type { ExcerptNode } from "@touchmark/client/light";
 import {
@@ -164,7 +164,7 @@ export class DisclosureFixture {
       thread: (unit, page) =>
         Promise.resolve({
           unit,
-          items: page?.after === undefined ? this.threadOf(unit) : [],
+          items: this.threadOf(unit).slice(Number(page?.after ?? 0)),
           next: undefined,
         }),
       fileContent: () => Promise.reject(new Error("a disclosure reads no file in the channel")),
@@ -238,13 +238,13 @@ export class DisclosureFixture {
     };
   }
 
-  private threadOf(unit: Id<"unit">): readonly ThreadItem[] {
+  private threadOf(unit: Id<"unit">): readonly ThreadEntry[] {
     const { chain, blocks } = this.channel.ledger;
     return eventsOfUnit(blocks, unit).map(({ event, ...link }) => {
       const bytes = encode(threadEventSchema, event);
       const salt = eventSalt(chain, link.cause, bytes);
       const digest = eventDigest(chain, salt, bytes);
-      return { ...link, cursor: "end", kind: event.kind, digest, disclosed: { salt, event } };
+      return { ...link, kind: event.kind, digest, disclosed: { salt, event } };
     });
   }
 }

@@ -35,6 +35,10 @@ const MESSAGES = {
     "Sign in as a reader who may see them, use another node, or accept withheld events with `onWithheld`.",
   ],
   FEED_GAP: ["the event feed skipped events", "Use another node."],
+  THREAD_UNAVAILABLE: [
+    "the digital thread is unavailable",
+    "This does not show whether the unit is genuine. Use another node.",
+  ],
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
   STALE: ["the node's state is out of date", "Use another node, and check this computer's clock."],
   TRUST_EXPIRED: [

@@ -1,12 +1,14 @@
 import { execFileSync } from "node:child_process";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { op } from "@touchmark/client";
-import { LightClient, proveReceipt, trustGenesis } from "@touchmark/client/light";
-import { Amount, addNanos, Height, MINUTE, Nanos, toTxid } from "@touchmark/core";
+import { LightClient, ProofBuilder, proveReceipt, trustGenesis } from "@touchmark/client/light";
+import { Amount, addNanos, Height, MINUTE, must, Nanos, type Signer, toTxid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { envelopeSchema, registry, signTransaction } from "@touchmark/state";
+import { envelopeSchema, type Op, registry, signTransaction } from "@touchmark/state";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
+import { makeUnit, passportAt, UNIT } from "../../support/network-unit.ts";
 import { withClockShift } from "./support/clock-shift.ts";
 import { serveCorruptState } from "./support/corrupt-sync-peer.ts";
 import { launchNetwork } from "./support/fault-network.ts";
@@ -18,11 +20,14 @@ const SERVES_FOLLOWERS = ["--p2p-max-followers", "8"];
 const NOT_ARCHIVE = ["--storage-archive", "false"];
 const TWO_DAYS_MS = 2 * 86_400_000;
 
-/** The tests in this file share one validator. The last test moves its clock. */
+/** The tests in this file share one validator. The last two tests move its clock. */
 let network: TestNetwork;
+let madeAt: number;
 
 beforeAll(async () => {
   network = await launchNetwork({ validators: 1 }, ...SERVES_FOLLOWERS);
+  await makeUnit(network);
+  madeAt = await network.heightOf(0);
   while ((await network.heightOf(0)) < STATE_SYNC_HEIGHT) await network.pay(0);
 });
 
@@ -102,14 +107,17 @@ test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and
 });
 
 /** A `TransactionBuilder` would keep the later time for all following tests in this process. */
-function paymentInTwoDays() {
+function signInTwoDays(signer: Signer, ...ops: readonly Op[]) {
   const { chainId } = network.genesis;
   const at = Nanos.of(BigInt(Date.now() + TWO_DAYS_MS) * 1_000_000n);
-  const to = network.genesis.idOf(network.party(1));
-  const ops = [op("pay.transfer", { to, currency: "EUR", amount: Amount.of(1) })];
   const unsigned = { chainId, for: undefined, at, validUntil: addNanos(at, MINUTE), ops };
-  const bytes = signTransaction(envelopeSchema(registry), nativeHasher, network.party(0), unsigned);
+  const bytes = signTransaction(envelopeSchema(registry), nativeHasher, signer, unsigned);
   return { ...unsigned, bytes, txid: toTxid(nativeHasher.sha256(bytes)) };
+}
+
+function paymentInTwoDays() {
+  const to = network.genesis.idOf(network.party(1));
+  return signInTwoDays(network.party(0), op("pay.transfer", { to, currency: "EUR", amount: Amount.of(1) }));
 }
 
 test("blocks older than storage.retention-days are pruned, and the rest verifies from an exported snapshot", async () => {
@@ -127,4 +135,63 @@ test("blocks older than storage.retention-days are pruned, and the rest verifies
   await network.run("snapshot", "export", "--home", home, "--to", snapshot);
   await network.kill(0, "SIGTERM");
   await network.run("verify", "--home", home, "--snapshot", snapshot);
+});
+
+test("U-22 N-710 a passport verifies from the genesis after synced nodes have replaced the pruning validator", async () => {
+  const start = async (node: number, ...flags: readonly string[]) => {
+    const pruning = [...NOT_ARCHIVE, "--storage-retention-days", "1"];
+    network.startWith(node, withClockShift(TWO_DAYS_MS), ...SERVES_FOLLOWERS, ...pruning, ...flags);
+    await network.healthy(node);
+  };
+  const pay = (node: number) => network.api(node).submit(paymentInTwoDays(), { wait: "final" });
+  const catchUp = async (node: number, peer: number) => {
+    await pay(peer);
+    const height = await network.heightOf(peer);
+    const isThere = async () => (await network.heightOf(node)) >= height;
+    await network.until(`node ${node} to reach height ${height}`, isThere);
+  };
+  const syncFrom = async (peer: number, ...flags: readonly string[]) => {
+    for (let i = 0; i <= TEST_PARAMS.snapshotEvery; i++) await pay(peer);
+    const node = await network.addNode([peer]);
+    const secretOf = (it: number) => join(network.homeOf(it), "config", "ledger.secret");
+    copyFileSync(secretOf(peer), secretOf(node));
+    await start(node, ...flags);
+    await network.untilLogged(node, "state sync complete");
+    await catchUp(node, peer);
+    return node;
+  };
+
+  await start(0);
+  const successor = await syncFrom(0, "--files-replicate", "always");
+  const hasFiles = async () => (await network.metric(successor, /^touchmark_files_stored\b/)) === 2;
+  await network.until("the design and its metadata", hasFiles);
+  const earliest = () => network.metric(0, /^touchmark_height\{stage="earliest"/);
+  await network.until("the unit's blocks to be pruned", async () => (await earliest()) > madeAt);
+  const { product } = await passportAt(network, 0);
+  expect(product).toMatchObject({ design: { metadata: { title: UNIT.title } }, gtin: { gtin: UNIT.gtin } });
+
+  const signer = network.signerOf(successor);
+  const proof = new ProofBuilder(network.genesis.chainId).validatorKey(signer, network.operatorOf(0));
+  const rotate = op("validator.rotate", {
+    key: network.signerOf(0).publicKey,
+    newKey: signer.publicKey,
+    proof,
+  });
+  await network
+    .api(0)
+    .submit(signInTwoDays(must(network.registrars[0], "the operator"), rotate), { wait: "final" });
+  await network.until("the new set", async () => {
+    // A payment can fail while node 0 leaves the set.
+    await catchUp(successor, 0).catch(String);
+    return (await network.api(successor).status()).isValidator;
+  });
+  await network.kill(0);
+
+  const last = await syncFrom(successor, "--index-enabled", "true");
+  for (const node of [successor, last])
+    expect(await passportAt(network, node)).toMatchObject({ failure: undefined, product });
+  // A serial number alone is found once the index has scanned the state.
+  await expect
+    .poll(() => passportAt(network, last, UNIT.serial), { timeout: 120_000 })
+    .toMatchObject({ product });
 });

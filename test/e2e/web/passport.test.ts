@@ -126,6 +126,8 @@ test("an altered or omitted event, or a forged finality certificate, hides the w
     expect(text, name).toContain("failed verification");
     expect(text, name).not.toContain(title);
   }
+  await loadAltered(page, gear.path, "**/thread*", (it) => JSON.stringify({ ...JSON.parse(it), items: [] }));
+  expect(await resultOf(page)).toBe("Records unavailable");
 });
 
 test("a cloned seal gets a warning, which a replayed proof cannot turn into genuine", async () => {

@@ -12,13 +12,12 @@ import {
   idSchema,
   list,
   optional,
-  text,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
 import { stateProof, THREAD_LINK_FIELDS, threadEventSchema } from "@touchmark/state";
 import { BYTES_TYPE, get, jsonResponse } from "../declaration/endpoint.ts";
-import { afterText, CURSOR_PATTERN, nextCursor, PAGE_MAX, pageLimit } from "../declaration/pages.ts";
+import { afterOffset, nextCursor, PAGE_MAX, pageLimit } from "../declaration/pages.ts";
 import { hexParameter, idParameter, integerParameter } from "../declaration/parameters.ts";
 
 export const SET_CHANGES_PAGE = 64;
@@ -64,23 +63,18 @@ export const listSetChanges = get("/v1/validators/changes", {
   problems: ["SET_CHANGES_PRUNED"],
 });
 
-const threadEntryFields = {
+/** N-160: the verifiable data of one event in a digital thread. */
+export const threadEntry = tuple({
   ...THREAD_LINK_FIELDS,
   /** Absent if the caller may not see the event's fields. */
   disclosed: optional(tuple({ salt: digestSchema, event: threadEventSchema })),
-} as const;
-
-/** N-160: the verifiable data of one event in a digital thread. */
-export const threadEntry = tuple(threadEntryFields);
+});
 export type ThreadEntry = ValueOf<typeof threadEntry>;
-
-const threadItem = tuple({ cursor: text(3, 40), ...threadEntryFields });
-export type ThreadItem = ValueOf<typeof threadItem>;
 
 /** One page of a unit's digital thread. */
 export const threadResponse = tuple({
   unit: idSchema("unit"),
-  items: list(threadItem, 0, PAGE_MAX),
+  items: list(threadEntry, 0, PAGE_MAX),
   next: nextCursor,
 });
 export type ThreadResponse = ValueOf<typeof threadResponse>;
@@ -88,10 +82,10 @@ export type ThreadResponse = ValueOf<typeof threadResponse>;
 export const getThread = get("/v1/units/{id}/thread", {
   visibility: "filtered",
   description:
-    "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1). An event that the caller may not see has no `disclosed` field.",
+    "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1). An event that the caller may not see has no `disclosed` field. `after` is the number of events to skip.",
   parameters: { id: idParameter("unit") },
   query: {
-    after: afterText(CURSOR_PATTERN),
+    after: afterOffset,
     limit: pageLimit,
   },
   response: jsonResponse("A page of events.", threadResponse),

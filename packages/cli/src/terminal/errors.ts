@@ -87,6 +87,7 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   CURSOR_INVALID: EXIT.usage,
   EVENTS_WITHHELD: EXIT.unproven,
   FEED_GAP: EXIT.unreachable,
+  THREAD_UNAVAILABLE: EXIT.unreachable,
   UNPROVEN: EXIT.unproven,
   STALE: EXIT.unproven,
   TRUST_EXPIRED: EXIT.unproven,

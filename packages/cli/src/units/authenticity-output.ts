@@ -3,6 +3,7 @@ import { ApiError, ClientError } from "@touchmark/client";
 import {
   type Authenticity,
   FAULT_TEXT,
+  isOnlyUnavailable,
   isOnlyUnsealed,
   isPrivatePerson,
   isTap,
@@ -52,6 +53,8 @@ function headline(authenticity: Authenticity): string {
   const { result, isPresent, challenge } = authenticity;
   if (isOnlyUnsealed(authenticity))
     return "NO SEAL: the records are verified, but only a seal can show that an item is genuine";
+  if (isOnlyUnavailable(authenticity))
+    return "UNAVAILABLE: the node lacks some records, so it cannot show whether the unit is genuine";
   if (result === "unverified" && challenge?.kind === "replayed") return "REPLAYED";
   if (result !== "genuine") return result.toUpperCase();
   if (isTap(challenge)) return "GENUINE: the record is sound, and the tap is fresh";
@@ -152,6 +155,13 @@ export function requireGenuine(authenticity: Authenticity): void {
       EXIT.notGenuine,
       "the unit is recalled, or contains a recalled part",
       "Follow the recall's instructions. The owner gets a remedy with `touchmark service recall accept UNIT`.",
+    );
+  if (isOnlyUnavailable(authenticity))
+    throw new CliError(
+      "NOT_GENUINE",
+      EXIT.notGenuine,
+      "the unit's records are unavailable",
+      "Choose another node with --node URL.",
     );
   // The reason that ended the check comes last.
   const fixes = result === "unverified" ? reasons.flatMap((it) => ADVICE[it.code] ?? []) : [];

@@ -75,6 +75,8 @@ export interface AuthenticityReason {
   /** The id of the unit, seal or lot that the reason is about. */
   readonly subject: string;
   readonly message: string;
+  /** N-711: set with NOT_PROVEN if the node lacks a record, which is no sign of a forgery. */
+  readonly isUnavailable?: true;
 }
 
 export interface Authenticity {
@@ -157,13 +159,30 @@ export async function verifyAuthenticity(
 }
 
 /** The result after a further record of the unit failed verification. A more serious result remains. */
-export function withUnprovenRecord(before: Authenticity, subject: string, detail: string): Authenticity {
+export function withUnprovenRecord(
+  before: Authenticity,
+  subject: string,
+  failure: NodeFailure,
+): Authenticity {
   const reasons = [
     ...before.reasons.filter((it) => it.code !== "NOT_PROVEN"),
-    reasonOf("NOT_PROVEN", subject, detail),
+    reasonOfFailure(subject, failure),
   ];
   const result = before.result === "genuine" ? "unverified" : before.result;
   return { ...before, result, isPresent: false, reasons, checked: [], notChecked: [ENDED_EARLY] };
+}
+
+export type NodeFailure = ClientError | ApiError;
+
+/** N-711: whether the node lacks a record, as opposed to serving one that fails verification. */
+export function isUnavailableError({ code }: NodeFailure): boolean {
+  return ["THREAD_UNAVAILABLE", "SET_CHANGES_PRUNED", "DATA_DAMAGED"].includes(code);
+}
+
+function reasonOfFailure(subject: string, failure: NodeFailure): AuthenticityReason {
+  const reason = reasonOf("NOT_PROVEN", subject, failure.message);
+  if (!isUnavailableError(failure)) return reason;
+  return { ...reason, message: `A record is unavailable. (${failure.message})`, isUnavailable: true };
 }
 
 function reasonOf(code: AuthenticityCode, subject: string, detail?: string): AuthenticityReason {
@@ -241,7 +260,7 @@ class AuthenticityCheck {
       this.isComplete = true;
     } catch (error) {
       const isNodeFailure = error instanceof ClientError || error instanceof ApiError;
-      if (isNodeFailure) this.add("NOT_PROVEN", this.subjectId, error.message);
+      if (isNodeFailure) this.reasons.push(reasonOfFailure(this.subjectId, error));
       else if (!(error instanceof CheckStopped)) throw error;
     }
   }
@@ -460,6 +479,12 @@ class AuthenticityCheck {
     this.add(code, subject, detail);
     throw new CheckStopped();
   }
+}
+
+/** N-711: whether the node lacks a record, and the proven records show no problem. */
+export function isOnlyUnavailable({ reasons }: Pick<Authenticity, "reasons">): boolean {
+  const problems = reasons.filter((it) => it.code !== "NO_SEAL");
+  return problems.length > 0 && problems.every((it) => it.isUnavailable);
 }
 
 /** Whether the records are sound, and the only reason against the unit is that it never had a seal. */

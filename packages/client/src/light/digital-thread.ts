@@ -3,7 +3,7 @@
  * events, so a proof of that entry authenticates the whole list.
  */
 
-import type { ThreadEntry, ThreadItem, ThreadResponse } from "@touchmark/api";
+import type { ThreadEntry, ThreadResponse } from "@touchmark/api";
 import {
   encode,
   equalBytes,
@@ -89,10 +89,7 @@ export function threadEvents<Name extends ThreadEventName>(
 /** The part of `Api` that `readThread` uses. */
 export interface ThreadSource {
   readonly url: string;
-  thread(
-    unit: Id<"unit">,
-    page: { readonly after?: string; readonly limit: number },
-  ): Promise<ThreadResponse>;
+  thread(unit: Id<"unit">, page: { readonly after: string; readonly limit: number }): Promise<ThreadResponse>;
 }
 
 export interface ProvenThread {
@@ -120,7 +117,7 @@ export async function readThread(
   unit: Id<"unit">,
 ): Promise<ProvenThread> {
   const unproven = (detail: string) => new ClientError("UNPROVEN", source.url, detail);
-  const items: ThreadItem[] = [];
+  const items: ThreadEntry[] = [];
   for (let round = 1; ; round++) {
     await readRemaining(source, unit, items);
     const { value, height } = await light.read(publicUnits, unit);
@@ -128,18 +125,15 @@ export async function readThread(
     if (items.length > value.seq) throw unproven(`got ${items.length} events, but the unit has ${value.seq}`);
     if (items.length < value.seq && round < ROUNDS_MAX) continue;
     const fault = verifyThread(light.chain, value, items);
-    if (fault === undefined) return { unit: value, height, items: items.map(({ cursor: _, ...it }) => it) };
-    const isShort = fault === "INCOMPLETE";
-    throw unproven(
-      isShort ? "some of the unit's events are missing" : "the events do not match the unit's hash",
-    );
+    if (fault === undefined) return { unit: value, height, items };
+    if (fault === "ALTERED") throw unproven("the events do not match the unit's hash");
+    throw new ClientError("THREAD_UNAVAILABLE", source.url, `got ${items.length} of ${value.seq} events`);
   }
 }
 
-async function readRemaining(source: ThreadSource, unit: Id<"unit">, items: ThreadItem[]): Promise<void> {
+async function readRemaining(source: ThreadSource, unit: Id<"unit">, items: ThreadEntry[]): Promise<void> {
   while (items.length < EVENTS_MAX) {
-    const after = items.at(-1)?.cursor;
-    const page = await source.thread(unit, { ...(after === undefined ? {} : { after }), limit: PAGE_SIZE });
+    const page = await source.thread(unit, { after: `${items.length}`, limit: PAGE_SIZE });
     items.push(...page.items);
     if (page.next === undefined || page.items.length === 0) return;
   }

@@ -9,8 +9,11 @@ export {
   type AuthenticityResult,
   type AuthenticitySubject,
   type ChipChallenge,
+  isOnlyUnavailable,
   isOnlyUnsealed,
   isTap,
+  isUnavailableError,
+  type NodeFailure,
   type ProvenReader,
   parseSubject,
   subjectToText,
@@ -91,7 +94,6 @@ export {
 export { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 export {
   findPassportUnit,
-  type NodeFailure,
   type Passport,
   type PassportOptions,
   readPassport,

@@ -249,7 +249,7 @@ export class LightClient {
     });
     await this.renewal;
     let verified = this.set.verifyEntry(response);
-    // Ask for set changes only if they are needed. A node that started from a snapshot lacks the older ones.
+    // Ask for set changes only if they are needed. A node that started from a snapshot may lack the oldest.
     if (isRejection(verified) && response.finality.epoch > this.trusted.epoch) {
       await this.followSet(response.finality.epoch);
       verified = this.set.verifyEntry(response);

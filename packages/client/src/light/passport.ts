@@ -12,6 +12,7 @@ import { ApiError, ClientError } from "../errors.ts";
 import {
   type Authenticity,
   type AuthenticitySubject,
+  type NodeFailure,
   type ProvenReader,
   subjectToText,
   verifyAuthenticity,
@@ -22,8 +23,6 @@ import { findUnitByGtin } from "./gtins.ts";
 import type { ReadOptions } from "./light-client.ts";
 import { type Product, readProduct } from "./passport-product.ts";
 import type { PassportSource } from "./passport-source.ts";
-
-export type NodeFailure = ClientError | ApiError;
 
 export interface Passport {
   readonly authenticity: Authenticity;
@@ -75,7 +74,7 @@ export async function readPassport(
   }
   if (failure === undefined) return { authenticity, product, failure };
   const id = subjectToText(subject);
-  return { authenticity: withUnprovenRecord(authenticity, id, failure.message), product: undefined, failure };
+  return { authenticity: withUnprovenRecord(authenticity, id, failure), product: undefined, failure };
 }
 
 /** The unit that has a GTIN and serial number. Undefined if it is proven that none has. */

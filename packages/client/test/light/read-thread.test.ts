@@ -1,4 +1,4 @@
-import type { ThreadItem as Item } from "@touchmark/api";
+import type { ThreadEntry as Item } from "@touchmark/api";
 import { Epoch, encode, Height, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { MemoryStore, type PublicUnit, publicUnits, StateStore, storeKey } from "@touchmark/state";
@@ -53,10 +53,10 @@ function nodeWith(
       return Promise.resolve({ height, stateRoot: head.root, ...entry, proof, finality });
     },
     thread: (_, { after, limit }) => {
-      const from = after === undefined ? 0 : served.findIndex((it) => it.cursor === after) + 1;
+      const from = Number(after);
       // Pages of two, to exercise pagination.
       const items = served.slice(from, from + Math.min(2, limit));
-      const next = from + 2 < served.length ? items.at(-1)?.cursor : undefined;
+      const next = from + 2 < served.length ? `${from + 2}` : undefined;
       return Promise.resolve({ unit, items, next });
     },
   };
@@ -75,8 +75,6 @@ test("N-123 a unit's digital thread is read page by page and verified", async ()
 });
 
 test.each<[string, readonly Item[]]>([
-  ["is missing from the middle", EVENTS.filter((_, at) => at !== 2)],
-  ["is missing from the end", EVENTS.slice(0, 4)],
   ["is altered", EVENTS.with(1, noted(2, "another note"))],
   ["is appended", [...EVENTS, noted(6)]],
   ["is replaced", EVENTS.with(2, noted(9))],
@@ -84,6 +82,11 @@ test.each<[string, readonly Item[]]>([
   ["is out of order", [noted(2), noted(1), ...EVENTS.slice(2)]],
 ])("N-123 a thread in which an event %s is rejected", async (_, served) => {
   await expect(read(nodeWith(served, EVENTS))).rejects.toMatchObject({ code: "UNPROVEN" });
+});
+
+test.each([0, 2, 4])("N-711 a digital thread that lacks event %i is unavailable", async (at) => {
+  const node = nodeWith(EVENTS.toSpliced(at, 1), EVENTS);
+  await expect(read(node)).rejects.toMatchObject({ code: "THREAD_UNAVAILABLE" });
 });
 
 test("N-123 a thread from another chain or signed by other validators is rejected", async () => {

@@ -1,4 +1,4 @@
-import type { ThreadItem } from "@touchmark/api";
+import type { ThreadEntry } from "@touchmark/api";
 import { encode, Height, type Id, Nanos, toId, utf8ToBytes } from "@touchmark/core";
 import { appendToThread, EMPTY_THREAD, eventDigest, registry, type Thread } from "@touchmark/state";
 import { CHAIN } from "./signed-chain.ts";
@@ -6,12 +6,11 @@ import { CHAIN } from "./signed-chain.ts";
 const digestOf = (text: string) => CHAIN.hasher.sha256(utf8ToBytes(text));
 
 /** A `unit.noted` event at height `at`. */
-export function noted(unit: Id<"unit">, at: number, text = `note ${at}`): ThreadItem {
+export function noted(unit: Id<"unit">, at: number, text = `note ${at}`): ThreadEntry {
   const by = toId("acct", digestOf("by").slice(0, 20));
   const event = { kind: "unit.noted", unit, by, digest: digestOf(text), corrects: undefined };
   const salt = digestOf(`salt ${at}`);
   return {
-    cursor: `${at}.1`,
     kind: event.kind,
     height: Height.of(at),
     time: Nanos.of(BigInt(at)),
@@ -21,6 +20,6 @@ export function noted(unit: Id<"unit">, at: number, text = `note ${at}`): Thread
   };
 }
 
-export function threadOf(items: readonly ThreadItem[]): Thread {
+export function threadOf(items: readonly ThreadEntry[]): Thread {
   return items.reduce((before, it) => appendToThread(CHAIN, before, it), EMPTY_THREAD);
 }

@@ -1,5 +1,5 @@
 /** N-40: the index entries that are written with each block, and deleted with it. */
-import { bytesToKey, concatBytes, type Height, must, type Shape, toId } from "@touchmark/core";
+import { bytesToKey, concatBytes, type Height, must, type Shape } from "@touchmark/core";
 import {
   derived,
   ENTITIES,
@@ -18,7 +18,6 @@ import {
   type LinkAudience,
   type RecordSource,
   readRecord,
-  recordWrite,
   tableKey,
   tables,
 } from "./tables.ts";
@@ -26,7 +25,7 @@ import { locationKey, locationWrites } from "./transaction-index.ts";
 
 /** The index entries of a block's transactions and events. */
 export function indexWrites(block: BlockRecord, receipts: readonly Receipt[]): readonly Write[] {
-  return locationWrites(block, receipts).concat(threadWrites(block.height, receipts), linkWrites(receipts));
+  return locationWrites(block, receipts).concat(linkWrites(receipts));
 }
 
 /** The fields of an outcome record that consensus needs: the next timer and the validator sets. */
@@ -39,20 +38,6 @@ export function consensusFieldsOf(state: ReturnType<Engine["consensusState"]>) {
     suspends: state.suspends,
     suspended: toValidatorKeys(state.suspended),
   };
-}
-
-/** U-1: an event with a `unit` field belongs to that unit's digital thread. */
-function threadWrites(height: Height, receipts: readonly Receipt[]): readonly Write[] {
-  const writes: Write[] = [];
-  let index = 0;
-  for (const { events } of receipts) {
-    for (let at = 0; at < events.length; at++, index++) {
-      const unit = events[at]?.["unit"];
-      if (unit instanceof Uint8Array)
-        writes.push(recordWrite(tables.threads, { unit: toId("unit", unit), height, index }, true));
-    }
-  }
-  return writes;
 }
 
 /** N-49: deletes a block, and its certificate unless that proves a validator set change (N-86). */
@@ -70,7 +55,6 @@ export function rollbackWrites(blocks: BlockHistory, height: Height): readonly W
   return [
     tableKey(tables.blockIndex, height),
     ...block.transactions.map(({ txid }) => locationKey(txid)),
-    ...threadWrites(height, [...blocks.receipts(height)]).map(({ key }) => key),
   ].map((key) => ({ key, value: undefined }));
 }
 

@@ -10,7 +10,6 @@ import {
   Epoch,
   Height,
   ID_BYTES,
-  type Id,
   type Nanos,
   type Txid,
 } from "@touchmark/core";
@@ -85,8 +84,6 @@ interface PageRange {
 interface EntryRange extends PageRange {
   readonly prefix: Uint8Array;
 }
-
-export const INDEX_MAX = 0xffff_ffff;
 
 /**
  * N-43: read-only access to the chain database from any thread. Each block is written atomically, so it is
@@ -188,24 +185,6 @@ export class ChainReader {
     return this.blocks.events(height, from, end);
   }
 
-  /** The positions of up to `limit` events of a unit's digital thread, starting after the cursor. */
-  async thread(
-    unit: Id<"unit">,
-    after: Pick<IndexedEvent, "height" | "index"> | undefined,
-    limit: number,
-  ): Promise<readonly Pick<IndexedEvent, "height" | "index">[]> {
-    const { threads } = tables;
-    const { path } = this.source;
-    const first =
-      after === undefined
-        ? tableKey(threads, { unit, height: Height.min, index: 0 })
-        : keyAfter(tableKey(threads, { unit, ...after }));
-    const last = tableKey(threads, { unit, height: Height.max, index: INDEX_MAX });
-    return (await this.source.scan({ first, last }, { limit })).map(({ key }) =>
-      decodeTableKey(threads, key, path),
-    );
-  }
-
   transaction(txid: Txid): FoundTransaction | undefined {
     const location = readLocation(this.source, txid);
     if (location === undefined) return undefined;
@@ -247,11 +226,12 @@ export class ChainReader {
 
   /**
    * N-86: the validator set changes from the end of epoch `from` on, ascending. Undefined if this node
-   * started from a snapshot of a later epoch.
+   * started from a snapshot that lacked some of them (N-710).
    */
   async setChanges(from: Epoch, limit: number): Promise<readonly SetChange[] | undefined> {
     const [adopted] = await this.scan(tables.adopted, Height.min, Height.max, { limit: 1 });
-    if (adopted !== undefined && from < adopted.epoch) return undefined;
+    const first = readRecord(this.source, tables.setChangesFrom, SINGLETON_KEY) ?? adopted?.epoch;
+    if (first !== undefined && from < first) return undefined;
     const changes = await this.scan(tables.setChanges, from, Epoch.max, { limit });
     return changes.flatMap(({ height, validators }) => {
       const finality = readRecord(this.source, tables.finalities, height);

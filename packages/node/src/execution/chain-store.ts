@@ -5,8 +5,10 @@ import {
   batchDigest,
   type FinalityCertificate,
   type LaneBatch,
+  SET_CHANGES_MAX,
+  type SetChange,
 } from "@touchmark/consensus";
-import { encode, equalBytes, Height } from "@touchmark/core";
+import { Epoch, encode, equalBytes, Height } from "@touchmark/core";
 import {
   type AppliedBlock,
   type BuildListener,
@@ -214,6 +216,24 @@ export class ChainStore implements ArchiveStore {
     const last = this.outcome(Height.of(height - 1));
     const isSame = last.epoch === epoch || equalKeyLists(last.validators, validators);
     return isSame ? [] : [recordWrite(tables.setChanges, last.epoch, { height: last.height, validators })];
+  }
+
+  /** N-710: stores the validator set changes from before an imported state, given a checkpoint's epoch ends. */
+  restoreSetChanges(ends: readonly SetChange[]): void {
+    if (readRecord(this.store, tables.setChangesFrom, SINGLETON_KEY) !== undefined) return;
+    const { genesis } = this.start;
+    const changes = ends.filter(
+      (it, i) => !equalKeyLists(it.validators, (ends[i - 1] ?? genesis).validators),
+    );
+    // Y-1: at this limit, the replica may have dropped older changes.
+    const from = changes.length < SET_CHANGES_MAX ? undefined : changes[0]?.finality.epoch;
+    const writes = changes
+      .filter((it) => it.finality.height < this.first)
+      .flatMap(({ finality, validators }) => [
+        recordWrite(tables.setChanges, finality.epoch, { height: finality.height, validators }),
+        recordWrite(tables.finalities, finality.height, finality),
+      ]);
+    this.store.write([...writes, recordWrite(tables.setChangesFrom, SINGLETON_KEY, from ?? Epoch.min)]);
   }
 
   /** Stores a certificate under the height that it signs. Storing the same one again is harmless. */

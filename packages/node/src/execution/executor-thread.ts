@@ -10,6 +10,8 @@ import {
   type Genesis,
   laneBatch,
   type PeerKey,
+  type SetChange,
+  setChange,
 } from "@touchmark/consensus";
 import { encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
 import {
@@ -190,6 +192,10 @@ export class ExecutorThread implements ExecutorPort {
   archive(block: ArchivedBlock): void {
     const batches = encodeEach(block.batches, (writer, batch) => laneBatch.write(writer, batch));
     this.queueFinal(block.finality, [encode(laneHeader, laneHeaderOf(block)), ...batches]);
+  }
+
+  restoreSetChanges(ends: readonly SetChange[]): void {
+    this.send("restoreSetChanges", [ends.map((it) => encode(setChange, it))]);
   }
 
   allowPruning(below: Height): void {

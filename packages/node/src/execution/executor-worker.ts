@@ -9,6 +9,7 @@ import {
   message,
   type PeerKey,
   serveFromArchive,
+  setChange,
 } from "@touchmark/consensus";
 import { encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
 import type { BuildListener, ImportCode } from "@touchmark/state";
@@ -49,6 +50,7 @@ export interface ExecutorApi {
    * if the height is to be archived.
    */
   storeFinals(finals: Uint8Array): void;
+  restoreSetChanges(ends: readonly Uint8Array[]): void;
   allowPruning(below: Height): void;
   startBackgroundWork(): void;
   flush(): void;
@@ -164,6 +166,12 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
         if (header !== undefined) store.archive(decodeTrusted(laneHeader, header), batches);
       }
     });
+  }
+
+  restoreSetChanges(ends: readonly Uint8Array[]): void {
+    this.updateChain(() =>
+      this.executor.store.restoreSetChanges(ends.map((it) => decodeTrusted(setChange, it))),
+    );
   }
 
   allowPruning(below: Height): void {

@@ -1,7 +1,9 @@
 /** N-396: reconciles the chain database with the WAL at startup, since a crash loses what was not flushed. */
 import type { FinalityCertificate, WalEntry, WalRecord } from "@touchmark/consensus";
-import { equalBytes, Height } from "@touchmark/core";
+import { Epoch, equalBytes, Height } from "@touchmark/core";
 import type { ExecutorThread } from "./executor-thread.ts";
+
+type Executor = Pick<ExecutorThread, "height" | "reader" | "final" | "restoreSetChanges" | "flush">;
 
 export interface Restart {
   /** The records to start the replica with. */
@@ -10,10 +12,7 @@ export interface Restart {
   readonly replayHeight: Height;
 }
 
-export async function reconcileWithWal(
-  executor: Pick<ExecutorThread, "height" | "reader" | "final" | "flush">,
-  records: readonly WalRecord[],
-): Promise<Restart> {
+export async function reconcileWithWal(executor: Executor, records: readonly WalRecord[]): Promise<Restart> {
   const { height, reader } = executor;
   const entries = records.flatMap((it): readonly WalEntry[] =>
     it.kind === "checkpoint"
@@ -21,6 +20,7 @@ export async function reconcileWithWal(
       : [it],
   );
   const certificates = entries.flatMap((it) => (it.kind === "finality" ? [it.finality] : []));
+  await restoreSetChanges(executor, records);
   await restoreCertificates(executor, certificates);
   // The node reports a height as final only after it has delivered that height, which needs its cut.
   const cuts = new Set(entries.flatMap((it) => (it.kind === "cut" ? [it.cut.height] : [])));
@@ -40,9 +40,17 @@ export async function reconcileWithWal(
   };
 }
 
+/** N-710: an imported state comes without the earlier validator set changes, but every checkpoint has them. */
+async function restoreSetChanges(executor: Executor, records: readonly WalRecord[]): Promise<void> {
+  const { reader } = executor;
+  const checkpoint = records.findLast((it) => it.kind === "checkpoint")?.checkpoint;
+  if (checkpoint === undefined || checkpoint.finality.height < reader.first - 1) return;
+  if ((await reader.setChanges(Epoch.min, 1)) === undefined) executor.restoreSetChanges(checkpoint.epochEnds);
+}
+
 /** Stores the certificates that are missing for executed heights, so that the API reports them at once. */
 async function restoreCertificates(
-  executor: Pick<ExecutorThread, "height" | "reader" | "final" | "flush">,
+  executor: Executor,
   certificates: readonly FinalityCertificate[],
 ): Promise<void> {
   const { reader } = executor;

@@ -15,7 +15,6 @@ import {
   Epoch,
   encode,
   Height,
-  idSchema,
   integer,
   isRejection,
   list,
@@ -156,13 +155,8 @@ export const tables = {
   },
   /** N-47: the outcome of a height that was imported by state sync. Its block and receipts are not stored. */
   adopted: { name: "adopted outcome", number: 0x800a, key: Height.schema, value: outcomeRecord },
-  /** N-78: the events of a unit, by height and by event index within the block. The value is always true. */
-  threads: {
-    name: "unit event",
-    number: 0x800c,
-    key: tuple({ unit: idSchema("unit"), height: Height.schema, index: integer(0, COUNT_MAX) }),
-    value: boolean,
-  },
+  /** N-710: after an import, the lowest epoch from which every validator set change is stored. */
+  setChangesFrom: { name: "first set change", number: 0x8050, key: chainSpace.key, value: Epoch.schema },
   /** N-49: the lowest stored height. Absent if blocks are stored from height 1. */
   first: { name: "first block", number: 0x800d, key: chainSpace.key, value: Height.schema },
   /** N-115: the value that a state entry had before this height changed it. Undefined if it did not exist. */

@@ -1,11 +1,12 @@
 import { join } from "node:path";
-import { bytesToHex, Epoch, type Height, must } from "@touchmark/core";
+import { SET_CHANGES_MAX } from "@touchmark/consensus";
+import { bytesToHex, Epoch, Height, must } from "@touchmark/core";
 import { Engine, registry } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";
-import { finalityOf, genesisOf, history } from "./test-chain.ts";
+import { digestOf, finalityOf, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
 const GENESIS = genesisOf();
@@ -51,3 +52,27 @@ test("N-86 a certificate and the new set are stored for exactly the epochs after
   expect(await changesFrom(1)).toEqual([second]);
   expect(await changesFrom(3)).toEqual([]);
 });
+
+test.each([2, SET_CHANGES_MAX])(
+  "N-710 %i set changes are restored from a checkpoint's epoch ends",
+  async (count) => {
+    const path = join(temporaryDirectory(), "chain");
+    const start = readChainGenesis(GENESIS);
+    const certificate = finalityOf(must([...history(GENESIS, 1)][0], "a block"), digestOf("root"));
+    // The end of epoch 0 keeps the set, and every later end changes it.
+    const ends = Array.from({ length: count + 1 }, (_, epoch) => ({
+      finality: { ...certificate, epoch: Epoch.of(epoch), height: Height.of(epoch + 1) },
+      validators: start.genesis.validators.slice(epoch % 2),
+    }));
+    const store = await ChainStore.open({ path, sync: false }, start);
+    store.first = Height.of(count + 2);
+    store.restoreSetChanges(ends);
+    await store.close();
+    const chain = await ChainReader.open(path);
+    onTestFinished(() => chain.close());
+    const changes = ends.slice(1);
+    expect(await chain.setChanges(Epoch.of(1), count)).toEqual(changes);
+    // A full list may have lost its oldest changes.
+    expect(await chain.setChanges(Epoch.min, count)).toEqual(count < SET_CHANGES_MAX ? changes : undefined);
+  },
+);

@@ -21,10 +21,7 @@ export interface Difference {
 }
 
 /** Every entry of these indexes belongs to one stored block. Links outlive pruned blocks. */
-const COUNTED_INDEXES = new Map([
-  [LOCATIONS_TABLE, "transaction index"],
-  [tables.threads.number, "digital thread index"],
-]);
+const COUNTED_INDEXES = new Map([[LOCATIONS_TABLE, "transaction index"]]);
 const ADVICE = "Run `touchmark-node repair`.";
 
 /** Throws `STORE_CORRUPT` if a checksum does not match. */

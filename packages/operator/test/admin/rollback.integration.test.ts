@@ -25,8 +25,8 @@ async function entriesIn(path: string): Promise<ReadonlyMap<string, string>> {
   const store = await LevelStore.open({ path });
   const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
   const found = new Map<string, string>();
-  const { finalities, links, threads, history: past, earliestState, setChanges } = tables;
-  const tableNumbers = [finalities, links, threads, past, earliestState, setChanges].map((it) => it.number);
+  const { finalities, links, history: past, earliestState, setChanges } = tables;
+  const tableNumbers = [finalities, links, past, earliestState, setChanges].map((it) => it.number);
   for (const number of [...KEYSPACE_NUMBERS, ...tableNumbers, LOCATIONS_TABLE])
     for (const { key, value } of store.entries(number)) found.set(hex(key), hex(value));
   // A block that is executed again has the same records, at another offset.

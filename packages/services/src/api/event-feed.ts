@@ -4,7 +4,7 @@ import type { Writable } from "node:stream";
 import { CURSOR_PATTERN, feedEvent, Problem, RETRY_AFTER, WITHHELD_EVENTS } from "@touchmark/api";
 import { Height, toJson, type ValueOf } from "@touchmark/core";
 import type { IndexedEvent } from "@touchmark/node/execution/block-history";
-import { type ChainReader, INDEX_MAX } from "@touchmark/node/execution/chain-reader";
+import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { isBlocksPruned } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
@@ -14,6 +14,8 @@ import type { Payer, Scheduler } from "../scheduling/scheduler.ts";
 import { customKindsField } from "./custom-kinds.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
+
+const INDEX_MAX = 0xffff_ffff;
 
 /** N-73: A position in the feed: after the first `index` events of `height`. */
 export interface Cursor {
@@ -38,7 +40,7 @@ const CACHED_CHARACTERS_MAX = 4_000_000;
 
 type EventStore = Pick<ChainReader, "outcome" | "events">;
 
-export function toFeedEvent({ height, index, event, receipt }: IndexedEvent): ValueOf<typeof feedEvent> {
+function toFeedEvent({ height, index, event, receipt }: IndexedEvent): ValueOf<typeof feedEvent> {
   const isTransaction = receipt.kind === "transaction";
   return {
     cursor: cursorToText({ height, index: index + 1 }),

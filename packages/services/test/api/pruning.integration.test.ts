@@ -98,7 +98,6 @@ const TABLES = [
   heightsIn({ name: "transaction", number: LOCATIONS_TABLE, key: txidSchema }, (txid) =>
     heightOfTxid.get(bytesToHex(txid)),
   ),
-  heightsIn(tables.threads, ({ height }) => height),
   // Each batch has the number of its height.
   heightsIn(tables.batchHeights, ({ group }) => 32 * group + 31),
 ];

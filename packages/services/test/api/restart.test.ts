@@ -44,6 +44,7 @@ test("N-396 a restart restores lost certificates, finds the height to replay to,
     height: Height.of(5),
     reader: thread.reader,
     final: thread.final.bind(thread),
+    restoreSetChanges: thread.restoreSetChanges.bind(thread),
     flush: () => thread.flush(),
   };
   const restart = await reconcileWithWal(executor, [checkpoint(1), checkpoint(3), checkpoint(4), ...later]);

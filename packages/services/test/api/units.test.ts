@@ -1,19 +1,22 @@
-import { type ThreadItem, threadResponse } from "@touchmark/api";
+import { type ThreadEntry, threadResponse } from "@touchmark/api";
 import { Api } from "@touchmark/client";
 import { verifyThread } from "@touchmark/client/light";
 import { fromJson, idToText, isRejection, must, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { units } from "@touchmark/state";
+import { storeKey, unitEvents, units } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { call, problem, startNode } from "./node.ts";
 import { printUnit } from "./print-unit.ts";
 
-test("N-78 a unit's digital thread is paginated and hashes to the head in the unit's record", async () => {
+test("N-78 a digital thread whose blocks are pruned is paginated and hashes to the unit's head", async () => {
   const node = await startNode();
   const unit = await printUnit(node, 4);
+  const { store } = node.loop.executor;
+  const height = await node.loop.commit();
+  while (store.first < height) store.removeFirst();
   const path = `/v1/units/${idToText("unit", unit)}/thread?limit=2`;
   const chain = { chainId: node.loop.builder.start.chain.chainId, hasher: nativeHasher };
-  const items: ThreadItem[] = [];
+  const items: ThreadEntry[] = [];
   let next: string | undefined = "";
   while (next !== undefined) {
     const { body } = await call(node.url, next === "" ? path : `${path}&after=${next}`);
@@ -47,6 +50,8 @@ test("N-160 in members mode, an anonymous caller gets only digests of private ev
     ["unit.made", true],
     ["unit.noted", false],
   ]);
+  const stored = new Api({ url: node.url }).proof(storeKey(unitEvents, { unit, seq: 1 }));
+  await expect(stored).rejects.toMatchObject({ code: "SIGN_IN_REQUIRED" });
   const thread = must(node.chain.view.get(units, unit), "the unit");
   expect(verifyThread(node.loop.builder.start.chain, thread, items)).toBeUndefined();
 });

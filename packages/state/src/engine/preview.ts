@@ -16,6 +16,7 @@ import {
 import { ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { isCustomNumber } from "../records/custom.ts";
 import { type ParameterName, type ParameterValue, parameterOf, parameters } from "../records/parameters.ts";
+import { unitEvents } from "../records/units.ts";
 import { numberOfKey, SINGLETON_KEY } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
 import { type Reader, viewOf } from "../store/store.ts";
@@ -84,10 +85,12 @@ function predict(reader: EntryReader, request: PreviewRequest): Preview {
 function runInBlock(reader: EntryReader, request: PreviewRequest, height: number, time: Nanos): Preview {
   const { registry, chain, sender, ops } = request;
   const newIds: string[] = [];
-  // No entry has a new id in its key yet. Timer keys need the ledger secret, and no refusal depends on a timer entry.
+  // No refusal depends on these entries. Timer keys need the ledger secret, and only operators may read unit events.
+  const unread = [registry.timerSpace.number, unitEvents.number];
+  // No entry has a new id in its key yet.
   const isAbsent = (key: Uint8Array) => {
     const hex = bytesToHex(key);
-    return numberOfKey(key) === registry.timerSpace.number || newIds.some((id) => hex.includes(id));
+    return unread.includes(numberOfKey(key)) || newIds.some((id) => hex.includes(id));
   };
   const overlay = new Overlay({ get: (key) => (isAbsent(key) ? undefined : reader.get(key)) });
   const context = new PreviewContext(overlay, request, (id) => newIds.push(bytesToHex(id)));

@@ -1,8 +1,10 @@
 /** Unit records. A unit can be installed as a part (child) of another unit, which forms an assembly. */
 import {
   Amount,
+  binary,
   Duration,
   digestSchema,
+  Height,
   idSchema,
   integer,
   list,
@@ -130,9 +132,32 @@ export const unitSerials = keyspace(
   "public",
 );
 
+const UNIT_EVENT_BYTES_MAX = 8_192;
+
+const unitEvent = tuple({
+  height: Height.schema,
+  time: Nanos.schema,
+  cause: digestSchema,
+  /** In its receipt encoding (W-7). */
+  event: binary(1, UNIT_EVENT_BYTES_MAX),
+});
+export type UnitEvent = ValueOf<typeof unitEvent>;
+
+/**
+ * U-22: the events of each digital thread, which must outlive their blocks. Each event has its own readers, so
+ * participants get them only through the digital thread's endpoint (N-160).
+ */
+export const unitEvents = keyspace(
+  "unitEvents",
+  126,
+  tuple({ unit: unitId, seq: countSchema }),
+  unitEvent,
+  "operator",
+);
+
 export const unitsManifest = {
   name: "units",
-  keyspaces: [units, unitSerials, publicUnits],
+  keyspaces: [units, unitSerials, publicUnits, unitEvents],
   commands: { unit: "Track serialised units and their digital threads" },
   refusals: {
     UNIT_FLAGGED: [800, "Unit is flagged as stolen or lost", "Its owner must remove the flag first."],

@@ -31,7 +31,7 @@ const EVICTED = Symbol("evicted");
 
 /** The cached entries of one keyspace. */
 class Table {
-  readonly space: Pick<Keyspace<unknown, unknown>, "value" | "projection">;
+  readonly space: Pick<Keyspace<unknown, unknown>, "number" | "value" | "projection">;
   readonly entries = new KeyCache<unknown>();
   /** The last key looked up, compared by identity. A `put` usually follows a `get` of the same key. */
   lastKey: unknown;
@@ -144,13 +144,12 @@ export class Overlay implements StateView {
   }
 
   /** L-56: the bytes that the writes since the savepoint added to the state. Negative if they freed bytes. */
-  growthSince(mark: number, ignored: Pick<Keyspace<unknown, unknown>, "number">): number {
-    const ignoredTable = this.tableByNumber[ignored.number];
+  growthSince(mark: number, isCounted: (keyspace: number) => boolean): number {
     let growth = 0;
     let record = this.journal;
     for (let length = this.journalLength; length > mark; length--) {
       const { table, index, value, written, previous } = must(record, "a journal entry");
-      if (table !== ignoredTable)
+      if (isCounted(table.space.number))
         growth += entryBytes(table, index, written) - entryBytes(table, index, value);
       record = previous;
     }

@@ -1,6 +1,13 @@
 /** The passport's authenticity result. It is green only if the item's chip passed a check. */
-import { ClientError, InputError } from "@touchmark/client";
-import { type Authenticity, isOnlyUnsealed, isTap, type NodeFailure } from "@touchmark/client/light";
+import { ApiError, ClientError, InputError } from "@touchmark/client";
+import {
+  type Authenticity,
+  isOnlyUnavailable,
+  isOnlyUnsealed,
+  isTap,
+  isUnavailableError,
+  type NodeFailure,
+} from "@touchmark/client/light";
 import { shortIdText } from "@touchmark/client/text";
 import {
   History,
@@ -100,6 +107,19 @@ function TechnicalDetails({ text }: { readonly text: string }) {
   );
 }
 
+function Unavailable({ failure }: { readonly failure: NodeFailure }) {
+  return (
+    <Warning
+      result="unverified"
+      title="Records unavailable"
+      advice="Check this item with another node before you accept it."
+    >
+      <p>This node lacks some of the records, so it cannot show whether the item is genuine.</p>
+      <TechnicalDetails text={failure.message} />
+    </Warning>
+  );
+}
+
 export function Checking() {
   return (
     <div class="result">
@@ -113,6 +133,12 @@ export function Checking() {
 
 /** For a proof file that does not verify, or a static passport without a source. */
 export function UnreadableResult({ error }: { readonly error: unknown }) {
+  if (error instanceof ApiError && isUnavailableError(error))
+    return (
+      <div class="result">
+        <Unavailable failure={error} />
+      </div>
+    );
   const message = capitalize(error instanceof Error ? error.message : String(error));
   const explanation = error instanceof ClientError ? (FAILURES[error.code] ?? NO_ANSWER) : UNPROVEN;
   return (
@@ -170,6 +196,7 @@ function Verdict(props: ResultProps) {
   const { result } = authenticity;
   if (result === "genuine" || (failure === undefined && isOnlyUnsealed(authenticity)))
     return <SoundRecords {...props} />;
+  if (failure !== undefined && isOnlyUnavailable(authenticity)) return <Unavailable failure={failure} />;
   const unverified = authenticity.challenge?.kind === "replayed" ? REPLAYED : NOT_VERIFIED;
   const [title, advice] = result === "unverified" ? unverified : WARNINGS[result];
   const reasons = authenticity.reasons.filter((it) => it.code !== "NOT_PROVEN");

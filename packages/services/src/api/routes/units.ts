@@ -1,25 +1,38 @@
-import { getThread, Problem, type ThreadItem } from "@touchmark/api";
+import { getThread, Problem, type ThreadEntry } from "@touchmark/api";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import { unlessPruned } from "@touchmark/node/execution/segment-reader";
-import { units } from "@touchmark/state";
-import { inTurn } from "../../scheduling/scheduler.ts";
-import { cursorFromText } from "../event-feed.ts";
+import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
+import {
+  decodeStored,
+  eventDigest,
+  eventSalt,
+  type SaltSource,
+  threadEventSchema,
+  type UnitEvent,
+  unitEvents,
+  units,
+} from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
 import { type Route, route } from "../router.ts";
-import { toThreadItem } from "../thread-items.ts";
+
+/** N-160: a viewer that may not see the event gets only its salted digest. */
+function toThreadEntry(salts: SaltSource, viewer: Viewer, { event: bytes, ...link }: UnitEvent): ThreadEntry {
+  const event = decodeStored(threadEventSchema, bytes, unitEvents.name);
+  const salt = eventSalt(salts, link.cause, bytes);
+  const disclosed = viewer.canSeeEvent(event) ? { salt, event } : undefined;
+  return { ...link, kind: event.kind, digest: eventDigest(salts, salt, bytes), disclosed };
+}
 
 export const UNIT_ROUTES: readonly Route[] = [
-  route(getThread, async ({ chain, salts }, { path: { id: unit }, query, viewer }) => {
-    if (chain.view.get(units, unit) === undefined) throw new Problem("RECORD_NOT_FOUND");
-    const cursor = query.after === undefined ? undefined : cursorFromText(query.after);
-    // A cursor counts the events already returned, so the last one has index `index - 1`.
-    const after = cursor && { height: cursor.height, index: Math.max(0, cursor.index - 1) };
-    const found = await inTurn("storage", () => chain.thread(unit, after, query.limit + 1));
-    const items: ThreadItem[] = [];
-    const budget = new ReadBudget();
-    for (const { height, index } of budget.take(found.slice(0, query.limit)))
-      for (const event of unlessPruned(() => [...chain.events(height, index, index + 1)]) ?? [])
-        items.push(toThreadItem(salts, chain.view, viewer, event));
-    const next = budget.hasTruncated || found.length > query.limit ? items.at(-1)?.cursor : undefined;
-    return { unit, items, next };
+  route(getThread, ({ chain: { view }, salts }, { path: { id: unit }, query: { after, limit }, viewer }) => {
+    const count = view.get(units, unit)?.seq;
+    if (count === undefined) throw new Problem("RECORD_NOT_FOUND");
+    const numbers = Array.from({ length: Math.min(limit, count - after) }, (_, at) => after + at);
+    const items = Array.from(new ReadBudget().take(numbers), (seq) => {
+      const stored = view.get(unitEvents, { unit, seq });
+      if (stored === undefined) throw new Problem("DATA_DAMAGED");
+      return toThreadEntry(requireSaltSource(salts, view, stored.height), viewer, stored);
+    });
+    const end = after + items.length;
+    return { unit, items, next: end < count ? `${end}` : undefined };
   }),
 ];

@@ -1,5 +1,6 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
 import { encodeTo, type Nanos, SECOND, Writer } from "@touchmark/core";
+import { unitEvents } from "../../records/units.ts";
 import type { Overlay } from "../../store/overlay.ts";
 import { Refusal } from "../refusal.ts";
 import type { Named, Registry } from "../registry.ts";
@@ -72,12 +73,14 @@ export class StorageMeter {
   addResults(mark: number, events: readonly Named[], timers: number): Refusal | undefined {
     const { overlay, registry } = this;
     // A timer is removed when it runs, and no transaction would get its bytes back.
-    const growth = overlay.growthSince(mark, registry.timerSpace);
+    const growth = overlay.growthSince(mark, (it) => it !== registry.timerSpace.number);
     const refusal = growth === 0 ? undefined : this.addState(growth);
     if (refusal !== undefined) return refusal;
     writer.reset();
     for (const event of events) encodeTo(writer, registry.eventSchema, event);
-    const indexed = INDEXED_BYTES_FACTOR * (writer.offset + Math.max(0, growth));
+    // U-22: the charge for an event also covers its copy in the state.
+    const copies = growth > 0 ? overlay.growthSince(mark, (it) => it === unitEvents.number) : 0;
+    const indexed = INDEXED_BYTES_FACTOR * (writer.offset + Math.max(0, growth - copies));
     const bytes = this.bytes + indexed + timers * this.allowance.overhead;
     const shared = overflowBudgetOf(overlay, this.payer, bytes);
     if (shared !== undefined && this.budgets?.some(isSharedByCustomers) === false) {

@@ -2,13 +2,13 @@
  * All writes to a unit go through this file. That guarantees that its digital thread (U-1) covers every event
  * that names the unit, from any module, in receipt order.
  */
-import type { Fields, Id, TupleOf } from "@touchmark/core";
+import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
 import { extendThread } from "../../engine/digital-thread.ts";
 import type { Context, EventDefinition } from "../../engine/module.ts";
-import { type Unit, units } from "../../records/units.ts";
+import { type Unit, unitEvents, units } from "../../records/units.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
 
-/** Emits the event and hashes it into the unit's digital thread. */
+/** Emits the event, stores it (U-22) and hashes it into the unit's digital thread. */
 export function emitUnitEvent<const F extends Fields>(
   ctx: Context,
   event: EventDefinition<F>,
@@ -16,6 +16,9 @@ export function emitUnitEvent<const F extends Fields>(
 ): void {
   ctx.emit(event, fields);
   const unit = ctx.require(units, fields.unit);
+  const { height, now: time, cause } = ctx;
+  const bytes = encode(event.schema, { kind: event.name, ...fields });
+  ctx.put(unitEvents, { unit: fields.unit, seq: unit.seq }, { height, time, cause, event: bytes });
   const { head, seq } = extendThread(ctx, unit, event, fields);
   ctx.put(units, fields.unit, { ...unit, head, seq });
 }

@@ -1,10 +1,11 @@
-import { type Id, must, toId } from "@touchmark/core";
+import { decode, encode, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { EMPTY_THREAD } from "../../../src/engine/digital-thread.ts";
+import { budgetUsage, stateUsage } from "../../../src/engine/limits/budgets.ts";
 import type { Context } from "../../../src/engine/module.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
-import { noted, offerLapsed } from "../../../src/modules/unit-lifecycle/events.ts";
-import { type Unit, units } from "../../../src/records/units.ts";
+import { noted, offerLapsed, threadEventSchema } from "../../../src/modules/unit-lifecycle/events.ts";
+import { type Unit, unitEvents, units } from "../../../src/records/units.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
@@ -82,4 +83,30 @@ test("U-1 omitting, changing, reordering or reattributing an event changes the h
   expect(head([first, { ...second, cause: third.cause }, third])).not.toEqual(unit.head);
   const forged = { ...first, event: { ...first.event, digest: digestOf("another note") } };
   expect(head([forged, second, third])).not.toEqual(unit.head);
+});
+
+test("U-22 the state has each event of a unit, and can hold the largest one", () => {
+  const { ledger, entries } = notedUnit();
+  const storedAt = (seq: number) => must(ledger.view.get(unitEvents, { unit: id, seq }), "an event");
+  const stored = [0, 1, 2].map(storedAt).map((it) => ({ ...it, event: decode(threadEventSchema, it.event) }));
+  expect(stored).toEqual(entries);
+  const largest = { ...storedAt(0), event: new Uint8Array(threadEventSchema.maxBytes) };
+  expect(() => encode(unitEvents.value, largest)).not.toThrow();
+});
+
+test("U-22 a stored event uses state quota, but no more daily budget than any other event", () => {
+  const usageAfter = (run: (ctx: Context) => void) => {
+    const { ledger } = notedUnit();
+    expect(probe(ledger, "Cy", run)).toBe("ok");
+    const account = ledger.id("Cy");
+    const budget = { payer: { account, by: "key" }, isReserve: false, key: undefined } as const;
+    return {
+      state: ledger.view.get(stateUsage, { account }) ?? 0,
+      budget: ledger.view.get(budgetUsage, budget),
+    };
+  };
+  const plain = usageAfter((ctx) => ctx.emit(offerLapsed, { unit: id }));
+  const stored = usageAfter((ctx) => emitUnitEvent(ctx, offerLapsed, { unit: id }));
+  expect(stored.state).toBeGreaterThan(plain.state);
+  expect(stored.budget).toEqual(must(plain.budget, "the budget's entry"));
 });
