@@ -124,7 +124,7 @@ export class Delivery {
       horizon: cut.horizon,
       timersUntil: point.timersUntil,
       transactions: point.transactions,
-      isCheckpoint: this.context.checkpoints.isDue(cut.height, bytes),
+      isCheckpoint: this.context.checkpoints.isDue(cut, bytes),
       keyChanges: cut.recovery?.changes,
     };
   }
@@ -141,7 +141,7 @@ export class Delivery {
     this.context.open.settle(open, point);
     state.delivered = { height, digest: open.digest, blockHash: block.blockHash, horizon };
     if (open.cut.recovery !== undefined) state.epochEnd = height;
-    this.context.checkpoints.delivered(state.delivered, this.context.open.engine, open.bytes);
+    this.context.checkpoints.delivered(open.cut, this.context.open.engine, open.bytes);
     this.blocks.set(height, block);
     state.out.push({ kind: "deliver", block });
     state.out.observe({ kind: "delivered", height, transactions: block.transactions.length });

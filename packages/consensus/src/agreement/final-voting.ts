@@ -37,7 +37,7 @@ export class FinalVoting {
     const cut = open.find(digest);
     if (cut?.point === undefined || !equalBytes(cut.cut.parent, state.delivered.digest)) return;
     // At these heights, FINAL also signs data that exists only after delivery.
-    if (height === state.epochEnd || checkpoints.isDue(height, cut.bytes)) return;
+    if (height === state.epochEnd || checkpoints.isDue(cut.cut, cut.bytes)) return;
     const block = delivery.nextBlock(cut, cut.point);
     instance.speculation = { block, body: undefined };
     state.out.push({ kind: "speculate", block });

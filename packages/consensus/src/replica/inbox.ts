@@ -163,6 +163,7 @@ export class Inbox {
       case "ping":
         this.pong(from, message.nonce);
         if (this.parts.resend.isBehind(message)) this.sendProgress(from, message.epoch);
+        server.onPing(from, message);
         snapshotFetch.onPeerHeight(message.height);
         break;
       case "pong":

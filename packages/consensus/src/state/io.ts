@@ -127,6 +127,11 @@ export type Effect =
    */
   | { readonly kind: "archive"; readonly block: ArchivedBlock }
   /**
+   * O-2: block sync up to this height may need these bodies, which are in no block. They are released after
+   * `retainedHeights` heights, so a host that keeps blocks for longer must store them.
+   */
+  | { readonly kind: "archiveBodies"; readonly height: Height; readonly txids: readonly Txid[] }
+  /**
    * Y-1: the requested data is no longer in memory. Respond with `serveFromArchive`, after earlier `archive`
    * effects. If `to` is this replica (S-5), the response returns to it as a message.
    */

@@ -109,7 +109,7 @@ export class Archive {
    * because a peer that is catching up needs its `validUntil` to see that it does not belong in a block (O-2).
    */
   release(): readonly Txid[] {
-    const { delivered, params, table } = this.context.state;
+    const { delivered, params, table, out } = this.context.state;
     this.prune();
     let released: Txid[] = [];
     for (const [height, txids] of this.expired) {
@@ -120,8 +120,9 @@ export class Archive {
     const needed: Txid[] = [];
     for (const { txid, isCovered, orderedAt } of table.takeForgotten())
       (isCovered && orderedAt === undefined ? needed : released).push(txid);
-    if (needed.length > 0)
-      this.expired.set(delivered.height, needed.concat(this.expired.get(delivered.height) ?? []));
+    if (needed.length === 0) return released;
+    out.push({ kind: "archiveBodies", height: delivered.height, txids: needed });
+    this.expired.set(delivered.height, needed.concat(this.expired.get(delivered.height) ?? []));
     return released;
   }
 

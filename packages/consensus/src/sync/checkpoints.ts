@@ -1,7 +1,8 @@
-import { bytesToKey, compareBytes, type Digest } from "@touchmark/core";
+import { bytesToKey, compareBytes, type Digest, type Nanos } from "@touchmark/core";
 import type { OrderEngine } from "../order/order-engine.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import {
+  type Cut,
   type FinalityCertificate,
   type LaneEnd,
   PAST_LANES_MAX,
@@ -9,7 +10,7 @@ import {
 } from "../protocol/messages.ts";
 import { type FinalSnapshot, type OrderState, type Snapshot, SnapshotMaker } from "../protocol/snapshot.ts";
 import { compareTimes } from "../protocol/time.ts";
-import type { Delivered, ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaContext } from "../state/replica-state.ts";
 import type { Checkpoint, JournalPoint, WalEntry } from "../wal/records.ts";
 
 /** The order state of a snapshot height that is delivered but not yet executed. */
@@ -44,28 +45,35 @@ export class Checkpoints {
    * a height or at genesis, so all replicas have the same count although no snapshot contains it.
    */
   private coveredBytes = 0;
+  /** The horizon of the last checkpoint height, or of the genesis. */
+  private horizon: Nanos;
 
   constructor(context: ReplicaContext) {
     this.context = context;
+    this.horizon = context.state.delivered.horizon;
     this.maker = new SnapshotMaker(context.state.chain);
   }
 
   /** S-8: whether the next height to deliver is a checkpoint height, if its cut covers `bytes` of batches. */
-  isDue(height: number, bytes: number): boolean {
-    const { snapshotEvery, snapshotBytes } = this.context.state.params;
-    return height % snapshotEvery === 0 || this.coveredBytes + bytes >= snapshotBytes;
+  isDue({ height, horizon, recovery }: Cut, bytes: number): boolean {
+    const { snapshotEvery, snapshotBytes, retainedHeights, idleInterval } = this.context.state.params;
+    if (height % snapshotEvery === 0 || this.coveredBytes + bytes >= snapshotBytes) return true;
+    // A host that has restarted can serve no earlier state than its latest, and a quiet chain needs hours to
+    // reach the next multiple. No replica needs a snapshot while every host still has all blocks.
+    return height > retainedHeights && recovery === undefined && horizon - this.horizon >= idleInterval;
   }
 
   /** Captures the order state at a checkpoint height. `bytes` is the size of the batches that the cut covers. */
-  delivered(delivered: Delivered, order: OrderEngine, bytes: number): void {
+  delivered(cut: Cut, order: OrderEngine, bytes: number): void {
     const { state, lanes } = this.context;
-    const { height, digest, blockHash } = delivered;
+    const { height, digest, blockHash } = state.delivered;
     this.maker.prepare(order.completeChunks);
-    if (!this.isDue(height, bytes)) {
+    if (!this.isDue(cut, bytes)) {
       this.coveredBytes += bytes;
       return;
     }
     this.coveredBytes = 0;
+    this.horizon = cut.horizon;
     const isDead = (key: ValidatorKey): boolean => lanes.get(key)?.dead === true;
     const orderState = order.exportState({ epoch: state.committee.epoch, digest, blockHash, isDead });
     const running = new Set(orderState.lanes.map(({ key }) => bytesToKey(key)));

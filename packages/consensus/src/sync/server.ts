@@ -1,4 +1,4 @@
-import { bytesToKey, type Nanos, SECOND } from "@touchmark/core";
+import { bytesToKey, Height, type Nanos, SECOND } from "@touchmark/core";
 import type { LaneBatch, Message, MessageOf } from "../protocol/messages.ts";
 import type { Epochs } from "../state/epochs.ts";
 import type { ArchiveRequest, PeerKey } from "../state/io.ts";
@@ -13,9 +13,11 @@ const CUT_BYTES = 2_048;
 const DIGEST_BYTES = 34;
 const SIGHTING_BYTES = 43;
 const MESSAGE_BYTES = 4_096;
-/** The charge for a response from the host's archive whose size is not known here. */
+/** The charge for batches from the host's archive, whose size is not known here. */
 const ARCHIVED_BYTES = 256 * 1_024;
-/** Added to a response of known size, to limit a peer to about 1,000 disk reads per second. */
+/** The assumed size of an old block. A peer must be able to fetch blocks much faster than the chain grows. */
+const OLD_BLOCK_BYTES = 16 * 1_024;
+/** Added to the size of a block, to limit a peer to about 1,000 disk reads per second. */
 const DISK_READ_BYTES = 16 * 1_024;
 
 type ServerContext = ReplicaContext & { archive: Archive; checkpoints: Checkpoints; epochs: Epochs };
@@ -42,11 +44,25 @@ export class SyncServer {
     else if (height <= state.finalHeight) this.forwardToArchive(from, { kind: "getBlock", height });
   }
 
+  /**
+   * Y-1: starts block sync on a peer whose epoch is so old that this replica has forgotten its last certificate.
+   * A single block would not show the peer that it is behind.
+   */
+  onPing(from: PeerKey, { epoch, height }: MessageOf<"ping">): void {
+    const { state, epochs } = this.context;
+    if (epoch >= state.committee.epoch || height >= state.finalHeight || epochs.endOf(epoch) !== undefined)
+      return;
+    for (const ahead of [2, 1])
+      this.onGetBlock(from, { kind: "getBlock", height: Height.of(height + ahead) });
+  }
+
   /** Y-1: passes a request for data that is no longer in memory to the host's archive. */
   forwardToArchive(from: PeerKey, request: ArchiveRequest): void {
     const { state, archive } = this.context;
-    const size = request.kind === "getBatches" ? undefined : archive.sizeAt(request.height);
-    const bytes = size === undefined ? ARCHIVED_BYTES : size + DISK_READ_BYTES;
+    const bytes =
+      request.kind === "getBatches"
+        ? ARCHIVED_BYTES
+        : (archive.sizeAt(request.height) ?? OLD_BLOCK_BYTES) + DISK_READ_BYTES;
     if (this.quota.trySpend(from, state.now, bytes)) state.out.push({ kind: "serve", to: from, request });
   }
 

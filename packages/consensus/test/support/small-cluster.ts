@@ -93,6 +93,7 @@ export interface SmallNode {
   /** Y-1: the heights of the checkpoints that the replica started from. */
   readonly adopted: number[];
   readonly released: core.Txid[];
+  readonly archivedBodies: core.Txid[];
   readonly deliveredAt: Map<number, bigint>;
   readonly finalAt: Map<number, bigint>;
   readonly events: { readonly at: bigint; readonly event: consensus.ReplicaEvent }[];
@@ -122,6 +123,7 @@ function createNode(index: number, key: consensus.ValidatorKey, config: consensu
     ...history,
     ...execution,
     released: [],
+    archivedBodies: [],
     events: [],
     sent: [],
   };
@@ -386,6 +388,9 @@ export class SmallCluster {
         break;
       case "release":
         node.released.push(...effect.txids);
+        break;
+      case "archiveBodies":
+        node.archivedBodies.push(...effect.txids);
         break;
       case "dropped":
       case "evidence":

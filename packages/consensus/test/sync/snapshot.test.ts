@@ -1,6 +1,7 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Message } from "../../src/protocol/messages.ts";
+import { RECENT_ENDS_MAX } from "../../src/protocol/messages.ts";
 import { assertOneChain, hashesOf, MS, signedTwice } from "../support/cluster-checks.ts";
 import { SmallCluster, type SmallNode } from "../support/small-cluster.ts";
 
@@ -143,6 +144,49 @@ describe("snapshot sync", () => {
       message.kind === "snapshot" ? message.manifest.height : [],
     );
     expect(offered).toEqual([8]);
+  });
+
+  test("S-8 once blocks are pruned, every idle block is a checkpoint, also for a replica that has restarted", () => {
+    const cluster = new SmallCluster(4, {
+      params: { snapshotEvery: 8, retainedHeights: 8, idleInterval: core.SECOND },
+    });
+    const node = cluster.at(3);
+    while (highestOf(node) < 10) cluster.run(cluster.now + 100n * MS);
+    order(cluster, 2);
+    cluster.restart(node);
+    while (highestOf(cluster.at(0)) < 15) cluster.run(cluster.now + 100n * MS);
+    cluster.run(cluster.now + 100n * MS);
+    const heights = node.records.flatMap((it) =>
+      it.kind === "checkpoint" ? it.checkpoint.finality.height : [],
+    );
+    expect(heights).toEqual([8, 9, 10, 13, 14, 15]);
+  });
+
+  test("Y-1 block sync continues from an epoch whose last certificate the peers have forgotten", () => {
+    const cluster = new SmallCluster(4, { params: { window: 2, epochHeights: 3 } });
+    const offline = cluster.at(3);
+    order(cluster, 1);
+    cluster.crash(offline);
+    while (highestOf(cluster.at(0)) < 3 * (RECENT_ENDS_MAX + 2)) order(cluster, 1);
+    cluster.restart(offline);
+    cluster.run(cluster.now + 10_000n * MS);
+    expect(highestOf(offline)).toBeGreaterThan(20);
+  });
+
+  test("O-2 the host is asked to store a body that a cut covers but no block contains", () => {
+    const cluster = new SmallCluster(4, {
+      params: { ttl: core.Duration.of(4_000n * MS), idleInterval: core.SECOND },
+    });
+    cluster.submit(cluster.now + 100n * MS, "ordered", 0, 3_000n * MS);
+    // It is valid for too short a time when it reaches the other validators.
+    const txid = cluster.submit(
+      cluster.now + 100n * MS,
+      "late",
+      0,
+      cluster.config.params.minValidity + MS / 2n,
+    );
+    cluster.run(cluster.now + 20_000n * MS);
+    expect(cluster.at(0).archivedBodies).toEqual([txid]);
   });
 
   test("P-6, Y-1 a flood of snapshot requests gets at most one manifest per second", () => {

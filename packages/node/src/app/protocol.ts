@@ -156,7 +156,7 @@ function createMempool(
     wal,
     verifier: pool,
     stages,
-    blocks: { bodyOf: (txid) => unlessDamaged(() => executor.reader.body(txid)) },
+    blocks: { bodyOf: (txid) => unlessDamaged(() => executor.reader.coveredBody(txid)) },
     peers: {
       get others(): readonly PeerKey[] {
         return loop().committees.others;

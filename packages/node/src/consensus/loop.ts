@@ -295,6 +295,12 @@ export class ConsensusLoop {
           listener.archived?.(effect.block);
         });
         break;
+      case "archiveBodies":
+        executor.archiveBodies(
+          effect.height,
+          effect.txids.flatMap((txid) => mempool.bodyOf(txid) ?? []),
+        );
+        break;
       case "serve":
         this.whenDurable(() => void this.serve(effect));
         break;

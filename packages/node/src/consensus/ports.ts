@@ -61,6 +61,8 @@ export interface ExecutorPort {
   adopt(finality: FinalityCertificate): void;
   final(height: Height, finality: FinalityCertificate): void;
   archive(block: ArchivedBlock): void;
+  /** N-702: stores bodies that are in no block, for as long as the lanes of this height. */
+  archiveBodies(height: Height, bodies: readonly Uint8Array[]): void;
   /** N-49: declares that no restart will need the heights below this one. */
   allowPruning(below: Height): void;
   /** Calls `run` once all earlier requests are durable. */

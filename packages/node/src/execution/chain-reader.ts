@@ -214,6 +214,11 @@ export class ChainReader {
     return location && this.blocks.body(location.height, location.index);
   }
 
+  /** N-702: the body of a transaction that a stored cut covers, whether or not it is in a block. */
+  coveredBody(txid: Txid): Uint8Array | undefined {
+    return this.body(txid) ?? readRecord(this.source, tables.unorderedBodies, txid);
+  }
+
   /** N-394: the timestamps that the latest heights have for a transaction that is in no block, ascending. */
   timestamps(txid: Txid): readonly LaneTimestamp[] {
     return this.lanes.timestamps(txid, this.height);

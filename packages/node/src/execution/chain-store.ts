@@ -8,7 +8,7 @@ import {
   SET_CHANGES_MAX,
   type SetChange,
 } from "@touchmark/consensus";
-import { Epoch, encode, equalBytes, Height } from "@touchmark/core";
+import { Epoch, encode, equalBytes, Height, toTxid } from "@touchmark/core";
 import {
   type AppliedBlock,
   type BuildListener,
@@ -45,6 +45,7 @@ import {
   recordWrite,
   tableKey,
   tables,
+  UNORDERED_BODIES_MAX,
 } from "./tables.ts";
 import { readUnflushedBlocks } from "./unflushed-blocks.ts";
 
@@ -252,6 +253,17 @@ export class ChainStore implements ArchiveStore {
     if (height < (this.firstLanes ?? height) || this.lanes.segments.locate(height) !== undefined) return;
     this.store.write(archiveWrites(this.store, this.logs.lanes, header, batches));
     this.firstLanes ??= height;
+  }
+
+  /** N-702: stores bodies that are in no block, until the lanes of this height are pruned. */
+  archiveBodies(height: Height, bodies: readonly Uint8Array[]): void {
+    const txids = [...(readRecord(this.store, tables.unorderedTxids, height) ?? [])];
+    const writes = bodies.slice(0, UNORDERED_BODIES_MAX - txids.length).map((body) => {
+      const txid = toTxid(this.start.chain.hasher.sha256(body));
+      txids.push(txid);
+      return recordWrite(tables.unorderedBodies, txid, body);
+    });
+    this.store.write([...writes, recordWrite(tables.unorderedTxids, height, txids)]);
   }
 
   /** N-49: deletes the lowest stored block and its index entries. */

@@ -198,6 +198,10 @@ export class ExecutorThread implements ExecutorPort {
     this.send("restoreSetChanges", [ends.map((it) => encode(setChange, it))]);
   }
 
+  archiveBodies(height: Height, bodies: readonly Uint8Array[]): void {
+    this.send("archiveBodies", [height, packList(bodies)]);
+  }
+
   allowPruning(below: Height): void {
     this.send("allowPruning", [below]);
   }

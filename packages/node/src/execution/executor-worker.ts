@@ -51,6 +51,7 @@ export interface ExecutorApi {
    */
   storeFinals(finals: Uint8Array): void;
   restoreSetChanges(ends: readonly Uint8Array[]): void;
+  archiveBodies(height: Height, bodies: Uint8Array): void;
   allowPruning(below: Height): void;
   startBackgroundWork(): void;
   flush(): void;
@@ -172,6 +173,11 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.updateChain(() =>
       this.executor.store.restoreSetChanges(ends.map((it) => decodeTrusted(setChange, it))),
     );
+  }
+
+  archiveBodies(height: Height, packed: Uint8Array): void {
+    const bodies = must(unpackList(packed), "the packed list of transaction bodies");
+    this.updateChain(() => this.executor.store.archiveBodies(height, bodies));
   }
 
   allowPruning(below: Height): void {

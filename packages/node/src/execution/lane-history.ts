@@ -188,6 +188,9 @@ export class LaneHistory {
     if (extent === undefined) return [];
     const ended = this.header(extent).batches.filter(({ seq }) => (seq + 1) % BATCH_GROUP_SIZE === 0);
     const keys = ended.map((it) => tableKey(tables.batchHeights, groupOf(it)));
+    const unordered = readRecord(this.source, tables.unorderedTxids, height);
+    for (const txid of unordered ?? []) keys.push(tableKey(tables.unorderedBodies, txid));
+    if (unordered !== undefined) keys.push(tableKey(tables.unorderedTxids, height));
     return [tableKey(tables.laneIndex, height), ...keys].map((key) => ({ key, value: undefined }));
   }
 

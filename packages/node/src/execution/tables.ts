@@ -34,6 +34,7 @@ import {
   KEYSPACE_NUMBERS,
   SINGLETON_KEY,
   storeKey,
+  TRANSACTION_BYTES_MAX,
   type Write,
 } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
@@ -53,6 +54,8 @@ export interface RecordSource {
 
 const COUNT_MAX = 0xffff_ffff;
 const BLOCK_TRANSACTIONS_MAX = 100_000;
+/** N-702: the most bodies that are stored under one height. This is eight full lanes (S-6). */
+export const UNORDERED_BODIES_MAX = 262_144;
 /** Large enough for the validator set, the joiners and those waiting to join. */
 const keyList = list(validatorKey, 0, 2 * LANES_MAX + VALIDATORS_MAX);
 
@@ -143,6 +146,19 @@ export const tables = {
   },
   /** N-393: the lowest height in the lane log. Absent until a height is archived. */
   firstLanes: { name: "first lanes", number: 0x8035, key: chainSpace.key, value: Height.schema },
+  /** N-702: the bodies that a cut covers but no block contains, and their txids by the height that prunes them. */
+  unorderedBodies: {
+    name: "unordered body",
+    number: 0x8070,
+    key: txidSchema,
+    value: binary(1, TRANSACTION_BYTES_MAX),
+  },
+  unorderedTxids: {
+    name: "unordered txids",
+    number: 0x8071,
+    key: Height.schema,
+    value: list(txidSchema, 0, UNORDERED_BODIES_MAX),
+  },
   finalities: { name: "finality", number: 0x8006, key: Height.schema, value: finalityCertificate },
   /** N-48: the entities linked to an id, by kind. `linkKey` builds the key, and the value is empty. */
   links: { name: "link", number: 0x8010, key: binary(1, ENTRY_KEY_BYTES_MAX) },

@@ -110,6 +110,8 @@ export class HashExecutor implements ExecutorPort {
   }
 
   /** Never prunes. */
+  archiveBodies(): void {}
+
   allowPruning(): void {}
 
   execute(block: Block, bodies: readonly Uint8Array[]): void {

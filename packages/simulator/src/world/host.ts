@@ -300,6 +300,9 @@ export class Host implements Endpoint {
       case "archive":
         disk.whenDurable(() => this.archive.keep(effect.block));
         break;
+      case "archiveBodies":
+        // The simulated mempool serves them until they are released.
+        break;
       case "serve":
         disk.whenDurable(() => this.serve(effect));
         break;
