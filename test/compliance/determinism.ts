@@ -1,15 +1,16 @@
 import { join } from "node:path";
-import { bytesToHex, must, Prng } from "@touchmark/core";
+import { bytesToHex, Prng } from "@touchmark/core";
 import {
   type BlockInput,
   MemoryStore,
   type RefusalCode,
   registry,
+  type Snapshot,
   type SnapshotStore,
 } from "@touchmark/state";
 import { expect } from "vitest";
 import { CHAIN, createLedger, type History, type Ledger, makeHistory, openLedger } from "./history.ts";
-import { importAll, SnapshotCopier } from "./storage/snapshots.ts";
+import { importAll, snapshotOf } from "./storage/snapshots.ts";
 import { openLevelStore, temporaryDirectory } from "./temporary.ts";
 
 const EVENTS = new Set(
@@ -44,7 +45,7 @@ export async function expectDeterministicRoots(options: HistoryOptions): Promise
     const middle = prng.between(length >> 2, length >> 1);
     const fromMemory = await runFromGenesis(history, memoryStores(), cacheSize, middle);
     const fromDisk = await runFromGenesis(history, diskStores(cacheSize), cacheSize, middle);
-    expect(fromDisk.chunks).toEqual(fromMemory.chunks);
+    expect(fromDisk.head).toEqual(fromMemory.head);
     await runFromSnapshot(history, memoryStores(), cacheSize, fromDisk);
     await runFromSnapshot(history, diskStores(cacheSize), cacheSize, fromMemory);
   }
@@ -53,8 +54,6 @@ export async function expectDeterministicRoots(options: HistoryOptions): Promise
 interface Stores {
   open(): Promise<SnapshotStore>;
   reopen(): Promise<SnapshotStore>;
-  /** Opens a second, empty store for a snapshot. */
-  other(): Promise<SnapshotStore>;
 }
 
 function memoryStores(): Stores {
@@ -62,7 +61,6 @@ function memoryStores(): Stores {
   return {
     open: async () => store,
     reopen: async () => store,
-    other: async () => new MemoryStore(),
   };
 }
 
@@ -77,36 +75,36 @@ function diskStores(cacheBytes: number): Stores {
   return {
     open,
     reopen: open,
-    other: () => openLevelStore({ ...options, path: join(temporaryDirectory(), "copy") }),
   };
 }
 
-/** Executes from genesis with two restarts, and copies a snapshot while blocks are executed. */
+/** Executes from genesis with two restarts, and copies a pinned state after a later block. */
 async function runFromGenesis(
   { blocks, roots }: Pick<History, "blocks" | "roots">,
   stores: Stores,
   cacheSize: number,
   middle: number,
-): Promise<SnapshotCopier> {
+): Promise<Snapshot> {
   let ledger = createLedger(await stores.open(), cacheSize);
-  let copy: SnapshotCopier | undefined;
+  const copy = new MemoryStore();
+  let pinned: Snapshot | undefined;
   const restarts = new Set([middle - 1, middle + ((blocks.length - middle) >> 1)]);
   for (const [i, block] of blocks.entries()) {
     expectRoot(ledger, block, roots);
-    copy?.step();
-    if (block.height === middle) copy = new SnapshotCopier(ledger, await stores.other());
-    if (!restarts.has(i + 1) || copy?.isCopying === true) continue;
+    if (pinned?.head.height === block.height - 1) importAll(CHAIN, copy, pinned);
+    if (block.height === middle) pinned = snapshotOf(ledger);
+    if (!restarts.has(i + 1)) continue;
     ledger = openLedger(await stores.reopen(), cacheSize);
     expect(ledger.root, `root after reopening at block ${block.height}`).toBe(roots[i]);
   }
-  return must(copy, "a snapshot");
+  return snapshotOf(openLedger(copy, cacheSize));
 }
 
 async function runFromSnapshot(
   { blocks, roots }: Pick<History, "blocks" | "roots">,
   stores: Stores,
   cacheSize: number,
-  { snapshot }: SnapshotCopier,
+  snapshot: Snapshot,
 ): Promise<void> {
   const store = await stores.open();
   importAll(CHAIN, store, snapshot);

@@ -233,6 +233,7 @@ export class InProcessChain {
       networkHeight: height,
       halted: undefined,
       clockFault: undefined,
+      stateSync: undefined,
     };
   }
 

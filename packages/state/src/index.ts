@@ -48,13 +48,13 @@ export {
   diffStores,
   headOf,
   headWrite,
-  savedTreeWrite,
   type OpenOptions,
   type PinnedState,
   readSavedTree,
   type StateCode,
   type StateHead,
   StateStore,
+  savedTreeWrite,
 } from "./engine/state-store.ts";
 export { type BusinessTime, pausedUpTo, pauses } from "./engine/timers/outages.ts";
 export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/timers/parked-timers.ts";
@@ -81,8 +81,10 @@ export {
   type ChunkCode,
   type ChunkProof,
   ChunkSequence,
+  chunkEnd,
   chunkProof,
   type ProvenChunk,
+  shareBefore,
   verifyChunk,
 } from "./merkle/chunk.ts";
 export {
@@ -212,14 +214,14 @@ export * from "./records/fields.ts";
 export * from "./records/manifest.ts";
 export * from "./records/parameters.ts";
 export { levelAt } from "./records/rate-usage.ts";
+export { Snapshot } from "./snapshot/export.ts";
 export {
   ENTRY_KEY_BYTES_MAX,
   ENTRY_VALUE_BYTES_MAX,
   SNAPSHOT_CHUNK_BYTES_MAX,
   type SnapshotChunk,
   snapshotChunk,
-} from "./snapshot/chunker.ts";
-export { copySnapshot, Snapshot, type SnapshotCode } from "./snapshot/export.ts";
+} from "./snapshot/format.ts";
 export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
 export { type Commitment, TreeCommitment } from "./store/commitment.ts";
 export {

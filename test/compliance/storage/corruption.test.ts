@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { sampleSize } from "../../support/sample-size.ts";
 import { CHAIN, createLedger, makeHistory } from "../history.ts";
 import { openLevelStore, temporaryDirectory } from "../temporary.ts";
-import { beginImport, importNext, SnapshotCopier, unwrap } from "./snapshots.ts";
+import { beginImport, importNext, snapshotOf, unwrap } from "./snapshots.ts";
 
 const history = makeHistory(4, 120);
 
@@ -93,7 +93,7 @@ test("L-23 an empty store and an unfinished import are rejected with distinct co
   const path = join(temporaryDirectory(), "chain");
   expect(await tryOpen(path)).toMatchObject({ code: "STORE_EMPTY", at: path });
   const ledger = createLedger(new MemoryStore(), 100);
-  const { snapshot } = new SnapshotCopier(ledger, new MemoryStore());
+  const snapshot = snapshotOf(ledger);
   const store = await openLevelStore({ path });
   unwrap(importNext(beginImport(CHAIN, store, snapshot), snapshot));
   await store.close();

@@ -55,9 +55,8 @@ test("T-12 an import that crashes before or after any write resumes without fetc
       store.writesLeft = stop;
       importInto(store);
       store.writesLeft = Number.POSITIVE_INFINITY;
-      const isComplete = stop === writes && !stopsBefore;
       const written = stop - (stopsBefore ? 1 : 0);
-      if (!isComplete) expect(importInto(store)).toEqual(items.slice(Math.max(0, written - 1)));
+      expect(importInto(store)).toEqual(items.slice(Math.max(0, written - 1)));
       expectChainContinues(store, history);
     }
   }

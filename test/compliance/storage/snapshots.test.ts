@@ -15,12 +15,13 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { CHAIN, createLedger, type History, makeHistory, openLedger } from "../history.ts";
 import {
   beginImport,
+  chunkStarts,
   importAll,
   importNext,
   listOf,
   nameOfNext,
   SHORT_STEP,
-  SnapshotCopier,
+  snapshotOf,
   unwrap,
 } from "./snapshots.ts";
 
@@ -36,14 +37,15 @@ function contentOf(store: SnapshotStore): readonly string[] {
 
 describe("T-12 snapshots", () => {
   let history: History;
-  let source: SnapshotCopier;
+  let source: Snapshot;
 
   beforeAll(() => {
     history = makeHistory(5, LENGTH, SHORT_STEP);
     const ledger = createLedger(new MemoryStore(), CACHE_SIZE);
     for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
-    source = new SnapshotCopier(ledger, new MemoryStore());
-    expect(source.chunks.length).toBeGreaterThan(5);
+    source = snapshotOf(ledger);
+    for (const block of history.blocks.slice(MIDDLE)) ledger.apply(block);
+    expect(chunkStarts(source).length).toBeGreaterThan(5);
   });
 
   function expectChainContinues(store: SnapshotStore): void {
@@ -54,36 +56,21 @@ describe("T-12 snapshots", () => {
       expect(bytesToHex(ledger.apply(block).stateRoot)).toBe(roots[block.height - 1]);
   }
 
-  test("T-11 a copy reflects the height at which it started, although blocks execute during the copy", () => {
-    const ledger = createLedger(new MemoryStore(), CACHE_SIZE);
-    const { blocks, roots } = history;
-    for (const block of blocks.slice(0, MIDDLE)) ledger.apply(block);
-    const copy = new SnapshotCopier(ledger, new MemoryStore());
-    for (const block of blocks.slice(MIDDLE)) {
-      copy.step();
-      expect(bytesToHex(ledger.apply(block).stateRoot)).toBe(roots[block.height - 1]);
-    }
-    expect(copy.chunks).toEqual(source.chunks);
-    expect(copy.snapshot.head).toEqual({ height: MIDDLE, root: source.snapshot.head.root });
-  });
-
-  test("T-11 an incomplete copy cannot be opened as a snapshot", () => {
-    const ledger = createLedger(new MemoryStore(), CACHE_SIZE);
-    for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
-    const into = new MemoryStore();
-    const copy = new SnapshotCopier(ledger, into);
-    let steps = 0;
-    for (; copy.isCopying; steps++) {
-      expect(Snapshot.open(into)).toBeUndefined();
-      copy.step();
-    }
-    expect(steps).toBeGreaterThan(MIDDLE / 2);
-    expect(Snapshot.open(into)?.head).toEqual(source.snapshot.head);
+  test("T-10 a state with large entries is split by the byte limit", () => {
+    const snapshot = snapshotOf(createLedger(new MemoryStore(), CACHE_SIZE), { leaves: 1_000, bytes: 600 });
+    const chunks = chunkStarts(snapshot).map(
+      (at) => unwrap(decode(snapshotChunk, snapshot.chunk(at))).leaves,
+    );
+    const sizes = chunks
+      .filter((it) => it.length > 1)
+      .map((entries) => entries.reduce((sum, it) => sum + it.key.length + it.value.length, 0));
+    expect(Math.max(...sizes)).toBeGreaterThan(300);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(600);
   });
 
   test("T-12 after a complete import the chain continues with the same roots", () => {
     const store = new MemoryStore();
-    importAll(CHAIN, store, source.snapshot);
+    importAll(CHAIN, store, source);
     expectChainContinues(store);
   });
 
@@ -91,14 +78,14 @@ describe("T-12 snapshots", () => {
     const store = new MemoryStore();
     const requested: string[] = [];
     for (let isComplete = false; !isComplete; ) {
-      const running = beginImport(CHAIN, store, source.snapshot);
+      const running = beginImport(CHAIN, store, source);
       requested.push(nameOfNext(running));
       expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_UNFINISHED" });
-      unwrap(importNext(running, source.snapshot));
+      unwrap(importNext(running, source));
       isComplete = running.isComplete;
     }
     const lists = requested.filter((it) => it.startsWith("list"));
-    const chunks = [...source.snapshot.chunkStarts()].map((it) => `chunk ${bytesToHex(it)}`);
+    const chunks = chunkStarts(source).map((it) => `chunk ${bytesToHex(it)}`);
     expect(requested.slice(0, chunks.length)).toEqual(chunks);
     expect(lists.length).toBeGreaterThan(MIDDLE / 3);
     expect(new Set(requested).size).toBe(requested.length);
@@ -108,28 +95,27 @@ describe("T-12 snapshots", () => {
   test("T-12 valid chunks of different sizes from two sources can be mixed", () => {
     const ledger = createLedger(new MemoryStore(), CACHE_SIZE);
     for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
-    const smaller = { limits: { leaves: 5, bytes: 3_000 }, entriesPerStep: 16 };
-    const other = new SnapshotCopier(ledger, new MemoryStore(), smaller).snapshot;
+    const other = snapshotOf(ledger, { leaves: 5, bytes: 3_000 });
     const store = new MemoryStore();
-    const running = beginImport(CHAIN, store, source.snapshot);
+    const running = beginImport(CHAIN, store, source);
     for (let turn = 0; running.nextChunk !== undefined; turn++) {
-      const from = turn % 2 === 0 ? other : source.snapshot;
+      const from = turn % 2 === 0 ? other : source;
       unwrap(running.acceptChunk(must(from.chunk(running.nextChunk), "a chunk")));
     }
-    while (!running.isComplete) unwrap(importNext(running, source.snapshot));
+    while (!running.isComplete) unwrap(importNext(running, source));
     expectChainContinues(store);
   });
 
   test("T-12 an invalid item is rejected with a code and changes nothing, and a valid one is then accepted", () => {
     const store = new MemoryStore();
-    const { snapshot } = source;
+    const snapshot = source;
     const running = beginImport(CHAIN, store, snapshot);
     for (const [code, bytes] of badChunks(snapshot.chunk(must(running.nextChunk, "a chunk start")))) {
       const before = contentOf(store);
       expect(running.acceptChunk(bytes), code).toMatchObject({ code });
       expect(contentOf(store)).toEqual(before);
     }
-    const [, second] = [...snapshot.chunkStarts()];
+    const [, second] = chunkStarts(snapshot);
     const later = must(snapshot.chunk(must(second, "a chunk start")), "a chunk");
     expect(running.acceptChunk(later)).toMatchObject({ code: "CHUNK_GAP" });
     const height = Height.of(2);
@@ -151,52 +137,51 @@ describe("T-12 snapshots", () => {
 
   test("T-12 an import needs an empty store, and cannot resume with a different root or height", () => {
     const store = new MemoryStore();
-    const { head } = source.snapshot;
-    beginImport(CHAIN, store, source.snapshot);
+    const { head } = source;
+    beginImport(CHAIN, store, source);
     const root = toStateRoot(head.root.map((byte) => byte ^ 1));
     for (const other of [
       { ...head, root },
       { ...head, height: Height.of(MIDDLE + 1) },
     ])
       expect(SnapshotImport.begin(CHAIN, store, other)).toMatchObject({ code: "IMPORT_OTHER" });
-    importAll(CHAIN, store, source.snapshot);
-    expect(SnapshotImport.begin(CHAIN, store, head)).toMatchObject({ code: "IMPORT_NOT_EMPTY" });
+    importAll(CHAIN, store, source);
+    expect(SnapshotImport.begin(CHAIN, store, { ...head, root })).toMatchObject({ code: "IMPORT_NOT_EMPTY" });
   });
 
   test("T-12 chunks for a different root are rejected", () => {
     const store = new MemoryStore();
-    const { head } = source.snapshot;
+    const { head } = source;
     const root = toStateRoot(head.root.map((byte) => byte ^ 1));
     const running = unwrap(SnapshotImport.begin(CHAIN, store, { ...head, root }));
-    expect(importNext(running, source.snapshot)).toMatchObject({ code: "CHUNK_ROOT" });
+    expect(importNext(running, source)).toMatchObject({ code: "CHUNK_ROOT" });
     expect([...store.entries(1)]).toEqual([]);
   });
 
   test("T-13 chunks and a stored state verify only with the chain's secret", () => {
     const [store, withoutSecret] = [new MemoryStore(), { ...CHAIN, secret: ZERO_SECRET }];
-    const running = unwrap(SnapshotImport.begin(withoutSecret, store, source.snapshot.head));
-    expect(importNext(running, source.snapshot)).toMatchObject({ code: "CHUNK_ROOT" });
-    importAll(CHAIN, store, source.snapshot);
+    const running = unwrap(SnapshotImport.begin(withoutSecret, store, source.head));
+    expect(importNext(running, source)).toMatchObject({ code: "CHUNK_ROOT" });
+    importAll(CHAIN, store, source);
     expect(StateStore.open(withoutSecret, store)).toMatchObject({ code: "STATE_DAMAGED" });
   });
 
-  test("T-11 copying fails for an empty store and for entries that do not match the root", () => {
-    const none = new MemoryStore();
-    const copied = (from: SnapshotStore) =>
-      new SnapshotCopier({ state: { store: from } }, new MemoryStore()).snapshot;
-    expect(() => copied(none)).toThrow("SNAPSHOT_NONE");
-    const store = new MemoryStore();
-    importAll(CHAIN, store, source.snapshot);
-    const [entry] = [...store.entries(1)];
-    store.write([{ key: must(entry, "an entry").key, value: Uint8Array.of(1) }]);
-    expect(() => copied(store)).toThrow("SNAPSHOT_DAMAGED");
-    expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_DAMAGED" });
+  test("T-11 a changed or missing entry or list is never served", () => {
+    for (const value of [Uint8Array.of(1), undefined]) {
+      const store = new MemoryStore();
+      importAll(CHAIN, store, source);
+      const snapshot = new Snapshot(CHAIN, { ...unwrap(StateStore.open(CHAIN, store)).pin(), reader: store });
+      const { key } = must([...store.entries(1)][0], "an entry");
+      store.write([key, Uint8Array.of(0, 0, 2, 2)].map((it) => ({ key: it, value })));
+      expect(() => snapshot.chunk(CHAIN.hasher.sha256(key))).toThrow("does not match the state root");
+      expect(snapshot.list(Height.of(2))).toMatchObject({ code: "SNAPSHOT_DAMAGED" });
+    }
   });
 
   test("L-23 opening a store distinguishes an empty store, a valid state and a corrupt state", () => {
     const store = new MemoryStore();
     expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_NONE" });
-    importAll(CHAIN, store, source.snapshot);
+    importAll(CHAIN, store, source);
     expect(isRejection(StateStore.open(CHAIN, store))).toBe(false);
     const key = Uint8Array.of(0, 0, 2, 2);
     expect(store.get(key)).toBeDefined();

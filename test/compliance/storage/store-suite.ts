@@ -101,8 +101,8 @@ export function storeSuite(name: string, { open, reopen }: StoreUnderTest): void
       store.write([put(key(FIRST, 1), 7), remove(key(FIRST, 2)), put(key(FIRST, 3), 3)]);
       const after = store.pin();
       store.write([remove(key(FIRST, 1)), remove(key(FIRST, 3))]);
-      expect([...before.entries(FIRST)].map((it) => it.value[0])).toEqual([1, 2]);
-      expect([...after.entries(FIRST)].map((it) => it.value[0])).toEqual([7, 3]);
+      expect([1, 2, 3].map((it) => before.get(key(FIRST, it))?.[0])).toEqual([1, 2, undefined]);
+      expect([1, 2, 3].map((it) => after.get(key(FIRST, it))?.[0])).toEqual([7, undefined, 3]);
       expect([before.get(key(FIRST, 2)), after.get(key(FIRST, 2))]).toEqual([Uint8Array.of(2), undefined]);
       expect(hexEntries(store, FIRST)).toEqual([]);
       before.release();

@@ -52,6 +52,8 @@ export const statusResponse = tuple({
   halted: optional(text(0, 1_024)),
   /** S-7: why the node's clock cannot be used, and what to do. */
   clockFault: optional(text(0, 2_048)),
+  /** N-47: the progress of state sync, while it runs. */
+  stateSync: optional(text(0, 256)),
 });
 export type StatusResponse = ValueOf<typeof statusResponse>;
 

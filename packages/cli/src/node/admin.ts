@@ -62,11 +62,12 @@ const statusCommand = command("node admin status", {
   const { ok: _, ...status } = await callAdmin(session, { kind: "status" }, "Check the node's log.");
   const { out } = session;
   if (session.isJson) return out.record(status);
-  const { paused, halted, finalHeight, peers, disks = [] } = status;
+  const { paused, halted, stateSync, finalHeight, peers, disks = [] } = status;
   out.record({
     state: paused === undefined && halted === undefined ? "running" : undefined,
     paused,
     halted,
+    stateSync,
     finalHeight,
     peers,
   });

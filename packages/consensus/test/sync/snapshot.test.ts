@@ -178,15 +178,13 @@ describe("snapshot sync", () => {
       params: { ttl: core.Duration.of(4_000n * MS), idleInterval: core.SECOND },
     });
     cluster.submit(cluster.now + 100n * MS, "ordered", 0, 3_000n * MS);
-    // It is valid for too short a time when it reaches the other validators.
-    const txid = cluster.submit(
-      cluster.now + 100n * MS,
-      "late",
-      0,
-      cluster.config.params.minValidity + MS / 2n,
-    );
+    // Only one validator receives it in time, and that validator's batch is delayed until it has expired.
+    const txid = cluster.submit(cluster.now + 100n * MS, "late", 3, 2_000n * MS + MS / 2n);
+    const expiredAt = cluster.now + 2_100n * MS;
+    cluster.drops = (from, to, { kind }) =>
+      from.index === 3 && to !== from && kind === "batch" && cluster.now < expiredAt;
     cluster.run(cluster.now + 20_000n * MS);
-    expect(cluster.at(0).archivedBodies).toEqual([txid]);
+    expect(cluster.at(3).archivedBodies).toEqual([txid]);
   });
 
   test("P-6, Y-1 a flood of snapshot requests gets at most one manifest per second", () => {

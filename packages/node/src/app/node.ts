@@ -37,7 +37,7 @@ import { SigningGuard } from "../signer/signing-guard.ts";
 import { thresholdsOf } from "../storage/disk-space.ts";
 import { Wal } from "../storage/wal/wal.ts";
 import { type ImportNeeds, STATE_REQUEST } from "../sync/snapshot-protocol.ts";
-import { SnapshotUnavailable, StateSync } from "../sync/state-sync.ts";
+import { StateSync } from "../sync/state-sync.ts";
 import type { Log } from "../telemetry/log.ts";
 import { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
@@ -78,6 +78,8 @@ export interface NodeStatus {
   readonly halted: string | undefined;
   /** S-7: why the node's clock cannot be used, and what to do. */
   readonly clockFault: string | undefined;
+  /** N-47: the progress of state sync, while it runs. */
+  readonly stateSync: string | undefined;
 }
 
 /** What a node tells the services that run beside it. It never waits for them. */
@@ -157,6 +159,9 @@ export class TouchmarkNode {
   private readonly metrics: NodeMetrics;
   private readonly finalHeights: FinalHeights;
   private readonly listener: LoopListener;
+  private readonly sync: StateSync;
+  /** Set if no peer served the snapshot. The next start then looks for a newer one instead of resuming. */
+  private hasSyncFailed = false;
   /** The epoch of the latest executed block. The replica's own epoch starts lower, while it replays the WAL. */
   private epoch: Epoch;
   private halted: string | undefined;
@@ -213,7 +218,8 @@ export class TouchmarkNode {
       }),
     );
     executor.useVerifiers(pool.executorPorts);
-    executor.onStateMissing = (height, needs) => void this.syncState(height, needs);
+    executor.onStateMissing = (height, needs) => this.watchSync(this.syncState(height, needs));
+    this.sync = lifecycle.add(this.createSync());
 
     this.transport = this.createTransport(chain);
     this.listener = this.createListener();
@@ -235,6 +241,7 @@ export class TouchmarkNode {
       outboxPath: home.paths.outbox,
       clock,
       isClockWrong: () => this.clocks.fault?.isWrong === true,
+      prefersBlocks: () => this.sync.prefersBlocks,
       pool,
       transport,
       listener,
@@ -301,7 +308,7 @@ export class TouchmarkNode {
     this.executor.startBackgroundWork((percent) =>
       this.log.info("preparing the next ledger secret", { percent }),
     );
-    void this.startConsensus(records, previous === undefined);
+    void this.startConsensus(records, previous?.hasSyncFailed === true);
   }
 
   private async startNetwork(): Promise<void> {
@@ -318,16 +325,15 @@ export class TouchmarkNode {
     if (!membership.isMember) await follower.startGossip(this.finalHeights.latest);
   }
 
-  private async startConsensus(records: LoopStart["records"], isFirst: boolean): Promise<void> {
+  private async startConsensus(records: LoopStart["records"], hasSyncFailed: boolean): Promise<void> {
     const { paths, config } = this.home;
     const { executor, lifecycle } = this;
     this.holder.onDisconnect((error) => void this.handleSignerFailure(error));
-    // Resume an interrupted state sync only on the process's first start. If no peer has that snapshot any
-    // more, the node restarts within the process and must then look for a newer snapshot.
-    const mayResume = isFirst && !config["storage.archive"];
+    const mayResume = !hasSyncFailed && !config["storage.archive"];
     try {
       const unfinished = mayResume ? interruptedImport(paths.chain, records, executor.height) : undefined;
       if (unfinished !== undefined) return executor.adopt(unfinished);
+      this.watchSync(this.sync.catchUp());
       // N-64: peers must first confirm that the WAL lacks no batch that this validator signed.
       await this.membership.maySign;
       if (lifecycle.isRunning)
@@ -346,16 +352,41 @@ export class TouchmarkNode {
   }
 
   /** N-47: runs state sync, then restarts from the new state, or from the old one if it failed. */
-  private async syncState(height: Height, needs: ImportNeeds): Promise<void> {
-    const { executor, log, metrics, transport, peerManager } = this;
+  private async syncState(height: Height, needs: ImportNeeds | undefined): Promise<void> {
+    const { executor, log, lifecycle, sync } = this;
+    if (!lifecycle.isRunning) return;
+    // The replica would collect blocks that cannot be executed yet, and then adopt a newer checkpoint.
+    this.protocol.loop.stop();
     log.info("local state is too far behind; starting state sync", { height, localHeight: executor.height });
-    const sync = new StateSync(height, {
-      peers: () => transport.peers.map((it) => it.key),
-      request: (peer, body) => transport.request(peer, STATE_REQUEST, body, CHUNK_TIMEOUT_MS),
-      importChunk: (chunk) => executor.importChunk(chunk),
-      sleep: (ms) => setTimeout(ms),
-      listener: {
-        progress: (fraction) => metrics.stateFetchProgress(fraction),
+    if (await sync.download(height, needs, (chunk) => executor.importChunk(chunk)))
+      log.info("state sync complete; restarting", { height });
+    else if (lifecycle.isRunning) {
+      log.warn("state sync failed; restarting", { height, error: "no peer serves the snapshot" });
+      this.hasSyncFailed = true;
+      sync.abandon();
+    }
+    lifecycle.restart();
+  }
+
+  private watchSync(phase: Promise<void>): void {
+    phase.catch((cause) =>
+      this.lifecycle.fail(new NodeError("STORE_IO", { at: this.home.paths.data, cause })),
+    );
+  }
+
+  private createSync(): StateSync {
+    const { log } = this;
+    return new StateSync({
+      path: this.home.paths.chain,
+      retainedHeights: this.params.retainedHeights,
+      log,
+      finalHeight: () => this.finalHeights.latest,
+      networkHeight: () => this.networkHeight,
+      network: {
+        peers: () => this.transport.connections.map((it) => it.key),
+        request: (peer, body) => this.transport.request(peer, STATE_REQUEST, body, CHUNK_TIMEOUT_MS),
+        now: () => performance.now(),
+        sleep: (ms) => setTimeout(ms),
         rejected: (from, code) => {
           // N-599: one peer's claim cannot stop this node, and may be true.
           if (code === "CHUNK_SECRET") {
@@ -365,20 +396,10 @@ export class TouchmarkNode {
             return log.error("cannot use a peer's snapshot", { code: "SECRET_OUTDATED", error: message });
           }
           log.warn("a peer sent an invalid snapshot chunk", { from: bytesToHex(from), code });
-          peerManager.fault(from, "CHUNK");
+          this.peerManager.fault(from, "CHUNK");
         },
       },
     });
-    this.lifecycle.add(sync);
-    try {
-      await sync.run(needs);
-      this.log.info("state sync complete; restarting", { height });
-    } catch (error) {
-      if (!(error instanceof SnapshotUnavailable)) throw error;
-      this.log.warn("state sync failed; restarting", { height, error: error.message });
-      await setTimeout(RETRY_DELAY_MS);
-    }
-    this.lifecycle.restart();
   }
 
   private createListener(): LoopListener {
@@ -444,6 +465,7 @@ export class TouchmarkNode {
     metrics.updateClocks(sample, (key) => loop.committees.current.indexOf(key));
     const { first, versions } = executor.reader;
     metrics.updateStatus(this.status(), first);
+    metrics.stateFetchProgress(this.sync.share);
     metrics.updateVersions(versions);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
@@ -452,6 +474,8 @@ export class TouchmarkNode {
 
   /** N-74, N-426: validators report their heights only to each other. */
   private get networkHeight(): Height | undefined {
+    // The replica is stopped during a download, so its estimate could make the node look ready.
+    if (this.sync.targetHeight !== undefined) return this.sync.targetHeight;
     const { committees, peerHeights } = this.protocol.loop;
     if (committees.hasLane) return peerHeights.networkHeight(committees.current);
     return this.protocol.follower.estimateHeight(this.finalHeights.latest);
@@ -473,6 +497,7 @@ export class TouchmarkNode {
       networkHeight: this.networkHeight,
       halted: this.halted,
       clockFault: this.clocks.fault?.message,
+      stateSync: this.sync.progress,
     };
   }
 

@@ -34,6 +34,8 @@ export interface ProtocolOptions extends Pick<FollowerOptions, "transport" | "ou
   readonly clock: Clock;
   /** S-7: whether the validators contradict `clock`. */
   isClockWrong(): boolean;
+  /** N-701: whether the node is catching up after state sync. */
+  prefersBlocks(): boolean;
   readonly wal: Wal;
   /** The WAL as the replica sees it, with the checks that prevent double-signing. */
   readonly guardedWal: WalPort;
@@ -67,6 +69,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const mempool: NodeMempool = createMempool(options, () => loop, route);
   const loop: ConsensusLoop = new ConsensusLoop({ ...replica, signer: countingSigner(replica.signer) }, key, {
     createReplica: options.createReplica,
+    prefersBlocks: options.prefersBlocks,
     clock,
     wal: guardedWal,
     executor,
@@ -105,6 +108,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
         listener.final(height, finality);
       },
       sent: (kind, recipients) => options.metrics.messagesSent(kind, recipients),
+      offered: (height) => void executor.serveSnapshot({ kind: "lease", height, includesState: true }),
       archived: (block) => follower.final(block),
       certified: (height) => follower.networkHeight.recordCertificate(height),
       pong(from, pong) {

@@ -68,6 +68,8 @@ export interface ConsensusLoopOptions {
   readonly verifier: SignatureVerifier;
   readonly verifierPool: AsyncMessageVerifier;
   readonly listener: LoopListener;
+  /** N-701: while this is true, the replica neither requests nor receives snapshots. */
+  prefersBlocks?(): boolean;
 }
 
 /** The state recovered at startup. */
@@ -178,7 +180,7 @@ export class ConsensusLoop {
       return;
     }
     const message = this.replica.screen === undefined ? decoded : this.replica.screen(decoded);
-    if (message === undefined) return;
+    if (message === undefined || (message.kind === "snapshot" && this.options.prefersBlocks?.())) return;
     if (message.kind === "block") void this.verifyBlock(from, message, bytes);
     else if (isCostlyToVerify(message)) void this.verifyOffThread(from, message, bytes);
     else {
@@ -428,6 +430,8 @@ export class ConsensusLoop {
 
   private send(to: readonly PeerKey[], message: Message): void {
     if (!this.running || to.length === 0) return;
+    if (message.kind === "getSnapshot" && this.options.prefersBlocks?.()) return;
+    if (message.kind === "snapshot") this.options.listener.offered?.(message.manifest.height);
     const bytes = encode(messageSchema, message);
     this.options.listener.sent?.(message.kind, to.length);
     for (const key of to) this.options.peers.send(key, bytes);

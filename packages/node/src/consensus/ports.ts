@@ -108,6 +108,8 @@ export interface LoopListener {
   final(height: Height, finality: FinalityCertificate): void;
   /** Y-1: a final height, with its batches. */
   archived?(block: ArchivedBlock): void;
+  /** N-700: the replica has offered a peer the snapshot of this height. */
+  offered?(height: Height): void;
   /** N-426: a peer sent a valid certificate for this height. */
   certified?(height: Height): void;
   rejected(from: PeerKey, code: string): void;

@@ -1,4 +1,5 @@
 import { randomInt } from "node:crypto";
+import { statfsSync } from "node:fs";
 import { inspect } from "node:util";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { assert, bytesToHex, type Digest, equalBytes, type Height, must } from "@touchmark/core";
@@ -13,6 +14,7 @@ import {
 import type { LedgerSecrets } from "../config/secret-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { isDamage, reportDamage } from "../storage/damage-reports.ts";
+import { freeSpaceOf } from "../storage/disk-space.ts";
 import { markDamaged } from "../storage/level-files/damage-marker.ts";
 import { SharedVerifier } from "../verify/shared-checks.ts";
 import { consensusFieldsOf } from "./block-records.ts";
@@ -30,7 +32,7 @@ const SECRET_WORD_RANGE = 2 ** 32;
 
 export interface ExecutorOptions extends ChainStoreOptions, PruningOptions, Partial<LedgerSecrets> {
   readonly genesis: Uint8Array;
-  /** N-551: the free space that snapshots for peers must leave. */
+  /** N-551: the free space that leases (N-700) must leave. */
   readonly freeBytesMin?: number;
 }
 
@@ -76,12 +78,8 @@ export class BlockExecutor {
   private constructor(start: ChainGenesis, store: ChainStore, options: ExecutorOptions) {
     this.start = start;
     this.store = store;
-    this.snapshots = new SnapshotServer(
-      start.chain,
-      store.state.store,
-      `${options.path}.copies`,
-      options.freeBytesMin,
-    );
+    const spareBytes = () => freeSpaceOf(statfsSync(store.path)).bytes - (options.freeBytesMin ?? 0);
+    this.snapshots = new SnapshotServer(start.chain, store, spareBytes);
     this.pruner = new Pruner(store, options);
     const { reader, commitment, recentList } = store.state;
     this.engine = new Engine({
@@ -99,11 +97,10 @@ export class BlockExecutor {
   static async open(options: ExecutorOptions, storage?: ChainStorage): Promise<BlockExecutor> {
     const start = readChainGenesis(options.genesis, options);
     const executor = new BlockExecutor(start, await ChainStore.open(options, start, storage), options);
-    const { store, snapshots } = executor;
+    const { store } = executor;
     try {
       for (const { block, bodies } of store.unflushed.splice(0)) executor.execute(block, bodies);
       store.flush();
-      await snapshots.restore();
       return executor;
     } catch (error) {
       await store.close();
@@ -122,6 +119,7 @@ export class BlockExecutor {
     if (height <= this.store.height) {
       const outcome = this.store.outcome(height);
       this.requireMatch(outcome.blockHash, blockHash, `a different block was executed at height ${height}`);
+      if (isCheckpoint) this.snapshots.pin(height);
       return { outcome, admissionChanges: [], writeMs: 0 };
     }
     assert(height === this.store.height + 1, "blocks must be delivered in order");
@@ -159,7 +157,14 @@ export class BlockExecutor {
     if (height > this.store.height || !this.store.hasOutcome(height)) return undefined;
     const outcome = this.store.outcome(height);
     this.requireMatch(outcome.stateRoot, stateRoot, `height ${height} is final with a different state root`);
+    this.snapshots.pin(height);
     return { outcome, admissionChanges: [], writeMs: 0 };
+  }
+
+  /** N-49, N-700: declares that no restart will need the heights below this one. Peers may still need them. */
+  allowPruning(below: Height): void {
+    const { firstNeeded } = this.snapshots;
+    this.pruner.allowPruning(below < firstNeeded ? below : firstNeeded);
   }
 
   /** T-7: proves the value or the absence of an entry in the latest state. */

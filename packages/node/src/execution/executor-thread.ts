@@ -82,7 +82,7 @@ export class ExecutorThread implements ExecutorPort {
    * N-47: called when `adopt` names a height whose state this node does not have. The listener then downloads
    * that state from peers (state sync).
    */
-  onStateMissing: (height: Height, needs: ImportNeeds) => void = ignore;
+  onStateMissing: (height: Height, needs: ImportNeeds | undefined) => void = ignore;
   /** L-50: the block has been executed, and the node continues. */
   onFault: (report: FaultReport) => void = ignore;
   /** Called at most once. Nothing is executed afterwards. */
@@ -235,11 +235,12 @@ export class ExecutorThread implements ExecutorPort {
 
   /** N-46: returns the encoded response to a snapshot request. */
   serveSnapshot(request: SnapshotRequest, peer?: PeerKey): Promise<Uint8Array> {
-    const response = this.call("serveSnapshot", [encode(snapshotRequest, request), peer]);
+    // A lease reads nothing, and must not lapse because the peer has spent its time on downloads (N-57).
+    const payer = request.kind === "lease" ? undefined : peer;
+    const response = this.call("serveSnapshot", [encode(snapshotRequest, request), payer]);
     return response.catch((error: unknown) => {
-      // "preparing" makes the peer wait and ask again.
       const isBusy = error instanceof NodeError && error.code === "REQUEST_BUSY";
-      return encode(snapshotResponse, { kind: isBusy ? "preparing" : "unknown" });
+      return encode(snapshotResponse, { kind: isBusy ? "busy" : "unknown" });
     });
   }
 

@@ -66,7 +66,7 @@ export interface ExecutorEvents {
   /** `changedKeys` lists the changed state entries that can affect whether a sender is accepted (N-42). */
   executed(outcome: Uint8Array, changedKeys: Uint8Array, writeMs: number): void;
   speculated(report: SpeculatedReport): void;
-  stateMissing(height: Height, needs: ImportNeeds): void;
+  stateMissing(height: Height, needs: ImportNeeds | undefined): void;
   faulted(report: FaultReport): void;
   rotationPrepared(percent: number): void;
   failed(error: SerializedError): void;
@@ -181,7 +181,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   }
 
   allowPruning(below: Height): void {
-    this.updateChain(() => this.executor.pruner.allowPruning(below));
+    this.updateChain(() => this.executor.allowPruning(below));
   }
 
   startBackgroundWork(): void {
@@ -233,13 +233,8 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
 
   async importChunk(chunk: ImportChunk): Promise<ImportProgress> {
     try {
-      const stateImport = must(this.stateImport, "a state import in progress");
-      const rejection = stateImport.accept(chunk);
-      if (stateImport.isComplete) {
-        this.stateImport = undefined;
-        await stateImport.finish();
-      }
-      return { rejection, needs: this.stateImport?.needs };
+      const rejection = must(this.stateImport, "a state import in progress").accept(chunk);
+      return { rejection, needs: await this.finishImportIfComplete() };
     } catch (error) {
       this.fail(error);
       throw error;
@@ -251,7 +246,6 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     clearTimeout(this.pruneTimer);
     this.isStopped = true;
     await this.stateImport?.close().catch(this.fail);
-    await this.executor.snapshots.close();
     await this.executor.store.close().catch(this.fail);
     // Closing the port lets the thread exit, which signals that everything is written.
     port.close();
@@ -313,7 +307,16 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.isStateMissing = true;
     const { store, start } = this.executor;
     this.stateImport = await StateImport.begin(store.path, start, finality);
-    this.rpc.notify("stateMissing", [finality.height, this.stateImport.needs]);
+    this.rpc.notify("stateMissing", [finality.height, await this.finishImportIfComplete()]);
+  }
+
+  /** Returns what an incomplete import needs. */
+  private async finishImportIfComplete(): Promise<ImportNeeds | undefined> {
+    const stateImport = must(this.stateImport, "a state import in progress");
+    if (!stateImport.isComplete) return stateImport.needs;
+    this.stateImport = undefined;
+    await stateImport.finish();
+    return undefined;
   }
 
   private readonly fail = (error: unknown): void => {

@@ -9,11 +9,14 @@ import {
   SINGLETON_KEY,
   SnapshotImport,
   type StateHead,
+  type Store,
   toStateRoot,
   viewOf,
 } from "@touchmark/state";
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
-import { LevelStore, openState } from "../storage/level-store.ts";
+import { localDisk } from "../storage/disk.ts";
+import { LevelStore, requireState } from "../storage/level-store.ts";
+import { PageFiles } from "../storage/page-files.ts";
 import type { ImportChunk, ImportNeeds } from "../sync/snapshot-protocol.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
@@ -24,6 +27,9 @@ import { recordWrite, tables } from "./tables.ts";
  * A snapshot includes one list of transactions per recent height. At most this many are requested at once.
  */
 const LISTS_MAX = 32;
+
+/** Chunks arrive in the order of the tree, so few pages are needed twice. */
+const TREE_CACHE_BYTES = 8 * 1024 * 1024;
 
 /** Directory suffixes of an import in progress and of a complete one. */
 const [IN_PROGRESS, COMPLETE] = [".import", ".next"];
@@ -42,11 +48,13 @@ interface ImportTarget {
 export class StateImport {
   private readonly target: ImportTarget;
   private readonly store: LevelStore;
+  private readonly pages: PageFiles;
   private readonly chunks: SnapshotImport;
 
-  private constructor(target: ImportTarget, store: LevelStore, chunks: SnapshotImport) {
+  private constructor(target: ImportTarget, store: LevelStore, pages: PageFiles, chunks: SnapshotImport) {
     this.target = target;
     this.store = store;
+    this.pages = pages;
     this.chunks = chunks;
   }
 
@@ -57,8 +65,12 @@ export class StateImport {
     const head: StateHead = { height, root: toStateRoot(stateRoot) };
     for (;;) {
       const store = await LevelStore.open({ path: directory });
-      const chunks = SnapshotImport.begin(start.chain, store, head);
-      if (!isRejection(chunks)) return new StateImport({ path, start, finality }, store, chunks);
+      const pages = await PageFiles.open(store.path, { disk: localDisk, sync: true });
+      const chunks = SnapshotImport.begin(start.chain, syncingPages(store, pages), head, {
+        pages,
+        cacheBytes: TREE_CACHE_BYTES,
+      });
+      if (!isRejection(chunks)) return new StateImport({ path, start, finality }, store, pages, chunks);
       await store.close();
       rmSync(directory, { recursive: true });
     }
@@ -90,17 +102,17 @@ export class StateImport {
     try {
       this.storeOutcome();
     } finally {
-      await this.store.close();
+      await this.close();
     }
     renameSync(this.target.path + IN_PROGRESS, this.target.path + COMPLETE);
   }
 
   private storeOutcome(): void {
-    const { store } = this;
+    const { store, pages } = this;
     const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
     requireSupportedVersion(store, height, this.target.path);
-    const state = openState(start.chain, store);
+    const state = requireState(start.chain, store, { paging: { pages, cacheBytes: TREE_CACHE_BYTES } });
     const { commitment, recentList } = state;
     const engine = new Engine({ registry, chain: start.chain, reader: store, commitment, recentList });
     const block = must(viewOf(store).get(blocks, height), "L-16: the last block's record in its state");
@@ -114,9 +126,22 @@ export class StateImport {
     ]);
   }
 
-  close(): Promise<void> {
-    return this.store.close();
+  async close(): Promise<void> {
+    await this.pages.close();
+    await this.store.close();
   }
+}
+
+/** T-15: makes the new pages durable before each write. */
+function syncingPages(store: LevelStore, pages: PageFiles): Store {
+  return {
+    get: (key) => store.get(key),
+    entries: (...range) => store.entries(...range),
+    write(batch) {
+      store.startWrite(batch, pages.takeUnsynced());
+      store.finishWrite();
+    },
+  };
 }
 
 /** Call after modifying the chain database, which invalidates an import in progress. */

@@ -21,20 +21,17 @@ export interface LevelThreadData extends LevelClientOptions {
   readonly signal: Int32Array<SharedArrayBuffer>;
 }
 
-/** Requests the next keys in [from, before), from the current data or from the LevelDB snapshot `pinned`. */
+/** Requests the next keys in [from, before). */
 export interface PageRequest {
   readonly kind: "page";
   readonly from: Uint8Array;
   readonly before: Uint8Array | undefined;
-  readonly pinned: number | undefined;
 }
 
 export type LevelRequest =
   /** `syncFirst` lists the files and directories that must be durable before the write starts. */
   | { readonly kind: "write"; readonly packed: Uint8Array; readonly syncFirst?: readonly string[] }
   | PageRequest
-  | { readonly kind: "pin" }
-  | { readonly kind: "release"; readonly pinned: number }
   | { readonly kind: "close" };
 
 export type LevelReply =
@@ -43,7 +40,6 @@ export type LevelReply =
   | { readonly kind: "page"; readonly packed: Uint8Array; readonly next: Uint8Array | undefined }
   /** The page is damaged. Other pages can still be read, and the store can still be written. */
   | { readonly kind: "damaged"; readonly at: string; readonly detail: string | undefined }
-  | { readonly kind: "pinned"; readonly pinned: number }
   | { readonly kind: "failed"; readonly error: unknown; readonly codes: readonly string[] };
 
 /** The LevelDB error codes of an error and its causes. */

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { assert, concatBytes, isRejection, must, utf8ToBytes } from "@touchmark/core";
+import { assert, isRejection, must, utf8ToBytes } from "@touchmark/core";
 import {
   type BuildListener,
   type OpenOptions,
@@ -168,30 +168,23 @@ export class LevelStore implements SnapshotStore {
   /** Returns a view of the store as it is now. LevelDB keeps overwritten data until the view is released. */
   pin(): PinnedReader {
     this.checkUsable();
-    const reply = this.client.call({ kind: "pin" });
-    assert(reply.kind === "pinned", "a pin request must return a snapshot id");
-    const { pinned } = reply;
-    return {
-      get: (key) => this.page(key, concatBytes(key, Uint8Array.of(0)), pinned).entries[0]?.value,
-      entries: (number) => this.list(number, firstKeyOf(number), pinned),
-      release: () => {
-        if (this.isOpen) this.client.call({ kind: "release", pinned });
-      },
-    };
+    this.finishWrite();
+    const snapshot = this.reader.snapshot();
+    return { get: (key) => this.reader.get(key, snapshot), release: () => void snapshot.close() };
   }
 
-  private *list(number: number, first: Uint8Array, pinned?: number): Iterable<StoredEntry> {
+  private *list(number: number, first: Uint8Array): Iterable<StoredEntry> {
     const before = number === NUMBER_MAX ? undefined : firstKeyOf(number + 1);
     for (let from: Uint8Array | undefined = first; from !== undefined; ) {
-      const { entries, next }: ReturnType<LevelStore["page"]> = this.page(from, before, pinned);
+      const { entries, next }: ReturnType<LevelStore["page"]> = this.page(from, before);
       yield* entries;
       from = next;
     }
   }
 
-  private page(from: Uint8Array, before: Uint8Array | undefined, pinned: number | undefined) {
+  private page(from: Uint8Array, before: Uint8Array | undefined) {
     this.checkUsable();
-    const reply = this.client.call({ kind: "page", from, before, pinned });
+    const reply = this.client.call({ kind: "page", from, before });
     if (reply.kind === "damaged") throw new NodeError("STORE_CORRUPT", reply);
     assert(reply.kind === "page", "a page request must return a page");
     // Copied, so that keeping one entry does not retain the whole page.

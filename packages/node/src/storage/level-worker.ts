@@ -22,9 +22,6 @@ const PAGE_ENTRIES = 4_096;
 /** Stands for a missing upper bound in comparisons. */
 const NO_END = new Uint8Array();
 
-/** The LevelDB snapshots (frozen, read-only views) that "pin" requests created, by id. */
-const pinned = new Map<number, ReturnType<Database["snapshot"]>>();
-let lastSnapshotId = 0;
 let scrubber: Scrubber | undefined;
 
 /** classic-level's internal batch methods, which skip its encodings, hooks and events. */
@@ -70,13 +67,11 @@ interface Continuation {
 }
 let continuation: Continuation | undefined;
 
-async function readPage(reader: LevelReader, { from, before, pinned: id }: PageRequest): Promise<Page> {
-  const snapshot = id === undefined ? undefined : pinned.get(id);
+async function readPage(reader: LevelReader, { from, before }: PageRequest): Promise<Page> {
   const found = await reader.range({
     gte: from,
     ...(before && { lt: before }),
     limit: PAGE_ENTRIES,
-    snapshot,
   });
   const packed = pack(found, false);
   const last = found.length < PAGE_ENTRIES ? undefined : found.at(-1)?.key;
@@ -93,7 +88,7 @@ function readAhead(reader: LevelReader, request: PageRequest): Promise<Page> {
 
 function isSame(a: PageRequest, b: PageRequest): boolean {
   const ends = [a.before ?? NO_END, b.before ?? NO_END] as const;
-  return a.pinned === b.pinned && equalBytes(a.from, b.from) && equalBytes(...ends);
+  return equalBytes(a.from, b.from) && equalBytes(...ends);
 }
 
 async function handle(
@@ -103,8 +98,8 @@ async function handle(
   request: LevelRequest,
 ): Promise<LevelReply> {
   const previous = continuation;
-  // A write invalidates the prefetched page, unless it comes from a pinned snapshot.
-  continuation = request.kind === "write" && previous?.request.pinned !== undefined ? previous : undefined;
+  // A write invalidates the prefetched page.
+  continuation = undefined;
   switch (request.kind) {
     case "write": {
       for (const path of request.syncFirst ?? []) {
@@ -126,20 +121,10 @@ async function handle(
       }
       return { kind: "page", packed, next };
     }
-    case "pin":
-      pinned.set(++lastSnapshotId, db.snapshot());
-      return { kind: "pinned", pinned: lastSnapshotId };
-    case "release": {
-      await previous?.page?.catch(() => undefined);
-      await pinned.get(request.pinned)?.close();
-      pinned.delete(request.pinned);
-      return { kind: "done" };
-    }
     case "close":
       await previous?.page?.catch(() => undefined);
       await scrubber?.close();
       await db.close();
-      pinned.clear();
       return { kind: "done" };
   }
 }

@@ -2,7 +2,7 @@
  * N-46: the wire format of state sync. A snapshot's state entries are sorted by the hash of their key and
  * split into "chunks". A snapshot also has a "list" of the transactions of each recent height.
  */
-import { binary, DIGEST_BYTES, Height, list, type ValueOf, variant } from "@touchmark/core";
+import { binary, boolean, DIGEST_BYTES, Height, type ValueOf, variant } from "@touchmark/core";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "@touchmark/state";
 
 export const STATE_REQUEST = "state";
@@ -14,22 +14,25 @@ export const snapshotRequest = variant({
   chunk: [1, { height: Height.schema, at: keyHash }],
   /** L-13: the list of the transactions of height `of`, which the state needs to detect replays. */
   list: [2, { height: Height.schema, of: Height.schema }],
-  /** The start of each chunk from this key hash on. An untrusted hint that allows parallel downloads. */
-  boundaries: [3, { height: Height.schema, from: keyHash }],
+  /** N-700: asks the node to keep the blocks after this height, and optionally the state at this height. */
+  lease: [3, { height: Height.schema, includesState: boolean }],
 });
 export type SnapshotRequest = ValueOf<typeof snapshotRequest>;
 
-export const BOUNDARIES_MAX = 4_096;
+/** N-700: no lease keeps a checkpoint for longer than this. */
+export const LEASE_AGE_MAX_MS = 24 * 3_600_000;
+
 /** Must also fit a list of recent transactions, which can be larger than any state chunk. */
 const CHUNK_BYTES_MAX: number = 8 * SNAPSHOT_CHUNK_BYTES_MAX;
 
 export const snapshotResponse = variant({
   /** This node does not have the snapshot, or the requested part of it. */
   unknown: [1, {}],
-  /** The snapshot is being prepared. Retry soon. */
-  preparing: [2, {}],
+  /** N-57: the peer has used its share of time. Retry soon. */
+  busy: [2, {}],
   chunk: [3, { bytes: binary(0, CHUNK_BYTES_MAX) }],
-  boundaries: [4, { at: list(keyHash, 0, BOUNDARIES_MAX) }],
+  /** `latest` is the height that the node has executed. */
+  leased: [4, { latest: Height.schema }],
 });
 export type SnapshotResponse = ValueOf<typeof snapshotResponse>;
 

@@ -1,169 +1,116 @@
-/**
- * N-47: state sync. Downloads the snapshot of a final height from several peers in parallel. A snapshot
- * consists of "chunks" of state entries, sorted by key hash, and a "list" of the transactions of each recent
- * height. Chunks are imported in order, and each is verified against the certified state root.
- *
- * A peer that sends an invalid chunk or lacks the snapshot is not asked again. A peer that is still preparing
- * the snapshot is asked again later. Peers also say where chunks start, which is used only for prefetching.
- */
-import type { PeerKey } from "@touchmark/consensus";
-import { byteAt, bytesToKey, compareBytes, decode, encode, type Height, isRejection } from "@touchmark/core";
-import {
-  type ImportChunk,
-  type ImportNeeds,
-  type SnapshotRequest,
-  type SnapshotResponse,
-  snapshotRequest,
-  snapshotResponse,
-} from "./snapshot-protocol.ts";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import type { Height } from "@touchmark/core";
+import type { Log } from "../telemetry/log.ts";
+import { type ChunkImporter, SnapshotDownload } from "./snapshot-download.ts";
+import { type ImportNeeds, LEASE_AGE_MAX_MS } from "./snapshot-protocol.ts";
+import { type SyncNetwork, SyncPeers, TICK_MS } from "./sync-peers.ts";
 
-/** Concurrent requests for chunks (in total) or lists (per peer). A connection allows twice as many. */
-const PREFETCH = 8;
-const RETRY_DELAY_MS = 500;
-/** Preparing a large snapshot takes minutes, but unresponsive peers must not stall the sync forever. */
-const STALL_TIMEOUT_MS = 900_000;
+const LOG_INTERVAL_MS = 10_000;
 
 export interface StateSyncOptions {
-  /** The connected peers. */
-  readonly peers: () => readonly PeerKey[];
-  /** Rejects if the peer does not respond in time. */
-  readonly request: (peer: PeerKey, body: Uint8Array) => Promise<Uint8Array>;
-  /** Resolves to the rejection code, if the chunk is invalid, and to what the import still needs. */
-  readonly importChunk: (chunk: ImportChunk) => Promise<{
-    readonly rejection: string | undefined;
-    readonly needs: ImportNeeds | undefined;
-  }>;
-  readonly listener: {
-    /** The fraction downloaded, from 0 to 1. */
-    progress(share: number): void;
-    rejected(from: PeerKey, code: string): void;
-  };
-  readonly sleep: (ms: number) => Promise<void>;
+  /** The directory of the chain database. */
+  readonly path: string;
+  readonly retainedHeights: number;
+  readonly network: SyncNetwork;
+  readonly log: Pick<Log, "info">;
+  finalHeight(): Height;
+  networkHeight(): Height | undefined;
 }
 
-interface Download {
-  readonly from: PeerKey;
-  readonly bytes: Uint8Array;
-}
-
-/** No connected peer has the snapshot any more. */
-export class SnapshotUnavailable extends Error {}
-
+/**
+ * N-47: the two phases of state sync, between which the node restarts. It downloads a snapshot, and then
+ * catches up with the blocks that the chain has added meanwhile.
+ */
 export class StateSync {
-  private readonly height: Height;
   private readonly options: StateSyncOptions;
-  /** Peers that sent invalid data or do not have the snapshot. */
-  private readonly excluded = new Set<string>();
-  private readonly prefetched = new Map<string, Promise<Download>>();
-  private hints: readonly Uint8Array[] = [];
-  private turn = 0;
-  private isStopped = false;
+  /** N-701: this empty file exists until the node has caught up. */
+  private readonly marker: string;
+  private snapshot: SnapshotDownload | undefined;
+  /** Set while the node is catching up. */
+  private peers: SyncPeers | undefined;
+  private readonly logTimer = setInterval(() => this.logProgress(), LOG_INTERVAL_MS).unref();
 
-  constructor(height: Height, options: StateSyncOptions) {
-    this.height = height;
+  constructor(options: StateSyncOptions) {
     this.options = options;
+    this.marker = `${options.path}.syncing`;
+  }
+
+  /** N-701: a newer snapshot would be just as far behind at the end of its download. */
+  get prefersBlocks(): boolean {
+    return this.peers?.isStalled === false;
+  }
+
+  /** The height of the snapshot that is being downloaded. */
+  get targetHeight(): Height | undefined {
+    return this.snapshot?.height;
+  }
+
+  /** The downloaded fraction of the state. */
+  get share(): number {
+    return this.snapshot?.share ?? (this.peers === undefined ? 0 : 1);
+  }
+
+  /** Undefined unless the node is syncing. */
+  get progress(): string | undefined {
+    if (this.snapshot !== undefined)
+      return `downloaded ${(100 * this.share).toFixed(1)}% of the state at height ${this.snapshot.height}`;
+    if (this.peers === undefined) return undefined;
+    const height = this.options.finalHeight();
+    const latest = Math.max(height, ...this.peers.sources.map((it) => it.latest ?? 0));
+    return `catching up, at height ${height} of ${latest}`;
   }
 
   stop(): void {
-    this.isStopped = true;
+    clearInterval(this.logTimer);
+    this.snapshot?.stop();
+    this.peers = undefined;
   }
 
-  async run(initial: ImportNeeds): Promise<void> {
-    let needs: ImportNeeds | undefined = initial;
-    while (needs !== undefined && !this.isStopped) needs = await this.next(needs);
+  /** Resolves to whether the snapshot was imported. */
+  async download(
+    height: Height,
+    needs: ImportNeeds | undefined,
+    importChunk: ChunkImporter,
+  ): Promise<boolean> {
+    this.peers = undefined;
+    this.snapshot = new SnapshotDownload(height, this.options.network);
+    writeFileSync(this.marker, "");
+    return await this.snapshot.run(needs, importChunk);
   }
 
-  private async next({ chunk, lists }: ImportNeeds): Promise<ImportNeeds | undefined> {
-    const [of] = lists;
-    const { from, bytes } = chunk === undefined ? await this.fetchList(lists) : await this.fetchChunk(chunk);
-    const received: ImportChunk =
-      chunk === undefined && of !== undefined ? { kind: "list", of, bytes } : { kind: "chunk", bytes };
-    const { rejection, needs } = await this.options.importChunk(received);
-    if (rejection === undefined) return needs;
-    this.excluded.add(bytesToKey(from));
-    this.options.listener.rejected(from, rejection);
-    return needs ?? { chunk, lists };
+  /** Lets the next start look for a newer snapshot at once. */
+  abandon(): void {
+    rmSync(this.marker, { force: true });
   }
 
-  /** There is one list per recent height, so fetching them one at a time would be too slow. */
-  private fetchList(lists: readonly Height[]): Promise<Download> {
-    const { height } = this;
-    const peers = this.options.peers().length - this.excluded.size;
-    const upcoming = lists.slice(0, PREFETCH * Math.max(peers, 1));
-    return this.fetchFirst(upcoming.map((of) => ({ kind: "list", height, of })));
-  }
-
-  private async fetchChunk(at: Uint8Array): Promise<Download> {
-    const { height } = this;
-    // Key hashes are uniformly distributed, so the start of a chunk shows the progress.
-    this.options.listener.progress((byteAt(at, 0) * 256 + byteAt(at, 1)) / 65_536);
-    if (!this.hints.some((it) => compareBytes(it, at) > 0))
-      this.hints = (await this.requestAny({ kind: "boundaries", height, from: at }, "boundaries")).at;
-    const upcoming = [at, ...this.hints.filter((it) => compareBytes(it, at) > 0)].slice(0, PREFETCH);
-    return this.fetchFirst(upcoming.map((it) => ({ kind: "chunk", height, at: it })));
-  }
-
-  /** Returns the response to the first request, and prefetches the others. */
-  private fetchFirst(requests: readonly SnapshotRequest[]): Promise<Download> {
-    const upcoming = new Map(
-      requests.map((request) => [bytesToKey(encode(snapshotRequest, request)), request]),
-    );
-    for (const name of this.prefetched.keys()) if (!upcoming.has(name)) this.prefetched.delete(name);
-    for (const [name, request] of upcoming) {
-      if (this.prefetched.has(name)) continue;
-      const download = this.requestAny(request, "chunk");
-      // A failure is handled when the response is awaited.
-      download.catch(() => undefined);
-      this.prefetched.set(name, download);
+  /** N-701: after a download, renews the leases on blocks until the node has caught up. Call at each start. */
+  async catchUp(): Promise<void> {
+    if (!existsSync(this.marker)) return;
+    const { network, finalHeight, log } = this.options;
+    const peers = new SyncPeers(network);
+    this.peers = peers;
+    for (let ms = 0; ms < LEASE_AGE_MAX_MS && !this.isCaughtUp(peers); ms += TICK_MS) {
+      const height = finalHeight();
+      peers.tick(height, false);
+      await network.sleep(TICK_MS);
+      if (this.peers === undefined) return;
+      if (finalHeight() > height) peers.progressed();
     }
-    const [name] = upcoming.keys();
-    const download = name && this.prefetched.get(name);
-    if (!download) throw new SnapshotUnavailable("the import is incomplete but needs no chunk");
-    this.prefetched.delete(name);
-    return download;
+    this.peers = undefined;
+    rmSync(this.marker, { force: true });
+    log.info("catch-up after state sync has ended", { height: finalHeight() });
   }
 
-  /** Tries the peers in turn until one gives a response of the expected kind. */
-  private async requestAny<Kind extends "chunk" | "boundaries">(
-    request: SnapshotRequest,
-    expectedKind: Kind,
-  ): Promise<Extract<SnapshotResponse, { kind: Kind }> & { readonly from: PeerKey }> {
-    const body = encode(snapshotRequest, request);
-    const since = performance.now();
-    while (!this.isStopped) {
-      if (performance.now() - since > STALL_TIMEOUT_MS)
-        throw new SnapshotUnavailable("timed out waiting for a peer to serve the snapshot");
-      const peers = this.options.peers();
-      const candidates = peers.filter((it) => !this.excluded.has(bytesToKey(it)));
-      if (peers.length > 0 && candidates.length === 0)
-        throw new SnapshotUnavailable(`no peer has the snapshot of height ${this.height}`);
-      const from = candidates[this.turn++ % Math.max(candidates.length, 1)];
-      const response = from && (await this.requestFrom(from, body));
-      if (from === undefined || response === undefined || response.kind === "preparing")
-        await this.options.sleep(RETRY_DELAY_MS);
-      else if (isKind(response, expectedKind)) return { ...response, from };
-      else this.excluded.add(bytesToKey(from));
-    }
-    throw new SnapshotUnavailable("the node is stopping");
+  /** Needs both sources: peers can lie, and the node cannot verify the heights of later epochs. */
+  private isCaughtUp({ sources }: SyncPeers): boolean {
+    const { finalHeight, networkHeight, retainedHeights } = this.options;
+    const reported = sources.flatMap((it) => it.latest ?? []);
+    const latest = Math.max(networkHeight() ?? Number.POSITIVE_INFINITY, ...reported);
+    return reported.length > 0 && latest <= finalHeight() + retainedHeights / 2;
   }
 
-  /** Returns undefined if the request fails or the response is malformed. */
-  private async requestFrom(peer: PeerKey, body: Uint8Array): Promise<SnapshotResponse | undefined> {
-    try {
-      const response = decode(snapshotResponse, await this.options.request(peer, body));
-      if (!isRejection(response)) return response;
-      this.excluded.add(bytesToKey(peer));
-      this.options.listener.rejected(peer, response.code);
-    } catch {
-      // The caller tries the next peer.
-    }
-    return undefined;
+  private logProgress(): void {
+    const { progress } = this;
+    if (progress !== undefined) this.options.log.info("state sync in progress", { progress });
   }
-}
-
-function isKind<Kind extends SnapshotResponse["kind"]>(
-  response: SnapshotResponse,
-  kind: Kind,
-): response is Extract<SnapshotResponse, { kind: Kind }> {
-  return response.kind === kind;
 }

@@ -1,39 +1,129 @@
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { Height } from "@touchmark/core";
-import { expect, test, vi } from "vitest";
+import { Height, must, toTxid } from "@touchmark/core";
+import { Snapshot } from "@touchmark/state";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
-import { COPIES_MAX } from "../../src/execution/snapshot-server.ts";
-import { genesisOf, history } from "./test-chain.ts";
+import { ChainReader } from "../../src/execution/chain-reader.ts";
+import { laneHeaderOf } from "../../src/execution/lane-history.ts";
+import { LEASE_MS, SnapshotServer } from "../../src/execution/snapshot-server.ts";
+import { installImport, StateImport } from "../../src/execution/state-import.ts";
+import { LEASE_AGE_MAX_MS } from "../../src/sync/snapshot-protocol.ts";
+import { archivedOf, finalityOf, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
-test("N-46, S-8 only checkpoint heights are served, and a peer that reads them all cannot fill the disk", async () => {
-  const [genesis, path] = [genesisOf(), join(temporaryDirectory(), "chain")];
-  const executor = await BlockExecutor.open({ path, genesis, sync: false });
-  const responseAt = (height: number) =>
-    executor.snapshots.serve({ kind: "boundaries", height: Height.of(height), from: new Uint8Array(32) })
-      .kind;
-  const checkpoints = [2, 3, 5, 6, 7, 8, 9];
-  for (const { block, bodies } of history(genesis, 9, 1)) {
-    const isCheckpoint = checkpoints.includes(block.height);
-    executor.execute(block, bodies, isCheckpoint);
-    const expected = isCheckpoint ? "boundaries" : "unknown";
-    await vi.waitFor(() => expect(responseAt(block.height)).toBe(expected), { interval: 5, timeout: 10_000 });
+const genesis = genesisOf();
+const blocks = [...history(genesis, 12, 1)];
+const blockAt = (height: number) => must(blocks[height - 1], "a block");
+
+async function open(path = join(temporaryDirectory(), "chain"), onTreeProgress?: () => void) {
+  const executor = await BlockExecutor.open({ path, genesis, sync: false, onTreeProgress });
+  onTestFinished(() => executor.store.close());
+  return executor;
+}
+
+function executeTo(executor: BlockExecutor, height: number): void {
+  for (const { block, bodies } of blocks.slice(executor.store.height, height))
+    executor.execute(block, bodies);
+}
+
+/** A server with a checkpoint at every height, on a clock and a disk that the test controls. */
+async function createServer() {
+  const executor = await open();
+  const host = { now: 1, spareBytes: 1_000 };
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => host.now);
+  onTestFinished(() => clock.mockRestore());
+  const server = new SnapshotServer(executor.start.chain, executor.store, () => host.spareBytes);
+  const lease = (height: number, includesState = true) =>
+    server.serve({ kind: "lease", height: Height.of(height), includesState }).kind;
+  const advance = (ms = 0) => {
+    host.now += ms;
+    executeTo(executor, executor.store.height + 1);
+    server.pin(executor.store.height);
+  };
+  advance();
+  return { host, server, lease, advance };
+}
+
+test("N-700 a renewed lease keeps the state, then only the blocks that are still needed, and then expires", async () => {
+  const { server, lease, advance } = await createServer();
+  for (let i = 0; i < 5; i++) {
+    expect(lease(1)).toBe("leased");
+    advance(LEASE_MS - 1);
   }
-  await vi.waitFor(() => expect(readdirSync(`${path}.copies`)).toHaveLength(COPIES_MAX), { timeout: 10_000 });
-  expect(checkpoints.filter((it) => responseAt(it) === "boundaries")).toEqual([6, 7, 8, 9]);
-  await executor.snapshots.close();
-  await executor.store.close();
+  expect(server.firstNeeded).toBe(1);
+  expect([lease(3), lease(3, false)]).toEqual(["unknown", "leased"]);
+  advance(1);
+  expect([server.firstNeeded, lease(1), lease(1, false)]).toEqual([3, "unknown", "unknown"]);
+  advance(LEASE_MS);
+  expect(server.firstNeeded).toBe(7);
 });
 
-test("N-551 a snapshot that would take the reserved disk space is abandoned", async () => {
-  const [genesis, path] = [genesisOf(), join(temporaryDirectory(), "chain")];
-  const executor = await BlockExecutor.open({ path, genesis, sync: false, freeBytesMin: Number.MAX_VALUE });
-  for (const { block, bodies } of history(genesis, 1, 1)) executor.execute(block, bodies, true);
-  const request = { kind: "boundaries", height: Height.of(1), from: new Uint8Array(32) } as const;
-  expect(executor.snapshots.serve(request).kind).toBe("preparing");
-  await vi.waitFor(() => expect(executor.snapshots.serve(request).kind).toBe("unknown"), { timeout: 60_000 });
-  expect(readdirSync(`${path}.copies`)).toEqual([]);
-  await executor.snapshots.close();
-  await executor.store.close();
+test.each([
+  ["half of the spare disk space", 0, 110],
+  ["a day", LEASE_AGE_MAX_MS / 4.5, 0],
+])(
+  "N-700 a peer that leases everything holds at most %s, and displaces no other lease",
+  async (_, ms, bytes) => {
+    const { host, server, lease, advance } = await createServer();
+    for (let latest = 1; latest <= 5; latest++) {
+      host.now += ms;
+      host.spareBytes -= bytes;
+      for (let height = 1; height <= latest; height++) expect(lease(height)).toBe("leased");
+      advance();
+    }
+    expect([server.firstNeeded, lease(1), lease(2)]).toEqual([2, "unknown", "leased"]);
+  },
+);
+
+test("N-46 a node that restarts at a checkpoint serves its state", async () => {
+  const before = await open();
+  executeTo(before, 2);
+  await before.store.close();
+  const executor = await open(before.store.path);
+  const { height, root } = executor.store.state.head;
+  executor.adopt(finalityOf(blockAt(2), root));
+  expect(executor.snapshots.serve({ kind: "chunk", height, at: new Uint8Array(32) }).kind).toBe("chunk");
+});
+
+test("T-11 T-12 an import from a pin survives a restart after every part, and needs no scan", async () => {
+  const source = await open();
+  const { start, store } = source;
+  executeTo(source, 3);
+  const snapshot = new Snapshot(start.chain, store.state.pin(), { leaves: 24, bytes: 100_000 });
+  executeTo(source, 12);
+  store.flush();
+  const path = join(temporaryDirectory(), "chain");
+  const begin = () => StateImport.begin(path, start, finalityOf(blockAt(3), snapshot.head.root));
+  let state = await begin();
+  for (; !state.isComplete; state = await begin()) {
+    const { chunk, lists } = state.needs;
+    const of = lists[0] ?? Height.min;
+    const bytes = chunk === undefined ? snapshot.list(of) : snapshot.chunk(chunk);
+    if (!(bytes instanceof Uint8Array)) throw new Error("the list is missing");
+    expect(
+      state.accept(chunk === undefined ? { kind: "list", of, bytes } : { kind: "chunk", bytes }),
+    ).toBeUndefined();
+    await state.close();
+  }
+  await state.finish();
+  installImport(path);
+  const target = await open(path, () => expect.unreachable("the entries were scanned"));
+  executeTo(target, 12);
+  expect(target.store.state.head).toEqual(store.state.head);
+});
+
+test("N-702 a body that is in no block is served until the lanes of its height are pruned", async () => {
+  const { store, start } = await open();
+  const reader = await ChainReader.open(store.path);
+  onTestFinished(() => reader.close());
+  const bodies = [Uint8Array.of(1), Uint8Array.of(2)];
+  const served = () => {
+    store.flush();
+    return bodies.flatMap((it) => reader.coveredBody(toTxid(start.chain.hasher.sha256(it))) ?? []);
+  };
+  for (const body of bodies) store.archiveBodies(Height.of(1), [body]);
+  store.archive(laneHeaderOf(archivedOf(blockAt(1), [])), []);
+  expect(served()).toEqual(bodies);
+  store.removeFirstLanes();
+  expect(served()).toEqual([]);
 });

@@ -15,7 +15,7 @@ function rootAt(validator: TestValidator, height: number): string {
   return outcome === undefined ? "none" : bytesToHex(outcome.stateRoot);
 }
 
-test("N-46 N-47 a node that was down for longer than blocks are kept syncs a snapshot despite lying peers, and reaches the same roots", {
+test("N-47 N-700 N-701 one snapshot suffices, although peers lie and its download takes longer than blocks are kept", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const { nodes, builder } = await startAll(PARAMS);
@@ -27,11 +27,20 @@ test("N-46 N-47 a node that was down for longer than blocks are kept syncs a sna
   if (lagging === undefined) throw new Error("expected four validators");
   const records = await lagging.crash();
   const crashHeight = must(others[0], "a validator").height;
-  while (
-    must(others[0], "a validator").height <
-    crashHeight + 2 * PARAMS.retainedHeights + PARAMS.snapshotEvery
-  )
-    await pay(others, builder, 2);
+  const honest = must(others[0], "a validator");
+  const outrunRetention = async () => {
+    const target = honest.height + PARAMS.retainedHeights + 2 * PARAMS.snapshotEvery;
+    while (honest.height < target) await pay(others, builder, 2);
+  };
+  await outrunRetention();
+  const [requested, download] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const serveAtOnce = honest.serve;
+  honest.serve = async (request) => {
+    if (request.kind !== "chunk") return serveAtOnce(request);
+    requested.resolve();
+    await download.promise;
+    return serveAtOnce(request);
+  };
   // Two peers respond with empty chunks.
   for (const liar of others.slice(1)) {
     const { serve } = liar;
@@ -41,10 +50,16 @@ test("N-46 N-47 a node that was down for longer than blocks are kept syncs a sna
         : serve.call(liar, request);
   }
   await lagging.start(records);
+  await requested.promise;
+  await outrunRetention();
+  expect(lagging.sync?.progress).toMatch(/^downloaded 0.0% of the state at height/);
+  download.resolve();
   await until(() => lagging.fetched.length > 0);
   const txids = await pay(nodes, builder, 4);
   await until(() => hasAll(lagging, txids));
+  expect(lagging.fetched).toHaveLength(1);
   expect(lagging.fetched[0]).toBeGreaterThan(crashHeight);
+  await until(() => lagging.sync?.progress === undefined);
   for (const code of lagging.wrongChunks) expect(code).toBe("CHUNK_MALFORMED");
   const height = Math.min(...nodes.map((it) => it.height));
   for (const validator of nodes) expect(rootAt(validator, height)).toBe(rootAt(lagging, height));

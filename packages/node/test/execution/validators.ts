@@ -14,7 +14,7 @@ import {
   compareBytes,
   decode,
   equalBytes,
-  type Height,
+  Height,
   isRejection,
   must,
   Nanos,
@@ -26,8 +26,10 @@ import { decodeTransaction, envelopeSchema, registry, toMetadata } from "@touchm
 import { expect, onTestFinished } from "vitest";
 import { ConsensusLoop } from "../../src/consensus/loop.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
+import { pruningOf } from "../../src/execution/pruner.ts";
 import { type ImportNeeds, type SnapshotRequest, snapshotRequest } from "../../src/sync/snapshot-protocol.ts";
 import { StateSync } from "../../src/sync/state-sync.ts";
+import type { SyncNetwork } from "../../src/sync/sync-peers.ts";
 import { FakeMempool, MemoryWal, processClock } from "../consensus/fakes.ts";
 import { ChainBuilder, genesisOf, keyOf, signerOf, validatorName } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
@@ -59,6 +61,7 @@ export class TestValidator {
   private loop: ConsensusLoop | undefined;
   private refs = 0;
   thread: ExecutorThread | undefined;
+  sync: StateSync | undefined;
   /** N-47: the heights of the snapshots that it has synced. */
   readonly fetched: number[] = [];
   /** Serves snapshot requests. Tests replace it to simulate a lying peer. */
@@ -87,9 +90,16 @@ export class TestValidator {
 
   async start(records: readonly WalRecord[] = []): Promise<void> {
     const params = { ...defaultParams(INDEXES.length), ...this.cluster.params };
-    const thread = await ExecutorThread.start({ path: this.directory, genesis: this.genesis, sync: true });
+    const thread = await ExecutorThread.start({
+      path: this.directory,
+      genesis: this.genesis,
+      sync: true,
+      ...pruningOf(0, this.cluster.archives, params.retainedHeights),
+    });
     this.thread = thread;
-    thread.onStateMissing = (height, needs) => void this.syncState(thread, height, needs);
+    const sync = this.createSync(params);
+    this.sync = sync;
+    thread.onStateMissing = (height, needs) => void this.syncState(sync, thread, height, needs);
     const { chainId, genesis } = thread;
     const config: ReplicaConfig = {
       chain: { chainId, hasher: nativeHasher },
@@ -105,11 +115,24 @@ export class TestValidator {
       loop.stop();
       this.failures.push(error);
     };
+    void sync.catchUp();
     loop.start({ records, stateHeight: thread.height, observeOnly: false });
   }
 
-  private async syncState(thread: ExecutorThread, height: Height, needs: ImportNeeds): Promise<void> {
-    const fetch = new StateSync(height, {
+  private async syncState(
+    sync: StateSync,
+    thread: ExecutorThread,
+    height: Height,
+    needs: ImportNeeds | undefined,
+  ): Promise<void> {
+    this.loop?.stop();
+    if (!(await sync.download(height, needs, (chunk) => thread.importChunk(chunk)))) return;
+    await this.start(await this.crash());
+    this.fetched.push(height);
+  }
+
+  private createSync({ retainedHeights }: Params): StateSync {
+    const network: SyncNetwork = {
       peers: () => this.cluster.nodes.filter((it) => it !== this).map((it) => it.key),
       request: (peer, body) => {
         const node = must(
@@ -119,13 +142,18 @@ export class TestValidator {
         const request = decode(snapshotRequest, body);
         return isRejection(request) ? Promise.reject(new Error(request.code)) : node.serve(request);
       },
-      importChunk: (chunk) => thread.importChunk(chunk),
-      sleep: (ms) => setTimeout(ms / 10),
-      listener: { progress: () => undefined, rejected: (_from, code) => this.wrongChunks.push(code) },
+      now: () => performance.now(),
+      sleep: (ms) => setTimeout(ms / 2),
+      rejected: (_from, code) => this.wrongChunks.push(code),
+    };
+    return new StateSync({
+      path: this.directory,
+      retainedHeights,
+      network,
+      log: { info: () => undefined },
+      finalHeight: () => Height.of(this.height),
+      networkHeight: () => this.loop?.peerHeights.networkHeight(this.loop.committees.current),
     });
-    await fetch.run(needs);
-    await this.start(await this.crash());
-    this.fetched.push(height);
   }
 
   private createLoop(config: ReplicaConfig, executor: ExecutorThread): ConsensusLoop {
@@ -137,6 +165,7 @@ export class TestValidator {
       }
     };
     return new ConsensusLoop(config, this.key, {
+      prefersBlocks: () => this.sync?.prefersBlocks === true,
       clock: processClock,
       wal,
       executor,
@@ -171,12 +200,14 @@ export class TestValidator {
     this.wal.crash();
     const records = [...this.wal.durable];
     this.wal = new MemoryWal(records);
+    this.sync?.stop();
     await this.thread?.close();
     return records;
   }
 
   async stop(): Promise<void> {
     this.loop?.stop();
+    this.sync?.stop();
     await this.thread?.close();
   }
 

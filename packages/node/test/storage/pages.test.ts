@@ -28,7 +28,7 @@ function keyOf(number: number): Uint8Array {
 }
 
 /** Reads at most `count` entries. */
-function read(from: LevelStore | ReturnType<LevelStore["pin"]>, count = Number.POSITIVE_INFINITY): string[] {
+function read(from: LevelStore, count = Number.POSITIVE_INFINITY): string[] {
   const found: string[] = [];
   for (const { key, value } of from.entries(KEYSPACE)) {
     if (found.length >= count) break;
@@ -43,12 +43,9 @@ test("L-1 an iteration over several pages returns every entry once, in key order
   expect(read(store, 5_000)).toEqual(all.slice(0, 5_000));
 });
 
-test("L-1 after an abandoned iteration, a new one sees later writes and a pinned view does not", () => {
-  const fixed = store.pin();
-  const before = read(store);
-  // Abandon both iterations after the first page.
+test("L-1 after an abandoned iteration, a new one sees later writes", () => {
+  // Abandon the iteration after the first page.
   expect(read(store, 1).length).toBe(1);
-  expect(read(fixed, 1).length).toBe(1);
   store.write([
     { key: keyOf(6_000), value: u32ToBytes(1) },
     { key: keyOf(6_001), value: undefined },
@@ -56,8 +53,5 @@ test("L-1 after an abandoned iteration, a new one sees later writes and a pinned
   const after = read(store);
   expect(after.length).toBe(ENTRIES - 1);
   expect(must(after[6_000], "an entry")).toBe(`${u32ToBytes(6_000)}=${u32ToBytes(1)}`);
-  expect(read(fixed)).toEqual(before);
-  expect(read(fixed, 1).length).toBe(1);
-  fixed.release();
   expect(read(store, 1).length).toBe(1);
 });

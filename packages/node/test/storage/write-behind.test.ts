@@ -36,8 +36,8 @@ test("a failed write-behind request fails the next call and all later ones", asy
   const client = await BlockingLevelClient.start({ path, sync: false });
   client.send({ kind: "write", packed: Uint8Array.of(1, 2, 3) });
   const failure = expect.objectContaining({ code: "STORE_IO" });
-  expect(() => client.call({ kind: "pin" })).toThrow(failure);
-  expect(() => client.send({ kind: "pin" })).toThrow(failure);
+  expect(() => client.call({ kind: "write", packed: new Uint8Array() })).toThrow(failure);
+  expect(() => client.send({ kind: "write", packed: new Uint8Array() })).toThrow(failure);
   await client.close();
 });
 

@@ -1,129 +1,158 @@
+import { join } from "node:path";
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
-import { bytesToKey, decode, encode, Height, isRejection, must } from "@touchmark/core";
-import { expect, test } from "vitest";
+import { encode, Height, isRejection, must, u32ToBytes } from "@touchmark/core";
+import { type ImportCode, MemoryStore, Snapshot, SnapshotImport, StateStore } from "@touchmark/state";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { decodeTrusted } from "../../src/runtime/worker-rpc.ts";
+import { SnapshotDownload } from "../../src/sync/snapshot-download.ts";
 import {
-  type ImportChunk,
-  type ImportNeeds,
   type SnapshotRequest,
   type SnapshotResponse,
   snapshotRequest,
   snapshotResponse,
 } from "../../src/sync/snapshot-protocol.ts";
-import { SnapshotUnavailable, StateSync } from "../../src/sync/state-sync.ts";
+import { StateSync } from "../../src/sync/state-sync.ts";
+import type { SyncNetwork } from "../../src/sync/sync-peers.ts";
+import { ChainBuilder, genesisOf } from "../execution/test-chain.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
 
-const HEIGHT = Height.of(4_000);
-const LISTS = Array.from({ length: 60 }, (_, i) => Height.of(3_941 + i));
-const CHUNKS = 40;
-const BOUNDARIES = Array.from({ length: CHUNKS }, (_, i) =>
-  new Uint8Array(32).fill((i * 256) / CHUNKS, 0, 1),
-);
+/** All times are on a fake clock. */
+const ROUND_TRIP_MS = 50;
+const LATEST = Height.of(5_000);
+const { chain } = new ChainBuilder(genesisOf()).start;
+const entries = Array.from({ length: 2_048 }, (_, i) => ({
+  key: Uint8Array.of(0, 1, ...u32ToBytes(i)),
+  value: u32ToBytes(i),
+}));
+const state = StateStore.create(chain, new MemoryStore(), entries).pin();
 
-function peer(name: number): PeerKey {
-  const key = new Uint8Array(32).fill(name);
-  return must(isValidatorKey(key) ? key : undefined, "a key");
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const sleep = (ms: number) => new Promise<void>((done) => setTimeout(done, ms));
+
+type Responder = (request: SnapshotRequest) => SnapshotResponse | Promise<SnapshotResponse>;
+
+function serving(leaves: number): Responder {
+  const snapshot = new Snapshot(chain, state, { leaves, bytes: 100_000 });
+  return (request) =>
+    request.kind === "chunk"
+      ? { kind: "chunk", bytes: snapshot.chunk(request.at) }
+      : { kind: "leased", latest: LATEST };
 }
 
-type Responder = (request: SnapshotRequest, times: number) => SnapshotResponse | undefined;
+/** About half of the subtrees at depth 6 exceed this limit, which is the worst case for prefetching. */
+const honest = serving(32);
+const refusing: Responder = () => ({ kind: "unknown" });
 
-/** An honest peer's response. Each chunk consists of its start key. */
-function honest(request: SnapshotRequest): SnapshotResponse {
-  if (request.kind === "boundaries")
-    return { kind: "boundaries", at: BOUNDARIES.filter((it) => Buffer.compare(it, request.from) >= 0) };
-  if (request.kind === "list") return { kind: "chunk", bytes: Uint8Array.of(request.of % 256) };
-  return { kind: "chunk", bytes: request.at };
-}
-
-/** An import that expects the chunks in order, and then the lists. */
-class Importer {
-  private next = 0;
-  private readonly lists = [...LISTS];
-  readonly rejected: PeerKey[] = [];
-
-  get needs(): ImportNeeds | undefined {
-    const chunk = BOUNDARIES[this.next];
-    if (chunk !== undefined) return { chunk, lists: [] };
-    return this.lists.length === 0 ? undefined : { chunk: undefined, lists: this.lists.slice(0, 20) };
-  }
-
-  importChunk(chunk: ImportChunk) {
-    const wanted =
-      chunk.kind === "chunk" ? BOUNDARIES[this.next] : Uint8Array.of(must(this.lists[0], "a list") % 256);
-    if (wanted === undefined || Buffer.compare(chunk.bytes, wanted) !== 0)
-      return Promise.resolve({ rejection: "CHUNK_PROOF", needs: this.needs });
-    if (chunk.kind === "chunk") this.next++;
-    else this.lists.shift();
-    return Promise.resolve({ rejection: undefined, needs: this.needs });
-  }
-}
-
-function createSync(peers: readonly Responder[]) {
-  const importer = new Importer();
-  const requestsByPeer = peers.map((): SnapshotRequest[] => []);
-  let pending = 0;
-  let peak = 0;
-  const sync = new StateSync(HEIGHT, {
-    peers: () => peers.map((_, i) => peer(i)),
+function networkOf(peers: readonly Responder[]) {
+  /** The index of the peer, for each request for a chunk and each rejection. */
+  const [asked, rejected]: [number[], number[]] = [[], []];
+  const indexOf = (key: PeerKey) => must(key[0], "an index");
+  const network: SyncNetwork = {
+    peers: () => peers.map((_, i): Uint8Array => new Uint8Array(32).fill(i)).filter(isValidatorKey),
     async request(to, body) {
-      const request = decode(snapshotRequest, body);
-      if (isRejection(request)) throw new Error(request.code);
-      const at = must(to[0], "a peer");
-      const log = must(requestsByPeer[at], "a peer's log");
-      log.push(request);
-      peak = Math.max(peak, ++pending);
-      await new Promise(setImmediate);
-      pending--;
-      const response = must(peers[at], "a peer")(request, log.length);
-      if (response === undefined) throw new Error("late");
-      return encode(snapshotResponse, response);
+      const request = decodeTrusted(snapshotRequest, body);
+      if (request.kind === "chunk") asked.push(indexOf(to));
+      await sleep(ROUND_TRIP_MS);
+      return encode(snapshotResponse, await must(peers[indexOf(to)], "a peer")(request));
     },
-    importChunk: (chunk) => importer.importChunk(chunk),
-    sleep: () => new Promise(setImmediate),
-    listener: { progress: () => undefined, rejected: (from) => importer.rejected.push(from) },
-  });
-  const run = () => sync.run(must(importer.needs, "an incomplete import"));
-  return { run, importer, requestsByPeer, peakInFlight: () => peak };
+    rejected: (from) => rejected.push(indexOf(from)),
+    now: () => Date.now(),
+    sleep,
+  };
+  return { network, asked, rejected };
 }
 
-test("N-47 a snapshot is downloaded from several peers in parallel and imported in order", async () => {
-  const { run, importer, requestsByPeer, peakInFlight } = createSync([honest, honest, honest]);
-  await run();
-  expect(importer.needs).toBe(undefined);
-  // All wanted lists are in flight at once.
-  expect(peakInFlight()).toBe(20);
-  for (const requests of requestsByPeer) expect(requests.length).toBeGreaterThan(CHUNKS / 6);
-  expect(requestsByPeer.flat().length).toBeLessThan(CHUNKS + LISTS.length + 5);
+async function download(peers: readonly Responder[]) {
+  const { network, asked, rejected } = networkOf(peers);
+  const target = SnapshotImport.begin(chain, new MemoryStore(), state.head);
+  if (isRejection(target)) throw new Error(target.code);
+  const needs = () => target.nextChunk && { chunk: target.nextChunk, lists: [] };
+  const startedAt = Date.now();
+  let [chunks, roundTrips] = [0, 0];
+  const done = new SnapshotDownload(state.head.height, network).run(needs(), ({ bytes }) => {
+    const result = target.acceptChunk(bytes);
+    chunks++;
+    roundTrips = (Date.now() - startedAt) / ROUND_TRIP_MS;
+    return Promise.resolve({
+      rejection: isRejection<ImportCode>(result) ? result.code : undefined,
+      needs: needs(),
+    });
+  });
+  await vi.runAllTimersAsync();
+  expect(await done).toBe(target.isComplete);
+  return { isComplete: target.isComplete, asked, rejected, chunks, roundTrips };
+}
+
+test("N-47 a snapshot is downloaded from several peers in parallel, with few wasted requests", async () => {
+  const { isComplete, asked, chunks, roundTrips } = await download([honest, honest, honest]);
+  expect(isComplete).toBe(true);
+  for (const peer of [0, 1, 2]) expect(asked.filter((it) => it === peer).length).toBeGreaterThan(chunks / 6);
+  expect(asked.length).toBeLessThan(1.2 * chunks);
+  expect(roundTrips).toBeLessThan(chunks / 3);
 });
 
-test("N-47 a peer that sends an invalid chunk is reported and excluded, and the sync completes", async () => {
-  const liar: Responder = (request) =>
-    request.kind === "chunk" ? { kind: "chunk", bytes: Uint8Array.of(9) } : honest(request);
-  const { run, importer, requestsByPeer } = createSync([liar, honest]);
-  await run();
-  expect(importer.needs).toBe(undefined);
-  expect(new Set(importer.rejected.map(bytesToKey))).toEqual(new Set([bytesToKey(peer(0))]));
-  expect(must(requestsByPeer[0], "asks").length).toBeLessThan(10);
+test("N-47 a peer that sends an invalid chunk is reported and excluded", async () => {
+  const { isComplete, rejected } = await download([
+    () => ({ kind: "chunk", bytes: Uint8Array.of(9) }),
+    honest,
+  ]);
+  expect([isComplete, rejected]).toEqual([true, [0]]);
 });
 
-test("N-47 wrong chunk boundaries do not prevent the sync from completing", async () => {
-  const misleading: Responder = (request) =>
-    request.kind === "boundaries"
-      ? { kind: "boundaries", at: [new Uint8Array(32).fill(255)] }
-      : honest(request);
-  const { run, importer } = createSync([misleading, misleading]);
-  await run();
-  expect(importer.needs).toBe(undefined);
+test.each<[string, Responder]>([
+  ["responds just before the timeout", (request) => sleep(9_000).then(() => honest(request))],
+  ["sends tiny chunks", serving(1)],
+])("N-47 a peer that %s gets few requests", async (_, hostile) => {
+  const { isComplete, asked } = await download([honest, hostile]);
+  expect(isComplete).toBe(true);
+  expect(asked.filter((it) => it === 1).length).toBeLessThan(10);
 });
 
-test("N-47 a peer that is still preparing the snapshot or times out is asked again", async () => {
-  const slow: Responder = (request, times) => (times < 4 ? { kind: "preparing" } : honest(request));
-  const late: Responder = (request, times) => (times % 3 === 0 ? undefined : honest(request));
-  const { run, importer } = createSync([slow, late]);
-  await run();
-  expect(importer.needs).toBe(undefined);
-  expect(importer.rejected).toEqual([]);
+test("N-47 a peer that is behind, busy or unreachable is asked again", async () => {
+  let count = 0;
+  const unreliable: Responder = (request) => {
+    if (++count < 4) return refusing(request);
+    if (count % 5 === 0) throw new Error("timed out");
+    return count % 3 === 0 ? { kind: "busy" } : honest(request);
+  };
+  expect(await download([unreliable])).toMatchObject({ isComplete: true, rejected: [] });
 });
 
-test("N-47 the sync fails if no peer has the snapshot", async () => {
-  const { run } = createSync([() => ({ kind: "unknown" }), () => ({ kind: "unknown" })]);
-  await expect(run()).rejects.toThrow(SnapshotUnavailable);
+test("N-47 a download waits while the node is offline, and fails if no peer serves the snapshot", async () => {
+  const peers: Responder[] = [];
+  setTimeout(() => peers.push(refusing), 200_000);
+  setTimeout(() => peers.push(honest), 205_000);
+  expect((await download(peers)).isComplete).toBe(true);
+  expect((await download([refusing])).isComplete).toBe(false);
+  expect((await download([refusing, () => ({ kind: "busy" })])).isComplete).toBe(false);
+});
+
+test("N-701 a node prefers blocks across restarts until it has caught up, unless no block arrives", async () => {
+  let height = Height.of(1_000);
+  const options = {
+    ...networkOf([honest]),
+    path: join(temporaryDirectory(), "chain"),
+    retainedHeights: 2_000,
+    log: { info: () => undefined },
+    finalHeight: () => height,
+    networkHeight: () => height,
+  };
+  let sync = new StateSync(options);
+  await sync.download(height, undefined, () => expect.unreachable());
+  const restart = () => {
+    sync.stop();
+    sync = new StateSync(options);
+    void sync.catchUp();
+    return sync.prefersBlocks;
+  };
+  expect([restart(), restart()]).toEqual([true, true]);
+  await vi.advanceTimersByTimeAsync(100_000);
+  expect([sync.prefersBlocks, sync.progress]).toEqual([true, "catching up, at height 1000 of 5000"]);
+  await vi.advanceTimersByTimeAsync(30_000);
+  expect(sync.prefersBlocks).toBe(false);
+  height = LATEST;
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect([sync.progress, restart()]).toEqual([undefined, false]);
 });

@@ -1,25 +1,13 @@
-/**
- * Re-executes stored blocks, for `touchmark-node verify` and `rollback`. A replay starts from genesis, a
- * snapshot file, or a "state copy": a snapshot that the node has stored to serve to peers (N-46).
- */
-import { existsSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { assert, Height, must } from "@touchmark/core";
+/** Re-executes stored blocks from genesis or a snapshot file, for `touchmark-node verify` and `rollback`. */
+import { rmSync } from "node:fs";
+import { assert, type Height, must } from "@touchmark/core";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 import { requireSupportedVersion } from "@touchmark/node/execution/supported-version";
 import { type BlockRecord, firstStoredHeight, type RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
-import { createState, LevelStore, openState } from "@touchmark/node/storage/level-store";
-import {
-  type AppliedBlock,
-  type Chain,
-  Engine,
-  registry,
-  Snapshot,
-  type StateStore,
-  viewOf,
-} from "@touchmark/state";
+import { createState, LevelStore, requireState } from "@touchmark/node/storage/level-store";
+import { type AppliedBlock, type Chain, Engine, registry, type StateStore, viewOf } from "@touchmark/state";
 import type { StoppedChain } from "./databases.ts";
 import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
 
@@ -56,8 +44,9 @@ export class Replay {
     try {
       if (chunks === undefined)
         return new Replay(start, store, createState(start.chain, store, start.writes));
-      await importChunks(start.chain, store, chunks, { at: directory });
-      return new Replay(start, store, openState(start.chain, store));
+      const paging = store.temporaryPaging();
+      await importChunks(start.chain, store, chunks, { at: directory, paging });
+      return new Replay(start, store, requireState(start.chain, store, { paging }));
     } catch (error) {
       await destroyStore(store);
       throw error;
@@ -109,14 +98,11 @@ export interface ReplayOptions {
   readonly snapshot: string | undefined;
   /** The height to replay up to. The state that the replay starts from must not be above it. */
   readonly to: Height;
-  /** Which available state to start from: `newest` replays the fewest blocks, `oldest` the most. */
-  readonly from: "newest" | "oldest";
 }
 
 /**
- * N-110: Starts a replay from the snapshot file if one is given, and otherwise from genesis or a saved copy
- * of the state. The blocks that follow the starting state must still be in the database. A state copy is
- * verified against its root (T-12) like any untrusted snapshot.
+ * N-110: Starts a replay from the snapshot file if one is given, and otherwise from genesis. The blocks that
+ * follow the starting state must still be in the database.
  */
 export async function startReplay(options: ReplayOptions): Promise<Replay> {
   const { start, source, snapshot } = options;
@@ -133,35 +119,9 @@ export async function startReplay(options: ReplayOptions): Promise<Replay> {
       file.close();
     }
   }
-  const copies = copiesIn(`${source.path}.copies`).filter((it) => it >= first - 1 && it <= options.to);
-  const height = options.from === "newest" ? copies.at(-1) : copies[0];
-  if (first === 1 && (options.from === "oldest" || height === undefined))
-    return await Replay.start(start, directory, undefined);
-  if (height === undefined)
-    throw new NodeError("REPLAY_BASE_MISSING", {
-      at: source.path,
-      detail: `the stored blocks start at height ${first}`,
-    });
-  return await fromCopy(start, directory, join(`${source.path}.copies`, `${height}`));
-}
-
-/** The heights of the state copies, in ascending order. */
-function copiesIn(directory: string): readonly Height[] {
-  const names = existsSync(directory) ? readdirSync(directory) : [];
-  return names
-    .map(Number)
-    .filter(Height.is)
-    .sort((a, b) => a - b);
-}
-
-async function fromCopy(start: ChainGenesis, directory: string, path: string): Promise<Replay> {
-  const store = await LevelStore.open({ path, sync: false });
-  try {
-    const chunks = Snapshot.open(store);
-    if (chunks === undefined)
-      throw new NodeError("REPLAY_BASE_MISSING", { at: path, detail: "the state copy is incomplete" });
-    return await Replay.start(start, directory, chunks);
-  } finally {
-    await store.close();
-  }
+  if (first === 1) return await Replay.start(start, directory, undefined);
+  throw new NodeError("REPLAY_BASE_MISSING", {
+    at: source.path,
+    detail: `the stored blocks start at height ${first}`,
+  });
 }

@@ -68,7 +68,7 @@ async function createEarlierCopy(
   await checkTarget(chain, to);
   // The copy would give a damaged table valid checksums.
   checkAllFiles(source.path);
-  const replay = await startReplay({ start, source, snapshot, to, from: "newest" });
+  const replay = await startReplay({ start, source, snapshot, to });
   try {
     linkClosedSegments(source.path, directory);
     await copyChain(source.path, directory);

@@ -15,7 +15,6 @@ import {
   writeSync,
 } from "node:fs";
 import { dirname } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import {
   type Checkpoint,
   Committee,
@@ -44,6 +43,7 @@ import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { installImport, StateImport } from "@touchmark/node/execution/state-import";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { reportProgress } from "@touchmark/node/runtime/progress";
 import type {
   ImportChunk,
   ImportNeeds,
@@ -54,11 +54,13 @@ import {
   type ImportCode,
   MemoryStore,
   numberOfKey,
+  type Paging,
   recent,
   type SecretHolder,
   SnapshotImport,
   type StateHead,
   type Store,
+  shareBefore,
   toStateRoot,
   type Write,
 } from "@touchmark/state";
@@ -71,7 +73,6 @@ export interface ExportedSnapshot {
   readonly height: Height;
 }
 
-const RETRY_MS = 200;
 const SET_CHANGES_MAX = 128;
 
 /** N-113: Exports the latest checkpoint, requesting its state from the node as a peer would (N-46). */
@@ -91,16 +92,12 @@ export async function exportSnapshot(
     if (checkpoint === undefined) throw new NodeError("NO_CHECKPOINT", { at: to });
     const { height, stateRoot } = checkpoint.finality;
     const fetchChunk = async (request: SnapshotRequest): Promise<Uint8Array> => {
-      for (;;) {
-        const response = await serve(request);
-        if (response.kind === "chunk") return response.bytes;
-        if (response.kind !== "preparing")
-          throw invalidSnapshot(
-            to,
-            `the state at height ${height} is no longer available; retry after the next checkpoint`,
-          );
-        await setTimeout(RETRY_MS);
-      }
+      const response = await serve(request);
+      if (response.kind === "chunk") return response.bytes;
+      throw invalidSnapshot(
+        to,
+        `the state at height ${height} is no longer available; retry after the next checkpoint`,
+      );
     };
     const state = {
       head: { height, root: toStateRoot(stateRoot) },
@@ -175,7 +172,7 @@ export async function importState(
 
 type ChunkBytes = Uint8Array | undefined;
 
-/** T-10: A source of state chunks: a local state copy, a snapshot file or a running node. */
+/** T-10: A source of state chunks: a snapshot file or a running node. */
 export interface StateChunks {
   readonly head: StateHead;
   /** The chunk that contains the state entry whose key hashes to `at`. */
@@ -193,10 +190,19 @@ async function nextChunk(
   { chunk, lists }: ImportNeeds,
   at: string,
 ): Promise<ImportChunk> {
+  reportProgress("Percentage of the snapshot verified", Math.floor(100 * shareBefore(chunk)));
   const [of] = lists;
   const bytes = await (chunk === undefined ? of && chunks.list(of) : chunks.chunk(chunk));
   if (bytes === undefined) throw invalidSnapshot(at, "a chunk is missing");
   return chunk === undefined && of !== undefined ? { kind: "list", of, bytes } : { kind: "chunk", bytes };
+}
+
+interface ImportOptions {
+  /** Names the source in errors. */
+  readonly at: string;
+  /** Where to build the tree, if the state is to be opened. */
+  readonly paging?: Paging;
+  readonly onChunk?: (bytes: Uint8Array) => void;
 }
 
 /** T-12: Imports a state into an empty store. Throws if a chunk does not match the state root. */
@@ -204,9 +210,9 @@ export async function importChunks(
   chain: SecretHolder,
   store: Store,
   chunks: StateChunks,
-  { at, onChunk = () => undefined }: { readonly at: string; readonly onChunk?: (bytes: Uint8Array) => void },
+  { at, paging, onChunk }: ImportOptions,
 ): Promise<void> {
-  const importer = SnapshotImport.begin(chain, store, chunks.head);
+  const importer = SnapshotImport.begin(chain, store, chunks.head, paging);
   if (isRejection(importer)) throw invalidSnapshot(at, `${importer}`);
   while (!importer.isComplete) {
     const chunk = await nextChunk(chunks, { chunk: importer.nextChunk, lists: importer.nextLists(1) }, at);
@@ -216,7 +222,7 @@ export async function importChunks(
       throw result.code === "CHUNK_SECRET"
         ? new NodeError("SECRET_OUTDATED", { at })
         : invalidSnapshot(at, `${result}`);
-    onChunk(chunk.bytes);
+    onChunk?.(chunk.bytes);
   }
 }
 

@@ -80,7 +80,7 @@ export async function verifyChain({
     // L-23: Opening the state checks that the stored entries match the root of the last block.
     const { head } = openState(start.chain, source);
     await verifyPages(chain, head);
-    const replay = await startReplay({ start, source, snapshot, to: head.height, from: "oldest" });
+    const replay = await startReplay({ start, source, snapshot, to: head.height });
     const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
     try {
       const summary = await new ChainVerifier(chain, replay, senders).run(head.height);

@@ -250,7 +250,6 @@ export class StoppedNode {
   }
 
   async close(): Promise<void> {
-    await this.executor.snapshots.close();
     await this.executor.store.close();
   }
 }

@@ -1,15 +1,15 @@
 import { join } from "node:path";
-import { isRejection, must, Prng } from "@touchmark/core";
+import { type Height, isRejection, must, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import {
   balances,
-  copySnapshot,
   entrySalt,
   type LedgerSecret,
   laterSecretDigest,
   ledgerSecretDigest,
   MemoryStore,
+  Snapshot,
   StateStore,
   storeKey,
   toLedgerSecret,
@@ -93,12 +93,12 @@ test("N-599 a snapshot names its secret, and imports only on a node that has it"
   onTestFinished(() => executor.store.close());
   const { chain } = executor.start;
   const snapshotNow = () => {
-    const steps = copySnapshot(chain, executor.store.state.store.pin(), new MemoryStore());
-    for (let step = steps.next(); ; step = steps.next()) {
-      if (step.done !== true) continue;
-      if (isRejection(step.value)) throw new Error(`${step.value}`);
-      return step.value;
-    }
+    const snapshot = new Snapshot(chain, executor.store.state.pin());
+    const list = (of: Height) => {
+      const bytes = snapshot.list(of);
+      return isRejection(bytes) ? undefined : bytes;
+    };
+    return { head: snapshot.head, chunk: (at: Uint8Array) => snapshot.chunk(at), list };
   };
   const before = snapshotNow();
   executor.execute(first.block, first.bodies);

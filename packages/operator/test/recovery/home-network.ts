@@ -93,7 +93,6 @@ export class HomeNetwork {
       const { wal } = homePaths(home);
       rmSync(wal, { recursive: true, force: true });
       await createWal(wal, executor.start.chain, records, [...bodies.values()]);
-      await executor.snapshots.close();
       await executor.store.close();
     }
   }

@@ -35,6 +35,7 @@ export function statusOf({ finality, chain }: Service, status: NodeStatus): Stat
     fastPeriods: hasFastPeriods(chain.view) || undefined,
     halted: finality.halted,
     clockFault: status.clockFault,
+    stateSync: status.stateSync,
   };
 }
 

@@ -16,7 +16,6 @@ export async function openExecutor(
   WriteBuffer.share(options.path);
   const executor = await BlockExecutor.open({ ...options, sync: false });
   onFinished(async () => {
-    await executor.snapshots.close();
     await executor.store.close();
     await database.close();
     WriteBuffer.unshare(options.path);

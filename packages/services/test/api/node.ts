@@ -105,6 +105,7 @@ export class TestLoop implements NodeLink {
         networkHeight: Height.of(0),
         halted: undefined,
         clockFault: undefined,
+        stateSync: undefined,
         ...this.statusOverrides,
       },
       peers: {

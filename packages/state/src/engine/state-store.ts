@@ -104,7 +104,8 @@ export interface OpenOptions {
 /** The state at one height, which later blocks do not change. */
 export interface PinnedState {
   readonly head: StateHead;
-  readonly reader: Reader;
+  readonly reader: Pick<Reader, "get">;
+  /** Each access opens the tree again, so that a pin keeps no pages in memory. */
   readonly commitment: TreeCommitment;
   release(): void;
 }
@@ -235,19 +236,26 @@ export class StateStore {
     const reader = this.store.pin();
     const { keying, oldestPage } = this.commitment;
     if (paging === undefined) {
-      const commitment = new TreeCommitment(keying, undefined, buildTree(keying, allEntries(reader)));
+      const commitment = new TreeCommitment(keying, undefined, buildTree(keying, allEntries(this.store)));
       return { head, reader, commitment, release: () => reader.release() };
     }
     const { pages } = paging;
     const saved = must(this.commitment.save(head.root), "the tree of the last block");
-    const commitment = TreeCommitment.open(keying, { pages, cacheBytes: PINNED_CACHE_BYTES }, saved);
-    if (commitment === undefined) throw pages.damaged("page", "the root page is damaged");
     const releasePages = pages.retainFrom(oldestPage);
     const release = () => {
       reader.release();
       releasePages();
     };
-    return { head, reader, commitment, release };
+    return {
+      head,
+      reader,
+      release,
+      get commitment() {
+        const commitment = TreeCommitment.open(keying, { pages, cacheBytes: PINNED_CACHE_BYTES }, saved);
+        if (commitment === undefined) throw pages.damaged("page", "the root page is damaged");
+        return commitment;
+      },
+    };
   }
 
   /**

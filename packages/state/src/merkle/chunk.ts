@@ -150,14 +150,14 @@ export function verifyChunk(hasher: Hasher, root: StateRoot, chunk: Chunk): Resu
 export const FIRST_KEY_HASH: Uint8Array = new Uint8Array(DEPTH_MAX / 8);
 
 /** The smallest key hash with this prefix. */
-export function prefixStart({ bits }: Prefix): Uint8Array {
+function prefixStart({ bits }: Prefix): Uint8Array {
   const first = new Uint8Array(DEPTH_MAX / 8);
   first.set(bits);
   return first;
 }
 
 /** The first key hash after the prefix's range, or undefined if the range extends to the end. */
-export function prefixEnd({ depth, bits }: Prefix): Uint8Array | undefined {
+function prefixEnd({ depth, bits }: Prefix): Uint8Array | undefined {
   const next = prefixStart({ depth, bits });
   for (let at = depth - 1; at >= 0; at--) {
     const mask = 0x80 >> (at & 7);
@@ -166,6 +166,16 @@ export function prefixEnd({ depth, bits }: Prefix): Uint8Array | undefined {
     if ((byte & mask) === 0) return next;
   }
   return undefined;
+}
+
+/** The first key hash after the chunk of this depth that contains `keyHash`. Undefined for the last chunk. */
+export function chunkEnd(keyHash: Uint8Array, depth: number): Uint8Array | undefined {
+  return prefixEnd(toPrefix(keyHash, depth));
+}
+
+/** The approximate fraction of all entries before a key hash. Undefined stands for the end of the range. */
+export function shareBefore(keyHash: Uint8Array | undefined): number {
+  return keyHash === undefined ? 1 : (byteAt(keyHash, 0) * 256 + byteAt(keyHash, 1)) / 65_536;
 }
 
 /** T-9: verifies a snapshot's chunks in order and tracks whether they cover the whole tree. */

@@ -15,7 +15,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { type ChangeList, sortedIndexes } from "./changes.ts";
-import { FIRST_KEY_HASH, prefixEnd, toPrefix } from "./chunk.ts";
+import { chunkEnd, FIRST_KEY_HASH } from "./chunk.ts";
 import {
   bitAt,
   type KeyHash,
@@ -184,7 +184,7 @@ export class StateTree {
     const leaves: KeyedLeaf[] = [];
     this.#collect(slots.at(-1) ?? ROOT_SLOT, leaves);
     const depth = slots.length;
-    return { depth, siblings: this.#siblingsOf(slots), leaves, next: prefixEnd(toPrefix(keyHash, depth)) };
+    return { depth, siblings: this.#siblingsOf(slots), leaves, next: chunkEnd(keyHash, depth) };
   }
 
   /** Every leaf in key hash order. The tree must not be modified during iteration. */

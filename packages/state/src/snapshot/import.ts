@@ -22,24 +22,29 @@ import {
 import { recent, recentList, recentListDigest } from "../engine/recent-transactions.ts";
 import { type SecretHolder, saltSourceOf } from "../engine/secret-rotation.ts";
 import {
+  headOf,
   headWrite,
   IMPORT_KEY,
   importProgress,
   isEmpty,
   listKey,
   readImportProgress,
+  readSavedTree,
   type StateHead,
+  savedTreeWrite,
 } from "../engine/state-store.ts";
 import { type ChunkCode, ChunkSequence, FIRST_KEY_HASH } from "../merkle/chunk.ts";
 import { EntryHasher } from "../merkle/entry-hasher.ts";
+import type { Paging } from "../merkle/page-store.ts";
+import { StateTree } from "../merkle/tree.ts";
 import { derived, KEYSPACE_NUMBERS } from "../records/all.ts";
 import { numberOfKey } from "../store/keyspace.ts";
 import { readAll, type Store, type Write } from "../store/store.ts";
-import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./chunker.ts";
+import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./format.ts";
 
 export type ImportCode =
   | ChunkCode
-  /** The store already has a complete or partial state. */
+  /** The store already has a different state. */
   | "IMPORT_NOT_EMPTY"
   /** The store has an unfinished import of a different height or root. */
   | "IMPORT_OTHER"
@@ -63,27 +68,42 @@ export class SnapshotImport {
   private readonly sequence: ChunkSequence;
   /** The digests of the missing lists, by height. Empty until all chunks have arrived. */
   private lists: Map<Height, Digest> = new Map();
-  private isDone = false;
+  private isDone: boolean;
+  private readonly paging: Paging | undefined;
+  /** The tree of the imported entries. Without it, `StateStore.open` has to scan them. */
+  private readonly tree: StateTree | undefined;
 
-  private constructor(chain: SecretHolder, store: Store, head: StateHead, next: Uint8Array | undefined) {
+  private constructor(chain: SecretHolder, store: Store, head: StateHead, paging: Paging | undefined) {
+    const progress = readImportProgress(store);
+    const saved = readSavedTree(store);
     this.chain = chain;
     this.store = store;
     this.head = head;
-    this.sequence = ChunkSequence.from(chain.hasher, head.root, next);
-    this.finishIfComplete();
+    this.sequence = ChunkSequence.from(chain.hasher, head.root, progress?.next);
+    this.paging = paging;
+    this.tree =
+      paging &&
+      (saved ? StateTree.open(chain.hasher, paging, saved.tree) : new StateTree(chain.hasher, paging));
+    this.isDone = progress === undefined;
+    if (!this.isDone) this.finishIfComplete();
   }
 
-  /** Starts an import in an empty store, or resumes the store's unfinished import of the same state. */
-  static begin(chain: SecretHolder, store: Store, head: StateHead): Result<SnapshotImport, ImportCode> {
-    const progress = readImportProgress(store);
-    if (progress !== undefined) {
-      const isSame = progress.head.height === head.height && equalBytes(progress.head.root, head.root);
-      if (!isSame) return reject("IMPORT_OTHER", { height: progress.head.height });
-      return new SnapshotImport(chain, store, head, progress.next);
-    }
-    if (!isEmpty(store)) return reject("IMPORT_NOT_EMPTY");
-    store.write([progressWrite(head, FIRST_KEY_HASH)]);
-    return new SnapshotImport(chain, store, head, FIRST_KEY_HASH);
+  /**
+   * Starts an import in an empty store, or resumes the store's import of the same state. With `paging`, it also
+   * builds the tree. Each write of the store must then first make the new pages durable (T-15).
+   */
+  static begin(
+    chain: SecretHolder,
+    store: Store,
+    head: StateHead,
+    paging?: Paging,
+  ): Result<SnapshotImport, ImportCode> {
+    if (isEmpty(store)) store.write([progressWrite(head, FIRST_KEY_HASH)]);
+    const unfinished = readImportProgress(store)?.head;
+    const stored = unfinished ?? headOf(store);
+    if (stored?.height === head.height && equalBytes(stored.root, head.root))
+      return new SnapshotImport(chain, store, head, paging);
+    return unfinished ? reject("IMPORT_OTHER", { height: unfinished.height }) : reject("IMPORT_NOT_EMPTY");
   }
 
   /** The key hash to request next, or undefined once all chunks have arrived. */
@@ -110,9 +130,16 @@ export class SnapshotImport {
     if (bytes.length > SNAPSHOT_CHUNK_BYTES_MAX) return reject("CHUNK_TOO_LONG", { bytes: bytes.length });
     const chunk = decode(snapshotChunk, bytes);
     if (isRejection(chunk)) return reject("CHUNK_MALFORMED", { code: chunk.code });
-    const rejection = this.verify(chunk);
+    const salts = saltSourceOf(this.chain, chunk.secret);
+    if (salts === undefined) return reject("CHUNK_SECRET");
+    const hasher = new EntryHasher(salts);
+    const rejection = this.verify(chunk, hasher);
     if (rejection !== undefined) return rejection;
-    this.store.write([...chunk.leaves, progressWrite(this.head, this.sequence.next)]);
+    const { tree } = this;
+    tree?.update(hasher.changesOf(chunk.leaves));
+    const treeWrites = tree === undefined ? [] : [savedTreeWrite({ tree: tree.save(), next: undefined })];
+    this.store.write([...chunk.leaves, ...treeWrites, progressWrite(this.head, this.sequence.next)]);
+    if (tree !== undefined) this.paging?.pages.releaseBefore(tree.oldestPage);
     this.finishIfComplete();
     return true;
   }
@@ -129,16 +156,14 @@ export class SnapshotImport {
   }
 
   /** T-9: verifies the chunk and advances the sequence. Returns the rejection, if any. */
-  private verify({ proof, leaves, secret }: SnapshotChunk) {
-    const salts = saltSourceOf(this.chain, secret);
-    if (salts === undefined) return reject("CHUNK_SECRET");
+  private verify({ proof, leaves }: SnapshotChunk, hasher: EntryHasher) {
     const unknown = leaves.find(({ key }) => !knownNumbers().has(numberOfKey(key)));
     // The proof comes first, so that a forged entry cannot pass for a newer ledger version (N-372).
     const sequence =
       unknown === undefined
         ? this.sequence
         : ChunkSequence.from(this.chain.hasher, this.head.root, this.sequence.next);
-    const result = sequence.accept({ proof, leaves: new EntryHasher(salts).leavesOf(leaves) });
+    const result = sequence.accept({ proof, leaves: hasher.leavesOf(leaves) });
     if (isRejection<ChunkCode>(result)) return result;
     return unknown && reject("CHUNK_KEYSPACE", { key: bytesToHex(unknown.key) });
   }

@@ -37,7 +37,7 @@ export interface Store extends Reader {
 }
 
 /** A point-in-time view of a store that ignores later writes. */
-export interface PinnedReader extends Reader {
+export interface PinnedReader extends Pick<Reader, "get"> {
   release(): void;
 }
 
@@ -71,7 +71,7 @@ export class MemoryStore implements SnapshotStore, PinnedReader {
     return found.map(([key, value]) => ({ key: keyToBytes(key), value }));
   }
 
-  pin(): PinnedReader {
+  pin(): MemoryStore {
     const copy = new MemoryStore();
     for (const [key, value] of this.values) copy.values.set(key, value);
     return copy;

@@ -9,7 +9,7 @@ import * as tm from "../../src/module-api.ts";
 import { KEYSPACE_DEFINITIONS, registry, setCustomModules } from "../../src/modules/all.ts";
 import { ENTITIES, KEYSPACE_NUMBERS, REFUSALS } from "../../src/records/all.ts";
 import { CUSTOM_NUMBERS, routeOf } from "../../src/records/custom.ts";
-import { copySnapshot } from "../../src/snapshot/export.ts";
+import { Snapshot } from "../../src/snapshot/export.ts";
 import { SnapshotImport } from "../../src/snapshot/import.ts";
 import { storeKey } from "../../src/store/keyspace.ts";
 import { MemoryStore } from "../../src/store/store.ts";
@@ -148,18 +148,14 @@ test("N-470 a snapshot carries custom records, and cannot be imported without th
   const to = ledger.id("Mia");
   const record = { key: storeKey(records, to), value: encode(records.value, { to }) };
   const [source, target, withoutRecord] = [new MemoryStore(), new MemoryStore(), new MemoryStore()];
-  StateStore.create(chain, source, [...genesisWrites, record]);
+  const state = StateStore.create(chain, source, [...genesisWrites, record]);
   StateStore.create(chain, withoutRecord, genesisWrites);
   expect([...diffStores(withoutRecord, source)]).toContainEqual(record);
 
-  const steps = copySnapshot(chain, source.pin(), new MemoryStore());
-  let step = steps.next();
-  while (step.done !== true) step = steps.next();
-  const snapshot = unwrap(step.value);
+  const snapshot = new Snapshot(chain, state.pin());
   const importInto = (store: MemoryStore) => {
     const running = unwrap(SnapshotImport.begin(chain, store, snapshot.head));
-    for (const start of snapshot.chunkStarts())
-      unwrap(running.acceptChunk(must(snapshot.chunk(start), "a chunk")));
+    while (running.nextChunk !== undefined) unwrap(running.acceptChunk(snapshot.chunk(running.nextChunk)));
   };
   importInto(target);
   expect(target.get(record.key)).toEqual(record.value);

@@ -19,7 +19,7 @@ import {
 } from "../../../src/records/files.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances } from "../../../src/records/payments.ts";
-import { ENTRY_VALUE_BYTES_MAX } from "../../../src/snapshot/chunker.ts";
+import { ENTRY_VALUE_BYTES_MAX } from "../../../src/snapshot/format.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { allows } from "../../../src/store/visibility.ts";
 import { fileViolations } from "../../invariants/files.ts";

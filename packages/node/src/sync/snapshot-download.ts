@@ -1,0 +1,163 @@
+/**
+ * N-47: downloads the snapshot of a final height from several peers in parallel. A snapshot consists of "chunks"
+ * of state entries, sorted by key hash, and a "list" of the transactions of each recent height. Chunks are
+ * imported in order, and each is verified against the certified state root.
+ */
+import { bytesToKey, decode, encode, type Height, isRejection, must } from "@touchmark/core";
+import { chunkEnd, shareBefore, snapshotChunk } from "@touchmark/state";
+import {
+  type ImportChunk,
+  type ImportNeeds,
+  type SnapshotRequest,
+  snapshotRequest,
+} from "./snapshot-protocol.ts";
+import { type SyncNetwork, type SyncPeer, SyncPeers, TICK_MS } from "./sync-peers.ts";
+
+/** The number of downloads ahead of the import. A connection allows twice as many requests. */
+const PREFETCH = 8;
+const RETRY_DELAY_MS = 200;
+/** A slow peer is tried again after this time. */
+const COST_TICKS = 60;
+/** The size of the next chunks is estimated from this many earlier ones. */
+const DEPTHS_KEPT = 8;
+/** A smaller share does not count as progress. Otherwise tiny chunks could prolong a download for ever. */
+const PROGRESS_MIN = 1 / 1_024;
+
+/** Resolves to the rejection code, if the chunk is invalid, and to what the import still needs. */
+export type ChunkImporter = (chunk: ImportChunk) => Promise<{
+  readonly rejection: string | undefined;
+  readonly needs: ImportNeeds | undefined;
+}>;
+
+interface Received {
+  readonly from: SyncPeer;
+  readonly bytes: Uint8Array;
+  /** The depth in the tree that a chunk claims, which determines where it ends. */
+  readonly depth: number;
+}
+
+interface Transfer {
+  readonly request: SnapshotRequest;
+  readonly result: PromiseWithResolvers<Received | undefined>;
+  depth?: number;
+}
+
+export class SnapshotDownload {
+  readonly height: Height;
+  /** The imported fraction of the state entries, from 0 to 1. */
+  share = 0;
+  private readonly network: SyncNetwork;
+  private readonly peers: SyncPeers;
+  /** The upcoming requests by their encoding, in the order of import. */
+  private transfers = new Map<string, Transfer>();
+  private depths: readonly number[] = [];
+  private isStopped = false;
+
+  constructor(height: Height, network: SyncNetwork) {
+    this.height = height;
+    this.network = network;
+    this.peers = new SyncPeers(network);
+  }
+
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  /** Resolves to false if the download was stopped, or if no peer serves the snapshot. */
+  async run(initial: ImportNeeds | undefined, importChunk: ChunkImporter): Promise<boolean> {
+    void this.renewLeases();
+    let needs = initial;
+    while (needs !== undefined && !this.isStopped) {
+      this.recordProgress(needs);
+      this.prefetch(needs);
+      const [name, { request, result }] = must([...this.transfers][0], "the next part of the snapshot");
+      const received = await result.promise;
+      if (received === undefined || this.isStopped) break;
+      this.transfers.delete(name);
+      const { from, bytes, depth } = received;
+      const outcome = await importChunk(
+        request.kind === "list" ? { kind: "list", of: request.of, bytes } : { kind: "chunk", bytes },
+      );
+      if (outcome.rejection !== undefined) this.peers.exclude(from, outcome.rejection);
+      else if (request.kind === "list") this.peers.progressed();
+      else this.depths = [...this.depths, depth].slice(-DEPTHS_KEPT);
+      needs = outcome.needs;
+    }
+    this.stop();
+    return needs === undefined;
+  }
+
+  private async renewLeases(): Promise<void> {
+    for (let tick = 0; !this.isStopped && !this.peers.isStalled; tick++) {
+      this.peers.tick(this.height, true);
+      if (tick % COST_TICKS === 0) for (const peer of this.peers.sources) peer.cost = 0;
+      await this.network.sleep(TICK_MS);
+    }
+    this.stop();
+  }
+
+  private recordProgress({ chunk }: ImportNeeds): void {
+    const share = shareBefore(chunk);
+    if (share < this.share + PROGRESS_MIN) return;
+    this.share = share;
+    this.peers.progressed();
+  }
+
+  /** Key hashes are uniformly distributed, so the next chunks are about as wide as the widest recent one. */
+  private get expectedDepth(): number {
+    return this.depths.length === 0 ? 0 : Math.min(...this.depths);
+  }
+
+  /** Requests the next parts. If a chunk is narrower than expected, a later call requests the gap after it. */
+  private prefetch({ chunk, lists }: ImportNeeds): void {
+    const { height, transfers: earlier } = this;
+    this.transfers = new Map();
+    const want = (request: SnapshotRequest): Transfer => {
+      const name = bytesToKey(encode(snapshotRequest, request));
+      const transfer: Transfer = earlier.get(name) ?? { request, result: Promise.withResolvers() };
+      this.transfers.set(name, transfer);
+      if (!earlier.has(name)) transfer.result.resolve(this.fetch(name, transfer));
+      return transfer;
+    };
+    for (const of of lists.slice(0, PREFETCH)) want({ kind: "list", height, of });
+    // Gaps do not count towards the limit at first, so that they do not displace downloads that have started.
+    for (let at = chunk, count = 0; at !== undefined && count < PREFETCH; ) {
+      const { depth = this.expectedDepth } = want({ kind: "chunk", height, at });
+      if (depth <= this.expectedDepth || this.transfers.size > 2 * PREFETCH) count++;
+      at = chunkEnd(at, depth);
+    }
+  }
+
+  /** Tries the peers, fastest first, for as long as the transfer is wanted. */
+  private async fetch(name: string, transfer: Transfer): Promise<Received | undefined> {
+    const tried = new Set<SyncPeer>();
+    const waitOf = ({ cost, pending }: SyncPeer) => (cost + 1) * (pending + 1);
+    while (!this.isStopped && this.transfers.get(name) === transfer) {
+      const [from] = this.peers.sources.filter((it) => !tried.has(it)).sort((a, b) => waitOf(a) - waitOf(b));
+      if (from === undefined) {
+        tried.clear();
+        await this.network.sleep(RETRY_DELAY_MS);
+        continue;
+      }
+      tried.add(from);
+      const received = await this.fetchFrom(from, transfer.request);
+      if (received === undefined) continue;
+      transfer.depth = received.depth;
+      return received;
+    }
+    return undefined;
+  }
+
+  private async fetchFrom(from: SyncPeer, request: SnapshotRequest): Promise<Received | undefined> {
+    const startedAt = this.network.now();
+    from.pending++;
+    const response = await this.peers.request(from, request);
+    from.pending--;
+    const bytes = response?.kind === "chunk" ? response.bytes : undefined;
+    const chunk = request.kind === "chunk" ? bytes && decode(snapshotChunk, bytes) : undefined;
+    const depth = chunk === undefined || isRejection(chunk) ? this.expectedDepth : chunk.proof.depth;
+    // Late responses and tiny chunks both raise the cost. A few good responses do not make up for a bad one.
+    from.cost = Math.max(from.cost / 2, (this.network.now() - startedAt + 1) * 2 ** depth);
+    return bytes && { from, bytes, depth };
+  }
+}
