@@ -96,9 +96,9 @@ export class BlockExecutor {
 
   static async open(options: ExecutorOptions, storage?: ChainStorage): Promise<BlockExecutor> {
     const start = readChainGenesis(options.genesis, options);
-    const executor = new BlockExecutor(start, await ChainStore.open(options, start, storage), options);
-    const { store } = executor;
+    const store = await ChainStore.open(options, start, storage);
     try {
+      const executor = new BlockExecutor(start, store, options);
       for (const { block, bodies } of store.unflushed.splice(0)) executor.execute(block, bodies);
       store.flush();
       return executor;
