@@ -61,6 +61,8 @@ export interface ExecutorPort {
   adopt(finality: FinalityCertificate): void;
   final(height: Height, finality: FinalityCertificate): void;
   archive(block: ArchivedBlock): void;
+  /** N-702: stores bodies that are in no block, for as long as the lanes of this height. */
+  archiveBodies(height: Height, bodies: readonly Uint8Array[]): void;
   /** N-49: declares that no restart will need the heights below this one. */
   allowPruning(below: Height): void;
   /** Calls `run` once all earlier requests are durable. */
@@ -106,6 +108,8 @@ export interface LoopListener {
   final(height: Height, finality: FinalityCertificate): void;
   /** Y-1: a final height, with its batches. */
   archived?(block: ArchivedBlock): void;
+  /** N-700: the replica has offered a peer the snapshot of this height. */
+  offered?(height: Height): void;
   /** N-426: a peer sent a valid certificate for this height. */
   certified?(height: Height): void;
   rejected(from: PeerKey, code: string): void;

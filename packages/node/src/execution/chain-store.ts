@@ -5,8 +5,10 @@ import {
   batchDigest,
   type FinalityCertificate,
   type LaneBatch,
+  SET_CHANGES_MAX,
+  type SetChange,
 } from "@touchmark/consensus";
-import { encode, equalBytes, Height } from "@touchmark/core";
+import { Epoch, encode, equalBytes, Height, toTxid } from "@touchmark/core";
 import {
   type AppliedBlock,
   type BuildListener,
@@ -43,6 +45,7 @@ import {
   recordWrite,
   tableKey,
   tables,
+  UNORDERED_BODIES_MAX,
 } from "./tables.ts";
 import { readUnflushedBlocks } from "./unflushed-blocks.ts";
 
@@ -216,6 +219,24 @@ export class ChainStore implements ArchiveStore {
     return isSame ? [] : [recordWrite(tables.setChanges, last.epoch, { height: last.height, validators })];
   }
 
+  /** N-710: stores the validator set changes from before an imported state, given a checkpoint's epoch ends. */
+  restoreSetChanges(ends: readonly SetChange[]): void {
+    if (readRecord(this.store, tables.setChangesFrom, SINGLETON_KEY) !== undefined) return;
+    const { genesis } = this.start;
+    const changes = ends.filter(
+      (it, i) => !equalKeyLists(it.validators, (ends[i - 1] ?? genesis).validators),
+    );
+    // Y-1: at this limit, the replica may have dropped older changes.
+    const from = changes.length < SET_CHANGES_MAX ? undefined : changes[0]?.finality.epoch;
+    const writes = changes
+      .filter((it) => it.finality.height < this.first)
+      .flatMap(({ finality, validators }) => [
+        recordWrite(tables.setChanges, finality.epoch, { height: finality.height, validators }),
+        recordWrite(tables.finalities, finality.height, finality),
+      ]);
+    this.store.write([...writes, recordWrite(tables.setChangesFrom, SINGLETON_KEY, from ?? Epoch.min)]);
+  }
+
   /** Stores a certificate under the height that it signs. Storing the same one again is harmless. */
   storeFinality(finality: FinalityCertificate): void {
     this.store.write([recordWrite(tables.finalities, finality.height, finality)]);
@@ -232,6 +253,17 @@ export class ChainStore implements ArchiveStore {
     if (height < (this.firstLanes ?? height) || this.lanes.segments.locate(height) !== undefined) return;
     this.store.write(archiveWrites(this.store, this.logs.lanes, header, batches));
     this.firstLanes ??= height;
+  }
+
+  /** N-702: stores bodies that are in no block, until the lanes of this height are pruned. */
+  archiveBodies(height: Height, bodies: readonly Uint8Array[]): void {
+    const txids = [...(readRecord(this.store, tables.unorderedTxids, height) ?? [])];
+    const writes = bodies.slice(0, UNORDERED_BODIES_MAX - txids.length).map((body) => {
+      const txid = toTxid(this.start.chain.hasher.sha256(body));
+      txids.push(txid);
+      return recordWrite(tables.unorderedBodies, txid, body);
+    });
+    this.store.write([...writes, recordWrite(tables.unorderedTxids, height, txids)]);
   }
 
   /** N-49: deletes the lowest stored block and its index entries. */

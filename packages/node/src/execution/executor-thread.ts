@@ -10,6 +10,8 @@ import {
   type Genesis,
   laneBatch,
   type PeerKey,
+  type SetChange,
+  setChange,
 } from "@touchmark/consensus";
 import { encode, encodeEach, type Height, must, packList, unpackList } from "@touchmark/core";
 import {
@@ -80,7 +82,7 @@ export class ExecutorThread implements ExecutorPort {
    * N-47: called when `adopt` names a height whose state this node does not have. The listener then downloads
    * that state from peers (state sync).
    */
-  onStateMissing: (height: Height, needs: ImportNeeds) => void = ignore;
+  onStateMissing: (height: Height, needs: ImportNeeds | undefined) => void = ignore;
   /** L-50: the block has been executed, and the node continues. */
   onFault: (report: FaultReport) => void = ignore;
   /** Called at most once. Nothing is executed afterwards. */
@@ -192,6 +194,14 @@ export class ExecutorThread implements ExecutorPort {
     this.queueFinal(block.finality, [encode(laneHeader, laneHeaderOf(block)), ...batches]);
   }
 
+  restoreSetChanges(ends: readonly SetChange[]): void {
+    this.send("restoreSetChanges", [ends.map((it) => encode(setChange, it))]);
+  }
+
+  archiveBodies(height: Height, bodies: readonly Uint8Array[]): void {
+    this.send("archiveBodies", [height, packList(bodies)]);
+  }
+
   allowPruning(below: Height): void {
     this.send("allowPruning", [below]);
   }
@@ -225,11 +235,12 @@ export class ExecutorThread implements ExecutorPort {
 
   /** N-46: returns the encoded response to a snapshot request. */
   serveSnapshot(request: SnapshotRequest, peer?: PeerKey): Promise<Uint8Array> {
-    const response = this.call("serveSnapshot", [encode(snapshotRequest, request), peer]);
+    // A lease reads nothing, and must not lapse because the peer has spent its time on downloads (N-57).
+    const payer = request.kind === "lease" ? undefined : peer;
+    const response = this.call("serveSnapshot", [encode(snapshotRequest, request), payer]);
     return response.catch((error: unknown) => {
-      // "preparing" makes the peer wait and ask again.
       const isBusy = error instanceof NodeError && error.code === "REQUEST_BUSY";
-      return encode(snapshotResponse, { kind: isBusy ? "preparing" : "unknown" });
+      return encode(snapshotResponse, { kind: isBusy ? "busy" : "unknown" });
     });
   }
 

@@ -15,7 +15,6 @@ import {
   Epoch,
   encode,
   Height,
-  idSchema,
   integer,
   isRejection,
   list,
@@ -35,6 +34,7 @@ import {
   KEYSPACE_NUMBERS,
   SINGLETON_KEY,
   storeKey,
+  TRANSACTION_BYTES_MAX,
   type Write,
 } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
@@ -54,6 +54,8 @@ export interface RecordSource {
 
 const COUNT_MAX = 0xffff_ffff;
 const BLOCK_TRANSACTIONS_MAX = 100_000;
+/** N-702: the most bodies that are stored under one height. This is eight full lanes (S-6). */
+export const UNORDERED_BODIES_MAX = 262_144;
 /** Large enough for the validator set, the joiners and those waiting to join. */
 const keyList = list(validatorKey, 0, 2 * LANES_MAX + VALIDATORS_MAX);
 
@@ -144,6 +146,19 @@ export const tables = {
   },
   /** N-393: the lowest height in the lane log. Absent until a height is archived. */
   firstLanes: { name: "first lanes", number: 0x8035, key: chainSpace.key, value: Height.schema },
+  /** N-702: the bodies that a cut covers but no block contains, and their txids by the height that prunes them. */
+  unorderedBodies: {
+    name: "unordered body",
+    number: 0x8070,
+    key: txidSchema,
+    value: binary(1, TRANSACTION_BYTES_MAX),
+  },
+  unorderedTxids: {
+    name: "unordered txids",
+    number: 0x8071,
+    key: Height.schema,
+    value: list(txidSchema, 0, UNORDERED_BODIES_MAX),
+  },
   finalities: { name: "finality", number: 0x8006, key: Height.schema, value: finalityCertificate },
   /** N-48: the entities linked to an id, by kind. `linkKey` builds the key, and the value is empty. */
   links: { name: "link", number: 0x8010, key: binary(1, ENTRY_KEY_BYTES_MAX) },
@@ -156,13 +171,8 @@ export const tables = {
   },
   /** N-47: the outcome of a height that was imported by state sync. Its block and receipts are not stored. */
   adopted: { name: "adopted outcome", number: 0x800a, key: Height.schema, value: outcomeRecord },
-  /** N-78: the events of a unit, by height and by event index within the block. The value is always true. */
-  threads: {
-    name: "unit event",
-    number: 0x800c,
-    key: tuple({ unit: idSchema("unit"), height: Height.schema, index: integer(0, COUNT_MAX) }),
-    value: boolean,
-  },
+  /** N-710: after an import, the lowest epoch from which every validator set change is stored. */
+  setChangesFrom: { name: "first set change", number: 0x8050, key: chainSpace.key, value: Epoch.schema },
   /** N-49: the lowest stored height. Absent if blocks are stored from height 1. */
   first: { name: "first block", number: 0x800d, key: chainSpace.key, value: Height.schema },
   /** N-115: the value that a state entry had before this height changed it. Undefined if it did not exist. */
