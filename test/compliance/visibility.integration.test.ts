@@ -1,6 +1,6 @@
 import { PAGE_MAX } from "@touchmark/api";
 import { Api, readEvents } from "@touchmark/client";
-import { bytesToHex, bytesToKey, encode, type IdKind, idToText, must, toId } from "@touchmark/core";
+import { bytesToHex, encode, type IdKind, idToText, must, toId } from "@touchmark/core";
 import {
   balances,
   KEYSPACE_DEFINITIONS,
@@ -206,7 +206,7 @@ describe("transactions and events", () => {
     const { loop } = node;
     const [paid, refused, pending] = [payment(loop, 4_321), payment(loop, 900_000_000), payment(loop, 4_321)];
     await loop.commit([paid, refused]);
-    loop.waiting.set(bytesToKey(txidOf(pending)), pending);
+    node.server.service.received.add({ txid: txidOf(pending), bytes: pending });
     const [ada, ben, cy] = ["Ada", "Ben", "Cy"].map((it) => member(loop.builder.idOf(it)));
     const read = (caller: Caller | undefined, bytes: Uint8Array) =>
       get(node, must(caller, "a caller"), "/v1/transactions/{txid}", hexTxid(bytes));
