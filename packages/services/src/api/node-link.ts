@@ -14,6 +14,7 @@ import type { LogFields } from "@touchmark/node/telemetry/log";
 import { sharedScrapes } from "@touchmark/node/telemetry/metrics";
 import type { TradeGap } from "@touchmark/state";
 import type { FileAdminRequest } from "../files/file-admin.ts";
+import { currentCharge } from "../scheduling/scheduler.ts";
 import type { NodeView } from "./node-view.ts";
 import { type PackedResults, packTransactions, unpackResults } from "./submit-batch.ts";
 
@@ -45,6 +46,9 @@ export interface ListenAddress {
   /** 0 picks a free port. */
   readonly port: number;
 }
+
+/** N-100: A request to a peer takes time on both consensus threads and on the peer's API thread. */
+const PEER_REQUEST_COST = { ms: 5, bytesPerMs: 50_000 };
 
 export const API_ORIGIN = { code: "API_FAILED", at: "api" } as const;
 
@@ -115,7 +119,10 @@ export function connectToNode(
     metrics: sharedScrapes(() => call("metrics", [])),
     prove,
     indexFailed: (cause) => rpc.notify("indexFailed", [cause]),
-    requestPeer: (to, name, body) => rpc.call("requestPeer", [to, name, body]).catch(() => undefined),
+    requestPeer(to, name, body) {
+      currentCharge()?.(PEER_REQUEST_COST.ms + body.length / PEER_REQUEST_COST.bytesPerMs);
+      return rpc.call("requestPeer", [to, name, body]).catch(() => undefined);
+    },
     reportMissingFiles: (ids) => rpc.notify("reportMissingFiles", [ids]),
     log: (level, message, fields) => rpc.notify("log", [level, message, fields]),
     internalError: (stack) => rpc.notify("internalError", [stack]),
