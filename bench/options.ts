@@ -127,7 +127,13 @@ const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Ma
 ]);
 const SUITE_FLAGS = Object.keys(FLAGS).filter((it) => it !== "program" && it !== "out");
 const SWITCHES: ReadonlySet<string> = new Set(["quick", "json", "tiny", "help"]);
-const MINIMUMS: Readonly<Record<string, number>> = { runs: 1, minutes: 1, rate: 1, validators: NODES, entries: SMALL_STATE };
+const MINIMUMS: Readonly<Record<string, number>> = {
+  runs: 1,
+  minutes: 1,
+  rate: 1,
+  validators: NODES,
+  entries: SMALL_STATE,
+};
 const VALIDATORS_MAX = 31;
 const ENTRIES_MAX = 1_000_000_000;
 const PEER_RUNS = 3;

@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { linePlot } from "@touchmark/cli/load";
 import { must, Prng } from "@touchmark/core";
 import { measureProtocol, NETWORKS, PROTOCOLS } from "@touchmark/simulator";
-import { MEDIUM_STATE, measureStates, SMALL_STATE } from "./state/state.ts";
 import { hostInfo } from "./host.ts";
 import { markdownTable } from "./markdown.ts";
 import { headlineBench } from "./net/network.ts";
 import type { Options } from "./options.ts";
 import { figureNamed, runBench } from "./run-bench.ts";
+import { MEDIUM_STATE, measureStates, SMALL_STATE } from "./state/state.ts";
 
 /** A plot, and the values of its series at one size. */
 interface Panel {
@@ -87,7 +87,11 @@ async function* measureState(options: Options): AsyncIterable<Sample> {
   const { entries = options.isTiny ? SMALL_STATE : LARGE_STATE } = options;
   const sizes = [...[SMALL_STATE, MEDIUM_STATE, LARGE_STATE].filter((it) => it < entries), entries];
   for (const it of await measureStates(sizes, { ...options, prng: new Prng(options.seed) })) {
-    const rates = { "Warm cache": it.rate, "Without signatures": it.executionRate, "Cold cache": it.coldRate };
+    const rates = {
+      "Warm cache": it.rate,
+      "Without signatures": it.executionRate,
+      "Cold cache": it.coldRate,
+    };
     const memory = { "Under load": it.megabytes, "After the start": it.idleMegabytes };
     const panels = [
       { name: "rate", title: "Block validation on random accounts", unit: "transfers/s", values: rates },

@@ -32,15 +32,15 @@ import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark
 import { ChainStore, indexWrites, outcomeOf, VerifierPool } from "@touchmark/node";
 import {
   type Chain,
-  ledgerHead,
-  SINGLETON_KEY,
-  viewOf,
   Engine,
   envelopeSchema,
+  ledgerHead,
   OPS_MAX,
   registry,
+  SINGLETON_KEY,
   type StateStore,
   signTransaction,
+  viewOf,
   type Write,
   ZERO_SECRET,
 } from "@touchmark/state";

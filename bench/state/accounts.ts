@@ -33,7 +33,9 @@ export class Accounts {
     this.accounts = Math.ceil(entries / KEYS_PER_ACCOUNT);
     const length = Math.min(this.accounts, SENDERS_MAX);
     this.senders = new Senders(prng, length);
-    this.senderAccounts = prng.shuffle(Array.from({ length }, (_, i) => Math.floor((i * this.accounts) / length)));
+    this.senderAccounts = prng.shuffle(
+      Array.from({ length }, (_, i) => Math.floor((i * this.accounts) / length)),
+    );
   }
 
   readonly idAt = (account: number): Id<"acct"> => toId("acct", this.bytesOf(account, ID_BYTES));
@@ -47,7 +49,10 @@ export class Accounts {
     const pages = await PageFiles.open(path, { disk: localDisk, sync: true });
     const entries = storedIn(store, this.entriesAfter(start.writes));
     const tree = buildTree(start.chain, entries, { pages, cacheBytes: DEFAULT_TREE_CACHE_BYTES }).save();
-    const metadata = [headWrite({ height: Height.of(0), root: tree.root }), savedTreeWrite({ tree, next: undefined })];
+    const metadata = [
+      headWrite({ height: Height.of(0), root: tree.root }),
+      savedTreeWrite({ tree, next: undefined }),
+    ];
     pages.releaseBefore(tree.pages.oldest);
     store.startWrite(metadata, pages.takeUnsynced());
     await store.close();
@@ -56,11 +61,14 @@ export class Accounts {
 
   /** Almost all entries are in key order within their keyspace, which saves hours of LevelDB compactions. */
   private *entriesAfter(genesis: readonly Write[]): Iterable<Write> {
-    const keys = new Map(this.senderAccounts.map((it, i) => [it, must(this.senders.at(i), "a sender").publicKey]));
+    const keys = new Map(
+      this.senderAccounts.map((it, i) => [it, must(this.senders.at(i), "a sender").publicKey]),
+    );
     for (const entryOf of ACCOUNT_ENTRIES)
       for (let at = 0; at < this.accounts; at++)
         if (!keys.has(at)) yield entryOf({ id: this.idAt(at), key: this.bytesOf(at, KEY_BYTES) });
-    for (const [at, key] of keys) yield* ACCOUNT_ENTRIES.map((entryOf) => entryOf({ id: this.idAt(at), key }));
+    for (const [at, key] of keys)
+      yield* ACCOUNT_ENTRIES.map((entryOf) => entryOf({ id: this.idAt(at), key }));
     yield* genesis;
   }
 

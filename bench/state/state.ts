@@ -40,7 +40,10 @@ type Settings = Pick<Context, "prng" | "plan" | "isTiny">;
 /** Resident memory without mapped files. */
 function megabytesOf(pid: number): number {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  return [...status.matchAll(/^Rss(?:Anon|Shmem):\s*(\d+)/gm)].reduce((sum, it) => sum + Number(it[1]) * MB_PER_KIB, 0);
+  return [...status.matchAll(/^Rss(?:Anon|Shmem):\s*(\d+)/gm)].reduce(
+    (sum, it) => sum + Number(it[1]) * MB_PER_KIB,
+    0,
+  );
 }
 
 /** Moves a chain's files out of the operating system's cache, or into it. */
@@ -48,7 +51,9 @@ function setFileCache(home: string, state: "cold" | "warm"): void {
   const command = state === "cold" ? ["dd", "if={}", "iflag=nocache", "count=0", ";"] : ["cat", "{}", "+"];
   const find = [homePaths(home).chain, "-ignore_readdir_race", "-type", "f", "-exec", ...command];
   // `cat` fails on a file that a compaction has just deleted.
-  execFileSync("sh", ["-c", state === "cold" ? 'find "$@"' : 'find "$@" || true', "sh", ...find], { stdio: "ignore" });
+  execFileSync("sh", ["-c", state === "cold" ? 'find "$@"' : 'find "$@" || true', "sh", ...find], {
+    stdio: "ignore",
+  });
 }
 
 /** A restart lasts from `kill -9` until a payment is final. */
@@ -59,7 +64,10 @@ async function measureNode(load: Load, { accounts, idAt }: Accounts, { prng, isT
   let megabytes = idleMegabytes;
   const payees = () => Array.from({ length: OPS_MAX }, () => idAt(prng.below(accounts)));
   for (let sent = 0; sent * OPS_MAX < payments; ) {
-    await load.submitAll(Array.from({ length: 8 }, () => load.transfersTo(sent++, payees())), 0);
+    await load.submitAll(
+      Array.from({ length: 8 }, () => load.transfersTo(sent++, payees())),
+      0,
+    );
     megabytes = Math.max(megabytes, megabytesOf(network.pidOf(0)));
   }
   const times: number[] = [];
@@ -120,7 +128,10 @@ async function prepareSize(entries: number, settings: Settings, resources: { sto
   return { figures, home, validator, turns };
 }
 
-export async function measureStates(sizes: readonly number[], settings: Settings): Promise<readonly StateFigures[]> {
+export async function measureStates(
+  sizes: readonly number[],
+  settings: Settings,
+): Promise<readonly StateFigures[]> {
   const resources: { stop(): Promise<void> }[] = [];
   try {
     const states = [];
@@ -166,7 +177,11 @@ export const stateBench: Bench = {
     const { entries = context.isTiny ? SMALL_STATE : MEDIUM_STATE } = context;
     const sizes = [SMALL_STATE, context.isTiny ? SMALL_STATE : MEDIUM_STATE, entries];
     const all = await measureStates([...new Set(sizes)], context);
-    const at = (i: number) => must(all.find((it) => it.entries === sizes[i]), "a measured size");
+    const at = (i: number) =>
+      must(
+        all.find((it) => it.entries === sizes[i]),
+        "a measured size",
+      );
     const [small, medium, large] = [at(0), at(1), at(2)];
     return [
       { value: large.megabytes - small.idleMegabytes, baseline: small.idleMegabytes },

@@ -1,5 +1,6 @@
 /** `pnpm bench sync`: a rotation of the ledger secret and a state sync, on a large state and under steady load. */
 import { copyFileSync, cpSync } from "node:fs";
+import { getOverview } from "@touchmark/api";
 import { defaultParams } from "@touchmark/consensus";
 import { assert } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
@@ -41,7 +42,7 @@ async function rotateAndSync(load: Load, buildMs: number): Promise<readonly Meas
   const viewChanges = async () => Math.max(...(await readNodes(load)).map((it) => it.viewChanges));
   const before = await viewChanges();
   const rotationMs = await timeUntil(network, validators, async () => {
-    const { secret } = (await network.api(0).overview()).ledger;
+    const { secret } = (await network.api(0).call(getOverview)).ledger;
     return secret !== undefined && (await network.heightOf(0)) > secret.from + LAG_MAX;
   });
   const during = (await viewChanges()) - before;
@@ -49,13 +50,20 @@ async function rotateAndSync(load: Load, buildMs: number): Promise<readonly Meas
 
   // Y-1: a new node would replay a shorter chain, and its genesis lacks the accounts.
   const { retainedHeights, snapshotEvery } = defaultParams(validators.length);
-  await timeUntil(network, validators, async () => (await network.heightOf(0)) > retainedHeights + snapshotEvery);
+  await timeUntil(
+    network,
+    validators,
+    async () => (await network.heightOf(0)) > retainedHeights + snapshotEvery,
+  );
   const node = await network.addNode(validators);
   copySecret(network, node);
   network.start(node);
   const isCaughtUp = async () => (await network.heightOf(0)) <= (await network.heightOf(node)) + LAG_MAX;
   const syncMs = await timeUntil(network, [...validators, node], isCaughtUp);
-  assert((await passportAt(network, node)).failure === undefined, "the oldest passport must verify on the new node");
+  assert(
+    (await passportAt(network, node)).product !== undefined,
+    "the oldest passport must verify on the new node",
+  );
   return [
     { value: rotationMs, baseline: buildMs },
     { value: during, baseline: 1 },

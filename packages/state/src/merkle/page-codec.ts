@@ -112,7 +112,8 @@ export class PageCodec {
     const { words, refs } = this.#nodes;
     let invalid: number | undefined;
     for (const { slot, spare } of this.#unverified.splice(0)) {
-      if (equalDigests(words, spare * WORDS_PER_DIGEST, words, slot * WORDS_PER_DIGEST)) refs[slot] = refs[spare] ?? 0;
+      if (equalDigests(words, spare * WORDS_PER_DIGEST, words, slot * WORDS_PER_DIGEST))
+        refs[slot] = refs[spare] ?? 0;
       else {
         this.unload(spare);
         invalid = slot;
@@ -222,7 +223,8 @@ export class PageCodec {
     if ((refs[slot] ?? 0) <= 0) return this.#encodeWhole(slot, at);
     if (addresses[slot] === 0) {
       const isSmall = this.#isSmall(slot);
-      const startsPage = isSmall || (depth % PAGE_LEVELS === 0 && this.#itemsLeft(slot, MERGED_ITEMS_MAX) < 0);
+      const startsPage =
+        isSmall || (depth % PAGE_LEVELS === 0 && this.#itemsLeft(slot, MERGED_ITEMS_MAX) < 0);
       if (!startsPage) return this.#encodeTop(slot, depth, start, at);
       this.store(slot, depth, at, isSmall);
     }

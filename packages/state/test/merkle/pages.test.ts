@@ -148,7 +148,8 @@ test("T-17 a changed page with a valid checksum gives no wrong proof, and a fail
 
 test("T-5 a build through temporary pages gives the same tree, and needs none of them afterwards", () => {
   // All keys fall into two buckets, so that a small state overflows their buffers.
-  const sha256 = (bytes: Uint8Array) => hasher.sha256(bytes).fill(bytes.length % 2, 0, bytes.length === 64 ? 0 : 2);
+  const sha256 = (bytes: Uint8Array) =>
+    hasher.sha256(bytes).fill(bytes.length % 2, 0, bytes.length === 64 ? 0 : 2);
   const keying = { ...OLD, hasher: { ...hasher, sha256 } };
   const entries = [...drawEntries(new Prng(6), 4_500), ...drawEntries(new Prng(7), 500, 101)];
   const pages = new MemoryPages();
