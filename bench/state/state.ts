@@ -134,8 +134,9 @@ export async function measureStates(
 ): Promise<readonly StateFigures[]> {
   const resources: { stop(): Promise<void> }[] = [];
   try {
-    const states = [];
-    for (const entries of sizes) states.push(await prepareSize(entries, settings, resources));
+    const states: Awaited<ReturnType<typeof prepareSize>>[] = [];
+    // The largest comes first, so that a lack of disk space shows early.
+    for (const entries of sizes.toReversed()) states.unshift(await prepareSize(entries, settings, resources));
     for (const { home } of states.toReversed()) setFileCache(home, "warm");
     // Alternate between sizes, so that other load on the host affects all of them.
     for (let i = 0; i < TURNS_PER_RUN * settings.plan.runs; i++) {
