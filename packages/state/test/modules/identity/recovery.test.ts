@@ -21,6 +21,7 @@ import {
   expectInvariants,
   lastEvents,
   later,
+  newCode,
   newKey,
   participantOf,
   recoveryKey,
@@ -72,6 +73,7 @@ test.each(["VERIFIED", "ADMITTED"] as const)(
       const credit = { id: digestOf(`${ledger.blocks.length}`), payer: digestOf("Mia"), recovers };
       const money = { to: ledger.id("Mia"), currency: "EUR", amount: amount(500) };
       sendOk(ledger, "Iss", { kind: "currency.mint", ...money, credit });
+      if (status === "ADMITTED" && recovers === undefined) sendOk(ledger, "Mia", newCode(true));
     }
     sendOk(ledger, "Reg", recover(ledger));
     ledger.wait(2n * DELAY);
