@@ -37,7 +37,7 @@ import { recent, recentListDigest } from "./recent-transactions.ts";
 import { nextSaltSource, type SecretHolder, saltSourceAt } from "./secret-rotation.ts";
 
 /** Identifies a state by its height and the root that a finality certificate confirms. */
-export const stateHead = tuple({ height: Height.schema, root: stateRootSchema });
+const stateHead = tuple({ height: Height.schema, root: stateRootSchema });
 export type StateHead = ValueOf<typeof stateHead>;
 
 /** An unfinished snapshot import. `next` is the first key hash still missing, if there is one. */
