@@ -19,8 +19,6 @@ export const LEASE_MS = 600_000;
 interface Checkpoint {
   readonly height: Height;
   readonly createdAt: number;
-  /** The spare disk space at that time. */
-  readonly spareBytes: number;
   /** Undefined once the pin is released. */
   snapshot: Snapshot | undefined;
   stateLeasedUntil: number;
@@ -33,6 +31,11 @@ export class SnapshotServer {
   private readonly spareBytes: () => number;
   /** Every checkpoint since the oldest leased one, in height order. */
   private readonly checkpoints: Checkpoint[] = [];
+  /**
+   * The most spare disk space since the last checkpoint without leases. With a limit for each checkpoint, overlapping
+   * leases could halve the space again and again.
+   */
+  private spareBytesMax = 0;
 
   /** `spareBytes` returns the free disk space above the reserve (N-551). */
   constructor(chain: SecretHolder, store: ChainStore, spareBytes: () => number) {
@@ -50,16 +53,9 @@ export class SnapshotServer {
   pin(height: Height): void {
     if (height !== this.store.height || height === this.checkpoints.at(-1)?.height) return;
     const snapshot = new Snapshot(this.chain, this.store.state.pin());
-    const [createdAt, spareBytes] = [performance.now(), this.spareBytes()];
-    this.checkpoints.push({
-      height,
-      createdAt,
-      spareBytes,
-      snapshot,
-      stateLeasedUntil: 0,
-      blocksLeasedUntil: 0,
-    });
-    this.endLeases(createdAt, spareBytes);
+    const createdAt = performance.now();
+    this.checkpoints.push({ height, createdAt, snapshot, stateLeasedUntil: 0, blocksLeasedUntil: 0 });
+    this.endLeases(createdAt, this.spareBytes());
   }
 
   serve(request: SnapshotRequest): SnapshotResponse {
@@ -83,13 +79,14 @@ export class SnapshotServer {
 
   private endLeases(now: number, spareBytes: number): void {
     for (const it of this.checkpoints.slice(0, -SNAPSHOTS_RETAINED)) {
-      const isOverLimit =
-        now > it.createdAt + LEASE_AGE_MAX_MS || spareBytes <= Math.max(0, it.spareBytes / 2);
+      const isOverLimit = now > it.createdAt + LEASE_AGE_MAX_MS || spareBytes <= this.spareBytesMax / 2;
       if (!isOverLimit && now < it.stateLeasedUntil) continue;
       it.snapshot?.release();
       it.snapshot = undefined;
       if (it === this.checkpoints[0] && (isOverLimit || now >= it.blocksLeasedUntil))
         this.checkpoints.shift();
     }
+    const hasLeases = this.checkpoints.length > SNAPSHOTS_RETAINED;
+    this.spareBytesMax = Math.max(spareBytes, hasLeases ? this.spareBytesMax : 0);
   }
 }

@@ -58,22 +58,27 @@ test("N-700 a renewed lease keeps the state, then only the blocks that are still
   expect(server.firstNeeded).toBe(7);
 });
 
-test.each([
-  ["half of the spare disk space", 0, 110],
-  ["a day", LEASE_AGE_MAX_MS / 4.5, 0],
-])(
-  "N-700 a peer that leases everything holds at most %s, and displaces no other lease",
-  async (_, ms, bytes) => {
-    const { host, server, lease, advance } = await createServer();
-    for (let latest = 1; latest <= 5; latest++) {
-      host.now += ms;
-      host.spareBytes -= bytes;
-      for (let height = 1; height <= latest; height++) expect(lease(height)).toBe("leased");
-      advance();
-    }
-    expect([server.firstNeeded, lease(1), lease(2)]).toEqual([2, "unknown", "leased"]);
-  },
-);
+test("N-700 a peer that leases everything holds at most a day, and displaces no other lease", async () => {
+  const { host, server, lease, advance } = await createServer();
+  for (let latest = 1; latest <= 5; latest++) {
+    host.now += LEASE_AGE_MAX_MS / 4.5;
+    for (let height = 1; height <= latest; height++) expect(lease(height)).toBe("leased");
+    advance();
+  }
+  expect([server.firstNeeded, lease(1), lease(2)]).toEqual([2, "unknown", "leased"]);
+});
+
+test("N-700 overlapping leases together hold at most half of the spare disk space, which can then be leased again", async () => {
+  const { host, server, lease, advance } = await createServer();
+  const held: number[] = [];
+  for (let latest = 1; latest < blocks.length; latest++) {
+    for (let height = 1; height <= latest; height++) lease(height);
+    host.spareBytes = 1_000 - 150 * (latest - server.firstNeeded);
+    advance();
+    held.push(latest - server.firstNeeded);
+  }
+  expect(held).toEqual([0, 1, 2, 3, 0, 1, 2, 3, 0, 1, 2]);
+});
 
 test("N-46 a node that restarts at a checkpoint serves its state", async () => {
   const before = await open();
