@@ -202,10 +202,13 @@ export class PageFiles implements PageStore {
   }
 
   private removeUnneeded(): void {
+    // N-700: a peer can lease thousands of ranges, so the files and the ranges are read side by side.
+    const ranges = [...this.retained].sort((a, b) => a.first - b.first).values();
+    let range = ranges.next().value;
     for (const number of this.numbers) {
       if (number >= this.firstNeeded) break;
-      if (this.syncing.has(number)) continue;
-      if ([...this.retained].some((it) => it.first <= number && number <= it.last)) continue;
+      while (range !== undefined && range.last < number) range = ranges.next().value;
+      if (this.syncing.has(number) || (range !== undefined && range.first <= number)) continue;
       this.closeFile(number);
       this.numbers.delete(number);
       this.unsynced.delete(number);

@@ -6,8 +6,9 @@ import { balances, verifyProof, type Write } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
+import { localDisk } from "../../src/storage/disk.ts";
 import { requireUndamaged } from "../../src/storage/level-files/damage-marker.ts";
-import { treeDirectory } from "../../src/storage/page-files.ts";
+import { PageFiles, treeDirectory } from "../../src/storage/page-files.ts";
 import { genesisOf, history, rootsInMemory } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -48,6 +49,26 @@ test("L-23 a restart builds the tree only if its pages are missing, also after a
   scrubOnce(executeTo(await open(path, onBuild.mockClear()), 30));
   expect(onBuild).not.toHaveBeenCalled();
   requireUndamaged(path);
+});
+
+test("T-16 nested and separate ranges retain exactly their own files", () => {
+  const pages = new PageFiles(temporaryDirectory(), { disk: localDisk, sync: false, segmentBytes: 1 });
+  onTestFinished(() => pages.close());
+  const firstByLast = new Map([
+    [2, 2],
+    [3, 1],
+    [5, 5],
+  ]);
+  const addresses: number[] = [];
+  for (let file = 0; file < 8; file++) {
+    addresses.push(pages.append(new Uint32Array(8)));
+    const first = firstByLast.get(file);
+    if (first !== undefined) pages.retainFrom(must(addresses[first], "a page"));
+  }
+  pages.releaseBefore(pages.end);
+  expect(addresses.flatMap((it, file) => (pages.read(it) === undefined ? [] : file))).toEqual([
+    1, 2, 3, 5, 7,
+  ]);
 });
 
 test("T-16 a pinned state keeps its page files until it is released", async () => {
