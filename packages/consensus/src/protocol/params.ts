@@ -57,7 +57,7 @@ export interface Params {
   readonly snapshotEvery: number;
   /** S-8: they also sign one as soon as cuts have covered this many bytes of batches since the last. */
   readonly snapshotBytes: number;
-  /** Y-1: how many recent heights a host keeps on disk for peers that are behind. */
+  /** Y-1: how many recent heights a host keeps on disk for peers that are behind. It affects validity (S-8). */
   readonly retainedHeights: number;
 }
 

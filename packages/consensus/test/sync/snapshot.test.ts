@@ -1,5 +1,5 @@
 import * as core from "@touchmark/core";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { Message } from "../../src/protocol/messages.ts";
 import { RECENT_ENDS_MAX } from "../../src/protocol/messages.ts";
 import { assertOneChain, hashesOf, MS, signedTwice } from "../support/cluster-checks.ts";
@@ -137,7 +137,13 @@ describe("snapshot sync", () => {
     cluster.restart(late);
     cluster.run(cluster.now + 2_000n * MS);
     expect(highestOf(late)).toBe(10);
-    for (const message of delayed) cluster.inject(source, late, message);
+    // The keys of another epoch can sign a valid certificate for the same height.
+    const genuine = delayed.find((it) => it.kind === "block" && it.cut.height === 8);
+    const block = cluster.verifier.verify(core.must(genuine, "the block of the checkpoint"));
+    core.assert(!core.isRejection(block) && block.kind === "block", "the block must be valid");
+    const forged = { ...block, finality: { ...block.finality, epoch: core.Epoch.of(9) } };
+    vi.spyOn(cluster.verifier, "verify").mockReturnValueOnce(forged);
+    for (const message of [forged, ...delayed]) cluster.inject(source, late, message);
     cluster.inject(source, late, { kind: "getSnapshot", epoch: core.Epoch.of(0), height: core.Height.of(0) });
     cluster.run(cluster.now + MS);
     const offered = late.sent.flatMap(({ message }) =>
