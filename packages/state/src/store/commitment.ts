@@ -161,9 +161,12 @@ export class TreeCommitment implements Commitment {
   }
 
   resalt(keying: TreeKeying, reader: Pick<Reader, "get">): void {
+    // A node can hold two secrets that are not yet in force, and has prepared only the later one.
+    const later =
+      this.next && !equalBytes(this.next.commitment.keying.secret, keying.secret) ? this.next : undefined;
     for (let share = 0; share < 1; ) share = this.prepareResalt(keying, reader);
     const { tree, entries } = must(this.next, "the tree of the next secret").commitment;
-    [this.tree, this.entries, this.keying, this.next] = [tree, entries, keying, undefined];
+    [this.tree, this.entries, this.keying, this.next] = [tree, entries, keying, later];
   }
 
   /** T-14: proves the entry or its absence. `value` must be the key's current value. */

@@ -163,7 +163,7 @@ test("T-5 a build through temporary pages gives the same tree, and needs none of
   );
 });
 
-test("T-18 the tree of the next secret follows updates, undos and restarts, and the switch reads nothing", () => {
+test("T-18 the tree of the next secret follows updates, undos, restarts and an earlier rotation, and the switch reads nothing", () => {
   const prng = new Prng(8);
   const [store, paging] = [new MemoryStore(), { pages: new MemoryPages(), cacheBytes: 20_000 }];
   const entries = drawEntries(prng, 2_000);
@@ -187,6 +187,10 @@ test("T-18 the tree of the next secret follows updates, undos and restarts, and 
     paging.pages.releaseBefore(commitment.oldestPage);
   }
   expect(shares.indexOf(1)).toBeGreaterThan(5);
+  commitment.resalt({ hasher, secret: toLedgerSecret(prng.bytes(32)) }, store);
+  const writes = drawWrites();
+  commitment.update(writes);
+  store.write(writes);
   commitment.resalt(NEW, new MemoryStore());
   expect(commitment.root).toEqual(new TreeCommitment(NEW).update([...store.entries(1)]));
 });
