@@ -103,7 +103,8 @@ async function checkTarget({ paths, start, source }: StoppedChain, to: Height): 
   const oldest = Math.min(...heights);
   const first = firstStoredHeight(source);
   const tooFar = (detail: string) => new NodeError("ROLLBACK_TOO_FAR", { at: source.path, detail });
-  if (heights.length > 0 && to < oldest) throw tooFar(`the WAL starts at height ${oldest}`);
+  if (heights.length > 0 && to < oldest)
+    throw tooFar(`the lowest target is ${oldest}, the height of the oldest WAL checkpoint`);
   if (to < first - 1) throw tooFar(`the stored blocks start at height ${first}`);
 }
 
