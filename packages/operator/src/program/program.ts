@@ -255,6 +255,7 @@ interface QuorumFlags extends NewKeyFlags {
   readonly withoutAbsent?: true;
   readonly exclude?: readonly string[];
   readonly acceptLoss?: true;
+  readonly fromGenesis?: true;
   readonly fork?: true;
   readonly round?: number;
 }
@@ -271,6 +272,7 @@ async function quorum(run: Invocation, flags: QuorumFlags, { params = {} }: Node
     withoutAbsent: flags.withoutAbsent === true,
     excluded: flags.exclude ?? [],
     acceptsLoss: flags.acceptLoss === true,
+    fromGenesis: flags.fromGenesis === true,
     isFork: flags.fork === true,
     round: flags.round,
     params,
@@ -312,6 +314,7 @@ function addRecoverCommands(run: Invocation, options: NodeOptions): void {
     .option("--without-absent", "continue without the operators that have not retired their keys")
     .option("--exclude <keys...>", "treat the validators whose keys start with these digits as absent")
     .option("--accept-loss", "continue although a later block is known or claimed")
+    .option("--from-genesis", "if the WAL is lost, load all blocks into memory, however many there are")
     .option(
       "--round <number>",
       "start this round of voting, after the votes of a round have split",

@@ -14,7 +14,6 @@ import {
   type FinalBody,
   type FinalityCertificate,
   type OfflineReplica,
-  type Params,
   type Position,
   recoveryVoteDigest,
   setFingerprint,
@@ -58,10 +57,10 @@ import {
   type Statement,
   statementDigest,
 } from "./shared-directory.ts";
-import { refused, StoppedNode } from "./stopped-node.ts";
+import { type ReplayOptions, refused, StoppedNode } from "./stopped-node.ts";
 import { type Proposal, Tally, type TallyOptions } from "./tally.ts";
 
-export interface QuorumOptions extends TallyOptions {
+export interface QuorumOptions extends TallyOptions, ReplayOptions {
   readonly home: string;
   readonly directory: string;
   /** The operator's consent to delete its validator key. Returns the passphrase for the new key. */
@@ -70,8 +69,6 @@ export interface QuorumOptions extends TallyOptions {
   readonly withoutAbsent: boolean;
   /** Vote although a later block is known or claimed. */
   readonly acceptsLoss: boolean;
-  /** Replaces default consensus parameters, as for a running node. */
-  readonly params: Partial<Params>;
 }
 
 /** An operator that runs the command. `homeKey` is the validator key that its home had when the run began. */
@@ -105,7 +102,7 @@ export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryRep
       "a remote signer holds this home's key. Run the command without --key to supply the node's data. Then delete the signer's key, and continue in a new home, as after a lost disk.",
     );
   for (;;) {
-    const node = await StoppedNode.open(paths, config["storage.history"], options.params);
+    const node = await StoppedNode.open(paths, config["storage.history"], options);
     try {
       const run = new RecoveryRun(options, paths, node);
       if ((await run.advance()) !== "repeat") return run.finish();

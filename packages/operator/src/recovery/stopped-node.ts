@@ -49,8 +49,8 @@ const SHARED_KINDS: ReadonlySet<WalEntry["kind"]> = new Set([
 const HEIGHTS_BEFORE_CHECKPOINT = 32;
 
 /**
- * N-732: without a checkpoint, a replay holds every block since genesis in memory. It is limited to this multiple
- * of the heights that a pruning node retains.
+ * N-732: without a checkpoint, a replay holds every block since genesis in memory. Unless the operator accepts
+ * that, it is limited to this multiple of the heights that a pruning node retains.
  */
 const RETAINED_MULTIPLE_MAX = 4;
 
@@ -61,9 +61,17 @@ export function refused(detail: string, at = "recovery"): NodeError {
   return new NodeError("RECOVERY_REFUSED", { at, detail: detail.replace(/\.$/, "") });
 }
 
+export interface ReplayOptions {
+  /** Replaces default consensus parameters, as for a running node. */
+  readonly params?: Partial<Params>;
+  /** N-732: without a checkpoint, load the whole chain, however long it is. */
+  readonly fromGenesis?: boolean;
+}
+
 export class StoppedNode {
   readonly start: ChainGenesis;
   readonly params: Params;
+  private readonly fromGenesis: boolean;
   private readonly paths: HomePaths;
   private readonly executor: BlockExecutor;
   private readonly wal: RecoveredWal;
@@ -73,13 +81,14 @@ export class StoppedNode {
   private readonly bodies = new Map<string, Uint8Array>();
   private readonly previewed: PreviewState;
 
-  private constructor(paths: HomePaths, executor: BlockExecutor, wal: RecoveredWal, params: Partial<Params>) {
+  private constructor(paths: HomePaths, executor: BlockExecutor, wal: RecoveredWal, options: ReplayOptions) {
+    this.fromGenesis = options.fromGenesis === true;
     this.paths = paths;
     this.executor = executor;
     this.previewed = new PreviewState(executor);
     this.wal = wal;
     this.start = readHomeGenesis(paths);
-    this.params = { ...defaultParams(this.start.genesis.validators.length), ...params };
+    this.params = { ...defaultParams(this.start.genesis.validators.length), ...options.params };
     // N-44: if a crash lost the archive before a checkpoint, the node must start from an earlier checkpoint.
     const { store } = executor;
     const isUnarchived = (height: Height) =>
@@ -92,7 +101,7 @@ export class StoppedNode {
     this.entries = records;
   }
 
-  static async open(paths: HomePaths, keepsHistory: boolean, params: Partial<Params>): Promise<StoppedNode> {
+  static async open(paths: HomePaths, keepsHistory: boolean, replay: ReplayOptions): Promise<StoppedNode> {
     const { chain } = readHomeGenesis(paths);
     installImport(paths.chain);
     // An earlier run was interrupted between the two renames of `install`.
@@ -101,7 +110,7 @@ export class StoppedNode {
     const genesis = readGenesis(paths.genesis).bytes;
     const { secret, laterSecrets = [] } = chain;
     const options = { path: paths.chain, genesis, secret, laterSecrets, sync: true, keepsHistory };
-    return new StoppedNode(paths, await BlockExecutor.open(options), wal, params);
+    return new StoppedNode(paths, await BlockExecutor.open(options), wal, replay);
   }
 
   get height(): Height {
@@ -133,6 +142,7 @@ export class StoppedNode {
 
   private get firstShared(): Height {
     const { checkpoint, params, executor } = this;
+    if (checkpoint === undefined && this.fromGenesis) return executor.store.first;
     const first =
       checkpoint === undefined
         ? this.height + 1 - RETAINED_MULTIPLE_MAX * params.retainedHeights
@@ -170,7 +180,7 @@ export class StoppedNode {
     const { executor, params, checkpoint } = this;
     if (checkpoint === undefined && this.firstShared > 1)
       throw refused(
-        "this node has no WAL checkpoint. Run the command without --key to supply its latest blocks. Then replace its data with `recover import`.",
+        "this node has no WAL checkpoint. Run the command without --key to supply its latest blocks. Then replace its data with `recover import`. If no node has a WAL, and this node has pruned nothing, add --from-genesis instead.",
       );
     const own = this.data;
     const envelope = envelopeSchema(registry);

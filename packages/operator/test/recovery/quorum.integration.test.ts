@@ -11,7 +11,7 @@ import { verifyChain } from "../../src/admin/verify.ts";
 import { type Statement, statementDigest } from "../../src/recovery/shared-directory.ts";
 import { alter } from "../admin/signed-home.ts";
 import { ALL, builder, Consortium, chain, HEIGHT } from "./consortium.ts";
-import { txidKey } from "./home-network.ts";
+import { PARAMS, txidKey } from "./home-network.ts";
 
 const CORRECT = [0, 1, 2];
 const FAULTY = 3;
@@ -66,7 +66,7 @@ test("T-17 a recovery does not use an entry that differs from the state root", a
   await expect(it.quorum(0)).rejects.toMatchObject({ code: "STORE_CORRUPT" });
 });
 
-test("N-732 a node that has lost its WAL supplies its latest blocks, and does not load a long chain", async () => {
+test("N-732 a node that has lost its WAL supplies its latest blocks, and loads a long chain only with --from-genesis", async () => {
   const it = stopped.copy();
   rmSync(it.path("home-0/data/wal"), { recursive: true });
   const params = { retainedHeights: 1 };
@@ -76,6 +76,8 @@ test("N-732 a node that has lost its WAL supplies its latest blocks, and does no
   );
   expect(heights).toEqual([2, 3, 4, HEIGHT]);
   await expect(it.quorum(0, { params })).rejects.toThrow("no WAL checkpoint");
+  const report = await it.quorum(0, { params: { ...PARAMS, ...params }, fromGenesis: true });
+  expect(report.toText()).toContain(`can execute has height ${HEIGHT}`);
 });
 
 test("K-5 a payment with a forged signature in the shared directory is not executed after the recovery", async () => {
