@@ -1,5 +1,6 @@
 /** The `opc-ua` input against real OPC UA servers, without a ledger. */
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { X509Certificate } from "node:crypto";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
@@ -157,10 +158,13 @@ test("a server with another certificate gets no session, and a server must trust
     await expect(reader.run()).rejects.toMatchObject({
       advice: expect.stringContaining("trusts the gateway"),
     });
-    const pki = join(directory, "other/pki");
-    for (const name of readdirSync(join(pki, "rejected")))
-      renameSync(join(pki, "rejected", name), join(pki, "trusted/certs", name));
-    await vi.waitFor(() => reader.start(), WAIT);
+    // Moving the file would depend on the server's file watcher, which can miss the change.
+    const rejected = join(directory, "other/pki/rejected");
+    for (const name of readdirSync(rejected)) {
+      const { raw } = new X509Certificate(readFileSync(join(rejected, name)));
+      await other.server.serverCertificateManager.trustCertificate(raw);
+    }
+    await reader.start();
     await reader.stop();
     expect(reader.values("state")).toEqual(["NotExecuting"]);
   } finally {
