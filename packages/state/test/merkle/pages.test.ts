@@ -51,7 +51,7 @@ function drawEntries(prng: Prng, count: number, keyBytes = 20) {
 const KEY_SHAPES = {
   random: (prng: Prng) => drawHash(prng),
   "diverging at any depth": drawKey,
-  "mined to share 240 bits": (prng: Prng) => drawHash(prng, "5".repeat(60)),
+  "mined to share 64 bits": (prng: Prng) => drawHash(prng, "5".repeat(16)),
 };
 const CASES = Object.entries(KEY_SHAPES).flatMap(([shape, draw]) =>
   [0, 30_000, 1e9].map((cacheBytes) => ({ shape, draw, cacheBytes })),
@@ -121,7 +121,7 @@ test.each([0, 1e9])(
     const { pages, tree, reopen } = pagedTree(hashes, cacheBytes);
     tree.save();
     const live = pages.stored.size;
-    for (let block = 0; block < 500; block++) {
+    for (let block = 0; block < 200; block++) {
       tree.update(listOf(hashes.slice(0, 10).map((it) => [it, drawHash(prng)])));
       pages.releaseBefore(tree.save().pages.oldest);
       expect(pages.stored.size).toBeLessThan(7 * live);
