@@ -1,7 +1,8 @@
-import { cpSync, readdirSync, statSync, truncateSync } from "node:fs";
+import { cpSync, readdirSync, rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { treeDirectory } from "../../src/storage/page-files.ts";
 import { expectedRoots, heightOf, killRepeatedly, runAndKill } from "./crash.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -22,6 +23,8 @@ test("N-395 a database whose LevelDB log is cut at any point regains its blocks 
     const copy = join(temporaryDirectory(), "cut");
     cpSync(path, copy, { recursive: true });
     truncateSync(join(copy, log), prng.below(statSync(join(path, log)).size));
-    expect(await heightOf(copy, roots)).toBeGreaterThanOrEqual(7);
+    // The cut can undo completed flushes, and the node may have deleted the pages of the flush before them.
+    rmSync(treeDirectory(copy), { recursive: true });
+    expect(await heightOf(copy, roots, { mayBuildTree: true })).toBeGreaterThanOrEqual(7);
   }
 });

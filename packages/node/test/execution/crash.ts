@@ -52,10 +52,14 @@ export async function runAndKill({
   return text.split("\n").slice(0, -1);
 }
 
-const onTreeProgress = () => expect.unreachable("the pages of the last flush must survive a crash");
-
 /** Returns the database's height, after checking its root. */
-export async function heightOf(path: string, roots: readonly string[], archived = 0): Promise<number> {
+export async function heightOf(
+  path: string,
+  roots: readonly string[],
+  { archived = 0, mayBuildTree = false },
+): Promise<number> {
+  const onTreeProgress = () =>
+    expect(mayBuildTree, "the pages of the last flush must survive a crash").toBe(true);
   const { store } = await BlockExecutor.open({ path, genesis: genesisOf(), sync: false, onTreeProgress });
   try {
     const { height, root } = store.state.head;
@@ -87,10 +91,10 @@ export async function killRepeatedly(path: string, prng: Prng, kills: number): P
       expect(root).toBe(roots[Number(height)]);
     }
     durableHeight = Number(must(lines.at(-1), "a line").split(" ")[0]);
-    expect(await heightOf(path, roots, durableHeight)).toBeGreaterThanOrEqual(durableHeight);
+    expect(await heightOf(path, roots, { archived: durableHeight })).toBeGreaterThanOrEqual(durableHeight);
   }
   // Always repeat at least the last height.
   const rest = await runAndKill({ path, from: Math.min(durableHeight + 1, last), last, heights: last + 1 });
   expect(rest.at(-1)).toBe(`${last} ${roots[last]}`);
-  expect(await heightOf(path, roots, last)).toBe(last);
+  expect(await heightOf(path, roots, { archived: last })).toBe(last);
 }
