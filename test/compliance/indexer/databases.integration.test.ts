@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openDatabase } from "../../../packages/services/test/indexer/indexed-node.ts";
+import { largeListSuite } from "../../../packages/services/test/indexer/large-list-suite.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { PostgresServer } from "../../support/postgres.ts";
 import { catalogueSuite } from "./catalogue-suite.ts";
@@ -72,6 +73,7 @@ describe("PostgreSQL", () => {
   productionSuite(newPostgres);
   maintenanceSuite(newPostgres);
   recallSuite(newPostgres);
+  largeListSuite(newPostgres);
   statementSuite(newPostgres);
 
   test("a second node cannot write to the database", async () => {

@@ -182,6 +182,21 @@ function linkTests(database: NewDatabase): void {
     expect(await node.inbox("Sue")).toEqual(["recall.extend"]);
   });
 
+  test("the loop repeats a search whose earlier page had links, and accepts the same empty page in both", async () => {
+    const it = new RecallFixture();
+    const [{ recall, unit }, to] = [it.recalled(), it.giveLot("Mia", 1)];
+    const last = { links: [], parts: [], next: undefined };
+    const empty = { ...last, next: "a" };
+    const found = { ...last, links: [{ kind: "unitToLot", from: unit, to } as const], next: "b" };
+    const pages = [empty, found, last, empty, last];
+    await followRecallSteps(
+      recall,
+      async () => must(pages.shift(), "a page"),
+      () => Promise.resolve(),
+    );
+    expect(pages).toEqual([]);
+  });
+
   test("the loop stops if a node keeps listing the same steps", async () => {
     const it = new RecallFixture();
     const { recall, unit } = it.recalled();

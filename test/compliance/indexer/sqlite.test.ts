@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { largeListSuite } from "../../../packages/services/test/indexer/large-list-suite.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { catalogueSuite } from "./catalogue-suite.ts";
 import { comparisonSuite } from "./comparison-suite.ts";
@@ -15,6 +16,7 @@ describe("the catalogue", () => catalogueSuite(newSqlite));
 describe("production", () => productionSuite(newSqlite));
 describe("maintenance", () => maintenanceSuite(newSqlite));
 describe("recalls", () => recallSuite(newSqlite, sampleSize({ quick: RECALL_UNITS, full: 10_000 })));
+describe("large lists", () => largeListSuite(newSqlite));
 describe("statements", () => statementSuite(newSqlite));
 describe("comparison with the ledger", () => comparisonSuite(newSqlite));
 

@@ -69,6 +69,7 @@ const STATE_TABLES = [
     "job_machines",
     "recycled_lots",
     "file_custody",
+    "custody_counts",
     "recall_marks",
     "remedies",
     "units",

@@ -47,13 +47,13 @@ const foundDesign = tuple({
 export type FoundDesign = ValueOf<typeof foundDesign>;
 const designsFound = searchPageOf(foundDesign);
 
-/** The rank, number, price and currency of the last design of a page. */
+/** The rank, number, price and currency of the last design that a page examined. */
 export const DESIGN_CURSOR = /^([0-2])_(\d{1,15})_(\d{1,16})_([A-Z0-9.-]{1,12})$/;
 
 export const searchDesigns = get("/v1/search/designs", {
   visibility: "public",
   description:
-    "Searches the designs that can be ordered. Each result is a design's newest available version.",
+    "Searches the designs that can be ordered. Each result is a design's newest available version. In order of price, more pages may follow a short or empty one.",
   query: {
     q: writtenAs(
       textParameter(

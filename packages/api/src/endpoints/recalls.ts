@@ -27,7 +27,7 @@ const unitId = idSchema("unit");
 const cursor = optional(text(1, 90));
 
 export const recallSteps = tuple({
-  /** In an order in which the ledger accepts them. Ask again after submitting them. */
+  /** In an order in which the ledger accepts them. Submit them before asking for the next page. */
   links: list(recallLink, 0, RECALL_STEPS_MAX),
   /** The installed parts whose assemblies count them wrongly. Listed only once there are no links. */
   parts: list(unitId, 0, RECALL_STEPS_MAX),
@@ -38,7 +38,7 @@ export type RecallSteps = ValueOf<typeof recallSteps>;
 export const getRecallSteps = get("/v1/recalls/{id}/steps", {
   visibility: "members",
   description:
-    "Lists up to 1,024 links that `recall.extend` would add, in order. Once there are none, it lists the parts that need `recall.updateAssemblies`. More pages may follow a short one.",
+    "Lists up to 1,024 links that `recall.extend` would add, in order. If any page had links, submit them and start again after the last page. Once there are none, it lists the parts that need `recall.updateAssemblies`. More pages may follow a short one.",
   parameters: { id: idParameter("rcll") },
   query: { after: afterUnit },
   response: jsonResponse("The next steps.", recallSteps),
@@ -78,7 +78,7 @@ export const recallProgress = tuple({
   refunded: countSchema,
   /** Scrapped or retired without a remedy. */
   outOfService: countSchema,
-  /** Capped at RECALL_STEPS_MAX. */
+  /** A lower bound, capped at RECALL_STEPS_MAX. It is 0 on every page only if no link is missing. */
   pendingLinks: countSchema,
   next: cursor,
 });

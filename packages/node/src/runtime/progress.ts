@@ -4,6 +4,7 @@
  */
 
 const INTERVAL_MS = 5_000;
+const LOG_INTERVAL_MS = 10_000;
 
 export type ProgressListener = (line: string) => void;
 
@@ -35,4 +36,14 @@ export function* withProgress<T>(step: string, items: Iterable<T>, total?: numbe
     yield item;
     reportProgress(step, ++done, total);
   }
+}
+
+/** For background work that logs its own progress. Passes on one line per interval, so short work logs none. */
+export function throttled(listener: ProgressListener): ProgressListener {
+  let loggedAt = performance.now();
+  return (line) => {
+    if (performance.now() - loggedAt < LOG_INTERVAL_MS) return;
+    loggedAt = performance.now();
+    listener(line);
+  };
 }

@@ -1,5 +1,6 @@
 import { mkdir, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
+import { throttled } from "@touchmark/node/runtime/progress";
 import pLimit from "p-limit";
 import { ignoreMissing, OWNER_ONLY_DIRECTORY } from "./disk.ts";
 import { isIntact } from "./local-copies.ts";
@@ -101,11 +102,13 @@ export class Maintenance {
       await throttle.wait(bytes);
     };
     const result = { files: 0, corrupt: 0, unreadable: 0 };
+    const report = throttled((step) => telemetry.log("info", "scrubbing the file store", { step }));
     for await (const content of store.list()) {
       // One unreadable file must not end the scrub. `read` has reported the error.
       const isGood = await isIntact(local.read(content), afterChunk).catch(() => undefined);
       signal.throwIfAborted();
       result.files++;
+      report(`verified ${result.files} files`);
       if (isGood === undefined) result.unreadable++;
       if (isGood !== false) continue;
       result.corrupt++;

@@ -1,6 +1,7 @@
 /** N-186, N-187: compares the store with the ledger's file records. */
 import { setImmediate } from "node:timers/promises";
 import { compareBytes } from "@touchmark/core";
+import { type ProgressListener, throttled } from "@touchmark/node/runtime/progress";
 import type { BlockList } from "./block-list.ts";
 import { type Content, nameOf, parseName } from "./content.ts";
 import type { FilePeers } from "./file-peers.ts";
@@ -37,12 +38,16 @@ export async function sweep(parts: SweepParts): Promise<void> {
   const { isCaughtUp, isValidator } = await network.status();
   const replicates = await parts.replicates();
   const totals = { files: 0, bytes: 0 };
+  const report = throttled((step) => telemetry.log("info", "sweeping the file store", { step }));
+  let checked = 0;
   for await (const batch of batchesOf(store.list())) {
     signal.throwIfAborted();
     for (const { size } of await removeGarbage(parts, batch, { isCaughtUp, replicates })) {
       totals.files++;
       totals.bytes += size;
     }
+    checked += batch.length;
+    report(`checked ${checked} stored files`);
   }
   for (const name of await partials.names()) {
     const isGarbage = isCaughtUp && !(await isInTransfer(parts, name));
@@ -50,7 +55,7 @@ export async function sweep(parts: SweepParts): Promise<void> {
   }
   const { missing, available } = await fetchMissing(
     parts,
-    replicates ? missingFiles(parts) : [],
+    replicates ? missingFiles(parts, report) : [],
     isValidator && isCaughtUp,
   );
   telemetry.totals = { ...totals, missing };
@@ -87,9 +92,13 @@ async function isInTransfer({ ledger, blocked, store }: SweepParts, name: string
 }
 
 /** Reads the ledger and the store side by side, since both are in order of digest. */
-async function* missingFiles({ ledger, store, blocked, signal }: SweepParts): AsyncIterable<Content> {
+async function* missingFiles(
+  { ledger, store, blocked, signal }: SweepParts,
+  report: ProgressListener,
+): AsyncIterable<Content> {
   const copies = store.list()[Symbol.asyncIterator]();
   let copy = await copies.next();
+  let checked = 0;
   for await (const page of ledger.pages()) {
     signal.throwIfAborted();
     for (const file of page) {
@@ -98,6 +107,8 @@ async function* missingFiles({ ledger, store, blocked, signal }: SweepParts): As
       // Some S3 servers list in another order, so only a lookup shows that a copy is missing.
       if (!isListed && !blocked.has(file.digest) && !(await store.has(file))) yield file;
     }
+    checked += page.length;
+    report(`checked ${checked} files on the ledger`);
   }
 }
 

@@ -19,6 +19,7 @@ import {
 } from "./compact-rows.ts";
 import { insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
 import { refreshDesigns } from "./designs/catalogue.ts";
+import { adjustCustodyCounts } from "./files/custody.ts";
 import { indexedEntities, storedId } from "./ids.ts";
 import { timeOfReceipt } from "./payments/statement-rows.ts";
 import { isLocatingEvent, type LocatingEvent, locationOf } from "./recalls/rows.ts";
@@ -102,7 +103,10 @@ export class Changes {
     const written = await insert(sql, "records", found.map(recordRow), KEEP_FIRST_EVENT);
     const firstHeights = new Map(written.map((it) => [textIn(it, "id"), numberIn(it, "first_height")]));
     const parties = found.flatMap((it) => partyRows(it, firstHeights.get(it.text)));
-    await replaceParties(sql, [...removed, ...firstHeights.keys()], parties);
+    const changed = [...removed, ...firstHeights.keys()];
+    await replaceParties(sql, changed, parties);
+    const files = changed.filter((it) => it.startsWith("file1"));
+    await adjustCustodyCounts(sql, files, -1);
     for (const [table, column] of DETAIL_TABLES) {
       const stale = [...removed, ...found.filter((it) => table in it.details).map((it) => it.text)];
       await queryEach(sql, `DELETE FROM ${table} WHERE ${column} IN (?)`, stale);
@@ -113,6 +117,7 @@ export class Changes {
         "ON CONFLICT DO NOTHING",
       );
     }
+    await adjustCustodyCounts(sql, files, 1);
     const metadata = found.flatMap(({ details }) =>
       (details.versions ?? []).map((it) => ({
         digest: it["meta_digest"],

@@ -51,21 +51,6 @@ export async function readIndexState(sql: Sql): Promise<Row | undefined> {
   return (await hasTable(sql, "index_state")) ? (await sql.query("SELECT * FROM index_state"))[0] : undefined;
 }
 
-/** Receives a description of the current step of long work. It is called often. */
-type OnProgress = (step: string) => void;
-
-const PROGRESS_INTERVAL_MS = 10_000;
-
-/** Passes on one step per interval, so short work reports nothing. */
-export function throttled(report: OnProgress): OnProgress {
-  let reportedAt = performance.now();
-  return (step) => {
-    if (performance.now() - reportedAt < PROGRESS_INTERVAL_MS) return;
-    reportedAt = performance.now();
-    report(step);
-  };
-}
-
 export class ForeignIndexError extends Error {}
 
 export class IndexWriter {

@@ -2,13 +2,14 @@
 import { existsSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { throttled } from "@touchmark/node/runtime/progress";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
 import { hasReserve } from "@touchmark/node/storage/disk-space";
 import type { LogFields } from "@touchmark/node/telemetry/log";
 import { Conditions } from "./conditions.ts";
 import type { Database, Dialect, Row, Sql, SqlValue } from "./database.ts";
 import { type Attempt, type ReadFile, readDueMetadata } from "./designs/metadata-reader.ts";
-import { type IndexedChain, IndexWriter, readIndexState, throttled } from "./index-writer.ts";
+import { type IndexedChain, IndexWriter, readIndexState } from "./index-writer.ts";
 
 export interface IndexSettings {
   /** The SQLite file, which is used if `url` is empty. */

@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 8;
+export const SCHEMA_VERSION = 9;
 
 /** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
 export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
@@ -55,8 +55,10 @@ const TABLES = {
     version TEXT NOT NULL, parent TEXT, market TEXT, recalled_parts INTEGER NOT NULL`,
   job_machines:
     "job TEXT PRIMARY KEY, machine TEXT NOT NULL, maker TEXT NOT NULL, worked_from INTEGER, worked_until INTEGER",
-  recycled_lots: "lot TEXT PRIMARY KEY, unit TEXT NOT NULL",
+  recycled_lots: "lot TEXT PRIMARY KEY, unit TEXT NOT NULL, job TEXT, version TEXT",
   file_custody: "file TEXT PRIMARY KEY, threshold INTEGER NOT NULL, custodians TEXT NOT NULL",
+  custody_counts:
+    "digest TEXT PRIMARY KEY, threshold INTEGER NOT NULL, custodians TEXT NOT NULL, files INTEGER NOT NULL",
   recall_marks: "subject TEXT NOT NULL, recall TEXT NOT NULL, PRIMARY KEY (subject, recall)",
   remedies: "unit TEXT NOT NULL, recall TEXT NOT NULL, kind TEXT NOT NULL, PRIMARY KEY (unit, recall)",
   unit_locations: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, unit TEXT NOT NULL,
@@ -115,12 +117,15 @@ const INDEXES = {
   makers_by_record: "makers (completed DESC, disputed, late, id)",
   machines_by_owner: "machines (owner, id)",
   qualifications_by_holder: "qualifications (holder, standard)",
-  lots_by_parent: "lot_parents (parent)",
+  lots_by_parent: "lot_parents (parent, lot)",
+  recycled_by_unit: "recycled_lots (unit, lot)",
+  recycled_by_job: "recycled_lots (job, lot)",
+  recycled_by_version: "recycled_lots (version, lot)",
   jobs_by_lot: "job_lots (lot, job)",
   units_by_job: "units (job, id)",
   units_by_version: "units (version, id)",
   units_with_recalled_parts: "units (id) WHERE recalled_parts > 0",
-  jobs_by_machine: "job_machines (machine, worked_until)",
+  jobs_by_machine: "job_machines (machine, job)",
   marks_by_recall: "recall_marks (recall, subject)",
   readings_by_height: "meter_readings (height)",
   holds_by_payer: "holds (payer, record, purpose)",

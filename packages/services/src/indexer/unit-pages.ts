@@ -69,7 +69,7 @@ async function* walk(
 }
 
 /** N-174: the ids may belong to hidden records, so cursors in both directions have only the start of each. */
-function shortened(ids: readonly string[]): readonly string[] {
+export function shortened(ids: readonly string[]): readonly string[] {
   return ids.map((it) => it.slice(0, CURSOR_ID_LENGTH));
 }
 

@@ -205,6 +205,25 @@ test("N-186 a sweep holds one batch of the store's list at a time", async () => 
   expect([held, heldMax]).toEqual([0, FILES_PER_QUERY]);
 });
 
+test("N-186 a sweep logs its progress only if it is slow", async () => {
+  const network = new FileNetworkFake();
+  const [a] = network.validators();
+  network.register(randomFile(10));
+  onTestFinished(() => void vi.restoreAllMocks());
+  const log = vi.spyOn(a.service.telemetry, "log");
+  let now = 0;
+  const clock = vi.spyOn(performance, "now").mockReturnValue(now);
+  await a.sweep();
+  expect(log).not.toHaveBeenCalled();
+  clock.mockImplementation(() => 10_000 * now++);
+  vi.spyOn(DirectoryStore.prototype, "list").mockImplementationOnce(async function* () {
+    yield* [contentOf(randomFile(10)), contentOf(randomFile(10))];
+  });
+  await a.sweep();
+  for (const step of ["checked 2 stored files", "checked 1 files on the ledger"])
+    expect(log).toHaveBeenCalledWith("info", "sweeping the file store", { step });
+});
+
 test("N-182 partial uploads end with their record or after a day, and never use the reserved disk space", async () => {
   const network = new FileNetworkFake();
   const [a] = network.validators();

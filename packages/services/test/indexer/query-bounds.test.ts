@@ -79,9 +79,9 @@ test("N-174 a trace of hidden units ends after a fixed number, at a cursor that 
   let examined = 0;
   const hidden = (after: string | undefined) =>
     unitsOfLot(sql, LOT, { after, limit: 10 }, () => void examined++);
-  expect(await hidden(undefined)).toEqual({ items: [], next: expect.stringMatching(/^\w{24}(-\w{24})+$/) });
+  expect(await hidden(undefined)).toEqual({ items: [], next: expect.stringMatching(/^\w{14}(-\w{24})+$/) });
   expect(examined).toBeLessThanOrEqual(1_000);
-  const path = `${[textOf("lot", 0), textOf("lot", 1)].sort()[0]}-${textOf("job", 0)}-${units[7]}`;
+  const path = `0-${[textOf("lot", 0), textOf("lot", 1)].sort()[0]}-${textOf("job", 0)}-${units[7]}`;
   expect(await hidden(path.slice(0, -1))).toEqual(await hidden(path));
 });
 

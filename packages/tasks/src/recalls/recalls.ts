@@ -231,10 +231,12 @@ export async function followRecallSteps(
 ): Promise<Extension> {
   const total = { links: 0, parts: 0 };
   const seen = new Set<string>();
+  let earlierLinks = 0;
   for (let after: string | undefined; ; ) {
     const steps = await nextSteps(after);
     const { links, parts, next } = steps;
-    const page = storageName(steps);
+    // A page without links can recur in the next search.
+    const page = `${storageName(steps)} ${links.length === 0 ? earlierLinks : ""}`;
     if (seen.has(page))
       throw new InputError(
         "the node keeps listing steps that have been submitted",
@@ -250,8 +252,11 @@ export async function followRecallSteps(
     for (const batch of batchesOf(ops)) await submit(batch);
     total.links += links.length;
     total.parts += parts.length;
-    if (links.length === 0 && next === undefined) return total;
     after = next;
+    if (next !== undefined) continue;
+    // New links can lead to further ones, so the search repeats until it finds none.
+    if (total.links === earlierLinks) return total;
+    earlierLinks = total.links;
   }
 }
 

@@ -82,9 +82,11 @@ export function CataloguePage() {
       <Loaded load={found} loading={<LoadingGrid />}>
         {({ items, next }) => (
           <>
-            {items.length === 0 ? (
-              <NoDesigns isFiltered={url !== "/"} />
-            ) : (
+            {items.length === 0 && next === undefined && <NoDesigns isFiltered={url !== "/"} />}
+            {items.length === 0 && next !== undefined && (
+              <p>No designs match at these prices. The search continues on the next page.</p>
+            )}
+            {items.length > 0 && (
               <DesignGrid
                 designs={items}
                 allDesigns={(after) => findDesigns(client, { ...query, after }, SEARCH_PAGE_MAX)}

@@ -7,8 +7,9 @@ import {
 } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
 import { recalls } from "@touchmark/state";
+import type { IndexedRecall } from "../../indexer/recalls/links.ts";
 import { findDiversions, findProgress, findRecalledUnits } from "../../indexer/recalls/reports.ts";
-import { findSteps, type IndexedRecall } from "../../indexer/recalls/steps.ts";
+import { findSteps } from "../../indexer/recalls/steps.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import type { Service } from "../service.ts";

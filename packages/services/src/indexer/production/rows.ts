@@ -1,5 +1,5 @@
 import { type Id, idToText } from "@touchmark/core";
-import { jobPeriods, jobs, lots, machines, participants, type StateView } from "@touchmark/state";
+import { jobPeriods, jobs, lots, machines, participants, type StateView, units } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import { markRows } from "../recalls/rows.ts";
 import { orderParties, type RowRule, rowRule, toMilliseconds } from "../row-rule.ts";
@@ -8,6 +8,15 @@ function workOf(state: StateView, job: Id<"job">, maker: Id<"acct">) {
   const period = state.get(jobPeriods, job);
   const [from, until] = period === undefined ? [] : [period.from, period.to].map(toMilliseconds);
   return { maker: accountText(maker), worked_from: from, worked_until: until };
+}
+
+function recycledUnit(state: StateView, id: Id<"unit">) {
+  const unit = state.get(units, id);
+  return {
+    unit: idToText("unit", id),
+    job: unit && idToText("job", unit.job),
+    version: unit && idToText("vers", unit.version),
+  };
 }
 
 export const PRODUCTION_ROWS: readonly RowRule[] = [
@@ -30,7 +39,7 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
     name,
     details: {
       lot_parents: parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
-      ...(recycledFrom && { recycled_lots: [{ lot: text, unit: idToText("unit", recycledFrom) }] }),
+      ...(recycledFrom && { recycled_lots: [{ lot: text, ...recycledUnit(state, recycledFrom) }] }),
       ...markRows(state, { kind: "lot", id }, text),
     },
   })),

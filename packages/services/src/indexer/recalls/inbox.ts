@@ -5,8 +5,8 @@ import { type Condition, type Sql, textIn, unionOf } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { about, entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
 import { findRecords, hasParty, reachesLimit, recordRanges } from "../records.ts";
+import { findLinks } from "./links.ts";
 import { recallsOn } from "./rows.ts";
-import { findLinks } from "./steps.ts";
 
 /** A large recall must not push a holder's other entries out of its inbox. */
 const HELD_UNITS_MAX = 100;
@@ -77,10 +77,12 @@ export async function recallEntries(
     statuses: ["OPEN"],
     limit: OWN_RECALLS_MAX + 1,
   });
+  let isComplete = held.isComplete && own.length <= OWN_RECALLS_MAX;
   for (const id of own.slice(0, OWN_RECALLS_MAX)) {
-    const links = await findLinks(sql, ctx, { id, record: ctx.require(recalls, id) }, 1);
+    const { links, next } = await findLinks(sql, ctx, { id, record: ctx.require(recalls, id) }, { limit: 1 });
     const otherwise = "Some affected units can be sold without an acknowledgement.";
     if (links.length > 0) entries.push(about("rcll", id, entry("recall.extend", undefined, otherwise)));
+    else if (next !== undefined) isComplete = false;
   }
-  return { entries, isComplete: held.isComplete && own.length <= OWN_RECALLS_MAX };
+  return { entries, isComplete };
 }

@@ -14,7 +14,8 @@ import { numberIn, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { countriesOf } from "../trade/makers.ts";
 import { type UnitRange, unitPage } from "../unit-pages.ts";
-import { findLinks, type IndexedRecall, reachedUnits } from "./steps.ts";
+import { findLinks, type IndexedRecall, unitCursor } from "./links.ts";
+import { reachedUnits } from "./steps.ts";
 
 /** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 1_000;
@@ -55,12 +56,14 @@ export async function findProgress(
   recall: IndexedRecall,
   after: string | undefined,
 ): Promise<RecallProgress> {
-  const range = { after, limit: COUNTED_MAX, workMax: COUNTED_MAX };
-  const { items, next } = await unitPage(reachedUnits(sql, recall.id), range, (_, row) =>
-    textIn(row, "outcome"),
-  );
+  const { links, next: moreLinks } = await findLinks(sql, state, recall, { after, limit: RECALL_STEPS_MAX });
+  const range = { after: unitCursor(after), limit: COUNTED_MAX, workMax: COUNTED_MAX };
+  // Two pages can have links to the same record, so only the first page with links counts.
+  const { items, next }: Page<string> =
+    links.length === 0 && moreLinks !== undefined
+      ? { items: [], next: moreLinks }
+      : await unitPage(reachedUnits(sql, recall.id), range, (_, row) => textIn(row, "outcome"));
   const sum = (...outcomes: readonly string[]) => items.filter((it) => outcomes.includes(it)).length;
-  const links = after === undefined ? await findLinks(sql, state, recall, RECALL_STEPS_MAX) : [];
   return {
     units: items.length,
     repaired: sum("repair"),

@@ -1,0 +1,179 @@
+/** N-73: tests that count the rows that a query reads from large tables. They run on both databases. */
+import { allItems } from "@touchmark/client";
+import { type IdKind, idToText, Nanos } from "@touchmark/core";
+import type { Recall } from "@touchmark/state";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
+import { insert, type Sql, textIn } from "../../src/indexer/database.ts";
+import { type DesignQuery, findDesigns } from "../../src/indexer/designs/search.ts";
+import { adjustCustodyCounts, countCustody } from "../../src/indexer/files/custody.ts";
+import { unitsOfLot } from "../../src/indexer/production/lot-trace.ts";
+import { findProgress } from "../../src/indexer/recalls/reports.ts";
+import { findSteps } from "../../src/indexer/recalls/steps.ts";
+import type { NewRow } from "../../src/indexer/row-rule.ts";
+import { writeTerms } from "../../src/indexer/terms.ts";
+import { FakeChainReader } from "./fake-chain-reader.ts";
+import { createTables, type IndexSettings, openDatabase, openSqlite } from "./indexed-node.ts";
+import { plantedId } from "./planted-designs.ts";
+
+type NewDatabase = () => Promise<IndexSettings>;
+
+const NO_STATE = { get: () => undefined };
+/** A step of a PostgreSQL plan that reads a table. SQLite cannot count the rows of `design_terms` either. */
+const TABLE_SCAN = /(?:Seq Scan|Heap Scan|using \w+) on (?!design_terms).* rows=([\d.]+) loops=(\d+)/g;
+
+function textOf(kind: IdKind, number = 0): string {
+  return idToText(kind, plantedId(kind, `${number}`));
+}
+
+function times<T>(length: number, item: (at: number) => T): readonly T[] {
+  return Array.from({ length }, (_, at) => item(at));
+}
+
+/** A statement of the returned `sql` fails if it reads more than `rowsMax` rows. */
+async function openWith(settings: IndexSettings, rowsMax: number, tables: Record<string, readonly NewRow[]>) {
+  const database = settings.url === "" ? openSqlite(settings.path, rowsMax) : await openDatabase(settings);
+  onTestFinished(() => database.close());
+  const { writer, limitedReader } = database;
+  await writer.query("BEGIN");
+  await createTables(writer);
+  for (const [table, rows] of Object.entries(tables)) await insert(writer, table, rows);
+  await writer.query("COMMIT");
+  if (writer.dialect === "sqlite") return { writer, sql: limitedReader };
+  // These tables are small enough that PostgreSQL could prefer to read all of their rows.
+  await writer.query(`ANALYZE ${Object.keys(tables)}`);
+  await writer.query("SET enable_seqscan = off");
+  const query: Sql["query"] = async (statement, parameters) => {
+    const lines = await writer.query(`EXPLAIN (ANALYZE, TIMING OFF) ${statement}`, parameters);
+    const plan = lines.map((it) => textIn(it, "QUERY PLAN")).join("\n");
+    const counts = [...plan.matchAll(TABLE_SCAN)].map(([, rows, loops]) => Number(rows) * Number(loops));
+    expect(
+      counts.reduce((sum, it) => sum + it, 0),
+      plan,
+    ).toBeLessThanOrEqual(rowsMax);
+    return await writer.query(statement, parameters);
+  };
+  return { writer, sql: { ...writer, query } };
+}
+
+function recallTests(database: NewDatabase): void {
+  const [id, lot] = [plantedId("rcll", "0"), textOf("lot")];
+  const recallOf = (source: Recall["source"]) => ({ id, record: { status: "OPEN", source } as Recall });
+  const mark = (subject: string) => ({ subject, recall: textOf("rcll") });
+
+  test("the pages of a large recall have each missing link once", async () => {
+    const jobs = times(3_000, (at) => textOf("job", at));
+    const [missing, marked] = [jobs.slice(0, 1_100), jobs.slice(1_100)];
+    const recycled = [
+      ...marked.slice(0, 20).map((job) => ({ job })),
+      { version: textOf("vers") },
+      { unit: textOf("unit", 1) },
+      {},
+    ].map((it, at) => ({ lot: textOf("lot", at + 1), unit: textOf("unit"), job: "", version: "", ...it }));
+    const { sql } = await openWith(await database(), 2_100, {
+      job_lots: jobs.map((job) => ({ job, lot })),
+      recycled_lots: recycled,
+      recall_marks: [lot, ...marked, textOf("vers"), textOf("unit", 1)].map(mark),
+    });
+    const recall = recallOf({ kind: "lot", id: plantedId("lot", "0") });
+    const targets = await allItems(async (after: string | undefined) => {
+      const { links, next } = await findSteps(sql, NO_STATE, recall, after);
+      return {
+        items: links.map((it) =>
+          it.kind === "unitToLot" || it.kind === "lotToLot" ? idToText("lot", it.to) : idToText("job", it.to),
+        ),
+        next,
+      };
+    });
+    expect(targets.toSorted()).toEqual([...missing, ...recycled.slice(0, -1).map((it) => it.lot)].sort());
+  });
+
+  test("a page of links ends after a fixed number of a machine's jobs, and the next one finds the link", async () => {
+    const job = { machine: textOf("mach"), maker: "", worked_from: 1, worked_until: 1 };
+    const { sql } = await openWith(await database(), 2_100, {
+      job_machines: times(33_000, (at) => ({ ...job, job: `job1${at}`.padEnd(25, "x") })),
+      job_lots: [{ job: textOf("job"), lot }],
+      recall_marks: [mark(lot)],
+    });
+    const recall = recallOf({ kind: "machine", id: plantedId("mach", "0"), from: Nanos.min, to: Nanos.min });
+    const first = await findProgress(sql, NO_STATE, recall, undefined);
+    const second = await findProgress(sql, NO_STATE, recall, first.next);
+    expect([first.pendingLinks, second.pendingLinks, second.next]).toEqual([0, 1, undefined]);
+  });
+}
+
+export function largeListSuite(database: NewDatabase): void {
+  recallTests(database);
+
+  test("the custody count reads one row for each set of custodians", async () => {
+    const files = times(600, (at) => `file1${at}`);
+    const { sql, writer } = await openWith(await database(), 2, {
+      file_custody: files.map((file, at) => ({ file, threshold: 2, custodians: `a b${Math.min(at, 2)}` })),
+    });
+    await adjustCustodyCounts(writer, files, 1);
+    await adjustCustodyCounts(writer, files.slice(1, 11), -1);
+    const { view } = new FakeChainReader(new ChainBuilder(genesisOf()).start.writes);
+    expect(await countCustody(sql, view, plantedId("acct", "0"))).toEqual({
+      files: 590,
+      atRisk: 590,
+      unreadable: 590,
+    });
+  });
+
+  test("a search for a common word by price examines a fixed number of designs for each page", async () => {
+    const design = { version: textOf("vers"), owner: textOf("acct"), is_available: 1, policy: "" };
+    const designs = times(15_200, (number) => ({
+      ...design,
+      number,
+      id: textOf("dsgn", number),
+      licence: `${number}`,
+      currency: number < 15_197 ? "EUR" : "USD",
+      price: number < 5_103 ? 0 : 20_000 - number,
+    }));
+    const { sql, writer } = await openWith(await database(), 1_000, {
+      designs,
+      versions: [{ id: design.version, design: "", seq: 1, meta_digest: "", is_available: 1 }],
+      metadata: [{ digest: "", status: "ok", attempts: 0, retry_at: 0 }],
+    });
+    await writeTerms(writer, new Map(designs.slice(5_100).map((it) => [it.number, ["hub"]])));
+    const threePages = async (query: Pick<DesignQuery, "sort" | "currency" | "maxPrice">) => {
+      const pages: number[][] = [];
+      let after: string | undefined;
+      do {
+        const { items, next } = await findDesigns(sql, { ...query, q: "hub", after, limit: 2 });
+        pages.push(items.map((it) => Number(it.licence)));
+        after = next;
+      } while (after !== undefined && pages.length < 3);
+      return pages;
+    };
+    expect(await threePages({ sort: "price" })).toEqual([[], [5_100, 5_101], [5_102, 15_196]]);
+    expect((await threePages({ sort: "price-desc" })).flat()).toEqual([
+      15_197, 15_198, 15_199, 5_103, 5_104, 5_105,
+    ]);
+    expect(await threePages({ sort: "price-desc", currency: "USD" })).toEqual([[15_197, 15_198], [15_199]]);
+    expect(await threePages({ sort: "price", currency: "EUR", maxPrice: 0 })).toEqual([
+      [],
+      [5_100, 5_101],
+      [5_102],
+    ]);
+  });
+
+  test("only the first page of a trace reads the derived lots, and a new trace sees a new lot", async () => {
+    const unit = { maker: "", serial: "", version: "", recalled_parts: 0 };
+    const { sql, writer } = await openWith(await database(), 100, {
+      records: [{ id: textOf("lot"), kind: "lot", first_height: 0, first_position: 0 }],
+      lot_parents: times(3, (at) => ({ lot: textOf("lot", at + 1), parent: textOf("lot", at) })),
+      job_lots: times(5, (at) => ({ job: textOf("job", at), lot: textOf("lot", at) })),
+      units: times(5, (at) => ({ ...unit, id: textOf("unit", at), job: textOf("job", at) })),
+    });
+    const query = vi.fn(sql.query);
+    const trace = () =>
+      allItems((after) =>
+        unitsOfLot({ ...sql, query }, plantedId("lot", "0"), { after, limit: 1 }, (id) => id),
+      );
+    expect(await trace()).toHaveLength(4);
+    expect(query.mock.calls.filter(([it]) => it.includes("lot_parents"))).toHaveLength(1);
+    await insert(writer, "lot_parents", [{ lot: textOf("lot", 4), parent: textOf("lot") }]);
+    expect(await trace()).toHaveLength(5);
+  });
+}
