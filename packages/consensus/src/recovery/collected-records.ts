@@ -5,7 +5,7 @@ import type { MessageVerifier } from "../protocol/verify.ts";
 import type { WalEntry } from "../wal/records.ts";
 
 type Certificate = Extract<WalEntry, { readonly kind: "committed" | "finality" }>;
-type Body = Extract<WalEntry, { readonly kind: "body" }>;
+export type Body = Extract<WalEntry, { readonly kind: "body" }>;
 
 /** The place of a cut in the chain. */
 export type Position = Pick<Cut, "height" | "parent">;

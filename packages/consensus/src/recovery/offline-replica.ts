@@ -1,4 +1,4 @@
-import { assert, equalBytes, Height, must, type Nanos, type SignatureVerifier } from "@touchmark/core";
+import { assert, equalBytes, Height, must, type Nanos, type SignatureVerifier, type Txid } from "@touchmark/core";
 import type { OpenCut } from "../agreement/open-chain.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { Committee } from "../protocol/committee.ts";
@@ -8,7 +8,7 @@ import { MessageVerifier } from "../protocol/verify.ts";
 import { Incarnation } from "../replica/replica.ts";
 import type { Effect, ReplicaConfig } from "../state/io.ts";
 import type { Checkpoint, WalEntry } from "../wal/records.ts";
-import { CollectedRecords, type Decision, isOmittedBy, type Position } from "./collected-records.ts";
+import { type Body, CollectedRecords, type Decision, isOmittedBy, type Position } from "./collected-records.ts";
 
 type Result = Omit<ExecutionResult, "admission">;
 
@@ -21,6 +21,8 @@ export interface OfflineHost {
   preview(block: Block): Result;
   /** The stored result of the checkpoint's height. */
   resultAt(height: Height): Result;
+  /** A body that the records lack. A cut can need one that is in a later block, or in none (O-2). */
+  storedBody?(txid: Txid): Body | undefined;
 }
 
 const NO_ADMISSION = { accepts: () => false };
@@ -45,6 +47,8 @@ export class OfflineReplica {
   readonly prepared: PrepareCertificate | undefined;
   /** Why the replica stopped, if the records contradict each other or the ledger. */
   diagnosis: string | undefined;
+  /** The latest checkpoint among the delivered heights. */
+  checkpoint: Checkpoint | undefined;
 
   /** If `targetOf` returns the position of a recovery block, delivers only the ancestors of that block. */
   constructor(
@@ -183,7 +187,7 @@ export class OfflineReplica {
       if (evaluation.kind !== "needsBodies")
         return evaluation.kind === "ready" || evaluation.kind === "invalid";
       const found = evaluation.records.flatMap((record) => {
-        const body = this.collected.body(record.txid);
+        const body = this.collected.body(record.txid) ?? this.host.storedBody?.(record.txid);
         return body === undefined ? [] : { record, body };
       });
       if (found.length === 0) return false;
@@ -204,11 +208,12 @@ export class OfflineReplica {
     const queue = [...effects];
     for (const effect of queue) {
       if (effect.kind === "halt") this.diagnosis = effect.diagnosis;
+      if (effect.kind === "persist" && effect.record.kind === "checkpoint") this.checkpoint = effect.record.checkpoint;
       const result = this.resultOf(effect);
       if (result === undefined) continue;
       const executed = { ...result, admission: NO_ADMISSION };
       const next = this.replica.step({ kind: "executed", now: this.replica.state.now, executed });
-      for (const it of next) if (it.kind === "deliver" || it.kind === "halt") queue.push(it);
+      for (const it of next) queue.push(it);
     }
   }
 

@@ -8,7 +8,7 @@ import {
   SET_CHANGES_MAX,
   type SetChange,
 } from "@touchmark/consensus";
-import { Epoch, encode, equalBytes, Height, toTxid } from "@touchmark/core";
+import { Epoch, encode, equalBytes, Height, type Txid, toTxid } from "@touchmark/core";
 import {
   type AppliedBlock,
   type BuildListener,
@@ -47,6 +47,7 @@ import {
   tables,
   UNORDERED_BODIES_MAX,
 } from "./tables.ts";
+import { readLocation } from "./transaction-index.ts";
 import { readUnflushedBlocks } from "./unflushed-blocks.ts";
 
 export interface ChainStoreOptions {
@@ -264,6 +265,13 @@ export class ChainStore implements ArchiveStore {
       return recordWrite(tables.unorderedBodies, txid, body);
     });
     this.store.write([...writes, recordWrite(tables.unorderedTxids, height, txids)]);
+  }
+
+  /** N-702: the body of a transaction that a stored cut covers, whether or not it is in a block. */
+  coveredBody(txid: Txid): Uint8Array | undefined {
+    const location = readLocation(this.store, txid);
+    if (location === undefined) return readRecord(this.store, tables.unorderedBodies, txid);
+    return this.blocks.body(location.height, location.index);
   }
 
   /** N-49: deletes the lowest stored block and its index entries. */

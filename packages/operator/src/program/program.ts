@@ -314,7 +314,7 @@ function addRecoverCommands(run: Invocation, options: NodeOptions): void {
     .option("--without-absent", "continue without the operators that have not retired their keys")
     .option("--exclude <keys...>", "treat the validators whose keys start with these digits as absent")
     .option("--accept-loss", "continue although a later block is known or claimed")
-    .option("--from-genesis", "if the WAL is lost, load all blocks into memory, however many there are")
+    .option("--from-genesis", "if the WAL is lost, replay all blocks to derive its checkpoint")
     .option(
       "--round <number>",
       "start this round of voting, after the votes of a round have split",

@@ -14,7 +14,7 @@ import {
   startingPoint,
   type WalEntry,
 } from "@touchmark/consensus";
-import { bytesToKey, equalBytes, Height, isRejection, must, Nanos, secretKeyFromSeed } from "@touchmark/core";
+import { bytesToKey, equalBytes, Height, isRejection, must, Nanos, secretKeyFromSeed, type Txid } from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { type HomePaths, readGenesis } from "@touchmark/node/config/home";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
@@ -49,8 +49,8 @@ const SHARED_KINDS: ReadonlySet<WalEntry["kind"]> = new Set([
 const HEIGHTS_BEFORE_CHECKPOINT = 32;
 
 /**
- * N-732: without a checkpoint, a replay holds every block since genesis in memory. Unless the operator accepts
- * that, it is limited to this multiple of the heights that a pruning node retains.
+ * N-732: without a checkpoint, a replay holds every block since genesis in memory. It is limited to this multiple
+ * of the heights that a pruning node retains.
  */
 const RETAINED_MULTIPLE_MAX = 4;
 
@@ -64,7 +64,7 @@ export function refused(detail: string, at = "recovery"): NodeError {
 export interface ReplayOptions {
   /** Replaces default consensus parameters, as for a running node. */
   readonly params?: Partial<Params>;
-  /** N-732: without a checkpoint, load the whole chain, however long it is. */
+  /** N-732: if a long chain has no checkpoint, derive one from all of its blocks. */
   readonly fromGenesis?: boolean;
 }
 
@@ -75,10 +75,11 @@ export class StoppedNode {
   private readonly paths: HomePaths;
   private readonly executor: BlockExecutor;
   private readonly wal: RecoveredWal;
-  private readonly checkpoint: Checkpoint | undefined;
+  private checkpoint: Checkpoint | undefined;
   private readonly entries: readonly WalEntry[];
   /** The bodies that the last replay could use, by txid. */
   private readonly bodies = new Map<string, Uint8Array>();
+  private readonly envelope = envelopeSchema(registry);
   private readonly previewed: PreviewState;
 
   private constructor(paths: HomePaths, executor: BlockExecutor, wal: RecoveredWal, options: ReplayOptions) {
@@ -142,7 +143,6 @@ export class StoppedNode {
 
   private get firstShared(): Height {
     const { checkpoint, params, executor } = this;
-    if (checkpoint === undefined && this.fromGenesis) return executor.store.first;
     const first =
       checkpoint === undefined
         ? this.height + 1 - RETAINED_MULTIPLE_MAX * params.retainedHeights
@@ -152,20 +152,48 @@ export class StoppedNode {
 
   /** Everything that this node knows about its latest heights. A backup has it only in its archive. */
   get data(): ChainData {
-    const { store } = this.executor;
     const { checkpoint } = this;
     const records = this.entries.filter((it) => SHARED_KINDS.has(it.kind));
-    const bodies = [...this.wal.bodies.values()];
     if (checkpoint !== undefined) records.push({ kind: "finality", finality: checkpoint.finality });
+    const bodies = [...this.wal.bodies.values()];
     for (let height = this.firstShared; height <= this.height; height = Height.of(height + 1)) {
-      const archived = store.block(height);
-      if (archived === undefined) continue;
-      const { cut, finality, batches } = archived;
-      records.push({ kind: "cut", epoch: store.outcome(height).epoch, cut }, { kind: "finality", finality });
-      for (const batch of batches) records.push({ kind: "batch", batch });
-      for (const body of store.blocks.bodies(height)) bodies.push(body);
+      const archived = this.archivedAt(height);
+      for (const record of archived) records.push(record);
+      if (archived.length > 0) for (const body of this.executor.store.blocks.bodies(height)) bodies.push(body);
     }
     return { records, bodies };
+  }
+
+  /** Empty if the height is not archived. */
+  private archivedAt(height: Height): readonly WalEntry[] {
+    const { store } = this.executor;
+    const archived = store.block(height);
+    if (archived === undefined) return [];
+    const { cut, finality, batches } = archived;
+    return [
+      { kind: "cut", epoch: store.outcome(height).epoch, cut },
+      { kind: "finality", finality },
+      ...batches.map((batch) => ({ kind: "batch", batch }) as const),
+    ];
+  }
+
+  /** N-732: replays the archive from each checkpoint to the next, so that only one interval is in memory. */
+  private deriveCheckpoint(): void {
+    const { store } = this.executor;
+    if (store.first > 1 || store.firstLanes !== 1)
+      throw refused("--from-genesis needs the blocks and lanes from height 1, which this node lacks. Import the export of an archive node.");
+    const records: WalEntry[] = [];
+    for (let height = store.first; height <= this.height; height = Height.of(height + 1)) {
+      const archived = this.archivedAt(height);
+      for (const record of archived) records.push(record);
+      const finality = archived.find((it) => it.kind === "finality")?.finality;
+      if (finality?.height !== height || finality.liveHash === undefined) continue;
+      const { checkpoint, next } = this.runReplica(records.splice(0));
+      if (checkpoint?.finality.height !== height)
+        throw refused(`this node lacks data of height ${next.height}. Import the export of another archive node.`);
+      this.checkpoint = checkpoint;
+      this.bodies.clear();
+    }
   }
 
   /**
@@ -176,23 +204,16 @@ export class StoppedNode {
     supplied: readonly ChainData[],
     targetOf: (committee: Committee) => Position | undefined,
   ): OfflineReplica {
-    const { chain, genesis } = this.start;
-    const { executor, params, checkpoint } = this;
-    if (checkpoint === undefined && this.firstShared > 1)
+    const { executor } = this;
+    if (this.checkpoint === undefined && this.firstShared > 1) {
+      if (!this.fromGenesis)
       throw refused(
         "this node has no WAL checkpoint. Run the command without --key to supply its latest blocks. Then replace its data with `recover import`. If no node has a WAL, and this node has pruned nothing, add --from-genesis instead.",
       );
+      this.deriveCheckpoint();
+    }
     const own = this.data;
-    const envelope = envelopeSchema(registry);
-    const bodies = [own, ...supplied]
-      .flatMap((it) => it.bodies)
-      .flatMap((bytes): readonly WalEntry[] => {
-        // A txid is the hash of the bytes, and a block needs f + 1 lanes that have checked the signature.
-        const transaction = decodeTransaction(envelope, chain.hasher, bytes);
-        if (isRejection(transaction)) return [];
-        this.bodies.set(bytesToKey(transaction.txid), bytes);
-        return [{ kind: "body", transaction: toMetadata(transaction), arrived: Nanos.min }];
-      });
+    const bodies = [own, ...supplied].flatMap((it) => it.bodies).flatMap((bytes) => this.addBody(bytes) ?? []);
     // Only `install` may add a recovery block, because it also replaces the WAL and the peers' keys.
     const isUsable = (it: WalEntry) =>
       SHARED_KINDS.has(it.kind) && (it.kind !== "cut" || it.cut.recovery === undefined);
@@ -201,9 +222,33 @@ export class StoppedNode {
       it.kind === "certificate" && it.certificate.height <= this.height && !this.hasBlock(it.certificate);
     const all = [...bodies, ...own.records, ...supplied.flatMap((it) => it.records).filter(isUsable)];
     const records = all.filter((it) => !isSuperseded(it));
+    const replica = this.runReplica(records, targetOf);
+    for (const it of replica.records) if (it.kind === "finality") executor.store.storeFinality(it.finality);
+    executor.store.flush();
+    return replica;
+  }
+
+  /** Returns the body's WAL record, or undefined if the bytes are not a transaction. */
+  private addBody(bytes: Uint8Array) {
+    // A txid is the hash of the bytes, and a block needs f + 1 lanes that have checked the signature.
+    const transaction = decodeTransaction(this.envelope, this.start.chain.hasher, bytes);
+    if (isRejection(transaction)) return undefined;
+    this.bodies.set(bytesToKey(transaction.txid), bytes);
+    return { kind: "body", transaction: toMetadata(transaction), arrived: Nanos.min } as const;
+  }
+
+  private runReplica(records: readonly WalEntry[], targetOf?: (committee: Committee) => Position | undefined): OfflineReplica {
+    const { chain, genesis } = this.start;
+    const { executor, params, checkpoint } = this;
     const host = {
       verifier: nativeVerifier,
       resultAt: (height: Height) => executor.store.outcome(height),
+      storedBody: (txid: Txid) => {
+        const bytes = executor.store.coveredBody(txid);
+        const body = bytes && this.addBody(bytes);
+        // No certificate covers the unordered bodies of an imported export.
+        return body && equalBytes(body.transaction.txid, txid) ? body : undefined;
+      },
       execute: (block: Block) => this.execute(block),
       preview: (block: Block) =>
         block.height <= this.height
@@ -213,8 +258,6 @@ export class StoppedNode {
     const config = { chain, params, genesis, signer: nativeSigner(OBSERVER) };
     const replica = new OfflineReplica(config, { checkpoint, records }, host, targetOf);
     if (replica.diagnosis !== undefined) throw refused(replica.diagnosis);
-    for (const it of replica.records) if (it.kind === "finality") executor.store.storeFinality(it.finality);
-    executor.store.flush();
     return replica;
   }
 
@@ -225,7 +268,7 @@ export class StoppedNode {
   }
 
   private execute(block: Block) {
-    reportProgress("Executing blocks", block.height);
+    reportProgress("Executing blocks", block.height, block.height <= this.height ? this.height : undefined);
     return this.executor.execute(block, this.bodiesOf(block)).outcome;
   }
 

@@ -10,6 +10,7 @@ import { rollback } from "../../src/admin/rollback.ts";
 import { verifyChain } from "../../src/admin/verify.ts";
 import { type Statement, statementDigest } from "../../src/recovery/shared-directory.ts";
 import { alter } from "../admin/signed-home.ts";
+import { recordProgress } from "../program/progress.ts";
 import { ALL, builder, Consortium, chain, HEIGHT } from "./consortium.ts";
 import { PARAMS, txidKey } from "./home-network.ts";
 
@@ -66,7 +67,7 @@ test("T-17 a recovery does not use an entry that differs from the state root", a
   await expect(it.quorum(0)).rejects.toMatchObject({ code: "STORE_CORRUPT" });
 });
 
-test("N-732 a node that has lost its WAL supplies its latest blocks, and loads a long chain only with --from-genesis", async () => {
+test("N-732 a node that has lost its WAL supplies its latest blocks, and does not load a long chain", async () => {
   const it = stopped.copy();
   rmSync(it.path("home-0/data/wal"), { recursive: true });
   const params = { retainedHeights: 1 };
@@ -76,8 +77,23 @@ test("N-732 a node that has lost its WAL supplies its latest blocks, and loads a
   );
   expect(heights).toEqual([2, 3, 4, HEIGHT]);
   await expect(it.quorum(0, { params })).rejects.toThrow("no WAL checkpoint");
-  const report = await it.quorum(0, { params: { ...PARAMS, ...params }, fromGenesis: true });
-  expect(report.toText()).toContain(`can execute has height ${HEIGHT}`);
+});
+
+test("N-732 --from-genesis recovers a chain without any WAL, and keeps only the heights after the last checkpoint", async () => {
+  const it = stopped.copy();
+  await it.run(ALL, (network) => {
+    for (let height = HEIGHT; height < 10; height++) expect(network.submit([it.payment()])).toBe(true);
+  });
+  for (const node of ALL) rmSync(homePaths(it.home(node)).wal, { recursive: true });
+  const flags = { ...WITHOUT_ABSENT, params: { ...PARAMS, retainedHeights: 1 }, fromGenesis: true };
+  const progress = recordProgress();
+  await it.each(CORRECT, { ...flags, retire: () => undefined });
+  expect(progress).toContain("Executing blocks: 1 of 10 (10%)");
+  it.wait(PARAMS.ttl);
+  await it.finish(CORRECT, flags);
+  const records = await readWalRecords(homePaths(it.home(0)).wal, chain);
+  expect(records.flatMap((record) => (record.kind === "cut" ? record.cut.height : []))).toEqual([10, 11]);
+  await it.pay(CORRECT);
 });
 
 test("K-5 a payment with a forged signature in the shared directory is not executed after the recovery", async () => {
