@@ -1,4 +1,12 @@
-import { assert, equalBytes, Height, must, type Nanos, type SignatureVerifier, type Txid } from "@touchmark/core";
+import {
+  assert,
+  equalBytes,
+  Height,
+  must,
+  type Nanos,
+  type SignatureVerifier,
+  type Txid,
+} from "@touchmark/core";
 import type { OpenCut } from "../agreement/open-chain.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { Committee } from "../protocol/committee.ts";
@@ -8,7 +16,13 @@ import { MessageVerifier } from "../protocol/verify.ts";
 import { Incarnation } from "../replica/replica.ts";
 import type { Effect, ReplicaConfig } from "../state/io.ts";
 import type { Checkpoint, WalEntry } from "../wal/records.ts";
-import { type Body, CollectedRecords, type Decision, isOmittedBy, type Position } from "./collected-records.ts";
+import {
+  type Body,
+  CollectedRecords,
+  type Decision,
+  isOmittedBy,
+  type Position,
+} from "./collected-records.ts";
 
 type Result = Omit<ExecutionResult, "admission">;
 
@@ -208,7 +222,8 @@ export class OfflineReplica {
     const queue = [...effects];
     for (const effect of queue) {
       if (effect.kind === "halt") this.diagnosis = effect.diagnosis;
-      if (effect.kind === "persist" && effect.record.kind === "checkpoint") this.checkpoint = effect.record.checkpoint;
+      if (effect.kind === "persist" && effect.record.kind === "checkpoint")
+        this.checkpoint = effect.record.checkpoint;
       const result = this.resultOf(effect);
       if (result === undefined) continue;
       const executed = { ...result, admission: NO_ADMISSION };

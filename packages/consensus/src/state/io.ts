@@ -164,6 +164,8 @@ export type ReplicaEvent =
   | { readonly kind: "laneInFuture"; readonly lane: ValidatorKey; readonly head: Nanos }
   /** Y-1: every peer was repeatedly asked for the next block, and none served it. */
   | { readonly kind: "blockUnavailable"; readonly height: Height }
+  /** Y-1: the replica has been behind at this height for over a minute, and no peer has served a snapshot. */
+  | { readonly kind: "snapshotUnavailable"; readonly height: Height }
   | { readonly kind: "ignored"; readonly message: string; readonly reason: string };
 
 /** Collects the effects of one step, in order. */

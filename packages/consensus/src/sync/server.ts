@@ -1,4 +1,4 @@
-import { bytesToKey, Height, type Nanos, SECOND } from "@touchmark/core";
+import { bytesToKey, Height, Nanos, SECOND } from "@touchmark/core";
 import type { LaneBatch, Message, MessageOf } from "../protocol/messages.ts";
 import type { Epochs } from "../state/epochs.ts";
 import type { ArchiveRequest, PeerKey } from "../state/io.ts";
@@ -52,6 +52,9 @@ export class SyncServer {
     const { state, epochs } = this.context;
     if (epoch >= state.committee.epoch || height >= state.finalHeight || epochs.endOf(epoch) !== undefined)
       return;
+    // The blocks may be pruned. A follower gets no other ping, and needs a later height to request a snapshot.
+    const progress = { epoch: state.committee.epoch, view: state.view, height: state.finalHeight };
+    this.send(from, { kind: "ping", nonce: Nanos.min, ...progress }, MESSAGE_BYTES);
     for (const ahead of [2, 1])
       this.onGetBlock(from, { kind: "getBlock", height: Height.of(height + ahead) });
   }

@@ -45,6 +45,7 @@ export class SnapshotFetch {
   private height: number;
   private progressAt: bigint;
   private requestedAt: bigint | undefined;
+  private reportedAt = 0n;
   private stallTimeout = STALL_TIMEOUT;
   /** The number of peers left to try in this round. */
   private peersLeft = 0;
@@ -84,6 +85,14 @@ export class SnapshotFetch {
     this.peersLeft = Math.max(this.others.length, 1);
     if (this.requestedAt === undefined || this.requestedAt < this.progressAt) return;
     this.stallTimeout = minTime(this.stallTimeout * 2n, STALL_TIMEOUT_MAX);
+    const { now, out, delivered } = this.context.state;
+    if (
+      this.stallTimeout < STALL_TIMEOUT_MAX ||
+      now < maxTime(this.progressAt, this.reportedAt) + STALL_TIMEOUT_MAX
+    )
+      return;
+    this.reportedAt = now;
+    out.observe({ kind: "snapshotUnavailable", height: delivered.height });
   }
 
   private progressed(): void {

@@ -1,5 +1,5 @@
 import * as core from "@touchmark/core";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { Effect, Manifest, MessageOf } from "../../src/index.ts";
 import * as consensus from "../../src/index.ts";
 import { laneCapacity } from "../../src/lanes/lane.ts";
@@ -229,6 +229,13 @@ describe("chunks", () => {
     expect(last.kind === "getChunks" && last.indexes).toEqual([1]);
     sendChunk(byzantine, 1, core.must(good[1], "chunk"));
     expect(done.map((it) => it.snapshot.data)).toEqual([data]);
+  });
+
+  test("Y-1 a replica that gets no snapshot reports it about once a minute", () => {
+    const { advance, state } = setUp();
+    const observe = vi.spyOn(state.out, "observe");
+    for (let second = 0; second < 180; second++) advance(1n);
+    expect(observe.mock.calls.flat()).toEqual(Array(2).fill({ kind: "snapshotUnavailable", height: 0 }));
   });
 
   test("Y-1 the wire format rejects an oversized chunk", () => {

@@ -168,13 +168,19 @@ describe("snapshot sync", () => {
     expect(heights).toEqual([8, 9, 10, 13, 14, 15]);
   });
 
-  test("Y-1 block sync continues from an epoch whose last certificate the peers have forgotten", () => {
+  test("Y-1 block sync and snapshot sync start from an epoch whose last certificate the peers have forgotten", () => {
     const cluster = new SmallCluster(4, { params: { window: 2, epochHeights: 3 } });
     const offline = cluster.at(3);
     order(cluster, 1);
     cluster.crash(offline);
     while (highestOf(cluster.at(0)) < 3 * (RECENT_ENDS_MAX + 2)) order(cluster, 1);
+    // Like a new follower of pruning peers, the node gets no old blocks and no periodic pings.
+    cluster.drops = (_, to, message) =>
+      to === offline && (message.kind === "ping" ? message.nonce > 0n : message.kind === "block");
     cluster.restart(offline);
+    cluster.run(cluster.now + 7_000n * MS);
+    expect(offline.sent.map((it) => it.message.kind)).toContain("getSnapshot");
+    cluster.drops = () => false;
     cluster.run(cluster.now + 10_000n * MS);
     expect(highestOf(offline)).toBeGreaterThan(20);
   });

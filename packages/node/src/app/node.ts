@@ -6,6 +6,7 @@ import {
   type FinalityCertificate,
   isValidatorKey,
   type Params,
+  SET_CHANGES_MAX,
   startingPoint,
   type ValidatorKey,
 } from "@touchmark/consensus";
@@ -46,6 +47,7 @@ import { logDamage } from "./damage-log.ts";
 import { logFault } from "./fault-log.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
+import { pauseForTree } from "./tree-pause.ts";
 import { watchLedgerVersion } from "./version-watch.ts";
 
 const RETRY_DELAY_MS = 2_000;
@@ -53,6 +55,7 @@ const CHUNK_TIMEOUT_MS = 10_000;
 /** Logged by archive nodes, which need every block and so cannot catch up by state sync. */
 const BLOCK_UNAVAILABLE_WARNING =
   "no peer serves the next block; set storage.archive = false to continue from the latest snapshot instead";
+const SNAPSHOT_UNAVAILABLE_WARNING = `no peer serves the next block or a snapshot; if the validators have changed ${SET_CHANGES_MAX} times or more since this height, start from a file with \`touchmark node snapshot import\``;
 
 export interface NodeOptions {
   /** Replaces the standard replica, to run a consensus fork. Called again on each restart in this process. */
@@ -305,9 +308,9 @@ export class TouchmarkNode {
     await this.finalHeights.restore(this.executor);
     await this.startNetwork();
     this.services = await startServices(this);
-    this.executor.startBackgroundWork((percent) =>
-      this.log.info("preparing the next ledger secret", { percent }),
-    );
+    const { executor, log, protocol } = this;
+    pauseForTree({ executor, log, loop: protocol.loop, restart: (reason) => this.restart(reason) });
+    executor.startBackgroundWork((percent) => log.info("preparing the next ledger secret", { percent }));
     void this.startConsensus(records, previous?.hasSyncFailed === true);
   }
 
@@ -412,6 +415,8 @@ export class TouchmarkNode {
         if (event.kind === "laneInFuture") this.clocks.reportFutureLane(event.lane, event.head);
         if (event.kind === "blockUnavailable" && config["storage.archive"])
           this.log.warn(BLOCK_UNAVAILABLE_WARNING, { height: event.height });
+        if (event.kind === "snapshotUnavailable")
+          this.log.warn(SNAPSHOT_UNAVAILABLE_WARNING, { height: event.height });
       },
       pong: (from, pong) => this.clocks.recordPong(from, pong),
       sighted: (batch) => metrics.stages.sighted(batch),
@@ -474,8 +479,9 @@ export class TouchmarkNode {
 
   /** N-74, N-426: validators report their heights only to each other. */
   private get networkHeight(): Height | undefined {
-    // The replica is stopped during a download, so its estimate could make the node look ready.
+    // The replica is stopped during a download or a pause (T-18), so its estimate could make the node look ready.
     if (this.sync.targetHeight !== undefined) return this.sync.targetHeight;
+    if (this.executor.hasWaitedForTree) return undefined;
     const { committees, peerHeights } = this.protocol.loop;
     if (committees.hasLane) return peerHeights.networkHeight(committees.current);
     return this.protocol.follower.estimateHeight(this.finalHeights.latest);

@@ -24,7 +24,7 @@ import { equalKeyLists } from "../consensus/committees.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { BufferedStore, type DurableStore } from "../storage/buffered-store.ts";
 import { type Disk, localDisk } from "../storage/disk.ts";
-import { firstKeyOf, LevelStore, requireState } from "../storage/level-store.ts";
+import { firstKeyOf, LevelStore, reportBuild, requireState } from "../storage/level-store.ts";
 import { DEFAULT_TREE_CACHE_BYTES, PageFiles } from "../storage/page-files.ts";
 import { WriteBuffer } from "../storage/write-buffer.ts";
 import { BlockHistory, blockLogRecords, type DeliveredBlock } from "./block-history.ts";
@@ -59,7 +59,7 @@ export interface ChainStoreOptions {
   readonly segmentBytes?: number;
   /** T-15: the memory for pages of the Merkle tree. */
   readonly treeCacheBytes?: number;
-  /** T-5: called only if the tree has to be built from the entries. */
+  /** Called only while a start (T-5) or a block (T-18) waits for a tree to be built. */
   readonly onTreeProgress?: BuildListener | undefined;
 }
 
@@ -128,6 +128,7 @@ export class ChainStore implements ArchiveStore {
       onProgress: options.onTreeProgress,
     });
     this.state = state;
+    state.commitment.onResaltProgress = options.onTreeProgress ?? reportBuild;
     store.addFiles({
       prepareFlush: (batch) => ({ writes: state.prepareFlush(batch), paths: pages.takeUnsynced() }),
       completeFlush: () => state.completeFlush(),
@@ -229,13 +230,8 @@ export class ChainStore implements ArchiveStore {
     );
     // Y-1: at this limit, the replica may have dropped older changes.
     const from = changes.length < SET_CHANGES_MAX ? undefined : changes[0]?.finality.epoch;
-    const writes = changes
-      .filter((it) => it.finality.height < this.first)
-      .flatMap(({ finality, validators }) => [
-        recordWrite(tables.setChanges, finality.epoch, { height: finality.height, validators }),
-        recordWrite(tables.finalities, finality.height, finality),
-      ]);
-    this.store.write([...writes, recordWrite(tables.setChangesFrom, SINGLETON_KEY, from ?? Epoch.min)]);
+    const earlier = changes.filter((it) => it.finality.height < this.first);
+    this.store.write(setChangeWrites(earlier, from));
   }
 
   /** Stores a certificate under the height that it signs. Storing the same one again is harmless. */
@@ -339,6 +335,15 @@ export class ChainStore implements ArchiveStore {
       throw new NodeError("STORE_CORRUPT", { at: this.path, detail: `${description} is missing` });
     return record;
   }
+}
+
+/** N-710: the records of the validator set changes between the epoch `from` and an imported state. */
+export function setChangeWrites(changes: readonly SetChange[], from: Epoch = Epoch.min): readonly Write[] {
+  const writes = changes.flatMap(({ finality, validators }) => [
+    recordWrite(tables.setChanges, finality.epoch, { height: finality.height, validators }),
+    recordWrite(tables.finalities, finality.height, finality),
+  ]);
+  return [...writes, recordWrite(tables.setChangesFrom, SINGLETON_KEY, from)];
 }
 
 async function openDatabase({ path, sync }: ChainStoreOptions): Promise<LevelStore> {

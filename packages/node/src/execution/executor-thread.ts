@@ -85,6 +85,9 @@ export class ExecutorThread implements ExecutorPort {
   onStateMissing: (height: Height, needs: ImportNeeds | undefined) => void = ignore;
   /** L-50: the block has been executed, and the node continues. */
   onFault: (report: FaultReport) => void = ignore;
+  /** T-18: called every few seconds while a block waits for the tree of a new ledger secret. */
+  onWaitingForTree: BuildListener = ignore;
+  hasWaitedForTree = false;
   /** Called at most once. Nothing is executed afterwards. */
   onFailure: (error: NodeError) => void = ignore;
   /** T-18: how much of the tree of the next ledger secret is built. Undefined if there is no such secret. */
@@ -121,6 +124,10 @@ export class ExecutorThread implements ExecutorPort {
         rotationPrepared: (percent) => {
           this.rotationPercent = percent;
           this.onRotationProgress(percent);
+        },
+        waitingForTree: (entries, total) => {
+          this.hasWaitedForTree = true;
+          this.onWaitingForTree(entries, total);
         },
         failed: (error) => this.fail(deserializeError(error)),
       },

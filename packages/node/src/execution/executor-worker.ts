@@ -69,6 +69,7 @@ export interface ExecutorEvents {
   stateMissing(height: Height, needs: ImportNeeds | undefined): void;
   faulted(report: FaultReport): void;
   rotationPrepared(percent: number): void;
+  waitingForTree(entries: number, total?: number): void;
   failed(error: SerializedError): void;
 }
 
@@ -105,6 +106,10 @@ const [SCRUB_DELAY_MS, SCRUB_PAUSE_MS] = [60_000, 600_000];
 const PROGRESS_INTERVAL_MS = 5_000;
 
 const port = workerPort();
+/** When the thread or the current block started, or the progress of a tree was last reported. */
+let reportedAt = performance.now();
+let sendTreeProgress: BuildListener = (...treeProgress) =>
+  port.postMessage({ treeProgress } satisfies Startup);
 
 /** Handles requests one at a time, in order. After a failure, only `close` has any effect. */
 class ExecutorService implements RpcHandlers<ExecutorApi> {
@@ -121,6 +126,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   constructor(executor: BlockExecutor) {
     this.executor = executor;
     executor.onFault = (report) => this.rpc.notify("faulted", [report]);
+    sendTreeProgress = (...progress) => this.rpc.notify("waitingForTree", progress);
   }
 
   useVerifiers(ports: readonly MessagePort[]): void {
@@ -128,6 +134,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   }
 
   execute(block: Uint8Array, packedBodies: Uint8Array, isCheckpoint: boolean, finals: Uint8Array): void {
+    reportedAt = performance.now();
     this.updateChain(() => {
       const bodies = must(unpackList(packedBodies), "the packed list of transaction bodies");
       this.reportExecuted(
@@ -346,11 +353,10 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   }
 }
 
-let reportedAt = performance.now();
-const onTreeProgress: BuildListener = (...treeProgress) => {
+const onTreeProgress: BuildListener = (...progress) => {
   if (performance.now() - reportedAt < PROGRESS_INTERVAL_MS) return;
   reportedAt = performance.now();
-  port.postMessage({ treeProgress } satisfies Startup);
+  sendTreeProgress(...progress);
 };
 
 try {

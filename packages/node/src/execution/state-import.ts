@@ -12,6 +12,7 @@ import {
   type Store,
   toStateRoot,
   viewOf,
+  type Write,
 } from "@touchmark/state";
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { localDisk } from "../storage/disk.ts";
@@ -97,17 +98,17 @@ export class StateImport {
     throw upgradeRequired(this.target.path, need);
   }
 
-  /** Stores the outcome of the snapshot's height, and marks the directory as complete. */
-  async finish(): Promise<void> {
+  /** Stores the outcome of the snapshot's height and any `records`, and marks the directory as complete. */
+  async finish(records: readonly Write[] = []): Promise<void> {
     try {
-      this.storeOutcome();
+      this.storeOutcome(records);
     } finally {
       await this.close();
     }
     renameSync(this.target.path + IN_PROGRESS, this.target.path + COMPLETE);
   }
 
-  private storeOutcome(): void {
+  private storeOutcome(records: readonly Write[]): void {
     const { store, pages } = this;
     const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
@@ -120,6 +121,7 @@ export class StateImport {
     const results = { height, epoch, blockHash, stateRoot, receiptsRoot: block.receiptsRoot };
     const outcome = { ...results, receipts: 0, events: 0, ...consensusFieldsOf(engine.consensusState()) };
     store.write([
+      ...records,
       recordWrite(tables.adopted, height, outcome),
       recordWrite(tables.finalities, height, finality),
       recordWrite(tables.first, SINGLETON_KEY, Height.of(height + 1)),

@@ -284,7 +284,7 @@ export function createState(chain: SecretHolder, store: LevelStore, writes: read
   return StateStore.create(chain, store, writes, store.temporaryPaging());
 }
 
-const reportBuild: BuildListener = (entries, total) =>
+export const reportBuild: BuildListener = (entries, total) =>
   reportProgress(total === undefined ? "Reading state entries" : "Building the state tree", entries, total);
 
 export function requireState(

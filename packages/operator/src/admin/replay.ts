@@ -6,7 +6,7 @@ import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 import { requireSupportedVersion } from "@touchmark/node/execution/supported-version";
 import { type BlockRecord, firstStoredHeight, type RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
-import { createState, LevelStore, requireState } from "@touchmark/node/storage/level-store";
+import { createState, LevelStore, reportBuild, requireState } from "@touchmark/node/storage/level-store";
 import { type AppliedBlock, type Chain, Engine, registry, type StateStore, viewOf } from "@touchmark/state";
 import type { StoppedChain } from "./databases.ts";
 import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
@@ -24,6 +24,7 @@ export class Replay {
     this.state = state;
     requireSupportedVersion(store, state.head.height, store.path);
     const { store: reader, commitment, recentList } = state;
+    commitment.onResaltProgress = reportBuild;
     this.engine = new Engine({ registry, chain, reader, commitment, recentList, containsFaults: true });
   }
 

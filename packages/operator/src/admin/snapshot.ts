@@ -19,12 +19,15 @@ import {
   type Checkpoint,
   Committee,
   chunkDigests,
+  finalityCertificate,
   type Manifest,
   type Message,
   MessageVerifier,
-  message,
+  manifest as manifestSchema,
   PackedChunk,
+  SET_CHANGES_MAX,
   type SetChange,
+  setChange,
   snapshotOf,
 } from "@touchmark/consensus";
 import {
@@ -34,13 +37,16 @@ import {
   equalBytes,
   type Height,
   isRejection,
+  list,
   u32ToBytes,
   utf8ToBytes,
+  variant,
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { homePaths } from "@touchmark/node/config/home";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { setChangeWrites } from "@touchmark/node/execution/chain-store";
 import { installImport, StateImport } from "@touchmark/node/execution/state-import";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
@@ -73,7 +79,8 @@ export interface ExportedSnapshot {
   readonly height: Height;
 }
 
-const SET_CHANGES_MAX = 128;
+/** With the largest validator sets, this many changes still fit in one entry of the file. */
+const FILE_SET_CHANGES_MAX = 8_192;
 
 /** N-113: Exports the latest checkpoint, requesting its state from the node as a peer would (N-46). */
 export async function exportSnapshot(
@@ -114,11 +121,11 @@ export async function exportSnapshot(
 
 /** N-86: All validator set changes since genesis. The importer trusts only the genesis validators. */
 async function setChangesOf(reader: ChainReader, at: string): Promise<readonly SetChange[]> {
-  const changes = await reader.setChanges(Epoch.of(0), SET_CHANGES_MAX + 1);
+  const changes = await reader.setChanges(Epoch.of(0), FILE_SET_CHANGES_MAX + 1);
   if (changes === undefined)
     throw invalidSnapshot(at, "this node does not have the validator set changes since genesis");
-  if (changes.length > SET_CHANGES_MAX)
-    throw invalidSnapshot(at, `the validator set has changed more than ${SET_CHANGES_MAX} times`);
+  if (changes.length > FILE_SET_CHANGES_MAX)
+    throw invalidSnapshot(at, `the validator set has changed more than ${FILE_SET_CHANGES_MAX} times`);
   return changes;
 }
 
@@ -160,7 +167,7 @@ export async function importState(
       if (error !== undefined) throw invalidSnapshot(file.path, error);
     }
     await beforeFinish();
-    await state.finish();
+    await state.finish(setChangeWrites(file.changes));
   } finally {
     await state.close();
   }
@@ -228,10 +235,23 @@ export async function importChunks(
 
 type SnapshotMessage = Extract<Message, { readonly kind: "snapshot" }>;
 
+/** The encoding of a `snapshot` message, with a higher limit on validator set changes. */
+const fileHeader = variant({
+  snapshot: [
+    20,
+    {
+      knownEpoch: Epoch.schema,
+      changes: list(setChange, 0, FILE_SET_CHANGES_MAX),
+      finality: finalityCertificate,
+      manifest: manifestSchema,
+    },
+  ],
+});
+
 const FORMAT = utf8ToBytes("touchmark node snapshot 1");
 const LENGTH_BYTES = 4;
-/** Limit on one entry of the file. The largest entries are lists of recent transactions. */
-const ENTRY_BYTES_MAX = 16 * 1024 * 1024;
+/** Limit on one entry of the file. The largest is a header with many validator set changes. */
+const ENTRY_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
  * An export verifies its data by importing it into this store. To save memory, the store keeps only the
@@ -258,7 +278,11 @@ interface SnapshotContents {
  * 3. The chunks of consensus state.
  * 4. The ledger state chunks and lists, in the order in which an import requests them.
  */
-async function writeSnapshotFile(start: ChainGenesis, to: string, contents: SnapshotContents): Promise<void> {
+export async function writeSnapshotFile(
+  start: ChainGenesis,
+  to: string,
+  contents: SnapshotContents,
+): Promise<void> {
   const { checkpoint, changes, state } = contents;
   const { finality, manifest, chunks } = checkpoint;
   const header: SnapshotMessage = { kind: "snapshot", knownEpoch: Epoch.of(0), changes, finality, manifest };
@@ -270,7 +294,8 @@ async function writeSnapshotFile(start: ChainGenesis, to: string, contents: Snap
     writeSync(file, bytes);
   };
   try {
-    for (const bytes of [FORMAT, encode(message, header), ...chunks.map((it) => it.bytes)]) writeEntry(bytes);
+    for (const bytes of [FORMAT, encode(fileHeader, header), ...chunks.map((it) => it.bytes)])
+      writeEntry(bytes);
     await importChunks(start.chain, new ListIndexStore(), state, { at: to, onChunk: writeEntry });
     fsyncSync(file);
     renameSync(tempPath, to);
@@ -293,6 +318,7 @@ export class SnapshotFile implements StateChunks {
   readonly head: StateHead;
   readonly finality: SnapshotMessage["finality"];
   readonly checkpoint: Checkpoint;
+  readonly changes: readonly SetChange[];
   readonly path: string;
   private readonly file: number;
 
@@ -301,15 +327,15 @@ export class SnapshotFile implements StateChunks {
     this.file = file;
     if (!equalBytes(this.readEntry(), FORMAT))
       throw invalidSnapshot(path, "not a snapshot file, or an unsupported format version");
-    const header = decode(message, this.readEntry());
-    if (isRejection(header) || header.kind !== "snapshot")
-      throw invalidSnapshot(path, "the header is corrupt");
+    const header = decode(fileHeader, this.readEntry());
+    if (isRejection(header)) throw invalidSnapshot(path, "the header is corrupt");
     verifyHeader(start, header, path);
     const { finality, manifest, changes } = header;
     const snapshot = snapshotOf(start.chain, manifest, this.chunks(start, manifest));
+    this.changes = changes;
     this.finality = finality;
     this.head = { height: finality.height, root: toStateRoot(finality.stateRoot) };
-    this.checkpoint = { ...snapshot, finality, epochEnds: changes, retained: [] };
+    this.checkpoint = { ...snapshot, finality, epochEnds: changes.slice(-SET_CHANGES_MAX), retained: [] };
   }
 
   static open(start: ChainGenesis, path: string): SnapshotFile {

@@ -14,7 +14,16 @@ import {
   startingPoint,
   type WalEntry,
 } from "@touchmark/consensus";
-import { bytesToKey, equalBytes, Height, isRejection, must, Nanos, secretKeyFromSeed, type Txid } from "@touchmark/core";
+import {
+  bytesToKey,
+  equalBytes,
+  Height,
+  isRejection,
+  must,
+  Nanos,
+  secretKeyFromSeed,
+  type Txid,
+} from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { type HomePaths, readGenesis } from "@touchmark/node/config/home";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
@@ -159,7 +168,8 @@ export class StoppedNode {
     for (let height = this.firstShared; height <= this.height; height = Height.of(height + 1)) {
       const archived = this.archivedAt(height);
       for (const record of archived) records.push(record);
-      if (archived.length > 0) for (const body of this.executor.store.blocks.bodies(height)) bodies.push(body);
+      if (archived.length > 0)
+        for (const body of this.executor.store.blocks.bodies(height)) bodies.push(body);
     }
     return { records, bodies };
   }
@@ -181,7 +191,9 @@ export class StoppedNode {
   private deriveCheckpoint(): void {
     const { store } = this.executor;
     if (store.first > 1 || store.firstLanes !== 1)
-      throw refused("--from-genesis needs the blocks and lanes from height 1, which this node lacks. Import the export of an archive node.");
+      throw refused(
+        "--from-genesis needs the blocks and lanes from height 1, which this node lacks. Import the export of an archive node.",
+      );
     const records: WalEntry[] = [];
     for (let height = store.first; height <= this.height; height = Height.of(height + 1)) {
       const archived = this.archivedAt(height);
@@ -190,7 +202,9 @@ export class StoppedNode {
       if (finality?.height !== height || finality.liveHash === undefined) continue;
       const { checkpoint, next } = this.runReplica(records.splice(0));
       if (checkpoint?.finality.height !== height)
-        throw refused(`this node lacks data of height ${next.height}. Import the export of another archive node.`);
+        throw refused(
+          `this node lacks data of height ${next.height}. Import the export of another archive node.`,
+        );
       this.checkpoint = checkpoint;
       this.bodies.clear();
     }
@@ -207,13 +221,15 @@ export class StoppedNode {
     const { executor } = this;
     if (this.checkpoint === undefined && this.firstShared > 1) {
       if (!this.fromGenesis)
-      throw refused(
-        "this node has no WAL checkpoint. Run the command without --key to supply its latest blocks. Then replace its data with `recover import`. If no node has a WAL, and this node has pruned nothing, add --from-genesis instead.",
-      );
+        throw refused(
+          "this node has no WAL checkpoint. Run the command without --key to supply its latest blocks. Then replace its data with `recover import`. If no node has a WAL, and this node has pruned nothing, add --from-genesis instead.",
+        );
       this.deriveCheckpoint();
     }
     const own = this.data;
-    const bodies = [own, ...supplied].flatMap((it) => it.bodies).flatMap((bytes) => this.addBody(bytes) ?? []);
+    const bodies = [own, ...supplied]
+      .flatMap((it) => it.bodies)
+      .flatMap((bytes) => this.addBody(bytes) ?? []);
     // Only `install` may add a recovery block, because it also replaces the WAL and the peers' keys.
     const isUsable = (it: WalEntry) =>
       SHARED_KINDS.has(it.kind) && (it.kind !== "cut" || it.cut.recovery === undefined);
@@ -237,7 +253,10 @@ export class StoppedNode {
     return { kind: "body", transaction: toMetadata(transaction), arrived: Nanos.min } as const;
   }
 
-  private runReplica(records: readonly WalEntry[], targetOf?: (committee: Committee) => Position | undefined): OfflineReplica {
+  private runReplica(
+    records: readonly WalEntry[],
+    targetOf?: (committee: Committee) => Position | undefined,
+  ): OfflineReplica {
     const { chain, genesis } = this.start;
     const { executor, params, checkpoint } = this;
     const host = {

@@ -4,8 +4,16 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { dirname, join } from "node:path";
 import { newEncryptionKeyPair, recipientToText } from "@touchmark/client/files";
 import { addEncryptionKey, readEncryptionKeys, writeKeyFile } from "@touchmark/client/native";
-import type { Checkpoint } from "@touchmark/consensus";
-import { byteAt, Height, must, secretKeyFromSeed } from "@touchmark/core";
+import {
+  type Checkpoint,
+  type FinalBody,
+  finalDigest,
+  isValidatorIndex,
+  manifestDigest,
+  SET_CHANGES_MAX,
+  validatorsHash,
+} from "@touchmark/consensus";
+import { byteAt, Epoch, equalBytes, Height, must, secretKeyFromSeed } from "@touchmark/core";
 import { homePaths } from "@touchmark/node/config/home";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { readChainGenesis } from "@touchmark/node/execution/chain-genesis";
@@ -13,12 +21,13 @@ import { recordWrite, tables } from "@touchmark/node/execution/tables";
 import { readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { genesisOf, history } from "../../../node/test/execution/test-chain.ts";
+import { genesisOf, history, signerOf, validatorName } from "../../../node/test/execution/test-chain.ts";
 import { Driver, onFileFinished, temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { contentOf, randomFile, storedPath } from "../../../services/test/files/fixtures.ts";
 import { requireSpace, stageBackup } from "../../src/admin/backup.ts";
+import { readStoppedChain } from "../../src/admin/databases.ts";
 import { readLastBackup } from "../../src/admin/last-backup.ts";
-import { exportSnapshot } from "../../src/admin/snapshot.ts";
+import { exportSnapshot, importSnapshot, SnapshotFile, writeSnapshotFile } from "../../src/admin/snapshot.ts";
 import { verifyChain } from "../../src/admin/verify.ts";
 import { repairChain } from "../../src/repair/repair.ts";
 import { run } from "../program/run.ts";
@@ -93,6 +102,51 @@ test("a backup or export to a directory that cannot be created fails instead of 
     const exported = exportSnapshot(home, to, () => Promise.resolve({ kind: "unknown" }));
     await expect(exported).rejects.toMatchObject({ code: "DESTINATION_UNWRITABLE" });
   }
+});
+
+test("N-113 a snapshot file proves more validator set changes than a peer can, and its import stores them all", async () => {
+  const { genesis, snapshot } = await copyOfSignedHome();
+  const start = readChainGenesis(genesis);
+  const {
+    chain,
+    genesis: { validators },
+  } = start;
+  const keys = validators.map((_, i) => signerOf(validatorName(i)));
+  const certify = (signed: FinalBody) => {
+    const signers = [0, 1, 2].filter(isValidatorIndex).map((validator) => {
+      const key = keys.find((it) => equalBytes(it.publicKey, must(validators[validator], "a key")));
+      return { validator, signature: must(key, "a signer").sign(finalDigest(chain, signed)) };
+    });
+    return { ...signed, signers };
+  };
+  const state = SnapshotFile.open(start, snapshot.file);
+  const { height, digest, blockHash, stateRoot } = state.finality;
+  const body = { height, digest, blockHash, stateRoot, liveHash: undefined, nextValidatorsHash: undefined };
+  // A WAL checkpoint could not hold this many either. The last validator leaves and returns in turn.
+  const changes = Array.from({ length: 3 * SET_CHANGES_MAX }, (_, i) => {
+    const [epoch, next] = [Epoch.of(i), validators.slice(0, 3 + (i % 2))];
+    const end = {
+      epoch,
+      height: Height.of(height + 1 + i),
+      nextValidatorsHash: validatorsHash(chain, epoch, next),
+    };
+    return { finality: certify({ ...body, ...end }), validators: next };
+  });
+  const manifest = { ...state.checkpoint.manifest, epoch: Epoch.of(changes.length) };
+  const finality = certify({ ...body, epoch: manifest.epoch, liveHash: manifestDigest(chain, manifest) });
+  const [home, file] = [emptyHome(genesis), join(temporaryDirectory(), "snapshot")];
+  await writeSnapshotFile(start, file, {
+    checkpoint: { ...state.checkpoint, manifest, finality },
+    changes,
+    state,
+  });
+  state.close();
+  await importSnapshot(home, file);
+  expect(await readWalRecords(homePaths(home).wal, chain)).toHaveLength(1);
+  const reader = await readStoppedChain(homePaths(home).chain);
+  expect(await reader.setChanges(Epoch.min, changes.length).finally(() => reader.close())).toHaveLength(
+    changes.length,
+  );
 });
 
 test("N-189 a backup restores the stored files and the block list, but no partial files", async () => {

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { type Height, isRejection, must, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
+import { pauseForTree } from "@touchmark/node/app/tree-pause";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import {
   balances,
@@ -14,7 +15,7 @@ import {
   storeKey,
   toLedgerSecret,
 } from "@touchmark/state";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { ChainBuilder, genesisOf, validatorName } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { Replay } from "../../src/admin/replay.ts";
@@ -66,6 +67,42 @@ test("L-59 after a rotation, the old secret gives the salt of no entry, whether 
     expect(saltOf(name, secret)[0]).not.toEqual(saltOf(name, secret)[1]);
     expect(saltOf(name, NEXT)[0]).toEqual(saltOf(name, NEXT)[1]);
   }
+});
+
+test("T-18 a node that reaches the switch without its second tree logs progress, stops its replica and restarts once", async () => {
+  const [stop, warn, restart] = [vi.fn(), vi.fn(), vi.fn()];
+  const loop = { isRunning: true, stop };
+  stop.mockImplementation(() => Object.assign(loop, { isRunning: false }));
+  const thread = { onWaitingForTree: vi.fn(), whenDurable: vi.fn<(run: () => void) => void>() };
+  pauseForTree({ executor: thread, loop, log: { warn }, restart });
+  const options = {
+    path: join(temporaryDirectory(), "chain"),
+    genesis,
+    secret,
+    laterSecrets: [NEXT],
+    sync: false,
+  };
+  const executor = await BlockExecutor.open({ ...options, onTreeProgress: thread.onWaitingForTree });
+  onTestFinished(() => executor.store.close());
+  // A small state would take only one step.
+  const { store, commitment } = executor.store.state;
+  const padding = Array.from({ length: 600 }, (_, i) => ({
+    key: Uint8Array.of(0x7f, 0, i >> 8, i),
+    value: NEXT,
+  }));
+  store.write(padding);
+  commitment.update(padding);
+  executor.execute(last.block, last.bodies);
+  const total = commitment.tree.size;
+  executor.execute(first.block, first.bodies);
+  expect(warn).toHaveBeenNthCalledWith(2, expect.stringContaining("paused"), {
+    entries: expect.any(Number),
+    total,
+  });
+  expect(loop.isRunning).toBe(false);
+  expect(restart).not.toHaveBeenCalled();
+  for (const [run] of thread.whenDurable.mock.calls) run();
+  expect(restart).toHaveBeenCalledOnce();
 });
 
 test("N-599 a node without the new secret stops before the rotation, and continues once it has the secret", async () => {

@@ -11,6 +11,7 @@ import {
   type ValueOf,
   ZERO_DIGEST,
 } from "@touchmark/core";
+import type { BuildListener } from "../merkle/build.ts";
 import { ChangeList } from "../merkle/changes.ts";
 import { FIRST_KEY_HASH } from "../merkle/chunk.ts";
 import { keyHashOf, LEAF_BYTES } from "../merkle/digest.ts";
@@ -57,6 +58,8 @@ function secretHashOf({ hasher, secret }: TreeKeying): Digest {
 export class TreeCommitment implements Commitment {
   tree: StateTree;
   keying: TreeKeying;
+  /** T-18: called between the steps that `resalt` needs to complete the tree of the new secret. */
+  onResaltProgress: BuildListener | undefined;
   private entries: EntryHasher;
   private readonly paging: Paging | undefined;
   private readonly changes = new ChangeList();
@@ -164,7 +167,8 @@ export class TreeCommitment implements Commitment {
     // A node can hold two secrets that are not yet in force, and has prepared only the later one.
     const later =
       this.next && !equalBytes(this.next.commitment.keying.secret, keying.secret) ? this.next : undefined;
-    for (let share = 0; share < 1; ) share = this.prepareResalt(keying, reader);
+    while (this.prepareResalt(keying, reader) < 1)
+      this.onResaltProgress?.(this.next?.commitment.tree.size ?? 0, this.tree.size);
     const { tree, entries } = must(this.next, "the tree of the next secret").commitment;
     [this.tree, this.entries, this.keying, this.next] = [tree, entries, keying, later];
   }
