@@ -29,6 +29,8 @@ const SETTINGS = {
   "web.enabled": "false",
   // The default exceeds the size of the disk.
   "files.min-free-mib": "0",
+  // Every block then reads its pages from disk, as in a large state.
+  "storage.tree-cache-mib": "0",
 };
 
 class LivenessError extends Error {}

@@ -23,6 +23,7 @@ export { TransactionRecord } from "./order/transaction-table.ts";
 export { FAIR_ORDER, type OrderRules } from "./protocol/rules.ts";
 export { WalRecovery } from "./replica/restore.ts";
 export { Outbox } from "./state/io.ts";
+export { GRACE_MAX } from "./state/lag-monitor.ts";
 export { ReplicaState } from "./state/replica-state.ts";
 export { Archive } from "./sync/archive.ts";
 export { Requests } from "./sync/requests.ts";

@@ -9,6 +9,8 @@ import type { ReplicaContext } from "../state/replica-state.ts";
 /** P-8: a replica complains after 3 slow heights within a period of 40 times the inclusion delay. */
 const SLOW_HEIGHTS = 3;
 const SLOW_WINDOW = 40n;
+/** P-9: the period is at least this many extended inclusion delays, or three slow heights would not fit in it. */
+const EXTENDED_WINDOW = 8n;
 
 /** P-12: a complaint is repeated every `resendInterval`, and counts for this many intervals. */
 const COMPLAINT_INTERVALS = 3n;
@@ -107,7 +109,7 @@ export class Complaints {
     const last = this.slowAt.at(-1);
     const isNewStall = isLate && (last === undefined || state.now - last > 2n * inclusionDelay);
     if (isNewStall && countsAgainstLeader(isFull, this.isLateProposal(completedAt, inclusionDelay)))
-      this.onSlowHeight(SLOW_WINDOW * baseDelay);
+      this.onSlowHeight(maxTime(SLOW_WINDOW * baseDelay, EXTENDED_WINDOW * inclusionDelay));
     else if (!isLate && resetsAfterFastHeight) this.slowAt = [];
     this.forgetResolved();
     this.lastDelivery = state.now;

@@ -312,7 +312,7 @@ export class Delivery {
       for (let h = state.finalHeight + 1; h <= height; h++) snapshots.push(...this.emitFinal(h, finality));
       state.finalHeight = height;
       state.finality = finality;
-      state.batching.onFinal(state.now);
+      state.batching.onFinal();
       this.forgetFinal(height);
       for (const snapshot of snapshots) this.listener.checkpoint(snapshot);
       this.compactJournal(height);

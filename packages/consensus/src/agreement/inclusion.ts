@@ -11,7 +11,7 @@ import type { OpenCut } from "./open-chain.ts";
 const NO_SEQ = -1;
 /** V-2: a validator offers only the batches that this many cuts can add to the delivered ones. */
 const OFFERED_CUTS = 2;
-/** V-2: the most that a pause of the leader adds to the inclusion delay. It equals the limit for local lag (P-9). */
+/** V-2: the most that a pause of the leader adds to the inclusion delay. */
 const PAUSE_MAX = SECOND;
 /** A pause is longer than Λ/4 and counts for 2Λ, so no more than this many count at once. */
 const PAUSES_MAX = 8;
@@ -27,7 +27,7 @@ interface Offered {
   readonly at: Nanos;
 }
 
-/** The cached time of the next offer, with the inputs that it was computed from. */
+/** The cached arrival time of the next batch to offer, with the inputs that it was computed from. */
 interface NextOffer {
   readonly at: bigint | undefined;
   readonly lanes: number;
@@ -78,6 +78,11 @@ export class Inclusion {
 
   get inclusionDelay(): Duration {
     return this.delay;
+  }
+
+  /** A proposal usually covers a batch within this time, which makes an offer unnecessary. */
+  private get offerDelay(): bigint {
+    return this.delay / 4n + this.context.state.batching.extension;
   }
 
   enterView(): void {
@@ -153,8 +158,7 @@ export class Inclusion {
 
   /**
    * Returns the ids of the batches to offer now, and records them as offered. A batch is due once this
-   * replica has held it for a quarter of the inclusion delay, unless it was already proposed or offered in
-   * this view.
+   * replica has held it for `offerDelay`, unless it was already proposed or offered in this view.
    */
   takeDueOffers(): readonly BatchId[] {
     const { state, lanes } = this.context;
@@ -183,7 +187,7 @@ export class Inclusion {
     const knownSeq = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ);
     const lastSeq = this.lastSeqToOffer(lane);
     if (lastSeq <= knownSeq) return [];
-    const heldBefore = now - this.delay / 4n;
+    const heldBefore = now - this.offerDelay;
     const isDue = ({ batch: { seq }, heldAt }: HeldBatch) =>
       seq > knownSeq && seq <= lastSeq && heldAt <= heldBefore;
     return lane.beyond(lane.settled).filter(isDue);
@@ -205,7 +209,7 @@ export class Inclusion {
     const cached = this.nextOfferCache;
     const isCached =
       cached?.lanes === lanes.version && cached.offers === this.version && cached.roster === state.roster;
-    const next = isCached ? cached.at : this.earliestOfferTime();
+    const next = isCached ? cached.at : this.earliestUnoffered();
     if (!isCached)
       this.nextOfferCache = {
         lanes: lanes.version,
@@ -216,29 +220,28 @@ export class Inclusion {
     if (next === undefined) return undefined;
     // Leave a gap between offers, so that one message lists several batches. Otherwise every heartbeat during
     // an outage would produce its own offer.
-    return Nanos.of(maxTime(next, this.lastOfferAt + this.delay / 8n));
+    return Nanos.of(maxTime(next + this.offerDelay, this.lastOfferAt + this.offerDelay / 2n));
   }
 
-  /** The earliest time at which a batch of any lane is due to be offered. */
-  private earliestOfferTime(): bigint | undefined {
+  /** When the oldest batch that awaits an offer arrived. */
+  private earliestUnoffered(): bigint | undefined {
     const { state, lanes } = this.context;
     let earliest: bigint | undefined;
     for (const key of state.roster) {
       const lane = lanes.get(key);
       if (lane === undefined || lane.forked) continue;
-      const at = this.offerTimeOf(lane);
+      const at = this.unofferedSince(lane);
       if (at !== undefined && (earliest === undefined || at < earliest)) earliest = at;
     }
     return earliest;
   }
 
-  /** The time at which the lane's next batch is due to be offered, or undefined if none is waiting. */
-  private offerTimeOf(lane: Lane): bigint | undefined {
+  /** When the lane's next batch to offer arrived, or undefined if none is waiting. */
+  private unofferedSince(lane: Lane): bigint | undefined {
     const offers = this.offersByLane.get(lane);
     const knownSeq = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ, lane.settled.seq);
     if (this.lastSeqToOffer(lane) <= knownSeq) return undefined;
-    const first = lane.firstAt(knownSeq + 1);
-    return first === undefined ? undefined : first.heldAt + this.delay / 4n;
+    return lane.firstAt(knownSeq + 1)?.heldAt;
   }
 
   /**

@@ -23,6 +23,7 @@ export class Resend {
   private lastAt: Nanos;
   private isNewEpoch = false;
   private readonly lastResponses = new Map<string, LastResponse>();
+  private readonly nextNewViewAt = new Map<ValidatorIndex, bigint>();
 
   constructor(context: AgreementContext) {
     this.context = context;
@@ -54,6 +55,7 @@ export class Resend {
     const { state } = this.context;
     if (state.now < this.nextAt) return false;
     this.lastAt = state.now;
+    state.batching.refresh();
     const before = state.now - state.params.resendInterval;
     for (const [peer, { at }] of this.lastResponses) if (at <= before) this.lastResponses.delete(peer);
     // Votes at final heights are obsolete. The WAL can hold thousands of them after a restart.
@@ -62,6 +64,9 @@ export class Resend {
     // A follower always retransmits its latest certificate, because peers respond with any newer one.
     const isQuiet = state.self !== undefined && state.viewActive && this.votes.size === 0 && !isBusy();
     if (isQuiet && !this.isNewEpoch) return false;
+    const isProgressing = state.self !== undefined && state.viewActive && state.batching.isProgressing;
+    // A quorum has all that it needs. Any other validator stalls, retransmits, and then receives a response.
+    if (isProgressing && !this.isNewEpoch) return true;
     this.isNewEpoch = false;
     const { isResent, repeatsNewView } = state.rules.agreement;
     for (const { message } of this.votes.values()) if (isResent(message.kind)) state.out.broadcast(message);
@@ -70,8 +75,10 @@ export class Resend {
     if (state.observing) return true;
     if (!state.viewActive && this.context.views.ownViewChange !== undefined)
       state.out.broadcast(this.context.views.ownViewChange);
-    if (repeatsNewView && this.context.views.ownNewView?.view === state.view)
-      state.out.broadcast(this.context.views.ownNewView);
+    const { ownNewView } = this.context.views;
+    // After a final height in this view, a quorum has the NEW-VIEW, and sends it to any validator without it.
+    if (repeatsNewView && ownNewView?.view === state.view && finality?.view !== state.view)
+      state.out.broadcast(ownNewView);
     if (this.newestBatch !== undefined && isResent("batch"))
       state.out.broadcast({ kind: "batch", batch: this.newestBatch });
     return true;
@@ -111,7 +118,7 @@ export class Resend {
   }
 
   /**
-   * Sends the latest finality certificate and NEW-VIEW to a peer that is behind. Each peer gets at most one
+   * Sends the latest finality certificate to a peer that is behind. Each peer gets at most one
    * response per `resendInterval`, plus one whenever it reaches a new epoch.
    */
   sendProgress(peer: PeerKey, epoch: number, epochEnd: FinalityCertificate | undefined): void {
@@ -125,11 +132,17 @@ export class Resend {
     // A peer in an older epoch can only verify a certificate signed by that epoch's validators.
     const finality = epochEnd ?? state.newestFinality;
     if (finality !== undefined) state.out.send(peer, { kind: "finality", finality });
-    const { accepted } = this.context.views;
-    // NEW-VIEW is by far the largest message, so only validators receive it.
-    const isVoter = state.committee.indexOf(peer) !== undefined;
-    if (isVoter && state.viewActive && accepted !== undefined && state.rules.agreement.repeatsNewView)
-      state.out.send(peer, accepted);
+  }
+
+  /** NEW-VIEW is by far the largest message, so only a validator in an older view receives it again. */
+  sendNewView(peer: PeerKey, peerView: number): void {
+    const { state, views } = this.context;
+    if (peerView >= state.view || !state.viewActive || !state.rules.agreement.repeatsNewView) return;
+    const index = state.committee.indexOf(peer);
+    if (index === undefined || index === state.self || views.accepted === undefined) return;
+    if (state.now < (this.nextNewViewAt.get(index) ?? 0n)) return;
+    this.nextNewViewAt.set(index, state.now + state.params.resendInterval);
+    state.out.send(peer, views.accepted);
   }
 
   /** E-1: retransmits at once in a new epoch, so that peers can reply if that epoch has also ended. */
@@ -155,7 +168,7 @@ export class Stragglers {
   }
 
   tick(): void {
-    const { executedHeight, finalHeight, now, params, rules } = this.context.state;
+    const { batching, executedHeight, finalHeight, now, params, rules } = this.context.state;
     const instance = this.context.instances.find(finalHeight + 1);
     const isAwaited = instance?.hasSentFinal === true && executedHeight > finalHeight;
     if (!isAwaited || !rules.agreement.sendsCommitCertificates) {
@@ -163,7 +176,7 @@ export class Stragglers {
       return;
     }
     if (this.awaited?.height !== instance.height)
-      this.awaited = { height: instance.height, sendAt: now + params.fetchAfter };
+      this.awaited = { height: instance.height, sendAt: now + params.fetchAfter + batching.extension };
     if (now < this.awaited.sendAt) return;
     this.awaited.sendAt = now + params.resendInterval;
     this.sendCertificates(instance);

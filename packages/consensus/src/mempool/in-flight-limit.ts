@@ -3,9 +3,18 @@ import { maxTime } from "../protocol/time.ts";
 
 /** The limit of an idle validator. It also lets a validator whose clients start late claim its share. */
 export const IN_FLIGHT_MIN = 256;
-/** Blocks arrive in bursts, so throughput is averaged over this period. */
-const THROUGHPUT_WINDOW = 1_500n * MILLISECOND;
-/** The target latency from admission to execution, as a fraction of `THROUGHPUT_WINDOW`. */
+/**
+ * Every validator admits its own minimum and reserve, which together can be too much for slow hosts. A block that
+ * takes longer than this halves both, and one that takes less than half of this doubles them again.
+ */
+const SLOW_BLOCK = 1_500n * MILLISECOND;
+const DIVISOR_MAX = 8;
+/** Throughput is averaged over this many blocks, so the limit allows one block in flight and the next one. */
+const WINDOW_BLOCKS = 4;
+/** The bounds on that period. A leader that delays blocks cannot raise it beyond the maximum. */
+const WINDOW_MIN = 1_500n * MILLISECOND;
+const WINDOW_MAX = 3_000n * MILLISECOND;
+/** The target latency from admission to execution, as a fraction of that period. */
 const TARGET_FRACTION = 0.5;
 /** A transaction that is not in a block after this time no longer counts as in flight. */
 const STALE_AFTER = 4_000n * MILLISECOND;
@@ -29,6 +38,9 @@ export class InFlightLimit<T> {
   private readonly executions: { readonly at: bigint; readonly count: number }[] = [];
   /** The limit when it last had capacity. Throughput may have collapsed since, and the limit with it. */
   private lastOpenLimit = IN_FLIGHT_MIN;
+  private divisor = 1;
+  /** The last execution, unless it left no transaction in flight. */
+  private executedAt: bigint | undefined;
   /** N-69: the time from which the reserve has a turn. */
   reserveAt = 0n;
 
@@ -39,8 +51,9 @@ export class InFlightLimit<T> {
       if (now - since <= STALE_AFTER) break;
       unordered.delete(transaction);
     }
-    while (now - (executions[0]?.at ?? now) > THROUGHPUT_WINDOW) executions.shift();
-    const limit = IN_FLIGHT_MIN + Math.floor(total(executions) * TARGET_FRACTION);
+    const window = () => (executions.length > WINDOW_BLOCKS ? WINDOW_MIN : WINDOW_MAX);
+    while (now - (executions[0]?.at ?? now) > window()) executions.shift();
+    const limit = IN_FLIGHT_MIN / this.divisor + Math.floor(total(executions) * TARGET_FRACTION);
     const available = limit - this.count;
     if (available > 0) this.lastOpenLimit = limit;
     return available;
@@ -56,8 +69,8 @@ export class InFlightLimit<T> {
   }
 
   useReserve(now: bigint): void {
-    this.reserveAt =
-      maxTime(this.reserveAt, now - (RESERVE_BURST - 1n) * RESERVE_INTERVAL) + RESERVE_INTERVAL;
+    const interval = RESERVE_INTERVAL * BigInt(this.divisor);
+    this.reserveAt = maxTime(this.reserveAt, now - (RESERVE_BURST - 1n) * RESERVE_INTERVAL) + interval;
   }
 
   add(transaction: T, now: bigint): void {
@@ -79,6 +92,10 @@ export class InFlightLimit<T> {
       this.unexecuted.splice(0, this.unexecuted.findLastIndex((it) => it.height <= height) + 1),
     );
     if (count > 0) this.executions.push({ at: now, count });
+    const blockTime = now - (this.executedAt ?? now);
+    if (blockTime > SLOW_BLOCK) this.divisor = Math.min(2 * this.divisor, DIVISOR_MAX);
+    else if (blockTime < SLOW_BLOCK / 2n) this.divisor = Math.max(this.divisor / 2, 1);
+    this.executedAt = this.count > 0 ? now : undefined;
   }
 }
 

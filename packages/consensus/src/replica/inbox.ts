@@ -42,6 +42,12 @@ function lastToServe(lane: Lane | undefined, { above, id }: WantedBatch): Tip {
   return held === undefined ? lane.settled : positionOf(held);
 }
 
+/** P-6: the highest view of this epoch that the sender may have entered, if the message shows it. */
+function enteredView(message: Message, epoch: number): number | undefined {
+  if (!("epoch" in message && "view" in message) || message.epoch !== epoch) return undefined;
+  return message.kind === "viewChange" ? message.view - 1 : message.view;
+}
+
 /** Routes each verified message to the component that handles it, and responds to peers that are behind. */
 export class Inbox {
   private readonly parts: Incarnation;
@@ -59,6 +65,8 @@ export class Inbox {
   receive(from: PeerKey, message: Verified): boolean {
     // P-6: the replica's own messages arrive once they are durable, and are then tracked for retransmission.
     if (this.state.isSelf(from)) this.onOwnMessage(message);
+    const view = enteredView(message, this.state.committee.epoch);
+    if (view !== undefined) this.parts.resend.sendNewView(from, view);
     switch (message.kind) {
       case "prepare":
         if (!this.checkSenderProgress(from, message.epoch, message.height, message.view)) return false;

@@ -9,6 +9,7 @@ export function screenMessage({ state, instances }: AgreementContext, message: M
     height === state.finalHeight ? state.finality : instances.find(height)?.finality;
   switch (message.kind) {
     case "prepare":
+      if (message.height === state.finalHeight) return undefined;
       return instances.find(message.height)?.certificates.forView(message.view) === undefined
         ? message
         : undefined;

@@ -5,6 +5,14 @@ import { maxTime, minTime } from "../protocol/time.ts";
 const LAG_MAX = 250n * MILLISECOND;
 /** Timeouts grow by four times the lag: a request and its response are each delayed at both ends. */
 const GRACE_FACTOR = 4n;
+/** A leader can make blocks slow at no cost, so the block time counts only up to this multiple of the lag. */
+const BLOCK_TIME_LAGS_MAX = 8n;
+/** A transaction waits for the block in flight, and then for its own. */
+const GRACE_BLOCKS = 2n;
+/** The most that an overloaded host adds to a timeout. */
+export const GRACE_MAX = GRACE_BLOCKS * BLOCK_TIME_LAGS_MAX * LAG_MAX;
+/** Large and small blocks often alternate under load, so the slowest of several counts. */
+const RECENT_BLOCKS = 4;
 
 /** The maximum delay in the current and the previous second. */
 class RecentMax {
@@ -31,7 +39,7 @@ class RecentMax {
 
 /**
  * P-9: measures how overloaded this replica's host is. Under lag, messages wait in local queues and an honest
- * leader appears slow. The replica then extends its timeouts.
+ * leader appears slow. The replica then extends its timeouts, and makes fewer and larger blocks (P-10).
  */
 export class LagMonitor {
   private readonly wakes = new RecentMax();
@@ -39,6 +47,9 @@ export class LagMonitor {
   private readonly loopbacks = new RecentMax();
   /** The oldest own batch that has not looped back yet. */
   private inFlight: { readonly seq: number; readonly since: Nanos } | undefined;
+  /** When the replica started to wait for the next final block. Undefined if no block is in flight. */
+  private blockSince: Nanos | undefined;
+  private blockTimes: readonly bigint[] = [];
 
   onWake(now: Nanos, scheduledAt: Nanos): void {
     this.wakes.record(now, now - scheduledAt);
@@ -54,11 +65,27 @@ export class LagMonitor {
     this.inFlight = undefined;
   }
 
+  onBlockStarted(now: Nanos): void {
+    this.blockSince ??= now;
+  }
+
+  onBlockFinal(now: Nanos): void {
+    if (this.blockSince === undefined) return;
+    this.blockTimes = [...this.blockTimes, now - this.blockSince].slice(-RECENT_BLOCKS);
+    this.blockSince = undefined;
+  }
+
+  /** The time of the slowest recent block, including the one in flight, as far as local lag explains it. */
+  blockTime(now: Nanos): bigint {
+    const slowest = this.blockTimes.reduce(maxTime, now - (this.blockSince ?? now));
+    return minTime(slowest, BLOCK_TIME_LAGS_MAX * this.at(now));
+  }
+
   /**
    * The time to add to the view timeout and the inclusion delay, so that local lag is not blamed on peers.
    */
   grace(now: Nanos): bigint {
-    return GRACE_FACTOR * this.at(now);
+    return maxTime(GRACE_FACTOR * this.at(now), GRACE_BLOCKS * this.blockTime(now));
   }
 
   at(now: Nanos): Duration {

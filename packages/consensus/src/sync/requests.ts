@@ -217,7 +217,8 @@ export class Requests {
   sightedBody(record: TransactionRecord, lane: ValidatorKey): void {
     if (record.metadata !== undefined || record.orderedAt !== undefined) return;
     const target = { kind: "body" as const, record, lane };
-    this.add(record, target, [lane], this.context.state.params.fetchAfter);
+    const { params, batching } = this.context.state;
+    this.add(record, target, [lane], params.fetchAfter + batching.extension);
   }
 
   /** Y-1: frees the request's share of the limits at once, or they would throttle catch-up. */

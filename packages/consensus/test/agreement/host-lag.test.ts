@@ -1,6 +1,6 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { LagMonitor } from "../../src/state/lag-monitor.ts";
+import { GRACE_MAX, LagMonitor } from "../../src/state/lag-monitor.ts";
 import { eventsOf, submitMany } from "../support/cluster-checks.ts";
 import { SmallCluster, T0 } from "../support/small-cluster.ts";
 
@@ -58,10 +58,54 @@ describe("host lag", () => {
     const node = cluster.at(1);
     expect(eventsOf(node, "viewChange")).toEqual([]);
     cluster.crash(cluster.at(0));
-    cluster.run(T0 + 10_000n * MS);
+    cluster.run(T0 + 9_000n * MS + GRACE_MAX);
     expect(eventsOf(node, "viewChange")).toHaveLength(1);
-    cluster.run(T0 + 20_000n * MS);
+    cluster.run(T0 + 25_000n * MS);
     expect([...node.blocks.values()].flatMap((it) => it.transactions).length).toBe(200);
+  });
+
+  test("P-9 slow blocks extend timeouts only as far as the host's own lag explains them", () => {
+    const graces = [0, 5, 100, 600_000].map((lagMs) => {
+      const lag = new LagMonitor();
+      lag.onBlockStarted(at(0));
+      lag.onBlockFinal(at(60_000));
+      lag.onWake(at(60_000), at(60_000 - lagMs));
+      return lag.grace(at(60_000)) / MS;
+    });
+    expect(graces).toEqual([0n, 80n, 1_600n, 4_000n]);
+  });
+
+  test("P-9, P-10 overloaded hosts send about two batches and one offer per block, and repeat no vote", () => {
+    const cluster = new SmallCluster(4, { queueDelay: 150n * MS });
+    submitMany(cluster, 400, T0 + 1_000n * MS, 25n * MS);
+    cluster.run(T0 + 11_000n * MS);
+    const sent = cluster.at(1).sent.filter((it) => it.at > T0 + 4_000n * MS);
+    const count = (kind: string) => sent.filter((it) => it.message.kind === kind).length;
+    expect(count("batch")).toBeLessThan(2.5 * count("prepare"));
+    const heights = sent.flatMap(({ message }) => (message.kind === "prepare" ? [message.height] : []));
+    expect(heights).toEqual([...new Set(heights)]);
+    expect(count("offer")).toBeLessThan(1.5 * count("prepare"));
+  });
+
+  test.each([
+    { lagMs: 0n, stallMs: 800n, withinMs: 5_000n },
+    { lagMs: 250n, stallMs: 4_000n, withinMs: 45_000n },
+  ])("P-8 with $lagMs ms of lag, a leader that stalls for $stallMs ms at a time is replaced", (it) => {
+    const cluster = new SmallCluster(4, { wakeDelay: it.lagMs * MS });
+    cluster.cost = ({ index }, input) => (index === 0 && input.kind === "executed" ? it.stallMs * MS : 0n);
+    submitMany(cluster, 150, T0 + 1_000n * MS, (it.withinMs * MS) / 150n);
+    cluster.run(T0 + (1_000n + it.withinMs) * MS);
+    expect(eventsOf(cluster.at(1), "viewChange")).toHaveLength(1);
+  });
+
+  test("P-6 NEW-VIEW is not repeated once the view has a final height", () => {
+    const cluster = new SmallCluster(4, { delay: 80n * MS });
+    cluster.crash(cluster.at(0));
+    submitMany(cluster, 100, T0 + 1_000n * MS, 100n * MS);
+    cluster.run(T0 + 11_000n * MS);
+    const sent = cluster.nodes.flatMap((node) => node.sent.filter((it) => it.message.kind === "newView"));
+    expect(sent).not.toEqual([]);
+    expect(sent.filter((it) => it.at > T0 + 5_000n * MS)).toEqual([]);
   });
 
   test("P-9 lag is capped at 250 ms", () => {

@@ -1,6 +1,6 @@
-import { Height } from "@touchmark/core";
+import { Height, MILLISECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { IN_FLIGHT_MIN } from "../../src/mempool/in-flight-limit.ts";
+import { IN_FLIGHT_MIN, InFlightLimit } from "../../src/mempool/in-flight-limit.ts";
 import { BOB, EVE, Rig, type TestTransaction, UNKNOWN } from "./rig.ts";
 
 /** A rig that has reached its in-flight limit. */
@@ -58,6 +58,18 @@ test("N-68 ordered transactions count until they are executed, and declined and 
   const later = rig.submit(rig.createMany(IN_FLIGHT_MIN, () => 2));
   rig.run(50);
   expect(new Set(later)).toEqual(new Set(["received"]));
+});
+
+test("N-68 slow blocks lower the minimum limit to an eighth, and fast blocks restore it", () => {
+  const limit = new InFlightLimit<string>();
+  let now = 0n;
+  const limits = [0, 2_000, 2_000, 2_000, 2_000, 1_000, 100, 100, 100, 100].map((ms, height) => {
+    now += BigInt(ms) * MILLISECOND;
+    limit.add("pending", now);
+    limit.executed(Height.of(height), now);
+    return limit.available(now) + 1;
+  });
+  expect(limits).toEqual([256, 128, 64, 32, 32, 32, 64, 128, 256, 256]);
 });
 
 test("N-535 the size leaves out ordered transactions, before and after their release", () => {

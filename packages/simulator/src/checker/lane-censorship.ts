@@ -1,11 +1,14 @@
 import type { Cut } from "@touchmark/consensus";
 import { bytesToKey, SECOND } from "@touchmark/core";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
+import { latest } from "./helpers.ts";
 import type { Property, PropertyName } from "./property.ts";
 import type { RunLog } from "./run-log.ts";
 
-/** P-9: the most that an overloaded host adds to the inclusion delay. */
-const GRACE_MAX = SECOND;
+/** V-2: the most that a pause of the leader adds to the inclusion delay. */
+const PAUSE_MAX = SECOND;
+/** P-9, P-10: lag postpones the offer, and extends the inclusion delay, by at most 16 times its length each. */
+const LAG_FACTOR = 32n;
 
 /**
  * V-2: a validator does not prepare a cut that ignores its own lane for longer than the inclusion delay. Only the
@@ -28,6 +31,9 @@ export class LaneCensorship implements Property {
   private readonly arrivals = new Map<string, bigint>();
   /** The last height that each host delivered. A vote for a committed cut cannot omit anything more. */
   private readonly delivered = new Map<number, number>();
+  /** P-9: each host's oldest batch that has not come back through its disk, and the longest such wait so far. */
+  private readonly unreturned = new Map<number, { readonly seq: number; readonly at: bigint }>();
+  private readonly lags = new Map<number, bigint>();
   private readonly submitted = { count: 0, bytes: 0 };
   private readonly violations: string[] = [];
 
@@ -37,6 +43,7 @@ export class LaneCensorship implements Property {
 
   observe(event: RunEvent): void {
     const { host, at } = event;
+    this.measureLag(event);
     if (event.kind === "crashed" || event.kind === "clockSet") this.exempt.add(host);
     else if (event.kind === "submitted") {
       this.submitted.count++;
@@ -60,6 +67,22 @@ export class LaneCensorship implements Property {
     return this.violations;
   }
 
+  private measureLag(event: RunEvent): void {
+    if (!("message" in event) || event.message.kind !== "batch") return;
+    const { host, at } = event;
+    const { seq } = event.message.batch;
+    const oldest = this.unreturned.get(host);
+    if (event.kind === "signed") this.unreturned.set(host, oldest ?? { seq, at });
+    else if (event.kind === "received" && event.from === host && seq === oldest?.seq) {
+      this.lags.set(host, this.lagOf(host, at));
+      this.unreturned.delete(host);
+    }
+  }
+
+  private lagOf(host: number, now: bigint): bigint {
+    return latest(this.lags.get(host) ?? 0n, now - (this.unreturned.get(host)?.at ?? now));
+  }
+
   private check(host: number, lane: number, cut: Cut, arrivedAt: bigint): void {
     const { setup, hosts, statements, batches } = this.log;
     const { blockTransactionsMax, blockBytesMax, liveMax, laneAheadBatches, inclusionDelay } = setup.params;
@@ -73,7 +96,10 @@ export class LaneCensorship implements Property {
     if (cut.height <= (this.delivered.get(host) ?? 0)) return;
     const sentAt = batches.ownOf(key).find((it) => it.batch.seq === seq + 1)?.own.at;
     // The second inclusion delay is time to offer the batch to the leader.
-    if (sentAt !== undefined && arrivedAt - sentAt > 2n * inclusionDelay + GRACE_MAX)
+    if (
+      sentAt !== undefined &&
+      arrivedAt - sentAt > 2n * inclusionDelay + PAUSE_MAX + LAG_FACTOR * this.lagOf(host, arrivedAt)
+    )
       this.violations.push(
         `host ${host} prepared height ${cut.height} without its batch ${seq + 1}, which it had sent at ${sentAt}`,
       );

@@ -4,6 +4,7 @@
  * replicas crash. The search tries every schedule and looks for safety violations.
  */
 import type { Message } from "@touchmark/consensus";
+import { GRACE_MAX } from "@touchmark/consensus/internal";
 import { MILLISECOND, must, Nanos, type Prng } from "@touchmark/core";
 import type { ByzantineLeader } from "./byzantine-leader.ts";
 import { CLUSTER_SIZE, type Fixture } from "./fixture.ts";
@@ -147,7 +148,8 @@ export class Explorer {
   now(phase: number): Nanos {
     const timeouts = this.space.phases.slice(0, phase + 1).filter((it) => it.kind === "timeout").length;
     // Phases are 1 ms apart, and a timeout phase advances time past the view timeout.
-    const at = BigInt(phase) * MILLISECOND + BigInt(timeouts) * 4n * this.fixture.params.viewTimeout;
+    const timeout = 3n * this.fixture.params.viewTimeout + GRACE_MAX;
+    const at = BigInt(phase) * MILLISECOND + BigInt(timeouts) * timeout;
     return Nanos.of(this.fixture.startTime + at);
   }
 
