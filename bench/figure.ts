@@ -89,7 +89,7 @@ export interface Bench {
   run(context: Context): readonly Measured[] | Promise<readonly Measured[]>;
 }
 
-export function isMet(figure: Figure): boolean | undefined {
+export function isMet(figure: Pick<Figure, "target" | "value" | "ratio">): boolean | undefined {
   const { target } = figure;
   if (target === undefined) return undefined;
   const reached = target.of === "value" ? figure.value : figure.ratio;

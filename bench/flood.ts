@@ -8,13 +8,14 @@ import { promisify } from "node:util";
 import { STREAM_TYPE } from "@touchmark/api";
 import { Api, op, Submitter, TransactionBuilder } from "@touchmark/client";
 import { Amount, must } from "@touchmark/core";
-import { Actors, existingDevnet } from "@touchmark/devnet";
+import { Actors, existingDevnet, metricsUrl } from "@touchmark/devnet";
 import { ROUTES } from "@touchmark/services/api/routes/table";
 import { World, type WorldDevnet } from "../test/support/access-world.ts";
 import { startDevnetWith, TOUCHMARK } from "../test/support/devnet-process.ts";
 import { candidatesOf, type FloodRequest, nameOf } from "../test/support/flood-requests.ts";
-import type { Bench, Context, Measured } from "./figure.ts";
+import type { Bench, Context, FigureKind, Measured } from "./figure.ts";
 import { median } from "./harness.ts";
+import { viewChangesKind, withViewChanges } from "./net/view-changes.ts";
 import { until } from "./until.ts";
 
 const [ATTACKER_ADDRESS, HONEST_ADDRESS] = ["192.0.2.1", "192.0.2.2"];
@@ -117,6 +118,12 @@ async function measure(devnet: WorldDevnet, isTiny: boolean): Promise<readonly M
   return results;
 }
 
+function metricsOf(home: string): Promise<readonly string[]> {
+  const devnet = existingDevnet(home);
+  const urls = Array.from({ length: devnet.validators }, (_, node) => metricsUrl(devnet, node));
+  return Promise.all(urls.map(async (url) => (await fetch(url)).text()));
+}
+
 async function run({ isTiny, validators }: Context): Promise<readonly Measured[]> {
   const directory = mkdtempSync(join(tmpdir(), "flood-"));
   const home = join(directory, "net");
@@ -135,7 +142,10 @@ async function run({ isTiny, validators }: Context): Promise<readonly Measured[]
       out: (await promisify(execFile)(process.execPath, [TOUCHMARK, ...line.split(" ")], { env })).stdout,
     });
     const actors = new Actors(existingDevnet(home), new AbortController().signal);
-    return await measure({ home, url, actors, attempt }, isTiny).finally(stop);
+    return await withViewChanges(
+      () => metricsOf(home),
+      () => measure({ home, url, actors, attempt }, isTiny),
+    ).finally(stop);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -143,12 +153,17 @@ async function run({ isTiny, validators }: Context): Promise<readonly Measured[]
 
 export const floodBench: Bench = {
   isOnce: true,
-  kinds: ROUTES.map((route) => ({
-    bench: `flood.${nameOf(route).toLowerCase().replace(" /v1", "").replaceAll("/", ".")}`,
-    unit: "ms",
-    baselineLabel: "a payment without the flood",
-    isRelative: true,
-    target: { of: "ratio", max: 3 },
-  })),
+  kinds: [
+    ...ROUTES.map(
+      (route): FigureKind => ({
+        bench: `flood.${nameOf(route).toLowerCase().replace(" /v1", "").replaceAll("/", ".")}`,
+        unit: "ms",
+        baselineLabel: "a payment without the flood",
+        isRelative: true,
+        target: { of: "ratio", max: 3 },
+      }),
+    ),
+    viewChangesKind("flood"),
+  ],
   run,
 };

@@ -1,22 +1,51 @@
 /** `pnpm bench peer`: compares the headline figures with those of a CometBFT network on the same host. */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import { isMet, type Target } from "./figure.ts";
 import { median } from "./harness.ts";
 import { cellOf, markdownTable } from "./markdown.ts";
 import { headlineBench } from "./net/network.ts";
 import type { Options } from "./options.ts";
+import { metToText, targetToText } from "./report.ts";
 import { figureNamed, runBench } from "./run-bench.ts";
 
 const PEER_ARGUMENTS = ["bench", "-seconds", "20"];
 
-/** Each measure, with the name of its figure and of its field in the peer's JSON line. */
-const MEASURES = [
-  { title: "Median time to finality at 100 per second, ms", figure: "net.latency-100", field: "at100P50Ms" },
-  { title: "99th percentile at 100 per second, ms", figure: "net.latency-100-p99", field: "at100P99Ms" },
+interface Measure {
+  readonly title: string;
+  readonly figure: string;
+  /** The name in the peer's JSON line. */
+  readonly field: string;
+  readonly target?: Target;
+}
+
+const MEASURES: readonly Measure[] = [
+  {
+    title: "Median time to finality at 100 per second, ms",
+    figure: "net.latency-100",
+    field: "at100P50Ms",
+    target: { of: "ratio", max: 1.2 },
+  },
+  {
+    title: "99th percentile at 100 per second, ms",
+    figure: "net.latency-100-p99",
+    field: "at100P99Ms",
+    target: { of: "ratio", max: 1.5 },
+  },
   { title: "Median time to finality at rest, ms", figure: "net.latency-unloaded", field: "restP50Ms" },
-  { title: "Sustained signed transfers per second", figure: "net.four-validators", field: "txPerS" },
-  { title: "Memory per validator under load, MB", figure: "net.memory", field: "residentMb" },
-] as const;
+  {
+    title: "Sustained signed transfers per second",
+    figure: "net.four-validators",
+    field: "txPerS",
+    target: { of: "ratio", min: 1 },
+  },
+  {
+    title: "Memory per validator under load, MB",
+    figure: "net.memory",
+    field: "residentMb",
+    target: { of: "ratio", max: 1.45 },
+  },
+];
 
 /** One value per entry of `MEASURES`. */
 type Run = readonly number[];
@@ -32,14 +61,10 @@ async function runPeer(program: string): Promise<Run> {
   });
 }
 
-async function runTouchmark(options: Options): Promise<Run> {
-  const figures = await runBench(headlineBench, { ...options, repeats: 1 });
-  return MEASURES.map(({ figure }) => figureNamed(figures, figure).value);
-}
-
 /** The runs alternate, because the host's speed drifts. Returns a table of the medians and one of all runs. */
 export async function compareWithPeer(program: string, options: Options): Promise<string> {
   const [ours, theirs]: [Run[], Run[]] = [[], []];
+  const viewChanges: number[] = [];
   // Report each run at once, so that a later failure does not lose it.
   const record = (name: string, runs: Run[], run: Run): void => {
     runs.push(run);
@@ -48,25 +73,34 @@ export async function compareWithPeer(program: string, options: Options): Promis
   };
   for (let run = 0; run < options.repeats; run++) {
     record("CometBFT", theirs, await runPeer(program));
-    record("Touchmark", ours, await runTouchmark(options));
+    const figures = await runBench(headlineBench, { ...options, repeats: 1 });
+    record(
+      "Touchmark",
+      ours,
+      MEASURES.map(({ figure }) => figureNamed(figures, figure).value),
+    );
+    viewChanges.push(figureNamed(figures, "net.view-changes").value);
   }
-  const rows = MEASURES.map(({ title }, at) => {
+  const rows = MEASURES.map(({ title, target }, at) => {
     const valuesOf = (runs: readonly Run[]) => runs.map((it) => it[at] ?? Number.NaN);
     const [a, b] = [valuesOf(ours), valuesOf(theirs)];
+    const [value, ratio] = [median(a), median(a) / median(b)];
+    const result = target && `${targetToText(target, "")}: ${metToText(isMet({ target, value, ratio }))}`;
     return {
-      medians: [title, median(a), median(b), (median(a) / median(b)).toFixed(2)],
+      medians: [title, value, median(b), ratio.toFixed(2), result ?? "none"],
       runs: [title, ...[a, b].map((it) => it.map(cellOf).join("; "))],
     };
   });
   const head = ["Measure", "Touchmark", "CometBFT"];
   return [
     markdownTable(
-      [...head, "Ratio"],
+      [...head, "Ratio", "Target"],
       rows.map((it) => it.medians),
     ),
     markdownTable(
       head,
       rows.map((it) => it.runs),
     ),
+    `View changes in Touchmark's runs: ${viewChanges.join("; ")}`,
   ].join("\n\n");
 }

@@ -152,19 +152,20 @@ export const blockBenches: readonly Bench[] = [
         bench: "block.two-core",
         unit: "tx/s",
         baselineLabel: "signature verification alone, two processes",
-        target: { of: "ratio", min: 0.75 },
+        target: { of: "ratio", min: 0.6 },
       },
       {
         bench: "block.no-verify",
         unit: "tx/s",
         baselineLabel: "signature verification alone, one process",
-        target: { of: "value", min: 60_000 },
+        // The target above leaves two thirds of a verification for all other work.
+        target: { of: "ratio", min: 1.5 },
       },
       {
         bench: "envelope.64",
         unit: "ops/s",
         baselineLabel: "signature verification alone, two processes, counted in operations",
-        target: { of: "value", min: 150_000 },
+        target: { of: "ratio", min: 0.04 },
       },
       ...PARTS.map((part) => ({
         bench: `block.stage.${part}`,

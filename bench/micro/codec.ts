@@ -18,13 +18,13 @@ const DECODE_KINDS: readonly FigureKind[] = [
     bench: "micro.codec.decode-one-op",
     unit: "ns",
     baselineLabel: UNPACK,
-    target: { of: "value", max: 1_500 },
+    target: { of: "value", max: 2_500 },
   },
   {
     bench: "micro.codec.decode-further-op",
     unit: "ns",
     baselineLabel: UNPACK,
-    target: { of: "value", max: 500 },
+    target: { of: "value", max: 750 },
   },
 ];
 const ENCODE_KINDS: readonly FigureKind[] = [

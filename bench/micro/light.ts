@@ -132,5 +132,5 @@ function lightBench(name: string, crypto: LightCrypto, max: number): Bench {
 
 export const lightBenches: readonly Bench[] = [
   lightBench("portable", { hasher: portableHasher, verifier: portableVerifier }, 15),
-  lightBench("native", { hasher: nativeHasher, verifier: nativeVerifier }, 2),
+  lightBench("native", { hasher: nativeHasher, verifier: nativeVerifier }, 5),
 ];

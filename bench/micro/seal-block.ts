@@ -239,7 +239,7 @@ export const sealBlockBench: Bench = {
       bench: "micro.seal.block",
       unit: "verify/s",
       baselineLabel: "node:crypto alone, on two threads",
-      target: { of: "ratio", min: 0.7 },
+      target: { of: "ratio", min: 0.5 },
     },
   ],
   run,

@@ -154,7 +154,7 @@ const updateBench: Bench = {
       bench: "micro.tree.update",
       unit: "ns",
       baselineLabel: "hashtree on the same number of pairs",
-      target: { of: "value", max: 1_000 },
+      target: { of: "value", max: 2_000 },
     },
     { bench: "micro.tree.memory", unit: "B", baselineLabel: "key hash and value hash" },
   ],

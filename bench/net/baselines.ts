@@ -4,12 +4,13 @@ import { rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import type { SignedTransaction } from "@touchmark/client";
-import type { Context } from "../figure.ts";
+import type { Context, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import type { BaselineRequest, BaselineResponse } from "./baseline-process.ts";
-import { Load, NODES } from "./load.ts";
+import { Load, type LoadOptions, NODES } from "./load.ts";
 import { FULL_SIZES, Method, type Sizes, TINY_SIZES } from "./method.ts";
 import { RECORD, SyncedFile } from "./synced-file.ts";
+import { metricsOf, withViewChanges } from "./view-changes.ts";
 
 /** Without speculation (P-11), finality takes six messages, each written to disk before it is sent. */
 const ROUND_TRIPS = 3;
@@ -42,16 +43,21 @@ function sizesOf({ isTiny, validators }: Context): Sizes {
   return { ...FULL_SIZES, transfers: Math.round((FULL_SIZES.transfers * NODES) / validators) };
 }
 
-/** Starts validators with default settings, measures them and stops them. */
-export async function withNetwork<T>(
+/** Starts validators with default settings, measures them and stops them. The last result is their view changes. */
+export async function withNetwork(
   context: Context,
-  measure: (setup: MethodSetup) => Promise<T>,
-): Promise<T> {
-  const load = await Load.start({ nodes: context.validators });
+  measure: (setup: MethodSetup) => Promise<readonly Measured[]>,
+  options: LoadOptions = {},
+): Promise<readonly Measured[]> {
+  const load = await Load.start({ nodes: context.validators, ...options });
   const baselines = new Baselines(load.network.directory, context);
   try {
     const sizes = sizesOf(context);
-    return await measure({ load, baselines, method: new Method(load, sizes), sizes });
+    await load.addSenders(sizes.senders);
+    return await withViewChanges(
+      () => metricsOf(load),
+      () => measure({ load, baselines, method: new Method(load, sizes), sizes }),
+    );
   } finally {
     baselines.close();
     await load.stop();

@@ -40,7 +40,7 @@ function section(title: string, rows: readonly Row[], hasTotal = true): readonly
 }
 
 /** Every value is a mean over the validators. */
-export function breakdown(before: Scrape, after: Scrape): string {
+export function breakdown(title: string, before: Scrape, after: Scrape): string {
   const increase = (name: string): number =>
     mean(after.nodes.map((it, i) => (it.get(name) ?? 0) - (must(before.nodes[i], "a node").get(name) ?? 0)));
   const blocks = increase('height{stage="final"}');
@@ -59,7 +59,7 @@ export function breakdown(before: Scrape, after: Scrape): string {
   const counts: readonly Row[] = [["transactions", increase("transactions_total") / blocks]];
   const seconds = (after.at - before.at) / MS_PER_SECOND;
   return [
-    `At 100 per second: ${blocks.toFixed(0)} blocks in ${seconds.toFixed(1)} s`,
+    `${title}: ${blocks.toFixed(0)} blocks in ${seconds.toFixed(1)} s`,
     ...section("Mean latency of a transaction by stage, ms", stages),
     ...section("Per block and validator", [...counts, ...perBlock("work_total")], false),
     ...section("Messages sent per block and validator, one per recipient", perBlock("messages_sent_total")),

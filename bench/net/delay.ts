@@ -1,9 +1,10 @@
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import type { TestNetwork } from "../../test/support/network.ts";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
-import { Baselines, type Setup, VERIFIED_BY_TWO } from "./baselines.ts";
-import { Load, type NetworkProxy } from "./load.ts";
+import { type Setup, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
+import type { NetworkProxy } from "./load.ts";
 import { quantile } from "./node-figures.ts";
+import { viewChangesKind } from "./view-changes.ts";
 
 /**
  * Measures validators with added network delay. Each node is reached through a TCP proxy that delays all
@@ -86,22 +87,17 @@ function kindsOf(delayMs: number): readonly FigureKind[] {
 
 export const delayBench: Bench = {
   isOnce: true,
-  kinds: DELAYS_MS.flatMap(kindsOf),
-  async run(context) {
+  kinds: [...DELAYS_MS.flatMap(kindsOf), viewChangesKind("net.apart")],
+  run(context) {
     const proxy = new DelayProxy();
-    const load = await Load.start({ proxy, nodes: context.validators });
-    const baselines = new Baselines(load.network.directory, context);
-    try {
+    const measure = async (setup: Setup) => {
       const measured: Measured[] = [];
       for (const delayMs of DELAYS_MS) {
         proxy.delayMs = delayMs;
-        measured.push(...(await measureAt({ load, baselines }, delayMs, context)));
+        measured.push(...(await measureAt(setup, delayMs, context)));
       }
       return measured;
-    } finally {
-      baselines.close();
-      await load.stop();
-      proxy.close();
-    }
+    };
+    return withNetwork(context, measure, { proxy }).finally(() => proxy.close());
   },
 };

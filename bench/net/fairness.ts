@@ -4,8 +4,10 @@ import { must } from "@touchmark/core";
 import { measureProtocol, PROTOCOLS } from "@touchmark/simulator";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { until } from "../until.ts";
-import { Load, NODES } from "./load.ts";
+import { withNetwork } from "./baselines.ts";
+import { type Load, NODES } from "./load.ts";
 import { steadyTransfers } from "./offer.ts";
+import { viewChangesKind } from "./view-changes.ts";
 
 /**
  * Measures how often a later payment is ordered before an earlier one. Pairs of payments are sent to two of
@@ -85,18 +87,16 @@ async function measureUnderLoad(load: Load, rate: number, pairs: number) {
   return (await Promise.all([measure(), sending]))[0];
 }
 
-async function measureReal({ inputs, isTiny, repeats: runsOfOnce }: Context): Promise<readonly Measured[]> {
+async function measureReal(
+  load: Load,
+  { inputs, isTiny, repeats: runsOfOnce }: Context,
+): Promise<readonly Measured[]> {
   const pairs = isTiny ? PAIRS_TINY : Math.ceil((PAIRS_SHARE * inputs) / runsOfOnce);
-  const load = await Load.start();
-  try {
-    const unloaded: Measured[] = [];
-    for (const gap of GAPS_MS) unloaded.push(await measureGap(load, gap, pairs));
-    const { rate: peak } = await load.findPeak(PEAK_TRANSFERS_PER_INPUT * inputs);
-    const { loaded, sent } = await measureUnderLoad(load, peak / 2, pairs);
-    return [...unloaded, loaded, { value: sent, baseline: peak }];
-  } finally {
-    await load.stop();
-  }
+  const unloaded: Measured[] = [];
+  for (const gap of GAPS_MS) unloaded.push(await measureGap(load, gap, pairs));
+  const { rate: peak } = await load.findPeak(PEAK_TRANSFERS_PER_INPUT * inputs);
+  const { loaded, sent } = await measureUnderLoad(load, peak / 2, pairs);
+  return [...unloaded, loaded, { value: sent, baseline: peak }];
 }
 
 /**
@@ -146,6 +146,7 @@ export const fairnessBenches: readonly Bench[] = [
         baselineLabel: "peak throughput",
         isRelative: true,
       },
+      viewChangesKind("fairness"),
       {
         bench: "fairness.byzantine-leader",
         unit: "%",
@@ -154,6 +155,9 @@ export const fairnessBenches: readonly Bench[] = [
         target: { of: "value", max: 0 },
       },
     ],
-    run: async (context) => [...(await measureReal(context)), measureByzantineLeader(context)],
+    run: async (context) => [
+      ...(await withNetwork(context, ({ load }) => measureReal(load, context), { nodes: NODES })),
+      measureByzantineLeader(context),
+    ],
   },
 ];

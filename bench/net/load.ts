@@ -21,18 +21,23 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { OPS_MAX } from "@touchmark/state";
 import { RAISED_BUDGET, TestNetwork } from "../../test/support/network.ts";
+import { atTurn } from "../figure.ts";
 import { drawSigner } from "../micro/signed.ts";
 import { FACTORY_PARTICIPANTS } from "./factory-participants.ts";
 
 /** The default number of validators. */
 export const NODES = 4;
-/** Enough accounts that none reaches its quota (L-9). */
+/** The senders in the genesis. They are enough that none reaches its quota (L-9). */
 export const PARTIES = 64;
+/** Sender n pays sender 7n + 1, as in the CometBFT benchmark. */
+const PAYEE_STRIDE = 7;
 const MINTED = 1_000_000;
+const RESERVES = Amount.of(1_000_000 * MINTED);
 /** The number of batches in flight. */
-const SENDERS = 16;
-/** The minimum number of batches per sender. The rate is measured over the middle rounds. */
+const CONNECTIONS = 16;
+/** The minimum number of batches per connection. The rate is measured over the middle rounds. */
 const ROUNDS = 4;
 const BATCH_MIN = 16;
 /**
@@ -69,7 +74,12 @@ export interface NetworkProxy {
   open(network: TestNetwork, nodes: number): Promise<void>;
 }
 
-interface LoadOptions {
+interface Sender {
+  readonly id: Id<"acct">;
+  readonly builder: TransactionBuilder;
+}
+
+export interface LoadOptions {
   readonly proxy?: NetworkProxy;
   readonly nodes?: number;
   /** Flags for every start of a node. */
@@ -84,16 +94,14 @@ interface LoadOptions {
 export class Load {
   readonly network: TestNetwork;
   readonly apis: readonly Api[];
-  private readonly builders: readonly TransactionBuilder[];
+  private readonly senders: Sender[];
   /** One machine per party, after `addMachines`. */
   private machines: readonly Id<"mach">[] = [];
   private stopping: Promise<unknown> | undefined;
 
   private constructor(network: TestNetwork) {
     this.network = network;
-    const { chainId } = network.genesis;
-    const validFor = Duration.of(240n * SECOND);
-    this.builders = network.parties.map((signer) => new TransactionBuilder({ chainId, signer, validFor }));
+    this.senders = network.parties.map((it) => ({ id: this.accountOf(it), builder: this.builderOf(it) }));
     this.apis = network.apis;
   }
 
@@ -122,7 +130,8 @@ export class Load {
     for (const signal of INTERRUPTIONS) process.on(signal, this.interrupted);
     await proxy?.open(network, this.apis.length);
     await network.startNodes(network.validators);
-    await this.mint();
+    await this.attestReserves();
+    await this.fund(this.senders);
   }
 
   /** Stops the nodes and removes their data. */
@@ -137,18 +146,53 @@ export class Load {
     void this.stop().finally(() => process.exit(EXIT_INTERRUPTED));
   };
 
-  private async mint(): Promise<void> {
-    const { network } = this;
-    const amount = Amount.of(MINTED * PARTIES);
+  private async attestReserves(): Promise<void> {
     const until = Nanos.of(BigInt(Date.now()) * 1_000_000n + HOUR * SECOND);
     const digest = toDigest(new Uint8Array(32));
-    const attest = op("currency.attest", { currency: "EUR", amount, until, digest });
-    const { chainId } = network.genesis;
-    await this.submit(new TransactionBuilder({ chainId, signer: network.attestor }).build(attest), 0);
-    const mints = network.parties.map((signer) =>
-      op("currency.mint", { currency: "EUR", to: this.accountOf(signer), amount: Amount.of(MINTED) }),
+    const attest = op("currency.attest", { currency: "EUR", amount: RESERVES, until, digest });
+    await this.submit(this.builderOf(this.network.attestor).build(attest), 0);
+  }
+
+  private async fund(senders: readonly Sender[]): Promise<void> {
+    const mints = senders.map(({ id: to }) =>
+      op("currency.mint", { currency: "EUR", to, amount: Amount.of(MINTED) }),
     );
-    await this.submit(must(this.builders[0], "the issuer").build(...mints), 0);
+    await this.submit(this.builderOf(this.network.party(0)).build(...mints), 0);
+  }
+
+  /** Registers and funds senders until there are `total`. A genesis holds too few participants. */
+  async addSenders(total: number): Promise<void> {
+    const registrar = must(this.network.registrars[0], "a registrar");
+    const proofs = new ProofBuilder(this.network.genesis.chainId);
+    const prng = new Prng(total).fork("senders");
+    while (this.senders.length < total) {
+      const length = Math.min(OPS_MAX, total - this.senders.length);
+      const signers = Array.from({ length }, () => drawSigner(prng, "ed25519"));
+      const registrations = signers.map((signer) => {
+        const applicant = {
+          legalDigest: nativeHasher.sha256(signer.publicKey),
+          name: undefined,
+          country: "DE",
+        };
+        const proof = proofs.firstKey(signer, applicant, this.accountOf(registrar));
+        return op("participant.register", { ...applicant, key: signer.publicKey, proof });
+      });
+      const transaction = this.builderOf(registrar).build(...registrations);
+      await this.submit(transaction, 0);
+      const added = signers.map((signer, at) => ({
+        id: deriveId(nativeHasher, "acct", transaction.txid, at, 0),
+        builder: this.builderOf(signer),
+      }));
+      await this.fund(added);
+      this.senders.push(...added);
+    }
+    // Every node must know the new keys before it receives their transactions.
+    await Promise.all(this.apis.map((_, node) => this.submit(this.transfer(node), node)));
+  }
+
+  private builderOf(signer: Signer): TransactionBuilder {
+    const { chainId } = this.network.genesis;
+    return new TransactionBuilder({ chainId, signer, validFor: Duration.of(240n * SECOND) });
   }
 
   private accountOf(signer: Signer) {
@@ -157,17 +201,17 @@ export class Load {
 
   /** A transaction with `ops` transfers. */
   transfer(number: number, ops = 1): SignedTransaction {
-    return this.transfersTo(number, new Array(ops).fill(this.partyAfter(number)));
+    return this.transfersTo(number, new Array(ops).fill(this.payeeOf(number)));
   }
 
   transfersTo(number: number, payees: readonly Id<"acct">[]): SignedTransaction {
     const transfers = payees.map((to) => op("pay.transfer", { to, currency: "EUR", amount: Amount.of(1) }));
-    return must(this.builders[number % PARTIES], "a builder").build(...transfers);
+    return atTurn(this.senders, number).builder.build(...transfers);
   }
 
   /** A transaction with `ops` holds, each of which adds state entries. */
   holds(number: number, ops: number): SignedTransaction {
-    const payee = this.partyAfter(number);
+    const payee = this.payeeOf(number);
     const until = Nanos.of(BigInt(Date.now()) * 1_000_000n + HOLD_HOURS * HOUR * SECOND);
     const fields = { currency: "EUR", amount: Amount.of(1), releaser: payee, payee, until };
     return this.build(number, op("pay.hold", fields), ops);
@@ -194,16 +238,16 @@ export class Load {
   /** A machine update that is four times the size of a transfer. */
   largeUpdate(number: number): SignedTransaction {
     const machine = must(this.machines[number % PARTIES], "a machine");
-    return this.build(number, op("machine.update", { machine, ...LOCATION }), 1);
+    return this.build(number % PARTIES, op("machine.update", { machine, ...LOCATION }), 1);
   }
 
-  private partyAfter(number: number) {
-    return this.accountOf(must(this.network.parties[(number + 1) % PARTIES], "a party"));
+  private payeeOf(number: number): Id<"acct"> {
+    return atTurn(this.senders, PAYEE_STRIDE * number + 1).id;
   }
 
   private build(number: number, operation: ReturnType<typeof op>, ops: number): SignedTransaction {
     const operations = Array.from({ length: ops }, () => operation);
-    return must(this.builders[number % PARTIES], "a builder").build(...operations);
+    return atTurn(this.senders, number).builder.build(...operations);
   }
 
   /** Rotates through the nodes. */
@@ -235,7 +279,7 @@ export class Load {
     make: MakeTransaction = (number) => this.transfer(number),
     inFlight: number = IN_FLIGHT,
   ): Promise<number> {
-    const size = Math.max(BATCH_MIN, Math.ceil(Math.min(inFlight, count / ROUNDS) / SENDERS));
+    const size = Math.max(BATCH_MIN, Math.ceil(Math.min(inFlight, count / ROUNDS) / CONNECTIONS));
     const batches = Array.from({ length: Math.ceil(count / size) }, (_, batch) =>
       Array.from({ length: Math.min(size, count - batch * size) }, (_unused, i) => make(batch * size + i)),
     );
@@ -247,10 +291,10 @@ export class Load {
         finishTimes.push(performance.now());
       }
     };
-    await Promise.all(Array.from({ length: SENDERS }, send));
-    // Measure over whole rounds, because the senders' batches often finish together.
-    const rounds = Math.floor(batches.length / SENDERS);
-    const [from, to] = rounds < ROUNDS ? [0, batches.length] : [SENDERS, (rounds - 1) * SENDERS];
+    await Promise.all(Array.from({ length: CONNECTIONS }, send));
+    // Measure over whole rounds, because the connections' batches often finish together.
+    const rounds = Math.floor(batches.length / CONNECTIONS);
+    const [from, to] = rounds < ROUNDS ? [0, batches.length] : [CONNECTIONS, (rounds - 1) * CONNECTIONS];
     const ms = must(finishTimes[to], "the end time") - must(finishTimes[from], "the start time");
     return (Math.min(count, size * (to - from)) * 1_000) / ms;
   }
@@ -261,7 +305,7 @@ export class Load {
     make?: MakeTransaction,
   ): Promise<{ readonly rate: number; readonly depth: number }> {
     let best = { rate: 0, depth: 0 };
-    // Skip depths at which a sender would have fewer than ROUNDS batches.
+    // Skip depths at which a connection would have fewer than ROUNDS batches.
     for (const depth of DEPTHS.filter((it, i) => i === 0 || it <= count / ROUNDS)) {
       const rate = await this.sustain(count, make, depth);
       if (rate > best.rate) best = { rate, depth };

@@ -3,6 +3,7 @@ import { type Manufacturing, Measurements, runLoad, type Stage, steadyStage } fr
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
 import { openFactory } from "./factory.ts";
+import { viewChangesKind } from "./view-changes.ts";
 
 /** The requests in flight that are tried when searching for the peak. */
 const DEPTHS = [64, 256] as const;
@@ -61,6 +62,7 @@ export const manufacturingBench: Bench = {
         }),
       ),
     ),
+    viewChangesKind("manufacturing"),
   ],
   run: (context) => withNetwork(context, (setup) => measure(setup, context)),
 };

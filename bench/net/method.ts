@@ -16,6 +16,8 @@ export interface Driver<Transaction> {
 }
 
 export interface Sizes {
+  /** The accounts that send transfers in turn. */
+  readonly senders: number;
   /** Transfers sent before anything is measured. A node's cost per transfer halves over the first 40,000. */
   readonly warmUp: number;
   /** Transfers per throughput measurement. */
@@ -31,6 +33,7 @@ export interface Sizes {
 }
 
 export const FULL_SIZES: Sizes = {
+  senders: 2_000,
   warmUp: 30_000,
   transfers: 30_000,
   batch: 100,
@@ -40,6 +43,7 @@ export const FULL_SIZES: Sizes = {
   settleMs: 3_000,
 };
 export const TINY_SIZES: Sizes = {
+  senders: 70,
   warmUp: 40,
   transfers: 160,
   batch: 10,

@@ -10,7 +10,10 @@ import { quantile, readNodes, threadSecondsOf, WORKERS } from "./node-figures.ts
 import { outageBench } from "./outage.ts";
 import { saturationBenches } from "./saturation.ts";
 import { singleNodeBench } from "./single-node.ts";
+import { viewChangesKind } from "./view-changes.ts";
 
+/** 1.45 times the 302 MB of a CometBFT validator. */
+const MEMORY_MB_MAX = 437;
 const NS_PER_SECOND = 1e9;
 /** The time allowed for one scrape of all nodes. */
 const SCRAPE_MS = 500;
@@ -21,6 +24,7 @@ async function measurePeak({ load, baselines, method }: MethodSetup): Promise<re
   const count = signed.flat().length;
   const rates = [await baselines.verified()];
   await baselines.delay();
+  const first = await scrape(load);
   const before = await readNodes(load);
   const pids = before.map((_, i) => load.network.pidOf(i));
   const [threadsBefore, clientBefore] = [pids.map(threadSecondsOf), process.cpuUsage()];
@@ -28,6 +32,7 @@ async function measurePeak({ load, baselines, method }: MethodSetup): Promise<re
   const [threadsAfter, client] = [pids.map(threadSecondsOf), process.cpuUsage(clientBefore)];
   const after = await readNodes(load);
   const idleDelay = await baselines.delay();
+  process.stderr.write(`\n${breakdown("At peak load", first, await scrape(load))}\n`);
   rates.push(await baselines.verified());
   const signature = await baselines.signatureNanos();
   const perTransfer = (seconds: number) => ({
@@ -58,7 +63,7 @@ async function latenciesAt100({ load, method, sizes }: MethodSetup): Promise<rea
     return await scrape(load);
   };
   const [latencies, before] = await Promise.all([method.latenciesAt100(), scrapeAfterPause()]);
-  process.stderr.write(`\n${breakdown(before, await scrape(load))}\n\n`);
+  process.stderr.write(`\n${breakdown("At 100 per second", before, await scrape(load))}\n\n`);
   return latencies;
 }
 
@@ -92,7 +97,12 @@ export const headlineBench: Bench = {
   isQuick: true,
   kinds: [
     { bench: "net.four-validators", unit: "tx/s", baselineLabel: VERIFIED_BY_TWO },
-    { bench: "net.memory", unit: "MB", baselineLabel: "an idle process", target: { of: "value", max: 400 } },
+    {
+      bench: "net.memory",
+      unit: "MB",
+      baselineLabel: "an idle process",
+      target: { of: "value", max: MEMORY_MB_MAX },
+    },
     cpuKind("net.transfers.cpu"),
     ...WORKERS.map((name) => cpuKind(`net.transfers.cpu.${name}`)),
     // The load generator, which shares the cores.
@@ -101,6 +111,7 @@ export const headlineBench: Bench = {
     ...["net.latency-100", "net.latency-100-p99", "net.latency-unloaded", "net.latency-unloaded-p99"].map(
       (bench): FigureKind => ({ bench, unit: "ms", baselineLabel: SIX_MESSAGES }),
     ),
+    viewChangesKind("net"),
   ],
   run: (context) =>
     withNetwork(context, async (setup) => {
@@ -113,6 +124,7 @@ const idleBench: Bench = {
   isOnce: true,
   kinds: [
     { bench: "net.idle.cpu", unit: "%", baselineLabel: "an idle process", target: { of: "value", max: 2 } },
+    viewChangesKind("net.idle"),
   ],
   run: (context) =>
     withNetwork(context, (setup) => measureIdle(setup, context.isTiny ? IDLE_MS_TINY : IDLE_MS)),

@@ -5,16 +5,12 @@ import type { Load } from "./load.ts";
 const BYTES_PER_MB = 1e6;
 const MS_PER_SECOND = 1e3;
 
-/** A counter appears in the metrics only after its first event. */
-const VIEW_CHANGES = /^touchmark_replica_events_total\{kind="viewChange"\} (\d+)$/m;
-
 /** Values from a node's metrics. */
 export interface NodeFigures {
   readonly cpuSeconds: number;
   /** Event loop delay since the previous scrape. */
   readonly delayMs: number;
   readonly megabytes: number;
-  readonly viewChanges: number;
 }
 
 /** Thread groups of a node. `runtime` is V8's garbage collection and compilation. */
@@ -71,7 +67,6 @@ export function readNodes({ network, apis }: Load): Promise<readonly NodeFigures
         cpuSeconds: metricIn(text, "touchmark_cpu_seconds_total"),
         delayMs: metricIn(text, "touchmark_event_loop_delay_seconds") * MS_PER_SECOND,
         megabytes: metricIn(text, "touchmark_resident_memory_bytes") / BYTES_PER_MB,
-        viewChanges: Number(VIEW_CHANGES.exec(text)?.[1] ?? 0),
       };
     }),
   );

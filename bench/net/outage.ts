@@ -4,6 +4,7 @@ import { until } from "../until.ts";
 import { type MethodSetup, withNetwork } from "./baselines.ts";
 import type { Load } from "./load.ts";
 import { ignoreBusy } from "./offer.ts";
+import { viewChangesKind } from "./view-changes.ts";
 
 const [OUTAGE_MS, OUTAGE_MS_TINY] = [120_000, 500];
 /** Single transfers, because they make the lanes send the most batches. */
@@ -62,6 +63,7 @@ export const outageBench: Bench = {
       baselineLabel: "the length of the outage",
       target: { of: "ratio", max: 1 },
     },
+    viewChangesKind("net.outage", { hasFaults: true }),
   ],
   run: (context) => withNetwork(context, (setup) => measure(setup, context)),
 };

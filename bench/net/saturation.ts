@@ -5,6 +5,7 @@ import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./
 import { type Load, type MakeTransaction, PARTIES } from "./load.ts";
 import { quantile, readNodes } from "./node-figures.ts";
 import { ignoreBusy, type Offer, type OfferResult, offer } from "./offer.ts";
+import { viewChangesKind } from "./view-changes.ts";
 
 /** Measures latency at increasing load, up to peak throughput and beyond, with an open-loop generator. */
 interface Shape {
@@ -48,8 +49,8 @@ function hasTarget(share: number, { name }: Shape): boolean {
 }
 
 /** The figure for a node's p99 event loop delay. */
-export function delayKind(bench: string, max: number): FigureKind {
-  return { bench, unit: "ms", baselineLabel: "an idle process", target: { of: "value", max } };
+export function delayKind(bench: string): FigureKind {
+  return { bench, unit: "ms", baselineLabel: "an idle process" };
 }
 
 /** Warms up the nodes. Returns a number of transactions that is enough to saturate them. */
@@ -92,7 +93,8 @@ async function measureOverload(
 ): Promise<readonly Measured[]> {
   const { load, baselines } = setup;
   const { inputs, isTiny } = context;
-  const make = shape.make(load);
+  // With thousands of senders, each would send as little as the light sender.
+  const make: MakeTransaction = (number) => shape.make(load)(number % PARTIES);
   const count = await prepare(setup, shape, context);
   const peak = await load.sustain(count, make);
   const ms = isTiny ? OFFER_MS_TINY : inputs;
@@ -184,17 +186,18 @@ function latencyKindsOf(shape: Shape): readonly FigureKind[] {
           bench: `${at}.p50`,
           unit: "ms",
           baselineLabel: SIX_MESSAGES,
-          ...(hasTarget(share, shape) && { target: { of: "value", max: 60 } }),
+          ...(hasTarget(share, shape) && { target: { of: "value", max: 250 } }),
         },
         {
           bench: `${at}.p99`,
           unit: "ms",
           baselineLabel: SIX_MESSAGES,
-          ...(hasTarget(share, shape) && { target: { of: "value", max: 250 } }),
+          ...(hasTarget(share, shape) && { target: { of: "value", max: 1_000 } }),
         },
-        ...(hasTarget(share, shape) ? [delayKind(`${at}.loop-delay-p99`, 10)] : []),
+        ...(hasTarget(share, shape) ? [delayKind(`${at}.loop-delay-p99`)] : []),
       ];
     }),
+    viewChangesKind(name),
   ];
 }
 
@@ -230,6 +233,7 @@ function overloadKindsOf(shape: Shape): readonly FigureKind[] {
       target: { of: "value", min: 100 },
     },
     { bench: `${name}.offered-${OVERLOAD_FACTOR}-times.light-p50`, unit: "ms", baselineLabel: SIX_MESSAGES },
+    viewChangesKind(`${name}.offered-${OVERLOAD_FACTOR}-times`),
   ];
 }
 

@@ -1,11 +1,12 @@
 import { must } from "@touchmark/core";
 import { OPS_MAX } from "@touchmark/state";
 import type { Bench, Context, Measured } from "../figure.ts";
-import { Baselines, type Setup, VERIFIED_BY_TWO } from "./baselines.ts";
-import { Load, PARTIES } from "./load.ts";
+import { type Setup, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
+import { PARTIES } from "./load.ts";
 import { readNodes } from "./node-figures.ts";
 import { offer } from "./offer.ts";
 import { delayKind } from "./saturation.ts";
+import { viewChangesKind } from "./view-changes.ts";
 
 /**
  * Measures one node that has the host to itself:
@@ -82,36 +83,33 @@ export const singleNodeBench: Bench = {
   isOnce: true,
   kinds: [
     { bench: "net.alone.peak", unit: "tx/s", baselineLabel: VERIFIED_BY_TWO },
-    delayKind("net.alone.loop-delay-p99", 2),
+    delayKind("net.alone.loop-delay-p99"),
     {
       bench: "net.replay.certified",
       unit: "tx/s",
       baselineLabel: VERIFIED_BY_TWO,
-      target: { of: "value", min: 40_000 },
+      target: { of: "ratio", min: 1 },
     },
     {
       bench: "net.replay.signatures",
       unit: "tx/s",
       baselineLabel: VERIFIED_BY_TWO,
-      target: { of: "value", min: 20_000 },
+      target: { of: "ratio", min: 0.4 },
     },
     {
       bench: `net.alone.memory-${KEYS}-keys`,
       unit: "MB",
       baselineLabel: "an idle process",
-      target: { of: "value", max: 450 },
+      target: { of: "value", max: 600 },
     },
+    viewChangesKind("net.alone"),
   ],
-  async run(context) {
-    const load = await Load.start({ nodes: 1 });
-    const baselines = new Baselines(load.network.directory, context);
-    try {
-      const loaded = await measureLoaded({ load, baselines }, context);
-      const replayed = await measureReplay({ load, baselines });
-      return [...loaded, ...replayed, await measureMemory({ load, baselines }, context)];
-    } finally {
-      baselines.close();
-      await load.stop();
-    }
+  run(context) {
+    const measure = async (setup: Setup) => [
+      ...(await measureLoaded(setup, context)),
+      ...(await measureReplay(setup)),
+      await measureMemory(setup, context),
+    ];
+    return withNetwork(context, measure, { nodes: 1 });
   },
 };

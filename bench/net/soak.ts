@@ -10,6 +10,7 @@ import { openFactory } from "./factory.ts";
 import type { Load } from "./load.ts";
 import { handlesOf, readNodes } from "./node-figures.ts";
 import { type SteadyLoad, steadyTransfers } from "./offer.ts";
+import { viewChangesKind } from "./view-changes.ts";
 
 /**
  * Runs validators under steady load to find leaks. Memory and handles at the end are compared with their
@@ -120,8 +121,6 @@ async function measure(
 ): Promise<readonly Measured[]> {
   await method.warmUp();
   const soak = new Soak(load, await steadyLoadOf(load, context));
-  const viewChanges = async () => Math.max(...(await readNodes(load)).map((it) => it.viewChanges));
-  const viewChangesBefore = await viewChanges();
   await soak.run();
   const { total, failedPercent, results } = soak.measurements;
   process.stderr.write(`Results: ${[...results].map(([code, count]) => `${count} ${code}`).join(", ")}\n`);
@@ -136,7 +135,6 @@ async function measure(
     ...[0.5, 0.99].map((share) => ({ value: total.transactions.quantile(share), baseline: finality })),
     { value: failedPercent, baseline: 100 },
     { value: soak.longestGapMs, baseline: finality },
-    { value: (await viewChanges()) - viewChangesBefore, baseline: 1 },
     ...levels,
     { value: soak.growth(2, QUARTERS - 1), baseline: must(load.transfer(0).bytes, "a transfer").length },
   ];
@@ -166,17 +164,10 @@ export const soakBenches: readonly Bench[] = [
         baselineLabel: "six consecutive durable messages",
         target: { of: "value", max: 1_000 },
       },
-      {
-        bench: "soak.view-changes",
-        unit: "views",
-        baselineLabel: "one view change",
-        isRelative: true,
-        isCounted: true,
-        target: { of: "value", max: 0 },
-      },
       { bench: "soak.memory", unit: "MB", baselineLabel: EARLIER, target: FLAT },
       { bench: "soak.handles", unit: "handles", baselineLabel: EARLIER, target: FLAT },
       { bench: "soak.disk-per-request", unit: "B", baselineLabel: "the size of a transfer" },
+      viewChangesKind("soak"),
     ],
     run: (context) => withNetwork(context, (setup) => measure(setup, context)),
   },

@@ -8,8 +8,8 @@ import type { TestNetwork } from "../../test/support/network.ts";
 import { makeUnit, passportAt } from "../../test/support/network-unit.ts";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { Load } from "../net/load.ts";
-import { readNodes } from "../net/node-figures.ts";
 import { sendSteadily } from "../net/outage.ts";
+import { metricsOf, viewChangesKind, withViewChanges } from "../net/view-changes.ts";
 import { until } from "../until.ts";
 import { Accounts } from "./accounts.ts";
 import { SMALL_STATE } from "./state.ts";
@@ -36,18 +36,17 @@ function copySecret(network: TestNetwork, to: number): void {
   copyFileSync(homePaths(network.homeOf(0)).secret, homePaths(network.homeOf(to)).secret);
 }
 
-async function rotateAndSync(load: Load, buildMs: number): Promise<readonly Measured[]> {
-  const { network } = load;
-  const { validators } = network;
-  const viewChanges = async () => Math.max(...(await readNodes(load)).map((it) => it.viewChanges));
-  const before = await viewChanges();
-  const rotationMs = await timeUntil(network, validators, async () => {
+async function rotate({ network }: Load): Promise<number> {
+  const rotationMs = await timeUntil(network, network.validators, async () => {
     const { secret } = (await network.api(0).call(getOverview)).ledger;
     return secret !== undefined && (await network.heightOf(0)) > secret.from + LAG_MAX;
   });
-  const during = (await viewChanges()) - before;
-  process.stderr.write(`The secret changed after ${Math.round(rotationMs)} ms and ${during} view changes.\n`);
+  process.stderr.write(`The secret changed after ${Math.round(rotationMs)} ms.\n`);
+  return rotationMs;
+}
 
+async function syncNewNode({ network }: Load): Promise<number> {
+  const { validators } = network;
   // Y-1: a new node would replay a shorter chain, and its genesis lacks the accounts.
   const { retainedHeights, snapshotEvery } = defaultParams(validators.length);
   await timeUntil(
@@ -64,11 +63,16 @@ async function rotateAndSync(load: Load, buildMs: number): Promise<readonly Meas
     (await passportAt(network, node)).product !== undefined,
     "the oldest passport must verify on the new node",
   );
-  return [
-    { value: rotationMs, baseline: buildMs },
-    { value: during, baseline: 1 },
-    { value: syncMs, baseline: buildMs },
-  ];
+  return syncMs;
+}
+
+async function rotateAndSync(load: Load, buildMs: number): Promise<readonly Measured[]> {
+  const measure = (phase: (load: Load) => Promise<number>) =>
+    withViewChanges(
+      () => metricsOf(load),
+      async () => [{ value: await phase(load), baseline: buildMs }],
+    );
+  return [...(await measure(rotate)), ...(await measure(syncNewNode))];
 }
 
 async function run({ isTiny, entries = isTiny ? SMALL_STATE : ENTRIES, validators: nodes }: Context) {
@@ -106,14 +110,9 @@ export const syncBench: Bench = {
   isOnce: true,
   kinds: [
     { bench: "sync.rotation", ...BUILD },
-    {
-      bench: "sync.rotation.view-changes",
-      unit: "views",
-      baselineLabel: "one view change",
-      isRelative: true,
-      target: { of: "value", max: 0 },
-    },
+    viewChangesKind("sync.rotation"),
     { bench: "sync.new-node", ...BUILD },
+    viewChangesKind("sync.new-node"),
   ],
   run,
 };

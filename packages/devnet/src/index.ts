@@ -15,6 +15,7 @@ export {
   type Devnet,
   existingDevnet,
   mailViewerUrl,
+  metricsUrl,
   nodeHome,
   nodeInitialiser,
   openDevnet,

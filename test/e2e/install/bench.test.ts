@@ -41,7 +41,10 @@ test("bench peer prints the figures of both programs, and the cost of a block", 
   chmodSync(program, 0o700);
   const args = [MAIN, "peer", "--program", program, "--tiny", "--runs", "1"];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
-  expect(stdout).toMatch(/^\| Sustained signed transfers per second \| [\d.,]+ \| 4,000 \| [\d.]+ \|$/m);
+  expect(stdout).toMatch(/^\| Sustained signed transfers per second \| [\d.,]+ \| 4,000 \| [\d.]+ \| ≥ 1 /m);
+  expect(stdout).toMatch(/^\| Memory .* ≤ 1.45 × baseline: MISSED \|$/m);
+  expect(stdout).toMatch(/^View changes in Touchmark's runs: \d+$/m);
+  expect(stderr).toMatch(/^At peak load: \d+ blocks/m);
   for (const row of ["agree", "signature made", "signature verified", "synced write", "prepare"])
     expect(stderr).toMatch(new RegExp(`^  ${row} +\\d`, "m"));
 });
