@@ -1,8 +1,8 @@
-/** Adversaries that sight transactions which do not exist or were already ordered. */
-import type { Effect, LaneBatch, Sighting } from "@touchmark/consensus";
-import { bytesToKey, Nanos, type Txid, toTxid } from "@touchmark/core";
+/** Adversaries that sight transactions which do not exist or were already sighted. */
+import type { LaneBatch, Sighting } from "@touchmark/consensus";
+import { Nanos, type Txid, toTxid } from "@touchmark/core";
 import type { Adversary, AdversaryContext } from "../world/adversary.ts";
-import type { SimTransaction } from "../world/transactions.ts";
+import { createSender, type SimTransaction } from "../world/transactions.ts";
 import { LaneRewriter, type Rewrite } from "./lane-rewriter.ts";
 
 const TXID_BYTES = 32;
@@ -30,20 +30,25 @@ export function createJunkTxids(world: AdversaryContext): Adversary {
 }
 
 const OLD_MAX = 6;
+/** A lane's last few transactions are usually still pending. */
+const RECENT_MAX = 3;
+const OWN_TRANSACTIONS_MAX = 4;
+const OWN_TRANSACTION_BYTES = 100;
 /** Shortest and longest pause of the lane, in nanoseconds. A paused lane's head does not advance. */
 const SHORTEST_SLEEP = 500_000_000;
 const LONGEST_SLEEP = 4_000_000_000;
 
 /**
- * Sights already ordered transactions again, and rebroadcasts their bodies. In half of the runs it also
- * backdates these sightings. A timestamp must exceed the lane's head, so it first pauses the lane to keep the
- * head old.
+ * Sights pending, ordered and expired transactions again, in the same batch or a later one, and rebroadcasts their
+ * bodies. In half of the runs it also backdates these sightings. A timestamp must exceed the lane's head, so it
+ * first pauses the lane to keep the head old.
  */
 class Replayer {
   readonly lane: LaneRewriter;
   private readonly world: AdversaryContext;
   private readonly sleeps: boolean;
-  private readonly ordered = new Map<string, SimTransaction>();
+  private readonly sighted: SimTransaction[] = [];
+  private ownCount = 0;
   private wakesAt: bigint | undefined;
 
   constructor(world: AdversaryContext) {
@@ -52,27 +57,27 @@ class Replayer {
     this.lane = new LaneRewriter(world, (batch, prevHead) => this.rewrite(batch, prevHead));
   }
 
-  recordDeliveries(effects: readonly Effect[]): void {
-    for (const effect of effects) {
-      if (effect.kind !== "deliver") continue;
-      for (const { txid } of effect.block.transactions) {
-        const transaction = this.world.pool.find(txid);
-        if (transaction !== undefined) this.ordered.set(bytesToKey(txid), transaction);
-      }
-    }
-  }
-
   private rewrite(batch: LaneBatch, prevHead: Nanos): ReturnType<Rewrite> {
     const { prng } = this.world;
+    this.sighted.push(...batch.sightings.flatMap((it) => this.world.pool.find(it.txid) ?? []));
     if (this.wakesAt !== undefined) {
       if (batch.head < this.wakesAt) return "swallow";
       this.wakesAt = undefined;
       return this.sightAgain(batch, (at) => Nanos.of(prevHead + BigInt(at + 1)));
     }
-    if (this.ordered.size === 0 || prng.chance(0.5)) return undefined;
-    if (!this.sleeps) return this.sightAgain(batch, () => batch.head);
+    if (this.sighted.length === 0 || prng.chance(0.3)) return undefined;
+    if (!this.sleeps || prng.chance(0.7)) return this.sightAgain(batch, () => batch.head);
     this.wakesAt = batch.head + BigInt(prng.between(SHORTEST_SLEEP, LONGEST_SLEEP));
     return "swallow";
+  }
+
+  /** S-2 (b): correct lanes refuse this transaction, so its repeated sightings stay live until they are too old. */
+  private addOwnTransaction(now: Nanos): void {
+    const { world } = this;
+    const sender = createSender(world.prng, "unknown", 0);
+    const validUntil = Nanos.of(now + world.params.ttl / 2n);
+    this.sighted.push(world.createTransaction(sender, validUntil, OWN_TRANSACTION_BYTES));
+    this.ownCount++;
   }
 
   private sightAgain(
@@ -80,10 +85,12 @@ class Replayer {
     timestampOf: (at: number) => Nanos,
   ): { readonly head: Nanos; readonly sightings: readonly Sighting[] } {
     const { world } = this;
-    const size = world.prng.between(1, OLD_MAX);
-    const old = world.prng.shuffle([...this.ordered.values()]).slice(0, size);
-    for (const it of old) world.sendBody(it, world.peers());
-    world.reportAttack(`replayed ${old.length} ordered transactions`);
+    const { prng } = world;
+    if (this.ownCount < OWN_TRANSACTIONS_MAX && prng.chance(0.2)) this.addOwnTransaction(batch.head);
+    const candidates = prng.chance(0.5) ? this.sighted.slice(-RECENT_MAX) : this.sighted;
+    const old = Array.from({ length: prng.between(1, OLD_MAX) }, () => prng.pick(candidates));
+    for (const it of new Set(old)) world.sendBody(it, world.peers());
+    world.reportAttack(`replayed ${old.length} transactions`);
     const replayed = old.map(({ metadata }, at) => ({ txid: metadata.txid, timestamp: timestampOf(at) }));
     const sightings = [...replayed, ...batch.sightings].sort((a, b) => Number(a.timestamp - b.timestamp));
     return { head: batch.head, sightings };
@@ -91,11 +98,6 @@ class Replayer {
 }
 
 export function createReplayedTransactions(world: AdversaryContext): Adversary {
-  const replayer = new Replayer(world);
-  return {
-    intercept(_input, effects) {
-      replayer.recordDeliveries(effects);
-      return replayer.lane.intercept(effects);
-    },
-  };
+  const { lane } = new Replayer(world);
+  return { intercept: (_input, effects) => lane.intercept(effects) };
 }

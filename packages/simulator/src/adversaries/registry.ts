@@ -25,6 +25,8 @@ export const TWINS = "twins";
 /** Random runs usually lower the lane capacity for this adversary, so that one run can fill a lane. */
 export const LANE_POISON = "lane-poison";
 
+export const REPLAYED_TRANSACTIONS = "replayed-transactions";
+
 export const CORRUPTED_MESSAGES = "corrupted-messages";
 
 /** All adversaries by name. The order of this list affects which adversaries a seed produces. */
@@ -42,7 +44,7 @@ export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string,
   ["junk-txids", createJunkTxids],
   ["stale-tips", createStaleTips],
   ["forged-view-changes", createForgedViewChanges],
-  ["replayed-transactions", createReplayedTransactions],
+  [REPLAYED_TRANSACTIONS, createReplayedTransactions],
   [TWINS, createTwins],
   ["lying-clocks", createLyingClocks],
   [LANE_POISON, createLanePoison],

@@ -3,6 +3,8 @@ import type { RunEvent, RunEventKind } from "../world/events.ts";
 import { Agreement } from "./agreement.ts";
 import { AtMostOnce } from "./at-most-once.ts";
 import { boundedTime } from "./bounded-time.ts";
+import { Checkpoints } from "./checkpoints.ts";
+import { Complaints } from "./complaints.ts";
 import { deterministicOrder } from "./deterministic-order.ts";
 import { EvidenceIsReported } from "./evidence.ts";
 import { inclusion } from "./inclusion.ts";
@@ -88,7 +90,9 @@ function createProperties(log: RunLog): readonly Property[] {
     new AtMostOnce(log),
     validity(log),
     deterministicOrder(log),
+    new Checkpoints(log),
     new EvidenceIsReported(log),
+    new Complaints(log),
     new Progress(log),
   ];
   assert(

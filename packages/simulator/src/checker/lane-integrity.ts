@@ -1,4 +1,5 @@
 import { equalBytes, ZERO_DIGEST } from "@touchmark/core";
+import { acceptsSender } from "../world/transactions.ts";
 import type { OwnSend, SeenBatch } from "./batches.ts";
 import { latest, nameOfLane, nameOfTransaction } from "./helpers.ts";
 import { atEnd, type Property } from "./property.ts";
@@ -13,6 +14,7 @@ type OwnBatch = SeenBatch & { readonly own: OwnSend };
  *   never decrease.
  * - A sighted transaction had arrived at the host, and its timestamp is no earlier than that arrival.
  * - The timestamp is below validUntil, by at most the TTL (S-2 a).
+ * - The ledger accepts the sender at some height. Byzantine lanes alone cannot override that check (S-2 b).
  * - A transaction is sighted again only after its earlier timestamp fell a TTL behind a delivered horizon
  *   (O-2).
  */
@@ -97,7 +99,8 @@ class LaneCheck {
     );
     if (!wasSet && arrivals.every((it) => timestamp < it.clock)) return "before the transaction arrived";
     if (seen?.submitted === undefined) return undefined;
-    const { validUntil } = seen.submitted;
+    const { sender, validUntil } = seen.submitted;
+    if (!acceptsSender(sender, Number.POSITIVE_INFINITY)) return "although its sender is unknown";
     if (timestamp >= validUntil) return `not below its validUntil ${validUntil}`;
     if (validUntil > timestamp + this.log.setup.params.ttl)
       return `more than TTL before its validUntil ${validUntil}`;

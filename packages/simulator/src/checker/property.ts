@@ -17,7 +17,9 @@ export const PROPERTY_NAMES = [
   "at-most-once",
   "validity",
   "deterministic-order",
+  "checkpoints",
   "evidence",
+  "complaints",
   "progress",
 ] as const;
 

@@ -19,7 +19,14 @@ export interface SeenTransaction {
   readonly key: string;
   readonly txid: Txid;
   /** Undefined until a client submits it. */
-  submitted: { readonly validUntil: bigint; readonly bytes: number; readonly order: number } | undefined;
+  submitted:
+    | {
+        readonly sender: Uint8Array;
+        readonly validUntil: bigint;
+        readonly bytes: number;
+        readonly order: number;
+      }
+    | undefined;
   /** Keyed by host. */
   readonly arrivals: Map<number, Arrival[]>;
   firstArrival: number | undefined;
@@ -81,8 +88,8 @@ export class Transactions {
   }
 
   submitted(event: RunEventOf<"submitted">, order: number): void {
-    const { txid, validUntil, bytes } = event;
-    this.seen(txid).submitted ??= { validUntil, bytes, order };
+    const { txid, sender, validUntil, bytes } = event;
+    this.seen(txid).submitted ??= { sender, validUntil, bytes, order };
   }
 
   arrived(event: RunEventOf<"arrived">, incarnation: number, order: number): void {

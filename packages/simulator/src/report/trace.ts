@@ -123,6 +123,8 @@ function detailToText(event: RunEvent): string {
       const order = transactions.map((it) => `${shortName(it.txid)}@${timeToText(it.time)}`).join(" ");
       return `delivered h${height} e${epoch} ${shortName(digest)} horizon ${timeToText(horizon)} [${order}]`;
     }
+    case "checkpoint":
+      return `wrote a checkpoint at h${event.state.height}`;
     case "adopted":
       return `adopted a snapshot at h${event.height}`;
     case "executed":

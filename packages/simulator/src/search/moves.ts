@@ -9,6 +9,7 @@ import type { Host } from "../world/host.ts";
 import { MILLIS, toSimTime } from "../world/time.ts";
 import type { ProtocolStates } from "./protocol-states.ts";
 import { staysWithinFaultBound } from "./set-changes.ts";
+import { SHORT_TTL_MS } from "./settings.ts";
 
 type Statements = Generator<string>;
 
@@ -304,9 +305,64 @@ export class Moves {
     yield* this.repair();
   }
 
+  private get leader(): number {
+    return this.states.view % this.run.cluster.plan.validators;
+  }
+
+  /** P-12: complaints arrive one at a time and far apart. The chain stays stalled, or resumes between them. */
+  *spreadComplaints(): Statements {
+    const { prng } = this;
+    const proposals = `preprepare of view ${this.states.view}`;
+    const resumes = prng.chance(0.5);
+    const gapMs = prng.pick([100, 6_000, 6_000]);
+    const to = this.some().join(" ");
+    yield "drop complaint";
+    for (const [round, host] of prng.shuffle(this.correct).slice(0, prng.between(2, 3)).entries()) {
+      if (round > 0) yield `run ${gapMs} ms`;
+      yield `drop ${proposals}, pass complaint from ${host} to ${to}`;
+      yield* this.load(1);
+      yield `wait until complaint from ${host} is sent within 4 s, run 1 ms, drop complaint, run 100 ms`;
+      if (resumes) yield `pass ${proposals}`;
+    }
+    yield `pass ${proposals}, run 1100 ms`;
+  }
+
+  /** P-6, P-12: the leader never returns, so the chain resumes only if lost complaints are repeated. */
+  *loseComplaints(): Statements {
+    const { prng } = this;
+    yield* this.loseDisk(this.leader);
+    yield `drop complaint ${prng.pick(["from", "to"])} ${this.some().join(" ")}`;
+    yield* this.load();
+    yield "wait until complaint is sent within 4 s";
+    yield* this.pause();
+    if (prng.chance(0.3)) yield* this.crash(this.some(this.correct));
+  }
+
+  /** O-2: sightings, transactions and replay protection expire, while hosts restart or fall behind. */
+  *outliveTtl(): Statements {
+    const { prng } = this;
+    for (let rounds = prng.between(3, 5); rounds > 0; rounds--) {
+      const host = prng.pick(this.correct);
+      yield* prng.pick([
+        // Only this lane sights the transaction.
+        [`drop body from ${host}, submit A to ${host}`],
+        // This lane's sighting may be covered only after the transaction has expired.
+        [`hold batch from ${host}, drop body from ${host} to ${this.some().join(" ")}, submit A to ${host}`],
+        [`crash ${host}`],
+        this.crash([host]),
+        this.oddTransactions(),
+      ]);
+      // Transactions do not always expire in the order of their blocks.
+      for (const share of prng.shuffle([0.3, 0.9]))
+        yield `submit A to ${prng.pick(this.correct)} valid ${share * SHORT_TTL_MS} ms, run 150 ms`;
+      yield `run ${Math.round(SHORT_TTL_MS * prng.pick([0.3, 0.6, 1.1, 1.6]))} ms`;
+      yield `restart ${host}, heal`;
+    }
+  }
+
   /** V-2: the leader keeps proposing, but without one lane. */
   private *hideLaneFromLeader(): Statements {
-    const leader = this.states.view % this.run.cluster.plan.validators;
+    const { leader } = this;
     yield `drop batch from ${this.prng.pick(this.others([leader]))} to ${leader}, drop getBatches from ${leader}`;
     yield* this.load(4, 700);
     yield "run 2300 ms";

@@ -4,6 +4,7 @@ import { paramsOf, parseScenario, statementsOf } from "../scenario/parse.ts";
 import { parseStep } from "../scenario/parse-step.ts";
 import { ScenarioRun } from "../scenario/run.ts";
 import { ScenarioError } from "../scenario/tokens.ts";
+import { drawFocus, type Focus } from "./focus.ts";
 import { Moves } from "./moves.ts";
 import { ProtocolStates } from "./protocol-states.ts";
 import { drawSettings, type Restrictions } from "./settings.ts";
@@ -37,6 +38,7 @@ function continueRun(
   beginning: readonly string[],
   isLong: boolean,
   options: SearchOptions,
+  focus?: Focus,
 ): RandomRun {
   const scenario = parseScenario(beginning.join("\n"));
   if (scenario instanceof ScenarioError) throw scenario;
@@ -62,7 +64,9 @@ function continueRun(
   const kept = all.filter((it) => !omitted.has(it));
   if (isLong) play(moves.load(45, prng.pick([50, 150, 300])));
   else if (scenario.steps.length === 0 && prng.chance(0.5)) play([...moves.load(), "run 200 ms"]);
-  const count = prng.between(1, isLong ? 10 : scenario.steps.length > 0 ? 3 : 6);
+  if (focus !== undefined) play(focus.move(moves));
+  const countMax = isLong ? 10 : scenario.steps.length > 0 ? 3 : 6;
+  const count = focus === undefined ? prng.between(1, countMax) : prng.between(0, 1);
   for (let move = 0; move < count; move++) play(prng.pick(kept.length > 0 ? kept : all)());
   // Only protocols that use Touchmark's WAL can be recovered from it.
   if (options.protocol.hasSnapshots && prng.chance(LOST_QUORUM_SHARE)) play(moves.loseQuorum());
@@ -75,12 +79,14 @@ function continueRun(
 export function runSeed(seed: number, options: SearchOptions): RandomRun {
   const prng = new Prng(seed);
   const isLong = prng.chance(LONG_SHARE);
+  const focus = isLong ? undefined : drawFocus(seed, options);
   const restrictions = {
     ...options,
+    ...focus?.restrictions,
     prunes: options.protocol.hasSnapshots,
     epochs: options.epochs !== false && options.protocol.hasEpochs,
   };
-  return continueRun(prng, [...drawSettings(prng, seed, isLong, restrictions)], isLong, options);
+  return continueRun(prng, [...drawSettings(prng, seed, isLong, restrictions)], isLong, options, focus);
 }
 
 interface KnownState {

@@ -32,6 +32,9 @@ const DISTANCES = [
   "100 us to 80 ms",
 ];
 
+export const SHORT_TTL_MS = 3_000;
+export const SHORT_TTL = `set inclusionDelayMax 2 s, set minValidity 500 ms, set ttl ${SHORT_TTL_MS} ms`;
+
 function range(count: number): readonly number[] {
   return Array.from({ length: count }, (_, index) => index);
 }
@@ -129,7 +132,7 @@ export function* drawSettings(
     limits.prunes !== false,
   );
   // E-2: a joiner waits for one TTL. O-2: expiry and replay protection matter only after one.
-  if (hasJoiner || prng.chance(0.15)) yield "set inclusionDelayMax 2 s, set minValidity 500 ms, set ttl 3 s";
+  if (hasJoiner || prng.chance(0.15)) yield SHORT_TTL;
   else if (prng.chance(0.2)) yield `set ttl ${prng.between(20, 60)} s`;
   if (limits.settings !== undefined) yield limits.settings;
 }

@@ -3,7 +3,9 @@ import type {
   ExecutionResult,
   FinalityCertificate,
   Message,
+  OrderState,
   ReplicaEvent,
+  TransactionMetadata,
   ValidatorKey,
 } from "@touchmark/consensus";
 import type { Nanos, Txid } from "@touchmark/core";
@@ -28,7 +30,7 @@ export type RunEvent = {
   | { readonly kind: "crashed" }
   | { readonly kind: "halted"; readonly diagnosis: string }
   /** A client created a well-formed transaction. */
-  | { readonly kind: "submitted"; readonly txid: Txid; readonly validUntil: Nanos; readonly bytes: number }
+  | ({ readonly kind: "submitted" } & TransactionMetadata)
   /**
    * A complete body arrived and is not verified yet. `clock` is the host's own reading. Emitted before each
    * `arrived` input, including invalid and duplicate bodies.
@@ -49,6 +51,8 @@ export type RunEvent = {
   | { readonly kind: "delivered"; readonly block: Block }
   /** Y-1: the host adopted a snapshot and continues after this height. */
   | { readonly kind: "adopted"; readonly height: number }
+  /** Y-1: the replica wrote a checkpoint with this order state to its WAL. */
+  | { readonly kind: "checkpoint"; readonly state: OrderState }
   /** E-1: the result of executing a delivered block. */
   | { readonly kind: "executed"; readonly executed: ExecutionResult }
   /** The certificate may be that of a later height. */

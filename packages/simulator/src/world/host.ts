@@ -1,4 +1,5 @@
 import {
+  type Checkpoint,
   type Committee,
   type DigestSigner,
   type Effect,
@@ -262,7 +263,7 @@ export class Host implements Endpoint {
     switch (effect.kind) {
       case "persist":
         disk.append(effect.record);
-        if (effect.record.kind === "checkpoint") this.truncation.onCheckpoint(effect.record.checkpoint);
+        if (effect.record.kind === "checkpoint") this.checkpoint(effect.record.checkpoint);
         break;
       case "adopt":
         this.committees.learnSet(effect.finality.epoch, effect.validators);
@@ -320,6 +321,12 @@ export class Host implements Endpoint {
       default:
         assertNever(effect);
     }
+  }
+
+  private checkpoint(checkpoint: Checkpoint): void {
+    const { events } = this.world;
+    events.emit({ at: events.at, host: this.number, kind: "checkpoint", state: checkpoint.data.order });
+    this.truncation.onCheckpoint(checkpoint);
   }
 
   private serve({ to, request }: Extract<Effect, { readonly kind: "serve" }>): void {

@@ -255,8 +255,7 @@ export class World {
   ): SimTransaction {
     const { events } = this;
     const transaction = this.pool.create(prng, sender, validUntil, bytes, false);
-    const { txid } = transaction.metadata;
-    events.emit({ at: events.at, host: NO_HOST, kind: "submitted", txid, validUntil, bytes });
+    events.emit({ at: events.at, host: NO_HOST, kind: "submitted", ...transaction.metadata });
     this.colluderTransactions.push(transaction);
     return transaction;
   }

@@ -180,3 +180,8 @@ test("S-3 batches that differ only in a timestamp are conflicting", () => {
     .batch(0, ms(10), { A: ms(9) });
   expect(run.violated()).toEqual(["lane-integrity"]);
 });
+
+test("S-2 a correct lane must not sight a transaction from an unknown sender", () => {
+  const run = new RunBuilder().submit("A", { sender: "unknown" }).batch(0, ms(20), { A: ms(10) });
+  expect(run.violations(["lane-integrity"])[0]?.detail).toContain("its sender is unknown");
+});

@@ -26,6 +26,7 @@ import {
   Height,
   must,
   Nanos,
+  Prng,
   portableHasher,
   Seq,
   type Txid,
@@ -44,6 +45,7 @@ import {
   type Violation,
 } from "../../src/checker/property.ts";
 import type { RunEvent } from "../../src/world/events.ts";
+import { createSender, type SenderKind } from "../../src/world/transactions.ts";
 
 const START = 1_000_000_000_000n;
 export const chain: Chain = { chainId: "checker-test", hasher: portableHasher };
@@ -216,7 +218,7 @@ export class RunBuilder {
     return this.heights;
   }
 
-  private push(at: Nanos, host: number, event: Bare<RunEvent>): this {
+  push(at: Nanos, host: number, event: Bare<RunEvent>): this {
     if (at > this.endTime) this.endTime = at;
     // The compiler cannot tell that the spread preserves the union member.
     this.events.push({ at, host, ...event } as RunEvent);
@@ -236,9 +238,10 @@ export class RunBuilder {
     return this.push(this.endTime, host, { kind: "halted", diagnosis: "its WAL contradicts its peers" });
   }
 
-  submit(name: string, options: { validUntil?: Nanos; bytes?: number } = {}): this {
+  submit(name: string, options: { validUntil?: Nanos; bytes?: number; sender?: SenderKind } = {}): this {
     const { validUntil = ms(60_000), bytes = 200 } = options;
-    return this.push(ms(0), -1, { kind: "submitted", txid: txid(name), validUntil, bytes });
+    const sender = createSender(new Prng(0), options.sender ?? "known", 0);
+    return this.push(ms(0), -1, { kind: "submitted", txid: txid(name), sender, validUntil, bytes });
   }
 
   arrive(host: number, name: string, clock: Nanos, at = clock): this {
