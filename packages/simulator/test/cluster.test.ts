@@ -135,3 +135,15 @@ test("M-3 a replica halts on the WAL of a consensus fork", () => {
     { property: "halt", detail: expect.stringContaining("another consensus protocol") },
   ]);
 });
+
+test("P-9 a host reports each batch that it signs, so that the checker can measure its lag", () => {
+  const plan = quietPlan({ seed: 1, validators: 1, transactions: 1 });
+  const cluster = new Cluster({ plan, createReplica: TOUCHMARK.createReplica });
+  const kinds = new Set<string>();
+  cluster.listen({
+    kinds: new Set(["signed"]),
+    observe: (event) => event.kind === "signed" && kinds.add(event.message.kind),
+  });
+  cluster.run(5 * SECONDS, () => kinds.has("prepare"));
+  expect(kinds).toContain("batch");
+});

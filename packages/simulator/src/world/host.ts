@@ -252,7 +252,8 @@ export class Host implements Endpoint {
 
   private reportSignature(message: Message): void {
     const { events } = this.world;
-    const signed = message.kind === "custom" ? message.signers : "signature" in message ? [message] : [];
+    const body = message.kind === "batch" ? message.batch : message;
+    const signed = message.kind === "custom" ? message.signers : "signature" in body ? [body] : [];
     if (signed.some((it) => this.freshSignatures.delete(it.signature)))
       events.emit({ at: events.at, host: this.number, kind: "signed", message });
   }
