@@ -65,6 +65,8 @@ export interface Context {
   readonly inputs: number;
   /** True for a smoke run, whose timings are meaningless. */
   readonly isTiny: boolean;
+  /** Whether the client of the manufacturing workload combines concurrent submissions. */
+  readonly combineSubmissions: boolean;
   /** How often a benchmark with `isOnce` runs. Samples may be divided among those runs. */
   readonly repeats: number;
   /** The duration of a soak test. */

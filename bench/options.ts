@@ -57,6 +57,7 @@ Flags:
   --minutes N     duration of a soak test (default: 2)
   --rate N        transfers or requests per second in a soak test (default: 50)
   --workload NAME load of a soak test: transfers (default) or manufacturing
+  --no-combine    the manufacturing workload sends each transaction in its own request
   --tiny          smoke run with a few milliseconds per figure
   --help          show this help
 
@@ -88,6 +89,7 @@ export interface Options {
   readonly repeats: number;
   readonly inputs: number;
   readonly isTiny: boolean;
+  readonly combineSubmissions: boolean;
   readonly minutes: number;
   readonly rate: number;
   readonly workload: Workload;
@@ -115,6 +117,7 @@ const FLAGS = {
   minutes: { type: "string" },
   rate: { type: "string" },
   workload: { type: "string" },
+  "no-combine": { type: "boolean" },
   tiny: { type: "boolean" },
   help: { type: "boolean" },
 } as const;
@@ -126,7 +129,7 @@ const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Ma
   ["plot", [...COMMON_FLAGS, "out", "entries"]],
 ]);
 const SUITE_FLAGS = Object.keys(FLAGS).filter((it) => it !== "program" && it !== "out");
-const SWITCHES: ReadonlySet<string> = new Set(["quick", "json", "tiny", "help"]);
+const SWITCHES: ReadonlySet<string> = new Set(["quick", "json", "no-combine", "tiny", "help"]);
 const MINIMUMS: Readonly<Record<string, number>> = {
   runs: 1,
   minutes: 1,
@@ -273,6 +276,7 @@ function parse(args: readonly string[], suites: Suites, parts: readonly Part[]):
     repeats: toInteger("runs", values.runs, command.kind === "peer" ? PEER_RUNS : 1, RUNS_MAX),
     inputs: isTiny ? TINY_INPUTS : FULL_INPUTS,
     isTiny,
+    combineSubmissions: values["no-combine"] !== true,
     minutes: toInteger("minutes", values.minutes, isTiny ? MINUTES_TINY : MINUTES, MINUTES_MAX),
     rate: toInteger("rate", values.rate, RATE, RATE_MAX),
     workload: toWorkload(values.workload),

@@ -11,7 +11,7 @@ const BUYER_BALANCE = Amount.of(500_000);
 const TIMEOUT_MS = 30_000;
 
 /** Funds the buyers, runs the workload's setup and completes trial orders. */
-export async function openFactory(load: Load): Promise<Manufacturing> {
+export async function openFactory(load: Load, combineSubmissions: boolean): Promise<Manufacturing> {
   const { genesis, parties: payers } = load.network;
   const { chainId, idOf } = genesis;
   const withIds = (members: typeof FACTORY.buyer) => members.map((it) => ({ ...it, id: idOf(it.signer) }));
@@ -32,7 +32,7 @@ export async function openFactory(load: Load): Promise<Manufacturing> {
   );
   await load.submitAll(payments, 0);
   const arbiterAt = (at: number) => idOf(must(FACTORY_ARBITERS[at], "an arbiter").signer);
-  const nodes = { urls: load.apis.map((it) => it.url), chainId, timeoutMs: TIMEOUT_MS };
+  const nodes = { urls: load.apis.map((it) => it.url), chainId, timeoutMs: TIMEOUT_MS, combineSubmissions };
   const options = { nodes, currency: "EUR", order: DEFAULT_ORDER, parties };
   const { signal } = new AbortController();
   const plan = await setUpManufacturing(

@@ -32,8 +32,11 @@ async function measureStage(
   return run;
 }
 
-async function measure({ load, baselines }: MethodSetup, { isTiny }: Context): Promise<readonly Measured[]> {
-  const workload = await openFactory(load);
+async function measure(
+  { load, baselines }: MethodSetup,
+  { isTiny, combineSubmissions }: Context,
+): Promise<readonly Measured[]> {
+  const workload = await openFactory(load, combineSubmissions);
   const closedLoop = (ms: number, depth: number) =>
     measureStage(workload, { ms: isTiny ? TINY_MS : ms, rates: undefined }, isTiny ? 2 : depth);
   await closedLoop(WARM_UP_MS, DEPTHS[0]);

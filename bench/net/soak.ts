@@ -108,10 +108,13 @@ class Soak {
   }
 }
 
-async function steadyLoadOf(load: Load, { workload, rate, minutes }: Context): Promise<SteadyLoad> {
+async function steadyLoadOf(
+  load: Load,
+  { workload, rate, minutes, combineSubmissions }: Context,
+): Promise<SteadyLoad> {
   const ms = minutes * MS_PER_MINUTE;
   if (workload === "transfers") return steadyTransfers(load, rate, SEND_EVERY_MS, ms);
-  const factory = await openFactory(load);
+  const factory = await openFactory(load, combineSubmissions);
   return { stage: steadyStage(rate, ms), itemsPerRequest: 1, request: (seq) => factory.request(seq) };
 }
 

@@ -56,6 +56,22 @@ test("N-152 success and refusal are proven, at any age and in a block with other
   for (const it of outcomes) expect(it).toMatchObject({ height, isVerified: true });
 });
 
+test("N-741 combined submissions fail over to the next node, and each outcome is proven", async () => {
+  const node = await sharedNode();
+  const signed = [1, 2, 3, 4, 5, 6, 5_000_000].map((amount) => node.sign(node.transfer(amount)));
+  await node.node.loop.commit(signed.map((it) => it.bytes));
+  let failed = 0;
+  const failing: Fetch = (url, init) => {
+    if (!url.includes("/combined")) return fetch(url, init);
+    failed++;
+    return Promise.reject(new TypeError("fetch failed"));
+  };
+  const submitter = submitterOf(new Api({ url: node.api.url, fetch: failing }), node.api);
+  const outcomes = await Promise.all(signed.map((it) => submitter.submit(it)));
+  expect(outcomes.map((it) => it.isVerified && it.kind)).toEqual([...new Array(6).fill("ok"), "failed"]);
+  expect(failed).toBe(1);
+});
+
 test("N-154 a node that claims that an executed payment has expired causes no second payment", async () => {
   const node = await sharedNode();
   const before = node.balance;

@@ -211,6 +211,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     // Every caller gets as far as the body, which is malformed.
     ["POST /v1/auth/token", caseOf([400, 400, 400, 400], "/v1/auth/token", post(Uint8Array.of(1)))],
     ["POST /v1/transactions", caseOf(ANYONE, "/v1/transactions", post(bytes))],
+    ["POST /v1/transactions/combined", caseOf(ANYONE, "/v1/transactions/combined", post(packList([bytes])))],
     ["POST /v1/transactions/batch", caseOf(ANYONE, "/v1/transactions/batch", post(packList([bytes])))],
     [
       "GET /v1/transactions",

@@ -134,6 +134,8 @@ export class World {
     if (/^(?:application\/octet-stream|text\/csv)/.test(response.headers.get("content-type") ?? ""))
       return { status: response.status, json: await response.text() };
     const isFeed = response.headers.get("content-type") === "text/event-stream";
+    // Unlike the event feed, the results of a combined submission end by themselves.
+    if (isFeed && init.method === "POST") return { status: response.status, json: await response.text() };
     return { status: response.status, json: await (isFeed ? this.readFeed(response) : response.json()) };
   }
 

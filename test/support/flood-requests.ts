@@ -5,6 +5,7 @@ import { join } from "node:path";
 import {
   BATCH_MAX,
   batchRequest,
+  COMBINED_MAX,
   createToken,
   type Endpoint,
   EXCERPT_ENTRIES_MAX,
@@ -18,6 +19,7 @@ import {
   signedQuery,
   storeMessage,
   submitBatch,
+  submitCombined,
   submitRequest,
   submitTransaction,
   tokenRequest,
@@ -144,6 +146,9 @@ async function postRequests(devnet: WorldDevnet, world: World) {
     post(submitTransaction, submitRequest, () => ({ transaction: forged(OPS_MAX) }), 422),
     post(submitBatch, batchRequest, () => ({
       transactions: Array.from({ length: BATCH_MAX }, () => forged(BATCH_OPS)),
+    })),
+    post(submitCombined, batchRequest, () => ({
+      transactions: Array.from({ length: COMBINED_MAX }, () => forged(1)),
     })),
     post(getEntryProofs, excerptKeys, () =>
       Array.from({ length: EXCERPT_ENTRIES_MAX }, (_, at) => keyAt(at)),

@@ -49,7 +49,7 @@ function workloadOn(urls: readonly string[], signal = new AbortController().sign
   return new Manufacturing(
     {
       ...{ kind: "manufacturing", currency: "EUR", parties, arbiter: owner.id, backupArbiter: owner.id },
-      nodes: { urls, chainId: "story-0011223344556677", timeoutMs: 30_000 },
+      nodes: { urls, chainId: "story-0011223344556677", timeoutMs: 30_000, combineSubmissions: false },
       order: { units: 1, telemetry: 0, seals: "none", passportReads: 1 },
       ...{ version: toId("vers", bytes), contentDigest: randomDigest() },
       ...{ fabricators: machines, instruments: machines, retirements: [] },

@@ -32,7 +32,7 @@ const API_PROBLEMS = {
   BODY_UNEXPECTED: [400, "This route does not accept a body", "Send the request without a body."],
   BATCH_SIZE: [
     400,
-    "A batch must have 1 to 1000 transactions",
+    "A batch must have 1 to 1000 transactions, and a combined submission 1 to 64",
     "Split large batches and do not send empty ones.",
   ],
   CHAIN_MISMATCH: [

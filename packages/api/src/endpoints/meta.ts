@@ -1,6 +1,6 @@
 /** The endpoints that describe the API. */
 
-import { list, text, toJson, tuple } from "@touchmark/core";
+import { list, text, toJson, tuple, type ValueOf } from "@touchmark/core";
 import { get, JSON_TYPE, jsonResponse, urlOf } from "../declaration/endpoint.ts";
 import { requiredText } from "../declaration/parameters.ts";
 import { PROBLEMS, type Problem, problemDocument, SubmitRejection } from "../declaration/problems.ts";
@@ -27,10 +27,13 @@ export const getProblem = get("/v1/problems/{code}", {
   problems: ["PROBLEM_NOT_FOUND"],
 });
 
-export function problemText(problem: Problem, isSubmission = false): string {
+export function documentOf(problem: Problem, isSubmission: boolean): ValueOf<typeof problemDocument> {
   const { code, status, detail } = problem;
   const { title = code, advice = "" } = PROBLEMS.get(code) ?? {};
   const mayExecute = problem instanceof SubmitRejection ? problem.mayExecute : isSubmission || undefined;
-  const document = { type: urlOf(getProblem, { code }), title, status, detail, code, advice, mayExecute };
-  return JSON.stringify(toJson(problemDocument, document));
+  return { type: urlOf(getProblem, { code }), title, status, detail, code, advice, mayExecute };
+}
+
+export function problemText(problem: Problem, isSubmission = false): string {
+  return JSON.stringify(toJson(problemDocument, documentOf(problem, isSubmission)));
 }

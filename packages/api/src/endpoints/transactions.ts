@@ -32,17 +32,20 @@ import {
   TRANSACTION_BYTES_MAX,
 } from "@touchmark/state";
 import { bytesBody, jsonBytesMax, jsonFormat } from "../declaration/body.ts";
-import { get, jsonResponse, post } from "../declaration/endpoint.ts";
+import { get, jsonResponse, post, STREAM_TYPE } from "../declaration/endpoint.ts";
 import { afterText, CURSOR_PATTERN, limitParameter, pageOf, SEARCH_PAGE_MAX } from "../declaration/pages.ts";
 import { choiceParameter, optionalHeight, txidParameter } from "../declaration/parameters.ts";
-import { Problem } from "../declaration/problems.ts";
+import { Problem, problemDocument } from "../declaration/problems.ts";
 
 export const BATCH_MAX = 1_000;
 export const TRANSACTION_EVENTS_MAX = 1_000;
 export const BATCH_BYTES_MAX = 2 * 1_024 * 1_024;
 /** One byte above the limit, so that the mempool can reject such a transaction as TRANSACTION_TOO_LONG. */
 const SINGLE_BYTES_MAX = TRANSACTION_BYTES_MAX + 1;
-const LENGTH_BYTES = 4;
+export const LENGTH_PREFIX_BYTES = 4;
+/** N-740: a combined submission costs a node about as much as the largest single one. */
+export const COMBINED_MAX = 64;
+export const COMBINED_BYTES_MAX = 16 * 1_024;
 
 const transactionBytes = binary(1, 64 * 1_024);
 const failureFields = { code: text(1, 64), title: text(0, 256) } as const;
@@ -106,13 +109,14 @@ export type BatchResponse = ValueOf<typeof batchResponse>;
 function countItems(packed: Uint8Array): number {
   const lengths = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
   let count = 0;
-  for (let at = 0; at + LENGTH_BYTES <= packed.length; count++) at += LENGTH_BYTES + lengths.getUint32(at);
+  for (let at = 0; at + LENGTH_PREFIX_BYTES <= packed.length; count++)
+    at += LENGTH_PREFIX_BYTES + lengths.getUint32(at);
   return count;
 }
 
-function parseBatch(packed: Uint8Array): readonly Uint8Array[] {
+function parseBatch(packed: Uint8Array, countMax: number): readonly Uint8Array[] {
   const count = countItems(packed);
-  if (count > BATCH_MAX) throw new Problem("BATCH_SIZE", `${count}`);
+  if (count > countMax) throw new Problem("BATCH_SIZE", `${count}`);
   const transactions = unpackList(packed);
   if (transactions === undefined)
     throw new Problem(
@@ -123,18 +127,48 @@ function parseBatch(packed: Uint8Array): readonly Uint8Array[] {
   return transactions;
 }
 
+function listBody(request: typeof batchRequest, countMax: number, bytesMax: number) {
+  return {
+    description: "Length-prefixed transactions as raw bytes, or a list of hex strings in JSON.",
+    raw: { bytesMax, read: (packed: Uint8Array) => parseBatch(packed, countMax) },
+    json: jsonFormat(request, jsonBytesMax(bytesMax, countMax), (it) => it.transactions),
+    write: (transactions: readonly Uint8Array[]) => packList(transactions),
+  };
+}
+
 export const submitBatch = post("/v1/transactions/batch", {
   visibility: "public",
   description: "Submits up to 1000 signed transactions. The results are in the same order.",
   query: { wait },
-  body: {
-    description: "Length-prefixed transactions as raw bytes, or a list of hex strings in JSON.",
-    raw: { bytesMax: BATCH_BYTES_MAX, read: parseBatch },
-    json: jsonFormat(batchRequest, jsonBytesMax(BATCH_BYTES_MAX, BATCH_MAX), (it) => it.transactions),
-    write: (transactions: readonly Uint8Array[]) => packList(transactions),
-  },
+  body: listBody(batchRequest, BATCH_MAX, BATCH_BYTES_MAX),
   response: jsonResponse("One result per transaction.", batchResponse),
   problems: ["BATCH_SIZE", "NODE_BUSY", "NODE_HALTED", "NODE_UNRESPONSIVE"],
+  sendsToken: "ifRequired",
+});
+
+/** The response or the problem that a single submission of the transaction would get. */
+export const combinedResult = tuple({
+  /** The transaction's position in the request. */
+  index: integer(0, COMBINED_MAX - 1),
+  response: optional(submitResponse),
+  problem: optional(problemDocument),
+  /** The problem's Retry-After header, in seconds. */
+  retryAfter: optional(countSchema),
+});
+export type CombinedResult = ValueOf<typeof combinedResult>;
+const combinedRequest = tuple({ transactions: list(transactionBytes, 1, COMBINED_MAX) });
+
+export const submitCombined = post("/v1/transactions/combined", {
+  visibility: "public",
+  description: `Makes up to ${COMBINED_MAX} independent submissions in one request. Each result is sent as soon as it is known, so no transaction waits for another.`,
+  query: { wait },
+  body: listBody(combinedRequest, COMBINED_MAX, COMBINED_BYTES_MAX),
+  response: {
+    description: "One server-sent event per transaction, in any order. The schema describes its `data`.",
+    type: STREAM_TYPE,
+    schema: combinedResult,
+  },
+  problems: ["BATCH_SIZE"],
   sendsToken: "ifRequired",
 });
 

@@ -15,6 +15,8 @@ export interface Nodes {
   readonly urls: readonly string[];
   readonly chainId: string;
   readonly timeoutMs: number;
+  /** See `ApiOptions`. */
+  readonly combineSubmissions?: boolean;
 }
 
 export interface Workload {
@@ -27,9 +29,9 @@ export interface Workload {
 }
 
 /** A client for each node. It signs in as `reader` if the node asks for that. */
-export function apisOf({ urls, timeoutMs }: Nodes, reader: Party): readonly Api[] {
+export function apisOf({ urls, timeoutMs, combineSubmissions }: Nodes, reader: Party): readonly Api[] {
   const credentials = { signer: nativeSigner(reader.key) };
-  return urls.map((url) => new Api({ url, timeoutMs, credentials, fetch: nodeFetch }));
+  return urls.map((url) => new Api({ url, timeoutMs, combineSubmissions, credentials, fetch: nodeFetch }));
 }
 
 export function builderOf({ chainId }: Nodes, key: SecretKey): TransactionBuilder {

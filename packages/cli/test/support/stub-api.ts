@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { join } from "node:path";
 import { readTransaction } from "@touchmark/client";
 import { keyFromSeed, signerOf } from "@touchmark/client/keys";
-import { bytesToHex, idToText, isRejection, toId, toJson } from "@touchmark/core";
+import { bytesToHex, idToText, isRejection, toId, toJson, unpackList } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry, SUPPORTED_VERSION } from "@touchmark/state";
 
@@ -152,6 +152,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
     case "ledger-versions":
       return { active: SUPPORTED_VERSION, scheduled: [], supported: SUPPORTED_VERSION, validators: [] };
     case "transactions":
+      if (name === "combined") return submitCombined(options, body);
       return body.length > 0 ? submit(options, body) : getTransaction(options, name);
     case "blocks": {
       if (name !== "") return { ...blockOf(options, Number(name)), transactions: [] };
@@ -224,6 +225,22 @@ function submit(options: StubOptions, body: Buffer): object | number {
   if (findTransaction(options, txid) === undefined)
     appendFileSync(ledgerFile(options), `${body.toString("hex")}\n`);
   return findTransaction(options, txid) ?? 422;
+}
+
+function submitCombined(options: StubOptions, body: Buffer): string {
+  const problem = {
+    type: "stub",
+    title: "stub error",
+    status: 422,
+    detail: "",
+    code: "BAD_SIGNATURE",
+    advice: "",
+  };
+  const results = (unpackList(body) ?? []).map((bytes, index) => {
+    const response = submit(options, Buffer.from(bytes));
+    return typeof response === "number" ? { index, problem } : { index, response };
+  });
+  return results.map((it) => `data: ${JSON.stringify(it)}\n\n`).join("");
 }
 
 /** An account id with no participant record. */

@@ -7,7 +7,9 @@ import {
   type BalancesResponse,
   type BatchResponse,
   type BlockResponse,
+  type CombinedResult,
   type CopiesResponse,
+  combinedResult,
   createToken,
   type EventsProofResponse,
   getBlock,
@@ -36,6 +38,7 @@ import {
   signInDigest,
   streamEvents,
   submitBatch,
+  submitCombined,
   submitTransaction,
   type TokenResponse,
   type TransactionResponse,
@@ -48,10 +51,12 @@ import {
 import {
   bytesToHex,
   equalBytes,
+  fromJson,
   type Height,
   ID_BYTES,
   type Id,
   idToText,
+  isRejection,
   type Nanos,
   portableHasher,
   type Txid,
@@ -60,9 +65,11 @@ import {
 import type { ListedEntity } from "@touchmark/state";
 import type { AsyncSigner } from "../keys/keys.ts";
 import { Authorizer, discard, type TokenSource, UNAUTHORIZED } from "./authorizer.ts";
+import { Combiner } from "./combiner.ts";
 import { withoutUnknownKinds } from "./custom-kinds.ts";
 import {
   type CallOptions,
+  chunksOf,
   LightApi,
   type LightApiOptions,
   type OpenResponse,
@@ -70,12 +77,15 @@ import {
   type Request,
   requestOf,
 } from "./light-api.ts";
+import { SseError, SseParser } from "./sse.ts";
 
 export interface ApiOptions extends LightApiOptions {
   /** The timeout for requests that wait for finality. */
   readonly waitTimeoutMs?: number;
   /** Needed to read private records from a node in members mode, and for every request to a channel's node. */
   readonly credentials?: Credentials | undefined;
+  /** N-741: false sends each submission in a request of its own. By default, concurrent ones share requests. */
+  readonly combineSubmissions?: boolean | undefined;
 }
 
 export type Credentials =
@@ -101,6 +111,8 @@ export interface SignedChunk extends UploadChunk {
 
 /** Longer than the 30 seconds that a node waits for finality before it reports the current status. */
 const WAIT_TIMEOUT_MS = 40_000;
+/** Enough for the longest problem document for every transaction. */
+const COMBINED_RESPONSE_BYTES_MAX = 256 * 1_024;
 
 export interface ListingOptions {
   /** Only entities related to this id. Not supported for participants, currencies and proposals. */
@@ -115,6 +127,7 @@ export interface ListingOptions {
 /** `call` reaches every endpoint. A method exists where a call needs further checks or options, or is common. */
 export class Api extends LightApi {
   private readonly waitTimeoutMs: number;
+  readonly #senders: Readonly<Record<Wait, Pick<Combiner, "submit">>>;
   readonly #apiKey: string | undefined;
   readonly #authorizer: Authorizer | undefined;
   /** N-492: set once the node has demanded credentials for a request that needs none on a main chain. */
@@ -123,7 +136,11 @@ export class Api extends LightApi {
   constructor(options: ApiOptions) {
     super(options);
     this.waitTimeoutMs = options.waitTimeoutMs ?? WAIT_TIMEOUT_MS;
-    const { credentials } = options;
+    const { credentials, combineSubmissions = true } = options;
+    this.#senders = {
+      received: this.createSender("received", combineSubmissions),
+      final: this.createSender("final", combineSubmissions),
+    };
     if (credentials === undefined) return;
     if ("apiKey" in credentials) this.#apiKey = credentials.apiKey;
     else if ("tokens" in credentials) this.#authorizer = new Authorizer(credentials.tokens);
@@ -149,8 +166,7 @@ export class Api extends LightApi {
   ): Promise<SubmitResponse> {
     // The caller may have unlocked its key to sign, and needs a token to read the transaction's events.
     this.#authorizer?.retrySignIn();
-    const timeoutMs = wait === "final" ? this.waitTimeoutMs : this.timeoutMs;
-    const result = await this.call(submitTransaction, { body: bytes, wait, timeoutMs, signal });
+    const result = await this.#senders[wait].submit(bytes, signal);
     this.checkTxid(result.txid, txid);
     return result;
   }
@@ -283,6 +299,40 @@ export class Api extends LightApi {
       this.#isChannelNode = true;
     }
     return await (this.#authorizer?.send(attempt) ?? attempt(this.#apiKey));
+  }
+
+  private createSender(wait: Wait, combines: boolean): Pick<Combiner, "submit"> {
+    const timeoutMs = wait === "final" ? this.waitTimeoutMs : this.timeoutMs;
+    const sendOne: Combiner["submit"] = (body, signal) =>
+      this.call(submitTransaction, { body, wait, timeoutMs, signal });
+    if (!combines) return { submit: sendOne };
+    return new Combiner({
+      url: this.url,
+      sendOne,
+      sendMany: (body, signal) =>
+        this.combinedResults(requestOf(submitCombined, { body, wait, timeoutMs, signal })),
+    });
+  }
+
+  /** Yields the results in the groups in which they arrive. */
+  private async *combinedResults(request: Request): AsyncGenerator<readonly CombinedResult[]> {
+    const { response, networkError } = await this.send(request, STREAM_TYPE);
+    const parser = new SseParser();
+    let length = 0;
+    try {
+      for await (const chunk of chunksOf(response.body)) {
+        length += chunk.length;
+        if (length > COMBINED_RESPONSE_BYTES_MAX) throw new SseError("the event stream is too long");
+        yield parser.push(chunk).map(({ data = "" }) => {
+          const result = fromJson(combinedResult, JSON.parse(data));
+          if (isRejection(result)) throw new SseError(`${result}`);
+          return result;
+        });
+      }
+    } catch (cause) {
+      if (cause instanceof SyntaxError) throw this.malformed("a result is not valid JSON", cause);
+      throw cause instanceof SseError ? this.malformed(cause.message, cause) : networkError(cause);
+    }
   }
 
   private checkTxid(txid: Txid, expected: Txid): void {

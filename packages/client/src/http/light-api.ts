@@ -195,8 +195,9 @@ export class LightApi {
   private async attempt(request: Request, accepts: string, token: string | undefined): Promise<OpenResponse> {
     const { method = "GET", path, body, timeoutMs = this.timeoutMs } = request;
     const caller = request.signal ?? NO_SIGNAL;
-    // An event stream or a download has no overall timeout. Its reader applies an idle timeout instead.
-    const signal = accepts === JSON_TYPE ? AbortSignal.any([caller, AbortSignal.timeout(timeoutMs)]) : caller;
+    // The event feed or a download has no overall timeout. Its reader applies an idle timeout instead.
+    const hasTimeout = accepts === JSON_TYPE || request.timeoutMs !== undefined;
+    const signal = hasTimeout ? AbortSignal.any([caller, AbortSignal.timeout(timeoutMs)]) : caller;
     const networkError = (cause: unknown) => {
       const fault = certificateFaultOf(cause);
       if (fault !== undefined) return new ClientError("TLS_CERTIFICATE", this.url, fault, { cause });

@@ -14,7 +14,7 @@ import { countWork } from "./work-counters.ts";
 /** A `Worker` or a `MessagePort`. */
 export interface RpcPort<Local> {
   postMessage(message: unknown, transfer?: readonly Transferable[]): void;
-  on(event: "message", listener: (message: Request<Local> | Response) => void): unknown;
+  on(event: "message", listener: (message: Message<Local>) => void): unknown;
 }
 
 export type Methods<Api> = { readonly [Name in keyof Api]: (...args: never[]) => unknown };
@@ -83,6 +83,11 @@ export interface RpcOptions<Local extends Methods<Local>> {
   readonly onHandlerError?: (error: unknown) => void;
   /** Rejects calls that get no response in time. By default a call waits until `abort`. */
   readonly timeout?: { readonly ms: number; readonly error: (method: string) => Error };
+  /**
+   * N-411: calls of this remote method in one iteration of the event loop share a message, and so do their results
+   * that are ready together. Each call still ends independently. Other messages can overtake them.
+   */
+  readonly combined?: string;
 }
 
 interface Request<Api> {
@@ -98,6 +103,28 @@ type Response =
   | { readonly kind: "result"; readonly id: number; readonly ms: number; readonly value: unknown }
   | { readonly kind: "error"; readonly id: number; readonly ms: number; readonly error: SerializedError };
 
+type Message<Api> =
+  | Request<Api>
+  | Response
+  | { readonly kind: "combined"; readonly messages: readonly Message<Api>[] };
+
+type Post = (
+  message: Request<Record<string, unknown>> | Response,
+  transfer?: readonly Transferable[],
+) => void;
+
+/** Collects messages until `defer` calls back, and then posts them as one. */
+function combining(port: Pick<RpcPort<unknown>, "postMessage">, defer: (flush: () => void) => void): Post {
+  const messages: unknown[] = [];
+  const buffers: Transferable[] = [];
+  const flush = () => port.postMessage({ kind: "combined", messages: messages.splice(0) }, buffers.splice(0));
+  return (message, transfer = []) => {
+    if (messages.length === 0) defer(flush);
+    messages.push(message);
+    buffers.push(...transfer);
+  };
+}
+
 /** Sent by a worker that has created its `WorkerRpc`, which shows that its modules are loaded. */
 const LOADED = { kind: "loaded" } as const;
 
@@ -110,22 +137,21 @@ interface PendingCall {
 
 /** One end of a message port pair: calls the methods of `Remote` and serves the methods of `Local`. */
 export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Local> = NoMethods> {
-  private readonly port: RpcPort<Local>;
+  private readonly post: Post;
+  private readonly postCombinedCall: Post;
+  private readonly postCombinedResult: Post;
   private readonly options: RpcOptions<Local>;
   private readonly pending = new Map<number, PendingCall>();
   private lastId = 0;
   private abortReason: Error | undefined;
 
   constructor(port: RpcPort<Local>, options: RpcOptions<Local>) {
-    this.port = port;
+    this.post = (message, transfer) => port.postMessage(message, transfer);
+    this.postCombinedCall = combining(port, (flush) => setImmediate(flush));
+    // A tick follows all pending microtasks, but does not wait for the thread's other work.
+    this.postCombinedResult = combining(port, (flush) => process.nextTick(flush));
     this.options = options;
-    port.on("message", (message) => {
-      if ("ms" in message) this.pending.get(message.id)?.onServed?.(message.ms);
-      if (message.kind === "request") this.serve(message);
-      else if (message.kind === "result") this.takePending(message.id)?.resolve(message.value);
-      else if (message.kind === "error")
-        this.takePending(message.id)?.reject(deserializeError(message.error));
-    });
+    port.on("message", (message) => this.receive(message, this.post));
     if (port === parentPort) setImmediate(() => this.post(LOADED));
   }
 
@@ -137,11 +163,12 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     onServed?: (ms: number) => void,
   ): Promise<Result<Remote, Name>> {
     if (this.abortReason !== undefined) return Promise.reject(this.abortReason);
-    const { timeout } = this.options;
+    const { timeout, combined } = this.options;
+    const post = method === combined ? this.postCombinedCall : this.post;
     const id = ++this.lastId;
     countWork("thread_round_trip");
     return new Promise<Result<Remote, Name>>((resolve, reject) => {
-      this.post({ kind: "request", id, method, args }, transfer);
+      post({ kind: "request", id, method, args }, transfer);
       const timer =
         timeout && setTimeout(() => this.takePending(id)?.reject(timeout.error(method)), timeout.ms);
       this.pending.set(id, { resolve, reject, onServed, timer });
@@ -164,7 +191,17 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     for (const id of this.pending.keys()) this.takePending(id)?.reject(reason);
   }
 
-  private serve({ id, method, args }: Request<Local>): void {
+  /** `post` sends the response if the message is a call. */
+  private receive(message: Message<Local>, post: Post): void {
+    if ("ms" in message) this.pending.get(message.id)?.onServed?.(message.ms);
+    if (message.kind === "combined")
+      for (const it of message.messages) this.receive(it, this.postCombinedResult);
+    else if (message.kind === "request") this.serve(message, post);
+    else if (message.kind === "result") this.takePending(message.id)?.resolve(message.value);
+    else if (message.kind === "error") this.takePending(message.id)?.reject(deserializeError(message.error));
+  }
+
+  private serve({ id, method, args }: Request<Local>, post: Post): void {
     const { handlers } = this.options;
     if (id === undefined) {
       Reflect.apply(handlers[method], handlers, args);
@@ -175,29 +212,24 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
       const result: unknown = Reflect.apply(handlers[method], handlers, args);
       if (result instanceof Promise)
         result
-          .then((value) => this.respond(id, startedAt, value))
-          .catch((error) => this.respondWithError(id, startedAt, error));
-      else this.respond(id, startedAt, result);
+          .then((value) => this.respond(post, id, startedAt, value))
+          .catch((error) => this.respondWithError(post, id, startedAt, error));
+      else this.respond(post, id, startedAt, result);
     } catch (error) {
-      this.respondWithError(id, startedAt, error);
+      this.respondWithError(post, id, startedAt, error);
     }
   }
 
-  private respond(id: number, startedAt: number, result: unknown): void {
+  private respond(post: Post, id: number, startedAt: number, result: unknown): void {
     const ms = performance.now() - startedAt;
-    if (result instanceof Transfer)
-      this.post({ kind: "result", id, ms, value: result.value }, result.buffers);
-    else this.post({ kind: "result", id, ms, value: result });
+    if (result instanceof Transfer) post({ kind: "result", id, ms, value: result.value }, result.buffers);
+    else post({ kind: "result", id, ms, value: result });
   }
 
-  private respondWithError(id: number, startedAt: number, error: unknown): void {
+  private respondWithError(post: Post, id: number, startedAt: number, error: unknown): void {
     const ms = performance.now() - startedAt;
     this.options.onHandlerError?.(error);
-    this.post({ kind: "error", id, ms, error: serializeError(error, this.options.origin) });
-  }
-
-  private post(message: Request<Remote> | Response, transfer?: readonly Transferable[]): void {
-    this.port.postMessage(message, transfer);
+    post({ kind: "error", id, ms, error: serializeError(error, this.options.origin) });
   }
 
   /** Returns undefined if the call has timed out or was aborted. */

@@ -101,3 +101,25 @@ test("stopWorker lets a worker finish loading, and returns if the worker fails t
   await stopWorker(startWorker(url, "verifier", undefined).on("error", (it) => errors.push(it)));
   expect(errors).toHaveLength(1);
 });
+
+test("N-411 combined calls share one message each way, and a slow or failed call does not affect the others", async () => {
+  const { port1, port2 } = new MessageChannel();
+  onTestFinished(() => port1.close());
+  let messages = 0;
+  for (const port of [port1, port2]) port.on("message", () => messages++);
+  const slow = Promise.withResolvers<string>();
+  const handlers = {
+    progress(label: string) {
+      if (label === "bad") throw new TypeError(label);
+      return label === "slow" ? slow.promise : label;
+    },
+  };
+  new WorkerRpc<Client, typeof handlers>(port2, { origin, handlers });
+  const client = new WorkerRpc<Server>(port1, { origin, handlers: {}, combined: "progress" });
+  const [first, ...others] = ["slow", "a", "bad", "b"].map((it) =>
+    client.call("progress", [it]).catch(() => "failed"),
+  );
+  expect([await Promise.all(others), messages]).toEqual([["a", "failed", "b"], 2]);
+  slow.resolve("done");
+  expect(await first).toBe("done");
+});

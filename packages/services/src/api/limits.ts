@@ -1,4 +1,4 @@
-import { BATCH_BYTES_MAX, BATCH_MAX, jsonBytesMax } from "@touchmark/api";
+import { BATCH_BYTES_MAX, BATCH_MAX, COMBINED_BYTES_MAX, jsonBytesMax } from "@touchmark/api";
 import { assert } from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 
@@ -65,6 +65,7 @@ export const API_LIMITS: ApiLimits = {
   slowSubscriberMs: 30_000,
 };
 
+assert(COMBINED_BYTES_MAX <= API_LIMITS.smallBodyBytes, "a combined submission must need no body budget");
 assert(BATCH_BYTES_MAX > TRANSACTION_BYTES_MAX, "a batch must fit the largest transaction");
 assert(
   API_LIMITS.bodyBytesPerClient >= jsonBytesMax(BATCH_BYTES_MAX, BATCH_MAX),

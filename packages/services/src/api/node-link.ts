@@ -94,6 +94,7 @@ export function connectToNode(
     handlers: { ...handlers, publish },
     origin: API_ORIGIN,
     timeout,
+    combined: "submit",
   });
   const call: typeof rpc.call = (method, args, transfer) =>
     rpc.call(method, args, transfer).catch((error: unknown) => {
@@ -104,7 +105,7 @@ export function connectToNode(
         : new Problem("NODE_UNRESPONSIVE", method, RETRY_AFTER);
     });
   return {
-    // N-68: One call per request, so that no client waits for another client's transactions to be admitted.
+    // N-68: One call per submission, so that no client waits for another client's transactions to be admitted.
     async submit(transactions, client) {
       const packed = packTransactions(transactions);
       return unpackResults(await call("submit", [packed, client], [packed.buffer]), transactions);

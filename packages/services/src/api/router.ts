@@ -23,8 +23,13 @@ export type Reply =
   | {
       readonly kind: "stream";
       readonly head: { readonly status: number; readonly headers: Readonly<Record<string, string>> };
+      /** Sends the head with the first data, which saves a write. */
+      readonly defersHead?: boolean;
       /** The caller is charged until the result settles. */
-      readonly start: (response: ServerResponse) => void | Promise<void>;
+      readonly start: (
+        response: ServerResponse,
+        problemOf: (error: unknown) => Problem,
+      ) => void | Promise<void>;
       /** Called instead of `start` if the client has left. */
       readonly abandon?: () => void;
     };

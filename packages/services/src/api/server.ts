@@ -7,6 +7,7 @@ import {
   getStatus,
   Problem,
   submitBatch,
+  submitCombined,
   submitTransaction,
 } from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
@@ -33,7 +34,6 @@ import { CSV_TYPE } from "./http/csv.ts";
 import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./http/http-server.ts";
 import { allowUnlistedOrigin } from "./http/passport-cors.ts";
 import { TransactionRateLimiter } from "./http/rate-limit.ts";
-import { RequestSlots } from "./http/request-slots.ts";
 import { WebApp, type WebSettings, webFileOf } from "./http/web-app.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
@@ -78,6 +78,7 @@ const STATUS_PATHS = [getStatus.path, getLedgerVersions.path];
 /** N-100: these requests need no token, so they have their own shares, which anonymous reads cannot take. */
 const ROUTE_GROUPS = new Map<string, Payer["group"]>([
   [`POST ${submitTransaction.path}`, "submit"],
+  [`POST ${submitCombined.path}`, "submit"],
   [`POST ${submitBatch.path}`, "batch"],
   [`GET ${getChallenge.path}`, "signIn"],
   [`POST ${createToken.path}`, "signIn"],
@@ -113,7 +114,6 @@ export class ApiServer {
   readonly metrics: Metrics = new Metrics();
   readonly service: Service;
   private readonly http: HttpServer;
-  private readonly slots: RequestSlots;
   private readonly rateLimiter: TransactionRateLimiter;
   private readonly web: WebApp | undefined;
   private readonly replayHeight: Height;
@@ -127,7 +127,6 @@ export class ApiServer {
     this.rateLimiter = new TransactionRateLimiter(options.transactionsPerSecond ?? 0);
     const scheduler = new Scheduler(options);
     this.web = options.web && new WebApp(options.web);
-    this.slots = new RequestSlots(limits);
     this.finality = new FinalityTracker(chain, finalHeight);
     const feed = new EventFeed({ chain, finality: this.finality, scheduler, limits, onFailure });
     const salts = { ...options.ledger, hasher };
@@ -255,7 +254,7 @@ export class ApiServer {
       return undefined;
     }
     const payer = this.payerOf(request);
-    const release = this.slots.acquire(request.origin.source, payer.group, 0);
+    const release = this.service.requestSlots.acquire(request.origin.source, payer.group, 0);
     return this.schedule(payer, 0, () => web.send(path, request, reply)).finally(release);
   }
 
@@ -307,7 +306,7 @@ export class ApiServer {
   private acquireSlot(route: Route, request: FastifyRequest, source: string): void {
     const startedAt = performance.now();
     const bodyBytes = checkBodyHeaders(request.headers, route.body);
-    const releaseSlot = this.slots.acquire(source, request.payer.group, bodyBytes);
+    const releaseSlot = this.service.requestSlots.acquire(source, request.payer.group, bodyBytes);
     request.release = () => {
       releaseSlot();
       this.duration.observe((performance.now() - startedAt) / 1_000);
@@ -354,7 +353,7 @@ export class ApiServer {
       sendText(reply.headers(result.headers), 200, CSV_TYPE, result.text);
       return;
     }
-    // A stream gives up its slot, because the event feed and downloads have their own limits.
+    // A stream gives up its slot, because each kind of stream applies its own limits.
     const { status, headers: streamHeaders } = result.head;
     this.finish(request, reply.code(status));
     const response = reply.hijack().raw;
@@ -367,8 +366,9 @@ export class ApiServer {
     // The reply holds the CORS headers.
     for (const [name, value] of Object.entries(reply.getHeaders()))
       if (value !== undefined) response.setHeader(name, value);
-    response.writeHead(status, { ...streamHeaders, ...SECURITY_HEADERS }).flushHeaders();
-    await result.start(response);
+    response.writeHead(status, { ...streamHeaders, ...SECURITY_HEADERS });
+    if (!result.defersHead) response.flushHeaders();
+    await result.start(response, this.http.reportError);
   }
 
   /** N-396: the stored state is older than a state that clients may have seen, so it must not be served. */

@@ -31,6 +31,7 @@ import { createShareRelay } from "./custody.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import { DownloadSlots } from "./http/download-slots.ts";
+import { RequestSlots } from "./http/request-slots.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
 import type { WaitResult } from "./outcome-waiters.ts";
@@ -53,7 +54,7 @@ export interface ServiceOptions {
   readonly encryptionKeys: readonly EncryptionKeyPair[];
 }
 
-type WaitMode = "received" | "final";
+export type WaitMode = "received" | "final";
 
 interface Submission {
   readonly bytes: Uint8Array;
@@ -81,6 +82,7 @@ export class Service {
   readonly index: Index | undefined;
   readonly files: FileService;
   readonly messages: MessageService;
+  readonly requestSlots: RequestSlots;
   readonly downloadSlots: DownloadSlots;
   readonly limits: ApiLimits;
   readonly salts: SecretHolder;
@@ -116,6 +118,7 @@ export class Service {
     this.index = index;
     this.files = files;
     this.messages = messages;
+    this.requestSlots = new RequestSlots(limits);
     this.downloadSlots = new DownloadSlots(limits);
     this.hasher = hasher;
     this.salts = salts;

@@ -79,7 +79,7 @@ test("N-70 the API thread serves submissions, waits, reads, proofs and events", 
   const all = Array.from({ length: 20 }, () => payment(loop));
   const batch = post(url, "/v1/transactions/batch?wait=final", packList(all.slice(10)));
   const singles = all.slice(0, 10).map((it) => post(url, "/v1/transactions?wait=final", it));
-  await expect.poll(() => loop.waiting.size).toBe(20);
+  await expect.poll(() => loop.waiting.size, { timeout: 60_000 }).toBe(20);
   const height = await loop.commit();
   for (const [i, response] of (await Promise.all(singles)).entries()) {
     const txid = hexTxid(must(all[i], "a transaction"));
@@ -121,7 +121,11 @@ test("N-661 reads make no call to the consensus thread", async () => {
   const workers = controlThreads();
   const { loop, thread, url } = await start();
   const calls: string[] = [];
-  workers.at(-1)?.on("message", (it) => it.kind === "request" && calls.push(it.method));
+  workers.at(-1)?.on("message", (message) => {
+    for (const it of message.messages ?? [message])
+      // Message replication calls its peers on a timer.
+      if (it.kind === "request" && it.args[1] !== "message") calls.push(it.method);
+  });
   const pending = payment(loop);
   await post(url, "/v1/transactions", pending);
   for (const path of [

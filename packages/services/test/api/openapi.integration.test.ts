@@ -128,6 +128,12 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       body: packList([done, failed, waiting, Uint8Array.of(1)]),
     },
     { route: batch, path: "/v1/transactions/batch", status: 400, body: Uint8Array.of(1) },
+    {
+      route: "POST /v1/transactions/combined",
+      path: "/v1/transactions/combined",
+      status: 400,
+      body: Uint8Array.of(1),
+    },
     get(tx, `/v1/transactions/${hexTxid(done)}`),
     get(tx, `/v1/transactions/${hexTxid(failed)}`),
     get(tx, `/v1/transactions/${hexTxid(proposal)}`),

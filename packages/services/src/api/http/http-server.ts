@@ -74,6 +74,8 @@ export const SECURITY_HEADERS = { "cache-control": "no-store", "x-content-type-o
 export class HttpServer {
   readonly app: FastifyInstance;
   readonly connections: ConnectionLimiter;
+  /** Reports damaged data and bugs, and returns the problem for the client. */
+  readonly reportError: (error: unknown) => Problem;
   private readonly hosts: OwnHosts;
   private readonly isProxy: (address: string) => boolean;
 
@@ -83,12 +85,14 @@ export class HttpServer {
     this.isProxy = (address) => proxies.has(normalizeAddress(address));
     this.hosts = new OwnHosts(options.hosts ?? []);
     this.connections = new ConnectionLimiter(limits, this.isProxy, options.clientTimePercent);
-    const onError = (error: unknown, _: FastifyRequest, reply: FastifyReply): void => {
+    this.reportError = (error) => {
       if (isDamage(error)) reportDamage(error);
       const problem = problemOf(error);
       if (problem === undefined) onFailure(error);
-      sendProblem(reply, problem ?? new Problem("INTERNAL"));
+      return problem ?? new Problem("INTERNAL");
     };
+    const onError = (error: unknown, _: FastifyRequest, reply: FastifyReply): void =>
+      sendProblem(reply, this.reportError(error));
     this.app = fastify({
       serverFactory: (handler) => this.createNodeServer(options, handler),
       trustProxy: this.isProxy,

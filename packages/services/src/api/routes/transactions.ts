@@ -5,7 +5,9 @@ import {
   listTransactions,
   Problem,
   SubmitRejection,
+  type SubmitResponse,
   submitBatch,
+  submitCombined,
   submitResponse,
   submitTransaction,
   TRANSACTION_EVENTS_MAX,
@@ -16,28 +18,43 @@ import type { Txid } from "@touchmark/core";
 import type { FoundTransaction } from "@touchmark/node/execution/chain-reader";
 import type { RefusalRecord, Transaction } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
+import { streamResults } from "../combined-results.ts";
 import { customKindsField } from "../custom-kinds.ts";
 import { cursorFromText } from "../event-feed.ts";
 import { recentTransactions } from "../recent-transactions.ts";
 import { rejectionDetail } from "../rejections.ts";
 import { type Route, rawRoute, reply, route } from "../router.ts";
-import { type Service, titleOf } from "../service.ts";
+import { type Service, titleOf, type WaitMode } from "../service.ts";
+
+async function submitOne(
+  service: Service,
+  bytes: Uint8Array,
+  wait: WaitMode,
+  address: string,
+): Promise<SubmitResponse> {
+  const [result] = await service.submit([bytes], wait, address);
+  if (result === undefined || result.status === "busy" || result.txid === undefined) throw busy();
+  const { txid, status, height, failure, mayExecute = true } = result;
+  if (status !== "rejected") return { txid, status, height, failure };
+  const code = failure?.code ?? "";
+  throw new SubmitRejection(code, rejectionDetail(code, bytes, service.salts.chainId), mayExecute);
+}
 
 export const SUBMIT_ROUTES: readonly Route[] = [
   rawRoute(submitTransaction, async (service, { query, body, client }) => {
-    const [result] = await service.submit([body], query.wait, client.address);
-    if (result === undefined || result.status === "busy" || result.txid === undefined) throw busy();
-    if (result.status === "rejected") {
-      const code = result.failure?.code ?? "";
-      throw new SubmitRejection(
-        code,
-        rejectionDetail(code, body, service.salts.chainId),
-        result.mayExecute ?? true,
-      );
-    }
-    const { txid, status, height, failure } = result;
-    return reply(submitResponse, { txid, status, height, failure }, status === "received" ? 202 : 200);
+    const response = await submitOne(service, body, query.wait, client.address);
+    return reply(submitResponse, response, response.status === "received" ? 202 : 200);
   }),
+  rawRoute(submitCombined, (service, { query, body, client }) =>
+    streamResults(body, async (bytes) => {
+      const release = service.requestSlots.acquire(client.address, client.payer.group, 0);
+      try {
+        return await submitOne(service, bytes, query.wait, client.address);
+      } finally {
+        release();
+      }
+    }),
+  ),
   route(submitBatch, async (service, { query, body, client }) => ({
     transactions: await service.submit(body, query.wait, client.address),
   })),
