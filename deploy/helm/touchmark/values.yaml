@@ -33,6 +33,15 @@ p2p:
     type: ClusterIP
     annotations: {}
 
+# The index serves search, names and the inbox. On a busy network, disable it on the validators, and send
+# clients to followers that keep it in PostgreSQL.
+index:
+  enabled: true
+  # Such as postgres://touchmark@db/reader1. Each node needs its own database. Empty uses SQLite on the volume.
+  url: ""
+  # A Secret whose entry `password` is the password of the database user.
+  passwordSecret: ""
+
 # Node settings by their names in config.toml, which they override. For example:
 #   p2p.announce: /dns4/node.example.com/tcp/7701
 settings: {}

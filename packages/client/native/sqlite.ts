@@ -14,7 +14,7 @@ interface SqliteOptions {
 }
 
 const PREPARED_MAX = 256;
-/** Longer statements are inserts of many rows, which take much memory and rarely repeat. */
+/** Longer statements have long lists of parameters. They take much memory and rarely repeat. */
 const PREPARED_LENGTH_MAX = 1_024;
 
 /** Node 22 warns that the module is experimental, which would corrupt the JSON on standard error. */

@@ -1,14 +1,15 @@
 /** Tests of how the index follows a chain. They run on both databases. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bytesToHex, Height, must, toJson, tuple } from "@touchmark/core";
-import { registry } from "@touchmark/state";
+import { Amount, bytesToHex, Height, must, toJson, tuple } from "@touchmark/core";
+import { registry, storeKey } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import {
   IndexedNode,
   type IndexSettings,
   IndexWriter,
+  insert,
   openDatabase,
   type Sql,
 } from "../../../packages/services/test/indexer/indexed-node.ts";
@@ -131,7 +132,41 @@ function schemaTests(database: NewDatabase): void {
   });
 }
 
+function bulkTests(database: NewDatabase): void {
+  test("a group of blocks reads each state entry once", async () => {
+    const chain = story().chain();
+    await withWriter(await database(), async (sql) => {
+      const writer = await IndexWriter.open(sql, chain, "test");
+      while (!writer.hasReached(0)) await writer.step(0);
+      const get = vi.spyOn(chain.view, "get");
+      await writer.step(chain.height);
+      const keys = get.mock.calls.map(([space, key]) => bytesToHex(storeKey(space, key)));
+      expect(keys).not.toEqual([]);
+      expect(keys).toEqual([...new Set(keys)]);
+    });
+  });
+
+  test("a bulk insert accepts any text, and keeps bytes and the largest amount", async () => {
+    await withWriter(await database(), async (sql) => {
+      const blob = sql.dialect === "sqlite" ? "BLOB" : "BYTEA";
+      await sql.query(`CREATE TABLE samples (name TEXT, amount BIGINT, bytes ${blob}, absent TEXT)`);
+      const row = {
+        name: '\0\ud800"?\\u0000',
+        amount: Amount.max,
+        bytes: Buffer.of(0, 255),
+        absent: undefined,
+      };
+      await insert(sql, "samples", [row]);
+      const select = "SELECT name, absent FROM samples WHERE amount = ? AND bytes = ?";
+      expect(await sql.query(select, [row.amount, row.bytes])).toEqual([
+        { name: '\ufffd\ufffd"?\\u0000', absent: null },
+      ]);
+    });
+  });
+}
+
 export function indexingSuite(database: NewDatabase): void {
+  bulkTests(database);
   restartTests(database);
   schemaTests(database);
 

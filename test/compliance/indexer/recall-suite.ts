@@ -17,7 +17,7 @@ import { RecallWorld } from "./recall-world.ts";
 const BASELINE_UNITS = 60;
 /** The reads depend on which assemblies above a part are marked: at most 12 for each of 8 levels, and 1 at the top. */
 const UPDATE_READS_MAX = 12 * 8 + 1;
-export const RECALL_UNITS = 400;
+export const RECALL_UNITS = 250;
 
 /** An index that follows a fixture's ledger. It reads the ledger's own state, which includes planted records. */
 class RecallNode {

@@ -95,6 +95,16 @@ describe("the Helm chart", () => {
     expect(find("Service").spec.ports[0].port).toBe(config["api.port"]);
   });
 
+  test("a validator can run without an index, and a follower with one in PostgreSQL", async () => {
+    const url = "postgres://touchmark@db/reader1";
+    const [validator] = (await render({ index: { enabled: false } })).pod.containers;
+    const [follower] = (await render({ index: { url, passwordSecret: "db" } })).pod.containers;
+    expect(configOf(validator)["index.enabled"]).toBe(false);
+    expect(configOf(follower)).toMatchObject({ "index.enabled": true, "index.url": url });
+    const valueFrom = { secretKeyRef: { name: "db", key: "password" } };
+    expect(follower.env).toContainEqual({ name: "PGPASSWORD", valueFrom });
+  });
+
   test("a home is created only before home.createUntil, so the key of a lost volume never signs again", async () => {
     const container: Container = (await render({})).pod.initContainers[0];
     const [home, secret] = [join(scratchDirectory(), "node"), join(scratchDirectory(), "secret")];

@@ -112,6 +112,17 @@ spec:
             - { name: TOUCHMARK_API_TLS_CERT, value: /etc/touchmark/tls/tls.crt }
             - { name: TOUCHMARK_API_TLS_KEY, value: /etc/touchmark/tls/tls.key }
             {{- end }}
+            - name: TOUCHMARK_INDEX_ENABLED
+              value: {{ .Values.index.enabled | quote }}
+            {{- with .Values.index.url }}
+            - name: TOUCHMARK_INDEX_URL
+              value: {{ . | quote }}
+            {{- end }}
+            {{- with .Values.index.passwordSecret }}
+            - name: PGPASSWORD
+              valueFrom:
+                secretKeyRef: { name: {{ . | quote }}, key: password }
+            {{- end }}
             {{- range $name, $value := .Values.settings }}
             - name: TOUCHMARK_{{ $name | replace "." "_" | replace "-" "_" | upper }}
               {{- /* Helm reads numbers as floats, and would print 1000000 as 1e+06. */}}

@@ -1,5 +1,5 @@
 /** N-40: the index entries that are written with each block, and deleted with it. */
-import { bytesToKey, concatBytes, type Height, must, type Shape } from "@touchmark/core";
+import { bytesToKey, type FieldShapes, type Height, ID_BYTES, type Shape } from "@touchmark/core";
 import {
   derived,
   ENTITIES,
@@ -74,12 +74,22 @@ export interface Link {
 
 /** Ids are hashes, so nobody can create a record whose id shares this many bytes with another party's. */
 const LINKED_ID_BYTES = 12;
+/** The kind and the audience. */
+const GROUP_BYTES = 3;
+const LINK_BYTES = LINKED_ID_BYTES + GROUP_BYTES + ID_BYTES;
+/** Filling in a copy is much faster than encoding each key. */
+const BLANK_LINK_KEY = tableKey(tables.links, new Uint8Array(LINK_BYTES));
 const NO_VALUE = new Uint8Array();
 
 /** The key ends with the entity's id. */
 export function linkKey({ of, kind, audience, entity }: Link): Uint8Array {
-  const group = Uint8Array.of(kind >> 8, kind & 255, LINK_AUDIENCES.indexOf(audience));
-  return tableKey(tables.links, concatBytes(of.subarray(0, LINKED_ID_BYTES), group, entity));
+  const key = BLANK_LINK_KEY.slice();
+  const start = key.length - LINK_BYTES;
+  // The later parts overwrite the end of this id.
+  key.set(of, start);
+  key.set([kind >> 8, kind & 255, LINK_AUDIENCES.indexOf(audience)], start + LINKED_ID_BYTES);
+  key.set(entity, key.length - ID_BYTES);
+  return key;
 }
 
 interface FoundId {
@@ -91,72 +101,76 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null;
 }
 
-/** Yields every id in a value, guided by its shape. */
-export function* idsIn(shape: Shape, value: unknown): Iterable<FoundId> {
-  if (shape.kind === "id" && value instanceof Uint8Array) yield { kind: shape.of, id: value };
-  else if (shape.kind === "optional" && value !== undefined) yield* idsIn(shape.of, value);
-  else if (shape.kind === "list" && Array.isArray(value)) for (const it of value) yield* idsIn(shape.of, it);
-  else if (shape.kind === "tuple" && isRecord(value))
-    for (const [name, of] of Object.entries(shape.fields)) yield* idsIn(of, value[name]);
-  else if (shape.kind === "variant" && isRecord(value))
-    for (const [name, of] of Object.entries(shape.kinds[String(value["kind"])] ?? {}))
-      yield* idsIn(of, value[name]);
+/** Appends every id in a value to `found`, guided by its shape. */
+export function idsIn(shape: Shape, value: unknown, found: FoundId[] = []): readonly FoundId[] {
+  if (shape.kind === "id" && value instanceof Uint8Array) found.push({ kind: shape.of, id: value });
+  else if (shape.kind === "optional" && value !== undefined) idsIn(shape.of, value, found);
+  else if (shape.kind === "list" && Array.isArray(value)) for (const it of value) idsIn(shape.of, it, found);
+  else if ((shape.kind === "tuple" || shape.kind === "variant") && isRecord(value)) {
+    const fields = shape.kind === "tuple" ? shape.fields : shape.kinds[String(value["kind"])];
+    for (const [name, of] of fieldsWithIds(fields ?? {})) idsIn(of, value[name], found);
+  }
+  return found;
 }
 
-const eventsByName = derived(() => new Map(registry.events.map((it) => [it.name, it])));
+/** The kinds of id that a value of this shape can contain. */
+function idKindsOf(shape: Shape): readonly string[] {
+  if (shape.kind === "id") return [shape.of];
+  if (shape.kind === "optional" || shape.kind === "list") return idKindsOf(shape.of);
+  if (shape.kind === "tuple") return Object.values(shape.fields).flatMap(idKindsOf);
+  if (shape.kind !== "variant") return [];
+  return Object.values(shape.kinds).flatMap((it) => Object.values(it).flatMap(idKindsOf));
+}
 
-/** Whether a value of this shape can contain the id of a linked entity. */
-function mayLink(shape: Shape): boolean {
-  if (shape.kind === "id") return linkedEntities().has(shape.of);
-  if (shape.kind === "optional" || shape.kind === "list") return mayLink(shape.of);
-  if (shape.kind === "tuple") return Object.values(shape.fields).some(mayLink);
-  return shape.kind === "variant" && Object.values(shape.kinds).some((it) => Object.values(it).some(mayLink));
+type FieldList = readonly (readonly [name: string, shape: Shape])[];
+const cachedFields = new WeakMap<FieldShapes, FieldList>();
+
+/** The fields that can contain an id. */
+export function fieldsWithIds(fields: FieldShapes): FieldList {
+  let found = cachedFields.get(fields);
+  if (found === undefined) {
+    found = Object.entries(fields).filter(([, it]) => idKindsOf(it).length > 0);
+    cachedFields.set(fields, found);
+  }
+  return found;
 }
 
 /** Other events, such as those of transfers, are skipped without a look at their fields. */
-const linkingEvents = derived(
-  () =>
-    new Set<string>(
-      registry.events
-        .filter((it) => Object.values(it.fields).some(({ shape }) => mayLink(shape)))
-        .map((it) => it.name),
-    ),
-);
+const linkingEvents = derived(() => {
+  const events = new Map<string, { readonly audience: LinkAudience; readonly fields: FieldList }>();
+  for (const { name, visibility, fields: schemas } of registry.events) {
+    const fields = Object.entries(schemas).map(([field, { shape }]) => [field, shape] as const);
+    const audience = visibility === "public" || visibility === "members" ? visibility : "private";
+    if (fields.flatMap(([, it]) => idKindsOf(it)).some((it) => linkedEntities().has(it)))
+      events.set(name, { audience, fields });
+  }
+  return events;
+});
 
 /** Links each entity in a top-level field of an event to every other id in that event. */
-function linksOf(events: Iterable<Named>): readonly Link[] {
-  const links = new Map<string, Link>();
-  for (const event of events) {
-    const { visibility, fields: schemas } = must(
-      eventsByName().get(event.kind),
-      "the definition of an event",
-    );
-    const ofEvent = visibility === "public" || visibility === "members" ? visibility : "private";
-    const fields = Object.entries(schemas);
-    const ids = fields.flatMap(([name, { shape }]) => [...idsIn(shape, event[name])]);
-    for (const [name, { shape }] of fields) {
-      const { kind, id: entity } = [...idsIn(shape, event[name])][0] ?? {};
-      const linked = linkedEntities().get(kind ?? "");
-      if (linked === undefined || entity === undefined || shape.kind === "list") continue;
-      // A list of private entities reads the links of every audience, so one link is enough.
-      const audience = typeof linked.visibility === "string" ? ofEvent : "private";
-      for (const { id: of } of ids) {
-        if (of !== entity)
-          links.set(`${bytesToKey(of)}${bytesToKey(entity)}${audience}`, {
-            of,
-            kind: linked.linkIndex,
-            audience,
-            entity,
-          });
-      }
-    }
+function addLinks(links: Map<string, Link>, event: Named): void {
+  const definition = linkingEvents().get(event.kind);
+  if (definition === undefined) return;
+  const ids: FoundId[] = [];
+  const topLevel: FoundId[] = [];
+  for (const [name, shape] of definition.fields) {
+    const start = ids.length;
+    const first = idsIn(shape, event[name], ids)[start];
+    if (first !== undefined && shape.kind !== "list") topLevel.push(first);
   }
-  return [...links.values()];
+  for (const { kind, id: entity } of topLevel) {
+    const linked = linkedEntities().get(kind);
+    if (linked === undefined) continue;
+    // A list of private entities reads the links of every audience, so one link is enough.
+    const audience = typeof linked.visibility === "string" ? definition.audience : "private";
+    const suffix = bytesToKey(entity) + audience;
+    for (const { id: of } of ids)
+      if (of !== entity) links.set(bytesToKey(of) + suffix, { of, kind: linked.linkIndex, audience, entity });
+  }
 }
 
 export function linkWrites(receipts: readonly Receipt[]): readonly Write[] {
-  const linking: Named[] = [];
-  const kinds = linkingEvents();
-  for (const { events } of receipts) for (const it of events) if (kinds.has(it.kind)) linking.push(it);
-  return linksOf(linking).map((it) => ({ key: linkKey(it), value: NO_VALUE }));
+  const links = new Map<string, Link>();
+  for (const { events } of receipts) for (const event of events) addLinks(links, event);
+  return Array.from(links.values(), (it) => ({ key: linkKey(it), value: NO_VALUE }));
 }

@@ -110,8 +110,7 @@ export async function entityPage(
     statusOf(record) !== "UNLISTED" &&
     (status === undefined || statusOf(record) === status) &&
     viewer.canSeeEntry(entity, id, record) &&
-    (mentions === undefined ||
-      [...idsIn(entity.value.shape, record)].some((it) => equalBytes(it.id, mentions)));
+    (mentions === undefined || idsIn(entity.value.shape, record).some((it) => equalBytes(it.id, mentions)));
   // Access rules read other records, so they have a budget of their own.
   const checked = readPage(entity, examined, ({ id, record }) => ({
     id,

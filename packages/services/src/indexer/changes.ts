@@ -1,8 +1,7 @@
 /** Collects the events and the changed records of a group of blocks, and writes their rows. */
-import { bytesToKey, type Height, idToText, must, toId, toJson } from "@touchmark/core";
+import { bytesToKey, type Height, idToText, toId } from "@touchmark/core";
 import { idsIn } from "@touchmark/node/execution/block-records";
 import {
-  derived,
   type EventName,
   isEvent,
   type Named,
@@ -10,13 +9,7 @@ import {
   registry,
   type StateView,
 } from "@touchmark/state";
-import {
-  categoryOf,
-  type EventField,
-  eventDataColumns,
-  insertEvents,
-  replaceParties,
-} from "./compact-rows.ts";
+import { type CompactRow, categoryOf, eventRow, insertEvents, replaceParties } from "./compact-rows.ts";
 import { insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
 import { refreshDesigns } from "./designs/catalogue.ts";
 import { adjustCustodyCounts } from "./files/custody.ts";
@@ -29,7 +22,6 @@ import { nameKey } from "./terms.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
 const COUNTED_ONLY: EventName = "pay.transferred";
-const eventFields = derived(() => new Map(registry.events.map((it) => [it.name, Object.entries(it.fields)])));
 
 /** A record found by a scan has height 0, until an event names it. */
 const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
@@ -43,13 +35,14 @@ const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v CROSS JOIN record
   WHERE r.version = v.id AND v.design IN (?) AND r.kind IN ('vers', 'file')`;
 
 interface Mention extends Reference {
+  readonly text: string;
   readonly height: number;
   readonly position: number;
 }
 
 export class Changes {
   private readonly mentions = new Map<string, Mention>();
-  private readonly events: NewRow[] = [];
+  private readonly events: CompactRow[] = [];
   /** The events that show where a unit is, each with its position and time. */
   private readonly locating: (readonly [LocatingEvent, NewRow])[] = [];
   /** The designs whose owner has changed. */
@@ -61,12 +54,15 @@ export class Changes {
     return this.mentions.size + this.events.length;
   }
 
-  /** Marks a record as changed. The first mention determines its age. */
-  mention({ kind, id }: Reference, height = 0, position = 0): void {
+  /** Marks a record as changed, and returns its id as text. The first mention determines its age. */
+  mention({ kind, id }: Reference, height = 0, position = 0): string {
     // An event can carry an unchecked id, which must not hide a record of another kind with the same bytes.
     const key = `${kind} ${bytesToKey(id)}`;
-    if (indexedEntities().has(kind) && !this.mentions.has(key))
-      this.mentions.set(key, { kind, id, height, position });
+    const known = this.mentions.get(key);
+    if (known !== undefined) return known.text;
+    const text = idToText(kind, toId(kind, id));
+    if (indexedEntities().has(kind)) this.mentions.set(key, { kind, id, text, height, position });
+    return text;
   }
 
   /** For a part of a block, `firstEvent` is the number of events before it. */
@@ -108,14 +104,11 @@ export class Changes {
     const files = changed.filter((it) => it.startsWith("file1"));
     await adjustCustodyCounts(sql, files, -1);
     for (const [table, column] of DETAIL_TABLES) {
-      const stale = [...removed, ...found.filter((it) => table in it.details).map((it) => it.text)];
+      const owners = found.filter((it) => table in it.details);
+      const stale = [...removed, ...owners.map((it) => it.text)];
       await queryEach(sql, `DELETE FROM ${table} WHERE ${column} IN (?)`, stale);
-      await insert(
-        sql,
-        table,
-        found.flatMap((it) => it.details[table] ?? []),
-        "ON CONFLICT DO NOTHING",
-      );
+      const rows = owners.flatMap((it) => it.details[table] ?? []);
+      await insert(sql, table, rows, "ON CONFLICT DO NOTHING");
     }
     await adjustCustodyCounts(sql, files, 1);
     const metadata = found.flatMap(({ details }) =>
@@ -143,19 +136,12 @@ export class Changes {
   }
 
   private addEvent(event: Named, receipt: Receipt, height: Height, position: number): void {
-    const fields: EventField[] = [];
-    for (const [name, schema] of must(eventFields().get(event.kind), "the definition of an event")) {
-      const isId = (schema.shape.kind === "optional" ? schema.shape.of : schema.shape).kind === "id";
-      if (event[name] !== undefined) fields.push({ name, json: toJson(schema, event[name]), isId });
-      for (const it of idsIn(schema.shape, event[name])) this.mention(it, height, position);
-    }
     if (isEvent(event, "design.accepted")) this.withNewOwner.add(idToText("dsgn", event.design));
-    const cause = {
-      time: toMilliseconds(timeOfReceipt(receipt)),
-      txid: receipt.kind === "timer" ? undefined : receipt.txid,
-    };
-    if (isLocatingEvent(event)) this.locating.push([event, { height, position, time: cause.time }]);
-    this.events.push({ height, position, ...cause, kind: event.kind, ...eventDataColumns(fields) });
+    const time = toMilliseconds(timeOfReceipt(receipt));
+    if (isLocatingEvent(event)) this.locating.push([event, { height, position, time }]);
+    const txid = receipt.kind === "timer" ? undefined : receipt.txid;
+    const textOf = (id: Reference) => this.mention(id, height, position);
+    this.events.push(eventRow(event, { height, position, time, txid }, textOf));
   }
 
   private locations(state: StateView): readonly NewRow[] {
@@ -170,31 +156,40 @@ export class Changes {
     const removed: string[] = [];
     // The iteration also visits the related records that it adds.
     for (const mention of this.mentions.values()) {
-      const text = idToText(mention.kind, toId(mention.kind, mention.id));
+      const { kind, id, text, height, position } = mention;
       const rows = rowsOf(state, mention, text);
       if (rows === undefined) removed.push(text);
-      else found.push({ ...mention, ...rows, text });
+      else found.push({ kind, id, text, height, position, ...rows });
       for (const it of rows?.related ?? []) this.mention(it);
     }
     return { found, removed };
   }
 }
 
-type FoundRecord = Mention & RecordRows & { readonly text: string };
+type FoundRecord = Mention & RecordRows;
 
 function recordRow({ text, kind, status, name, version, height, position }: FoundRecord): NewRow {
-  const names = { name, name_key: name && nameKey(name) };
-  return { id: text, kind, status, ...names, version, first_height: height, first_position: position };
+  return {
+    id: text,
+    kind,
+    status,
+    name,
+    name_key: name && nameKey(name),
+    version,
+    first_height: height,
+    first_position: position,
+  };
 }
 
 function partyRows(
   { text, kind, status, parties }: FoundRecord,
   firstHeight: number | undefined,
-): readonly NewRow[] {
-  return parties.map((it) => ({
-    ...it,
+): readonly CompactRow[] {
+  return parties.map(({ participant, role }) => ({
+    participant,
+    role,
     record: text,
-    category: categoryOf(kind, it.role, status),
+    category: categoryOf(kind, role, status),
     first_height: firstHeight,
   }));
 }

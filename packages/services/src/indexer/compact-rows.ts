@@ -1,26 +1,27 @@
 /** Writes events and parties. Most of their text is repeated ids, so they refer to the table `strings` by number. */
-import { must } from "@touchmark/core";
-import { insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
-import type { NewRow } from "./row-rule.ts";
+import { type Json, must, toJson } from "@touchmark/core";
+import { idsIn } from "@touchmark/node/execution/block-records";
+import { derived, type Named, registry } from "@touchmark/state";
+import { insert, numberIn, queryEach, type Sql, type SqlValue, textIn } from "./database.ts";
+import type { NewRow, Reference } from "./row-rule.ts";
 import { EVENT_ID_COLUMNS } from "./schema.ts";
 
 /** A subquery for the number of the string in its parameter. */
 export const NUMBER_OF = "(SELECT number FROM strings WHERE value = ?)";
 
-async function storedNumbers(sql: Sql, values: readonly string[]): Promise<Map<string, number>> {
-  const rows = await queryEach(sql, "SELECT number, value FROM strings WHERE value IN (?)", values);
-  return new Map(rows.map((it) => [textIn(it, "value"), numberIn(it, "number")]));
-}
+/** A row whose text is replaced with numbers when it is written. */
+export type CompactRow = Record<string, SqlValue>;
 
 /** Replaces the text in `columns` with numbers. The text must not be free text, because `strings` is never pruned. */
-async function withNumbers(
-  sql: Sql,
-  rows: readonly NewRow[],
-  columns: readonly string[],
-): Promise<readonly NewRow[]> {
-  const texts = rows.flatMap((row) => columns.map((it) => row[it])).filter((it) => typeof it === "string");
-  const values = [...new Set(texts)];
-  const numbers = await storedNumbers(sql, values);
+async function numberTexts(sql: Sql, rows: readonly CompactRow[], columns: readonly string[]): Promise<void> {
+  const texts = new Set<SqlValue>();
+  for (const column of columns) for (const row of rows) texts.add(row[column]);
+  texts.delete(undefined);
+  const values = [...texts];
+  const stored = await queryEach(sql, "SELECT number, value FROM strings WHERE value IN (?)", values);
+  const numbers = new Map<SqlValue, number>(
+    stored.map((it) => [textIn(it, "value"), numberIn(it, "number")]),
+  );
   if (numbers.size < values.length) {
     const [highest = {}] = await sql.query("SELECT COALESCE(MAX(number), 0) AS number FROM strings");
     const first = numberIn(highest, "number") + 1;
@@ -28,33 +29,54 @@ async function withNumbers(
     await insert(sql, "strings", added);
     for (const { number, value } of added) numbers.set(value, number);
   }
-  return rows.map((row) => {
-    const copy = { ...row };
-    for (const it of columns) copy[it] = row[it] && must(numbers.get(textIn(row, it)), "a numbered string");
-    return copy;
-  });
+  for (const column of columns) for (const row of rows) row[column] = numbers.get(row[column]);
 }
 
-export interface EventField {
-  readonly name: string;
-  readonly json: unknown;
-  readonly isId: boolean;
+const fieldsByEvent = derived(
+  () =>
+    new Map(
+      registry.events.map((event) => [
+        event.name,
+        Object.entries(event.fields).map(([name, schema]) => ({
+          name,
+          schema,
+          shape: schema.shape.kind === "optional" ? schema.shape.of : schema.shape,
+          member: `${JSON.stringify(name).replaceAll("%", "%%")}:"%s"`,
+        })),
+      ]),
+    ),
+);
+
+/**
+ * The JSON of an event is `template`, with an id in place of each `%s`, followed by `rest`.
+ * `textOf` is called for every id in the event.
+ */
+export function eventRow(
+  event: Named,
+  { height, position, time, txid }: NewRow,
+  textOf: (id: Reference) => string,
+): CompactRow {
+  const ids: string[] = [];
+  const members: string[] = [];
+  const others: Record<string, Json> = {};
+  for (const { name, schema, shape, member } of must(fieldsByEvent().get(event.kind), "a known event")) {
+    const value = event[name];
+    if (value === undefined) continue;
+    const [id] = idsIn(shape, value).map(textOf);
+    if (id !== undefined && shape.kind === "id" && ids.length < EVENT_ID_COLUMNS.length) {
+      ids.push(id);
+      members.push(member);
+    } else others[name] = toJson(schema, value);
+  }
+  const rest = JSON.stringify(others).slice(1);
+  const template = `{${members.join(",")}${ids.length > 0 && rest !== "}" ? "," : ""}`;
+  const [id1, id2, id3, id4, id5, id6] = ids;
+  return { height, position, time, txid, kind: event.kind, template, id1, id2, id3, id4, id5, id6, rest };
 }
 
-/** The JSON of an event is `template`, with an id in place of each `%s`, followed by `rest`. */
-export function eventDataColumns(fields: readonly EventField[]): NewRow {
-  const ids = fields.filter((it) => it.isId).slice(0, EVENT_ID_COLUMNS.length);
-  const others = fields.filter((it) => !ids.includes(it));
-  const members = ids.map(({ name }) => `${JSON.stringify(name).replaceAll("%", "%%")}:"%s"`);
-  return {
-    template: `{${members.join(",")}${ids.length > 0 && others.length > 0 ? "," : ""}`,
-    ...Object.fromEntries(ids.map(({ json }, at) => [EVENT_ID_COLUMNS[at], json])),
-    rest: JSON.stringify(Object.fromEntries(others.map((it) => [it.name, it.json]))).slice(1),
-  };
-}
-
-export async function insertEvents(sql: Sql, rows: readonly NewRow[]): Promise<void> {
-  await insert(sql, "event_rows", await withNumbers(sql, rows, ["kind", "template", ...EVENT_ID_COLUMNS]));
+export async function insertEvents(sql: Sql, rows: readonly CompactRow[]): Promise<void> {
+  await numberTexts(sql, rows, ["kind", "template", ...EVENT_ID_COLUMNS]);
+  await insert(sql, "event_rows", rows);
 }
 
 /** A participant's records of one category are one range of an index, in order of age. */
@@ -65,10 +87,10 @@ export function categoryOf(kind: string, role: string, status = ""): string {
 export async function replaceParties(
   sql: Sql,
   records: readonly string[],
-  rows: readonly NewRow[],
+  rows: readonly CompactRow[],
 ): Promise<void> {
-  const stale = await storedNumbers(sql, records);
-  await queryEach(sql, "DELETE FROM party_rows WHERE record IN (?)", [...stale.values()]);
-  const numbered = await withNumbers(sql, rows, ["record", "participant", "role", "category"]);
-  await insert(sql, "party_rows", numbered, "ON CONFLICT DO NOTHING");
+  const stale = "DELETE FROM party_rows WHERE record IN (SELECT number FROM strings WHERE value IN (?))";
+  await queryEach(sql, stale, records);
+  await numberTexts(sql, rows, ["record", "participant", "role", "category"]);
+  await insert(sql, "party_rows", rows, "ON CONFLICT DO NOTHING");
 }

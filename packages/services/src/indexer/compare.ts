@@ -110,7 +110,9 @@ async function copyMetadata(from: Sql, to: Sql, readFile: ReadFile): Promise<str
     const copies = rows.map((row) =>
       Object.fromEntries(Object.entries(row).map(([k, v]) => [k, toValue(v)])),
     );
+    await to.query("BEGIN");
     await insert(to, "metadata", copies);
+    await to.query("COMMIT");
     const last = rows.at(-1);
     if (last === undefined) return undefined;
     after = textIn(last, "digest");

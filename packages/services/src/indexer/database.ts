@@ -1,4 +1,5 @@
 /** The SQL database behind the index. Statements use `?` for parameters and run on SQLite and PostgreSQL. */
+import { bytesToHex } from "@touchmark/core";
 
 export type Dialect = "sqlite" | "postgres";
 /** Numbers must be integers. Undefined stands for NULL. */
@@ -26,11 +27,17 @@ export const TOO_MANY_ROWS = "the statement examines too many rows";
 
 /** Both databases accept at least 32,766 parameters in a statement. */
 const ROWS_PER_STATEMENT = 500;
+/** A statement with this many rows is short enough to stay prepared. */
+const SQLITE_ROWS_PER_INSERT = 16;
 
-/** Ledger strings may contain U+0000, which PostgreSQL cannot store. One such name would stop the index. */
+/** PostgreSQL rejects U+0000, which ledger strings may contain, and lone surrogates. One would stop the index. */
+function storable(text: string): string {
+  return text.toWellFormed().replaceAll("\0", "\ufffd");
+}
+
 export function toParameter(value: SqlValue): string | bigint | Uint8Array | null {
   if (value instanceof Uint8Array) return value;
-  if (typeof value === "string") return value.replaceAll("\0", "\ufffd");
+  if (typeof value === "string") return storable(value);
   // SQLite would receive a number as a floating-point value.
   return value === undefined ? null : BigInt(value);
 }
@@ -50,26 +57,43 @@ export function unionOf(selects: readonly Condition[]): Condition {
   return [union, ...selects.flatMap(([, ...it]) => it)];
 }
 
-function* chunksOf<T>(items: readonly T[]): Iterable<readonly T[]> {
-  for (let at = 0; at < items.length; at += ROWS_PER_STATEMENT)
-    yield items.slice(at, at + ROWS_PER_STATEMENT);
+function* chunksOf<T>(items: readonly T[], size = ROWS_PER_STATEMENT): Iterable<readonly T[]> {
+  for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size);
+}
+
+type Statement = readonly [text: string, parameters: readonly SqlValue[]];
+type NewRows = readonly Readonly<Record<string, SqlValue>>[];
+
+/** A failure discards the whole transaction. With OR FAIL, SQLite keeps no journal to undo one statement. */
+function* sqliteInserts(table: string, columns: readonly string[], rows: NewRows): Iterable<Statement> {
+  const [start, values] = [`INSERT OR FAIL INTO ${table} (${columns.join(", ")})`, `(${marks(columns)})`];
+  for (const chunk of chunksOf(rows, SQLITE_ROWS_PER_INSERT)) {
+    const parameters: SqlValue[] = [];
+    for (const row of chunk) for (const it of columns) parameters.push(row[it]);
+    yield [`${start} VALUES ${chunk.map(() => values).join(", ")}`, parameters];
+  }
+}
+
+/** It takes the value from `this`, because `JSON.stringify` has already converted a `Buffer`. */
+function toJsonValue(this: Row, key: string): unknown {
+  const value = this[key];
+  if (value instanceof Uint8Array) return `\\x${bytesToHex(value)}`;
+  return typeof value === "string" ? storable(value) : value;
+}
+
+/** One JSON parameter costs the driver and the server less than a parameter for each value. */
+function* postgresInserts(table: string, columns: readonly string[], rows: NewRows): Iterable<Statement> {
+  const names = columns.join(", ");
+  const statement = `INSERT INTO ${table} (${names}) SELECT ${names} FROM json_populate_recordset(NULL::${table}, ?)`;
+  for (const chunk of chunksOf(rows)) yield [statement, [JSON.stringify(chunk, toJsonValue)]];
 }
 
 /** Inserts rows that all have the same columns. Returns the rows of a RETURNING clause in `suffix`. */
-export async function insert(
-  sql: Sql,
-  table: string,
-  rows: readonly Readonly<Record<string, SqlValue>>[],
-  suffix = "",
-): Promise<readonly Row[]> {
+export async function insert(sql: Sql, table: string, rows: NewRows, suffix = ""): Promise<readonly Row[]> {
   const returned: Row[] = [];
-  const columns = Object.keys(rows[0] ?? {});
-  for (const chunk of chunksOf(rows)) {
-    const values = chunk.map(() => `(${marks(columns)})`).join(", ");
-    const parameters = chunk.flatMap((row) => columns.map((it) => row[it]));
-    const statement = `INSERT INTO ${table} (${columns.join(", ")}) VALUES ${values} ${suffix}`;
-    returned.push(...(await sql.query(statement, parameters)));
-  }
+  const insertsOf = sql.dialect === "sqlite" ? sqliteInserts : postgresInserts;
+  for (const [statement, parameters] of insertsOf(table, Object.keys(rows[0] ?? {}), rows))
+    returned.push(...(await sql.query(`${statement} ${suffix}`, parameters)));
   return returned;
 }
 

@@ -1,5 +1,5 @@
 /** The index stores ids as text, whose prefix is the kind of the record. */
-import { assert, type Id, type IdKind, idFromText, idToText, isRejection } from "@touchmark/core";
+import { assert, bytesToKey, type Id, type IdKind, idFromText, idToText, isRejection } from "@touchmark/core";
 import { derived, ENTITIES, type Entity } from "@touchmark/state";
 
 export type IndexedEntity = Entity<Id<IdKind>> & { readonly idKind: IdKind };
@@ -12,8 +12,19 @@ export const indexedEntities: () => ReadonlyMap<IdKind, IndexedEntity> = derived
     ),
 );
 
+const ACCOUNT_TEXTS_MAX = 8_192;
+const accountTexts = new Map<string, string>();
+
+/** Cached, because most rows name the same few accounts, and the checksum is slow to compute. */
 export function accountText(id: Id<"acct">): string {
-  return idToText("acct", id);
+  const key = bytesToKey(id);
+  let text = accountTexts.get(key);
+  if (text === undefined) {
+    if (accountTexts.size === ACCOUNT_TEXTS_MAX) accountTexts.clear();
+    text = idToText("acct", id);
+    accountTexts.set(key, text);
+  }
+  return text;
 }
 
 /** Parses an id that the indexer wrote. */

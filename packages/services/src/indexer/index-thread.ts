@@ -23,8 +23,11 @@ export interface IndexThreadData extends IndexSettings {
 }
 
 const ORIGIN = { code: "API_FAILED", at: "index" } as const;
-/** While no query waits, blocks are collected for this long. Larger groups cost less per block. */
-const GROUP_DELAY_MS = 1_000;
+/**
+ * Blocks are collected for this long, so that a record that changes in several of them is written once. A query
+ * ends the group at once.
+ */
+const GROUP_DELAY_MS = 5_000;
 const CALL_TIMEOUT_MS = 15_000;
 /** A database that does not respond must not delay the node's shutdown. */
 const CLOSE_TIMEOUT_MS = 2_000;

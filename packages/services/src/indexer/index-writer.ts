@@ -4,6 +4,7 @@ import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { firstKeyOf } from "@touchmark/node/storage/level-store";
 import { KEYSPACE_NUMBER_BYTES, keyOf } from "@touchmark/state";
+import { cachedView } from "./cached-view.ts";
 import { Changes } from "./changes.ts";
 import { insert, numberIn, type Row, type Sql, textIn } from "./database.ts";
 import { type MetadataResult, storeMetadata } from "./designs/catalogue.ts";
@@ -187,10 +188,13 @@ export class IndexWriter {
     if (entity === undefined) return await this.moveScan(undefined);
     const limit = Math.min(GROUP_ROWS_MAX, Math.ceil(SCAN_BYTES_MAX / entity.value.maxBytes));
     const entries = await this.chain.entries({ prefix: firstKeyOf(entity.number), after, limit });
+    const nextKind = firstKeyOf(entity.number + 1);
+    // A kind without records needs no transaction of its own.
+    if (entries.length === 0) return await this.scanPage(nextKind);
     const changes = new Changes();
     for (const { key } of entries) changes.mention({ kind: entity.idKind, id: keyOf(entity, key) });
-    await changes.write(this.sql, this.chain.view);
-    await this.moveScan(entries[limit - 1]?.key ?? firstKeyOf(entity.number + 1));
+    await changes.write(this.sql, cachedView(this.chain.view));
+    await this.moveScan(entries[limit - 1]?.key ?? nextKind);
   }
 
   private async moveScan(key: Uint8Array | undefined): Promise<void> {
@@ -201,12 +205,14 @@ export class IndexWriter {
 
   private async applyBlocks(from: number, finalHeight: number): Promise<void> {
     const { chain, sql } = this;
+    // Every final block has been executed, so no cached entry is older than a block of this group.
+    const state = cachedView(chain.view);
     let changes = new Changes();
     let statements = new StatementRows();
     let readings: NewRow[] = [];
     let hasWritten = false;
     const write = async () => {
-      await changes.write(sql, chain.view);
+      await changes.write(sql, state);
       await statements.write(sql);
       await insert(sql, "meter_readings", readings);
       [changes, statements, readings, hasWritten] = [new Changes(), new StatementRows(), [], true];
@@ -226,7 +232,7 @@ export class IndexWriter {
       for (const receipt of chain.receipts(height)) {
         changes.addBlock(height, [receipt], position);
         for (const row of meterRows(height, [receipt], position)) readings.push(row);
-        statements.addBlock(height, [receipt], chain.view);
+        statements.addBlock(height, [receipt], state);
         position += receipt.events.length;
         // N-660: the rows of a whole block can exceed the memory limit, which would end each restart too.
         if (changes.size + statements.size + readings.length >= GROUP_ROWS_MAX) await write();

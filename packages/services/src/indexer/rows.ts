@@ -1,7 +1,7 @@
 /** The rows that the index holds for a record. They depend only on the ledger state. */
 
-import { type Id, idToText, must, type Shape, toId } from "@touchmark/core";
-import { idsIn } from "@touchmark/node/execution/block-records";
+import { idToText, must, type Shape, toId } from "@touchmark/core";
+import { fieldsWithIds, idsIn } from "@touchmark/node/execution/block-records";
 import { holds, type StateView } from "@touchmark/state";
 import { CERTIFICATION_ROWS } from "./certification/rows.ts";
 import { CHANNEL_ROWS } from "./channels/rows.ts";
@@ -20,8 +20,13 @@ import { SERVICE_ROWS } from "./service/rows.ts";
 import { TRADE_ROWS } from "./trade/rows.ts";
 import { UNIT_ROWS } from "./units/rows.ts";
 
+interface Party {
+  readonly participant: string;
+  readonly role: string;
+}
+
 export interface RecordRows extends Required<Pick<Specifics, "details" | "related">> {
-  readonly parties: readonly { readonly participant: string; readonly role: string }[];
+  readonly parties: readonly Party[];
   readonly status: string | undefined;
   readonly name: string | undefined;
   readonly version: string | undefined;
@@ -58,13 +63,16 @@ function fieldOf(value: unknown, name: string): unknown {
 }
 
 /** Every participant that a value names. Its role is the name of the field, looking inside an order's terms. */
-function* partiesIn(shape: Shape, value: unknown): Iterable<readonly [role: string, id: Id<"acct">]> {
-  if (shape.kind !== "tuple") return;
-  for (const [name, of] of Object.entries(shape.fields)) {
-    const field = fieldOf(value, name);
-    if (of.kind === "tuple" && (name === "terms" || name === "agreement")) yield* partiesIn(of, field);
-    else for (const { kind, id } of idsIn(of, field)) if (kind === "acct") yield [name, toId("acct", id)];
+function partiesIn(shape: Shape, value: unknown, found: Party[] = []): Party[] {
+  if (shape.kind !== "tuple") return found;
+  for (const [role, of] of fieldsWithIds(shape.fields)) {
+    const field = fieldOf(value, role);
+    if (of.kind === "tuple" && (role === "terms" || role === "agreement")) partiesIn(of, field, found);
+    else
+      for (const { kind, id } of idsIn(of, field))
+        if (kind === "acct") found.push({ participant: accountText(toId("acct", id)), role });
   }
+  return found;
 }
 
 /** Undefined if the record does not exist or is not indexed. */
@@ -76,10 +84,9 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
   if (record === undefined || isManagedHold) return undefined;
   const specifics = SPECIFICS.get(kind)?.(state, id, text) ?? {};
   const { name, version, held, details, related = [] } = specifics;
-  const parties = [
-    ...partiesIn(entity.value.shape, record),
-    ...Object.entries(specifics.parties ?? {}),
-  ].flatMap(([role, it]) => (it === undefined ? [] : [{ participant: accountText(it), role }]));
+  const parties = partiesIn(entity.value.shape, record);
+  for (const [role, party] of Object.entries(specifics.parties ?? {}))
+    if (party !== undefined) parties.push({ participant: accountText(party), role });
   const status = fieldOf(record, "status");
   return {
     status: typeof status === "string" ? status : undefined,

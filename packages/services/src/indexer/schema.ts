@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 9;
+export const SCHEMA_VERSION = 10;
 
 /** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
 export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
@@ -85,8 +85,10 @@ export function columnsOf(table: TableName): readonly string[] {
   return TABLES[table].match(/\w+(?= (?:TEXT|INTEGER|BLOB)\b)/g) ?? [];
 }
 
-/** The largest tables. They hold numbers from `strings` instead of text, and have no rowid in SQLite. */
+/** The largest tables. They hold numbers from `strings` instead of text. */
 export const COMPACT_TABLES: readonly TableName[] = ["event_rows", "party_rows"];
+/** SQLite stores these tables in their primary key, which saves one B-tree. */
+export const TABLES_WITHOUT_ROWID: readonly TableName[] = [...COMPACT_TABLES, "movement_blocks"];
 
 /** The compact tables as text, for analysts and for the comparison of two indexes. */
 function viewsIn(dialect: Dialect) {
@@ -149,7 +151,8 @@ const TERMS_TABLE: Readonly<Record<Dialect, readonly string[]>> = {
 /** Gives PostgreSQL the 64-bit integers and the bytewise text order of SQLite. */
 function definitionIn(dialect: Dialect, table: TableName): string {
   const columns = `(${TABLES[table]})`;
-  if (dialect === "sqlite") return COMPACT_TABLES.includes(table) ? `${columns} WITHOUT ROWID` : columns;
+  if (dialect === "sqlite")
+    return TABLES_WITHOUT_ROWID.includes(table) ? `${columns} WITHOUT ROWID` : columns;
   return columns
     .replaceAll("INTEGER", "BIGINT")
     .replaceAll("TEXT", 'TEXT COLLATE "C"')

@@ -1,6 +1,6 @@
 import { Sqlite } from "@touchmark/client/native";
 import { type Database, type Sql, TOO_MANY_ROWS, toParameter } from "./database.ts";
-import { COMPACT_TABLES, columnsOf, TABLE_NAMES } from "./schema.ts";
+import { columnsOf, TABLE_NAMES, TABLES_WITHOUT_ROWID } from "./schema.ts";
 
 const WRITER_CACHE_KIB = 16_384;
 /** Every commit empties the cache of the reader, so a large one would only hold memory. */
@@ -26,7 +26,7 @@ function limitedSqlOf(connection: Sqlite, rowsMax: number): Sql {
   });
   // The argument makes a join call the function for each row of this table, and not of the outermost one.
   for (const name of TABLE_NAMES) {
-    const key = COMPACT_TABLES.includes(name) ? columnsOf(name)[0] : "rowid";
+    const key = TABLES_WITHOUT_ROWID.includes(name) ? columnsOf(name)[0] : "rowid";
     connection.define(`CREATE TEMP VIEW ${name} AS SELECT * FROM main.${name} WHERE examine(${key})`);
   }
   return {

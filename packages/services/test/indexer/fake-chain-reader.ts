@@ -67,7 +67,7 @@ export class FakeChainReader implements IndexedChain {
       receipts &&
       ({
         receipts: receipts.length,
-        events: this.events(height).length,
+        events: receipts.reduce((sum, it) => sum + it.events.length, 0),
         stateRoot: digestOf(`${this.fork}${height}`),
       } as OutcomeRecord)
     );

@@ -11,7 +11,7 @@ import type { FakeChainReader } from "./fake-chain-reader.ts";
 
 export { Changes } from "../../src/indexer/changes.ts";
 export { compareIndex } from "../../src/indexer/compare.ts";
-export type { Row, Sql } from "../../src/indexer/database.ts";
+export { insert, type Row, type Sql } from "../../src/indexer/database.ts";
 export { IndexWriter } from "../../src/indexer/index-writer.ts";
 export { type IndexSettings, openDatabase } from "../../src/indexer/indexer.ts";
 export { createTables } from "../../src/indexer/schema.ts";

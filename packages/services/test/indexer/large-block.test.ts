@@ -19,7 +19,6 @@ test("N-660 attack: the index writes a large block in parts, so the block need n
   let read = 0;
   let readAtFirstWrite: number | undefined;
   Object.assign(chain, {
-    events: () => [],
     *receipts() {
       for (const receipt of block) {
         read++;

@@ -91,7 +91,7 @@ function recallTests(database: NewDatabase): void {
   test("a page of links ends after a fixed number of a machine's jobs, and the next one finds the link", async () => {
     const job = { machine: textOf("mach"), maker: "", worked_from: 1, worked_until: 1 };
     const { sql } = await openWith(await database(), 2_100, {
-      job_machines: times(33_000, (at) => ({ ...job, job: `job1${at}`.padEnd(25, "x") })),
+      job_machines: times(33_000, (at) => ({ job: `job1${at}`.padEnd(25, "x"), ...job })),
       job_lots: [{ job: textOf("job"), lot }],
       recall_marks: [mark(lot)],
     });
@@ -123,19 +123,21 @@ export function largeListSuite(database: NewDatabase): void {
   test("a search for a common word by price examines a fixed number of designs for each page", async () => {
     const design = { version: textOf("vers"), owner: textOf("acct"), is_available: 1, policy: "" };
     const designs = times(15_200, (number) => ({
-      ...design,
       number,
       id: textOf("dsgn", number),
       licence: `${number}`,
       currency: number < 15_197 ? "EUR" : "USD",
       price: number < 5_103 ? 0 : 20_000 - number,
+      ...design,
     }));
     const { sql, writer } = await openWith(await database(), 1_000, {
       designs,
       versions: [{ id: design.version, design: "", seq: 1, meta_digest: "", is_available: 1 }],
       metadata: [{ digest: "", status: "ok", attempts: 0, retry_at: 0 }],
     });
+    await writer.query("BEGIN");
     await writeTerms(writer, new Map(designs.slice(5_100).map((it) => [it.number, ["hub"]])));
+    await writer.query("COMMIT");
     const threePages = async (query: Pick<DesignQuery, "sort" | "currency" | "maxPrice">) => {
       const pages: number[][] = [];
       let after: string | undefined;

@@ -76,17 +76,20 @@ export class RangeChecker {
   }
 
   private checkTable(round: Round, table: TableFile, from: Uint8Array, to: Uint8Array | undefined) {
+    const cached = this.indexes.get(table);
+    const blocks = cached?.blocksBetween(from, to);
+    // Opening the file costs more than the read that is being checked.
+    if (blocks !== undefined && blocks[0] === blocks[1] && round.get(table)?.has(blocks[0])) return cached;
     const fd = openTable(table);
     if (fd === undefined) return undefined;
     try {
       // A maintenance command can read the whole database without yielding.
       if (round.size > CACHED_INDEXES_MAX) round.clear();
-      const cached = this.indexes.get(table);
       if (!round.has(table)) cached?.checkMetadata(fd);
       const index = this.remember(table, cached ?? new TableIndex(table, fd));
       const checked = round.get(table) ?? new Set();
       round.set(table, checked);
-      const [first, last] = index.blocksBetween(from, to);
+      const [first, last] = blocks ?? index.blocksBetween(from, to);
       for (let block = first; block <= last; block++) {
         if (!checked.has(block)) index.checkBlock(fd, block);
         checked.add(block);

@@ -109,8 +109,12 @@ export class TableIndex {
 
   /** The first and last block that can hold keys from `from` to `to`, inclusive. */
   blocksBetween(from: Uint8Array, to: Uint8Array | undefined): readonly [number, number] {
-    const last = to === undefined ? this.blockCount : this.search((key) => compareBytes(key, to) > 0);
-    return [this.search((key) => compareBytes(key, from) >= 0), Math.min(last, this.blockCount - 1)];
+    const first = this.search((key) => compareBytes(key, from) >= 0);
+    const isAfter = (key: Uint8Array) => to !== undefined && compareBytes(key, to) > 0;
+    const bound = this.lastKeyOf(first);
+    // Most ranges are one key, and end in their first block.
+    const last = bound !== undefined && isAfter(bound) ? first : this.search(isAfter);
+    return [first, Math.min(last, this.blockCount - 1)];
   }
 
   private search(isAfter: (key: Uint8Array) => boolean): number {
@@ -169,7 +173,10 @@ export class TableIndex {
 
 /** A block ends with a list of offsets and then their number, which is word 1. */
 function wordFromEnd(block: Uint8Array, word: number): number {
-  return viewOfBytes(block).getUint32(block.length - OFFSET_BYTES * word, true);
+  const at = block.length - OFFSET_BYTES * word;
+  let value = 0;
+  for (let byte = OFFSET_BYTES - 1; byte >= 0; byte--) value = value * 256 + byteAt(block, at + byte);
+  return value;
 }
 
 function readHandle(fields: FieldReader): BlockHandle {
