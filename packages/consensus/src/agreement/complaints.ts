@@ -42,8 +42,8 @@ export class Complaints {
   /** The pending transactions that f + 1 lanes carry. */
   private due: DueGroup[] = [];
   private readonly complainers = new Map<ValidatorIndex, Complaint>();
-  /** Delivery times of the most recent slow heights, oldest first. */
-  private slowAt: readonly Nanos[] = [];
+  /** Oldest first. Each has its own expiry, or a leader could erase them by shrinking the grace (P-9). */
+  private slowHeights: readonly { readonly at: Nanos; readonly expiresAt: bigint }[] = [];
   /** P-8: the leader counts as slow until this time. */
   private slowUntil: bigint | undefined;
   /** P-6: this replica's complaint, for retransmission while it has a reason to complain. */
@@ -60,7 +60,7 @@ export class Complaints {
 
   enterView(): void {
     this.due = [];
-    this.slowAt = [];
+    this.slowHeights = [];
     this.slowUntil = undefined;
     this.own = undefined;
   }
@@ -106,11 +106,11 @@ export class Complaints {
     const oldest = this.oldest();
     const isLate = oldest !== undefined && state.now - oldest > 2n * inclusionDelay;
     // One stall delays several heights in quick succession, and counts once.
-    const last = this.slowAt.at(-1);
+    const last = this.slowHeights.at(-1)?.at;
     const isNewStall = isLate && (last === undefined || state.now - last > 2n * inclusionDelay);
     if (isNewStall && countsAgainstLeader(isFull, this.isLateProposal(completedAt, inclusionDelay)))
       this.onSlowHeight(maxTime(SLOW_WINDOW * baseDelay, EXTENDED_WINDOW * inclusionDelay));
-    else if (!isLate && resetsAfterFastHeight) this.slowAt = [];
+    else if (!isLate && resetsAfterFastHeight) this.slowHeights = [];
     this.forgetResolved();
     this.lastDelivery = state.now;
   }
@@ -118,8 +118,11 @@ export class Complaints {
   /** Slow heights are forgotten only with age. Otherwise a leader could alternate slow and fast heights. */
   private onSlowHeight(period: bigint): void {
     const { now } = this.context.state;
-    this.slowAt = [...this.slowAt.filter((at) => at >= now - period), now];
-    if (this.slowAt.length >= SLOW_HEIGHTS) this.slowUntil = now + period;
+    this.slowHeights = [
+      ...this.slowHeights.filter((it) => now <= it.expiresAt),
+      { at: now, expiresAt: now + period },
+    ];
+    if (this.slowHeights.length >= SLOW_HEIGHTS) this.slowUntil = now + period;
   }
 
   /** Whether the transaction is ordered, expired or unreferenced, and so not delayed by the leader. */

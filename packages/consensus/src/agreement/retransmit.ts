@@ -1,9 +1,13 @@
 import { bytesToKey, Height, Nanos, View } from "@touchmark/core";
 import type { ValidatorIndex } from "../protocol/committee.ts";
 import type { FinalityCertificate, LaneBatch, Message, MessageOf } from "../protocol/messages.ts";
+import { minTime } from "../protocol/time.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { AgreementContext } from "./context.ts";
 import type { Instance } from "./instance.ts";
+
+/** P-6: a skipped retransmission is reconsidered this often, because a whole interval is also the view timeout. */
+const CHECKS_PER_INTERVAL = 4n;
 
 interface LastResponse {
   readonly at: Nanos;
@@ -21,6 +25,7 @@ export class Resend {
   private readonly votes = new Map<string, { readonly height: number; readonly message: Message }>();
   private newestBatch: LaneBatch | undefined;
   private lastAt: Nanos;
+  private recheckAt: bigint | undefined;
   private isNewEpoch = false;
   private readonly lastResponses = new Map<string, LastResponse>();
   private readonly nextNewViewAt = new Map<ValidatorIndex, bigint>();
@@ -48,15 +53,21 @@ export class Resend {
   }
 
   get nextAt(): Nanos {
-    return Nanos.of(this.lastAt + this.context.state.params.resendInterval);
+    const dueAt = this.lastAt + this.context.state.params.resendInterval;
+    return Nanos.of(minTime(dueAt, this.recheckAt ?? dueAt));
   }
 
   tick(isBusy: () => boolean): boolean {
     const { state } = this.context;
     if (state.now < this.nextAt) return false;
+    const { resendInterval } = state.params;
+    const before = state.now - resendInterval;
+    const isProgressing =
+      state.self !== undefined && state.viewActive && !this.isNewEpoch && state.batching.isProgressing;
+    this.recheckAt = isProgressing ? state.now + resendInterval / CHECKS_PER_INTERVAL : undefined;
+    if (isProgressing && this.lastAt > before) return false;
     this.lastAt = state.now;
     state.batching.refresh();
-    const before = state.now - state.params.resendInterval;
     for (const [peer, { at }] of this.lastResponses) if (at <= before) this.lastResponses.delete(peer);
     // Votes at final heights are obsolete. The WAL can hold thousands of them after a restart.
     for (const [key, { height }] of this.votes)
@@ -64,15 +75,20 @@ export class Resend {
     // A follower always retransmits its latest certificate, because peers respond with any newer one.
     const isQuiet = state.self !== undefined && state.viewActive && this.votes.size === 0 && !isBusy();
     if (isQuiet && !this.isNewEpoch) return false;
-    const isProgressing = state.self !== undefined && state.viewActive && state.batching.isProgressing;
     // A quorum has all that it needs. Any other validator stalls, retransmits, and then receives a response.
-    if (isProgressing && !this.isNewEpoch) return true;
+    if (isProgressing) return true;
     this.isNewEpoch = false;
+    this.retransmit();
+    return true;
+  }
+
+  private retransmit(): void {
+    const { state } = this.context;
     const { isResent, repeatsNewView } = state.rules.agreement;
     for (const { message } of this.votes.values()) if (isResent(message.kind)) state.out.broadcast(message);
     const finality = state.newestFinality;
     if (finality !== undefined) state.out.broadcast({ kind: "finality", finality });
-    if (state.observing) return true;
+    if (state.observing) return;
     if (!state.viewActive && this.context.views.ownViewChange !== undefined)
       state.out.broadcast(this.context.views.ownViewChange);
     const { ownNewView } = this.context.views;
@@ -81,7 +97,6 @@ export class Resend {
       state.out.broadcast(ownNewView);
     if (this.newestBatch !== undefined && isResent("batch"))
       state.out.broadcast({ kind: "batch", batch: this.newestBatch });
-    return true;
   }
 
   /** S-7: pings measure clock offsets. On an idle network they also reveal peers that are behind. */

@@ -39,7 +39,7 @@ export class InFlightLimit<T> {
   /** The limit when it last had capacity. Throughput may have collapsed since, and the limit with it. */
   private lastOpenLimit = IN_FLIGHT_MIN;
   private divisor = 1;
-  /** The last execution, unless it left no transaction in flight. */
+  /** The last execution, if transactions have been in flight ever since. */
   private executedAt: bigint | undefined;
   /** N-69: the time from which the reserve has a turn. */
   reserveAt = 0n;
@@ -74,6 +74,7 @@ export class InFlightLimit<T> {
   }
 
   add(transaction: T, now: bigint): void {
+    if (this.unordered.size === 0 && this.unexecuted.length === 0) this.executedAt = undefined;
     this.unordered.set(transaction, now);
   }
 

@@ -26,6 +26,8 @@ export class Batching {
   private readonly state: Progress;
   private preparedHeight = 0;
   private finalAt = 0n;
+  /** Set only at finality, or a stalled block would keep postponing its own retransmission. */
+  private overdueAt = 0n;
   /** P-9: a copy of the current value, so that the next wake does not move with every input. */
   private blockTime = 0n;
 
@@ -46,6 +48,7 @@ export class Batching {
     lag.onBlockFinal(now);
     if (this.preparedHeight > finalHeight) lag.onBlockStarted(now);
     this.refresh();
+    this.overdueAt = now + this.delay;
   }
 
   refresh(): void {
@@ -60,7 +63,7 @@ export class Batching {
 
   /** P-6: whether a height became final so recently that the next one is not overdue. */
   get isProgressing(): boolean {
-    return this.state.now < this.finalAt + this.delay;
+    return this.state.now < this.overdueAt;
   }
 
   private get delay(): bigint {

@@ -13,6 +13,8 @@ const GRACE_BLOCKS = 2n;
 export const GRACE_MAX = GRACE_BLOCKS * BLOCK_TIME_LAGS_MAX * LAG_MAX;
 /** Large and small blocks often alternate under load, so the slowest of several counts. */
 const RECENT_BLOCKS = 4;
+/** A replica that is idle or catching up measures no blocks, so its old measurements must expire. */
+const BLOCK_TIMES_TTL = 10n * SECOND;
 
 /** The maximum delay in the current and the previous second. */
 class RecentMax {
@@ -50,6 +52,7 @@ export class LagMonitor {
   /** When the replica started to wait for the next final block. Undefined if no block is in flight. */
   private blockSince: Nanos | undefined;
   private blockTimes: readonly bigint[] = [];
+  private measuredAt = 0n;
 
   onWake(now: Nanos, scheduledAt: Nanos): void {
     this.wakes.record(now, now - scheduledAt);
@@ -71,13 +74,18 @@ export class LagMonitor {
 
   onBlockFinal(now: Nanos): void {
     if (this.blockSince === undefined) return;
-    this.blockTimes = [...this.blockTimes, now - this.blockSince].slice(-RECENT_BLOCKS);
+    this.blockTimes = [...this.recentBlockTimes(now), now - this.blockSince].slice(-RECENT_BLOCKS);
+    this.measuredAt = now;
     this.blockSince = undefined;
+  }
+
+  private recentBlockTimes(now: Nanos): readonly bigint[] {
+    return now - this.measuredAt > BLOCK_TIMES_TTL ? [] : this.blockTimes;
   }
 
   /** The time of the slowest recent block, including the one in flight, as far as local lag explains it. */
   blockTime(now: Nanos): bigint {
-    const slowest = this.blockTimes.reduce(maxTime, now - (this.blockSince ?? now));
+    const slowest = this.recentBlockTimes(now).reduce(maxTime, now - (this.blockSince ?? now));
     return minTime(slowest, BLOCK_TIME_LAGS_MAX * this.at(now));
   }
 

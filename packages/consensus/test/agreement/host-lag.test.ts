@@ -1,7 +1,7 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { GRACE_MAX, LagMonitor } from "../../src/state/lag-monitor.ts";
-import { eventsOf, submitMany } from "../support/cluster-checks.ts";
+import { eventsOf, orderOf, submitMany } from "../support/cluster-checks.ts";
 import { SmallCluster, T0 } from "../support/small-cluster.ts";
 
 const MS = core.MILLISECOND;
@@ -96,6 +96,35 @@ describe("host lag", () => {
     submitMany(cluster, 150, T0 + 1_000n * MS, (it.withinMs * MS) / 150n);
     cluster.run(T0 + (1_000n + it.withinMs) * MS);
     expect(eventsOf(cluster.at(1), "viewChange")).toHaveLength(1);
+  });
+
+  test.each([
+    { when: "just before a retransmission is due", lostAtMs: 1_930, lagMs: 0n },
+    { when: "by the only host that lags", lostAtMs: 2_300, lagMs: 200n },
+  ])("P-6 a vote that is lost $when is resent before the view times out", ({ lostAtMs, lagMs }) => {
+    const cluster = new SmallCluster(4, { delay: 5n * MS });
+    cluster.crash(cluster.at(3));
+    submitMany(cluster, 30, at(1_000), 53n * MS);
+    cluster.run(at(lostAtMs));
+    let lost = 0;
+    cluster.drops = (from, to, { kind }) =>
+      from.index === 2 && to.index < 2 && kind === "prepare" && lost++ < 2;
+    cluster.run(at(lostAtMs + 100));
+    cluster.at(2).busyUntil = cluster.now + lagMs * MS;
+    cluster.run(at(4_000));
+    expect(eventsOf(cluster.at(1), "viewChange")).toEqual([]);
+    expect(orderOf(cluster.at(1))).toHaveLength(30);
+  });
+
+  test("P-9 a slow block stops counting after 10 s without a vote, as during catch-up", () => {
+    const lag = new LagMonitor();
+    lag.onBlockStarted(at(0));
+    lag.onBlockFinal(at(60_000));
+    const graces = [70_000, 70_001].map((ms) => {
+      lag.onWake(at(ms), at(ms - 250));
+      return lag.grace(at(ms)) / MS;
+    });
+    expect(graces).toEqual([4_000n, 1_000n]);
   });
 
   test("P-6 NEW-VIEW is not repeated once the view has a final height", () => {

@@ -354,6 +354,20 @@ describe("complaints", () => {
     expect(rig.complained).toEqual([]);
   });
 
+  test("P-8, P-9 slow heights under full overload count for 34 s, even if the grace then shrinks", () => {
+    const rig = waiting();
+    const { lag } = rig.context.state;
+    lag.onBlockStarted(T0);
+    for (const height of [1, 2]) {
+      const { now } = rig.at(BigInt(height) * 9_000n * MS).context.state;
+      lag.onWake(now, T0);
+      slow(rig, height);
+    }
+    expect(rig.complained).toEqual([]);
+    slow(rig.at(43_000n * MS), 3);
+    expect(rig.complained).toHaveLength(1);
+  });
+
   test("P-8 a complaint is resent for 40Λ after the last slow height, and sent again after three more", () => {
     const rig = waiting();
     for (const height of [1, 2, 3]) stall(rig, height);

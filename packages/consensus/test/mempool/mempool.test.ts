@@ -72,6 +72,32 @@ test("N-68 slow blocks lower the minimum limit to an eighth, and fast blocks res
   expect(limits).toEqual([256, 128, 64, 32, 32, 32, 64, 128, 256, 256]);
 });
 
+test("N-68 idle time after an invalid transaction does not count as a slow block", () => {
+  const limit = new InFlightLimit<string>();
+  limit.add("forged", 0n);
+  limit.executed(Height.of(1), 0n);
+  limit.remove("forged");
+  const later = 2_000n * MILLISECOND;
+  limit.add("pending", later);
+  limit.executed(Height.of(2), later);
+  expect(limit.available(later)).toBe(IN_FLIGHT_MIN - 1);
+});
+
+test.each([
+  { blockMs: 200n, counted: 8 },
+  { blockMs: 900n, counted: 4 },
+  { blockMs: 2_000n, counted: 2 },
+])("N-68 with a block every $blockMs ms, the limit follows the last $counted", ({ blockMs, counted }) => {
+  const limit = new InFlightLimit<string>();
+  let now = 0n;
+  for (let height = 1; height <= 10; height++) {
+    now += blockMs * MILLISECOND;
+    limit.ordered(Height.of(height), 100);
+    limit.executed(Height.of(height), now);
+  }
+  expect(limit.available(now)).toBe(IN_FLIGHT_MIN + 50 * counted);
+});
+
 test("N-535 the size leaves out ordered transactions, before and after their release", () => {
   const rig = new Rig();
   const [ordered, pending] = [rig.create(1), rig.create(2)];
