@@ -21,6 +21,7 @@ import { headOf, SINGLETON_KEY, type Write } from "@touchmark/state";
 import { copyChain, linkClosedSegments } from "./copy-history.ts";
 import { diffStates, openStoppedChain, type StoppedChain } from "./databases.ts";
 import { type Replay, startReplay, storedBlock } from "./replay.ts";
+import { checkSnapshotPath } from "./snapshot.ts";
 
 const BATCH_WRITES_MAX = 256;
 
@@ -42,6 +43,7 @@ export interface RollbackResult {
  * same blocks again. This repairs damage from a software or disk fault and cannot undo a final block.
  */
 export async function rollback(options: RollbackOptions): Promise<RollbackResult> {
+  checkSnapshotPath(options.snapshot);
   const chain = await openStoppedChain(options.home);
   const directory = `${chain.paths.chain}.rollback`;
   try {

@@ -12,6 +12,7 @@ import {
   readSync,
   renameSync,
   rmSync,
+  statSync,
   writeSync,
 } from "node:fs";
 import { dirname } from "node:path";
@@ -134,13 +135,19 @@ export interface ImportedSnapshot {
   readonly height: Height;
 }
 
+/** Commands call this first, because they may scan the whole database before they open the snapshot. */
+export function checkSnapshotPath(path: string | undefined): void {
+  if (path !== undefined && !(existsSync(path) && statSync(path).isFile()))
+    throw invalidSnapshot(path, "file not found");
+}
+
 /** N-113: Initialises the chain database and the WAL of a home directory that has neither. */
 export async function importSnapshot(home: string, path: string): Promise<ImportedSnapshot> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
   for (const directory of [paths.chain, paths.wal])
     if (existsSync(directory)) throw new NodeError("DESTINATION_EXISTS", { at: directory });
-  if (!existsSync(path)) throw invalidSnapshot(path, "file not found");
+  checkSnapshotPath(path);
   const start = readHomeGenesis(paths);
   const file = SnapshotFile.open(start, path);
   try {

@@ -30,6 +30,7 @@ import { VerifierPool } from "@touchmark/node/verify/verifier-pool";
 import { type AppliedBlock, SINGLETON_KEY } from "@touchmark/state";
 import { openStoppedChain, type StoppedChain } from "./databases.ts";
 import { type Replay, startReplay, storedBlock } from "./replay.ts";
+import { checkSnapshotPath } from "./snapshot.ts";
 import { verifyPages } from "./verify-pages.ts";
 import { type Difference, verifyStorage } from "./verify-storage.ts";
 
@@ -71,6 +72,7 @@ export async function verifyChain({
   snapshot,
   checkSignatures,
 }: VerifyOptions): Promise<VerifySummary> {
+  checkSnapshotPath(snapshot);
   const chain = await openStoppedChain(home);
   try {
     const { start, source } = chain;

@@ -10,7 +10,7 @@ import { discardImport, installImport, replaceChain } from "@touchmark/node/exec
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
 import { readHomeGenesis } from "../admin/databases.ts";
-import { importState, SnapshotFile } from "../admin/snapshot.ts";
+import { checkSnapshotPath, importState, SnapshotFile } from "../admin/snapshot.ts";
 import { HistoryPeers, type PeerConnections } from "./history-peers.ts";
 import { Rebuild, type RebuildCounts } from "./rebuild.ts";
 import { SalvagedChain } from "./salvaged-chain.ts";
@@ -33,6 +33,7 @@ export interface RepairResult extends RebuildCounts {
 export async function repairChain(options: RepairOptions): Promise<RepairResult> {
   const paths = homePaths(options.home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: options.home });
+  checkSnapshotPath(options.snapshot);
   await requireUnlocked(paths.chain);
   installImport(paths.chain);
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
@@ -104,8 +105,6 @@ async function importBase(
   stateHeight: Height,
 ): Promise<void> {
   const start = readHomeGenesis(paths);
-  if (!existsSync(snapshot))
-    throw new NodeError("SNAPSHOT_INVALID", { at: snapshot, detail: "file not found" });
   const file = SnapshotFile.open(start, snapshot);
   try {
     // Y-1: the WAL must have a checkpoint from which the stored blocks continue.

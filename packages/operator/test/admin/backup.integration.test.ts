@@ -298,6 +298,9 @@ test("N-113 an exported snapshot initialises another home and serves as a base f
   expect((await run("snapshot", "import", "--home", other, "--snapshot", file)).err).toMatch(
     /^DESTINATION_EXISTS/,
   );
+  await expect(
+    verifyChain({ home, snapshot: `${file}.missing`, checkSignatures: false }),
+  ).rejects.toMatchObject({ code: "SNAPSHOT_INVALID" });
   expect(await verifyChain({ home, snapshot: file, checkSignatures: true })).toMatchObject({
     from: height,
     difference: undefined,
