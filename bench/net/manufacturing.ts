@@ -27,7 +27,7 @@ async function measureStage(
   const load =
     stage.rates === undefined ? `${concurrency} in flight` : `target ${stage.rates.to.toFixed(0)}/s`;
   process.stderr.write(
-    `${load}: ${run.rate?.toFixed(0)} requests/s, generator CPU ${run.clientCpuPercent} %, ${results}\n`,
+    `${load}: ${run.rate?.toFixed(0)} requests/s, ${run.orderRate?.toFixed(1)} orders/s, generator CPU ${run.clientCpuPercent} %, ${results}\n`,
   );
   return run;
 }

@@ -6,10 +6,11 @@ import { bytesToHex, ID_BYTES, isRejection, secretKeyFromSeed, toId } from "@tou
 import { afterEach, expect, test } from "vitest";
 import { Manufacturing } from "../src/load/manufacturing.ts";
 import { randomDigest } from "../src/load/manufacturing-setup.ts";
+import { transactionsPerOrder } from "../src/load/order-steps.ts";
 
 const DEAD_NODE = "http://127.0.0.1:1";
-/** The transactions of an order without telemetry and seals. */
-const STEPS = 12;
+const ORDER = { units: 1, telemetry: 0, seals: "none", passportReads: 1 } as const;
+const STEPS = transactionsPerOrder(ORDER);
 const servers: Server[] = [];
 
 afterEach(() => {
@@ -50,7 +51,7 @@ function workloadOn(urls: readonly string[], signal = new AbortController().sign
     {
       ...{ kind: "manufacturing", currency: "EUR", parties, arbiter: owner.id, backupArbiter: owner.id },
       nodes: { urls, chainId: "story-0011223344556677", timeoutMs: 30_000, combineSubmissions: false },
-      order: { units: 1, telemetry: 0, seals: "none", passportReads: 1 },
+      order: ORDER,
       ...{ version: toId("vers", bytes), contentDigest: randomDigest() },
       ...{ fabricators: machines, instruments: machines, retirements: [] },
     },

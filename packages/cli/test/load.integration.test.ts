@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { ApiError, ClientError } from "@touchmark/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
+import { htmlReport } from "../src/load/html-report.ts";
 import { Latencies } from "../src/load/latencies.ts";
 import { type RequestResult, runLoad } from "../src/load/load-run.ts";
 import { Measurements } from "../src/load/measurements.ts";
@@ -18,7 +19,8 @@ import { UNREGISTERED_SEED } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
 
 const user = new TestUser();
-const LOAD = ["load", "--currency", "EUR", "--seconds", "1"] as const;
+const AS = ["--as", "alice,bob"] as const;
+const LOAD = ["load", ...AS, "--currency", "EUR", "--seconds", "1"] as const;
 const EXAMPLE = readFileSync(join(import.meta.dirname, "../../../examples/load/manufacturing.yaml"), "utf8");
 
 interface Plan {
@@ -97,7 +99,7 @@ test("rejections are counted by code, and Retry-After is honoured without --rate
   // Rejections are excluded from the latencies.
   expect([run.completed, run.latencies.size]).toEqual([1, 0]);
   await expect(
-    measure({ rate: 1, concurrency: 1, ms: 10 }, () => Promise.reject(new TypeError("ours"))),
+    measure({ rate: 1, concurrency: 1, ms: 1_000 }, () => Promise.reject(new TypeError("ours"))),
   ).rejects.toThrow("ours");
 });
 
@@ -124,7 +126,7 @@ test("a load test reports its results per action", async () => {
 });
 
 test("a missed target exits with 10", async () => {
-  const load = ["load", "--currency", "FEW", "--seconds", "1", "--rate", "10"];
+  const load = ["load", ...AS, "--currency", "FEW", "--seconds", "1", "--rate", "10"];
   const { code, out } = await user.run(...load, "--json");
   expect(code).toBe(EXIT.missed);
   expect(JSON.parse(out)).toMatchObject({
@@ -134,18 +136,19 @@ test("a missed target exits with 10", async () => {
 });
 
 test("the preflight catches a setup error before the test starts", async () => {
-  const { code, out, err } = await user.run("load", "--currency", "NONE", "--seconds", "60");
+  const { code, out, err } = await user.run("load", ...AS, "--currency", "NONE", "--seconds", "60");
   expect([code, out]).toEqual([EXIT.refused, ""]);
   expect(err).toContain("BAD_SIGNATURE");
-  expect((await user.run("load", "--currency", "eur", "--seconds", "60")).code).toBe(EXIT.usage);
+  expect((await user.run("load", ...AS, "--currency", "eur", "--seconds", "60")).code).toBe(EXIT.usage);
 });
 
-test("keys without an account are skipped, or are an error if named with --as", async () => {
+test("keys without an account or a balance are skipped, and --as rejects a key without an account", async () => {
   const file = join(user.directory, "unregistered.txt");
   writeFileSync(file, UNREGISTERED_SEED);
   expect((await user.run("key", "import", "unregistered", file, "--insecure-plain-keys")).code).toBe(EXIT.ok);
-  const { code, err } = await user.run(...LOAD, "--rate", "10");
-  expect(code).toBe(EXIT.ok);
+  const { code, err } = await user.run("load", "--currency", "USD");
+  expect(code).toBe(EXIT.usage);
+  expect(err).toContain("Keys with a balance in USD: none.");
   expect(err).toContain("Skipping key unregistered");
   const named = await user.run(...LOAD, "--as", "alice,unregistered");
   expect(named).toMatchObject({ code: EXIT.usage, out: "" });
@@ -173,7 +176,7 @@ test("an interrupted run prints a partial report and does not pass", async () =>
   });
   expect(run.results).toEqual(new Map([["ok", 5]]));
 
-  const load = ["load", "--currency", "EUR", "--seconds", "60", "--rate", "10", "--json"];
+  const load = ["load", ...AS, "--currency", "EUR", "--seconds", "60", "--rate", "10", "--json"];
   const { code, out } = await interruptWhileRunning(...load);
   expect(code).toBe(EXIT.missed);
   expect(JSON.parse(out)).toMatchObject({ missed: [expect.stringContaining("interrupted")] });
@@ -302,7 +305,7 @@ test("a stage has the latency of the requests that it sent, and the throughput o
 
 test("several processes together send each request once, and the report is one file", async () => {
   const page = join(user.directory, "report.html");
-  const { code, out } = await user.run(
+  const { code, out, err } = await user.run(
     ...LOAD,
     "--rate",
     "5,10",
@@ -315,8 +318,27 @@ test("several processes together send each request once, and the report is one f
   expect(code).toBe(EXIT.ok);
   expect(JSON.parse(out)).toMatchObject({ results: { ok: 15 }, stages: [{ target: 5 }, { target: 10 }] });
   const html = readFileSync(page, "utf8");
+  expect(err).toContain("The test will run for 2 seconds");
   expect(html).toContain("Latency over time");
+  expect(html).toMatch(/nodes \S+, load generator \d+\./);
   expect(html).not.toMatch(/NaN|Infinity|<script|src=|href=/);
+});
+
+test("the report counts confirmed orders, and no line turns back when throughput falls under overload", () => {
+  const run = new Measurements([4, 8, 16].map((rate) => steadyStage(rate, 1_000)));
+  const record = (action: string, dueAt: number) =>
+    run.record({ action, isRead: false, code: "ok", dueAt, endedAt: dueAt + 10 });
+  expect(run.orderRate).toBeUndefined();
+  record("order.place", 500);
+  // The first is in the warm-up, and the last is after the end.
+  for (const at of [0, 1_100, 1_200, 1_300, 2_100, 2_995]) record("order.confirm", at);
+  expect(run.orderRate).toBeCloseTo(4 / 2.7);
+  const html = htmlReport(run, { about: [], missed: [], warnings: [] });
+  for (const text of ["Latency by load", "<td>1.48</td>"]) expect(html).toContain(text);
+  for (const [, points = ""] of html.matchAll(/points="(.+?)"/g)) {
+    const positions = points.split(" ").map(Number.parseFloat);
+    expect(positions).toEqual(positions.toSorted((a, b) => a - b));
+  }
 });
 
 test("a plot omits the points that its axes cannot show, and escapes names", () => {
@@ -332,6 +354,7 @@ test("a plot omits the points that its axes cannot show, and escapes names", () 
 test("flags override the workload file", () => {
   const read = (flags = {}) => readSettings({ name: "a.yaml", text: EXAMPLE }, flags, 2);
   expect(read()).toMatchObject({ concurrency: 1_000, targets: { p99: 2_000 } });
+  expect([read().stepMs, read({ concurrency: "9" }).stepMs]).toEqual([9_000 / 19, undefined]);
   expect(read().stages[1]).toEqual({ ms: 30_000, rates: { from: 10, to: 60 } });
   expect(read({ rate: "0..5,7", seconds: "2", p99: "1s" })).toMatchObject({
     stages: [{ ms: 2_000, rates: { from: 0, to: 5 } }, steadyStage(7, 2_000)],

@@ -12,7 +12,12 @@ test("the example workload completes its orders and retires its machines on a no
   const output = await devnet.run(`load ${EXAMPLE} --rate 4 --seconds 1 --p99 10m --json`);
   const report: unknown = JSON.parse(output.trim().split("\n").at(-1) ?? "");
   expect(report).toMatchObject({ results: { ok: 4 }, missed: [], latencies: { "order.place": {} } });
+  expect(report).toMatchObject({ ordersPerSecond: 0, nodeVersion: expect.stringMatching(/^\d+\./) });
   expect(output).not.toMatch(/not completed|not retired/);
+});
+
+test("without --as, payments use only the keys that have a balance", async () => {
+  expect(await devnet.run("load --currency EUR --rate 4 --seconds 1")).toContain("ok: 4");
 });
 
 test("a key that cannot act is rejected before its transactions time out", async () => {

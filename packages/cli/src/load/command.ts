@@ -1,5 +1,8 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { durationInWords } from "@touchmark/client/text";
+import { Duration, MILLISECOND } from "@touchmark/core";
 import type { Command } from "commander";
+import manifest from "../../package.json" with { type: "json" };
 import { Session, type SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
@@ -9,8 +12,9 @@ import { generate, type WorkloadPlan, workloadOf } from "./generator.ts";
 import { htmlReport, type ReportContext } from "./html-report.ts";
 import { retireRecords } from "./manufacturing-setup.ts";
 import { Measurements } from "./measurements.ts";
-import { prepareWorkload, readerOf } from "./prepare.ts";
-import { missedTargets, printReport, progressOf, warningsOf } from "./report.ts";
+import { checkNodes, prepareWorkload, readerOf } from "./prepare.ts";
+import { missedTargets, printReport, progressOf, type Versions, warningsOf } from "./report.ts";
+import { durationOf } from "./schedule.ts";
 import {
   CONCURRENCY,
   CONCURRENCY_AT_RATE,
@@ -33,13 +37,13 @@ const FLAGS: readonly Flag[] = [
   ["--processes <count>", "Generator processes (default: 1)"],
   [
     "--concurrency <count>",
-    `Maximum requests in flight (default: ${CONCURRENCY_AT_RATE} per node, or ${CONCURRENCY} without a rate)`,
+    `Maximum requests in flight (default: ${CONCURRENCY_AT_RATE} per node, or ${CONCURRENCY} without a rate, and fewer while orders are slow)`,
   ],
   ["--p50 <duration>", "Fail if the median latency of any action exceeds this"],
   ["--p99 <duration>", "Fail if the 99th percentile latency of any action exceeds this"],
   ["--failed <percent>", "Fail if more than this percentage of requests fails (default: 1)"],
   ["--currency <code>", "Currency to pay in. Required without a file"],
-  ["--as <names>", "Payments only: comma-separated key names (default: all keys with an account)"],
+  ["--as <names>", "Payments only: comma-separated key names (default: all keys with a balance)"],
   ["--mix <actions>", "Payments only: weights of pay, hold and read, such as pay=8,read=2 (default: pay)"],
   ["--ops <count>", "Payments only: operations per transaction (default: 1)"],
 ];
@@ -62,7 +66,7 @@ function checkReportPath(path: string): void {
   if (isNew) rmSync(path);
 }
 
-function describe(workload: WorkloadPlan, settings: Settings, startedAt: Date): ReportContext["about"] {
+function describe(workload: WorkloadPlan, settings: Settings, versions: Versions): ReportContext["about"] {
   const { p50, p99, failedPercent } = settings.targets;
   const limits = Object.entries({ p50, p99 }).filter(([, ms]) => Number.isFinite(ms));
   const shape =
@@ -70,12 +74,16 @@ function describe(workload: WorkloadPlan, settings: Settings, startedAt: Date): 
       ? `${workload.parties.length} keys, ${workload.ops} operations per transaction`
       : `each order has ${workload.order.units} units, ${workload.order.telemetry} telemetry reports and ${workload.order.passportReads} passport reads; seals: ${workload.order.seals}`;
   return [
-    ["started", startedAt.toISOString()],
+    ["started", new Date().toISOString()],
+    ["release", `nodes ${versions.nodeVersion}, load generator ${versions.version}`],
     ["workload", `${workload.kind}: ${shape}`],
     ["chain", workload.nodes.chainId],
     ["nodes", workload.nodes.urls.join(", ")],
     ["processes", settings.processes],
-    ["concurrency", settings.concurrency],
+    [
+      "concurrency",
+      settings.stepMs === undefined ? settings.concurrency : `automatic, up to ${settings.concurrency}`,
+    ],
     ["targets", [...limits.map(([name, ms]) => `${name} ${ms} ms`), `${failedPercent}% failed`].join(", ")],
   ];
 }
@@ -96,7 +104,7 @@ async function preflight({ io }: Session, plan: WorkloadPlan): Promise<void> {
 
 /** Prints a progress line every second. */
 async function measure({ io }: Session, workload: WorkloadPlan, settings: Settings) {
-  const { stages, targets, concurrency, processes } = settings;
+  const { stages, targets, concurrency, stepMs, processes } = settings;
   const run = new Measurements(stages, [targets.p50, targets.p99]);
   let timer: NodeJS.Timeout | undefined;
   const onStart = () => {
@@ -115,7 +123,7 @@ async function measure({ io }: Session, workload: WorkloadPlan, settings: Settin
   };
   try {
     const { openOrders, errors } = await generate(
-      { workload, concurrency, processes, stopped: io.interrupted, onStart },
+      { workload, concurrency, stepMs, processes, stopped: io.interrupted, onStart },
       run,
     );
     return {
@@ -146,12 +154,16 @@ export function addLoadCommand(
       // --as can name several keys, but a session signs in with one.
       const readAs = options.readAs ?? readerOf(session, settings.workload);
       const reading = readAs === undefined ? session : new Session(io, { ...options, readAs });
+      const nodeVersions = await checkNodes(reading).catch(setupFailure(session));
+      const versions = { version: manifest.version, nodeVersion: nodeVersions.join(", ") };
+      const duration = Duration.of(BigInt(durationOf(settings.stages)) * MILLISECOND);
+      io.err(`The test will run for ${durationInWords(duration)}, plus setup and clean-up.\n`);
       const workload = await prepareWorkload(reading, settings.workload).catch(setupFailure(session));
       try {
         await preflight(session, workload).catch(setupFailure(session));
-        const about = describe(workload, settings, new Date());
+        const about = describe(workload, settings, versions);
         const { run, ...verdict } = await measure(session, workload, settings);
-        printReport(session, run, verdict);
+        printReport(session, run, verdict, versions);
         if (flags.html !== undefined) {
           writeReport(flags.html, htmlReport(run, { about, ...verdict }), "w");
           session.out.note(`Wrote ${flags.html}.`);

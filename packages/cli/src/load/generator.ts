@@ -69,7 +69,7 @@ function startChild(record: (sample: Sample) => void) {
   };
 }
 
-export interface Generation extends Pick<LoadPlan, "concurrency"> {
+export interface Generation extends Pick<LoadPlan, "concurrency" | "stepMs"> {
   readonly workload: WorkloadPlan;
   readonly processes: number;
   readonly stopped: AbortSignal;
@@ -79,7 +79,7 @@ export interface Generation extends Pick<LoadPlan, "concurrency"> {
 
 /** Runs the stages of `measurements`. If a child process exits, the others stop, and their results are kept. */
 export async function generate(
-  { workload, concurrency, processes: count, stopped, onStart }: Generation,
+  { workload, concurrency, stepMs, processes: count, stopped, onStart }: Generation,
   measurements: Measurements,
 ): Promise<{ readonly openOrders: number; readonly errors: readonly string[] }> {
   const { stages, record } = measurements;
@@ -97,6 +97,7 @@ export async function generate(
     const running = children.map((child, index) => {
       const plan = {
         stages,
+        stepMs,
         concurrency: Math.floor((concurrency + index) / count),
         share: { index, count },
       };
@@ -108,7 +109,8 @@ export async function generate(
     });
     if (stopped.aborted) stop();
     else stopped.addEventListener("abort", stop, { signal: ended.signal });
-    const all = count === 1 ? [runWorkload(workload, { stages, concurrency }, record, stopped)] : running;
+    const all =
+      count === 1 ? [runWorkload(workload, { stages, concurrency, stepMs }, record, stopped)] : running;
     const results = (await Promise.all(all)).filter((it) => it !== undefined);
     for (const { summary } of results) measurements.addSummary(summary);
     return { openOrders: results.reduce((sum, it) => sum + it.openOrders, 0), errors };

@@ -39,7 +39,7 @@ function latencySeries(run: Measurements, periods: readonly Period[], x: (period
 }
 
 function plotsOf(run: Measurements): readonly string[] {
-  const { timeline, stagePeriods } = run;
+  const { timeline } = run;
   const middle = ({ from, to }: Period) => (from + to) / 2 / MS_PER_SECOND;
   const rates = (of: (period: Period) => number) => timeline.map((it) => ({ x: middle(it), y: of(it) }));
   const throughput = [
@@ -51,8 +51,6 @@ function plotsOf(run: Measurements): readonly string[] {
       points: run.total.failed > 0 ? rates((it) => run.perSecond(it, it.failed)) : [],
     },
   ];
-  const byTarget = stagePeriods.toSorted((a, b) => (a.target ?? 0) - (b.target ?? 0));
-  const curve = latencySeries(run, byTarget, (it) => run.perSecond(it, it.succeeded));
   return [
     linePlot({
       title: "Throughput over time",
@@ -66,25 +64,43 @@ function plotsOf(run: Measurements): readonly string[] {
       y: LATENCY,
       series: latencySeries(run, timeline, middle),
     }),
-    stagePeriods.length > 1
-      ? linePlot({
-          title: "Latency by throughput",
-          x: { label: "Successful requests per second" },
-          y: LATENCY,
-          series: curve,
-        })
-      : "<p>To plot latency by throughput, run several stages or a ramp, such as <code>--rate 10..200</code>.</p>",
+  ];
+}
+
+/** The x axis is the target rate. The achieved rate stalls or falls under overload, and the line would cross itself. */
+function curvesOf(run: Measurements): readonly string[] {
+  if (run.stagePeriods.length < 2)
+    return [
+      "<p>To plot the results by load, run several stages or a ramp, such as <code>--rate 10..200</code>.</p>",
+    ];
+  const targetOf = (period: Period) => period.target ?? 0;
+  const periods = run.stagePeriods.toSorted((a, b) => targetOf(a) - targetOf(b));
+  const rates = (of: (period: Period) => number) => periods.map((it) => ({ x: targetOf(it), y: of(it) }));
+  const x = { label: "Target requests per second" };
+  const series = [
+    { name: "target", colour: 6, isDashed: true, points: rates(targetOf) },
+    { name: "succeeded", colour: 3, points: rates((it) => run.perSecond(it, it.succeeded)) },
+  ];
+  return [
+    linePlot({ title: "Throughput by load", x, y: { label: "Requests per second" }, series }),
+    linePlot({ title: "Latency by load", x, y: LATENCY, series: latencySeries(run, periods, targetOf) }),
   ];
 }
 
 function summaryOf(run: Measurements): string {
-  const { seconds, completed, rate } = totalsOf(run);
+  const { seconds, completed, rate, ordersPerSecond } = totalsOf(run);
   const { p50, p99 } = summarise(run.total.latencies);
-  const failed = `${run.failedPercent.toFixed(2)}%`;
-  return htmlTable(
-    ["duration (s)", "requests", "successes per second", "failed", "p50 (ms)", "p99 (ms)", "generator CPU"],
-    [[seconds, completed, rate ?? "-", failed, p50, p99, `${run.clientCpuPercent}%`]],
-  );
+  const columns = {
+    "duration (s)": seconds,
+    requests: completed,
+    "successes per second": rate ?? "-",
+    ...(ordersPerSecond !== undefined && { "completed orders per second": ordersPerSecond }),
+    failed: `${run.failedPercent.toFixed(2)}%`,
+    "p50 (ms)": p50,
+    "p99 (ms)": p99,
+    "generator CPU": `${run.clientCpuPercent}%`,
+  };
+  return htmlTable(Object.keys(columns), [Object.values(columns)]);
 }
 
 export function htmlReport(run: Measurements, { about, missed, warnings }: ReportContext): string {
@@ -114,7 +130,8 @@ export function htmlReport(run: Measurements, { about, missed, warnings }: Repor
     ...missed.map((it) => notice("missed")(`Missed: ${it}.`)),
     ...warnings.map(notice("warning")),
     summaryOf(run),
-    "<p>A transaction's latency runs from the time at which it was due until it was final. Rejected requests have no latency.</p>",
+    "<p>A transaction's latency runs from the time at which it was due until it was final. Rejected and unsent requests have no latency.</p>",
+    ...curvesOf(run),
     ...plotsOf(run),
     section(
       "Stages",

@@ -4,6 +4,7 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { ApiError, ClientError, systemTimer } from "@touchmark/client";
+import { ConcurrencyLimit } from "./concurrency-limit.ts";
 import { dueTimeOf, durationOf, requestCountOf, type Stage } from "./schedule.ts";
 
 /** The result of a request: `ok` or an error code. */
@@ -28,6 +29,8 @@ export interface LoadPlan {
   readonly stages: readonly Stage[];
   /** The maximum number of requests in flight. */
   readonly concurrency: number;
+  /** If set, `runLoad` keeps only as many requests in flight as the network completes in this time. */
+  readonly stepMs?: number | undefined;
   /** With several processes, this one sends the requests whose number modulo `count` is `index`. */
   readonly share?: { readonly index: number; readonly count: number };
 }
@@ -68,6 +71,7 @@ export async function sendOnSchedule(
   { stages, concurrency, share = WHOLE }: LoadPlan,
   send: (seq: number, dueAt: number) => Promise<unknown>,
   stopped: AbortSignal = new AbortController().signal,
+  limit?: ConcurrencyLimit,
 ): Promise<Counts> {
   const [startedAt, ms] = [performance.now(), durationOf(stages)];
   const until = startedAt + ms + Math.min(GRACE_MS, GRACE_FACTOR * ms);
@@ -81,7 +85,7 @@ export async function sendOnSchedule(
     const waitMs = startedAt + due - performance.now();
     // A generator that is late must still read its responses.
     await (waitMs > 0 ? systemTimer.sleep(waitMs, stopped) : setImmediate());
-    if (inFlight.size >= concurrency) {
+    if (inFlight.size >= (limit?.value ?? concurrency)) {
       delayed++;
       await new Promise<void>((resolve) => {
         onSlotFree = resolve;
@@ -112,19 +116,23 @@ async function sendInClosedLoop(
   { stages, concurrency, share = WHOLE }: LoadPlan,
   send: (seq: number, dueAt: number) => Promise<number>,
   stopped: AbortSignal,
+  limit?: ConcurrencyLimit,
 ): Promise<Counts> {
   const until = performance.now() + durationOf(stages);
   let next = 0;
-  const runSender = async (): Promise<void> => {
+  const runSender = async (sender: number): Promise<void> => {
     while (!stopped.aborted && performance.now() < until) {
-      const retryMs = await send(share.index + share.count * next++, performance.now());
+      const isActive = sender < (limit?.value ?? concurrency);
+      const retryMs = isActive
+        ? await send(share.index + share.count * next++, performance.now())
+        : DEFAULT_RETRY_MS;
       const remainingMs = until - performance.now();
       if (retryMs > 0) await systemTimer.sleep(Math.max(0, Math.min(retryMs, remainingMs)), stopped);
       // A long Retry-After must not extend the run.
       if (retryMs >= remainingMs) break;
     }
   };
-  await Promise.all(Array.from({ length: concurrency }, runSender));
+  await Promise.all(Array.from({ length: concurrency }, (_, sender) => runSender(sender)));
   return { delayed: 0, late: 0, unsent: 0 };
 }
 
@@ -136,16 +144,19 @@ export async function runLoad(
   stopped: AbortSignal = new AbortController().signal,
 ): Promise<RunSummary> {
   const [startedAt, cpuBefore] = [performance.now(), process.cpuUsage()];
+  const { concurrency, stepMs, share = WHOLE } = plan;
+  const limit = stepMs === undefined ? undefined : new ConcurrencyLimit(concurrency, stepMs, share.count);
   const send = async (seq: number, dueAt: number): Promise<number> => {
     const { action, isRead, result } = request(seq);
     const { code, retryMs } = await result.then((it) => ({ code: it, retryMs: 0 }), resultOfError);
+    const endedAt = performance.now() - startedAt;
+    if (code === "ok" && !isRead) limit?.recordFinal(endedAt);
     // An aborted request has no result to count.
-    if (code !== "ABORTED")
-      record({ action, isRead, code, dueAt: dueAt - startedAt, endedAt: performance.now() - startedAt });
+    if (code !== "ABORTED") record({ action, isRead, code, dueAt: dueAt - startedAt, endedAt });
     return retryMs;
   };
   const isOpenLoop = plan.stages.every((it) => it.rates !== undefined);
-  const counts = await (isOpenLoop ? sendOnSchedule : sendInClosedLoop)(plan, send, stopped);
+  const counts = await (isOpenLoop ? sendOnSchedule : sendInClosedLoop)(plan, send, stopped, limit);
   const { user, system } = process.cpuUsage(cpuBefore);
   const ms = performance.now() - startedAt;
   const cpuPercent = Math.round((user + system) / (MICROSECONDS_IN_A_PERCENT * ms));

@@ -98,7 +98,8 @@ export class Measurements {
   private readonly intervals = new Map<number, Period>();
   private readonly intervalMs: number;
   private recent = new Period(0, 0);
-  private steadySuccesses = 0;
+  /** The successes after the warm-up, by action. */
+  private readonly steadySuccesses = new Map<string, number>();
   private stoppedAt = Number.POSITIVE_INFINITY;
 
   /** `limits` are latency targets in milliseconds. */
@@ -119,7 +120,8 @@ export class Measurements {
         this.failures.get(action) ?? added(this.failures, action, new Map<RequestResult, number>()),
         code,
       );
-    else if (endedAt >= WARM_UP * this.total.to && endedAt <= this.total.to) this.steadySuccesses++;
+    else if (endedAt >= WARM_UP * this.total.to && endedAt <= this.total.to)
+      increment(this.steadySuccesses, action);
     const ms = latencyOf(sample);
     if (ms !== undefined)
       (this.latencies.get(action) ?? added(this.latencies, action, new Latencies(this.limits))).add(ms);
@@ -173,8 +175,18 @@ export class Measurements {
 
   /** Successes per second between the end of the warm-up and the end of the run. */
   get rate(): number | undefined {
+    return this.steadyRate([...this.steadySuccesses.values()].reduce((sum, it) => sum + it, 0));
+  }
+
+  /** Confirmed orders per second in the same time. Undefined for a workload without orders. */
+  get orderRate(): number | undefined {
+    if (!this.counts.has("order.place")) return undefined;
+    return this.steadyRate(this.steadySuccesses.get("order.confirm") ?? 0);
+  }
+
+  private steadyRate(count: number): number | undefined {
     const ms = this.ms - WARM_UP * this.total.to;
-    return ms > 0 ? (MS_PER_SECOND * this.steadySuccesses) / ms : undefined;
+    return ms > 0 ? (MS_PER_SECOND * count) / ms : undefined;
   }
 
   /** Unsent requests count as failures. */

@@ -18,6 +18,7 @@ import {
   idOf,
   type Machine,
   type ManufacturingPlan,
+  type OrderShape,
   randomDigest,
   randomName,
 } from "./manufacturing-setup.ts";
@@ -57,6 +58,11 @@ const NOW = Duration.of(0n);
 /** The only review window that every network allows, whatever its `windowMin` and `windowMax`. */
 const REVIEW_WINDOW = Duration.of(7n * DAY);
 const UID_BYTES = 12;
+const [BASIC_STEPS, SEAL_STEPS] = [12, 3];
+
+export function transactionsPerOrder({ telemetry, seals }: OrderShape): number {
+  return BASIC_STEPS + telemetry + (seals === "none" ? 0 : SEAL_STEPS);
+}
 
 function step(action: string, by: TransactionStep["by"], ops: TransactionStep["ops"]): TransactionStep {
   return { action, by, ops };

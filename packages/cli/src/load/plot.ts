@@ -109,10 +109,12 @@ export function linePlot(plot: Plot): string {
     }))
     .filter((it) => it.points.length > 0);
   if (series.length === 0) return "";
-  const valuesOf = (axis: keyof Point) => series.flatMap(({ points }) => points.map((it) => it[axis]));
+  const allY = series.flatMap(({ points }) => points.map((it) => it.y));
   const [right, bottom] = [WIDTH - RIGHT, HEIGHT - BOTTOM];
-  const x = scaleOf(plot.x, valuesOf("x"), LEFT, right);
-  const y = scaleOf(plot.y, valuesOf("y"), bottom, TOP);
+  // Includes points without a value, so that plots of the same periods have the same axis.
+  const allX = plot.series.flatMap(({ points }) => points.map((it) => it.x)).filter((it) => fits(plot.x, it));
+  const x = scaleOf(plot.x, allX, LEFT, right);
+  const y = scaleOf(plot.y, allY, bottom, TOP);
   const grid = [
     ...x.ticks.map(
       (it) =>

@@ -7,7 +7,7 @@ import { didYouMean, EXIT, notFoundError, toCliError, usageError } from "../term
 import type { WorkloadPlan } from "./generator.ts";
 import { PART_ROLES, type Part, setUpManufacturing } from "./manufacturing-setup.ts";
 import type { KeyNames, ManufacturingSettings, PaymentsSettings, Settings } from "./settings.ts";
-import { itemAt, type Nodes, type Party } from "./workload.ts";
+import { apisOf, itemAt, type Nodes, type Party } from "./workload.ts";
 
 const LIST_KEYS = "Run `touchmark key list` to see your keys.";
 
@@ -85,11 +85,29 @@ async function registeredKeys(session: Session): Promise<KeyNames> {
   return { names, source: "--as" };
 }
 
+async function fundedParties(session: Session, nodes: Nodes, currency: string): Promise<readonly Party[]> {
+  const funded: Party[] = [];
+  for (const party of await partiesOf(session, await registeredKeys(session))) {
+    // In members mode, only its holder can read a balance.
+    const { items } = await itemAt(apisOf(nodes, party), 0).balances(party.id, {
+      signal: session.io.interrupted,
+    });
+    if (items.some((it) => it.currency === currency && it.balance.free > 0)) funded.push(party);
+  }
+  session.io.err(
+    `Keys with a balance in ${currency}: ${funded.map((it) => it.name).join(", ") || "none"}.\n`,
+  );
+  return funded;
+}
+
 async function preparePayments(session: Session, nodes: Nodes, { keys, ...settings }: PaymentsSettings) {
-  const all = await partiesOf(session, keys ?? (await registeredKeys(session)));
+  const all = await (keys ? partiesOf(session, keys) : fundedParties(session, nodes, settings.currency));
   const parties = [...new Map(all.map((it) => [bytesToHex(it.id), it])).values()];
   if (parties.length < 2)
-    throw usageError("a load test needs at least two keys with accounts", "Choose them with --as alice,bob.");
+    throw usageError(
+      `a load test needs at least two keys with a balance in ${settings.currency}`,
+      "Fund two accounts, or choose other keys with --as alice,bob.",
+    );
   return { ...settings, nodes, parties };
 }
 
@@ -126,16 +144,22 @@ async function prepareManufacturing(session: Session, nodes: Nodes, settings: Ma
   return await setUpManufacturing(options, session.io.interrupted);
 }
 
-/** Orders move to the next node after a failure, so the preflight would not report a node that is down. */
-async function checkNodes({ apis, io }: Session, expected: string): Promise<void> {
-  for (const api of apis) {
-    const { chainId } = await api.status({ signal: io.interrupted });
+/**
+ * Returns the nodes' releases. Orders move to the next node after a failure, so the preflight would not report a node
+ * that is down.
+ */
+export async function checkNodes(session: Session): Promise<readonly string[]> {
+  const [expected, versions] = [await session.chainId(), new Set<string>()];
+  for (const api of session.apis) {
+    const { chainId, version } = await api.status({ signal: session.io.interrupted });
+    versions.add(version);
     if (chainId !== expected)
       throw usageError(
         `${api.url} is on the chain ${chainId}, expected ${expected}`,
         "Choose the nodes of one network.",
       );
   }
+  return [...versions];
 }
 
 export async function prepareWorkload(
@@ -144,7 +168,6 @@ export async function prepareWorkload(
 ): Promise<WorkloadPlan> {
   const urls = session.apis.map((it) => it.url);
   const nodes = { urls, chainId: await session.chainId(), timeoutMs: session.timeoutMs };
-  await checkNodes(session, nodes.chainId);
   return workload.kind === "payments"
     ? await preparePayments(session, nodes, workload)
     : await prepareManufacturing(session, nodes, workload);

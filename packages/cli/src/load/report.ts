@@ -45,7 +45,11 @@ export function warningsOf(
     ...(late > 0
       ? [`${late} requests were sent over ${LATE_MS} ms late, because the generator or its host was busy.`]
       : []),
-    ...(delayed > 0 ? [`${delayed} requests waited because of the concurrency limit.`] : []),
+    ...(delayed > 0
+      ? [
+          `${delayed} requests waited because of the concurrency limit. If the network was not saturated, set a higher --concurrency.`,
+        ]
+      : []),
     ...(results.has(NOT_SENT)
       ? [`${results.get(NOT_SENT)} requests were never sent. The latencies leave them out, and are too low.`]
       : []),
@@ -84,21 +88,30 @@ export function actionRows(run: Measurements) {
 }
 
 export function totalsOf(run: Measurements) {
-  const { completed, total, rate, delayed, clientCpuPercent } = run;
+  const { completed, total, rate, orderRate, delayed, clientCpuPercent } = run;
   return {
     seconds: rounded(run.ms / MS_PER_SECOND),
     completed,
     succeeded: total.succeeded,
     rate: rate && rounded(rate),
+    ordersPerSecond: orderRate && Number(orderRate.toFixed(2)),
     delayed: delayed === 0 ? undefined : delayed,
     clientCpuPercent,
   };
+}
+
+export interface Versions {
+  /** The release of the load generator. */
+  readonly version: string;
+  /** The releases that the nodes report, separated by commas. */
+  readonly nodeVersion: string;
 }
 
 export function printReport(
   { out, isJson }: Session,
   run: Measurements,
   { missed, warnings }: { readonly missed: readonly string[]; readonly warnings: readonly string[] },
+  versions: Versions,
 ): void {
   const [results, stages] = [[...run.results].sort(([, a], [, b]) => b - a), stageRows(run)];
   if (isJson) {
@@ -106,6 +119,7 @@ export function printReport(
       [...run.latencies].map(([action, it]) => [action, { ...summarise(it), buckets: it.buckets }]),
     );
     out.record({
+      ...versions,
       ...totalsOf(run),
       results: Object.fromEntries(results),
       missed,
@@ -115,7 +129,7 @@ export function printReport(
     });
     return;
   }
-  out.record(totalsOf(run));
+  out.record({ ...versions, ...totalsOf(run) });
   out.note("");
   out.list(["seconds", "target", "rate", "failed", "p50", "p90", "p99"], stages, "No stages.", {
     table: "stages",

@@ -5,6 +5,7 @@ import { OPS_MAX } from "@touchmark/state";
 import { usageError } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";
 import { DEFAULT_ORDER, type OrderShape, type Part } from "./manufacturing-setup.ts";
+import { transactionsPerOrder } from "./order-steps.ts";
 import { type PaymentsPlan, parseMix } from "./payments.ts";
 import { durationOf, requestCountOf, type Stage, steadyStage } from "./schedule.ts";
 
@@ -30,7 +31,7 @@ export interface KeyNames {
 }
 
 export interface PaymentsSettings extends Pick<PaymentsPlan, "kind" | "currency" | "mix" | "ops"> {
-  /** Undefined means every key that has an account. */
+  /** Undefined means every key that has a balance. */
   readonly keys: KeyNames | undefined;
 }
 
@@ -54,6 +55,8 @@ export interface Settings {
   readonly workload: PaymentsSettings | ManufacturingSettings;
   readonly stages: readonly Stage[];
   readonly concurrency: number;
+  /** Undefined if the concurrency is fixed. */
+  readonly stepMs: number | undefined;
   readonly processes: number;
   readonly targets: Targets;
 }
@@ -63,6 +66,8 @@ export const CONCURRENCY = 50;
 /** The default with a rate. It is close to a node's limit on concurrent requests per address (N-73). */
 export const CONCURRENCY_AT_RATE = 500;
 export const DEFAULT_SECONDS = 30;
+/** The share of a test that one order may take. About this share of the orders is still open at the end. */
+const ORDER_TIME_SHARE = 0.15;
 const [RATE_MAX, CONCURRENCY_MAX, PROCESSES_MAX, STAGES_MAX, STEPS_MAX] = [100_000, 10_000, 64, 100, 1_000];
 const [DURATION_MAX, LATENCY_MAX] = [Duration.of(7n * DAY), Duration.of(10n * MINUTE)];
 const MS_PER_SECOND = 1_000;
@@ -227,11 +232,15 @@ export function readSettings(
   const workload = readWorkload(file, flags, source !== undefined);
   const stages = stagesOf(readStages(file), flags);
   const perNode = stages.some((it) => it.rates === undefined) ? CONCURRENCY : CONCURRENCY_AT_RATE;
-  const concurrency =
-    integer("concurrency", CONCURRENCY_MAX) ?? Math.min(CONCURRENCY_MAX, perNode * nodeCount);
+  const fixed = integer("concurrency", CONCURRENCY_MAX);
+  const concurrency = fixed ?? Math.min(CONCURRENCY_MAX, perNode * nodeCount);
+  const stepMs =
+    workload.kind === "manufacturing" && fixed === undefined
+      ? (ORDER_TIME_SHARE * durationOf(stages)) / transactionsPerOrder(workload.order)
+      : undefined;
   const processes = Math.min(concurrency, integer("processes", PROCESSES_MAX) ?? 1);
   const targets = readTargets(file.section("targets"), flags);
   file.rejectUnknownKeys();
   checkStages(stages);
-  return { workload, stages, concurrency, processes, targets };
+  return { workload, stages, concurrency, stepMs, processes, targets };
 }
