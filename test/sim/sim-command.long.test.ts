@@ -17,6 +17,15 @@ test.each([
   ],
   ["replica/restore.ts", "viewActive = false", "viewActive = true"],
   ["replica/restore.ts", "preparedIn = message.view", "preparedIn ??= message.view"],
+  ["order/ranking.ts", "this.remove(this.timestampOfLane[lane] ?? NO_TIMESTAMP);", "continue;"],
+  ["intake/carriers.ts", "record.carriers.includes(lane)", "false"],
+  ["agreement/complaints.ts", "complaint.height === highestFinalHeight", "false"],
+  ["order/order-engine.ts", "sightings.freeUpTo(lane, ignoredUpTo, entries);", ";"],
+  [
+    "order/remembered.ts",
+    "const until = this.rules.rememberedUntil(latest, this.ttl);",
+    "const until = latest;",
+  ],
 ])("random search finds a bug in %s: %s", (file, original, replacement) => {
   expect(mutateOne(file, original, replacement, 1_800)).toContain("found 1 of 1");
 });

@@ -125,11 +125,13 @@ export class Complaints implements Property {
       this.violations.push(
         `host ${host} requested view ${view} of epoch ${epoch} with too few current complaints`,
       );
-    if (epoch !== state.position.epoch || view !== state.position.view) state.opposedAt = undefined;
+    const { position, opposedAt } = state;
+    if (epoch !== position.epoch || view !== position.view) state.opposedAt = undefined;
     state.position = message;
-    if (state.opposedAt !== undefined && at > state.opposedAt)
+    const signedIn = kind === "viewChange" ? view - 1 : view;
+    if (opposedAt !== undefined && at > opposedAt && epoch === position.epoch && signedIn === position.view)
       this.violations.push(
-        `host ${host} signed a ${kind} in view ${view} of epoch ${epoch}, which a quorum opposed at ${state.opposedAt}`,
+        `host ${host} signed a ${kind} in view ${signedIn} of epoch ${epoch}, which a quorum opposed at ${opposedAt}`,
       );
   }
 

@@ -309,20 +309,16 @@ export class Moves {
     return this.states.view % this.run.cluster.plan.validators;
   }
 
-  /** P-12: complaints arrive one at a time and far apart. The chain stays stalled, or resumes between them. */
+  /** P-12: complaints arrive one at a time and far apart. The chain resumes after the first, and then stays stalled. */
   *spreadComplaints(): Statements {
-    const { prng } = this;
     const proposals = `preprepare of view ${this.states.view}`;
-    const resumes = prng.chance(0.5);
-    const gapMs = prng.pick([100, 6_000, 6_000]);
-    const to = this.some().join(" ");
+    const hosts = this.prng.shuffle(this.correct).slice(0, 3);
     yield "drop complaint";
-    for (const [round, host] of prng.shuffle(this.correct).slice(0, prng.between(2, 3)).entries()) {
-      if (round > 0) yield `run ${gapMs} ms`;
-      yield `drop ${proposals}, pass complaint from ${host} to ${to}`;
-      yield* this.load(1);
+    for (const [round, host] of hosts.entries()) {
+      if (round > 0) yield "run 5 s";
+      yield `drop ${proposals}, pass complaint from ${host}, submit A to ${host}`;
       yield `wait until complaint from ${host} is sent within 4 s, run 1 ms, drop complaint, run 100 ms`;
-      if (resumes) yield `pass ${proposals}`;
+      if (round === 0) yield `pass ${proposals}`;
     }
     yield `pass ${proposals}, run 1100 ms`;
   }
@@ -349,13 +345,13 @@ export class Moves {
         // This lane's sighting may be covered only after the transaction has expired.
         [`hold batch from ${host}, drop body from ${host} to ${this.some().join(" ")}, submit A to ${host}`],
         [`crash ${host}`],
-        this.crash([host]),
         this.oddTransactions(),
       ]);
       // Transactions do not always expire in the order of their blocks.
       for (const share of prng.shuffle([0.3, 0.9]))
         yield `submit A to ${prng.pick(this.correct)} valid ${share * SHORT_TTL_MS} ms, run 150 ms`;
-      yield `run ${Math.round(SHORT_TTL_MS * prng.pick([0.3, 0.6, 1.1, 1.6]))} ms`;
+      if (prng.chance(0.5)) yield `run 300 ms, crash ${host}, restart ${host}`;
+      yield `run ${Math.round(SHORT_TTL_MS * prng.pick([0.3, 0.6, 1.4, 1.4]))} ms`;
       yield `restart ${host}, heal`;
     }
   }

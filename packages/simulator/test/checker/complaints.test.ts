@@ -10,9 +10,9 @@ interface Case {
   readonly progresses: boolean;
 }
 
-/** Host 0 receives the complaints of validators 1 and 2. Returns which of its two choices are allowed. */
+/** Host 0 receives the complaints of validators 1 and 2. Returns which of its choices are allowed. */
 function allowedChoices({ from, gap, progresses }: Case): readonly string[] {
-  return ["leave", "stay"].filter((choice) => {
+  return ["leave", "leave late", "stay"].filter((choice) => {
     const run = new RunBuilder();
     const complain = (signer: number, sender: number, at: number) => {
       const message = { kind: "complaint", ...run.at(0), ...run.by(signer) } as const;
@@ -32,8 +32,9 @@ function allowedChoices({ from, gap, progresses }: Case): readonly string[] {
       finality: undefined,
       prepared: [],
     } as const;
-    const message = choice === "leave" ? request : run.vote("prepare", 0, "cut", 2);
-    return run.push(ms(gap + 1), 0, { kind: "signed", message }).violations(["complaints"]).length === 0;
+    const message = choice !== "stay" ? request : run.vote("prepare", 0, "cut", 2);
+    const at = choice === "leave" ? gap : gap + 1;
+    return run.push(ms(at), 0, { kind: "signed", message }).violations(["complaints"]).length === 0;
   });
 }
 
