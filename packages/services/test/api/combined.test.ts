@@ -2,7 +2,6 @@ import { COMBINED_MAX } from "@touchmark/api";
 import { Api, type ApiOptions } from "@touchmark/client";
 import { equalBytes, packList } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { IMMEDIATE_MAX } from "../../../client/src/http/combiner.ts";
 import { signerOf } from "../../../node/test/execution/test-chain.ts";
 import { QUEUE_WAIT_MS } from "../../src/scheduling/scheduler.ts";
 import { TestClock } from "../scheduling/test-clock.ts";
@@ -13,6 +12,8 @@ const PATH = "/v1/transactions/combined";
 const PROXIED = { proxies: ["127.0.0.1"], hosts: ["127.0.0.1"] };
 const PATIENT = { timeout: 60_000 };
 const INVALID = Uint8Array.of(1);
+/** N-741: the client sends this many submissions alone. */
+const IMMEDIATE_MAX = 4;
 
 /** A remote client with so many submissions in progress that it combines all further ones. */
 function busyClient({ url }: TestNode, options: Partial<ApiOptions> = {}) {
