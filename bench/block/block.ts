@@ -1,7 +1,7 @@
 import { must, type Prng } from "@touchmark/core";
-import { OPS_MAX } from "@touchmark/state";
+import { FLUSHES_PER_TREE_SAVE, OPS_MAX } from "@touchmark/state";
 import type { Bench, Context, Measured } from "../figure.ts";
-import { median } from "../harness.ts";
+import { mean, median } from "../harness.ts";
 import { Baselines } from "../net/baselines.ts";
 import { onOneCore } from "../one-core.ts";
 import { RawLevel } from "../raw-level.ts";
@@ -97,6 +97,8 @@ async function runPipelined(chain: BenchChain, prng: Prng, shape: BlockShape, bl
 
 async function measure({ prng, plan, isTiny }: Context): Promise<readonly Measured[]> {
   const { plain, full, ...sizes } = isTiny ? TINY : FULL;
+  // Only some flushes save the tree, so the results are means over whole cycles. A median would omit that cost.
+  const blocks = isTiny ? plan.runs : Math.ceil(plan.runs / FLUSHES_PER_TREE_SAVE) * FLUSHES_PER_TREE_SAVE;
   const directory = makeDirectory();
   const raw = await RawLevel.open();
   const baselines = new Baselines(directory, { isTiny });
@@ -105,13 +107,13 @@ async function measure({ prng, plan, isTiny }: Context): Promise<readonly Measur
     await one.warmUp();
     await two.warmUp();
     const before = [await baselines.verifiedByOne(), await baselines.verified()] as const;
-    const single = await onOneCore(() => runSequentially(one, prng, plain, plan.runs, raw));
-    const double = await runPipelined(two, prng, plain, plan.runs);
-    const envelopes = await runPipelined(two, prng, full, plan.runs);
+    const single = await onOneCore(() => runSequentially(one, prng, plain, blocks, raw));
+    const double = await runPipelined(two, prng, plain, blocks);
+    const envelopes = await runPipelined(two, prng, full, blocks);
     const verifiedByOne = median([before[0], await baselines.verifiedByOne()]);
     const verified = median([before[1], await baselines.verified()]);
     const stored = (median(single.map((it) => it.rawMs)) * NS_PER_MS) / plain.transactions;
-    const rate = (count: number, ms: readonly number[]) => (count * 1_000) / median(ms);
+    const rate = (count: number, ms: readonly number[]) => (count * 1_000) / mean(ms);
     const { transactions } = plain;
     const unverified = single.map(({ ms, parts }) => ms - parts.decode - parts.verify);
     return [
@@ -126,7 +128,7 @@ async function measure({ prng, plan, isTiny }: Context): Promise<readonly Measur
       { value: rate(transactions, unverified), baseline: verifiedByOne },
       { value: rate(full.transactions * full.ops, envelopes), baseline: verified * full.ops },
       ...PARTS.map((name) => ({
-        value: (median(single.map((it) => it.parts[name])) * NS_PER_MS) / transactions,
+        value: (mean(single.map((it) => it.parts[name])) * NS_PER_MS) / transactions,
         // Both are wall-clock times, so other load on the host affects both.
         baseline: name === "durable" ? stored : NS_PER_SECOND / verifiedByOne,
       })),

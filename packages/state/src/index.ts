@@ -46,11 +46,13 @@ export { type Share, split } from "./engine/split.ts";
 export { requestedOperations } from "./engine/staff.ts";
 export {
   diffStores,
+  FLUSHES_PER_TREE_SAVE,
   headOf,
   headWrite,
   type OpenOptions,
   type PinnedState,
   readSavedTree,
+  readUsableTree,
   type StateCode,
   type StateHead,
   StateStore,

@@ -323,6 +323,7 @@ export class ChainStore implements ArchiveStore {
   /** Flushes first, unless an earlier flush has failed. */
   async close(): Promise<void> {
     try {
+      if (!this.store.hasFailed && !this.state.isTreeSaved) this.state.requestSave();
       if (this.hasUnflushedWrites) this.flush();
     } finally {
       const { blocks, lanes, logs, pages, database } = this;

@@ -55,8 +55,12 @@ export class BufferedStore implements SnapshotStore {
     this.files = [...this.files, files];
   }
 
+  get hasFailed(): boolean {
+    return this.failure !== undefined;
+  }
+
   get hasUnflushedWrites(): boolean {
-    return this.failure === undefined && !this.buffer.isEmpty;
+    return !this.hasFailed && !this.buffer.isEmpty;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {

@@ -1,6 +1,14 @@
 import { laneBatch } from "@touchmark/consensus";
 import { bytesToHex, encode, Height, must, Prng } from "@touchmark/core";
-import { headOf, MemoryStore, SINGLETON_KEY, type Write } from "@touchmark/state";
+import {
+  balances,
+  FLUSHES_PER_TREE_SAVE,
+  headOf,
+  MemoryStore,
+  readSavedTree,
+  SINGLETON_KEY,
+  type Write,
+} from "@touchmark/state";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
@@ -20,6 +28,7 @@ const FLUSH_EVERY = 4;
 /** The steps of a background flush that happen during one block, so that a flush spans several blocks. */
 const STEPS_PER_BLOCK = 2;
 const GENESIS = genesisOf();
+const WHOLE_TREE_BYTES = 1024 * 1024;
 const PATH = "/chain";
 const blocks = [...history(GENESIS, HEIGHTS, 4)];
 const roots = rootsInMemory(GENESIS, blocks);
@@ -103,8 +112,8 @@ function executeAt(executor: BlockExecutor, height: number): void {
   expect(bytesToHex(executor.execute(block, bodies).outcome.stateRoot)).toBe(roots[height - 1]);
 }
 
-function open(storage: Storage): Promise<BlockExecutor> {
-  const tree = { treeCacheBytes: 0, onTreeProgress: () => expect.unreachable("the state tree was lost") };
+function open(storage: Storage, treeCacheBytes = 0): Promise<BlockExecutor> {
+  const tree = { treeCacheBytes, onTreeProgress: () => expect.unreachable("the state tree was lost") };
   const pruning = { retention: { heights: 4, time: 0n }, laneHeights: 2 };
   return BlockExecutor.open(
     { path: PATH, genesis: GENESIS, sync: true, segmentBytes: 600, ...pruning, ...tree },
@@ -238,6 +247,40 @@ test.each(["file", "directory"])("T-15 a missing fsync of a %s of the tree is ca
     for (const crash of (await crashesOf(disk, "power loss")).toReversed()) await checkRecovery(crash);
   };
   await expect(recoverAll()).rejects.toThrow("state tree");
+});
+
+test("T-15 most flushes of a cached tree write no pages, and a power loss after any of them keeps the tree", async () => {
+  const { database, disk } = emptyStorage();
+  disk.createDirectory(PATH);
+  await disk.syncDirectory("/");
+  const executor = await open({ database, disk }, WHOLE_TREE_BYTES);
+  const isSaved = () =>
+    bytesToHex(must(readSavedTree(database), "a tree").tree.root) ===
+    bytesToHex(executor.store.state.head.root);
+  for (const { block, bodies } of history(GENESIS, FLUSHES_PER_TREE_SAVE + 2, 4)) {
+    const { height, stateRoot } = executor.execute(block, bodies).outcome;
+    executor.store.flush();
+    expect(isSaved()).toBe(height === FLUSHES_PER_TREE_SAVE);
+    const left = disk.afterPowerLoss(new Prng(height));
+    const { store } = await open({ database: database.copyTo(left), disk: left });
+    expect(store.state.commitment.root).toEqual(stateRoot);
+    await store.close();
+  }
+  await executor.store.close();
+  expect(isSaved()).toBe(true);
+});
+
+test("T-17 a restart rejects an entry that was damaged after the tree was saved", async () => {
+  const storage = emptyStorage();
+  const executor = await open(storage, WHOLE_TREE_BYTES);
+  executeAt(executor, 1);
+  executor.store.flush();
+  const disk = storage.disk.afterKill();
+  const database = storage.database.copyTo(disk);
+  database.write([...database.entries(balances.number)].map(({ key }) => ({ key, value: undefined })));
+  const restart = BlockExecutor.open({ path: PATH, genesis: GENESIS, sync: true }, { database, disk });
+  await expect(restart).rejects.toMatchObject({ code: "STORE_CORRUPT" });
+  await executor.store.close();
 });
 
 test("N-392 a flush that has failed is not repeated, even if the disk works again", async () => {

@@ -1,9 +1,8 @@
 /** N-406: the part of `touchmark-node verify` that checks the node's own pages of the state tree. */
-import { equalBytes } from "@touchmark/core";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { localDisk } from "@touchmark/node/storage/disk";
 import { PageFiles, treeDirectory } from "@touchmark/node/storage/page-files";
-import { readSavedTree, type StateHead, TreeCommitment } from "@touchmark/state";
+import { readUsableTree, type StateHead, TreeCommitment } from "@touchmark/state";
 import type { StoppedChain } from "./databases.ts";
 
 /** The pages are read in order, so a larger cache would not help. */
@@ -11,10 +10,9 @@ const CACHE_BYTES = 2 * 1024 * 1024;
 
 /** Throws `TREE_DAMAGED`, after which the next start builds the tree again (T-17). */
 export async function verifyPages({ start, source }: StoppedChain, head: StateHead): Promise<void> {
-  const [saved, directory] = [readSavedTree(source), treeDirectory(source.path)];
-  const isCurrent = saved !== undefined && equalBytes(saved.tree.root, head.root);
+  const [saved, directory] = [readUsableTree(source, head), treeDirectory(source.path)];
   // A home has no pages after a restore or a rollback.
-  if (!isCurrent || localDisk.list(directory).length === 0) return;
+  if (saved === undefined || localDisk.list(directory).length === 0) return;
   const pages = new PageFiles(directory, { disk: localDisk, sync: false });
   try {
     // Loading a page checks it against its parent. That needs no salts, so any secret will do.

@@ -17,10 +17,12 @@ import {
   isRejection,
   must,
   optional,
+  packList,
   type Result,
   reject,
   type Schema,
   tuple,
+  unpackList,
   type ValueOf,
 } from "@touchmark/core";
 import { type BuildListener, buildTree } from "../merkle/build.ts";
@@ -29,7 +31,7 @@ import type { TreeKeying } from "../merkle/entry-hasher.ts";
 import type { Paging } from "../merkle/page-store.ts";
 import { KEYSPACE_NUMBERS } from "../records/all.ts";
 import { type SavedCommitment, savedCommitment, TreeCommitment } from "../store/commitment.ts";
-import { decodeStored } from "../store/keyspace.ts";
+import { decodeStored, numberOfKey } from "../store/keyspace.ts";
 import { type Reader, readAll, type SnapshotStore, viewOf, type Write } from "../store/store.ts";
 import { allEntries } from "./all-entries.ts";
 import type { AppliedBlock } from "./engine.ts";
@@ -44,7 +46,10 @@ export type StateHead = ValueOf<typeof stateHead>;
 export const importProgress = tuple({ head: stateHead, next: optional(binary(DIGEST_BYTES)) });
 export type ImportProgress = ValueOf<typeof importProgress>;
 
-const [HEAD, LIST, IMPORT, TREE] = [1, 2, 3, 4];
+const [HEAD, LIST, IMPORT, TREE, CHANGED] = [1, 2, 3, 4, 5];
+
+/** T-15: at least one of this many flushes saves the tree. A restart repeats the updates of the others. */
+export const FLUSHES_PER_TREE_SAVE = 8;
 
 function metadataKey(kind: number, rest: Uint8Array = new Uint8Array()): Uint8Array {
   return concatBytes(Uint8Array.of(0, 0, kind), rest);
@@ -52,6 +57,10 @@ function metadataKey(kind: number, rest: Uint8Array = new Uint8Array()): Uint8Ar
 
 const HEAD_KEY: Uint8Array = metadataKey(HEAD);
 const TREE_KEY: Uint8Array = metadataKey(TREE);
+/** One record for each flush since the tree was saved. It lists the keys of the entries that the flush changed. */
+const CHANGED_KEYS: readonly Uint8Array[] = Array.from({ length: FLUSHES_PER_TREE_SAVE - 1 }, (_, flush) =>
+  metadataKey(CHANGED, Uint8Array.of(flush)),
+);
 export const IMPORT_KEY: Uint8Array = metadataKey(IMPORT);
 
 export function listKey(height: Height): Uint8Array {
@@ -78,6 +87,28 @@ export function headWrite(head: StateHead): Write {
 
 export function readSavedTree(reader: Reader): SavedCommitment | undefined {
   return readMetadata(reader, TREE_KEY, savedCommitment);
+}
+
+/** T-15: the saved tree, if it has this head's root or later flushes have listed their changes. */
+export function readUsableTree(reader: Reader, { root }: StateHead): SavedCommitment | undefined {
+  const saved = readSavedTree(reader);
+  if (saved === undefined || equalBytes(saved.tree.root, root)) return saved;
+  return CHANGED_KEYS.some((it) => reader.get(it) !== undefined) ? saved : undefined;
+}
+
+/** T-15: updates a saved tree with the entries that later flushes changed. Returns whether it reaches the head. */
+function catchUp(commitment: TreeCommitment, reader: Reader, { root }: StateHead): boolean {
+  for (const record of CHANGED_KEYS) {
+    if (equalBytes(commitment.root, root)) break;
+    const keys = unpackList(reader.get(record) ?? new Uint8Array()) ?? [];
+    commitment.update(keys.map((key) => ({ key, value: reader.get(key) })));
+  }
+  return equalBytes(commitment.root, root);
+}
+
+function entryKeysOf(batch: readonly Write[]): readonly Uint8Array[] {
+  const numbers = new Set(KEYSPACE_NUMBERS);
+  return batch.map(({ key }) => key).filter((key) => numbers.has(numberOfKey(key)));
 }
 
 /** T-15: the pages must be durable before this write is. */
@@ -113,6 +144,14 @@ export interface PinnedState {
 /** A pinned tree is read in order, so it gains little from a cache. */
 const PINNED_CACHE_BYTES = 2 * 1024 * 1024;
 
+/** The latest flush that saved the tree. */
+interface TreeSave {
+  readonly height: Height;
+  readonly keying: TreeKeying;
+  readonly pagesEnd: number;
+  laterFlushes: number;
+}
+
 /** A store and the Merkle tree of its entries. */
 export class StateStore {
   readonly store: SnapshotStore;
@@ -123,6 +162,8 @@ export class StateStore {
   private current: StateHead;
   /** Each releases the pages of one flush, oldest first. */
   private readonly flushed: (() => void)[] = [];
+  /** Undefined if the next flush must save the tree. */
+  private lastSave: TreeSave | undefined;
 
   private constructor(store: SnapshotStore, commitment: TreeCommitment, head: StateHead, paging?: Paging) {
     this.store = store;
@@ -147,7 +188,7 @@ export class StateStore {
   }
 
   /**
-   * L-23: opens an existing store. If the page store has the tree of the stored root, no entry is scanned.
+   * L-23: opens an existing store. If the page store has a usable tree, no entry is scanned.
    * Otherwise this builds the tree from all entries, and compares the roots.
    */
   static open(
@@ -161,11 +202,12 @@ export class StateStore {
     const { height } = head;
     const salts = saltSourceAt(chain, viewOf(store), height);
     if (salts === undefined) return reject("STATE_SECRET", { height });
-    const saved = readSavedTree(store);
-    const opened =
-      paging && saved && equalBytes(saved.tree.root, head.root)
+    const saved = readUsableTree(store, head);
+    const found =
+      paging && saved
         ? TreeCommitment.open(salts, paging, saved, nextSaltSource(chain, viewOf(store), height))
         : undefined;
+    const opened = found && catchUp(found, store, head) ? found : undefined;
     if (opened === undefined) paging?.pages.releaseBefore(paging.pages.end);
     const commitment =
       opened ?? new TreeCommitment(salts, paging, buildTree(salts, allEntries(store), paging, onProgress));
@@ -206,23 +248,44 @@ export class StateStore {
     this.paging?.pages.releaseBefore(this.commitment.oldestPage);
   }
 
+  get isTreeSaved(): boolean {
+    return this.lastSave?.height === this.current.height;
+  }
+
   /** Makes the next flush save the tree, even if no block is written before it. */
   requestSave(): void {
     this.store.write([headWrite(this.current)]);
+    this.lastSave = undefined;
   }
 
   /**
-   * T-15: writes the pages of the head in this batch, and returns the writes to add to it. The tree may be one
-   * block ahead of that head. If it is further ahead, nothing is saved, and a restart builds it again.
+   * T-15: returns the writes to add to this batch. Most flushes only list the changed keys, because a page is about
+   * 30 times as large as a key and consecutive flushes change the same pages. That saves nothing once a full cache
+   * writes pages anyway, and a list cannot express new salts.
    */
   prepareFlush(batch: readonly Write[]): readonly Write[] {
     const written = batch.findLast((it) => equalBytes(it.key, HEAD_KEY))?.value;
     if (written === undefined) return [];
-    const { oldestPage } = this.commitment;
-    const saved = this.commitment.save(decodeStored(stateHead, written, "the state head").root);
-    if (saved === undefined) return [{ key: TREE_KEY, value: undefined }];
-    this.flushed.push(must(this.paging, "a page store").pages.retainFrom(oldestPage));
-    return [savedTreeWrite(saved)];
+    const { lastSave, commitment, paging } = this;
+    const mayDefer = lastSave?.keying === commitment.keying && lastSave.pagesEnd === paging?.pages.end;
+    const record = mayDefer ? CHANGED_KEYS[lastSave.laterFlushes++] : undefined;
+    if (record !== undefined) return [{ key: record, value: packList(entryKeysOf(batch)) }];
+    const removals = CHANGED_KEYS.map((key) => ({ key, value: undefined }));
+    return [this.saveTree(decodeStored(stateHead, written, "the state head")), ...removals];
+  }
+
+  /**
+   * Writes the pages of this head. The tree may be one block ahead of it. If it is further ahead, nothing is saved,
+   * and a restart builds it again.
+   */
+  private saveTree({ height, root }: StateHead): Write {
+    const { pages } = must(this.paging, "a page store");
+    const { oldestPage, keying } = this.commitment;
+    const saved = this.commitment.save(root);
+    this.lastSave = saved && { height, keying, pagesEnd: pages.end, laterFlushes: 0 };
+    if (saved === undefined) return { key: TREE_KEY, value: undefined };
+    this.flushed.push(pages.retainFrom(oldestPage));
+    return savedTreeWrite(saved);
   }
 
   /** Call when the prepared flush is durable. */
@@ -233,6 +296,8 @@ export class StateStore {
   /** Copies nothing, unless the whole tree is in memory. */
   pin(): PinnedState {
     const { head, paging } = this;
+    // A pin flushes the store and needs the pages, so that flush can save the tree at no cost.
+    this.lastSave = undefined;
     const reader = this.store.pin();
     const { keying, oldestPage } = this.commitment;
     if (paging === undefined) {
