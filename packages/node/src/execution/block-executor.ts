@@ -9,6 +9,7 @@ import {
   type BlockInput,
   Engine,
   registry,
+  type SaltSource,
   viewOf,
 } from "@touchmark/state";
 import type { LedgerSecrets } from "../config/secret-file.ts";
@@ -129,7 +130,9 @@ export class BlockExecutor {
       `the block at height ${height} does not extend the previous block`,
     );
     // N-371: this is where an outdated node stops.
-    this.requireExecutable(height);
+    const { secret } = this.requireExecutable(height);
+    // T-18: the switch discards the old tree, which a restart needs until this block is durable.
+    if (!equalBytes(secret, this.store.state.commitment.keying.secret)) this.store.flushWithTree();
     const applied = this.engine.applyBlock(inputOf(block, bodies));
     const changes = admissionChanges(this.store.state.store, applied.writes);
     const outcome = outcomeOf(block, applied);
@@ -198,10 +201,10 @@ export class BlockExecutor {
     return true;
   }
 
-  private requireExecutable(height: Height): void {
+  private requireExecutable(height: Height): SaltSource {
     const { state, path } = this.store;
     requireSupportedVersion(state.store, height, path);
-    requireSaltSource(this.start.chain, viewOf(state.store), height);
+    return requireSaltSource(this.start.chain, viewOf(state.store), height);
   }
 
   private latestBlockHash(): Digest {

@@ -298,6 +298,12 @@ export class ChainStore implements ArchiveStore {
     this.store.flush();
   }
 
+  /** T-15: like `flush`, but also saves the tree of the last block. */
+  flushWithTree(): void {
+    if (!this.state.isTreeSaved) this.state.requestSave();
+    if (this.hasUnflushedWrites) this.flush();
+  }
+
   /** N-392: like `flush`, but in the background. Does nothing while an earlier flush is running. */
   startFlush(): void {
     this.store.startFlush();
@@ -323,8 +329,7 @@ export class ChainStore implements ArchiveStore {
   /** Flushes first, unless an earlier flush has failed. */
   async close(): Promise<void> {
     try {
-      if (!this.store.hasFailed && !this.state.isTreeSaved) this.state.requestSave();
-      if (this.hasUnflushedWrites) this.flush();
+      if (!this.store.hasFailed) this.flushWithTree();
     } finally {
       const { blocks, lanes, logs, pages, database } = this;
       for (const it of [blocks, lanes, logs.blocks, logs.lanes, pages, database]) await it.close();

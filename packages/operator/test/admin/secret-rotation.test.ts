@@ -1,3 +1,4 @@
+import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { type Height, isRejection, must, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
@@ -103,6 +104,31 @@ test("T-18 a node that reaches the switch without its second tree logs progress,
   expect(restart).not.toHaveBeenCalled();
   for (const [run] of thread.whenDurable.mock.calls) run();
   expect(restart).toHaveBeenCalledOnce();
+});
+
+test("T-18 neither a crash before the switch nor a failed write at the switch loses the trees", async () => {
+  const [path, crashed] = [join(temporaryDirectory(), "chain"), join(temporaryDirectory(), "chain")];
+  const executor = await open(path, NEXT);
+  expect(executor.prepareRotation()).toBe(1);
+  executor.store.flush();
+  executor.execute(last.block, last.bodies);
+  // This flush only lists the changed keys.
+  executor.store.flush();
+  cpSync(path, crashed, { recursive: true });
+  vi.spyOn(executor.store, "append").mockImplementation(() => {
+    throw new Error("the disk is full");
+  });
+  expect(() => executor.execute(first.block, first.bodies)).toThrow("the disk is full");
+  const { root } = executor.store.state.commitment;
+  await executor.store.close();
+  for (const it of [crashed, path]) {
+    const onTreeProgress = vi.fn();
+    const options = { path: it, genesis, secret, laterSecrets: [NEXT], sync: false, onTreeProgress };
+    const restarted = await BlockExecutor.open(options);
+    onTestFinished(() => restarted.store.close());
+    expect(restarted.execute(first.block, first.bodies).outcome.stateRoot).toEqual(root);
+    expect(onTreeProgress).not.toHaveBeenCalled();
+  }
 });
 
 test("N-599 a node without the new secret stops before the rotation, and continues once it has the secret", async () => {
