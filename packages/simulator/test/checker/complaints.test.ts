@@ -33,8 +33,8 @@ function allowedChoices({ from, gap, progresses }: Case): readonly string[] {
       prepared: [],
     } as const;
     const message = choice !== "stay" ? request : run.vote("prepare", 0, "cut", 2);
-    const at = choice === "leave" ? gap : gap + 1;
-    return run.push(ms(at), 0, { kind: "signed", message }).violations(["complaints"]).length === 0;
+    const signedAt = choice === "leave" ? gap : gap + 1;
+    return run.push(ms(signedAt), 0, { kind: "signed", message }).violations(["complaints"]).length === 0;
   });
 }
 
