@@ -122,8 +122,8 @@ test("N-661 reads make no call to the consensus thread", async () => {
   const { loop, thread, url } = await start();
   const calls: string[] = [];
   workers.at(-1)?.on("message", (message) => {
+    // Message replication calls its peers on a timer.
     for (const it of message.messages ?? [message])
-      // Message replication calls its peers on a timer.
       if (it.kind === "request" && it.args[1] !== "message") calls.push(it.method);
   });
   const pending = payment(loop);
