@@ -26,6 +26,10 @@ test.each([
     "const until = this.rules.rememberedUntil(latest, this.ttl);",
     "const until = latest;",
   ],
+  ["order/extender.ts", "this.cursor.sightings.countBetween(lane, before, after)", "0"],
+  ["replica/replica.ts", "complaint !== undefined ||", "false ||"],
+  ["order/sighting-pool.ts", "while (this.olderOf(newer) !== at)", "if (this.olderOf(newer) !== at)"],
+  ["order/remembered.ts", "maxTime(last.until, this.untilOf(added))", "this.untilOf(added)"],
 ])("random search finds a bug in %s: %s", (file, original, replacement) => {
   expect(mutateOne(file, original, replacement, 1_800)).toContain("found 1 of 1");
 });

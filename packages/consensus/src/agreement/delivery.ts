@@ -144,7 +144,12 @@ export class Delivery {
     this.context.checkpoints.delivered(open.cut, this.context.open.engine, open.bytes);
     this.blocks.set(height, block);
     state.out.push({ kind: "deliver", block });
-    state.out.observe({ kind: "delivered", height, transactions: block.transactions.length });
+    state.out.observe({
+      kind: "delivered",
+      height,
+      transactions: block.transactions.length,
+      live: point.liveAfter,
+    });
     this.advanceFinalHeight();
     this.listener.delivered(height, point, coversBacklog(state, open));
   }

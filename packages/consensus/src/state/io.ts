@@ -151,7 +151,13 @@ export type ReplicaEvent =
   | { readonly kind: "proposed"; readonly view: View; readonly height: Height; readonly digest: Digest }
   | { readonly kind: "rejectedCut"; readonly view: View; readonly height: Height; readonly reason: string }
   | { readonly kind: "prepared"; readonly view: View; readonly height: Height }
-  | { readonly kind: "delivered"; readonly height: Height; readonly transactions: number }
+  | {
+      readonly kind: "delivered";
+      readonly height: Height;
+      readonly transactions: number;
+      /** S-6: for each lane, how many sightings still count towards `liveMax`. */
+      readonly live: readonly number[];
+    }
   | { readonly kind: "viewChange"; readonly view: View; readonly reason: string }
   | { readonly kind: "newView"; readonly view: View }
   | { readonly kind: "complained"; readonly view: View; readonly reason: string }

@@ -49,6 +49,7 @@ class Replayer {
   private readonly sleeps: boolean;
   private readonly sighted: SimTransaction[] = [];
   private ownCount = 0;
+  private withheld: SimTransaction | undefined;
   private wakesAt: bigint | undefined;
 
   constructor(world: AdversaryContext) {
@@ -80,6 +81,26 @@ class Replayer {
     this.ownCount++;
   }
 
+  /**
+   * O-2: returns a transaction to sight whose body is withheld for more than one TTL. Correct lanes then sight it
+   * when only some of this lane's sightings are too old.
+   */
+  private withhold(now: Nanos): SimTransaction {
+    const { world } = this;
+    const { ttl } = world.params;
+    const transaction =
+      this.withheld ??
+      world.createTransaction(
+        createSender(world.prng, "known", 0),
+        Nanos.of(now + 2n * ttl),
+        OWN_TRANSACTION_BYTES,
+      );
+    const isDue = transaction.metadata.validUntil - now < (2n * ttl) / 3n;
+    if (isDue) world.sendBody(transaction, world.peers());
+    this.withheld = isDue ? undefined : transaction;
+    return transaction;
+  }
+
   private sightAgain(
     batch: LaneBatch,
     timestampOf: (at: number) => Nanos,
@@ -91,7 +112,10 @@ class Replayer {
     const old = Array.from({ length: prng.between(1, OLD_MAX) }, () => prng.pick(candidates));
     for (const it of new Set(old)) world.sendBody(it, world.peers());
     world.reportAttack(`replayed ${old.length} transactions`);
-    const replayed = old.map(({ metadata }, at) => ({ txid: metadata.txid, timestamp: timestampOf(at) }));
+    const replayed = [...old, this.withhold(batch.head)].map(({ metadata }, at) => ({
+      txid: metadata.txid,
+      timestamp: timestampOf(at),
+    }));
     const sightings = [...replayed, ...batch.sightings].sort((a, b) => Number(a.timestamp - b.timestamp));
     return { head: batch.head, sightings };
   }

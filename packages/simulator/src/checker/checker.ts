@@ -36,7 +36,7 @@ import { Voting } from "./voting.ts";
  *
  * It trusts events recorded by the simulator and messages sent by correct hosts. It uses a replica's own
  * events only to exempt the replica from an obligation, to confirm that evidence was reported, and to learn
- * which NEW-VIEW the replica accepted.
+ * which NEW-VIEW the replica accepted and how many live sightings it counts.
  */
 export class Checker {
   readonly kinds: ReadonlySet<RunEventKind>;

@@ -14,18 +14,24 @@ const CHECKED_MAX = 12;
  */
 export class Checkpoints implements Property {
   readonly name: PropertyName = "checkpoints";
-  readonly kinds: readonly RunEventKind[] = ["checkpoint"];
+  readonly kinds: readonly RunEventKind[] = ["checkpoint", "replicaEvent"];
   private readonly log: RunLog;
   /** One per height is enough, because FINAL signs the checkpoint's digest. */
   private readonly byHeight = new Map<number, OrderState>();
+  /** By height, the distinct counts of live sightings per lane that hosts have reported. Nothing signs them. */
+  private readonly liveCounts = new Map<number, Set<string>>();
 
   constructor(log: RunLog) {
     this.log = log;
   }
 
   observe(event: RunEvent): void {
-    if (event.kind === "checkpoint" && this.log.hosts.correct(event.host) !== undefined)
-      this.byHeight.set(event.state.height, event.state);
+    if (this.log.hosts.correct(event.host) === undefined) return;
+    if (event.kind === "checkpoint") this.byHeight.set(event.state.height, event.state);
+    else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "delivered") {
+      const { height, live } = event.replicaEvent;
+      this.liveCounts.set(height, (this.liveCounts.get(height) ?? new Set<string>()).add(live.join()));
+    }
   }
 
   finish(): readonly string[] {
@@ -38,9 +44,17 @@ export class Checkpoints implements Property {
         ...this.checkRemembered(state, ordered),
         ...state.lanes.flatMap((lane) => [...this.checkLane(state, lane, ordered)]),
         ...this.checkExpired(state),
+        ...this.checkCounts(state),
       ];
       return errors.map((it) => `the checkpoint at height ${state.height} ${it}`);
     });
+  }
+
+  /** C-3: a wrong count changes a vote only when the lane is almost full. */
+  private *checkCounts({ height, lanes }: OrderState): Generator<string> {
+    const held = lanes.map((it) => it.live.length).join();
+    for (const counted of this.liveCounts.get(height) ?? [])
+      if (counted !== held) yield `holds ${held} sightings per lane, but a host counts ${counted}`;
   }
 
   /** An invented txid has no validity period, so it never expires. */

@@ -32,6 +32,8 @@ class HostState {
   final = 0;
   /** When a quorum first opposed the view of `position`. */
   opposedAt: bigint | undefined;
+  /** If the host has complained about its view: when it last did so, or may last have had no reason to. */
+  silentSince: bigint | undefined;
 
   arrivalsIn(epoch: number): readonly Arrival[] {
     return [...this.arrivals.values()].filter((it) => it.message.epoch === epoch);
@@ -49,10 +51,18 @@ function countSigners(arrivals: readonly Arrival[], except: number): number {
 /**
  * P-5, P-12: a host leaves a view only if a quorum may oppose it, or if f + 1 validators have left. It does not stay
  * in a view that a quorum certainly opposes. `progress` misses both errors, because a leader recovers on healing.
+ * A host also repeats its complaint while f + 1 others oppose the view, even if it has no work of its own.
  */
 export class Complaints implements Property {
   readonly name: PropertyName = "complaints";
-  readonly kinds: readonly RunEventKind[] = ["received", "signed", "final", "clockSet", "replicaEvent"];
+  readonly kinds: readonly RunEventKind[] = [
+    "received",
+    "signed",
+    "complaintRepeated",
+    "final",
+    "clockSet",
+    "replicaEvent",
+  ];
   private readonly log: RunLog;
   private readonly lifetimeMax: bigint;
   private readonly hosts = new Map<number, HostState>();
@@ -73,8 +83,14 @@ export class Complaints implements Property {
     this.hosts.set(event.host, state);
     if (event.kind === "received") this.received(state, event);
     else if (event.kind === "signed") this.signed(state, event);
-    else if (event.kind === "final") state.final = Math.max(state.final, event.height);
-    else if (event.kind === "clockSet") this.steppedClocks.add(event.host);
+    else if (event.kind === "complaintRepeated") state.silentSince = event.at;
+    else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "newView")
+      state.silentSince = undefined;
+    else if (event.kind === "final") {
+      state.final = Math.max(state.final, event.height);
+      // A final height may end the epoch, and with it the complaint.
+      state.silentSince = undefined;
+    } else if (event.kind === "clockSet") this.steppedClocks.add(event.host);
     else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "clock") {
       // Y-1: unlike `started`, this also marks the incarnation that follows a snapshot.
       if (event.replicaEvent.status === "starting") this.hosts.delete(event.host);
@@ -94,6 +110,7 @@ export class Complaints implements Property {
     const { kind, epoch, view, validator } = message;
     const set = this.log.sets.of(epoch);
     if (set === undefined || (kind === "complaint" && this.indexOf(set, from) !== validator)) return;
+    this.checkRepetition(state, host, at);
     const isInEpoch = epoch === state.position.epoch;
     const arrival = { message, at, isInEpoch, finalMin: state.final, finalMax: this.finalMax };
     state.arrivals.set(`${kind} ${epoch} ${view} ${validator}`, arrival);
@@ -101,6 +118,23 @@ export class Complaints implements Property {
     const others = countSigners(this.certainOpposition(state, at), this.indexOf(set, host));
     // With f + 1 others, the host must complain too.
     if (others > set.f && others + 1 >= set.quorum) state.opposedAt ??= at;
+  }
+
+  /** Runs before each arrival is recorded. Opposition that is certain then has been so since the previous one. */
+  private checkRepetition(state: HostState, host: number, now: bigint): void {
+    const { hosts, sets, setup } = this.log;
+    const { epoch, view } = state.position;
+    const set = sets.of(epoch);
+    if (state.silentSince === undefined || set === undefined) return;
+    // S-3: a host stops signing once it notices that it has lost its WAL.
+    const isWiped = hosts.wipedAt(hosts.get(host)?.key ?? "") !== undefined;
+    const isExempt = this.steppedClocks.has(host) || isWiped || state.final < this.finalMax;
+    const others = countSigners(this.certainOpposition(state, now), this.indexOf(set, host));
+    if (isExempt || others <= set.f) state.silentSince = now;
+    else if (now - state.silentSince > CERTAIN_INTERVALS * setup.params.resendInterval)
+      this.violations.push(
+        `host ${host} has not repeated its complaint about view ${view} of epoch ${epoch} since ${state.silentSince}`,
+      );
   }
 
   private certainOpposition(state: HostState, now: bigint): readonly Arrival[] {
@@ -128,6 +162,7 @@ export class Complaints implements Property {
     const { position, opposedAt } = state;
     if (epoch !== position.epoch || view !== position.view) state.opposedAt = undefined;
     state.position = message;
+    state.silentSince = kind === "complaint" ? at : undefined;
     const signedIn = kind === "viewChange" ? view - 1 : view;
     if (opposedAt !== undefined && at > opposedAt && epoch === position.epoch && signedIn === position.view)
       this.violations.push(

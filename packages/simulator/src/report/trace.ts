@@ -114,6 +114,8 @@ function detailToText(event: RunEvent): string {
       return `arrived ${shortName(event.txid)} at local time ${timeToText(event.clock)}`;
     case "signed":
       return `signed ${messageToText(event.message)}`;
+    case "complaintRepeated":
+      return "repeated its complaint";
     case "sent":
       return `> ${event.to} ${messageToText(event.message)}`;
     case "received":

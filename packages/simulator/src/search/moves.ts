@@ -8,7 +8,7 @@ import type { ScenarioRun } from "../scenario/run.ts";
 import type { Host } from "../world/host.ts";
 import { MILLIS, toSimTime } from "../world/time.ts";
 import type { ProtocolStates } from "./protocol-states.ts";
-import { staysWithinFaultBound } from "./set-changes.ts";
+import { maxFaulty, staysWithinFaultBound } from "./set-changes.ts";
 import { SHORT_TTL_MS } from "./settings.ts";
 
 type Statements = Generator<string>;
@@ -332,6 +332,31 @@ export class Moves {
     yield "wait until complaint is sent within 4 s";
     yield* this.pause();
     if (prng.chance(0.3)) yield* this.crash(this.some(this.correct));
+  }
+
+  /** P-12: a host without work receives only f + 1 complaints. It joins them, but no quorum forms. */
+  *complainToIdleHost(): Statements {
+    const [idle = 0, ...busy] = this.prng.shuffle(this.correct);
+    const complainers = busy.slice(0, maxFaulty(this.run.cluster.plan.validators) + 1).join(" ");
+    yield `run 600 ms, drop preprepare complaint, drop everything to ${idle}`;
+    yield `pass complaint from ${complainers} to ${idle}, submit A to ${complainers}`;
+    yield `wait until complaint from ${idle} is signed within 4 s, run 3500 ms`;
+  }
+
+  /** O-2: blocks follow each other for two TTLs, so that state expires a little at a time. */
+  *expireGradually(): Statements {
+    yield* this.load(14, SHORT_TTL_MS / 6);
+    yield `run ${2 * SHORT_TTL_MS} ms`;
+  }
+
+  /** O-2: the chain pauses until a later transaction may be forgotten, while an earlier one may not. */
+  *expireOutOfOrder(): Statements {
+    yield "run 300 ms";
+    for (const share of [0.9, 0.3])
+      yield `submit A to ${this.prng.pick(this.correct)} valid ${share * SHORT_TTL_MS} ms, run 300 ms`;
+    yield `run ${1.3 * SHORT_TTL_MS} ms`;
+    yield* this.load(3, 150);
+    yield "run 500 ms";
   }
 
   /** O-2: sightings, transactions and replay protection expire, while hosts restart or fall behind. */

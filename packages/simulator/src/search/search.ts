@@ -69,7 +69,8 @@ function continueRun(
   const count = focus === undefined ? prng.between(1, countMax) : prng.between(0, 1);
   for (let move = 0; move < count; move++) play(prng.pick(kept.length > 0 ? kept : all)());
   // Only protocols that use Touchmark's WAL can be recovered from it.
-  if (options.protocol.hasSnapshots && prng.chance(LOST_QUORUM_SHARE)) play(moves.loseQuorum());
+  const hasWal = options.protocol.properties.includes("checkpoints");
+  if (hasWal && prng.chance(LOST_QUORUM_SHARE)) play(moves.loseQuorum());
   if (prng.chance(LOST_VALIDATOR_SHARE)) play(moves.loseValidator());
   play([`expect recovery with ${isLong ? LONG_RUN_HEIGHTS : SHORT_RUN_HEIGHTS} more heights`]);
   return { ...run.finish(), lines, states };

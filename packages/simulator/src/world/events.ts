@@ -40,6 +40,8 @@ export type RunEvent = {
   | { readonly kind: "clockSet"; readonly clock: Nanos }
   /** The replica has just signed this message. The host sends it once the WAL is durable. */
   | { readonly kind: "signed"; readonly message: Message }
+  /** P-12: the replica has just repeated its complaint. A slow disk may delay the `sent` events. */
+  | { readonly kind: "complaintRepeated" }
   | { readonly kind: "sent"; readonly message: Message; readonly to: number }
   | {
       readonly kind: "received";

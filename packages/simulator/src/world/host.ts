@@ -256,6 +256,8 @@ export class Host implements Endpoint {
     const signed = message.kind === "custom" ? message.signers : "signature" in body ? [body] : [];
     if (signed.some((it) => this.freshSignatures.delete(it.signature)))
       events.emit({ at: events.at, host: this.number, kind: "signed", message });
+    else if (message.kind === "complaint")
+      events.emit({ at: events.at, host: this.number, kind: "complaintRepeated" });
   }
 
   private perform(effect: Effect): void {

@@ -9,7 +9,13 @@ const TTL = 100_000;
  * A and B are ordered, and the first `lanes` lanes then sight C twice. All three expire at 60 s. Checks a checkpoint
  * in which those lanes hold C at the times in `live`.
  */
-function check(horizon: number, live: readonly number[], remembered: readonly string[], lanes = 1): string {
+function check(
+  horizon: number,
+  live: readonly number[],
+  remembered: readonly string[],
+  lanes = 1,
+  counted = live.length,
+): string {
   const run = goodRun({ params: { ttl: duration(TTL) } }).submit("C");
   for (let lane = 0; lane < lanes; lane++)
     run.batch(lane, ms(40), { C: ms(40) }).batch(lane, ms(50), { C: ms(50) });
@@ -28,6 +34,9 @@ function check(horizon: number, live: readonly number[], remembered: readonly st
     })),
   };
   run.push(ms(horizon), 0, { kind: "checkpoint", state });
+  const counts = state.lanes.map(() => counted);
+  const replicaEvent = { kind: "delivered", height: block.height, transactions: 0, live: counts } as const;
+  run.push(ms(horizon), 1, { kind: "replicaEvent", replicaEvent });
   return run.violations(["checkpoints"])[0]?.detail ?? "valid";
 }
 
@@ -42,6 +51,10 @@ test("O-2 a checkpoint remembers an ordered txid for one TTL after it expires", 
   expect(check(TTL + 59_999, [], ["A"])).toContain("omits the ordered");
   expect(check(TTL + 60_000, [], ["A", "B"])).toContain("keeps a chunk");
   expect(check(TTL + 60_000, [], [])).toBe("valid");
+});
+
+test("C-3 a host must not count a sighting that the checkpoint has dropped", () => {
+  expect(check(TTL + 40, [50], ["A", "B"], 1, 2)).toContain("but a host counts 2");
 });
 
 test("S-6 a checkpoint drops an expired transaction that f + 1 lanes have sighted", () => {

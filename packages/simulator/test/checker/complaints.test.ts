@@ -38,6 +38,23 @@ function allowedChoices({ from, gap, progresses }: Case): readonly string[] {
   });
 }
 
+test("P-12 a host must repeat its complaint only while f + 1 others complain", () => {
+  const check = (others: readonly number[], repeats: boolean) => {
+    const run = new RunBuilder();
+    const complaint = (signer: number) => ({ kind: "complaint", ...run.at(0), ...run.by(signer) }) as const;
+    run.push(ms(0), 0, { kind: "signed", message: complaint(0) });
+    for (const at of [0, 1_000, 2_000, 3_000]) {
+      for (const from of others)
+        run.push(ms(at), 0, { kind: "received", message: complaint(from), from, rejection: undefined });
+      if (repeats) run.push(ms(at), 0, { kind: "complaintRepeated" });
+    }
+    return run.violations(["complaints"])[0]?.detail ?? "valid";
+  };
+  expect(check([1, 2], false)).toContain("has not repeated");
+  expect(check([1, 2], true)).toBe("valid");
+  expect(check([1], false)).toBe("valid");
+});
+
 test.each([
   ["leave", "two recent complaints", { from: 2, gap: 100, progresses: true }],
   ["leave", "two distant complaints in one stall", { from: 2, gap: MUCH_LATER, progresses: false }],
