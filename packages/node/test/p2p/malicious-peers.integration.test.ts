@@ -405,7 +405,7 @@ test("N-56, N-65 a banned validator cannot return as a follower, and a banned fo
 test("N-53 a connection flood leaves capacity for validators and is cleaned up", async () => {
   const limits = {
     handshakeMs: 2_000,
-    unauthenticatedMax: 6,
+    unauthenticatedMax: 2,
     connectionsMax: 50,
     connectionsPerHostAndSecond: 1_000,
   };
@@ -413,7 +413,9 @@ test("N-53 a connection flood leaves capacity for validators and is cleaned up",
   const evil = await rawPeer(207);
   const port = portOf(transport);
   // One at a time, because libp2p merges concurrent dials to one address.
-  for (let i = 0; i < 12; i++) await evil.dial(at).catch(() => {});
+  // Earlier connections can time out meanwhile, so the number of dials is not fixed.
+  while (!rejections.some(({ code }) => code === "TOO_MANY_UNAUTHENTICATED"))
+    await evil.dial(at).catch(() => {});
   const sockets = Array.from({ length: 60 }, () =>
     connect({ port, host: "127.0.0.1" }).on("error", () => {}),
   );
@@ -424,7 +426,6 @@ test("N-53 a connection flood leaves capacity for validators and is cleaned up",
   good.transport.admit([{ key: keyOf(1), addresses: [] }]);
   transport.admit([{ key: keyOf(3), addresses: good.transport.addresses }]);
   await until(() => node.sees(good.node) && good.node.sees(node));
-  expect(rejections.map(({ code }) => code)).toContain("TOO_MANY_UNAUTHENTICATED");
   await until(() => evil.node.getConnections().length === 0);
   await until(() => sockets.every(({ destroyed, readyState }) => destroyed || readyState !== "open"));
   good.transport.send(keyOf(1), "consensus", Uint8Array.of(4));
