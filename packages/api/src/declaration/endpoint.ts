@@ -41,6 +41,7 @@ export type RouteVisibility =
 
 /** The visibility of an endpoint that serves the entries of one keyspace. */
 export function visibilityOf({ visibility }: Keyspace<unknown, unknown>): RouteVisibility {
+  if (visibility === "label") return "public";
   return typeof visibility === "string" ? visibility : "parties";
 }
 

@@ -160,7 +160,7 @@ export class Viewer {
   }
 
   private canSee<Subject>(visibility: Visibility<Subject>, subject: Subject, isInRole?: RoleTest): boolean {
-    if (this.seesEverything || visibility === "public") return true;
+    if (this.seesEverything || visibility === "public" || visibility === "label") return true;
     if (this.participant === undefined) return false;
     const member: Member = { id: this.participant, state: this.present.state, now: this.present.now() };
     if (allows(visibility, member, subject)) return true;

@@ -40,10 +40,11 @@ export interface Entry<K, V> {
 }
 
 /**
- * L-37: who may read a state entry or an event through a node in members mode. `public` needs no sign-in,
+ * L-37: who may read a state entry or an event through a node in members mode. `public` needs no sign-in.
+ * `label` needs only the entry's unguessable key, which no list or feed reveals.
  * `members` is any signed-in participant, and `operator` needs an API key. It never affects execution.
  */
-export type Visibility<Subject> = "public" | "members" | Parties<Subject> | "operator";
+export type Visibility<Subject> = "public" | "label" | "members" | Parties<Subject> | "operator";
 
 /** Restricts a subject to some participants and the node's operator. */
 export interface Parties<Subject> {

@@ -130,7 +130,7 @@ function usualKeys({ sender }: PreviewRequest): readonly Uint8Array[] {
 
 function isOpenToMembers(key: Uint8Array): boolean {
   const visibility = KEYSPACE_DEFINITIONS.find((it) => it.number === numberOfKey(key))?.visibility;
-  return visibility === "public" || visibility === "members";
+  return visibility === "public" || visibility === "label" || visibility === "members";
 }
 
 /** Keeps the order of first occurrence. */
