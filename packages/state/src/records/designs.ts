@@ -189,6 +189,11 @@ export const designVersions = entity(keyspace("designVersions", 82, versionId, v
   linkIndex: 2,
 });
 
+/** L-37: whether the shop, lists and feeds show the version to everyone. A version's policy never changes. */
+export function isListed(version: Pick<Version, "policy"> | undefined): boolean {
+  return version !== undefined && version.policy !== "private";
+}
+
 export function isUnlisted(state: Pick<StateView, "get">, id: Id<"vers">): boolean {
   return state.get(designVersions, id)?.status === "UNLISTED";
 }

@@ -42,9 +42,12 @@ export interface Entry<K, V> {
 /**
  * L-37: who may read a state entry or an event through a node in members mode. `public` needs no sign-in.
  * `label` needs only the entry's unguessable key, which no list or feed reveals.
- * `members` is any signed-in participant, and `operator` needs an API key. It never affects execution.
+ * `members` are verified businesses and their staff, and `operator` needs an API key. It never affects execution.
  */
-export type Visibility<Subject> = "public" | "label" | "members" | Parties<Subject> | "operator";
+export type Visibility<Subject> = Audience | Parties<Subject> | "operator";
+
+/** Readers that need not be parties. */
+export type Audience = "public" | "label" | "members";
 
 /** Restricts a subject to some participants and the node's operator. */
 export interface Parties<Subject> {
@@ -52,6 +55,11 @@ export interface Parties<Subject> {
   readonly who: string;
   /** A pure function. It must not throw if the subject refers to a record that does not exist. */
   includes(member: Member, subject: Subject): boolean;
+  /** The other readers of some subjects. `when` says which subjects, as in "if the design is listed". */
+  readonly shared?: {
+    readonly when: Readonly<Partial<Record<Audience, string>>>;
+    audience(state: StateView, subject: Subject): Audience | undefined;
+  };
 }
 
 /** A signed-in participant, with the state and the time at which its access is decided. */
