@@ -27,7 +27,7 @@ import {
   decodeStored,
   ENTITIES,
   invoices,
-  isListed,
+  hasColumns,
   offerTermsSchema,
   orders,
   rewards,
@@ -97,7 +97,7 @@ export class World {
     }
     await this.addEncryptedFile();
     await this.addMissingRecords(api);
-    for (const { path } of ENTITIES.filter(isListed)) this.ids.set(path, await this.list(path));
+    for (const { path } of ENTITIES.filter(hasColumns)) this.ids.set(path, await this.list(path));
     this.height = (await api.status()).finalHeight;
     for (let height = 1; height <= this.height; height++) {
       const { json } = await this.get(OPERATOR, `/v1/blocks/${height}`);

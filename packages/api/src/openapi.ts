@@ -5,7 +5,7 @@ import {
   ENTITIES,
   type Entity,
   isCustomNumber,
-  isListed,
+  hasColumns,
   ledgerHeader,
   registry,
   reputations,
@@ -58,7 +58,7 @@ const sharedSchemas = (): Readonly<Record<string, Schema<unknown>>> => ({
   LedgerHeader: ledgerHeader,
   Balance: balances.value,
   Reputation: reputations.value,
-  ...Object.fromEntries(ENTITIES.filter(isListed).map((it) => [componentNameOf(it), it.value])),
+  ...Object.fromEntries(ENTITIES.filter(hasColumns).map((it) => [componentNameOf(it), it.value])),
 });
 
 /** N-144: Names the shared schemas, and every other body after the first operation that uses it. */

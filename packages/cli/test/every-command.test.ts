@@ -1,6 +1,6 @@
 import { operationTexts } from "@touchmark/client/text";
 import { type Id, idToText, toId } from "@touchmark/core";
-import { ENTITIES, isListed } from "@touchmark/state";
+import { ENTITIES, hasColumns } from "@touchmark/state";
 import type { Command } from "commander";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
@@ -147,7 +147,7 @@ const QUERIES = [
     "pay currency show EUR",
     `chain tx get ${"ab".repeat(32)}`,
   ],
-  ...ENTITIES.filter((it) => isListed(it) && program.commands.some((noun) => noun.name() === it.noun)).map(
+  ...ENTITIES.filter((it) => hasColumns(it) && program.commands.some((noun) => noun.name() === it.noun)).map(
     ({ noun }) => `${noun} list`,
   ),
 ];

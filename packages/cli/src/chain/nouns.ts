@@ -17,7 +17,7 @@ import {
   ENTITIES,
   type Entity,
   isCurrencyCode,
-  isListed,
+  hasColumns,
   type ListedEntity,
   orders,
   orderTotal,
@@ -48,7 +48,7 @@ export function addRecordCommands(program: Command, sessionOf: SessionOf, topLev
     const noun = group(program, path);
     const lacks = (verb: string) => !noun.commands.some((it) => it.name() === verb);
     if (lacks("show")) showCommand(path, entity)(program, sessionOf);
-    if (isListed(entity) && lacks("list")) listCommand(path, entity)(program, sessionOf);
+    if (hasColumns(entity) && lacks("list")) listCommand(path, entity)(program, sessionOf);
     if (entity.noun === "rfq") addBestPrice(program, sessionOf);
     if (entity.noun === "design") addShowOffer(program, sessionOf);
   }

@@ -8,7 +8,7 @@ import {
   isCustomNumber,
   numberInCode,
 } from "../records/custom.ts";
-import { type Entity, isLinked, isListed, type Manifest } from "../records/manifest.ts";
+import { type Entity, isLinked, hasColumns, type Manifest } from "../records/manifest.ts";
 import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
 
 /** The default export of a custom module's package. */
@@ -62,7 +62,7 @@ function checkEntity(entity: Entity): void {
   assert(WORD.test(noun) && PATH.test(path), `entity ${name} needs a lowercase noun and path`);
   assert(ID_KIND.test(idKind ?? ""), `entity ${name} needs ids with a prefix of 3 to 5 lowercase letters`);
   // Only an entity with a link index gets the API route that `list` reads.
-  assert(!isListed(entity) || isLinked(entity), `entity ${name} has columns, so it needs a linkIndex`);
+  assert(!hasColumns(entity) || isLinked(entity), `entity ${name} has columns, so it needs a linkIndex`);
   if (isLinked(entity)) checkNumber(`the link index of ${name}`, entity.linkIndex);
 }
 

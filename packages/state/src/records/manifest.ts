@@ -55,7 +55,7 @@ export function entity<K, V, const Options extends EntityOptions<keyof V & strin
   return { ...space, ...options, path: options.path ?? space.name, idKind };
 }
 
-export function isListed(it: Entity): it is ListedEntity {
+export function hasColumns(it: Entity): it is ListedEntity {
   return it.columns !== undefined;
 }
 

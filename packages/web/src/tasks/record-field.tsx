@@ -1,6 +1,6 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
-import { isListed } from "@touchmark/state";
+import { hasColumns } from "@touchmark/state";
 import { type RecordControl, recordName, type TaskClient, viewerOf } from "@touchmark/tasks";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -11,7 +11,7 @@ const SUGGESTIONS_MAX = 20;
 /** The viewer's records that fit. They are the node's word, and the task proves the one that is chosen. */
 async function readSuggestions(client: TaskClient, { entity, fits }: RecordControl) {
   const { idKind } = entity;
-  if (!isListed(entity) || idKind === undefined || entity.linkIndex === undefined) return [];
+  if (!hasColumns(entity) || idKind === undefined || entity.linkIndex === undefined) return [];
   const viewer = await viewerOf(client);
   const { items } = await client.api.list(entity, { of: idToText("acct", await client.me()) });
   const suggestions: { readonly value: string; readonly label: string | undefined }[] = [];
