@@ -2,24 +2,14 @@ import type { BatchResponse } from "@touchmark/api";
 import {
   type Api,
   ApiError,
+  createdId,
   op,
   type SignedTransaction,
   Submitter,
   TransactionBuilder,
 } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
-import {
-  Amount,
-  Duration,
-  deriveId,
-  type Id,
-  must,
-  Nanos,
-  Prng,
-  SECOND,
-  type Signer,
-  toDigest,
-} from "@touchmark/core";
+import { Amount, Duration, type Id, must, Nanos, Prng, SECOND, type Signer, toDigest } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { OPS_MAX } from "@touchmark/state";
 import { RAISED_BUDGET, TestNetwork } from "../../test/support/network.ts";
@@ -180,7 +170,7 @@ export class Load {
       const transaction = this.builderOf(registrar).build(...registrations);
       await this.submit(transaction, 0);
       const added = signers.map((signer, at) => ({
-        id: deriveId(nativeHasher, "acct", transaction.txid, at, 0),
+        id: createdId("acct", transaction, at),
         builder: this.builderOf(signer),
       }));
       await this.fund(added);
@@ -232,7 +222,7 @@ export class Load {
       );
     });
     await this.submitAll(registrations, 0);
-    this.machines = registrations.map(({ txid }) => deriveId(nativeHasher, "mach", txid, 0, 0));
+    this.machines = registrations.map((it) => createdId("mach", it));
   }
 
   /** A machine update that is four times the size of a transfer. */

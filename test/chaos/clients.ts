@@ -11,7 +11,7 @@ import {
   TransactionBuilder,
 } from "@touchmark/client";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
-import { Amount, bytesToHex, Duration, MILLISECOND, Nanos, Prng, SECOND } from "@touchmark/core";
+import { Amount, bytesToHex, Duration, MILLISECOND, must, Nanos, Prng, SECOND } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { signerNamed } from "../support/memory-chain.ts";
 import { CURRENCY } from "./genesis.ts";
@@ -83,7 +83,7 @@ export class Clients {
   }
 
   /** Repeats a request until it has executed. Throws if the ledger refuses it. */
-  async run(request: Request, intent = this.newIntent(request)): Promise<Outcome> {
+  async run(request: Request, intent = this.newIntent(request)): Promise<Outcome & { bytes: Uint8Array }> {
     const { network, outbox } = this;
     const submitter = { submit: this.submit.bind(this, request) };
     const once = { key: intent.id, ops: request.ops, sign: () => this.sign(request, intent) };
@@ -95,7 +95,8 @@ export class Clients {
         return result.kind !== "expired" && result;
       },
     );
-    if (outcome.kind === "ok" || outcome.code === request.mayFailWith) return outcome;
+    const { bytes } = must(this.journal.get(intent.id), "the signed transaction");
+    if (outcome.kind === "ok" || outcome.code === request.mayFailWith) return { ...outcome, bytes };
     throw new Error(`${intent.id} was refused with ${outcome.code}`);
   }
 

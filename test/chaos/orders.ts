@@ -1,8 +1,8 @@
 /** Orders from their placement to their settlement, with a design and a machine to make them. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { op } from "@touchmark/client";
+import { createdId, op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
-import { Amount, DAY, Duration, deriveId, type Id, type Txid, ZERO_DIGEST } from "@touchmark/core";
+import { Amount, DAY, Duration, type Id, ZERO_DIGEST } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { Op } from "@touchmark/state";
 import { signerNamed } from "../support/memory-chain.ts";
@@ -17,11 +17,6 @@ const NOTHING = Amount.of(0);
 const CONTENT = { contentDigest: nativeHasher.sha256(new Uint8Array(1)), salt: ZERO_DIGEST };
 /** The orders end in these ways in turn. An open order keeps its money in escrow until the end of the run. */
 const ENDINGS = ["settled", "open", "declined", "settled"] as const;
-
-/** W-10: the id of a record that the first operation of a transaction created. */
-export function createdId<Kind extends string>(kind: Kind, txid: Txid, item = 0): Id<Kind> {
-  return deriveId(nativeHasher, kind, txid, 0, item);
-}
 
 export class Orders {
   private readonly clients: Clients;
@@ -41,7 +36,7 @@ export class Orders {
     const { idOf, trusted } = genesis;
     const [proofs, key] = [new ProofBuilder(trusted.chainId), signerNamed(MACHINE)];
     const send = async (signer: string, operation: Op) =>
-      (await clients.run({ chain: "main", signer, ops: [operation] })).txid;
+      await clients.run({ chain: "main", signer, ops: [operation] });
     const machine = op("machine.register", {
       ...{ type: "fabricator", model: "Printer", serial: "1", site: "", region: "", tags: [] },
       ...{ key: key.publicKey, proof: proofs.machineKey(key, idOf(MAKER)), parent: undefined },
@@ -57,7 +52,7 @@ export class Orders {
     const [registered] = await Promise.all([send(MAKER, machine), send("designer", claim)]);
     await sleep(CLAIM_AGE_MS);
     // The operation creates the design first, and then its version.
-    const version = createdId("vers", await send("designer", design), 1);
+    const version = createdId("vers", await send("designer", design), 0, 1);
     return new Orders(clients, genesis, version, createdId("mach", registered));
   }
 
@@ -66,7 +61,7 @@ export class Orders {
     const ending = ENDINGS[this.count++ % ENDINGS.length];
     const [from, amount] = [clients.random.pick(TRADERS), Amount.of(clients.random.between(1_000, 9_000))];
     const send = async (signer: string, ops: readonly Op[], effect: Effect = { kind: "none" }) =>
-      (await clients.run({ chain: "main", signer, ops, effect })).txid;
+      await clients.run({ chain: "main", signer, ops, effect });
 
     const order = createdId(
       "ordr",

@@ -1,6 +1,6 @@
 /** What operators do on the main chain, following the guides. */
 import { getLedgerVersions, listValidators } from "@touchmark/api";
-import { op } from "@touchmark/client";
+import { createdId, op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
 import { bytesToHex, Height, HOUR, must } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
@@ -11,7 +11,6 @@ import { collectBlocks } from "./collect.ts";
 import { operatorOf } from "./genesis.ts";
 import type { Host } from "./host.ts";
 import { hexKeyOf, type Network } from "./network.ts";
-import { createdId } from "./orders.ts";
 import { quorumSize, toleratedFaults } from "./plan.ts";
 
 const NEXT_VERSION = 2;
@@ -121,8 +120,8 @@ export class Procedures {
     const [proposer = "", ...voters] = operators.slice(0, quorumSize(operators.length));
     const request = { chain: "main", isUrgent: true } as const;
     const opening = [op("proposal.open", { action, closesAt: fromNow(HOUR) })];
-    const { txid } = await this.clients.run({ ...request, signer: proposer, ops: opening });
-    const ops = [op("proposal.vote", { proposal: createdId("prop", txid), approves: true })];
+    const opened = await this.clients.run({ ...request, signer: proposer, ops: opening });
+    const ops = [op("proposal.vote", { proposal: createdId("prop", opened), approves: true })];
     await Promise.all(voters.map((signer) => this.clients.run({ ...request, signer, ops })));
   }
 

@@ -14,9 +14,8 @@ import { type FinalityCertificate, isValidatorKey, type SetChange } from "@touch
 import {
   addNanos,
   bytesToKey,
-  deriveId,
-  Epoch,
   encode,
+  Epoch,
   equalBytes,
   fromJson,
   Height,
@@ -35,7 +34,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import type { Op } from "@touchmark/state";
+import { isEvent, type Op } from "@touchmark/state";
 import {
   type Action,
   type AppliedBlock,
@@ -311,13 +310,8 @@ export class MemoryChain extends MerkleLedger implements LightSource, ProvableSt
     const voters = votersOf(this.view).map((it) => nameOfKey(this.require(participants, it.participant).key));
     const [first = "", ...others] = voters;
     const receipt = this.run(first, op("proposal.open", { action, closesAt: addNanos(this.now, HOUR) }));
-    const proposal = deriveId(
-      nativeHasher,
-      "prop",
-      receipt.kind === "transaction" ? receipt.txid : receipt.id,
-      0,
-      0,
-    );
+    const opened = receipt.events.find((it) => isEvent(it, "proposal.opened"));
+    const { proposal } = must(opened, "the event of the new proposal");
     for (const voter of others)
       if (this.require(proposals, proposal).status === "OPEN")
         this.run(voter, op("proposal.vote", { proposal, approves: true }));

@@ -114,6 +114,7 @@ export {
   isOpOf,
   type OpOf,
   op,
+  createdId,
   readTransaction,
   requireValidOps,
   type SignedTransaction,

@@ -6,9 +6,9 @@ import {
   toBech32m,
 } from "./bech32m.ts";
 import { binary, branded, type Schema, shaped } from "./codec/index.ts";
-import { DIGEST_BYTES, type Digest, type Hasher, isDigest, lengthPrefixed } from "./hash.ts";
+import { type Digest, DIGEST_BYTES, type Hasher, isDigest, lengthPrefixed, toDigest } from "./hash.ts";
 import type { Brand } from "./util/brand.ts";
-import { concatBytes, copyBytes, u32ToBytes } from "./util/bytes.ts";
+import { byteAt, concatBytes, copyBytes, u32ToBytes } from "./util/bytes.ts";
 import { assert, isRejection, type Result, reject } from "./util/errors.ts";
 
 /** The bech32m prefix of an id, such as "acct". Each ledger module chooses its prefixes. */
@@ -38,17 +38,26 @@ export function idSchema<Kind extends IdKind>(kind: Kind): Schema<Id<Kind>> {
 const ID_TAG = lengthPrefixed("touchmark/v1-id");
 
 /**
- * W-10: derives the id of a new entity, so that no user can choose it. `cause` identifies the transaction or
+ * W-10: masks a public txid or timer id with the last 32 bytes of the signed transaction or the ledger secret.
+ * `cause` is a digest that covers those bytes, so a sender cannot choose the result.
+ */
+export function idSeed(cause: Digest, secret: Uint8Array): Digest {
+  const start = secret.length - DIGEST_BYTES;
+  return toDigest(Uint8Array.from(cause, (byte, at) => byte ^ byteAt(secret, start + at)));
+}
+
+/**
+ * W-10: derives the id of a new entity, so that no user can choose it. `seed` identifies the transaction or
  * timer, and `item` distinguishes entities created by the same operation.
  */
 export function deriveId<Kind extends IdKind>(
   hasher: Hasher,
   kind: Kind,
-  cause: Digest,
+  seed: Digest,
   opIndex: number,
   item: number,
 ): Id<Kind> {
-  const preimage = concatBytes(ID_TAG, lengthPrefixed(kind), cause, u32ToBytes(opIndex), u32ToBytes(item));
+  const preimage = concatBytes(ID_TAG, lengthPrefixed(kind), seed, u32ToBytes(opIndex), u32ToBytes(item));
   return toId(kind, copyBytes(hasher.sha256(preimage), 0, ID_BYTES));
 }
 

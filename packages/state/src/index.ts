@@ -92,6 +92,7 @@ export {
 export {
   EMPTY_ROOT,
   type KeyHash,
+  KEYSPACE_NUMBER_BYTES,
   keyHashOf,
   type Leaf,
   leafDigest,
@@ -228,7 +229,7 @@ export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
 export { type Commitment, TreeCommitment } from "./store/commitment.ts";
 export {
   decodeStored,
-  KEYSPACE_NUMBER_BYTES,
+  decodeStoreKey,
   type Keyspace,
   keyOf,
   keyspace,
@@ -238,6 +239,7 @@ export {
   SINGLETON_KEY,
   type StateView,
   storeKey,
+  storeKeyPrefix,
   type Visibility,
 } from "./store/keyspace.ts";
 export * from "./store/staff-roles.ts";

@@ -1,6 +1,13 @@
 /** Creates the records that the manufacturing workload needs: a design, machines and calibrated instruments. */
 import { randomBytes } from "node:crypto";
-import { type ChipType, op, Submitter, systemTimer } from "@touchmark/client";
+import {
+  type ChipType,
+  createdId,
+  op,
+  type SignedTransaction,
+  Submitter,
+  systemTimer,
+} from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
 import { NATIVE_CRYPTO, nativeSigner } from "@touchmark/client/native";
 import {
@@ -8,11 +15,9 @@ import {
   DAY,
   type Digest,
   Duration,
-  deriveId,
   type Id,
   type SecretKey,
   secretKeyFromSeed,
-  type Txid,
   toDigest,
 } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
@@ -107,11 +112,6 @@ export function randomName(): string {
   return `LOAD-${randomBytes(NAME_BYTES).toString("hex")}`;
 }
 
-/** W-10: the id of a record that an operation creates. Computing it saves reading the transaction's events. */
-export function idOf<Kind extends string>(kind: Kind, txid: Txid, opIndex = 0, item = 0): Id<Kind> {
-  return deriveId(NATIVE_CRYPTO.hasher, kind, txid, opIndex, item);
-}
-
 class Setup {
   readonly retirements: Retirement[] = [];
   private readonly options: ManufacturingOptions;
@@ -141,7 +141,7 @@ class Setup {
       authors: [{ payee: designer.id, bps: 10_000 }],
     });
     // The operation creates the design first, and then its version.
-    const version = idOf("vers", await this.send(designer, registration), 0, 1);
+    const version = createdId("vers", await this.send(designer, registration), 0, 1);
     this.retirements.push({ by: designer, operation: op("design.retire", { version }) });
     return { version, contentDigest: content.contentDigest };
   }
@@ -158,7 +158,7 @@ class Setup {
       fromNow(CALIBRATION),
     ];
     const edition = { code: randomName(), version: 1, digest: randomDigest(), auditMaxAge: CALIBRATION };
-    const standard = idOf("stnd", await this.send(body, op("standard.publish", edition)));
+    const standard = createdId("stnd", await this.send(body, op("standard.publish", edition)));
     this.retirements.push({ by: body, operation: op("standard.withdraw", { standard }) });
     await this.send(
       body,
@@ -181,7 +181,7 @@ class Setup {
       ...{ type, model: "Load test", serial: randomName(), site: "", region: "", tags: [] },
       ...{ key: signer.publicKey, proof: this.proofs.machineKey(signer, owner.id), parent: undefined },
     });
-    const id = idOf("mach", await this.send(owner, registration));
+    const id = createdId("mach", await this.send(owner, registration));
     this.retirements.push({ by: owner, operation: op("machine.retire", { machine: id }) });
     return { owner, key, id };
   }
@@ -190,7 +190,7 @@ class Setup {
     return itemAt(this.options.parties[part], 0);
   }
 
-  private async send(by: Party, operation: Op): Promise<Txid> {
+  private async send(by: Party, operation: Op): Promise<SignedTransaction> {
     const transaction = builderOf(this.options.nodes, by.key).build(operation);
     const {
       kind,
@@ -199,7 +199,7 @@ class Setup {
     } = await this.submitter.submit(transaction, {
       signal: this.signal,
     });
-    if (kind === "ok") return transaction.txid;
+    if (kind === "ok") return transaction;
     throw setupError(`setup ${operation.kind} by ${by.name}`, code, title);
   }
 }

@@ -60,7 +60,7 @@ function hasEscrow({ step, pending, latest }: OpenOrder): boolean {
 
 function advance(order: OpenOrder): void {
   const { transaction } = must(order.latest, "the order's first transaction");
-  order.step = order.steps.next(transaction.txid).value ?? undefined;
+  order.step = order.steps.next(transaction).value ?? undefined;
 }
 
 export class Manufacturing implements Workload {

@@ -1,5 +1,14 @@
 /** The steps of one order in the manufacturing workload, from its placement to the reading of its passports. */
-import { bindSeal, op, proveSeal, provisionSeal, type SealChallenge, type SealChip } from "@touchmark/client";
+import {
+  bindSeal,
+  createdId,
+  op,
+  proveSeal,
+  provisionSeal,
+  type SealChallenge,
+  type SealChip,
+  type SignedTransaction,
+} from "@touchmark/client";
 import { NATIVE_CRYPTO, nativeSigner } from "@touchmark/client/native";
 import {
   Amount,
@@ -8,14 +17,12 @@ import {
   HOUR,
   type Id,
   type SecretKey,
-  type SignatureAlgorithm,
   secretKeyFromSeed,
-  type Txid,
+  type SignatureAlgorithm,
 } from "@touchmark/core";
 import { counterDigest, type Op, publicJobs, publicUnits, sealSlots, storeKey } from "@touchmark/state";
 import {
   CHARACTERISTICS,
-  idOf,
   type Machine,
   type ManufacturingPlan,
   type OrderShape,
@@ -41,8 +48,8 @@ interface PassportStep {
 }
 
 export type Step = TransactionStep | PassportStep;
-/** Each step is resumed with the txid of the order's latest transaction. */
-export type Steps<Result = void> = Generator<Step, Result, Txid>;
+/** Each step is resumed with the order's latest transaction. */
+export type Steps<Result = void> = Generator<Step, Result, SignedTransaction>;
 
 export interface OrderParties {
   readonly buyer: Party;
@@ -105,13 +112,13 @@ function placement(plan: ManufacturingPlan, { carrier, fabricator, instrument }:
 function* production(plan: ManufacturingPlan, order: Id<"ordr">, { id: machine, key, owner }: Machine) {
   const { units: qty, telemetry } = plan.order;
   const machineKey = { name: `a machine of ${owner.name}`, key };
-  const opened: Txid = yield step("job.open", owner, () => [
+  const opened: SignedTransaction = yield step("job.open", owner, () => [
     op("job.open", {
       ...{ purpose: { kind: "order", order }, machine, lots: [], qty },
       ...{ settingsDigest: plan.contentDigest, dueBy: fromNow(HOUR) },
     }),
   ]);
-  const job = idOf("job", opened);
+  const job = createdId("job", opened);
   yield step("job.start", machineKey, () => [op("job.start", { job, content: plan.contentDigest })]);
   for (let report = 1; report <= telemetry; report++)
     yield step("telemetry", machineKey, () => {
@@ -124,11 +131,11 @@ function* production(plan: ManufacturingPlan, order: Id<"ordr">, { id: machine, 
     fingerprints: [],
     bestBefore: undefined,
   }));
-  const produced: Txid = yield step("job.produce", machineKey, () => [
+  const produced: SignedTransaction = yield step("job.produce", machineKey, () => [
     op("job.produce", { job, units, scrap: 0, consumed: [] }),
   ]);
   yield step("job.close", owner, () => [op("job.close", { job })]);
-  return { job, units: units.map((_, at) => idOf("unit", produced, 0, at)) };
+  return { job, units: units.map((_, at) => createdId("unit", produced, 0, at)) };
 }
 
 function* sealing(plan: ManufacturingPlan, units: readonly Id<"unit">[], parties: OrderParties): Steps {
@@ -140,7 +147,7 @@ function* sealing(plan: ManufacturingPlan, units: readonly Id<"unit">[], parties
   const provisioned = yield step("seal.provision", sealIssuer, () =>
     Promise.all(items.map(({ chip }) => provisionSeal(chainId, chip, sealIssuer.id))),
   );
-  const seals = items.map((it, at) => ({ ...it, seal: idOf("seal", provisioned, at) }));
+  const seals = items.map((it, at) => ({ ...it, seal: createdId("seal", provisioned, at) }));
   yield step("seal.bind", maker, () =>
     Promise.all(seals.map(({ chip, seal, unit }) => bindSeal(chainId, chip, { seal, unit, slot: "main" }))),
   );
@@ -153,7 +160,7 @@ function* sealing(plan: ManufacturingPlan, units: readonly Id<"unit">[], parties
 export function* orderSteps(plan: ManufacturingPlan, parties: OrderParties): Steps {
   const { buyer, carrier, fabricator, instrument } = parties;
   const maker = fabricator.owner;
-  const order = idOf("ordr", yield step("order.place", buyer, () => [placement(plan, parties)]));
+  const order = createdId("ordr", yield step("order.place", buyer, () => [placement(plan, parties)]));
   yield step("order.accept", maker, () => [op("order.accept", { order, licence: undefined })]);
   const { job, units } = yield* production(plan, order, fabricator);
   const values = CHARACTERISTICS.map(({ code, nominal }) => ({ code, value: nominal }));

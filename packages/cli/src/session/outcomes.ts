@@ -38,8 +38,11 @@ export async function printOutcome(
 /** The outcome is already known, so a failure to read its events must not change the exit code. */
 async function createdIds(session: Session, { kind, txid }: Outcome): Promise<readonly string[]> {
   const light = kind === "ok" ? await session.light() : undefined;
+  if (light === undefined) return [];
   try {
-    return light === undefined ? [] : (await StepReceipt.read(session.api, light, txid)).createdIds();
+    const receipt = await StepReceipt.read(session.api, light, txid);
+    const { transaction } = await session.api.transaction(txid);
+    return transaction === undefined ? [] : receipt.createdIds(transaction.signature);
   } catch (error) {
     if (toCliError(error) === undefined) throw error;
     return [];

@@ -33,7 +33,7 @@ import { type LightCrypto, TrustedSet } from "./trusted-set.ts";
 
 /** A verified entry of a final state. */
 export interface Proven<V> {
-  /** Undefined if the entry is proven not to exist. */
+  /** Undefined if the entry does not exist. That is proven too, unless the keyspace is blinded (T-19). */
   readonly value: V | undefined;
   readonly height: number;
   /** A proven consensus time that the chain had reached at `height`. The state is no older than this. */
@@ -241,7 +241,7 @@ export class LightClient {
     this.height = Math.max(this.height, height);
   }
 
-  /** Verifies the proof of an entry, of any age. */
+  /** Verifies the proof of an entry, of any age. T-19: it accepts the node's word that a blinded key is absent. */
   async verify(key: Uint8Array, response: ProofResponse): Promise<void> {
     if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");
     this.renewal ??= renewTrust(this.set, this.options).finally(() => {
@@ -254,7 +254,7 @@ export class LightClient {
       await this.followSet(response.finality.epoch);
       verified = this.set.verifyEntry(response);
     }
-    if (!isRejection(verified)) return;
+    if (!isRejection(verified) || verified.code === "PROOF_BLINDED") return;
     if (verified.code !== "FINALITY_OLD") throw this.unproven(`${verified}`);
     throw this.stale("its state is signed by validators that have since been replaced");
   }

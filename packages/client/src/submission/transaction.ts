@@ -1,8 +1,11 @@
 import {
   addNanos,
   assert,
+  deriveId,
   Duration,
   type Id,
+  type IdKind,
+  idSeed,
   isRejection,
   type Json,
   Nanos,
@@ -13,9 +16,9 @@ import {
   SECOND,
   SIGNATURE_BYTES,
   type Signer,
-  type Txid,
   toJson,
   toTxid,
+  type Txid,
   validate,
 } from "@touchmark/core";
 import {
@@ -173,6 +176,16 @@ export function readTransaction(bytes: Uint8Array): Result<SignedTransaction, Tr
   if (isRejection(decoded)) return decoded;
   const { txid, chainId, at, validUntil } = decoded;
   return { txid, bytes, chainId, at, validUntil };
+}
+
+/** W-10: the id of a record that an operation creates. `item` counts the ids that it has created before. */
+export function createdId<Kind extends IdKind>(
+  kind: Kind,
+  { txid, bytes }: Pick<SignedTransaction, "txid" | "bytes">,
+  opIndex = 0,
+  item = 0,
+): Id<Kind> {
+  return deriveId(portableHasher, kind, idSeed(txid, bytes), opIndex, item);
 }
 
 export interface Defect {

@@ -13,6 +13,7 @@ import {
 import {
   balances,
   currencies,
+  decodeStoreKey,
   ENTITIES,
   KEYSPACE_DEFINITIONS,
   KEYSPACE_NUMBER_BYTES,
@@ -65,7 +66,7 @@ export function describeEntry(key: Uint8Array, value: Uint8Array | undefined): E
   const keyBytes = key.subarray(KEYSPACE_NUMBER_BYTES);
   const space = KEYSPACE_DEFINITIONS.find((it) => it.number === number);
   if (space !== undefined) {
-    const id = decode(space.key, keyBytes);
+    const id = decodeStoreKey(space, key);
     const decoded = value && decode(space.value, value);
     if (!isRejection(id) && !isRejection(decoded)) {
       const record = decoded === undefined ? undefined : toJson(space.value, decoded);

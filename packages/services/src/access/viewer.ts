@@ -1,27 +1,27 @@
 /** N-173: decides which state entries and events a request may read. */
 
 import { Problem } from "@touchmark/api";
-import { decode, equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";
+import { equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";
 import {
   allows,
   decodeStored,
+  decodeStoreKey,
   employers,
-  KEYSPACE_DEFINITIONS,
-  KEYSPACE_NUMBER_BYTES,
-  type Keyspace,
   keys,
-  type Member,
-  machineSerials,
+  type Keyspace,
+  KEYSPACE_DEFINITIONS,
   machines,
+  machineSerials,
+  type Member,
   type Named,
   notifiers,
   numberOfKey,
-  type RoleRights,
   registry,
-  STAFF_RIGHTS,
-  type StateView,
+  type RoleRights,
   sessions,
+  STAFF_RIGHTS,
   staffOf,
+  type StateView,
   type Transaction,
   type Visibility,
 } from "@touchmark/state";
@@ -102,7 +102,7 @@ export class Viewer {
     if (space === undefined) return this.seesEverything;
     if (this.canSeeAll(space.visibility)) return true;
     if (typeof space.visibility === "string" && this.machine === undefined) return false;
-    const decodedKey = decode(space.key, key.subarray(KEYSPACE_NUMBER_BYTES));
+    const decodedKey = decodeStoreKey(space, key);
     if (isRejection(decodedKey)) return false;
     return this.canSeeEntry(space, decodedKey, value && decodeStored(space.value, value, space.name));
   }

@@ -4,14 +4,7 @@ import { Problem } from "@touchmark/api";
 import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";
-import { firstKeyOf } from "@touchmark/node/storage/level-store";
-import {
-  decodeStored,
-  KEYSPACE_NUMBER_BYTES,
-  type Keyspace,
-  type StoredEntry,
-  storeKey,
-} from "@touchmark/state";
+import { decodeStored, type Keyspace, type StoredEntry, storeKey, storeKeyPrefix } from "@touchmark/state";
 import { inTurn } from "../scheduling/scheduler.ts";
 
 export interface EntryPage<K, V> {
@@ -36,11 +29,11 @@ export async function entryPage<K, V>(
   space: Keyspace<K, V>,
   { after, limit, keyPrefix = new Uint8Array() }: PageQuery,
 ): Promise<EntryPage<K, V>> {
-  const number = firstKeyOf(space.number);
+  const start = storeKeyPrefix(space);
   const afterKey = after === undefined ? undefined : hexToBytes(after);
   if (after !== undefined && afterKey === undefined)
     throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
-  const prefix = concatBytes(number, keyPrefix);
+  const prefix = concatBytes(start, keyPrefix);
   const scanned = Math.min(limit + 1, Math.ceil(SCAN_BYTES_MAX / space.value.maxBytes));
   // Decoding comes last, so that a request that waits for its next scan holds little of the heap.
   const entries: StoredEntry[] = [];
@@ -49,12 +42,12 @@ export async function entryPage<K, V>(
     record: decodeStored(space.value, value, space.name),
   });
   for (let [last, bytes] = [afterKey, 0]; ; ) {
-    const range = { prefix, after: last && concatBytes(number, last), limit: scanned };
+    const range = { prefix, after: last && concatBytes(start, last), limit: scanned };
     const found = await inTurn("storage", () => chain.entries(range));
     for (const { key, value } of found) {
       if (entries.length === limit || bytes >= PAGE_BYTES)
         return { items: entries.map(decoded), next: last && bytesToHex(last) };
-      last = key.subarray(KEYSPACE_NUMBER_BYTES);
+      last = key.subarray(start.length);
       bytes += value.length;
       entries.push({ key: last, value });
     }

@@ -2,21 +2,22 @@
 import {
   Amount,
   AssertionFailed,
-  DIGEST_BYTES,
-  type Digest,
-  type Duration,
   deriveId,
-  Epoch,
+  type Digest,
+  DIGEST_BYTES,
+  type Duration,
   encode,
+  Epoch,
   equalBytes,
   type Fields,
   Height,
   type Id,
   type IdKind,
+  idSeed,
   must,
   Nanos,
-  type TupleOf,
   toDigest,
+  type TupleOf,
   u64ToBytes,
   versionOf,
 } from "@touchmark/core";
@@ -54,6 +55,7 @@ import type { Named, Registry, TimerEntry, TimerKey } from "./registry.ts";
 import { type StaffEffect, TRACKED_ID_KINDS } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
+import type { Transaction } from "./transaction.ts";
 import { latestVersion, versionOfNumber } from "./version-numbers.ts";
 
 /** A change reaches the timer queue only if its transaction or timer succeeds, so a preview never reads the queue. */
@@ -92,6 +94,8 @@ export class RunContext implements Context {
   private readonly parameters: ParameterCache;
   private currentCause: Digest | undefined;
   private declaredEvents: readonly EventDefinition[] = [];
+  /** W-10: the signature of the transaction. Undefined in a timer or a preview. */
+  private signature: Uint8Array | undefined;
   private idCount = 0;
   private isDryRun = false;
   private lateBy: Duration | undefined;
@@ -108,12 +112,18 @@ export class RunContext implements Context {
   begin(cause: Digest, now: Nanos, actor: Actor | undefined, lateBy?: Duration): void {
     this.lateBy = lateBy;
     this.currentCause = cause;
+    this.signature = undefined;
     this.now = now;
     this.actor = actor;
     this.events = [];
     this.staffEffects.length = 0;
     this.work.start();
     this.timerChanges = [];
+  }
+
+  beginTransaction({ txid, signature }: Transaction, now: Nanos, actor: Actor): void {
+    this.begin(txid, now, actor);
+    this.signature = signature;
   }
 
   beginOperation(opIndex: number, declaredEvents: readonly EventDefinition[]): void {
@@ -216,8 +226,8 @@ export class RunContext implements Context {
   }
 
   newId<Kind extends IdKind>(kind: Kind): Id<Kind> {
-    // W-10: the id depends on the txid or timer id, the operation index and a per-operation counter.
-    const id = deriveId(this.chain.hasher, kind, this.cause, this.opIndex, this.idCount++);
+    const seed = idSeed(this.cause, this.signature ?? this.chain.secret);
+    const id = deriveId(this.chain.hasher, kind, seed, this.opIndex, this.idCount++);
     if (this.actor?.staffRole !== undefined && TRACKED_ID_KINDS.includes(kind))
       this.staffEffects.push({ kind: "created", opIndex: this.opIndex, id });
     return id;

@@ -162,7 +162,7 @@ export class Runner {
     pending: Map<string, number>,
   ): readonly SignedItem[] {
     const { context, overlay, registry } = this.deps;
-    const { ops, sender, txid, chainId } = transaction;
+    const { ops, sender, chainId } = transaction;
     const verifiesChip = ops.some((op) => registry.operation(op.kind).verifiesChip === true);
     if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
     // A sender that is over its quota must not be able to cause signature verifications.
@@ -175,7 +175,7 @@ export class Runner {
     const cost = (pending.get(name) ?? 0) + this.minCostOf(transaction);
     if (cost > allowance) return NO_SIGNATURES;
     pending.set(name, cost);
-    this.collector.context.begin(txid, time, actor);
+    this.collector.context.beginTransaction(transaction, time, actor);
     return ops.flatMap((op, opIndex) => {
       const operation = registry.operation(op.kind);
       const isPermitted = () => checkOperation(this.deps, operation, op, actor) === undefined;
@@ -245,7 +245,7 @@ export class Runner {
     const { context, overlay } = this.deps;
     const { txid, ops } = transaction;
     const mark = overlay.mark();
-    context.begin(txid, time, actor);
+    context.beginTransaction(transaction, time, actor);
     context.work.start(allowance, transaction.bytes);
     const failed = runAll(this.deps, ops);
     if (failed !== undefined) {

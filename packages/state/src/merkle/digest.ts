@@ -65,6 +65,22 @@ export function keyHashOf(hasher: Hasher, key: Uint8Array): KeyHash {
   return toKeyHash(hasher.sha256(key));
 }
 
+/** T-19: follows the keyspace number in the store key of a blinded entry. No encoded value starts with it. */
+export const BLINDED_MARKER = 0xc1;
+export const KEYSPACE_NUMBER_BYTES = 2;
+
+export function isBlindedKey(key: Uint8Array): boolean {
+  return key[KEYSPACE_NUMBER_BYTES] === BLINDED_MARKER;
+}
+
+/** No keyspace has the number 0, so a prover cannot choose a blinding that leads to the leaf of a plain key. */
+const BLINDED_DOMAIN = new Uint8Array(KEYSPACE_NUMBER_BYTES);
+
+/** T-19: needs no secret, so a client that receives the blinding can verify a presence proof. */
+export function blindedKeyHashOf(hasher: Hasher, blinding: Digest, key: Uint8Array): KeyHash {
+  return keyHashOf(hasher, concatBytes(BLINDED_DOMAIN, blinding, key));
+}
+
 /** T-13: needs no secret, so a client that receives the salt can verify a proof. */
 export function valueHashOf(hasher: Hasher, salt: Digest, value: Uint8Array): ValueHash {
   return toValueHash(hasher.sha256(concatBytes(salt, hasher.sha256(value))));

@@ -1,5 +1,5 @@
 /**
- * T-13: turns state entries into salted leaves. With h = H(key) and d = H(value):
+ * T-13: turns state entries into salted leaves. With the key hash h and d = H(value):
  *
  *     salt       = H(secret ‖ H(h ‖ d))
  *     value hash = H(salt ‖ d)
@@ -8,7 +8,16 @@
  */
 import { concatBytes, copyBytes, DIGEST_BYTES, type Digest, type Hasher } from "@touchmark/core";
 import { ChangeList } from "./changes.ts";
-import { keyHashOf, LEAF_BYTES, type Leaf, toKeyHash, toValueHash } from "./digest.ts";
+import {
+  blindedKeyHashOf,
+  isBlindedKey,
+  type KeyHash,
+  keyHashOf,
+  type Leaf,
+  LEAF_BYTES,
+  toKeyHash,
+  toValueHash,
+} from "./digest.ts";
 import type { LedgerSecret } from "./ledger-secret.ts";
 import { copyDigest, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 
@@ -26,14 +35,26 @@ export interface EntryChange {
 /** Entries per bulk call. The buffers of one batch fit in the CPU cache. */
 const BATCH_ENTRIES = 256;
 
+/** T-19: it depends on the whole key, so it helps to find no other entry. */
+export function blindingOf({ hasher, secret }: TreeKeying, key: Uint8Array): Digest {
+  return hasher.sha256(concatBytes(key, secret));
+}
+
+/** The key hash of a plain or blinded entry. */
+export function positionOf(keying: TreeKeying, key: Uint8Array): KeyHash {
+  const { hasher } = keying;
+  return isBlindedKey(key) ? blindedKeyHashOf(hasher, blindingOf(keying, key), key) : keyHashOf(hasher, key);
+}
+
 /** The salt of one entry, for its presence proof. */
-export function entrySalt({ hasher, secret }: TreeKeying, key: Uint8Array, value: Uint8Array): Digest {
-  const entry = hasher.sha256(concatBytes(keyHashOf(hasher, key), hasher.sha256(value)));
+export function entrySalt(keying: TreeKeying, key: Uint8Array, value: Uint8Array): Digest {
+  const { hasher, secret } = keying;
+  const entry = hasher.sha256(concatBytes(positionOf(keying, key), hasher.sha256(value)));
   return hasher.sha256(concatBytes(secret, entry));
 }
 
 export class EntryHasher {
-  readonly #hasher: Hasher;
+  readonly #keying: TreeKeying;
   /** Rows of (secret, entry digest). The left half never changes. */
   readonly #saltInputs = new Uint32Array(BATCH_ENTRIES * WORDS_PER_ROW);
   /** Rows of (salt, unsalted value digest). */
@@ -42,20 +63,20 @@ export class EntryHasher {
   readonly #digestBytes = new Uint8Array(this.#digests.buffer);
 
   constructor({ hasher, secret }: TreeKeying) {
-    this.#hasher = hasher;
+    this.#keying = { hasher, secret };
     const rows = new Uint8Array(this.#saltInputs.buffer);
     for (let row = 0; row < BATCH_ENTRIES; row++) rows.set(secret, row * LEAF_BYTES);
   }
 
   /** Replaces the contents of `changes` with the leaf changes of these entries, in the same order. */
   changesOf(entries: Iterable<EntryChange>, changes: ChangeList = new ChangeList()): ChangeList {
-    const hasher = this.#hasher;
+    const { hasher } = this.#keying;
     changes.clear();
     let hasValues = false;
     for (const { key, value } of entries) {
       hasValues ||= value !== undefined;
-      if (value === undefined) changes.remove(keyHashOf(hasher, key), key);
-      else changes.put(keyHashOf(hasher, key), toValueHash(hasher.sha256(value)), key);
+      if (value === undefined) changes.remove(positionOf(this.#keying, key), key);
+      else changes.put(positionOf(this.#keying, key), toValueHash(hasher.sha256(value)), key);
     }
     for (let first = 0; hasValues && first < changes.length; first += BATCH_ENTRIES)
       this.#salt(changes.words, first, Math.min(BATCH_ENTRIES, changes.length - first));
@@ -91,7 +112,7 @@ export class EntryHasher {
   #hashRows(rows: Uint32Array, first: number, count: number): void {
     const inputs = new Uint8Array(rows.buffer, first * LEAF_BYTES, count * LEAF_BYTES);
     // T-17 checks one entry at a time, and on some processors a bulk call takes twice as long as one hash.
-    if (count === 1) this.#digestBytes.set(this.#hasher.sha256(inputs));
-    else this.#hasher.sha256Pairs(inputs, this.#digestBytes.subarray(0, count * DIGEST_BYTES));
+    if (count === 1) this.#digestBytes.set(this.#keying.hasher.sha256(inputs));
+    else this.#keying.hasher.sha256Pairs(inputs, this.#digestBytes.subarray(0, count * DIGEST_BYTES));
   }
 }

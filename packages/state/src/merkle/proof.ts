@@ -22,8 +22,10 @@ import {
 } from "@touchmark/core";
 import {
   bitAt,
+  blindedKeyHashOf,
   DEPTH_MAX,
   EMPTY,
+  isBlindedKey,
   isEmpty,
   isLeafDigest,
   type KeyHash,
@@ -115,9 +117,14 @@ export const stateProof = variant({
   vacant: [1, pathFields],
   /** T-8: the path ends at another key's leaf, which is therefore the only leaf in that subtree. */
   occupied: [2, { ...pathFields, keyHash: keyHashSchema, valueHash: valueHashSchema }],
+  /** T-19: the path ends at the leaf of a blinded key. */
+  blinded: [3, { ...pathFields, salt: digestSchema, blinding: digestSchema }],
+  /** T-19: the server states that a blinded key is absent. */
+  unproven: [4, {}],
 });
 
 export type StateProof = ValueOf<typeof stateProof>;
+export type PathProof = Extract<StateProof, Path>;
 
 export type ProofCode =
   /** The path is not canonically encoded. */
@@ -128,6 +135,8 @@ export type ProofCode =
   | "PROOF_OTHER_LEAF"
   /** The proof implies a node with fewer than two leaves below it, which a valid tree never has (T-3). */
   | "PROOF_COLLAPSED"
+  /** T-19: the claim is that a blinded key is absent, which no proof can show. */
+  | "PROOF_BLINDED"
   | "PROOF_ROOT";
 
 export interface Claim {
@@ -149,14 +158,15 @@ function terminalDigest(
   hasher: Hasher,
   keyHash: KeyHash,
   { value }: Claim,
-  proof: StateProof,
+  proof: PathProof,
   depth: number,
 ): Result<Digest, ProofCode> {
-  if ((value !== undefined) !== (proof.kind === "present")) {
+  if ((value !== undefined) !== ("salt" in proof)) {
     return reject("PROOF_OTHER_KIND", { kind: proof.kind });
   }
   switch (proof.kind) {
     case "present":
+    case "blinded":
       return value === undefined
         ? EMPTY
         : leafDigest(hasher, { keyHash, valueHash: valueHashOf(hasher, proof.salt, value) });
@@ -178,9 +188,13 @@ export function verifyProof(
   claim: Claim,
   proof: StateProof,
 ): Result<ProvenClaim, ProofCode> {
+  const { key, value } = claim;
+  if (isBlindedKey(key) && value === undefined) return reject("PROOF_BLINDED");
+  if (proof.kind === "unproven") return reject("PROOF_OTHER_KIND", { kind: proof.kind });
   const depth = validatePath(proof);
   if (isRejection(depth)) return depth;
-  const keyHash = keyHashOf(hasher, claim.key);
+  const keyHash =
+    proof.kind === "blinded" ? blindedKeyHashOf(hasher, proof.blinding, key) : keyHashOf(hasher, key);
   const end = terminalDigest(hasher, keyHash, claim, proof, depth);
   if (isRejection(end)) return end;
   if (!equalBytes(computeRoot(hasher, keyHash, depth, end, proof), root))

@@ -27,7 +27,7 @@ import {
 import { type KeyedLeaf, Leaves } from "./leaves.ts";
 import type { Paging } from "./page-store.ts";
 import { Pager, savedPages } from "./pager.ts";
-import { type StateProof, toPath } from "./proof.ts";
+import { type PathProof, toPath } from "./proof.ts";
 import { equalDigests, Nodes, ROOT_SLOT, toLeafRow, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 import { Updater } from "./update.ts";
 
@@ -162,7 +162,7 @@ export class StateTree {
    * T-7, T-8: proves the key's value or its absence. The tree stores no salts, so a presence proof takes
    * its salt from the caller. `TreeCommitment.prove` computes it.
    */
-  prove(keyHash: KeyHash, salt: Digest): StateProof {
+  prove(keyHash: KeyHash, salt: Digest): PathProof {
     const slots: number[] = [];
     const ref = this.#walk(keyHash, slots);
     const path = toPath(this.#siblingsOf(slots));

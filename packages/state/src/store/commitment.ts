@@ -14,8 +14,8 @@ import {
 import type { BuildListener } from "../merkle/build.ts";
 import { ChangeList } from "../merkle/changes.ts";
 import { FIRST_KEY_HASH } from "../merkle/chunk.ts";
-import { keyHashOf, LEAF_BYTES } from "../merkle/digest.ts";
-import { EntryHasher, entrySalt, type TreeKeying } from "../merkle/entry-hasher.ts";
+import { isBlindedKey, LEAF_BYTES } from "../merkle/digest.ts";
+import { blindingOf, EntryHasher, entrySalt, positionOf, type TreeKeying } from "../merkle/entry-hasher.ts";
 import type { KeyedLeaf } from "../merkle/leaves.ts";
 import type { Paging } from "../merkle/page-store.ts";
 import type { StateProof } from "../merkle/proof.ts";
@@ -175,8 +175,13 @@ export class TreeCommitment implements Commitment {
 
   /** T-14: proves the entry or its absence. `value` must be the key's current value. */
   prove(key: Uint8Array, value: Uint8Array | undefined): StateProof {
-    const salt = value === undefined ? ZERO_DIGEST : entrySalt(this.keying, key, value);
-    return this.tree.prove(keyHashOf(this.keying.hasher, key), salt);
+    const { keying } = this;
+    const salt = value === undefined ? ZERO_DIGEST : entrySalt(keying, key, value);
+    const proof = this.tree.prove(positionOf(keying, key), salt);
+    if (!isBlindedKey(key)) return proof;
+    // T-19: the path to an absent key would show where to watch for it.
+    if (proof.kind !== "present") return { kind: "unproven" };
+    return { ...proof, kind: "blinded", blinding: blindingOf(keying, key) };
   }
 
   private mismatch(key: Uint8Array): Error {

@@ -1,4 +1,5 @@
 import { assert, copyBytes, encodeTo, type Schema, Writer } from "@touchmark/core";
+import { BLINDED_MARKER } from "../merkle/digest.ts";
 
 /**
  * A hash table that maps byte keys to consecutive indexes, so that values can live in plain arrays.
@@ -36,11 +37,12 @@ export class KeyBytes {
   }
 
   /** L-1: encodes the keyspace number followed by the key. */
-  set<K>(number: number, schema: Schema<K>, key: K): void {
+  set<K>(number: number, schema: Schema<K>, key: K, isBlinded = false): void {
     const { writer } = this;
     writer.reset();
     writer.single(number >> 8);
     writer.single(number & 255);
+    if (isBlinded) writer.single(BLINDED_MARKER);
     encodeTo(writer, schema, key);
     this.length = writer.offset;
     while (writer.offset % BYTES_PER_WORD !== 0) writer.single(0);

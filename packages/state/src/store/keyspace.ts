@@ -1,6 +1,7 @@
 import {
   assert,
   byteAt,
+  type CodecCode,
   concatBytes,
   decode,
   encode,
@@ -8,11 +9,16 @@ import {
   integer,
   isRejection,
   type Nanos,
+  reject,
+  type Result,
   type Schema,
 } from "@touchmark/core";
+import { BLINDED_MARKER, isBlindedKey, KEYSPACE_NUMBER_BYTES } from "../merkle/digest.ts";
 
-export const KEYSPACE_NUMBER_BYTES = 2;
 const NUMBER_MAX = 0xffff;
+
+type Position = "plain" | "blinded";
+type KeyFormat<K> = Pick<Keyspace<K, unknown>, "number" | "key" | "position">;
 
 /**
  * L-1: a keyspace is one kind of state entry. Its number prefixes every key in the store, and its schemas
@@ -22,6 +28,8 @@ export interface Keyspace<K, V> {
   readonly name: string;
   readonly number: number;
   readonly key: Schema<K>;
+  /** T-19: "blinded" hides from other proofs whether an entry exists, but its absence cannot be proven. */
+  readonly position?: Position;
   readonly value: Schema<V>;
   readonly visibility: Visibility<Entry<K, V>>;
   readonly projection?: Projection<V>;
@@ -69,15 +77,16 @@ export interface Member {
   readonly now: Nanos;
 }
 
-/** The number is permanent. The keyspace must also be listed in its module's manifest. */
+/** The number and position are permanent. The keyspace must also be listed in its module's manifest. */
 export function keyspace<K, V>(
   name: string,
   number: number,
   key: Schema<K>,
   value: Schema<V>,
   visibility: NoInfer<Visibility<Entry<K, V>>>,
+  position: Position = "plain",
 ): Keyspace<K, V> {
-  return { name, number, key, value, visibility };
+  return { name, number, key, value, visibility, position };
 }
 
 /** L-36: publishes part of each record in `target`. Modules must not read or write `target` themselves. */
@@ -86,6 +95,7 @@ export function withProjection<K, V, P>(
   target: Keyspace<K, P>,
   project: (value: V) => NoInfer<P>,
 ): Keyspace<K, V> {
+  assert(target.position !== "blinded", `the projection ${target.name} must not be blinded`);
   assert(space.key === target.key, `${target.name} must have the key schema of ${space.name}`);
   const projection = { number: target.number, encode: (value: V) => encode(target.value, project(value)) };
   return { ...space, projection };
@@ -93,12 +103,27 @@ export function withProjection<K, V, P>(
 
 /** The key of the projection's entry for the record with this store key. */
 export function projectedKey({ number }: Pick<Projection<unknown>, "number">, key: Uint8Array): Uint8Array {
-  return concatBytes(numberPrefix(number), key.subarray(KEYSPACE_NUMBER_BYTES));
+  return concatBytes(numberPrefix(number), encodedKeyOf(key));
 }
 
-/** The keyspace number (two bytes, big-endian) followed by the encoded key. */
-export function storeKey<K>(space: Pick<Keyspace<K, unknown>, "number" | "key">, key: K): Uint8Array {
-  return concatBytes(numberPrefix(space.number), encode(space.key, key));
+export function storeKey<K>(space: KeyFormat<K>, key: K): Uint8Array {
+  return concatBytes(storeKeyPrefix(space), encode(space.key, key));
+}
+
+/** The keyspace number (two bytes, big-endian), and the marker if the keyspace is blinded. */
+export function storeKeyPrefix({ number, position }: KeyFormat<unknown>): Uint8Array {
+  const prefix = numberPrefix(number);
+  return position === "blinded" ? Uint8Array.of(...prefix, BLINDED_MARKER) : prefix;
+}
+
+function encodedKeyOf(bytes: Uint8Array): Uint8Array {
+  return bytes.subarray(KEYSPACE_NUMBER_BYTES + Number(isBlindedKey(bytes)));
+}
+
+/** For an untrusted store key. Without its marker, the key of an existing entry would be provably absent. */
+export function decodeStoreKey<K>(space: KeyFormat<K>, bytes: Uint8Array): Result<K, CodecCode> {
+  if (isBlindedKey(bytes) !== (space.position === "blinded")) return reject("CODEC_TYPE");
+  return decode(space.key, encodedKeyOf(bytes));
 }
 
 export function numberPrefix(number: number): Uint8Array {
@@ -120,7 +145,7 @@ export function decodeStored<T>(schema: Schema<T>, bytes: Uint8Array, label: str
 
 export function keyOf<K>(space: Keyspace<K, unknown>, bytes: Uint8Array): K {
   assert(numberOfKey(bytes) === space.number, `a key of ${space.name} must start with its number`);
-  return decodeStored(space.key, bytes.subarray(KEYSPACE_NUMBER_BYTES), `a key of ${space.name}`);
+  return decodeStored(space.key, encodedKeyOf(bytes), `a key of ${space.name}`);
 }
 
 /** Typed read access to the state, provided by Context, Overlay and `viewOf`. */

@@ -232,7 +232,7 @@ export class Overlay implements StateView {
   private indexOf<K>(table: Table, keyspace: Keyspace<K, unknown>, key: K): number {
     if (table.lastIndex >= 0 && table.lastKey === key) return table.lastIndex;
     const { lookupKey } = this;
-    lookupKey.set(keyspace.number, keyspace.key, key);
+    lookupKey.set(keyspace.number, keyspace.key, key, keyspace.position === "blinded");
     let index = table.entries.find(lookupKey);
     if (index < 0) {
       const value = this.load(keyspace);

@@ -205,7 +205,7 @@ class Run {
   }
 }
 
-/** Must match how the test ledger derives transaction ids. */
+/** Must match how the test ledger derives transaction ids. Its signatures are zero, so this is also the id seed. */
 function txidOf(number: number) {
   return toTxid(digestOf(`transaction ${number}`));
 }

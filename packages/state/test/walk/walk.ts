@@ -36,8 +36,8 @@ import {
 } from "../../src/engine/transaction.ts";
 import { readValidatorSet } from "../../src/engine/validators.ts";
 import { ChangeList } from "../../src/merkle/changes.ts";
-import { keyHashOf, valueHashOf } from "../../src/merkle/digest.ts";
-import { entrySalt } from "../../src/merkle/entry-hasher.ts";
+import { valueHashOf } from "../../src/merkle/digest.ts";
+import { entrySalt, positionOf } from "../../src/merkle/entry-hasher.ts";
 import { StateTree } from "../../src/merkle/tree.ts";
 import { proposals } from "../../src/records/governance.ts";
 import type { Role } from "../../src/records/identity.ts";
@@ -391,7 +391,7 @@ class Walk {
     const keying = { hasher, secret: secretAt(chainId, store, height) };
     const leaves = new ChangeList();
     for (const { key, value } of allEntries(store))
-      leaves.put(keyHashOf(hasher, key), valueHashOf(hasher, entrySalt(keying, key, value), value));
+      leaves.put(positionOf(keying, key), valueHashOf(hasher, entrySalt(keying, key, value), value));
     const fresh = bytesToHex(StateTree.fromLeaves(hasher, leaves).root);
     return root === fresh ? [] : violationsNamed("root", [`state root is ${root}, expected ${fresh}`]);
   }

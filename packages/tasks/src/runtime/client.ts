@@ -283,7 +283,7 @@ export class TaskClient {
     return holder?.kind === "participant" ? holder.id : undefined;
   }
 
-  /** Reads a state entry with a proof. Undefined if it provably does not exist. */
+  /** Reads a state entry with a proof. Undefined if it is absent, which is unproven for a blinded key (T-19). */
   async get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
     const value = await this.getEntry(storeKey(space, key));
     return value && this.light.decode(space, value);

@@ -9,11 +9,12 @@ import {
   deriveId,
   equalBytes,
   type Height,
+  idSeed,
   idToText,
   type Nanos,
   portableHasher,
-  type Txid,
   toJson,
+  type Txid,
 } from "@touchmark/core";
 import { type EventName, type EventOf, isEvent, type Named, registry } from "@touchmark/state";
 
@@ -74,12 +75,13 @@ export class StepReceipt {
   }
 
   /** W-10: the ids that the transaction's first operation created, as text. */
-  createdIds(): readonly string[] {
+  createdIds(signature: Uint8Array): readonly string[] {
+    const seed = idSeed(this.txid, signature);
     const json = JSON.stringify(this.events.map((it) => toJson(registry.eventSchema, it)));
     const mentioned = new Set(json.match(/[a-z]+1[0-9a-z]{38}/g));
     const kinds = new Set([...mentioned].map((it) => it.slice(0, it.indexOf("1"))));
     const derived = [...mentioned].flatMap((_, index) =>
-      [...kinds].map((kind) => idToText(kind, deriveId(portableHasher, kind, this.txid, 0, index))),
+      [...kinds].map((kind) => idToText(kind, deriveId(portableHasher, kind, seed, 0, index))),
     );
     return derived.filter((it) => mentioned.has(it));
   }

@@ -23,6 +23,12 @@ function uint32(value: number): Buffer {
   return bytes;
 }
 
+/** W-10: the seed of the ids that a transaction with this signature creates, or else a timer. */
+export function seedOf(cause: Uint8Array, signature?: Uint8Array): string {
+  const mask = Buffer.from(signature?.subarray(32) ?? SECRET);
+  return show(cause.map((byte, at) => byte ^ mask.readUInt8(at)));
+}
+
 /** W-10: derives an entity id without using the ledger's code. */
 export function idOf(kind: string, cause: string, opIndex: number, item: number): string {
   const parts = [lengthPrefixed("touchmark/v1-id"), lengthPrefixed(kind), Buffer.from(cause, "hex")];

@@ -10,7 +10,7 @@ import { parameters } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { AdmissionModel } from "./admission.ts";
 import { differences } from "./compare.ts";
-import { show } from "./encoding.ts";
+import { seedOf, show } from "./encoding.ts";
 import {
   type ExpectedEvent,
   isBefore,
@@ -328,14 +328,14 @@ export class Oracle {
       this.identities.payerOf(show(sender)),
       senderRefusal,
     );
-    const cause = show(transaction.txid);
+    const [txid, cause] = [show(transaction.txid), seedOf(transaction.txid, transaction.signature)];
     const isAsExpected =
       expected === admissionRefusal ||
       (admissionRefusal === "QUOTA" && expected === undefined && this.admission.mayExceedQuota());
     // I-21: the oracle does not model the limits of staff. A transaction above one has no effect.
     if (admissionRefusal === "APPROVAL_NEEDED" && expected === undefined) return;
     if (!isAsExpected)
-      this.report(`${cause}: got ${admissionRefusal ?? "admission"}, expected ${expected ?? "admission"}`);
+      this.report(`${txid}: got ${admissionRefusal ?? "admission"}, expected ${expected ?? "admission"}`);
     if (admissionRefusal !== undefined) return;
     // Later operations in the same transaction may refer to a new participant or standard.
     for (const it of events)
@@ -359,7 +359,7 @@ export class Oracle {
         ctx,
         op,
         code,
-        `${cause} ${opIndex} ${op.kind}`,
+        `${txid} ${opIndex} ${op.kind}`,
         followsEventDrivenOp ? UNPREDICTABLE_CODES : NO_CODES,
       );
       expectedEvents.push(...ctx.events);
@@ -372,7 +372,7 @@ export class Oracle {
     const at = ops.findIndex((it) => EVENT_DRIVEN_OPS.test(it.kind));
     const follower = this.createContext({ acting, scope, now: time, cause, opIndex: Math.max(at, 0) });
     this.follow(follower, events, ops as readonly Op[]);
-    this.checkEvents(cause, [...expectedEvents, ...follower.events], events);
+    this.checkEvents(txid, [...expectedEvents, ...follower.events], events);
     this.noteEvents(events, time);
   }
 
@@ -435,7 +435,7 @@ export class Oracle {
   private runTimer(receipt: TimerReceipt): void {
     const { timer, due, events, id } = receipt;
     this.check(receipt.refusal === undefined, "L-10 timer was refused", receipt);
-    const ctx = this.createContext({ acting: undefined, now: due, cause: show(id), opIndex: 0 });
+    const ctx = this.createContext({ acting: undefined, now: due, cause: seedOf(id), opIndex: 0 });
     const next = this.model.nextTimer();
     const isFirst = next === undefined || !isBefore(next, { due, id: show(id) });
     if (!isTimerKind(timer.kind)) {
