@@ -183,7 +183,6 @@ export {
 } from "./modules/orders/terms.ts";
 export { findTradeGaps, TRADE_GAP_CODES, type TradeGap, tradeGap } from "./modules/readiness.ts";
 export { codeUseDigest } from "./modules/recalls/codes.ts";
-export { machineRecallCovers, targetOfLink } from "./modules/recalls/links.ts";
 export { isRefundable } from "./modules/recalls/remedies.ts";
 export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";
 export { earlyBidBonus } from "./modules/rfqs/bonus.ts";
@@ -201,11 +200,10 @@ export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/seals/proofs.ts";
 export { isComplete, matchesBill } from "./modules/unit-lifecycle/bills.ts";
 export { THREAD_EVENTS, type ThreadEventName, threadEventSchema } from "./modules/unit-lifecycle/events.ts";
+export { isMarked, marksOf } from "./modules/unit-lifecycle/recall-marks.ts";
 export {
   hasReachedUnit,
   isAffected,
-  isCountStale,
-  isMarked,
   markCountOf,
 } from "./modules/unit-lifecycle/recalls.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";

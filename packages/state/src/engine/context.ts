@@ -75,6 +75,8 @@ export class RunContext implements Context {
   blockHash: Digest = toDigest(new Uint8Array(DIGEST_BYTES));
   version = 1;
   now: Nanos = Nanos.of(0n);
+  /** The later of the block's time and its last transaction's. Zero in a preview. */
+  blockClock: Nanos = Nanos.of(0n);
   opIndex = 0;
   events: Named[] = [];
   timerChanges: TimerChange[] = [];
@@ -169,6 +171,14 @@ export class RunContext implements Context {
     const refusal = this.runHandler(timer, run, []);
     if (timer.isCritical === true && refusal?.code === "HANDLER_FAULT") throw this.faults.at(-1)?.error;
     return refusal;
+  }
+
+  get blockEnd(): Nanos {
+    return this.now > this.blockClock ? this.now : this.blockClock;
+  }
+
+  get cost(): number {
+    return this.work.cost;
   }
 
   get cause(): Digest {

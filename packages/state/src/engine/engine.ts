@@ -136,7 +136,7 @@ export interface EngineOptions {
 export const BLOCK_TIMERS_MAX = 10_000;
 
 /** L-11: a block runs no more timers once they have cost this many quota units. */
-const BLOCK_TIMER_COST_MAX = 10_000;
+export const BLOCK_TIMER_COST_MAX = 10_000;
 
 /** L-24: the number of transactions decoded and preverified ahead of execution. */
 const LOOKAHEAD = 256;
@@ -348,6 +348,8 @@ class Execution {
     this.runner.beginBlock(height, epoch, block.blockHash);
     this.context.validatesOutput = validatesOutput;
     this.timers.beginBlock(block.timersUntil);
+    const lastTime = block.transactions.at(-1)?.time ?? block.timersUntil;
+    this.context.blockClock = lastTime > block.timersUntil ? lastTime : block.timersUntil;
     let clock = Nanos.of(0n);
     for (const { transaction, time } of this.withLookahead(block.transactions)) {
       assert(time >= clock, "transactions must be in timestamp order");
@@ -356,9 +358,8 @@ class Execution {
       this.runTimers((due) => due < time);
       this.receipts.push(this.runner.runTransaction(transaction, time));
     }
-    if (block.timersUntil > clock) clock = block.timersUntil;
     this.runTimers((due) => due <= block.timersUntil);
-    return this.endBlock(block, clock);
+    return this.endBlock(block, this.context.blockClock);
   }
 
   /** L-24: yields the transactions in order, decoding and preverifying LOOKAHEAD transactions ahead. */

@@ -100,6 +100,10 @@ export interface Context {
   readonly version: number;
   /** The transaction's consensus timestamp. In a timer, its due time (L-10) or the time of its retry (L-52). */
   readonly now: Nanos;
+  /** The latest time in this block. A timer that is due after it runs in a later block. */
+  readonly blockEnd: Nanos;
+  /** L-9: the quota units that the transaction or timer has used so far. */
+  readonly cost: number;
   /** The id of the running transaction or timer. */
   readonly cause: Digest;
   /** The index of the operation in its transaction, or 0 in a timer. */

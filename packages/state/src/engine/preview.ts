@@ -16,6 +16,7 @@ import {
 import { ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { isCustomNumber } from "../records/custom.ts";
 import { type ParameterName, type ParameterValue, parameterOf, parameters } from "../records/parameters.ts";
+import { linkCounts, spreadQueues, spreadTurns } from "../records/recalls.ts";
 import { unitEvents } from "../records/units.ts";
 import { numberOfKey, SINGLETON_KEY } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
@@ -85,8 +86,8 @@ function predict(reader: EntryReader, request: PreviewRequest): Preview {
 function runInBlock(reader: EntryReader, request: PreviewRequest, height: number, time: Nanos): Preview {
   const { registry, chain, sender, ops } = request;
   const newIds: string[] = [];
-  // No refusal depends on these entries. Timer keys need the ledger secret, and only operators may read unit events.
-  const unread = [registry.timerSpace.number, unitEvents.number];
+  // Their absence causes no refusal. Timer keys need the ledger secret, and only operators may read the others.
+  const unread = [registry.timerSpace, unitEvents, linkCounts, spreadQueues, spreadTurns].map((it) => it.number);
   // No entry has a new id in its key yet.
   const isAbsent = (key: Uint8Array) => {
     const hex = bytesToHex(key);

@@ -1,7 +1,4 @@
-/**
- * Recall records. A recall marks its source, and each extension marks one more lot or job. All of them are public,
- * so that anyone can prove that a subject is marked, or that it is not.
- */
+/** Recall records: the public notice, its private source, and the marks on everything that it has reached. */
 import {
   Amount,
   binary,
@@ -19,23 +16,25 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { type Entry, keyspace, type Parties, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { canRead, isAmong } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
-import { jobId } from "./fabrication.ts";
+import { jobId, jobs } from "./fabrication.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { lotId } from "./materials.ts";
-import { CHILDREN_MAX, unitId, units } from "./units.ts";
+import { unitId, units } from "./units.ts";
 
 export const recallId = idSchema("rcll");
 const machineId = idSchema("mach");
 
 export const RECALL_UNITS_MAX = 64;
 export const RECALL_REASON_BYTES_MAX = 200;
-/** RC-4: consensus reads at most this many marks of one subject. */
-export const MARKS_CHECKED_MAX = 8;
+/** RC-13: an operation reads at most this many marks of one record, and copies at most this many from its inputs. */
+export const INHERITED_MARKS_MAX = 16;
+/** RC-13: how many marks a design's owner can make each new unit inherit from its version, and from its job. */
+export const DESIGNER_MARKS_MAX = 4;
 
 export const recallSource = variant({
   version: [1, { id: versionId }],
@@ -49,16 +48,22 @@ export type RecallSource = ValueOf<typeof recallSource>;
 
 export const recallReason = text(1, RECALL_REASON_BYTES_MAX);
 
+/** RC-16: the public notice. It names no lot, job, machine or unit, and no company but the issuer. */
 const recall = tuple({
   issuer: acct,
   /** Whether the issuer made the source or certified it. */
   as: choice(["producer", "certifier"]),
-  source: recallSource,
+  /** RC-15: whether `lot.block` opened it. */
+  isBlock: boolean,
+  /** The product, if the source belongs to one version of a listed design. */
+  version: optional(versionId),
   /** The defect and what holders should do, as the passport shows it. */
   reason: recallReason,
   /** The digest of the full recall notice. */
   notice: optional(digestSchema),
   openedAt: Nanos.schema,
+  /** Whether the recall, or its withdrawal, has yet to reach some records. */
+  isSpreading: boolean,
   status: choice(["OPEN", "WITHDRAWN"]),
 });
 export type Recall = ValueOf<typeof recall>;
@@ -68,32 +73,52 @@ export const recalls = entity(keyspace("recalls", 220, recallId, recall, "public
   linkIndex: 26,
 });
 
-const recallSubject = variant({
+export const recallSources = keyspace("recallSources", 700, recallId, recallSource, {
+  who: "The recall's issuer",
+  includes: (member, { key }) => isAmong(member, [member.state.get(recalls, key)?.issuer]),
+});
+
+/** RC-15: the recall that spreads the block of each blocked lot. */
+export const lotBlocks = keyspace("lotBlocks", 701, lotId, recallId, "label");
+
+export const recallSubject = variant({
   version: [1, { id: versionId }],
   job: [2, { id: jobId }],
   lot: [3, { id: lotId }],
   machine: [4, { id: machineId }],
   unit: [5, { id: unitId }],
+  /** RC-16: the page of a product. Its marks are recalls of some or all of the version's units. */
+  product: [6, { id: versionId }],
 });
 export type RecallSubject = ValueOf<typeof recallSubject>;
 
-// RC-2: each subject has an append-only list of marks. A bounded list would let one issuer fill it and keep
-// another issuer's recall out.
+// RC-2: each subject has a list of its open marks. A bounded list would let one issuer fill it and keep another
+// issuer's recall out.
 
-/** The length of each subject's list. Absent if the subject has never been marked. */
-export const recallCounts = keyspace(
-  "recallCounts",
-  221,
-  recallSubject,
-  integer(1, Number.MAX_SAFE_INTEGER),
-  "public",
-);
+const markCounts = tuple({
+  /** The length of the list. */
+  open: countSchema,
+  /** How many of those marks are blocks. */
+  blocks: countSchema,
+  /** RC-6: how many marks the subject has ever had. */
+  added: countSchema,
+});
+/** Absent if the subject has never been marked. */
+export const recallCounts = keyspace("recallCounts", 221, recallSubject, markCounts, "label");
+
+const recallMark = tuple({
+  recall: recallId,
+  /** RC-5: the recall applies to an installed part, and not to the assembly itself. */
+  isInPart: boolean,
+});
+export type RecallMark = ValueOf<typeof recallMark>;
+/** The last mark takes the index of a removed one. */
 export const recallMarks = keyspace(
   "recallMarks",
   222,
   tuple({ subject: recallSubject, index: countSchema }),
-  recallId,
-  "public",
+  recallMark,
+  "label",
 );
 /** The index of a recall in a subject's list. */
 export const recallMarkIndexes = keyspace(
@@ -101,27 +126,63 @@ export const recallMarkIndexes = keyspace(
   223,
   tuple({ recall: recallId, subject: recallSubject }),
   countSchema,
+  "label",
+);
+
+/** RC-12: present while any marks have yet to be added or removed. It has no size, which would count production. */
+export const recallBacklog = keyspace(
+  "recallBacklog",
+  702,
+  SINGLETON_SCHEMA,
+  tuple({ since: Nanos.schema }),
   "public",
 );
 
-/** RC-3: one step from a marked record to a record that was made from it. */
-export const recallLink = variant({
-  lotToLot: [1, { from: lotId, to: lotId }],
-  lotToJob: [2, { from: lotId, to: jobId }],
-  machineToJob: [3, { from: machineId, to: jobId }],
-  unitToLot: [4, { from: unitId, to: lotId }],
-});
-export type RecallLink = ValueOf<typeof recallLink>;
+/** RC-3: the number of records that were made from a subject. Absent if there are none. */
+export const linkCounts = keyspace("linkCounts", 703, recallSubject, countSchema, "operator", "blinded");
+const linkKey = tuple({ from: recallSubject, index: countSchema });
+export const forwardLinks = keyspace("forwardLinks", 704, linkKey, recallSubject, "operator", "blinded");
 
-const affectedParts = tuple({
-  /** The number of direct parts whose `isCounted` is true. */
-  count: integer(0, CHILDREN_MAX),
-  /** Whether the unit's assembly counts this unit. */
-  isCounted: boolean,
+/** RC-12: the ends of the linked list of queues that have tasks. */
+const turns = tuple({ first: acct, last: acct });
+export const spreadTurns = keyspace("spreadTurns", 705, SINGLETON_SCHEMA, turns, "operator");
+
+const spreadQueue = tuple({
+  /** The tasks have the indexes from `first` to `end` - 1. */
+  first: countSchema,
+  end: countSchema,
+  /** The participant whose turn follows. */
+  next: optional(acct),
+  /** How many of the participant's recalls are spreading, and when it last opened one. */
+  spreading: countSchema,
+  openedAt: optional(Nanos.schema),
 });
-export type AffectedParts = ValueOf<typeof affectedParts>;
-/** RC-5: absent if `count` is 0 and `isCounted` is false. */
-export const recalledParts = keyspace("recalledParts", 224, unitId, affectedParts, "public");
+export type SpreadQueue = ValueOf<typeof spreadQueue>;
+export const spreadQueues = keyspace("spreadQueues", 706, acct, spreadQueue, "operator", "blinded");
+
+const spreadTask = variant({
+  /** Applies the recall to the targets of the first `left` links. */
+  follow: [1, { recall: recallId, from: recallSubject, left: countSchema }],
+  /** Recomputes the first `left` marks of an assembly. */
+  recheck: [2, { unit: unitId, left: countSchema }],
+});
+export type SpreadTask = ValueOf<typeof spreadTask>;
+const taskKey = tuple({ account: acct, index: countSchema });
+export const spreadTasks = keyspace("spreadTasks", 707, taskKey, spreadTask, "operator", "blinded");
+
+/** The waiting tasks and the finished steps of a recall that is spreading. */
+const progress = tuple({ tasks: countSchema, steps: countSchema });
+export const spreadProgress = keyspace("spreadProgress", 708, recallId, progress, "operator", "blinded");
+
+const JOB_READERS: Parties<Entry<Id<"job">, unknown>> = {
+  who: "The readers of the job",
+  includes: (member, { key }) => canRead(member, jobs, key),
+};
+
+export const recallIds = list(recallId, 1, INHERITED_MARKS_MAX);
+export const acknowledgedRecalls = trailing(recallIds);
+/** RC-14: the recalls despite which the maker uses the job's lots. */
+export const jobAcknowledgements = keyspace("jobAcknowledgements", 709, jobId, recallIds, JOB_READERS);
 
 const jobPeriod = tuple({
   /** When the job started. */
@@ -130,8 +191,8 @@ const jobPeriod = tuple({
   to: Nanos.schema,
 });
 export type JobPeriod = ValueOf<typeof jobPeriod>;
-/** Absent for a job that has not started. Unlike the job, it is public, so that anyone can check a machine recall. */
-export const jobPeriods = keyspace("jobPeriods", 225, jobId, jobPeriod, "public");
+/** Absent for a job that has not started. */
+export const jobPeriods = keyspace("jobPeriods", 225, jobId, jobPeriod, JOB_READERS);
 
 /** RC-6: the number of marks that the recipient of a unit has seen. */
 export const recallAcknowledgement = trailing(countSchema);
@@ -171,7 +232,7 @@ export const remedyOffers = keyspace(
 
 const acceptedRemedy = tuple({ kind: remedyKind, at: Nanos.schema });
 export type AcceptedRemedy = ValueOf<typeof acceptedRemedy>;
-export const remedies = keyspace("remedies", 228, remedyKey, acceptedRemedy, "public");
+export const remedies = keyspace("remedies", 228, remedyKey, acceptedRemedy, "label");
 
 export const CODE_NONCE_BYTES = 16;
 export const codeNonce = binary(CODE_NONCE_BYTES);
@@ -183,9 +244,9 @@ const scratchCode = tuple({
   firstUse: optional(tuple({ at: Nanos.schema, nonce: codeNonce })),
 });
 export type ScratchCode = ValueOf<typeof scratchCode>;
-export const scratchCodes = keyspace("scratchCodes", 229, unitId, scratchCode, "public");
+export const scratchCodes = keyspace("scratchCodes", 229, unitId, scratchCode, "label");
 
-/** The subjects that a recall marks when it opens. */
+/** The subjects from which a recall spreads. */
 export function subjectsOfSource(source: RecallSource): readonly RecallSubject[] {
   if (source.kind === "units") return source.ids.map((id) => ({ kind: "unit", id }));
   return [source.kind === "machine" ? { kind: "machine", id: source.id } : source];
@@ -194,11 +255,10 @@ export function subjectsOfSource(source: RecallSource): readonly RecallSubject[]
 /** RC-4: the subjects whose marks apply to a unit. */
 export function subjectsOfUnit(
   id: Id<"unit">,
-  { job, version }: { readonly job: Id<"job">; readonly version: Id<"vers"> },
+  { version }: { readonly version: Id<"vers"> },
 ): readonly RecallSubject[] {
   return [
     { kind: "unit", id },
-    { kind: "job", id: job },
     { kind: "version", id: version },
   ];
 }
@@ -210,7 +270,16 @@ export const recallsManifest = {
     recallCounts,
     recallMarks,
     recallMarkIndexes,
-    recalledParts,
+    recallSources,
+    lotBlocks,
+    recallBacklog,
+    linkCounts,
+    forwardLinks,
+    spreadTurns,
+    spreadQueues,
+    spreadTasks,
+    spreadProgress,
+    jobAcknowledgements,
     jobPeriods,
     recallFunds,
     remedyOffers,
@@ -227,15 +296,10 @@ export const recallsManifest = {
       "Unit is recalled or contains a recalled part",
       "Read the recall in the unit's passport, then repeat the request and acknowledge the recall.",
     ],
-    RECALL_LINK_INVALID: [
-      1301,
-      "The link does not lead from a recalled record to one made from it",
-      "Submit the links in order, starting from the recall's source.",
-    ],
     NOT_RECALLED: [
       1302,
       "The recall has not reached this unit",
-      "Check the unit's id, or extend the recall to the unit first.",
+      "Check the unit's id, or wait until the recall has spread.",
     ],
     RECALL_FUNDED: [
       1303,
@@ -247,5 +311,13 @@ export const recallsManifest = {
     REPLACEMENT_RECALLED: [1306, "Replacement is recalled too", "Offer a unit that no recall affects."],
     CODE_INVALID: [1310, "Code does not belong to this unit", "Check the code for typing errors."],
     CODE_USED: [1311, "Code has already been used", "Check the code to see when it was first used."],
+    LOT_RECALLED: [3000, "Lot is recalled", "Use another lot, or read the recall and acknowledge it."],
+    LOT_BLOCKED: [3001, "Lot contains blocked material", "Use another lot, or ask the certifier to unblock it."],
+    TOO_MANY_RECALLS: [
+      3002,
+      "The material or part has too many open recalls",
+      "Use another one, or ask the issuers or the validators to withdraw recalls.",
+    ],
+    RECALL_LIMIT: [3003, "Too many recalls by this issuer", "See `reason` in the error details, and try again later."],
   },
 } as const satisfies Manifest;

@@ -279,8 +279,13 @@ export function chargeBudget(state: StateWriter, budget: Budget, bytes: number, 
 
 /** A transaction pays for only one run of a timer. Each further run is charged to a participant's key. */
 export function chargeRepeatedTimer(state: StateWriter, account: Id<"acct">, now: Nanos): void {
+  chargeTimerBytes(state, account, blockOverhead(state) + TIMER_OUTPUT_BYTES, now);
+}
+
+/** Never refuses, so the participant can go into debt. */
+export function chargeTimerBytes(state: StateWriter, account: Id<"acct">, bytes: number, now: Nanos): void {
   // The small budget of a suspension would turn these charges into a debt that lasts long after it.
   const bytesPerDay = storageLimitOf(state, account, "dailyBudgetMiB");
-  const charge = levelOfBytes({ bytesPerDay }, blockOverhead(state) + TIMER_OUTPUT_BYTES);
+  const charge = levelOfBytes({ bytesPerDay }, bytes);
   raiseLevel(state, budgetOf(state, { account, by: "key" }), charge, now);
 }

@@ -40,8 +40,6 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "file.grant",
   // Recalls.
   "recall.open",
-  "recall.extend",
-  "recall.updateAssemblies",
   "recall.fund",
   "recall.offerRemedy",
   "recall.withdraw",

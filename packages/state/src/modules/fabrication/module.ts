@@ -59,6 +59,7 @@ import { kits } from "../../records/kits.ts";
 import { licences } from "../../records/licences.ts";
 import { lots as lotSpace } from "../../records/materials.ts";
 import { type Order, orders } from "../../records/orders.ts";
+import { acknowledgedRecalls, jobAcknowledgements, recallIds } from "../../records/recalls.ts";
 import {
   defectText,
   FINGERPRINTS_MAX,
@@ -91,6 +92,7 @@ import {
   opened,
   payDues,
   produced,
+  recallsAcknowledged,
   started,
   stepRecorded,
 } from "../job-lifecycle/transitions.ts";
@@ -119,6 +121,8 @@ import { addAmounts, HOLDING_CODES, multiplyAmount, takeHold } from "../payments
 import { recordVerdict } from "../reputation/counters.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { inspected, made as unitMade } from "../unit-lifecycle/events.ts";
+import { markAdded } from "../unit-lifecycle/recall-events.ts";
+import { linkJob, linkNewUnit, MARKED_LOT_CODES, requireUsableLot } from "../unit-lifecycle/recalls.ts";
 import { jobRequirement } from "./job-requirement.ts";
 
 /** An order job takes its version, kit and licence from the order. */
@@ -160,23 +164,24 @@ const open = operation({
     qty: integer(1, JOB_UNITS_MAX),
     settingsDigest: digestSchema,
     dueBy: Nanos.schema,
+    acknowledged: acknowledgedRecalls,
   },
   who: "A maker",
   description:
-    "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. The lots must be of the design's materials, if it lists any. A stock job also holds its royalties and kit fees, and is refused if they exceed `maxPerUnit`.",
+    "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. The lots must be of the design's materials, if it lists any, and `acknowledged` must list their open recalls. A stock job also holds its royalties and kit fees, and is refused if they exceed `maxPerUnit`.",
   codes: [
     ...STOCK_CODES,
     ...RESERVE_QUOTA_CODES,
     ...HOLDING_CODES,
-
+    ...MARKED_LOT_CODES,
     "MACHINE_UNSUITABLE",
     "MATERIAL_MISMATCH",
     "KIT_MISMATCH",
     "TERMS_CHANGED",
   ],
-  events: [opened, lotReserved, lotOfferLapsed, ...ORDER_HOOK_EVENTS],
+  events: [opened, markAdded, lotReserved, lotOfferLapsed, ...ORDER_HOOK_EVENTS],
   objects: ({ purpose, machine, lots }) => [subjectOf(purpose), machine, ...lots.map((it) => it.lot)],
-  run(ctx, { purpose, machine, lots, qty, settingsDigest, dueBy }) {
+  run(ctx, { purpose, machine, lots, qty, settingsDigest, dueBy, acknowledged }) {
     const maker = ctx.acting;
     const equipment = requireOwnMachine(ctx, machine);
     check(equipment.status === "ACTIVE" && equipment.kind === "fabricator", "MACHINE_UNSUITABLE");
@@ -214,6 +219,7 @@ const open = operation({
       status: "OPEN",
     });
     emitJobEvent(ctx, opened, { job, maker, type, order, version, kit, machine, qty, settingsDigest, dueBy });
+    linkJob(ctx, job, acknowledged);
   },
 });
 
@@ -355,6 +361,22 @@ const abort = operation({
   },
 });
 
+const acknowledgeRecalls = operation({
+  name: "job.acknowledgeRecalls",
+  number: 710,
+  fields: { job: jobId, recalls: recallIds },
+  who: "The job's maker",
+  description:
+    "Let an open or running job consume its lots despite these recalls. The list replaces any earlier one. The job's units are recalled all the same. A block cannot be acknowledged.",
+  events: [recallsAcknowledged],
+  objects: (fields) => [fields.job],
+  run(ctx, { job, recalls }) {
+    requireOwnJob(ctx, job);
+    ctx.put(jobAcknowledgements, job, recalls);
+    emitJobEvent(ctx, recallsAcknowledged, { job, recalls });
+  },
+});
+
 // Running a job. Only the machine's own key can report the start and the process steps (J-3). `job.produce`
 // creates the units (J-4). It consumes the job's reserved material and licence quota.
 
@@ -441,8 +463,8 @@ export const produce = operation({
   who: "The job's maker or its machine",
   description:
     "Create units in a running job whose required steps are done. The maker must not have used the serial numbers before. The material consumed per piece, counting `scrap`, must be within the design's bounds.",
-  codes: [...new Set([...STOCK_CODES, ...USE_QUOTA_CODES]), "STEPS_MISSING", "MASS_OUT_OF_BOUNDS"],
-  events: [produced, unitMade, lotConsumed, royaltiesPaid, royaltiesWithheld, feePaid, ...ORDER_HOOK_EVENTS],
+  codes: [...new Set([...STOCK_CODES, ...USE_QUOTA_CODES]), ...MARKED_LOT_CODES, "STEPS_MISSING", "MASS_OUT_OF_BOUNDS"],
+  events: [produced, unitMade, markAdded, lotConsumed, royaltiesPaid, royaltiesWithheld, feePaid, ...ORDER_HOOK_EVENTS],
   by: ["key", "session", "delegation", "machine"],
   objects: ({ job, consumed }) => [job, ...consumed.map((it) => it.lot)],
   run(ctx, { job: id, units: newUnits, scrap, consumed }) {
@@ -461,6 +483,7 @@ export const produce = operation({
       made: job.made + count,
       scrapped: job.scrapped + scrap,
     });
+    for (const { lot } of consumed) requireUsableLot(ctx, id, lot);
     emitJobEvent(ctx, produced, { job: id, units: count, scrap, consumed });
     if (type === "stock") payDues(ctx, job, job.royaltyHold, count);
     const ids = newUnits.map((unit) => createUnit(ctx, id, job, unit));
@@ -540,6 +563,7 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
     ...INITIAL_UNIT_STATE[job.type],
   });
   emitUnitEvent(ctx, unitMade, { unit, job: id, order, version, maker, serial });
+  linkNewUnit(ctx, unit, id, version);
   return unit;
 }
 
@@ -551,7 +575,7 @@ const declare = operation({
   description:
     "Create units for a rate-card order on your own word, without a machine or lots. They use licence quota and owe royalties like any other unit, and their job is completed at once. Refused if the design, the licence or the order requires the records of a machine or of lots.",
   codes: [...new Set([...RESERVE_QUOTA_CODES, ...USE_QUOTA_CODES]), "QUANTITY_EXCEEDED", "JOB_REQUIRED"],
-  events: [declared, unitMade, ...ORDER_HOOK_EVENTS],
+  events: [declared, unitMade, markAdded, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.order],
   run(ctx, { order, serials }) {
     const [maker, qty, id] = [ctx.acting, serials.length, ctx.newId("job")];
@@ -582,6 +606,7 @@ const declare = operation({
     ctx.put(jobs, id, job);
     recordJobStart(ctx, id);
     emitJobEvent(ctx, declared, { job: id, maker, order, version, units: qty });
+    linkJob(ctx, id, undefined);
     const ids = serials.map((serial) =>
       createUnit(ctx, id, job, { serial, fingerprints: [], bestBefore: undefined }),
     );
@@ -701,6 +726,7 @@ export const fabricationModule = {
     "job.produce": produce,
     "job.declare": declare,
     "job.inspect": inspect,
+    "job.acknowledgeRecalls": acknowledgeRecalls,
     "job.close": close,
     "job.abort": abort,
   },

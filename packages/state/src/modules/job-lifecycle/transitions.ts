@@ -19,6 +19,7 @@ import { JOB_TYPES, type Job, jobId, jobs, lotQuantities } from "../../records/f
 import { choice, countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
+import { recallIds } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
@@ -81,6 +82,12 @@ export const declared = event(
   "job.declared",
   2400,
   { job: jobId, maker: acct, order: idSchema("ordr"), version: versionId, units: countSchema },
+  readersOf(jobs, "job"),
+);
+export const recallsAcknowledged = event(
+  "job.recallsAcknowledged",
+  712,
+  { job: jobId, recalls: recallIds },
   readersOf(jobs, "job"),
 );
 const ended = { job: jobId, made: countSchema, scrapped: countSchema } as const;

@@ -36,6 +36,7 @@ import {
   priceSchema,
 } from "../../records/materials.ts";
 import { currencies } from "../../records/payments.ts";
+import { lotBlocks } from "../../records/recalls.ts";
 import type { MaterialQuantity } from "../../records/remanufacture.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
@@ -43,6 +44,9 @@ import { requireOverseer } from "../certification/standing.ts";
 import { closeObject, openObject, requireNotClosed, requireRole } from "../identity/guards.ts";
 import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
+import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../unit-lifecycle/recall-events.ts";
+import { endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
+import { linkInput } from "../unit-lifecycle/recalls.ts";
 import { recycledBpsOf } from "./shares.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
@@ -183,7 +187,7 @@ export const register = operation({
   },
 });
 
-/** RM-8: registers the material recovered from a unit. Emits `lotRegistered`. */
+/** RM-8: registers the material recovered from a unit. Emits `lotRegistered` and MARK_EVENTS. */
 export function addRecycledLot(
   ctx: Context,
   recycledFrom: Id<"unit">,
@@ -197,6 +201,7 @@ export function addRecycledLot(
   const provenance = { producers: [owner], parents: [], certificates: [], findings: [] };
   const lot = addLot(ctx, quantity, { ...description, ...provenance, recycledBps: BPS, recycledFrom });
   ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
+  linkInput(ctx, { kind: "unit", id: recycledFrom }, { kind: "lot", id: lot });
   return lot;
 }
 
@@ -322,9 +327,9 @@ const split = operation({
   fields: { lot: lotId, quantities: list(Quantity.schema, 1, PARTS_MAX) },
   who: "The owner",
   description:
-    "Split new lots off an OPEN lot. They inherit its programme and its passed and failed certificates. The quantities must be positive and fit within the unreserved quantity.",
-  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
-  events: [lotSplit, offerLapsed],
+    "Split new lots off an OPEN lot. They inherit its programme, its recalls and its passed and failed certificates. The quantities must be positive and fit within the unreserved quantity.",
+  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED", "TOO_MANY_RECALLS"],
+  events: [lotSplit, markAdded, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, quantities }) {
     const lot = requireOpenLot(ctx, id);
@@ -335,6 +340,7 @@ const split = operation({
     for (const quantity of quantities) {
       const part = addLot(ctx, quantity, { ...lot, parents: [id], recycledFrom: undefined });
       ctx.emit(lotSplit, { lot: id, owner: ctx.acting, part, quantity });
+      linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: part });
     }
   },
 });
@@ -345,9 +351,9 @@ const merge = operation({
   fields: { lots: list(lotId, 2, PARENTS_MAX), digest: digestSchema },
   who: "The owner of all the lots",
   description:
-    "Merge OPEN, unreserved lots of the same class, unit and programme. The new lot keeps the passed certificates that all share, every failed certificate, and the earliest production and best-before dates.",
-  codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
-  events: [lotMerged, lotMovedInto, offerLapsed],
+    "Merge OPEN, unreserved lots of the same class, unit and programme. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates.",
+  codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL", "TOO_MANY_RECALLS"],
+  events: [lotMerged, lotMovedInto, markAdded, offerLapsed],
   objects: (fields) => fields.lots,
   run(ctx, { lots: ids, digest }) {
     requireDistinct(ids.map(bytesToKey));
@@ -359,6 +365,7 @@ const merge = operation({
     const lot = addLot(ctx, quantity, { ...attributes, parents: ids, digest });
     ctx.emit(lotMerged, { lot, owner: ctx.acting, quantity, digest });
     for (const it of parts) ctx.emit(lotMovedInto, { lot: it.id, into: lot, quantity: it.lot.left });
+    for (const id of ids) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
   },
 });
 
@@ -406,8 +413,17 @@ function earlier(a: Nanos, b: Nanos): Nanos {
   return a < b ? a : b;
 }
 
-const lotBlocked = event("lot.blocked", 309, { lot: lotId, by: acct, reason: digestSchema }, "public");
-const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct }, "public");
+const BLOCK_PARTIES = either(named("by"), readersOf(lots, "lot"));
+const lotBlocked = event("lot.blocked", 309, { lot: lotId, by: acct, reason: digestSchema }, BLOCK_PARTIES);
+const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct }, BLOCK_PARTIES);
+
+/** RC-15: a block spreads as a recall with this notice. */
+const BLOCK_NOTICE = {
+  as: "certifier",
+  isBlock: true,
+  version: undefined,
+  reason: "Material blocked by its certifier",
+} as const;
 
 /** A lot without a programme has no certifier, so it cannot be blocked. */
 function programmeOf(ctx: Context, { programme }: Lot): Programme {
@@ -420,8 +436,9 @@ const block = operation({
   fields: { lot: lotId, reason: digestSchema },
   who: "The certifier of the lot's programme",
   description:
-    "Block a lot, even an EXHAUSTED one, and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged, and units made from it are no longer reported as genuine.",
-  events: [lotBlocked, lotRescinded, offerLapsed],
+    "Block a lot, even an EXHAUSTED one, and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged. The block spreads like a recall: no job can use a lot that it reaches, and no unit that it reaches is reported as genuine.",
+  codes: ["RECALL_LIMIT"],
+  events: [lotBlocked, recallOpened, markAdded, lotRescinded, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, reason }) {
     const lot = requireLot(ctx, id);
@@ -439,6 +456,7 @@ const block = operation({
     const status = lot.left === 0 ? "EXHAUSTED" : "BLOCKED";
     ctx.put(lots, id, { ...lot, offer: undefined, isBlocked: true, status });
     ctx.emit(lotBlocked, { lot: id, by: ctx.acting, reason });
+    ctx.put(lotBlocks, id, openRecall(ctx, { kind: "lot", id }, { ...BLOCK_NOTICE, notice: reason }));
   },
 });
 
@@ -448,8 +466,8 @@ const unblock = operation({
   fields: { lot: lotId },
   // The standards body is included so that an absent certifier cannot leave a lot blocked forever.
   who: "The certifier of the lot's programme, or the standards body",
-  description: "Unblock a blocked lot.",
-  events: [lotUnblocked, offerLapsed],
+  description: "Unblock a blocked lot, and remove this block from everything that was made from it.",
+  events: [lotUnblocked, recallWithdrawn, markCleared, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id }) {
     const lot = requireLot(ctx, id);
@@ -457,6 +475,8 @@ const unblock = operation({
     check(lot.isBlocked, "WRONG_STATUS", { reason: "the lot is not blocked" });
     ctx.put(lots, id, { ...lot, isBlocked: false, status: lot.left === 0 ? "EXHAUSTED" : "OPEN" });
     ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
+    endRecall(ctx, ctx.require(lotBlocks, id), ctx.acting);
+    ctx.remove(lotBlocks, id);
   },
 });
 

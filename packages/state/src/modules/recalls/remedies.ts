@@ -7,23 +7,25 @@ import {
   type JobPeriod,
   jobPeriods,
   type Recall,
+  type RecallSource,
   type Remedy,
   recallFunds,
   recallId,
   recallRemedy,
+  recallSources,
   remedies,
   remedyOffers,
   subjectsOfSource,
-  subjectsOfUnit,
 } from "../../records/recalls.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
-import { partRecalled, refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
-import { hasReachedUnit, isAffected, updateAssemblies } from "../unit-lifecycle/recalls.ts";
-import { holdersOf, requireSellable, requireUnit, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
+import { MARK_EVENTS, refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
+import { updateUnitMark } from "../unit-lifecycle/recall-marks.ts";
+import { hasReachedUnit, isAffected } from "../unit-lifecycle/recalls.ts";
+import { holdersOf, isEndOfLife, requireSellable, requireUnit, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { addOfferedRefund, funded, payRefund, requireOpenRecall } from "./fund.ts";
 
@@ -34,10 +36,12 @@ interface RemedyKey {
 
 const REMEDY_CODES = ["NOT_RECALLED", "ALREADY_REMEDIED", "REPLACEMENT_RECALLED", ...SELLABLE_CODES] as const;
 
-function requireRemediable(ctx: Context, key: RemedyKey): Unit {
+function requireRemediable(ctx: Context, key: RemedyKey, { kind }: Remedy): Unit {
   const unit = ctx.require(units, key.unit);
-  check(hasReachedUnit(ctx, key.recall, key.unit), "NOT_RECALLED");
   check(ctx.get(remedies, key) === undefined, "ALREADY_REMEDIED");
+  check(hasReachedUnit(ctx, key.recall, key.unit), "NOT_RECALLED");
+  // The repair of a recycled unit would keep the recall from its material.
+  check(kind !== "repair" || !isEndOfLife(unit), "WRONG_STATUS", { reason: "the unit is scrapped or retired" });
   return unit;
 }
 
@@ -74,7 +78,7 @@ export const offerRemedy = operation({
     const recall = requireOpenRecall(ctx, id);
     requireActing(ctx, recall.issuer);
     const key = { recall: id, unit };
-    requireRemediable(ctx, key);
+    requireRemediable(ctx, key, remedy);
     if (remedy.kind === "replacement") requireReplacement(ctx, remedy.unit, recall);
     if (remedy.kind === "refund") requireFunded(ctx, id, remedy);
     check(ctx.now < requested, "DEADLINE_PASSED");
@@ -87,12 +91,14 @@ export const offerRemedy = operation({
   },
 });
 
+type RecallWithSource = Recall & { readonly source: RecallSource };
+
 /** Anyone who recycles one recalled unit can make many others from it, and the recall reaches those too. */
-function isOfSource(id: Id<"unit">, unit: Unit, { source, as, issuer }: Recall): boolean {
+function isOfSource(id: Id<"unit">, unit: Unit, { source, as, issuer }: RecallWithSource): boolean {
   if (source.kind === "lot") return true;
   if (source.kind === "machine") return as === "certifier" || equalBytes(unit.maker, issuer);
   const recalled = subjectsOfSource(source).map((it) => it.id);
-  return subjectsOfUnit(id, unit).some((it) => includesId(recalled, it.id));
+  return [id, unit.job, unit.version].some((it) => includesId(recalled, it));
 }
 
 /**
@@ -103,7 +109,7 @@ export function isRefundable(
   id: Id<"unit">,
   unit: Unit,
   period: Pick<JobPeriod, "to"> | undefined,
-  recall: Recall,
+  recall: RecallWithSource,
 ): boolean {
   const isOlder = period === undefined || period.to < recall.openedAt;
   return unit.royalty === "PAID" && isOlder && isOfSource(id, unit, recall);
@@ -132,17 +138,17 @@ export const acceptRemedy = operation({
   description:
     "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for, its job made its last unit before the recall opened, and it belongs to the recall's source. Only a repair clears the recall from the unit.",
   codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", "SAME_PARTY"],
-  events: [remedied, refunded, accepted, warrantyStarted, partRecalled, offerLapsed],
+  events: [remedied, refunded, accepted, warrantyStarted, ...MARK_EVENTS, offerLapsed],
   // A suspension must not make the owner miss the fund's deadline.
   alwaysAllowed: true,
   objects: ({ recall, unit }) => [recall, unit],
   run(ctx, { recall: id, unit: recalled, remedy }) {
     const recall = requireOpenRecall(ctx, id);
     const key = { recall: id, unit: recalled };
-    const unit = requireRemediable(ctx, key);
+    const unit = requireRemediable(ctx, key, remedy);
     requireActing(ctx, holdersOf(ctx, unit).owner);
     const isClaim =
-      remedy.kind === "refund" && isRefundable(recalled, unit, ctx.get(jobPeriods, unit.job), recall);
+      remedy.kind === "refund" && isRefundable(recalled, unit, ctx.get(jobPeriods, unit.job), { ...recall, source: ctx.require(recallSources, id) });
     check(isClaim || isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
     if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall);
     if (remedy.kind === "refund") {
@@ -152,6 +158,6 @@ export const acceptRemedy = operation({
     ctx.remove(remedyOffers, key);
     ctx.put(remedies, key, { kind: remedy.kind, at: ctx.now });
     emitUnitEvent(ctx, remedied, { ...key, remedy: remedy.kind });
-    updateAssemblies(ctx, recalled);
+    updateUnitMark(ctx, id, recalled);
   },
 });

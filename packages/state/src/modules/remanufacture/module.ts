@@ -9,6 +9,7 @@ import { requireRole } from "../identity/guards.ts";
 import { addRecycledLot, lotRegistered } from "../materials/module.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { recycled } from "../unit-lifecycle/later-life-events.ts";
+import { MARK_EVENTS } from "../unit-lifecycle/recall-events.ts";
 import { retire } from "../units/module.ts";
 import { depositEnds, dispute, refund, returnCore, rule } from "./cores.ts";
 import {
@@ -27,8 +28,8 @@ export const recycle = operation({
   who: "A supplier that owns and holds the unit",
   description:
     "Retire a LIVE unit that has no parts and is not flagged, pledged or offered, and register one lot of recycled material per yield. A yield cannot exceed the unit's own share of the material that its batch consumed. The lots name the unit and have no programme or certificates.",
-  codes: [...IN_HAND_CODES, "UNIT_HAS_PARTS", "QUANTITY_ZERO", "YIELD_EXCEEDS_SHARE"],
-  events: [recycled, lotRegistered, ...retire.events],
+  codes: [...IN_HAND_CODES, "UNIT_HAS_PARTS", "QUANTITY_ZERO", "YIELD_EXCEEDS_SHARE", "TOO_MANY_RECALLS"],
+  events: [recycled, lotRegistered, ...MARK_EVENTS, ...retire.events],
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id, yields, digest }) {
     const unit = requireUnitInHand(ctx, id);

@@ -1,21 +1,34 @@
-/** The events that recalls, scratch-off codes and markets add to a unit's digital thread. */
+/** The events of recalls, scratch-off codes and markets. */
 import { Amount, boolean, Nanos, optional, text } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
+import { versionId } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { recallId, remedyKind } from "../../records/recalls.ts";
+import { recallId, recallReason, recallSubject, remedyKind } from "../../records/recalls.ts";
 import { unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 
-/** The recall lists the unit. A recall of a lot, job, machine or version adds no event to each unit. */
-export const unitRecalled = event("unit.recalled", 1310, { unit: unitId, recall: recallId }, "public");
-/** The assembly `unit` started or stopped counting a direct part as affected. */
-export const partRecalled = event(
-  "unit.partRecalled",
-  1311,
-  { unit: unitId, part: unitId, isAffected: boolean },
+export const recallOpened = event(
+  "recall.opened",
+  1300,
+  { recall: recallId, issuer: acct, version: optional(versionId), reason: recallReason },
   "public",
 );
+/** `by` is absent if a governance proposal withdrew the recall. */
+export const recallWithdrawn = event("recall.withdrawn", 1302, { recall: recallId, by: optional(acct) }, "public");
+
+/** The subject is a lot, a job or a unit. A job's owner is its maker, and only a unit has a custodian. */
+const markFields = { recall: recallId, subject: recallSubject, owner: acct, custodian: optional(acct) } as const;
+const HOLDERS = named("owner", "custodian");
+/** Emitted again if `isInPart` changes. */
+export const markAdded = event("recall.marked", 710, { ...markFields, isInPart: boolean }, HOLDERS);
+export const markCleared = event("recall.cleared", 711, markFields, HOLDERS);
+export const MARK_EVENTS = [markAdded, markCleared] as const;
+
+// The remaining events extend a unit's digital thread.
+
+/** The recall lists the unit. A recall of a lot, job, machine or version adds no event to each unit. */
+export const unitRecalled = event("unit.recalled", 1310, { unit: unitId, recall: recallId }, "public");
 export const recallAcknowledged = event(
   "unit.recallAcknowledged",
   1312,
@@ -64,7 +77,6 @@ export const marketAssigned = event(
 
 export const RECALL_THREAD_EVENTS = [
   unitRecalled,
-  partRecalled,
   recallAcknowledged,
   remedyOffered,
   refunded,

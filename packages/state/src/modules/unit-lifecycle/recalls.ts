@@ -1,68 +1,51 @@
-/** What a recall means for a unit when it is sold, installed or removed. See docs/spec/modules/recalls.md. */
+/** What marks mean when a record is created, used, sold or installed. See docs/spec/modules/recalls.md. */
 import type { Id } from "@touchmark/core";
+import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { jobs } from "../../records/fabrication.ts";
 import {
-  type AffectedParts,
-  MARKS_CHECKED_MAX,
+  DESIGNER_MARKS_MAX,
+  forwardLinks,
+  INHERITED_MARKS_MAX,
+  jobAcknowledgements,
+  linkCounts,
+  type RecallMark,
   type RecallSubject,
   recallCounts,
-  recalledParts,
-  recallMarkIndexes,
-  recallMarks,
   recalls,
-  remedies,
   subjectsOfUnit,
 } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
-import { partRecalled, recallAcknowledged } from "./recall-events.ts";
-
-const NO_AFFECTED_PARTS: AffectedParts = { count: 0, isCounted: false };
-
-function affectedPartsOf(state: StateView, id: Id<"unit">): AffectedParts {
-  return state.get(recalledParts, id) ?? NO_AFFECTED_PARTS;
-}
+import { recallAcknowledged } from "./recall-events.ts";
+import { applyRecall, isRepaired, markOf, marksOf, openMarkCount, updateUnitMark } from "./recall-marks.ts";
+import { recheckAssemblyLater } from "./recall-queue.ts";
 
 function subjectsOf(state: StateView, id: Id<"unit">): readonly RecallSubject[] {
   const unit = state.get(units, id);
   return unit === undefined ? [] : subjectsOfUnit(id, unit);
 }
 
-export function isMarked(state: StateView, recall: Id<"rcll">, subject: RecallSubject): boolean {
-  return state.get(recallMarkIndexes, { recall, subject }) !== undefined;
-}
-
-/** Whether the recall has marked the unit, its job or its version. */
+/** Whether the recall has marked the unit itself or its version. */
 export function hasReachedUnit(state: StateView, recall: Id<"rcll">, unit: Id<"unit">): boolean {
-  return subjectsOf(state, unit).some((it) => isMarked(state, recall, it));
+  return subjectsOf(state, unit).some((it) => markOf(state, recall, it)?.isInPart === false);
 }
 
-function hasOpenMark(state: StateView, subject: RecallSubject, unit: Id<"unit">): boolean {
-  const count = state.get(recallCounts, subject) ?? 0;
-  // Assuming the worst costs only an acknowledgement, and keeps a flood of marks from hiding an open recall.
-  if (count > MARKS_CHECKED_MAX) return true;
-  for (let index = 0; index < count; index++) {
-    const recall = state.get(recallMarks, { subject, index });
-    const isOpen = recall !== undefined && state.get(recalls, recall)?.status === "OPEN";
-    if (isOpen && state.get(remedies, { recall, unit })?.kind !== "repair") return true;
-  }
-  return false;
-}
-
-/** RC-4: whether an open recall applies to the unit, or the unit counts an affected part. */
+/** RC-4: whether an open recall applies to the unit or to one of its parts. */
 export function isAffected(state: StateView, id: Id<"unit">): boolean {
-  if (affectedPartsOf(state, id).count > 0) return true;
-  return subjectsOf(state, id).some((it) => hasOpenMark(state, it, id));
+  return subjectsOf(state, id).some(
+    (subject) =>
+      // Assuming the worst costs only an acknowledgement, and keeps a flood of marks from hiding an open recall.
+      openMarkCount(state, subject) > INHERITED_MARKS_MAX ||
+      marksOf(state, subject).some((it) => it.isInPart || !isRepaired(state, it.recall, id)),
+  );
 }
 
-/** RC-6: the marks of the unit, its job and its version, plus its affected parts. */
+/** RC-6: the number of marks that the unit and its version have ever had. */
 export function markCountOf(state: StateView, id: Id<"unit">): number {
-  return subjectsOf(state, id).reduce(
-    (sum, it) => sum + (state.get(recallCounts, it) ?? 0),
-    affectedPartsOf(state, id).count,
-  );
+  return subjectsOf(state, id).reduce((sum, it) => sum + (state.get(recallCounts, it)?.added ?? 0), 0);
 }
 
 /**
@@ -76,38 +59,76 @@ export function requireAcknowledged(ctx: Context, id: Id<"unit">, acknowledged: 
   emitUnitEvent(ctx, recallAcknowledged, { unit: id, by: ctx.acting });
 }
 
-function putAffectedParts(ctx: Context, id: Id<"unit">, parts: AffectedParts): void {
-  if (parts.count === 0 && !parts.isCounted) ctx.remove(recalledParts, id);
-  else ctx.put(recalledParts, id, parts);
+/** RC-13: copying only some marks would let junk hide a real recall, so the operation is refused instead. */
+function requireFewMarks(ctx: Context, subject: RecallSubject): readonly RecallMark[] {
+  check(openMarkCount(ctx, subject) <= INHERITED_MARKS_MAX, "TOO_MANY_RECALLS", { max: INHERITED_MARKS_MAX });
+  return marksOf(ctx, subject);
 }
 
-/** Returns whether the assembly's count changed. */
-function setCounted(ctx: Context, part: Id<"unit">, assembly: Id<"unit">, isCounted: boolean): boolean {
-  const before = affectedPartsOf(ctx, part);
-  if (before.isCounted === isCounted) return false;
-  putAffectedParts(ctx, part, { ...before, isCounted });
-  const parts = affectedPartsOf(ctx, assembly);
-  putAffectedParts(ctx, assembly, { ...parts, count: parts.count + (isCounted ? 1 : -1) });
-  return true;
+/** A unit first takes the marks of its version that have not reached it. */
+function marksToInherit(ctx: Context, from: RecallSubject): readonly RecallMark[] {
+  if (from.kind === "unit") {
+    const version = { kind: "version", id: ctx.require(units, from.id).version } as const;
+    for (const { recall } of requireFewMarks(ctx, version)) applyRecall(ctx, recall, from);
+  }
+  return requireFewMarks(ctx, from);
 }
 
-/** Whether `updateAssemblies` would change anything. */
-export function isCountStale(state: StateView, id: Id<"unit">): boolean {
-  const isInstalled = state.get(units, id)?.parent !== undefined;
-  return isInstalled && affectedPartsOf(state, id).isCounted !== isAffected(state, id);
+function addLink(ctx: Context, from: RecallSubject, to: RecallSubject): void {
+  const index = ctx.get(linkCounts, from) ?? 0;
+  ctx.put(forwardLinks, { from, index }, to);
+  ctx.put(linkCounts, from, index + 1);
 }
 
-/** RC-5: brings the counts of the assemblies above a unit up to date. There are at most ASSEMBLY_DEPTH_MAX. */
-export function updateAssemblies(ctx: Context, part: Id<"unit">): void {
-  const { parent } = ctx.require(units, part);
-  if (parent === undefined) return;
-  const affected = isAffected(ctx, part);
-  if (!setCounted(ctx, part, parent, affected)) return;
-  emitUnitEvent(ctx, partRecalled, { unit: parent, part, isAffected: affected });
-  updateAssemblies(ctx, parent);
+/** RC-3, RC-13: records that the new record `to` was made from `from`, and gives it the marks of `from`. */
+export function linkInput(ctx: Context, from: RecallSubject, to: RecallSubject): void {
+  addLink(ctx, from, to);
+  const marks = marksToInherit(ctx, from).filter((it) => !it.isInPart);
+  for (const { recall } of marks) applyRecall(ctx, recall, to);
+  if (marks.length > 0) requireFewMarks(ctx, to);
 }
 
-/** RC-5: parts leave only top-level assemblies, so no higher count changes. */
-export function uncountRemovedPart(ctx: Context, part: Id<"unit">, from: Id<"unit">): void {
-  setCounted(ctx, part, from, false);
+export const MARKED_LOT_CODES = ["LOT_RECALLED", "LOT_BLOCKED", "TOO_MANY_RECALLS"] as const;
+
+/** RC-14: refuses a lot with a block, or with a recall that the job's maker has not acknowledged. */
+export function requireUsableLot(ctx: Context, job: Id<"job">, lot: Id<"lot">): void {
+  for (const { recall } of requireFewMarks(ctx, { kind: "lot", id: lot })) {
+    check(!ctx.require(recalls, recall).isBlock, "LOT_BLOCKED", { lot });
+    check(includesId(ctx.get(jobAcknowledgements, job) ?? [], recall), "LOT_RECALLED", { lot, recall });
+  }
+}
+
+/** Checks the lots of a new job, and links the job to them, to its version and to its machine. */
+export function linkJob(ctx: Context, id: Id<"job">, acknowledged: readonly Id<"rcll">[] | undefined): void {
+  const { lots, version, machine } = ctx.require(jobs, id);
+  const job = { kind: "job", id } as const;
+  if (acknowledged !== undefined) ctx.put(jobAcknowledgements, id, acknowledged);
+  for (const { lot } of lots) {
+    requireUsableLot(ctx, id, lot);
+    linkInput(ctx, { kind: "lot", id: lot }, job);
+  }
+  addLink(ctx, { kind: "version", id: version }, job);
+  if (machine !== undefined) addLink(ctx, { kind: "machine", id: machine }, job);
+}
+
+/** The marks of a version apply even without a copy (RC-4), so their number never stops production. */
+export function linkNewUnit(ctx: Context, id: Id<"unit">, job: Id<"job">, version: Id<"vers">): void {
+  const unit = { kind: "unit", id } as const;
+  linkInput(ctx, { kind: "job", id: job }, unit);
+  const marks = marksOf(ctx, { kind: "version", id: version }).slice(0, DESIGNER_MARKS_MAX);
+  for (const { recall } of marks) applyRecall(ctx, recall, unit);
+}
+
+/** RC-5: call after installing the part. */
+export function markAssembly(ctx: Context, assembly: Id<"unit">, part: Id<"unit">): void {
+  for (const { recall } of marksToInherit(ctx, { kind: "unit", id: part })) updateUnitMark(ctx, recall, assembly);
+}
+
+/** RC-5: call after removing a part. No number of marks prevents a removal. */
+export function recheckAssembly(ctx: Context, id: Id<"unit">, part: Id<"unit">, owner: Id<"acct">): void {
+  const subject = { kind: "unit", id: part } as const;
+  const count = openMarkCount(ctx, subject);
+  const marks = marksOf(ctx, subject);
+  for (const { recall } of marks) updateUnitMark(ctx, recall, id);
+  if (marks.length < count) recheckAssemblyLater(ctx, id, owner);
 }

@@ -22,7 +22,7 @@ import {
   scrapped,
   sealRetired,
 } from "./events.ts";
-import { uncountRemovedPart } from "./recalls.ts";
+import { recheckAssemblyLater } from "./recall-queue.ts";
 import { endAccrual } from "./usage.ts";
 
 export const offerExpires = timer({
@@ -160,7 +160,6 @@ export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): voi
   changeUnit(ctx, id, { parent: undefined, slot: undefined, status: "LIVE", ...holders });
   emitUnitEvent(ctx, removed, { unit: id, from, slot, ...holders });
   emitUnitEvent(ctx, partRemoved, { unit: from, part: id, slot });
-  uncountRemovedPart(ctx, id, from);
 }
 
 export function releaseParts(ctx: Context, id: Id<"unit">): void {
@@ -168,6 +167,7 @@ export function releaseParts(ctx: Context, id: Id<"unit">): void {
   if (children.length === 0) return;
   changeUnit(ctx, id, { children: [], height: 0 });
   for (const { unit } of children) releasePart(ctx, id, unit);
+  recheckAssemblyLater(ctx, id, holdersOf(ctx, ctx.require(units, id)).owner);
 }
 
 // Queries and updates of a unit's seals, used by the orders and units modules.

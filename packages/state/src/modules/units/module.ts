@@ -65,8 +65,8 @@ import {
 } from "../unit-lifecycle/events.ts";
 import { depositHeld, warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { inspectionRequired } from "../unit-lifecycle/meter-events.ts";
-import { partRecalled, recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
-import { requireAcknowledged, updateAssemblies } from "../unit-lifecycle/recalls.ts";
+import { MARK_EVENTS, recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
+import { markAssembly, recheckAssembly, requireAcknowledged } from "../unit-lifecycle/recalls.ts";
 import {
   endOffer,
   heightOf,
@@ -253,10 +253,11 @@ export const install = operation({
     "LIST_FULL",
     "ASSEMBLY_TOO_DEEP",
     "RECALL_UNACKNOWLEDGED",
+    "TOO_MANY_RECALLS",
     "SUBASSEMBLY_INCOMPLETE",
     ...SERVICEABLE_CODES,
   ],
-  events: [installed, partInstalled, recallAcknowledged, partRecalled, offerLapsed],
+  events: [installed, partInstalled, recallAcknowledged, ...MARK_EVENTS, offerLapsed],
   objects: ({ unit, into }) => [unit, into],
   run(ctx, fields) {
     installUnit(ctx, ctx.acting, fields);
@@ -294,7 +295,7 @@ export function installUnit(
   changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...noHolders });
   emitUnitEvent(ctx, installed, { unit: id, into, slot });
   emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot });
-  updateAssemblies(ctx, id);
+  markAssembly(ctx, into, id);
 }
 
 export const remove = operation({
@@ -305,7 +306,7 @@ export const remove = operation({
   description:
     "Remove a part from a top-level assembly that is not offered, pledged or in delivery. An unsold assembly must then be inspected again.",
   codes: ["UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"],
-  events: [removed, partRemoved, offerLapsed],
+  events: [removed, partRemoved, ...MARK_EVENTS, offerLapsed],
   objects: (fields) => [fields.unit],
   run(ctx, { unit }) {
     removeUnit(ctx, ctx.acting, unit);
@@ -323,6 +324,7 @@ export function removeUnit(ctx: Context, owner: Id<"acct">, id: Id<"unit">): voi
     quality: qualityAfterChange(assembly),
   });
   releasePart(ctx, parent, id);
+  recheckAssembly(ctx, parent, id, owner);
 }
 
 // U-4: units that failed inspection. U-5: paying overdue royalties, scrapping and retiring.

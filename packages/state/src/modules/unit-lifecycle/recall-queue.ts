@@ -1,0 +1,72 @@
+/** RC-12: the work that waits for the spreading timer. Each participant has a queue, and the queues take turns. */
+import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
+import type { Context, TimerName } from "../../engine/module.ts";
+import {
+  recallBacklog,
+  recallCounts,
+  type SpreadQueue,
+  type SpreadTask,
+  spreadQueues,
+  spreadTasks,
+  spreadTurns,
+} from "../../records/recalls.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+
+/** The timer's name only. The handler is in the recalls module. */
+export const RECALL_SPREAD = { name: "recall.spread", fields: {} } as const satisfies TimerName;
+
+/** Leaves execution time for transactions between two runs. */
+const SPREAD_INTERVAL = Duration.of(100n * MILLISECOND);
+
+const EMPTY_QUEUE: SpreadQueue = { first: 0, end: 0, next: undefined, spreading: 0, openedAt: undefined };
+
+export function queueOf(ctx: Context, account: Id<"acct">): SpreadQueue {
+  return ctx.get(spreadQueues, account) ?? EMPTY_QUEUE;
+}
+
+export function changeQueue(ctx: Context, account: Id<"acct">, change: Partial<SpreadQueue>): void {
+  ctx.put(spreadQueues, account, { ...queueOf(ctx, account), ...change });
+}
+
+/** The timer is due after the end of this block, so it runs at most once per block. */
+export function scheduleSpread(ctx: Context): void {
+  ctx.setTimer(RECALL_SPREAD, addNanos(ctx.blockEnd, SPREAD_INTERVAL), {});
+}
+
+function addTurn(ctx: Context, account: Id<"acct">): void {
+  const turns = ctx.get(spreadTurns, SINGLETON_KEY);
+  if (turns !== undefined) changeQueue(ctx, turns.last, { next: account });
+  ctx.put(spreadTurns, SINGLETON_KEY, { first: turns?.first ?? account, last: account });
+}
+
+export function addTask(ctx: Context, account: Id<"acct">, task: SpreadTask): void {
+  const { first, end } = queueOf(ctx, account);
+  ctx.put(spreadTasks, { account, index: end }, task);
+  changeQueue(ctx, account, { end: end + 1 });
+  if (first < end) return;
+  addTurn(ctx, account);
+  if (ctx.get(recallBacklog, SINGLETON_KEY) !== undefined) return;
+  ctx.put(recallBacklog, SINGLETON_KEY, { since: ctx.now });
+  scheduleSpread(ctx);
+}
+
+/** Advances the first task of the next queue. `advance` returns the steps left, and can add tasks to that queue. */
+export function takeTurn(ctx: Context, advance: (task: SpreadTask) => number): void {
+  const { first: account, last } = ctx.require(spreadTurns, SINGLETON_KEY);
+  const { first: index, next } = queueOf(ctx, account);
+  if (next === undefined) ctx.remove(spreadTurns, SINGLETON_KEY);
+  else ctx.put(spreadTurns, SINGLETON_KEY, { first: next, last });
+  const task = ctx.require(spreadTasks, { account, index });
+  const left = advance(task);
+  if (left > 0) ctx.put(spreadTasks, { account, index }, { ...task, left });
+  else ctx.remove(spreadTasks, { account, index });
+  const first = left > 0 ? index : index + 1;
+  changeQueue(ctx, account, { first, next: undefined });
+  if (first < queueOf(ctx, account).end) addTurn(ctx, account);
+}
+
+/** RC-5: has the timer remove the marks of the parts that have left an assembly. */
+export function recheckAssemblyLater(ctx: Context, unit: Id<"unit">, owner: Id<"acct">): void {
+  const left = ctx.get(recallCounts, { kind: "unit", id: unit })?.open ?? 0;
+  if (left > 0) addTask(ctx, owner, { kind: "recheck", unit, left });
+}

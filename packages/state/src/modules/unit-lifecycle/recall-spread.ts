@@ -1,0 +1,156 @@
+/** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
+import { DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
+import { budgetLevel, budgetOf, chargeTimerBytes } from "../../engine/limits/budgets.ts";
+import { type Context, timer } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { jobs } from "../../records/fabrication.ts";
+import {
+  forwardLinks,
+  jobPeriods,
+  linkCounts,
+  type Recall,
+  type RecallSource,
+  type RecallSubject,
+  recallBacklog,
+  recallMarks,
+  recallSources,
+  recalls,
+  type SpreadTask,
+  spreadProgress,
+  spreadTurns,
+  subjectsOfSource,
+} from "../../records/recalls.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { MARK_EVENTS, recallOpened, recallWithdrawn } from "./recall-events.ts";
+import { applyRecall, isRepaired, updateUnitMark } from "./recall-marks.ts";
+import { addTask, changeQueue, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "./recall-queue.ts";
+
+export const SPREADING_RECALLS_MAX = 64;
+const TURN_STEPS_MAX = 16;
+/** A run starts no turn after this many quota units. With its last turn, it stays below half of the timer budget. */
+const RUN_COST_MAX = 1_000;
+
+const STEP_BYTES = 1_024;
+/** Steps are paid for in advance and in bulk, so that the charge is not an exact count of other companies' records. */
+const STEPS_PER_CHARGE = 64;
+
+/** Opening is essential (L-57), so without this limit an issuer could add debt without end. */
+const DEBT_LIMIT = { level: DAY, interval: HOUR } as const;
+
+function setSpreading(ctx: Context, id: Id<"rcll">, isSpreading: boolean): void {
+  const recall = ctx.require(recalls, id);
+  ctx.put(recalls, id, { ...recall, isSpreading });
+  const { spreading } = queueOf(ctx, recall.issuer);
+  changeQueue(ctx, recall.issuer, { spreading: spreading + (isSpreading ? 1 : -1) });
+}
+
+/** Later links need no step, because their targets inherit (RC-13). */
+function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubject): void {
+  const left = ctx.get(linkCounts, from);
+  if (left === undefined) return;
+  const { tasks = 0, steps = 0 } = ctx.get(spreadProgress, recall) ?? {};
+  ctx.put(spreadProgress, recall, { tasks: tasks + 1, steps });
+  if (tasks === 0) setSpreading(ctx, recall, true);
+  addTask(ctx, ctx.require(recalls, recall).issuer, { kind: "follow", recall, from, left });
+}
+
+function spreadFrom(ctx: Context, recall: Id<"rcll">, source: RecallSource): void {
+  for (const subject of subjectsOfSource(source)) {
+    if (subject.kind !== "machine") applyRecall(ctx, recall, subject);
+    followLater(ctx, recall, subject);
+  }
+}
+
+function requireWithinLimits(ctx: Context, issuer: Id<"acct">): void {
+  const { spreading, openedAt } = queueOf(ctx, issuer);
+  check(spreading < SPREADING_RECALLS_MAX, "RECALL_LIMIT", {
+    reason: `${SPREADING_RECALLS_MAX} of your recalls are still spreading`,
+  });
+  if (openedAt === undefined || ctx.now - openedAt >= DEBT_LIMIT.interval) return;
+  const level = budgetLevel(ctx, budgetOf(ctx, { account: issuer, by: "key" }), ctx.now);
+  check(level <= DEBT_LIMIT.level, "RECALL_LIMIT", { reason: "your storage debt allows one recall per hour" });
+}
+
+/** The acting participant is the issuer. Emits `recallOpened` and `markAdded`. */
+export function openRecall(
+  ctx: Context,
+  source: RecallSource,
+  notice: Pick<Recall, "as" | "isBlock" | "version" | "reason" | "notice">,
+): Id<"rcll"> {
+  const [recall, issuer, openedAt] = [ctx.newId("rcll"), ctx.acting, ctx.now];
+  requireWithinLimits(ctx, issuer);
+  changeQueue(ctx, issuer, { openedAt });
+  ctx.put(recalls, recall, { ...notice, issuer, openedAt, isSpreading: false, status: "OPEN" });
+  ctx.put(recallSources, recall, source);
+  ctx.emit(recallOpened, { recall, issuer, version: notice.version, reason: notice.reason });
+  spreadFrom(ctx, recall, source);
+  return recall;
+}
+
+/** RC-7: emits `recallWithdrawn` and `markCleared`. No limit refuses a withdrawal. */
+export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | undefined): void {
+  ctx.put(recalls, recall, { ...ctx.require(recalls, recall), status: "WITHDRAWN" });
+  ctx.emit(recallWithdrawn, { recall, by });
+  spreadFrom(ctx, recall, ctx.require(recallSources, recall));
+}
+
+function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): boolean {
+  const [{ issuer, as }, source] = [ctx.require(recalls, recall), ctx.require(recallSources, recall)];
+  const [{ maker, status }, period] = [ctx.require(jobs, job), ctx.get(jobPeriods, job)];
+  // Buying a used machine gives no right to recall what its previous owner made.
+  if (as === "producer" && !equalBytes(issuer, maker)) return false;
+  if (source.kind !== "machine" || period === undefined) return false;
+  return period.from <= source.to && (status === "RUNNING" || period.to >= source.from);
+}
+
+function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index: number): void {
+  const to = ctx.require(forwardLinks, { from, index });
+  const isOpen = ctx.require(recalls, recall).status === "OPEN";
+  if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
+  if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id)) return;
+  // Marks on its jobs would let a version's owner stop them (RC-13), so the recall only passes through.
+  const isNew = from.kind === "version" || applyRecall(ctx, recall, to);
+  // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
+  if (isNew || to.kind === "unit") followLater(ctx, recall, to);
+}
+
+function recordSteps(ctx: Context, recall: Id<"rcll">, count: number, isTaskDone: boolean): void {
+  const before = ctx.require(spreadProgress, recall);
+  const [tasks, steps] = [before.tasks - Number(isTaskDone), before.steps + count];
+  if (Math.ceil(steps / STEPS_PER_CHARGE) > Math.ceil(before.steps / STEPS_PER_CHARGE))
+    chargeTimerBytes(ctx, ctx.require(recalls, recall).issuer, STEPS_PER_CHARGE * STEP_BYTES, ctx.now);
+  if (tasks > 0) return ctx.put(spreadProgress, recall, { tasks, steps });
+  ctx.remove(spreadProgress, recall);
+  setSpreading(ctx, recall, false);
+}
+
+function recheckMark(ctx: Context, id: Id<"unit">, index: number): void {
+  const mark = ctx.get(recallMarks, { subject: { kind: "unit", id }, index });
+  if (mark !== undefined) updateUnitMark(ctx, mark.recall, id);
+}
+
+/** Counts down, so that a mark that moves to a lower index meanwhile is not missed. */
+function advance(ctx: Context, task: SpreadTask): number {
+  const left = Math.max(0, task.left - TURN_STEPS_MAX);
+  for (let index = task.left - 1; index >= left; index--) {
+    if (task.kind === "follow") followLink(ctx, task.recall, task.from, index);
+    else recheckMark(ctx, task.unit, index);
+  }
+  if (task.kind === "follow") recordSteps(ctx, task.recall, task.left - left, left === 0);
+  return left;
+}
+
+export const spread = timer({
+  ...RECALL_SPREAD,
+  number: 710,
+  description:
+    "Mark what was made from recalled or blocked records, and remove the marks that no longer apply. Issuers take turns. The timer runs at most once per block, until nothing is left to do.",
+  events: MARK_EVENTS,
+  run(ctx) {
+    while (ctx.get(spreadTurns, SINGLETON_KEY) !== undefined) {
+      if (ctx.cost >= RUN_COST_MAX) return scheduleSpread(ctx);
+      takeTurn(ctx, (task) => advance(ctx, task));
+    }
+    ctx.remove(recallBacklog, SINGLETON_KEY);
+  },
+});
