@@ -34,7 +34,7 @@ export { type FeedOptions, parseCursor, readEvents } from "./http/events.ts";
 export { type CallOptions, type Fetch, LightApi } from "./http/light-api.ts";
 export { allItems, eachPage, type PageReader, withinRateLimit } from "./http/pages.ts";
 export { SseError, SseParser } from "./http/sse.ts";
-export {
+export { type ChipIdentity, findSealOfChip,
   bindSeal,
   proveSeal,
   provisionSeal,
@@ -42,7 +42,7 @@ export {
   type SealChip,
   type SealPlacement,
 } from "./seals/seals.ts";
-export {
+export { chipIdentity,
   admitChipRecord,
   type ChipRecord,
   type ChipType,

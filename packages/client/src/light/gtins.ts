@@ -16,6 +16,7 @@ import {
   type UnitGtin,
   unitGtins,
 } from "@touchmark/state";
+import { ignoreDenial } from "../errors.ts";
 
 /** Proven reads, such as those of a `TaskClient`. */
 export interface GtinSource {
@@ -35,14 +36,17 @@ export async function lotGtin(source: GtinSource, lot: Id<"lot">): Promise<LotGt
   return await ifValid(source, await source.get(lotGtins, lot));
 }
 
-/** `gtin` may have 8, 12, 13 or 14 digits. A malformed GTIN or serial number matches no unit. */
+/**
+ * `gtin` may have 8, 12, 13 or 14 digits. A malformed GTIN or serial number matches no unit.
+ * N-830: in members mode, only a unit's parties find it.
+ */
 export async function findUnitByGtin(
   source: GtinSource,
   { gtin: digits, serial }: { readonly gtin: string; readonly serial: string },
 ): Promise<Id<"unit"> | undefined> {
   const gtin = normalizeGtin(digits);
   if (gtin === undefined || !isGs1Text(serial)) return undefined;
-  const unit = await source.get(gtinUnits, { gtin, serial });
+  const unit = await source.get(gtinUnits, { gtin, serial }).catch(ignoreDenial);
   const assignment = unit && (await unitGtin(source, unit));
   // The reads can be of different blocks, and the unit can have another GTIN in the later one.
   return assignment?.gtin === gtin && assignment.serial === serial ? unit : undefined;
@@ -55,7 +59,7 @@ export async function findLotByGtin(
 ): Promise<Id<"lot"> | undefined> {
   const gtin = normalizeGtin(digits);
   if (gtin === undefined || !isGs1Text(batch)) return undefined;
-  const lot = await source.get(gtinLots, { gtin, batch });
+  const lot = await source.get(gtinLots, { gtin, batch }).catch(ignoreDenial);
   const assignment = lot && (await lotGtin(source, lot));
   return assignment?.gtin === gtin && assignment.batch === batch ? lot : undefined;
 }

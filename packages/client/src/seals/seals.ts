@@ -3,14 +3,18 @@
 import { type Height, type Id, portableHasher } from "@touchmark/core";
 import {
   bindingDigest,
+  challengeDigest,
   type Chip,
   type ChipResponse,
-  challengeDigest,
   deviceAttestationContext,
-  type ProofPurpose,
+  keys,
+  type Keyspace,
   possessionDigest,
+  type ProofPurpose,
+  sealUids,
 } from "@touchmark/state";
 import type { OpOf } from "../submission/transaction.ts";
+import { ignoreDenial } from "../errors.ts";
 
 /** A software chip, or a reader connected to a real one. */
 export interface SealChip {
@@ -18,6 +22,17 @@ export interface SealChip {
   readonly chip: Exclude<Chip, { kind: "attested" }>;
   /** Signs a 32-byte challenge. A chip with a counter increments it on every call. */
   respond(chainId: string, digest: Uint8Array): Promise<ChipResponse>;
+}
+
+export type ChipIdentity = Pick<SealChip, "uid" | "chip">;
+
+/** N-830: a chip's key is unguessable, so it leads anyone to the seal. A party also finds a fake chip's seal by UID. */
+export async function findSealOfChip(
+  source: { get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> },
+  { uid, chip }: ChipIdentity,
+): Promise<Id<"seal"> | undefined> {
+  const holder = await source.get(keys, chip.key);
+  return holder?.kind === "seal" ? holder.id : await source.get(sealUids, uid).catch(ignoreDenial);
 }
 
 function chainOf(chainId: string) {

@@ -15,7 +15,7 @@ import {
 import { type ChipResponse, counterDigest } from "@touchmark/state";
 import { InputError } from "../errors.ts";
 import { SEED_BYTES } from "../keys/keys.ts";
-import type { SealChip } from "./seals.ts";
+import type { ChipIdentity, SealChip } from "./seals.ts";
 
 /** The contents of a chip file. */
 export interface ChipRecord {
@@ -111,6 +111,15 @@ export function admitChipRecord(
   return { ...loaded, counter, isOpened: loaded.isOpened || known?.isOpened === true };
 }
 
+function signerOf({ algorithm, secret }: ChipRecord) {
+  return portableSigner(toSecretKey(algorithm, bytesOf(secret)));
+}
+
+export function chipIdentity(record: ChipRecord): ChipIdentity {
+  const { uid, profile: kind, algorithm } = record;
+  return { uid: bytesOf(uid), chip: { kind, algorithm, key: signerOf(record).publicKey } };
+}
+
 export class SoftwareChip implements SealChip {
   private readonly update: UpdateChip;
   private record: ChipRecord;
@@ -125,8 +134,7 @@ export class SoftwareChip implements SealChip {
   }
 
   get chip(): SealChip["chip"] {
-    const { profile: kind, algorithm } = this.record;
-    return { kind, algorithm, key: this.signer().publicKey };
+    return chipIdentity(this.record).chip;
   }
 
   get counter(): number {
@@ -144,15 +152,11 @@ export class SoftwareChip implements SealChip {
 
   /** Signs a challenge. The new counter value is stored before the response is returned, so it is never reused. */
   async respond(chainId: string, digest: Uint8Array): Promise<ChipResponse> {
-    const signer = this.signer();
+    const signer = signerOf(this.record);
     if (this.record.profile === "challenge") return { kind: "challenge", signature: signer.sign(digest) };
     this.record = await this.update((record) => ({ ...record, counter: record.counter + 1 }));
     const { counter, isOpened: tampered } = this.record;
     const message = counterDigest({ chainId, hasher: portableHasher }, digest, { counter, tampered });
     return { kind: "counter", signature: signer.sign(message), counter, tampered };
-  }
-
-  private signer() {
-    return portableSigner(toSecretKey(this.record.algorithm, bytesOf(this.record.secret)));
   }
 }

@@ -1,6 +1,7 @@
 /** N-612: checks the URL of a tap, and attests it on the ledger (SE-5). */
 import {
   buildTransaction,
+  ignoreDenial,
   InputError,
   isTapSignedBy,
   op,
@@ -62,7 +63,7 @@ export class TapVerifier {
         "TAP_INVALID",
         "This link does not come from a tag that this verifier knows. Do not accept the item as genuine.",
       );
-    const seal = await client.get(sealUids, reading.uid);
+    const seal = await client.get(sealUids, reading.uid).catch(ignoreDenial);
     if (seal !== undefined) return { ...reading, seal };
     throw new HttpError(
       404,

@@ -1,7 +1,6 @@
 import { concatBytes, decode, encode, isRejection, Prng, toDigest } from "@touchmark/core";
 import {
   type Claim,
-  type StateProof,
   type StateTree,
   stateProof,
   toKeyHash,
@@ -21,6 +20,7 @@ import {
   toHex,
   treeOf,
 } from "./world.ts";
+import { type PathProof } from "../../src/merkle/proof.ts";
 
 /**
  * A fuzzer that mutates valid proofs. If a mutated proof verifies, its claim must be true and its bytes must
@@ -37,7 +37,7 @@ interface World {
 interface Forgery {
   readonly key: string;
   readonly value: Uint8Array | undefined;
-  readonly proof: StateProof;
+  readonly proof: PathProof;
 }
 
 function drawWorld(prng: Prng): World {
@@ -55,11 +55,11 @@ function drawValid(prng: Prng, { tree, values, keys }: World): Forgery {
   return { key, value: values.get(key), proof: tree.prove(keyOf(key), SALT) };
 }
 
-function siblingsOf({ siblings }: StateProof): readonly Uint8Array[] {
+function siblingsOf({ siblings }: PathProof): readonly Uint8Array[] {
   return Array.from({ length: siblings.length / 32 }, (_, i) => siblings.slice(32 * i, 32 * i + 32));
 }
 
-function withSiblings(proof: StateProof, siblings: readonly Uint8Array[]): StateProof {
+function withSiblings(proof: PathProof, siblings: readonly Uint8Array[]): PathProof {
   return { ...proof, siblings: concatBytes(...siblings) };
 }
 
@@ -72,7 +72,7 @@ function flipBit(prng: Prng, bytes: Uint8Array): Uint8Array {
 }
 
 /** A plausible digest: one from this proof or tree, zeros, the root, or random bytes. */
-function drawDigest(prng: Prng, { tree, keys }: World, proof: StateProof): Uint8Array {
+function drawDigest(prng: Prng, { tree, keys }: World, proof: PathProof): Uint8Array {
   const others = siblingsOf(tree.prove(keyOf(prng.pick(keys)), SALT));
   return prng.pick([
     prng.bytes(32),
@@ -85,7 +85,7 @@ function drawDigest(prng: Prng, { tree, keys }: World, proof: StateProof): Uint8
 }
 
 /** A mutated sibling bitmap: flipped, shortened, extended or random. */
-function redrawFilled(prng: Prng, proof: StateProof): Uint8Array {
+function redrawFilled(prng: Prng, proof: PathProof): Uint8Array {
   const bits = prng.pick([
     () => flipBit(prng, proof.filled),
     () => concatBytes(proof.filled, Uint8Array.of(prng.chance(0.5) ? 0 : prng.below(256))),
@@ -148,7 +148,7 @@ const changeKind: Forger = (prng, world, valid) => {
     valueHash: saltedHashOf(world.values.get(other) ?? new Uint8Array()),
   };
   const value = prng.pick([undefined, valid.value, world.values.get(other), prng.bytes(20)]);
-  const proof = prng.pick<StateProof>([
+  const proof = prng.pick<PathProof>([
     { kind: "present", filled, siblings, salt: SALT },
     { kind: "vacant", filled, siblings },
     { kind: "occupied", filled, siblings, ...hashes },

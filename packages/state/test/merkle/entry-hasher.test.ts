@@ -1,8 +1,8 @@
 import { Prng, portableHasher } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { expect, test } from "vitest";
-import { keyHashOf, valueHashOf } from "../../src/merkle/digest.ts";
-import { EntryHasher, entrySalt } from "../../src/merkle/entry-hasher.ts";
+import { valueHashOf } from "../../src/merkle/digest.ts";
+import { EntryHasher, entrySalt, positionOf } from "../../src/merkle/entry-hasher.ts";
 import { SECRET } from "../support/genesis.ts";
 
 const KEYING = { hasher: portableHasher, secret: SECRET };
@@ -16,7 +16,7 @@ test("T-13 bulk hashing gives the same leaves as hashing each entry, across batc
       value: prng.bytes(prng.below(90)),
     }));
     const expected = entries.map(({ key, value }) => ({
-      keyHash: keyHashOf(portableHasher, key),
+      keyHash: positionOf(KEYING, key),
       valueHash: valueHashOf(portableHasher, entrySalt(KEYING, key, value), value),
     }));
     expect(hasher.leavesOf(entries)).toEqual(expected);

@@ -1,6 +1,6 @@
 /** Records the results of a QIF file as inspections of the units with the same serial numbers. */
 
-import { InputError, type Suggestion } from "@touchmark/client";
+import { ignoreDenial, InputError, type Suggestion } from "@touchmark/client";
 import { bytesToHex, type Digest, equalBytes, type Id, idToText, utf8Length } from "@touchmark/core";
 import type * as Qif from "@touchmark/standards/qif";
 import {
@@ -271,7 +271,7 @@ class Matcher {
   private async findUnit(inFile: string): Promise<(PublicUnit & { readonly unit: Id<"unit"> }) | undefined> {
     const { maker, job, candidates } = this.scope;
     for (const serial of candidates(inFile).filter((it) => utf8Length(it) <= SERIAL_BYTES_MAX)) {
-      const unit = await this.client.get(unitSerials, { maker, serial });
+      const unit = await this.client.get(unitSerials, { maker, serial }).catch(ignoreDenial);
       const record = unit && (await this.client.get(publicUnits, unit));
       if (unit && record && equalBytes(record.job, job ?? record.job)) return { ...record, unit };
     }

@@ -1,6 +1,6 @@
 /** Finds standards, units, lots and seals by their public records. */
 
-import { InputError } from "@touchmark/client";
+import { ignoreDenial, InputError } from "@touchmark/client";
 import { findUnitByGtin } from "@touchmark/client/light";
 import { serialisedGtinIn } from "@touchmark/client/text";
 import { type Id, idToText, utf8Length } from "@touchmark/core";
@@ -52,7 +52,7 @@ async function followDigitalLink(client: TaskClient, text: string): Promise<stri
   if (unit !== undefined) return idToText("unit", unit);
   throw new InputError(
     `no unit has the GTIN ${link.gtin} and the serial number ${link.serial}`,
-    "Check that you are using the right network. If you are, do not accept the item as genuine.",
+    "Check that you are using the right network. If the node restricts reading, use the unit's id from its label. Otherwise, do not accept the item as genuine.",
     "NOT_FOUND",
   );
 }
@@ -66,11 +66,11 @@ export async function resolveUnit(
   if (maker === undefined)
     return await resolve(client, namedUnits, await followDigitalLink(client, text), preference);
   const isSerial = text !== "" && utf8Length(text) <= SERIAL_BYTES_MAX;
-  const id = isSerial ? await client.get(unitSerials, { maker, serial: text }) : undefined;
+  const id = isSerial ? await client.get(unitSerials, { maker, serial: text }).catch(ignoreDenial) : undefined;
   if (id !== undefined) return { id, record: await client.require(namedUnits, id) };
   throw new InputError(
     `${await participantName(client, maker)} has made no unit with the serial number ${JSON.stringify(text)}`,
-    "Check the spelling and the case. With a unit's id, leave out the maker.",
+    "Check the spelling and the case. If the node restricts reading, another participant's unit needs the id on its label, without the maker.",
     "NOT_FOUND",
   );
 }

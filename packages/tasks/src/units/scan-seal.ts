@@ -1,6 +1,6 @@
-import { InputError, type SealChip } from "@touchmark/client";
+import { findSealOfChip, InputError, type SealChip } from "@touchmark/client";
 import { equalBytes, idToText } from "@touchmark/core";
-import { type PublicSeal, sealUids } from "@touchmark/state";
+import { type PublicSeal } from "@touchmark/state";
 import { checkSeal, chipOf } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { makerField } from "../fields/units.ts";
@@ -35,7 +35,7 @@ export const scanSeal = task({
     }
     if (chip === undefined)
       throw new InputError("nothing to scan", "Give a unit's serial number, or a chip.");
-    const seal = await client.get(sealUids, chip.uid);
+    const seal = await findSealOfChip(client, chip);
     if (seal === undefined)
       throw new InputError("this chip is not a registered seal", NOT_GENUINE_ADVICE, "NOT_GENUINE");
     return await checkSeal(client, { seal, chip });

@@ -1,8 +1,15 @@
 /** Creating seals, attaching them to units, and activating them. */
 
-import { bindSeal, InputError, provisionSeal, type SealChip, TransactionError } from "@touchmark/client";
+import {
+  bindSeal,
+  findSealOfChip,
+  InputError,
+  provisionSeal,
+  type SealChip,
+  TransactionError,
+} from "@touchmark/client";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
-import { orders, publicSeals, sealSlots, sealUids, units } from "@touchmark/state";
+import { orders, publicSeals, sealSlots, units } from "@touchmark/state";
 import { scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { selectedUnits, unitsFields, wherePrivate } from "../fields/units.ts";
@@ -67,7 +74,7 @@ export async function findBlankSeals(client: TaskClient, chips: readonly SealChi
   const blanks: { readonly seal: Id<"seal">; readonly chip: SealChip }[] = [];
   for (const chip of chips) {
     if (blanks.length === count) break;
-    const seal = await client.get(sealUids, chip.uid);
+    const seal = await findSealOfChip(client, chip);
     if (seal && (await client.get(publicSeals, seal))?.status === "PROVISIONED") blanks.push({ seal, chip });
   }
   return blanks;

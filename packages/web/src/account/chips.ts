@@ -1,8 +1,10 @@
 /** The software chips that the page can use. Two copies of a chip look like a clone, so a chip moves between holders. */
 import {
   admitChipRecord,
+  chipIdentity,
   type ChipRecord,
   DEFAULT_CHIP_TYPE,
+  findSealOfChip,
   InputError,
   newChipRecord,
   parseChipRecord,
@@ -10,7 +12,7 @@ import {
   SoftwareChip,
 } from "@touchmark/client";
 import { bytesToHex, equalBytes, hexToBytes } from "@touchmark/core";
-import { seals, sealUids } from "@touchmark/state";
+import { seals } from "@touchmark/state";
 import { getIfReadable, type TaskClient } from "@touchmark/tasks";
 import { equipmentStore, type StoredChip } from "../account/equipment-store.ts";
 import { isDevnet } from "../network/devnet.ts";
@@ -98,8 +100,7 @@ async function admitChip(
   loaded: ChipRecord,
   backup: StoredChip | undefined,
 ): Promise<void> {
-  const uid = hexToBytes(loaded.uid);
-  const seal = uid && (await client.get(sealUids, uid));
+  const seal = await findSealOfChip(client, chipIdentity(loaded));
   const ledgerCounter = (seal && (await getIfReadable(client, seals, seal)))?.counter ?? 0;
   await changeChip(loaded.uid, (stored) => ({
     name: stored?.name,

@@ -1,5 +1,5 @@
 import { bytesToHex, hexToBytes } from "@touchmark/core";
-import { publicSeals, publicUnits, sealUids } from "@touchmark/state";
+import { publicSeals, publicUnits } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { createSeals } from "@touchmark/tasks/units";
 import { Nfc, Plus } from "lucide-preact";
@@ -20,9 +20,12 @@ import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { HandOverChip, LoadChips, RestoreChips } from "../units/chip-controls.tsx";
 import { PassportLink, SealBadge } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";
+import { type ChipIdentity, chipIdentity, findSealOfChip } from "@touchmark/client";
 
 interface Row {
   readonly uid: Uint8Array;
+  /** Deriving a public key is slow, so only the rows on the page do it. */
+  identity(): ChipIdentity;
   readonly location: "In this browser" | "Handed over" | "On the devnet";
 }
 
@@ -34,11 +37,12 @@ async function listChips(): Promise<readonly Row[]> {
   const stored = (await storedChips()).map(
     ({ record, isHandedOver }): Row => ({
       uid: hexToBytes(record.uid) ?? new Uint8Array(),
+      identity: () => chipIdentity(record),
       location: isHandedOver ? "Handed over" : "In this browser",
     }),
   );
   const shared = isDevnet() ? await devnetChips() : [];
-  return [...stored, ...shared.map(({ uid }): Row => ({ uid, location: "On the devnet" }))];
+  return [...stored, ...shared.map((it): Row => ({ uid: it.uid, identity: () => it, location: "On the devnet" }))];
 }
 
 const COLUMNS: readonly Column<Row>[] = [
@@ -46,7 +50,7 @@ const COLUMNS: readonly Column<Row>[] = [
     header: "Chip",
     cell: ({ uid, location }) => <TwoLines first={<code>{bytesToHex(uid)}</code>} second={location} />,
   },
-  { header: "Seal", cell: ({ uid }) => <SealOfChip uid={uid} /> },
+  { header: "Seal", cell: (row) => <SealOfChip {...row} /> },
 ];
 
 const ACTIONS_COLUMN: Column<Row> = actionsColumn(
@@ -112,14 +116,14 @@ function Seals({ me }: { readonly me: Me }) {
   );
 }
 
-async function readSeal(client: TaskClient, uid: Uint8Array) {
-  const id = await client.get(sealUids, uid);
+async function readSeal(client: TaskClient, chip: ChipIdentity) {
+  const id = await findSealOfChip(client, chip);
   const seal = id && (await client.get(publicSeals, id));
   return seal && { ...seal, serial: seal.unit && (await client.get(publicUnits, seal.unit))?.serial };
 }
 
-function SealOfChip({ uid }: Pick<Row, "uid">) {
-  const seal = useLiveRead((client) => readSeal(client, uid), [bytesToHex(uid)]);
+function SealOfChip({ uid, identity }: Row) {
+  const seal = useLiveRead((client) => readSeal(client, identity()), [bytesToHex(uid)]);
   return (
     <Loaded load={seal} inline>
       {(it) => (
