@@ -4,6 +4,7 @@ import { participantName } from "@touchmark/tasks";
 import {
   describeApproval,
   limitText,
+  listAuditorAccess,
   listEmployers,
   listStaff,
   pendingApprovals,
@@ -60,4 +61,19 @@ const listApprovalsCommand = command("participant approval list", {
   );
 });
 
-export const addStaffCommands = commands(listStaffCommand, listApprovalsCommand);
+const listAuditorsCommand = command("participant auditor list", {
+  summary: "List your auditors, and the companies that you audit",
+  examples: ["participant auditor list --as mia"],
+  csv: true,
+}).onRead(async ({ client, out }) => {
+  const rows = (await listAuditorAccess(client)).map(async (it) => ({
+    company: await participantName(client, it.company),
+    auditor: await participantName(client, it.auditor),
+    records: it.areas.join(", "),
+    status: it.accepted ? "ACTIVE" : "INVITED",
+    expires: out.time(it.until),
+  }));
+  out.list(["company", "auditor", "records", "status", "expires"], await Promise.all(rows), "No auditors.");
+});
+
+export const addStaffCommands = commands(listStaffCommand, listApprovalsCommand, listAuditorsCommand);

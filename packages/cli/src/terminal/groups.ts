@@ -73,6 +73,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   "node genesis": "Build a genesis file entry by entry, for scripts",
   "node service": "Run a node as a systemd service",
   "node setup": "Found a network with other organisations, or join a running one",
+  "participant auditor": "Let an auditor read your records for a limited time",
   "participant staff": "Let people work for your company, with roles and limits",
   "pay hold": "Set money aside, and release it later",
   "shop card": "Publish your prices as a maker, or withdraw them",

@@ -4,6 +4,9 @@ import { Problem } from "@touchmark/api";
 import { equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";
 import {
   allows,
+  auditedCompanies,
+  auditorGrantOf,
+  auditRights,
   decodeStored,
   decodeStoreKey,
   employers,
@@ -119,11 +122,20 @@ export class Viewer {
     return id !== undefined && this.participant !== undefined && equalBytes(id, this.participant);
   }
 
-  /** I-20: what the viewer may do as a member of this company's staff. */
+  /** I-20, I-29: what the viewer may do as a member of this company's staff, or as its auditor. */
   rightsIn(company: Id<"acct">): RoleRights | undefined {
     const { participant, present } = this;
     const staff = participant && staffOf(present.state, company, participant, present.now());
-    return staff && STAFF_RIGHTS[staff.role];
+    const rights = staff && STAFF_RIGHTS[staff.role];
+    const grant = participant && auditorGrantOf(present.state, company, participant, present.now());
+    return grant?.accepted === true ? auditRights(grant.areas, rights) : rights;
+  }
+
+  /** The companies in which the viewer may have rights. `rightsIn` decides. */
+  companies(): readonly Id<"acct">[] {
+    const { participant, present } = this;
+    if (participant === undefined) return [];
+    return [employers, auditedCompanies].flatMap((it) => present.state.get(it, participant) ?? []);
   }
 
   /** Denies a request about a participant's private records, unless the viewer may read them all. */
@@ -164,8 +176,8 @@ export class Viewer {
     if (this.participant === undefined) return false;
     const member: Member = { id: this.participant, state: this.present.state, now: this.present.now() };
     if (allows(visibility, member, subject)) return true;
-    // I-20: staff read what their company reads, in the keyspaces and events of their role.
-    return (member.state.get(employers, member.id) ?? []).some((company) => {
+    // I-20, I-29: staff and auditors read what the company reads, in the keyspaces and events of their role.
+    return this.companies().some((company) => {
       const rights = this.rightsIn(company);
       const isCovered = rights !== undefined && isInRole?.(rights) === true;
       return isCovered && allows(visibility, { ...member, id: company }, subject);

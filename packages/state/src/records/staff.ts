@@ -1,10 +1,11 @@
-/** Approval requests, and the records of who acted for a company. A staff member's role is in its delegation. */
+/** Approval requests, auditors, and the records of who acted for a company. Staff roles are in delegations. */
 import {
   Amount,
   binary,
+  boolean,
   digestSchema,
-  ID_BYTES,
   type Id,
+  ID_BYTES,
   idSchema,
   integer,
   list,
@@ -18,6 +19,7 @@ import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, currencyCode } from "./fields.ts";
 import { acct, delegations, participants, type Staff } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
+import { AUDIT_AREAS } from "../store/staff-roles.ts";
 
 export const EMPLOYERS_MAX = 8;
 
@@ -120,10 +122,53 @@ export const staffLog = keyspace(
   keyParties("The company", (company) => [company]),
 );
 
+export const auditTermsFields = {
+  areas: list(choice(AUDIT_AREAS), 1, AUDIT_AREAS.length),
+  until: Nanos.schema,
+} as const;
+const auditorGrant = tuple({ ...auditTermsFields, accepted: boolean });
+export type AuditorGrant = ValueOf<typeof auditorGrant>;
+
+/** I-29: an entry stays after its deadline, but then grants nothing. */
+export const auditorGrants = keyspace(
+  "auditorGrants",
+  780,
+  tuple({ company: acct, auditor: acct }),
+  auditorGrant,
+  keyParties("The company and the auditor", ({ company, auditor }) => [company, auditor]),
+);
+
+export function auditorGrantOf(
+  state: StateView,
+  company: Id<"acct">,
+  auditor: Id<"acct">,
+  now: Nanos,
+): AuditorGrant | undefined {
+  const grant = state.get(auditorGrants, { company, auditor });
+  return grant !== undefined && now <= grant.until ? grant : undefined;
+}
+
+/** A node tests each hidden record against every company that the reader audits. */
+export const AUDITOR_GRANTS_MAX = 16;
+
+function auditList(name: string, number: number, who: string) {
+  return keyspace(
+    name,
+    number,
+    acct,
+    list(acct, 1, AUDITOR_GRANTS_MAX),
+    keyParties(who, (id) => [id]),
+  );
+}
+
+/** Only its own participant changes each of these lists, so they can name grants that have ended. */
+export const companyAuditors = auditList("companyAuditors", 781, "The company");
+export const auditedCompanies = auditList("auditedCompanies", 782, "The auditor");
+
 export const staffManifest = {
   name: "staff",
-  keyspaces: [employers, approvalRequests, staffActions, staffLog],
-  commands: { approval: "Request and give approvals for a company's staff" },
+  keyspaces: [employers, approvalRequests, staffActions, staffLog, auditorGrants, companyAuditors, auditedCompanies],
+  commands: { approval: "Request and give approvals for a company's staff", auditor: "Let an auditor read a company's records" },
   refusals: {
     APPROVAL_NEEDED: [
       2800,

@@ -33,14 +33,16 @@ const ORDERS: Area = {
   events: ["order", "arbiter", "review"],
 };
 
+const BIDDING: Area = { reads: ["rfqs", "bids"], events: ["rfq"] };
+
 /** The records of files, but not their contents, which need a key. */
 const GOODS: Area = {
   reads: [
-    ...["rfqs", "bids", "units", "seals", "sealCases", "unitMaterials", "jobs", "licences", "claims"],
+    ...["units", "seals", "sealCases", "unitMaterials", "jobs", "licences", "claims"],
     ...["warrantyClaims", "openWarrantyClaims", "remedyOffers", "coreDeposits"],
     ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],
   ],
-  events: ["rfq", "unit", "seal", "job", "licence", "warranty", "recall", "core", "design", "file"],
+  events: ["unit", "seal", "job", "licence", "warranty", "recall", "core", "design", "file"],
 };
 
 const WORKSHOP: Area = {
@@ -77,7 +79,7 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
       }),
     ],
     requests: [...ORDER_CHANGES, ...verbs({ file: ["grant"], warranty: ["close"] })],
-    ...reading(ORDERS, GOODS, FUNDS),
+    ...reading(ORDERS, BIDDING, GOODS, FUNDS),
   },
   production: {
     sends: [
@@ -109,7 +111,7 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
         warranty: ["answer"],
       }),
     ],
-    ...reading(ORDERS, GOODS, WORKSHOP),
+    ...reading(ORDERS, BIDDING, GOODS, WORKSHOP),
   },
   finance: {
     sends: [
@@ -128,13 +130,29 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
   approver: {
     sends: verbs({ approval: ["approve", "reject"] }),
     requests: [],
-    ...reading(ORDERS, GOODS, WORKSHOP, FUNDS, ACCOUNTS, APPROVALS),
+    ...reading(ORDERS, BIDDING, GOODS, WORKSHOP, FUNDS, ACCOUNTS, APPROVALS),
   },
-  viewer: { sends: [], requests: [], ...reading(ORDERS, GOODS, WORKSHOP, FUNDS, ACCOUNTS) },
+  viewer: { sends: [], requests: [], ...reading(ORDERS, BIDDING, GOODS, WORKSHOP, FUNDS, ACCOUNTS) },
 };
 
 /** Whether the role may send the operation, alone or with an approval. */
 export function roleCovers(role: StaffRole, operation: string): boolean {
   const { sends, requests } = STAFF_RIGHTS[role];
   return sends.includes(operation) || requests.includes(operation);
+}
+
+/** I-29: the kinds of record that a company can show an auditor. Positions are part of the wire format. */
+export const AUDIT_AREAS = ["production", "orders", "accounts"] as const;
+export type AuditArea = (typeof AUDIT_AREAS)[number];
+
+const AUDIT_READS: Readonly<Record<AuditArea, Area>> = {
+  production: reading(GOODS, WORKSHOP),
+  orders: reading(ORDERS, BIDDING),
+  accounts: reading(FUNDS, ACCOUNTS),
+};
+
+/** An auditor's rights, added to those that it has as a staff member. */
+export function auditRights(areas: readonly AuditArea[], staff: RoleRights | undefined): RoleRights {
+  const own = staff ?? { sends: [], requests: [], reads: [], events: [] };
+  return { ...own, ...reading(own, ...areas.map((it) => AUDIT_READS[it])) };
 }

@@ -1,6 +1,6 @@
-import { Duration } from "@touchmark/core";
+import { DAY, Duration } from "@touchmark/core";
 import { Company } from "../modules/identity/staff-world.ts";
-import { code } from "../modules/identity/world.ts";
+import { code, later } from "../modules/identity/world.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";
 import { ENVELOPE } from "../support/transition-table.ts";
@@ -14,6 +14,12 @@ function setup(options: LedgerOptions): Company {
 
 function requested(cy: Company, value = 50) {
   return cy.request("Ada", value, cy.pay(value));
+}
+
+function grantAudit({ ledger }: Company, name = "Aud") {
+  const pair = { company: ledger.id("Cy"), auditor: ledger.id(name) };
+  code(ledger, "Cy", { kind: "auditor.grant", ...pair, areas: ["orders"], until: later(ledger, DAY) });
+  return pair;
 }
 
 export const STAFF: readonly Case[] = casesOf(setup, {
@@ -39,6 +45,9 @@ export const STAFF: readonly Case[] = casesOf(setup, {
     NOT_YOURS: (it) => code(it.ledger, "Ben", requested(it), it.pay(50)),
   },
   "approval.reject": { ok: (it) => it.code("Ben", { ...requested(it), kind: "approval.reject" }) },
+  "auditor.grant": { ok: (it) => grantAudit(it), SAME_PARTY: (it) => grantAudit(it, "Cy") },
+  "auditor.accept": { ok: (it) => code(it.ledger, "Aud", { kind: "auditor.accept", ...grantAudit(it) }) },
+  "auditor.revoke": { ok: (it) => code(it.ledger, "Cy", { kind: "auditor.revoke", ...grantAudit(it) }) },
   "notification.set": {
     ok: ({ ledger }) => code(ledger, "Cy", { kind: "notification.set", registrar: ledger.id("Reg") }),
     ROLE_MISSING: ({ ledger }) =>

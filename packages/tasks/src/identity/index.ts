@@ -1,5 +1,6 @@
 export * from "./applications.ts";
 export * from "./approvals.ts";
+export * from "./auditors.ts";
 export * from "./credentials.ts";
 export * from "./daily-session.ts";
 export * from "./delegations.ts";

@@ -1,7 +1,7 @@
 /** The participant that this tab acts as. */
 import { computed, signal } from "@preact/signals";
 import { equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
-import { delegations, participants, type Role, type StaffRole } from "@touchmark/state";
+import { auditorGrants, delegations, participants, type Role, type StaffRole } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { chainText, currentChain, isInChannel } from "../network/chains.ts";
 import { ledgerRevision } from "../network/updates.ts";
@@ -130,10 +130,13 @@ async function refreshRecord(): Promise<void> {
 
 async function roleAt({ client, id }: Connection, company: Id<"acct">): Promise<StaffRole | undefined> {
   const delegation = await client.get(delegations, { from: company, to: id });
-  return delegation?.accepted === true ? delegation.staff?.role : undefined;
+  if (delegation?.accepted === true && delegation.staff !== undefined) return delegation.staff.role;
+  // I-29: an auditor uses the pages as a viewer does.
+  const grant = await client.get(auditorGrants, { company, auditor: id });
+  return grant?.accepted === true && client.now() <= grant.until ? "viewer" : undefined;
 }
 
-/** Makes the tab act for a company, if the participant is on its staff. */
+/** Makes the tab act for a company, if the participant is on its staff or audits it. */
 export async function workFor(id: Id<"acct">): Promise<void> {
   const own = connection.peek();
   const role = own && (await roleAt(own, id));

@@ -1,14 +1,20 @@
 import { getInbox } from "@touchmark/api";
-import { bytesToHex, idFromText, idToText, isRejection } from "@touchmark/core";
+import { bytesToHex, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { STAFF_ROLES, spentBy, staffLog } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
+  acceptAuditorAccess,
   acceptStaffInvitation,
+  type AuditorAccess,
+  grantAuditorAccess,
   inviteStaff,
+  leaveAudit,
   limitText,
+  listAuditorAccess,
   listEmployers,
   listStaff,
   removeStaff,
+  revokeAuditorAccess,
   revokeDelegations,
   STAFF_ROLE_TEXTS,
   type StaffMember,
@@ -91,20 +97,26 @@ function Item({ shown: { staff, accepted, until, limit, used }, title, children 
   );
 }
 
-function Employer({ shown }: { readonly shown: Shown }) {
+function OpenCompany({ id, children }: { readonly id: Id<"acct">; readonly children: string }) {
   const { route } = useLocation();
-  const company = idToText("acct", shown.company);
   const start = () =>
-    workFor(shown.company).then(
+    workFor(id).then(
       () => route("/inbox"),
       () => showToast("The company could not be loaded. Try again.", "danger"),
     );
   return (
+    <Button small variant="primary" onClick={start}>
+      {children}
+    </Button>
+  );
+}
+
+function Employer({ shown }: { readonly shown: Shown }) {
+  const company = idToText("acct", shown.company);
+  return (
     <Item shown={shown} title={<ParticipantName id={shown.company} />}>
       {shown.accepted ? (
-        <Button small variant="primary" onClick={start}>
-          Work for this company
-        </Button>
+        <OpenCompany id={shown.company}>Work for this company</OpenCompany>
       ) : (
         <TaskButton small variant="primary" task={acceptStaffInvitation} fixed={{ company }} />
       )}
@@ -165,6 +177,38 @@ function OwnStaff() {
   );
 }
 
+function Audit({ me, access }: { readonly me: Me; readonly access: AuditorAccess }) {
+  const [company, auditor] = [idToText("acct", access.company), idToText("acct", access.auditor)];
+  const isOwn = company === me.idText;
+  return (
+    <div class="row-between">
+      <p>
+        <ParticipantName id={isOwn ? access.auditor : access.company} />: {access.areas.join(", ")}. Ends{" "}
+        <Time value={access.until} /> {!access.accepted && <Badge tone="warning">Invited</Badge>}
+      </p>
+      <div class="row">
+        {isOwn && <TaskButton small task={revokeAuditorAccess} fixed={{ auditor }} />}
+        {!isOwn && access.accepted && <OpenCompany id={access.company}>Read its records</OpenCompany>}
+        {!isOwn && <TaskButton small task={leaveAudit} fixed={{ company }} />}
+      </div>
+    </div>
+  );
+}
+
+function Auditors({ me }: { readonly me: Me }) {
+  return (
+    <Card title="Auditors" description="An auditor reads the records that you choose, for a limited time.">
+      <Read live inline read={listAuditorAccess}>
+        {(all) => all.map((it) => <Audit key={`${it.company} ${it.auditor}`} me={me} access={it} />)}
+      </Read>
+      <div class="row">
+        <TaskButton task={grantAuditorAccess} />
+        {me.isVerified && <TaskButton task={acceptAuditorAccess} />}
+      </div>
+    </Card>
+  );
+}
+
 function Activity({ me }: { readonly me: Me }) {
   return (
     <Read live inline read={async (client) => (await client.get(staffLog, me.id)) ?? []}>
@@ -203,6 +247,7 @@ export function StaffPage() {
             <ApprovalList />
             <Employers me={me} />
             <OwnStaff />
+            <Auditors me={me} />
             <Activity me={me} />
           </>
         )}

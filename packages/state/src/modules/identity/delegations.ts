@@ -22,6 +22,7 @@ import {
 import { EMPLOYERS_MAX, employers } from "../../records/staff.ts";
 import { named } from "../../store/visibility.ts";
 import { requireNotClosed, requireValidScope, updateParticipant } from "./guards.ts";
+import { revokeAuditorsOf } from "./auditors.ts";
 
 const STAFF_TERM_MAX = Duration.of(730n * DAY);
 const STAFF_PERIOD_MIN = Duration.of(HOUR);
@@ -68,8 +69,9 @@ function endDelegation(
   ctx.emit(outcome, { delegation: id, from, to });
 }
 
-/** Revokes all delegations offered or granted by `from`. Emits `delegationRevoked`. */
+/** Revokes all delegations offered or granted by `from`, and its auditors' access. Emits `delegationRevoked`. */
 export function revokeDelegationsOf(ctx: Context, from: Id<"acct">): void {
+  revokeAuditorsOf(ctx, from);
   for (const to of ctx.require(participants, from).delegates) endDelegation(ctx, from, to, delegationRevoked);
 }
 

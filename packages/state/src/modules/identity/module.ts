@@ -1,5 +1,6 @@
 import type { Module } from "../../engine/module.ts";
 import * as approvals from "./approvals.ts";
+import * as auditors from "./auditors.ts";
 import * as credentials from "./credentials.ts";
 import { setRecoveryCode } from "./customer-recovery.ts";
 import { admitCustomer } from "./customers.ts";
@@ -55,6 +56,9 @@ export const identityModule = {
     "approval.request": approvals.request,
     "approval.approve": approvals.approve,
     "approval.reject": approvals.reject,
+    "auditor.grant": auditors.grant,
+    "auditor.accept": auditors.accept,
+    "auditor.revoke": auditors.revoke,
     "notification.set": setNotifier,
     "credential.issue": credentials.issue,
     "credential.revoke": credentials.revoke,

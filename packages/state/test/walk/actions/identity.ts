@@ -18,6 +18,7 @@ import { balances, currencies } from "../../../src/records/payments.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { machineActions } from "./machines.ts";
+import { auditorGrants } from "../../../src/records/staff.ts";
 
 const REGISTRAR_GRANTED_ROLES: readonly Role[] = [
   "designer",
@@ -281,6 +282,11 @@ function credentialIssue(world: World): WalkAction {
   return world.by(issuer, { kind: "credential.issue", ...fields });
 }
 
+function answerGrant(world: World, kind: "auditor.accept" | "auditor.revoke"): WalkAction | undefined {
+  const pair = world.pickMatching(auditorGrants, () => true)?.[0];
+  return pair && world.by(pair.auditor, { kind, ...pair });
+}
+
 function setServer(world: World): WalkAction {
   const url = world.chance(0.8) ? "https://example.org" : undefined;
   return world.by(world.withRole("registrar"), { kind: "participant.setServer", url });
@@ -400,6 +406,13 @@ export const identityActions: ActionTable<keyof (typeof identityModule)["operati
   ],
   "approval.approve": [0.1, (world) => decideUnknown(world, "approval.approve")],
   "approval.reject": [0.1, (world) => decideUnknown(world, "approval.reject")],
+  "auditor.grant": [
+    0.3,
+    (world) =>
+      world.by(world.anyParticipant(), { kind: "auditor.grant", auditor: world.anyParticipant(), areas: ["production"], until: world.deadline(300n * DAY) }),
+  ],
+  "auditor.accept": [0.2, (world) => answerGrant(world, "auditor.accept")],
+  "auditor.revoke": [0.1, (world) => answerGrant(world, "auditor.revoke")],
   "notification.set": [
     0.3,
     (world) =>

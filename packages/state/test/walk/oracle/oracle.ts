@@ -66,6 +66,7 @@ export interface OracleOptions {
 /** L-18: operations that a suspended participant may still send. */
 const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "delegation.revoke",
+  "auditor.revoke",
   "participant.object",
   "pay.post",
   "pay.void",

@@ -13,6 +13,9 @@ export const staffSamples: Samples = {
     { kind: "approval.approve", approval },
     { kind: "approval.reject", approval },
     { kind: "notification.set", registrar: by },
+    { kind: "auditor.grant", auditor: by, areas: ["orders"], until: SAMPLE_TIME },
+    { kind: "auditor.accept", company },
+    { kind: "auditor.revoke", company, auditor: by },
   ],
   timers: [],
   events: [
@@ -20,5 +23,8 @@ export const staffSamples: Samples = {
     { kind: "approval.approved", approval, company, requester, by },
     { kind: "approval.rejected", approval, company, requester, by },
     { kind: "notification.set", participant: company, registrar: by },
+    { kind: "auditor.granted", company, auditor: by, areas: ["orders"], until: SAMPLE_TIME },
+    { kind: "auditor.accepted", company, auditor: by },
+    { kind: "auditor.revoked", company, auditor: by },
   ],
 };
