@@ -1,3 +1,7 @@
+import { op } from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { fileRequests } from "@touchmark/state";
+import { resolve } from "@touchmark/tasks";
 import * as files from "@touchmark/tasks/files";
 import { expect } from "vitest";
 import { drawnArbiter } from "./support/arbiters.ts";
@@ -6,7 +10,73 @@ import { type Story, taskStories } from "./support/story.ts";
 const publish = (story: Story) =>
   story.run('design create hub.stl --title "Wheel hub" --price 1.00 --as ada');
 
+const DOWNLOAD = 'file download "Wheel hub" --out copy.stl --as';
+
+async function waitingRequest(story: Story, owner: string): Promise<string> {
+  return must(/file release (freq1\w+)/.exec(await story.run(`inbox --as ${owner}`))?.[1], "a waiting request");
+}
+
 taskStories("files", {
+  async "N-861 an owner and then the design's buyer release a key that no custodian ever gets"(story) {
+    await publish(story);
+    await story.run('file reencrypt "Wheel hub" --without-custodians --as ada');
+    await story.run('file fee "Wheel hub" 5.00 --as ada');
+    const changes = await story.watchBalances("mia");
+    const expectToWait = async (name: string) =>
+      expect(await story.failure(`${DOWNLOAD} ${name}`)).toContain("ada has not released the key");
+    await expectToWait("mia");
+    story.advance("1h");
+    expect(await changes()).toEqual({ mia: 0 });
+    await expectToWait("mia");
+    await expectToWait("mia");
+    await story.example(files.releaseFileKey, { "freq1…": await waitingRequest(story, "ada") });
+    await story.run(`${DOWNLOAD} mia`);
+    await story.run(`${DOWNLOAD} mia`);
+    expect(await changes()).toEqual({ mia: -500 });
+
+    for (const line of ["participant rotate --insecure-plain-keys", "file rekey --all", "file reencrypt --all"])
+      await story.run(`${line} --as ada`);
+    await expectToWait("mia-printer");
+    const offer = 'design sale create "Wheel hub" --to ben --price 0 --as ada';
+    expect(await story.failure(offer)).toContain("no custodian could give ben");
+    await story.run(`${offer} --share-keys`);
+    await story.run('design sale accept "Wheel hub" --as ben');
+    expect(await story.run("production agent --until-idle --as ben")).toContain("Released a file's key to mia");
+    await story.run(`${DOWNLOAD} mia-printer`);
+    expect(await story.run('file show "Wheel hub" --as ben')).toMatch(/custodians +none/);
+  },
+
+  async "N-860 an arbiter that gets the right key sees that the maker got a wrong one"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 1 --access-fee 5 --without-custodians --as ada');
+    const changes = await story.watchBalances("mia");
+    await story.failure(`${DOWNLOAD} mia`);
+    const ada = await story.as("ada");
+    const { id } = await resolve(ada, fileRequests, await waitingRequest(story, "ada"));
+    await ada.submit("cheat", id, () => op("file.release", { request: id, encrypted: new Uint8Array(64) }));
+    expect(await story.failure(`${DOWNLOAD} mia`)).toMatch(/ada released an invalid key.*file challenge/s);
+    const { request = "" } = await story.example(files.challengeFile);
+    const arbiter = await drawnArbiter(story, request);
+    const rule = (answer: string) => story.attempt(`file rule ${request} --uphold --reason Wrong --as ${arbiter}`, { typed: [answer] });
+    expect((await rule("n")).err).toContain("Allow the owner time");
+    expect(await story.run("production agent --until-idle --as ada")).toContain("only you can release");
+    await story.run(`file release ${await waitingRequest(story, "ada")} --as ada`);
+    expect((await rule("y")).err).toContain("released a wrong key to the challenger");
+    expect(await changes()).toEqual({ mia: 0 });
+  },
+
+  async "N-862 a design with a code name shows its title only to readers that have the key, also after a revision"(story) {
+    await story.interrupted("design create hub.stl --title Stealth --code-name P-17 --policy private --price 1 --as ada");
+    await story.run("design revise P-17 hub-v2.stl --retire-previous --as ada");
+    expect(await story.run("design show P-17 --as ada")).toContain("Confidential title: Stealth");
+    expect(await story.run("file show P-17 --as ada")).toMatch(/custodians +none/);
+    await story.run("design licence grant P-17 --to mia --qty 1 --as ada");
+    const { out, err } = await story.attempt("design show P-17 --as mia");
+    expect(out).not.toMatch(/Stealth|hub/);
+    await story.failure(`${/file download file1\w+/.exec(err)} --as mia`);
+    await story.run("production agent --until-idle --as ada");
+    expect(await story.run("design show P-17 --as mia")).toContain("Confidential title: Stealth");
+  },
+
   async "an owner stores, shares, rekeys and removes files"(story) {
     const { file = "" } = await story.example(files.createFile);
     await story.run(`file download ${file} --out copy.pdf --as mia`);

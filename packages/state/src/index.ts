@@ -146,6 +146,7 @@ export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules
 export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/event-types.ts";
 export { jobRequirement } from "./modules/fabrication/job-requirement.ts";
+export { awaitsRelease } from "./modules/files/entitlement.ts";
 export { REPORTED_FILES_MAX, uploadStage } from "./modules/files/expiry.ts";
 export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
 export { amountDue } from "./modules/finance/interest.ts";

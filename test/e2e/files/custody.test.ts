@@ -24,11 +24,11 @@ import {
   readEncryptionKeys,
   readKeyFile,
 } from "@touchmark/client/native";
-import { equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/core";
+import { bytesToHex, equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { balances, fileCustody, fileRequests, files, keys, licences, standards } from "@touchmark/state";
 import { memoryStore, resolve, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
-import { fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
+import { fetchFile, fileAccessLog, releaseFileKey, resolveFile, storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { type RunningDevnet, startDevnet } from "../../support/devnet-process.ts";
@@ -297,7 +297,36 @@ test("an interrupted upload resumes with the same record, and a grantee reads it
   await cli("sue", "file", "remove", id);
 });
 
-test("F-4 no node's disk holds the plaintext or the file key, but each holds the ciphertext", async () => {
+test("F-13 N-861 all custodians together cannot decrypt a direct file, and a node cannot redirect its key", async () => {
+  writeFileSync(pathOf("rotor.stl"), DESIGN.replaceAll(" 9", " 8"));
+  const terms = ["--title", SECRET_MARK, "--code-name", "Rotor", "--policy", "private", "--price", "1"];
+  await cli("ben", "design", "create", pathOf("rotor.stl"), ...terms);
+  await cli("ben", "design", "licence", "grant", "Rotor", "--to", "mia", "--qty", "1");
+  await cli("ben", "file", "rekey", "Rotor");
+  const download = ["file", "download", "Rotor", "--out", pathOf("rotor-copy.stl")];
+  expect((await tryCli("mia", ...download)).err).toContain("ben has not released the key");
+  const ben = await clientOf("ben");
+  const rotor = await resolveFile(ben, { text: "Rotor" });
+  const { id: request, record } = must((await fileAccessLog(ben, { file: rotor }))[0], "a request");
+
+  const forged = bytesToHex(newEncryptionKeyPair().publicKey);
+  const lying: Fetch = async (...call) => {
+    const response = await fetch(...call);
+    return new Response((await response.text()).replaceAll(bytesToHex(record.recipient), forged), response);
+  };
+  const deceived = await clientOf("ben", { fetch: lying, onSigned: () => expect.unreachable() });
+  await expect(releaseFileKey(deceived, { request })).rejects.toMatchObject({ code: "PROOF_INVALID" });
+  await releaseFileKey(ben, { request });
+  await cli("mia", ...download, "--save-ciphertext", pathOf("rotor.age"));
+
+  const { shares, ownerCopies } = must(await ben.get(fileCustody, rotor), "custody");
+  expect(shares).toEqual([]);
+  for (const { key } of (await custodyOfDesign()).custodians)
+    for (const bytes of [readFileSync(pathOf("rotor.age")), ...ownerCopies.map((it) => it.encrypted)])
+      expect(await decryptBytes(bytes, key)).toBeUndefined();
+});
+
+test("F-4 F-15 no node's disk holds the plaintext, a confidential title or the file key, but each holds the ciphertext", async () => {
   const [key] = await readEncryptionKeys(pathOf("key.txt"));
   const secret = Buffer.from(must(key, "the file key").secret);
   const ciphertext = readFileSync(pathOf("stored.age"));

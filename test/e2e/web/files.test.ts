@@ -1,5 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { idFromText, idToText, isRejection } from "@touchmark/core";
+import { Amount, idFromText, idToText, isRejection } from "@touchmark/core";
+import { bytesSource } from "@touchmark/client/files";
+import { createDesign, grantLicence } from "@touchmark/tasks/designs";
+import { stl } from "../../support/guides/sample-files.ts";
 import { fetchFile } from "@touchmark/tasks/files";
 import { expect, test } from "vitest";
 import { actAs, alterResponses, settled, visit } from "./support/browser.ts";
@@ -30,7 +33,7 @@ test("an encrypted upload resumes after a reload, and its owner grants access, c
   await page.getByText("This finished your earlier attempt").waitFor();
   await button(page, "Close").click();
   await submitForm(page, "Grant access", { Participant: "ivo" });
-  await press(page, "Encrypt again");
+  await submitForm(page, "Encrypt again");
 
   await actAs(page, "ivo");
   expect((await downloaded(page, () => press(page, "Download"))).equals(content)).toBe(true);
@@ -47,4 +50,20 @@ test("an encrypted upload resumes after a reload, and its owner grants access, c
   if (isRejection(file)) throw new Error(`${page.url()} is not a file's page`);
   const again = fetchFile(await clientOf("ivo"), { file, save: () => Promise.resolve() });
   await expect(again).rejects.toMatchObject({ code: "ACCESS_DENIED" });
+});
+
+test("a licensee reads a design's confidential title once the owner has released the key from its inbox", async () => {
+  const ben = await clientOf("ben");
+  const file = { name: "vane.stl", source: bytesSource(Buffer.from(stl("stealth vane"))) };
+  const terms = { title: "Stealth vane", codeName: "P-17", policy: "private", price: Amount.of(1), currency: "EUR" } as const;
+  const { version } = await createDesign(ben, { file, ...terms });
+  await grantLicence(ben, { version, grantee: actors.account("mia"), quota: 1 });
+  const page = await visit(`/designs/${idToText("vers", version)}`, "mia");
+  await button(page, /^Show the confidential/).click();
+  await button(page, "Sign").click();
+  await page.getByText(/has not released the key/).waitFor();
+  await button(page, "Close").click();
+  await press(await visit("/inbox", "ben"), "Release the key");
+  await button(page, /^Show the confidential/).click();
+  await page.getByText("Stealth vane").waitFor();
 });

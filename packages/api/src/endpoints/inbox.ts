@@ -91,6 +91,7 @@ export const INBOX_ACTIONS = [
   "contest.appeal",
   "arbiter.reject",
   "file.answer",
+  "file.release",
   "staff.accept",
   "approval.decide",
 ] as const;

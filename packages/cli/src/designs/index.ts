@@ -3,6 +3,7 @@ import { shortId } from "@touchmark/client/text";
 import { type AnyTask, type Entries, performTask, resolveVersion } from "@touchmark/tasks";
 import { createDesign, readDesignPage, reviseDesign } from "@touchmark/tasks/designs";
 import { Option } from "commander";
+import { confidentialValues } from "../files/confidential.ts";
 import { type AddCommands, command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { taskCommand } from "../session/task-command.ts";
@@ -54,10 +55,11 @@ const showCommand = command("design show <design>", {
   const { id } = await resolveVersion(cli.client, name);
   const page = await readDesignPage(cli.client, id);
   const { io, isJson } = cli.session;
-  if (isJson) return cli.out.record({ ...pageJson(id, page), isProven: true });
+  const confidential = await confidentialValues(cli, page.files.find((it) => it.role === "listing")?.file);
+  if (isJson) return cli.out.record({ ...pageJson(id, page), confidential, isProven: true });
   const lines = await pageLines(cli.client, id, page);
   io.out(`${paint(io, "bold", printable(page.metadata?.title ?? shortId("vers", id)))}\n`);
-  cli.out.note(...lines);
+  cli.out.note(...Object.entries(confidential ?? {}).flatMap(([name, it]) => (it === "" ? [] : `Confidential ${name}: ${it}`)), ...lines);
   cli.out.verification(true);
   if (page.version.status === "LIVE")
     cli.hint(`order create ${shortId("vers", id)} --maker MAKER --qty 1 --due 14d`);

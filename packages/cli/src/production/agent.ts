@@ -17,6 +17,8 @@ const KIND_WIDTH = "cancelled".length;
 
 const DETAILS = `The agent bids on RFQs, accepts orders, buys or makes their parts, books machines, assembles and ships. It never asks for confirmation. Stop it at any time: with the same --home it continues without repeating an action.
 
+It also releases the keys of your files that have no custodians, and renews key shares. Without a policy it does only that, and needs no maker role.
+
 A policy is a YAML file:
 
   currency: EUR
@@ -66,7 +68,7 @@ function print({ out }: Invocation, { kind, subject, message }: AgentEvent): voi
   out.log({ kind, subject, message }, `${kind.padEnd(KIND_WIDTH)}  ${about}${message.replaceAll("\n", " ")}`);
 }
 
-export const addAgentCommands = command("production agent <policy>", {
+export const addAgentCommands = command("production agent [policy]", {
   summary: "Run a maker unattended, within the prices and limits of a policy file",
   details: DETAILS,
   examples: ["production agent policy.yaml --check --as mia", "production agent policy.yaml --as mia"],
@@ -78,11 +80,12 @@ export const addAgentCommands = command("production agent <policy>", {
     KEY_FLAG,
     FOR_FLAG,
   ],
-}).onRead(async (cli, path: string, flags: AgentFlags) => {
+}).onRead(async (cli, path: string | undefined, flags: AgentFlags) => {
   const { client, session } = cli;
   const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(HOUR));
-  const policy = await readPolicy(client, path, await readText(session.io, path));
-  const machineKeys = await unlockMachines(cli, policy);
+  const policy = path === undefined ? undefined : await readPolicy(client, path, await readText(session.io, path));
+  const machineKeys = policy && (await unlockMachines(cli, policy));
+  if (flags.check && policy === undefined) throw usageError("there is no policy to check", "Name its file.");
   if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });
   const agent = await Agent.open(
     { ...client.options, key: await client.signer() },

@@ -63,15 +63,18 @@ export {
   identityToText,
   newEncryptionKeyPair,
   recipientFromText,
+  recipientOfSigningKey,
   recipientToText,
 } from "./custody/encryption-keys.ts";
 export {
   combineShares,
   decryptOwnerCopy,
+  decryptReleasedKey,
   decryptShare,
   defaultThreshold,
   type EncryptedShare,
   encryptOwnerCopy,
+  encryptReleasedKey,
   type Release,
   receiveShare,
   respondWith,

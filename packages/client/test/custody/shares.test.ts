@@ -12,9 +12,11 @@ import {
 import {
   combineShares,
   decryptOwnerCopy,
+  decryptReleasedKey,
   decryptShare,
   defaultThreshold,
   encryptOwnerCopy,
+  encryptReleasedKey,
   receiveShare,
   respondWith,
   type ShareBinding,
@@ -126,4 +128,15 @@ test("N-199 the owner's copy opens with the owner's signing key, and only for it
   expect(await open(owner, BINDING)).toEqual(fileKey);
   expect(await open(other, BINDING)).toBeUndefined();
   expect(await open(owner, { ...BINDING, registrant: account(9) })).toBeUndefined();
+});
+
+test("N-860 a released key can be recomputed, and opens only unchanged, for its reader and its record", () => {
+  const [fileKey, reader] = [newEncryptionKeyPair(), newEncryptionKeyPair()];
+  const released = encryptReleasedKey(fileKey, BINDING, reader.publicKey);
+  expect(encryptReleasedKey(fileKey, BINDING, reader.publicKey)).toEqual(released);
+  expect(decryptReleasedKey(reader, BINDING, released)).toEqual(fileKey);
+  expect(decryptReleasedKey(newEncryptionKeyPair(), BINDING, released)).toBeUndefined();
+  expect(decryptReleasedKey(reader, { ...BINDING, digest: digest(9) }, released)).toBeUndefined();
+  for (const changed of [released.map((it, at) => (at === 40 ? it ^ 1 : it)), new Uint8Array(64)])
+    expect(decryptReleasedKey(reader, BINDING, changed)).toBeUndefined();
 });

@@ -40,6 +40,7 @@ export const MACHINE_ROUTES: ReadonlySet<string> = new Set([
   routeOf(jobs),
   recordPathOf(jobs),
   routeOf(licences),
+  routeOf(fileRequests),
   routeOf(machines),
   recordPathOf(machines),
   listShares.path,

@@ -32,7 +32,8 @@ const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
 
 /** These records change hands with a design, without an event of their own. */
 const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v CROSS JOIN records r
-  WHERE r.version = v.id AND v.design IN (?) AND r.kind IN ('vers', 'file')`;
+  WHERE r.version = v.id AND v.design IN (?)
+  AND (r.kind IN ('vers', 'file') OR (r.kind = 'freq' AND r.status = 'WAITING'))`;
 
 interface Mention extends Reference {
   readonly text: string;

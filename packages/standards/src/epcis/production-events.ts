@@ -130,6 +130,7 @@ export const JOB_MAPPINGS: Mappings = {
       "touchmark:inspector": recordUri("acct", it.inspector),
       "touchmark:report": digestUri(it.digest),
       ...(it.defect !== undefined && { "touchmark:defect": it.defect }),
+      ...(it.confidential && { "touchmark:statement": digestUri(it.confidential) }),
     }),
 };
 

@@ -1,6 +1,7 @@
 /**
  * File records. Nodes store a file's bytes outside the ledger. The key of an encrypted file is split into
  * shares, one per custodian, and a custodian releases its share only for a request that the ledger accepted.
+ * A direct file has no custodians, and its owner releases the key to each reader (F-13).
  */
 import {
   binary,
@@ -44,7 +45,7 @@ export const CUSTODIANS_MAX = VALIDATORS_MAX;
 export const ENCRYPTED_SHARE_BYTES_MAX = 768;
 export const FILE_GRANTS_MAX = 64;
 export const VERSION_IMAGES_MAX = 16;
-/** Enough for a version's content, representations, metadata, terms, process description and images. */
+/** Enough for a version's content, representations, metadata, listing, terms, process description and images. */
 const ATTACHMENTS_MAX = 32;
 /** F-5: how long custodians answer a request. */
 export const FILE_REQUEST_TERM: Duration = Duration.of(15n * MINUTE);
@@ -79,7 +80,7 @@ const fileSchema = tuple({
   attachedTo: optional(fileSubject),
   restriction: optional(fileRestriction),
   fee: accessFee,
-  /** The number of requests that are PENDING or CHALLENGED. The file cannot be removed while there are any. */
+  /** The number of requests that are WAITING, PENDING or CHALLENGED. They prevent the file's removal. */
   pending: countSchema,
   /** The number of requests that are CHALLENGED. The file keeps its bytes while there are any. */
   challenged: countSchema,
@@ -88,6 +89,8 @@ const fileSchema = tuple({
   status: choice(["LIVE", "REMOVED"]),
   /** F-9: the machine that registered the file for its owner, if one did. */
   machine: trailing(idSchema("mach")),
+  /** F-13: set if no custodian has a share of the key. One proof thus covers both this and `digest`. */
+  isDirect: trailing(boolean),
 });
 export type FileRecord = ValueOf<typeof fileSchema>;
 
@@ -172,13 +175,19 @@ export type KeyShare = ValueOf<typeof keyShare>;
 /** F-10: the file's whole key, encrypted to the participant key `key`. The ledger does not interpret it. */
 const ownerCopy = tuple({ key: publicKey, encrypted: binary(1, ENCRYPTED_SHARE_BYTES_MAX) });
 export type OwnerCopy = ValueOf<typeof ownerCopy>;
-/** One for the owner, and one for a buyer of the design. */
+/** One for the owner, and one for a buyer of the design or for the delegate that stored a direct file. */
 const OWNER_COPIES_MAX = 2;
 
-/** Any `threshold` of the shares recover the file's key. */
+/** N-860: the key of a direct file, encrypted to one reader. The ledger does not interpret it. */
+export const releasedKey = binary(64, 64);
+/** F-13: a released key that comes with a grant. It is encrypted to the participant key `key`. */
+export const grantedKey = tuple({ key: publicKey, encrypted: releasedKey });
+export type GrantedKey = ValueOf<typeof grantedKey>;
+
+/** Any `threshold` of the shares recover the file's key. A direct file has no shares, and the threshold 0. */
 export const custodyFields = {
-  threshold: integer(1, CUSTODIANS_MAX),
-  shares: list(keyShare, 1, CUSTODIANS_MAX),
+  threshold: integer(0, CUSTODIANS_MAX),
+  shares: list(keyShare, 0, CUSTODIANS_MAX),
   ownerCopies: list(ownerCopy, 1, OWNER_COPIES_MAX),
 } as const;
 const custody = tuple({ ...custodyFields, sharedAt: Nanos.schema });
@@ -264,6 +273,7 @@ export const attachmentRole = choice([
   "process",
   "settings",
   "report",
+  "listing",
 ]);
 /** `digest` is the file's content digest or, for an unlisted part, the version's. */
 const attachment = tuple({ role: attachmentRole, digest: digestSchema, file: fileId });
@@ -292,10 +302,12 @@ export const disputedOrderCounts = keyspace(
   },
 );
 
+const fileGrant = tuple({ by: acct, copy: trailing(grantedKey) });
+
 export const fileGrants: Keyspace<
   { readonly file: Id<"file">; readonly grantee: Id<"acct"> },
-  { readonly by: Id<"acct"> }
-> = keyspace("fileGrants", 178, tuple({ file: fileId, grantee: acct }), tuple({ by: acct }), {
+  ValueOf<typeof fileGrant>
+> = keyspace("fileGrants", 178, tuple({ file: fileId, grantee: acct }), fileGrant, {
   who: "The file's owner and the grantee",
   includes: (member, { key }) => isAmong(member, [key.grantee]) || ownsFile(member, key.file),
 });
@@ -328,7 +340,7 @@ const fileRequest = tuple({
   recipient: encryptionKeySchema,
   at: Nanos.schema,
   until: Nanos.schema,
-  /** The fee that this request paid, and the hold that has it while the request is PENDING or CHALLENGED. */
+  /** The fee that this request paid, and the hold that has it until the status is final. */
   fee: accessFee,
   hold: optional(idSchema("hold")),
   /** F-6: whether the key could go only to a certified machine, so that the requester could not read the file. */
@@ -341,9 +353,11 @@ const fileRequest = tuple({
   statusAt: Nanos.schema,
   /**
    * F-7: a participant's first request under a licence is PENDING, possibly CHALLENGED, and then CONFIRMED or
-   * REFUNDED. Any other request is OPEN and then EXPIRED.
+   * REFUNDED. Any other request is OPEN and then EXPIRED. F-14: a request for a direct file starts as WAITING.
    */
-  status: choice(["OPEN", "EXPIRED", "PENDING", "CHALLENGED", "CONFIRMED", "REFUNDED"]),
+  status: choice(["OPEN", "EXPIRED", "PENDING", "CHALLENGED", "CONFIRMED", "REFUNDED", "WAITING", "RELEASED"]),
+  /** F-14: the owner's answer, and the digest of the stored bytes at that time. It never changes. */
+  released: trailing(tuple({ digest: digestSchema, encrypted: releasedKey })),
 });
 export type FileRequest = ValueOf<typeof fileRequest>;
 
@@ -412,7 +426,12 @@ export const filesManifest = {
     THRESHOLD_INVALID: [
       1101,
       "Threshold does not fit the number of custodians",
-      "Use a threshold from 2 to the number of custodians, or 1 with a single custodian.",
+      "Use a threshold from 2 to the number of custodians, or 1 with a single custodian. Without custodians, use 0.",
+    ],
+    CUSTODY_MISMATCH: [
+      3060,
+      "File cannot gain or lose its custodians in this way",
+      "A file without custodians never gets any, and an unlisted part needs them. To take a file from its custodians, encrypt it again.",
     ],
     NOT_A_CUSTODIAN: [
       1102,
@@ -459,7 +478,7 @@ export const filesManifest = {
     NO_RULING: [
       1111,
       "No ruling releases the maker from this order",
-      "Name a request for the order's design or kit whose challenge was upheld after you committed.",
+      "Name a request for the order's design or kit that was refunded after you committed.",
     ],
     MACHINE_STORAGE_QUOTA: [
       2160,

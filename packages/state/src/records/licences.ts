@@ -12,7 +12,7 @@ import {
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { isAmong, recordParties } from "../store/visibility.ts";
-import { versionId } from "./designs.ts";
+import { designs, designVersions, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -78,9 +78,12 @@ export const licences = entity(
     88,
     licenceId,
     licence,
-    recordParties("The grantor and the grantee", (member, { grantor, grantee }) =>
-      isAmong(member, [grantor, grantee]),
-    ),
+    // F-14: the buyer of a design checks the seller's licences before it releases a key.
+    recordParties("The grantor, the grantee and the licensed design's owner", (member, { grantor, grantee, subject }) => {
+      if (isAmong(member, [grantor, grantee])) return true;
+      const version = subject.kind === "version" ? member.state.get(designVersions, subject.id) : undefined;
+      return isAmong(member, [version && member.state.get(designs, version.design)?.owner]);
+    }),
   ),
   {
     noun: "licence",

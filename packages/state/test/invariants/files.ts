@@ -22,10 +22,12 @@ import { orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
-/** Checks F-1, F-4, F-6, F-7, F-9 and F-11. */
+/** Checks F-1, F-4, F-6, F-7, F-9, F-11, F-13 and F-14. */
 export function fileViolations(reader: Reader): readonly string[] {
   return [...checkIndexes(reader), ...checkReferences(reader), ...checkRequests(reader)];
 }
+
+const UNSETTLED = ["WAITING", "PENDING", "CHALLENGED"];
 
 type Count = readonly [name: readonly (Uint8Array | number)[], count: number];
 
@@ -63,8 +65,8 @@ function* checkIndexes(reader: Reader): Iterable<string> {
       encrypted.map(([id, it]) => [[it.registrant, it.digest, id], 1]),
     ],
     fileCustody: [
-      [...readAll(reader, fileCustody)].map(([id]) => [[id], 1]),
-      encrypted.map(([id]) => [[id], 1]),
+      [...readAll(reader, fileCustody)].map(([id, it]) => [[id, Math.sign(it.shares.length)], 1]),
+      encrypted.map(([id, it]) => [[id, it.isDirect ? 0 : 1], 1]),
     ],
     fileGrants: [
       [...readAll(reader, fileGrants)].map(([key]) => [[key.file, key.grantee], 1]),
@@ -74,7 +76,7 @@ function* checkIndexes(reader: Reader): Iterable<string> {
     ],
     pending: [
       live.map(([id, it]) => [[id], it.pending]),
-      requests.map(([, it]) => [[it.file], Number(it.status === "PENDING" || it.status === "CHALLENGED")]),
+      requests.map(([, it]) => [[it.file], Number(UNSETTLED.includes(it.status))]),
     ],
     challenged: [
       live.map(([id, it]) => [[id], it.challenged]),
@@ -89,7 +91,7 @@ function* checkIndexes(reader: Reader): Iterable<string> {
       ),
     ],
     firstRequests: [
-      [...readAll(reader, firstRequests)].map(([key, id]) => [[key.file, key.requester, id], 1]),
+      [...readAll(reader, firstRequests)].map(([key, id]) => [[key.file, key.requester, id], Number(viewOf(reader).get(fileRequests, id)?.status !== "WAITING")]),
       requests.map(([id, it]) => [
         [it.file, it.requester, id],
         Number(["PENDING", "CHALLENGED", "CONFIRMED"].includes(it.status)),
@@ -126,7 +128,7 @@ function* checkReferences(reader: Reader): Iterable<string> {
 /** A fee is on hold exactly while its request can still be refunded. */
 function* checkRequests(reader: Reader): Iterable<string> {
   for (const [id, { fee, hold, status }] of readAll(reader, fileRequests)) {
-    const expected = status === "PENDING" || status === "CHALLENGED" ? fee?.amount : undefined;
+    const expected = UNSETTLED.includes(status) ? fee?.amount : undefined;
     const held = hold && viewOf(reader).get(holds, hold)?.left;
     if (held !== expected) yield `request ${bytesToHex(id)}: holds ${held}, expected ${expected}`;
   }

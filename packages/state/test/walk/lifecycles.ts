@@ -433,6 +433,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: {
       OPEN: ["EXPIRED"],
+      WAITING: ["PENDING", "RELEASED", "REFUNDED", "EXPIRED"],
+      RELEASED: [],
       PENDING: ["CHALLENGED", "CONFIRMED"],
       CHALLENGED: ["CONFIRMED", "REFUNDED"],
       EXPIRED: [],

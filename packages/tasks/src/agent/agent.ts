@@ -1,12 +1,15 @@
 /**
- * Runs a maker unattended. Nodes only suggest which RFQs and orders to look at. Every decision depends on
+ * Runs a participant unattended. Nodes only suggest which records to look at. Every decision depends on
  * proven state and on the agent's own store, so a restart continues where the ledger is.
  */
 
 import { getInbox, type InboxItem } from "@touchmark/api";
 import { InputError, type RunStore, TransactionError } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
-import { needsRekey, shareKeyAgain } from "../files/rekey.ts";
+import { fileRequests } from "@touchmark/state";
+import { describeRekey, needsRekey, shareKeyAgain } from "../files/rekey.ts";
+import { releaseFileKey } from "../files/release-key.ts";
+import { participantName } from "../records/names.ts";
 import { TaskClient, type TaskClientOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
@@ -18,7 +21,8 @@ import type { AgentPolicy } from "./policy.ts";
 import { Declined } from "./pricing.ts";
 
 export interface AgentOptions {
-  readonly policy: AgentPolicy;
+  /** Without one, the agent only renews and releases the keys of files. */
+  readonly policy: AgentPolicy | undefined;
   /** It must be durable, and must delete entries at once. It holds the spending so far and the salts of bids. */
   readonly store: RunStore;
   /** Needed if the policy simulates production. */
@@ -29,6 +33,9 @@ export interface AgentOptions {
 /** A subject that was skipped or has failed waits twice as long each time, within these limits. */
 const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 60_000;
+
+type Log = AgentContext["log"];
+type Maker = Omit<AgentContext, "log">;
 
 interface Setback {
   readonly message: string;
@@ -44,22 +51,35 @@ function describe(error: unknown): string {
 }
 
 /** F-8: a node only suggests the file. The proven state decides whether it needs new shares. */
-async function renewShares({ client, log }: AgentContext, text: string): Promise<void> {
+async function renewShares(client: TaskClient, log: Log, text: string): Promise<void> {
   const file = idFromText("file", text);
   if (isRejection(file) || !(await needsRekey(client, file))) return;
-  const { threshold, custodians } = await shareKeyAgain(client, file);
-  log("rekey", `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`);
+  log("rekey", describeRekey(await shareKeyAgain(client, file)));
+}
+
+/** N-861: a node only suggests the request. Its recipient and its entitlement are proven. */
+async function answerRequest(client: TaskClient, log: Log, text: string): Promise<void> {
+  const request = idFromText("freq", text);
+  if (isRejection(request)) return;
+  const { status, reason, requester } = await client.require(fileRequests, request);
+  if (status !== "WAITING") return;
+  if (!["licence", "grant", "owner"].includes(reason.kind))
+    throw new Declined("only you can release a key to an arbiter");
+  await releaseFileKey(client, { request });
+  log("release", `Released a file's key to ${await participantName(client, requester)}`);
 }
 
 export class Agent {
-  private readonly shared: Omit<AgentContext, "log">;
+  private readonly client: TaskClient;
+  private readonly maker: Maker | undefined;
   private readonly onEvent: AgentOptions["onEvent"];
   private readonly setbacks = new Map<string, Setback>();
   private readonly visited = new Set<string>();
   private hasProgressed = false;
 
-  private constructor(shared: Omit<AgentContext, "log">, onEvent: AgentOptions["onEvent"]) {
-    this.shared = shared;
+  private constructor(client: TaskClient, maker: Maker | undefined, onEvent: AgentOptions["onEvent"]) {
+    this.client = client;
+    this.maker = maker;
     this.onEvent = onEvent;
   }
 
@@ -76,9 +96,10 @@ export class Agent {
     };
     const client = new TaskClient({ ...connection, ...unattended, store });
     const me = await client.me();
+    if (policy === undefined) return new Agent(client, undefined, onEvent);
     const outbox = store.open(`agent-${storageName([client.chainId, me, policy.currency])}`);
     const commitments = new Commitments(outbox, policy.limits, await client.currency(policy.currency));
-    return new Agent({ client, store, me, policy, commitments }, onEvent);
+    return new Agent(client, { client, store, me, policy, commitments }, onEvent);
   }
 
   /** Whether the work on an RFQ or order, or a request to a node, has failed and not yet succeeded. */
@@ -88,7 +109,7 @@ export class Agent {
 
   /** Works until the signal aborts. It looks for new work every `intervalMs`. */
   async run(intervalMs: number): Promise<void> {
-    const { client } = this.shared;
+    const { client } = this;
     try {
       for (;;) {
         await this.runUntilIdle();
@@ -108,15 +129,15 @@ export class Agent {
   }
 
   private async pass(): Promise<void> {
-    const { commitments } = this.shared;
+    const { client, maker } = this;
     this.hasProgressed = false;
     this.visited.clear();
     // Commitments come first, because a missed reveal or delivery costs money.
-    for (const it of await commitments.open()) {
+    for (const it of (await maker?.commitments.open()) ?? []) {
       const { rfq, order } = it;
       if (order !== undefined) await this.visitOrder(order);
       else if (rfq !== undefined)
-        await this.attempt(`bid on ${idToText("rfq", rfq)}`, idToText("rfq", rfq), async (ctx) => {
+        await this.trade(`bid on ${idToText("rfq", rfq)}`, idToText("rfq", rfq), async (ctx) => {
           const won = (await followBid(ctx, rfq, it)) ? await awardedOrder(ctx.client, rfq) : undefined;
           if (won !== undefined) await this.visitOrder(won);
         });
@@ -125,20 +146,28 @@ export class Agent {
       const [rfq, order] = [idFromText("rfq", record), idFromText("ordr", record)];
       if (!isRejection(order)) await this.visitOrder(order);
       else if (action === "rfq.bid" && !isRejection(rfq))
-        await this.attempt(record, record, (ctx) => considerRfq(ctx, rfq));
-      else if (action === "file.rekey") await this.attempt(record, record, (ctx) => renewShares(ctx, record));
+        await this.trade(record, record, (ctx) => considerRfq(ctx, rfq));
+      else if (action === "file.rekey") await this.attempt(record, record, (log) => renewShares(client, log, record));
+      else if (action === "file.release") await this.attempt(record, record, (log) => answerRequest(client, log, record));
     }
     for (const task of this.setbacks.keys()) if (!this.visited.has(task)) this.setbacks.delete(task);
   }
 
   private visitOrder(id: Id<"ordr">): Promise<void> {
     const text = idToText("ordr", id);
-    return this.attempt(text, text, (ctx) => advanceOrder(ctx, id));
+    return this.trade(text, text, (ctx) => advanceOrder(ctx, id));
+  }
+
+  /** Like `attempt`, for work that needs a policy. */
+  private async trade(task: string, subject: string, work: (ctx: AgentContext) => Promise<void>) {
+    const { maker } = this;
+    if (maker !== undefined) await this.attempt(task, subject, (log) => work({ ...maker, log }));
   }
 
   /** Asks every node, so that one node cannot hide an order until the maker has lost its bond. */
   private async suggestions(): Promise<readonly InboxItem[]> {
-    const { client, me } = this.shared;
+    const { client } = this;
+    const me = await client.me();
     const items: InboxItem[] = [];
     await Promise.all(
       client.options.apis.map((api, at) =>
@@ -154,21 +183,21 @@ export class Agent {
   private async attempt(
     task: string,
     subject: string | undefined,
-    work: (ctx: AgentContext) => Promise<void>,
+    work: (log: Log) => Promise<void>,
   ) {
     const before = this.setbacks.get(task);
     if (this.visited.has(task)) return;
     this.visited.add(task);
     if (before !== undefined && Date.now() < before.retryAt) return;
-    const log: AgentContext["log"] = (kind, message) => {
+    const log: Log = (kind, message) => {
       this.hasProgressed = true;
       this.onEvent({ kind, subject, message });
     };
     try {
-      await work({ ...this.shared, log });
+      await work(log);
       this.setbacks.delete(task);
     } catch (error) {
-      this.shared.client.checkAborted();
+      this.client.checkAborted();
       const [message, isFailure] = [describe(error), !(error instanceof Declined)];
       const delayMs = Math.min(RETRY_MS_MAX, 2 * (before?.delayMs ?? 0) || RETRY_MS_MIN);
       this.setbacks.set(task, { message, isFailure, delayMs, retryAt: Date.now() + delayMs });

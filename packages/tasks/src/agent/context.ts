@@ -20,7 +20,8 @@ type AgentAction =
   | "finish"
   | "assemble"
   | "ship"
-  | "rekey";
+  | "rekey"
+  | "release";
 
 /** Something that the agent has observed or decided without a transaction. */
 type AgentNotice = "won" | "lost" | "paid" | "cancelled" | "skip" | "error";

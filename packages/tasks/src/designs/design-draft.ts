@@ -45,6 +45,7 @@ import {
   VERSION_PARENTS_MAX,
   type Version,
 } from "@touchmark/state";
+import type { ConfidentialValues } from "../files/confidential.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { ClaimedFile } from "./design-claim.ts";
 import { type DesignOptions, REMIX_BPS_DEFAULT } from "./design-options.ts";
@@ -68,6 +69,8 @@ export interface Draft {
   /** The metadata, the images and the licence's text. */
   readonly publicFiles: readonly DraftFile[];
   readonly metadata: DesignMetadata;
+  /** F-15: what the metadata of a design with a code name leaves out. */
+  readonly listing: ConfidentialValues | undefined;
   readonly fields: ReturnType<typeof fieldsOf>;
 }
 
@@ -96,10 +99,15 @@ async function picturesOf(input: DraftInput, mesh: Mesh | undefined): Promise<re
 }
 
 export async function draftVersion(client: TaskClient, input: DraftInput): Promise<Draft> {
-  const { file, licenceFile, policy = "licensed" } = input;
+  const { file, licenceFile, codeName, policy = "licensed" } = input;
+  const isDirect = input.isDirect || codeName !== undefined;
+  if (codeName !== undefined && (policy !== "private" || input.images?.length))
+    throw new InputError("a code name is for a private design without pictures", "Choose that access, and remove any pictures.");
+  if (isDirect && policy === "open")
+    throw new InputError("an open design's file is public, so it has no key to keep", "Choose the policy licensed.");
   const publisher = await client.me();
   const { stated, geometry, mesh } = await measureDesign(client, input);
-  const content = { ...(await withDigest(file, "content")), isPublic: policy === "open" };
+  const content = { ...(await withDigest(file, "content")), isPublic: policy === "open", isDirect };
   const images = new Map<string, DraftFile & DesignImage>();
   for (const image of await picturesOf(input, mesh)) {
     const mediaType = await imageMediaType(image.name, image.source);
@@ -118,7 +126,7 @@ export async function draftVersion(client: TaskClient, input: DraftInput): Promi
     .replaceAll(":", "_")
     .replace(/^[.\s]+/, "")
     .trimEnd();
-  const metadata: DesignMetadata = {
+  const complete: DesignMetadata = {
     title: (input.title ?? name.replace(/\.[^.]*$/, "")).trim(),
     description: (input.description ?? "").replaceAll("\r\n", "\n").trim(),
     tags: [...new Set(input.tags?.map((it) => it.trim().toLowerCase()))],
@@ -127,6 +135,7 @@ export async function draftVersion(client: TaskClient, input: DraftInput): Promi
     file: { name, ...stated },
     ...(geometry === undefined ? {} : { geometry }),
   };
+  const { metadata, listing } = applyCodeName(complete, codeName);
   const metadataFile = metadataFileOf(metadata);
   const digests = {
     contentDigest: content.digest,
@@ -134,7 +143,17 @@ export async function draftVersion(client: TaskClient, input: DraftInput): Promi
     termsDigest: terms[0]?.digest,
   };
   const fields = fieldsOf({ ...input, licence: metadata.licence, policy }, publisher, digests, geometry);
-  return { content, publicFiles: [metadataFile, ...images.values(), ...terms], metadata, fields };
+  return { content, publicFiles: [metadataFile, ...images.values(), ...terms], metadata, listing, fields };
+}
+
+function applyCodeName(metadata: DesignMetadata, codeName: string | undefined): Pick<Draft, "metadata" | "listing"> {
+  if (codeName === undefined) return { metadata, listing: undefined };
+  const { title, description, tags, licence } = metadata;
+  const file = { ...metadata.file, name: `design.${metadata.file.format}` };
+  return {
+    metadata: { title: codeName.trim(), description: "", tags: [], licence, images: [], file },
+    listing: { title, description, tags: tags.join(", ") },
+  };
 }
 
 async function withDigest(file: FileInput, role: DraftFile["role"]): Promise<DraftFile> {

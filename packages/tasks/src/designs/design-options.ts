@@ -14,6 +14,7 @@ import type { Id } from "@touchmark/core";
 import { BILL_PARTS_MAX, type BillLines, designVersions, type Version } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId, lookUpParticipant } from "../fields/records.ts";
+import { WITHOUT_CUSTODIANS } from "../files/store-file.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { Field, type FieldContext, type Input } from "../runtime/field.ts";
 import type { RemixParent } from "./design-royalties.ts";
@@ -113,6 +114,13 @@ export const DESIGN_OPTIONS = {
     .optional()
     .flag("tag")
     .under(LISTING),
+  codeName: field
+    .text(
+      "Code name",
+      "For a private design: the name that validators, orders and passports see. The title, description and file are then encrypted without custodians",
+    )
+    .optional()
+    .under(LISTING),
   images: field
     .file("Pictures", "A public PNG, JPEG, WebP or GIF image")
     .list()
@@ -146,6 +154,7 @@ export const DESIGN_OPTIONS = {
     )
     .optional()
     .under(TERMS),
+  isDirect: WITHOUT_CUSTODIANS.under(TERMS),
   accessFee: field
     .money("Access fee", "What each licence holder pays once to download the file", MAY_BE_ZERO)
     .optional()

@@ -24,6 +24,7 @@ import {
   type Version,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { readConfidential, storeConfidential } from "../files/confidential.ts";
 import { documentDigest } from "../files/documents.ts";
 import { storeFile } from "../files/store-file.ts";
 import { requireOwnDesign, requireOwnVersion } from "../records/design-lookup.ts";
@@ -140,7 +141,7 @@ async function publishVersion(
   client: TaskClient,
   run: Run,
   input: DraftInput,
-  { content, publicFiles, metadata, fields }: Draft,
+  { content, publicFiles, metadata, listing, fields }: Draft,
   revised: Id<"dsgn"> | undefined,
 ): Promise<PublishedDesign> {
   const checkedParents = async () => {
@@ -156,6 +157,7 @@ async function publishVersion(
   });
   const stored: { readonly file: Id<"file">; readonly role: Attachment["role"] }[] = [];
   for (const it of publicFiles) stored.push({ file: (await storeFile(client, it, run)).id, role: it.role });
+  if (listing) stored.push({ file: (await storeConfidential(client, run, listing, [])).id, role: "listing" });
   const receipt = await run.submit("register", async () => {
     client.progress({ message: `Registering ${metadata.title}` });
     const registration = { ...fields, parents: await checkedParents(), salt: await saltWhenUsable() };
@@ -232,6 +234,9 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
   const metadata = await readMetadata(client, id);
   const content = await contentRecord(client, id);
   const policy = input.policy ?? previous.policy;
+  const hidden = (await versionFiles(client, id)).find((it) => it.role === "listing");
+  // A revision that is no longer private must not publish the confidential text by default.
+  const listing = hidden && policy === "private" ? await readConfidential(client, hidden.file) : undefined;
   const kept = (name: string, amount: Amount | undefined, currency = previous.currency) => {
     if (currency === input.currency || !amount) return amount;
     throw new InputError(`the previous ${name} is in ${currency}`, `Give the ${name} in ${input.currency}.`);
@@ -242,9 +247,11 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
   return {
     ...input,
     unit: input.unit ?? (isStillStl ? metadata.file.unit : undefined),
-    title: input.title ?? metadata?.title,
-    description: input.description ?? metadata?.description,
-    tags: input.tags ?? metadata?.tags,
+    isDirect: input.isDirect || (policy !== "open" && content?.isDirect === true),
+    codeName: input.codeName ?? (listing && metadata?.title),
+    title: input.title ?? listing?.["title"] ?? metadata?.title,
+    description: input.description ?? listing?.["description"] ?? metadata?.description,
+    tags: input.tags ?? listing?.["tags"]?.split(",") ?? metadata?.tags,
     licence: input.licence ?? metadata?.licence,
     licenceFile:
       input.licenceFile ??
@@ -271,14 +278,15 @@ export const addDesignFile = task({
   title: "Add a file",
   summary: "Add the same model in another file format",
   details:
-    "The file gets the fee and the restriction of the main file. A file that the version already has is stored again, to replace a lost copy.",
+    "The file gets the fee, the restriction and the kind of key custody of the main file. A file that the version already has is stored again, to replace a lost copy.",
   examples: ['"Wheel hub" hub.step --as ada'],
   input: { version: ownDesignField(), file: DESIGN_FILE },
   async execute(client, { version: id, file }, run) {
     await client.readModel(file);
     const digest = await documentDigest(file);
     const version = await client.require(designVersions, id);
-    const upload = { ...file, digest, isPublic: version.policy === "open" };
+    const { isDirect } = (await contentRecord(client, id)) ?? {};
+    const upload = { ...file, digest, isPublic: version.policy === "open", isDirect };
     const role = equalBytes(digest, version.contentDigest) ? "content" : "representation";
     if (role === "content" || version.representations.some((it) => equalBytes(it, digest)))
       await requireOwnDesign(client, version.design);

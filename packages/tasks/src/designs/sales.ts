@@ -4,7 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { designs, designVersions, type Price } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { prepareKeysForSale, rekeyBoughtFiles, requireReadableFiles, versionsOf } from "../files/rekey.ts";
+import { hasDirectFiles, prepareKeysForSale, rekeyBoughtFiles, requireReadableFiles, versionsOf } from "../files/rekey.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { pendingDesignOffer, quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
@@ -46,6 +46,8 @@ export const createDesignSale = task({
       const { design } = await client.require(designVersions, version);
       const { head } = await requireOwnDesign(client, design);
       const buyer = await participantName(client, to);
+      if (!sharesKeys && (await hasDirectFiles(client, design)))
+        throw new InputError(`no custodian could give ${buyer} the design's keys`, "Share the keys with the offer.");
       await client.confirmNow({
         title: `Offer ${await quotedTitle(client, head)} with all its versions to ${buyer}`,
         lines: [{ label: `${buyer} pays you`, value: await formatPrice(client, price) }],
@@ -106,7 +108,7 @@ export const acceptDesignSale = task({
           "Only the receiver can accept.",
           "NOT_YOURS",
         );
-      if (!isUnchecked) await requireReadableFiles(client, design);
+      if (!isUnchecked || (await hasDirectFiles(client, design))) await requireReadableFiles(client, design);
       const contested = (await versionsOf(client, design)).filter((it) => it.record.status === "CONTESTED");
       await client.confirm({
         title: `Become the owner of ${title}`,

@@ -13,6 +13,7 @@ import { bytesToKey, type Id, must } from "@touchmark/core";
 import {
   encryptionKeys,
   type FileCustody,
+  type FileRecord,
   type Proposal,
   participants,
   SINGLETON_KEY,
@@ -24,6 +25,11 @@ import type { TaskClient } from "../runtime/client.ts";
 export interface Custodians {
   readonly threshold: number;
   readonly members: readonly { readonly custodian: Id<"acct">; readonly key: Uint8Array }[];
+}
+
+/** F-13: a direct file has none. A refused transaction would still show shares to the validators, so never make any. */
+export async function custodiansFor(client: TaskClient, { isDirect }: Pick<FileRecord, "isDirect">): Promise<Custodians> {
+  return isDirect ? { threshold: 0, members: [] } : await currentCustodians(client);
 }
 
 /** N-192: the operators of the current validators, with their keys. A node cannot substitute either, because both are proven. */
@@ -54,7 +60,7 @@ export async function shareKey(
   binding: ShareBinding,
   { threshold, members, owners }: Custodians & { readonly owners: readonly Id<"acct">[] },
 ): Promise<Omit<FileCustody, "sharedAt">> {
-  const shares = await splitKey(key, binding, { keys: members.map((it) => it.key), threshold });
+  const shares = threshold === 0 ? [] : await splitKey(key, binding, { keys: members.map((it) => it.key), threshold });
   const copyFor = async (owner: Id<"acct">) =>
     encryptOwnerCopy(key, binding, (await client.require(participants, owner)).key);
   return {

@@ -6,7 +6,7 @@ import type { Op } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
-import { storeFile } from "./store-file.ts";
+import { type StoreFileInput, storeFile } from "./store-file.ts";
 
 /** A document that consists of a sentence, such as the reason for a suspension. */
 export function textDocument(text: string): FileInput {
@@ -35,7 +35,7 @@ export interface DocumentPlan {
 export async function storeDocument(
   client: TaskClient,
   run: Run,
-  document: FileInput | undefined,
+  document: StoreFileInput | undefined,
   readers: DocumentPlan["readers"],
 ): Promise<Id<"file"> | undefined> {
   if (document === undefined) return undefined;

@@ -14,6 +14,7 @@ import { assert, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { type ObtainedKey, obtainDirectKey } from "./direct-key.ts";
 import type { FileRef } from "./file-access.ts";
 import {
   faultError,
@@ -64,7 +65,18 @@ export async function fetchFile(
     return { record };
   }
   const fetchWithin = async (within: Run) => {
-    const request = await requestKey(client, within, file, input);
+    const obtained = await (record.isDirect ? obtainDirectKey : obtainSharedKey)(client, file, input, within);
+    await withStoredBytes(client, file, async (stored) => {
+      await input.saveCiphertext?.(checked(client, stored.stream(0), file));
+      await input.save(verifiedPlaintext(client, file, stored, obtained.key));
+    });
+    return { record, ...obtained };
+  };
+  return await (run === undefined ? client.run("file.fetch", file.id, fetchWithin) : fetchWithin(run));
+}
+
+async function obtainSharedKey(client: TaskClient, file: FileRef, options: KeyRequestOptions, run: Run): Promise<ObtainedKey> {
+  const request = await requestKey(client, run, file, options);
     const key = await recoverKey(client, file, request).catch(async (error: unknown) => {
       const own = isFileFault(error) ? await keyFromOwnCopy(client, file) : undefined;
       if (own === undefined) throw error;
@@ -73,13 +85,7 @@ export async function fetchFile(
       );
       return own;
     });
-    await withStoredBytes(client, file, async (stored) => {
-      await input.saveCiphertext?.(checked(client, stored.stream(0), file));
-      await input.save(verifiedPlaintext(client, file, stored, key));
-    });
-    return { record, request: request.id, key };
-  };
-  return await (run === undefined ? client.run("file.fetch", file.id, fetchWithin) : fetchWithin(run));
+  return { request: request.id, key };
 }
 
 /** Throws unless the key decrypts the stored file to the plaintext on record. */
@@ -88,12 +94,12 @@ export async function verifyKey(client: TaskClient, file: FileRef, key: Encrypti
 }
 
 /** Downloads the file, and passes on its plaintext, which can be read several times. Its `size` is an upper bound. */
-export function withPlaintext(
+export function withPlaintext<T>(
   client: TaskClient,
   file: FileRef,
   key: EncryptionKeyPair,
-  use: (plaintext: FileSource) => Promise<void>,
-): Promise<void> {
+  use: (plaintext: FileSource) => Promise<T>,
+): Promise<T> {
   return withStoredBytes(client, file, (stored) => {
     const stream = (offset: number) => {
       assert(offset === 0, "a decrypted file is read from its start");
@@ -115,11 +121,11 @@ export async function discardBytes(bytes: AsyncIterable<Uint8Array>): Promise<vo
 }
 
 /** Downloads to the spool, from which an interrupted download resumes, and then passes on the verified bytes. */
-async function withStoredBytes(
+async function withStoredBytes<T>(
   client: TaskClient,
   { id, record: { digest, size } }: FileRef,
-  use: (stored: FileSource) => Promise<void>,
-): Promise<void> {
+  use: (stored: FileSource) => Promise<T>,
+): Promise<T> {
   const { hasher, spool, signal } = client;
   const name = `download-${bytesToHex(digest)}`;
   const onProgress = (done: number) => client.progress({ message: "Downloading", done, total: size });
@@ -138,7 +144,7 @@ async function withStoredBytes(
     }
   }
   try {
-    await use((await spool.read(name)) ?? bytesSource(new Uint8Array()));
+    return await use((await spool.read(name)) ?? bytesSource(new Uint8Array()));
   } finally {
     await spool.remove(name);
   }

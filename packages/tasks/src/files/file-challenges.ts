@@ -1,7 +1,7 @@
 /** F-7: a licence holder challenges a file, and an arbiter examines it and rules. */
 
 import { InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
+import { encryptReleasedKey, type FileInput } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { type FileRecord, type FileRequest, fileRequests, firstRequests } from "@touchmark/state";
@@ -11,11 +11,12 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { KEY_PENDING } from "./direct-key.ts";
 import { documentDigest, submitWithDocument, textDocument } from "./documents.ts";
 import { discardBytes, fetchFile, liveFile } from "./fetch-file.ts";
 import { fileOwnerOf, mayReadFile } from "./file-access.ts";
 import { fileFields } from "./file-field.ts";
-import { isFileFault } from "./file-key.ts";
+import { bindingOf, isFileFault } from "./file-key.ts";
 import { storeFile } from "./store-file.ts";
 
 const STATEMENT = {
@@ -72,6 +73,8 @@ async function challengeableRequest(client: TaskClient, file: Id<"file">): Promi
     );
   const { status } = await client.require(fileRequests, id);
   if (status === "PENDING") return id;
+  if (status === "WAITING")
+    throw new InputError(`the key of ${name} has not been released yet`, "If it never is, your fee is refunded without a challenge.", "WRONG_STATUS");
   throw new InputError(
     status === "CHALLENGED"
       ? `you have already challenged ${name}`
@@ -158,15 +161,23 @@ async function requireArbiter(client: TaskClient, id: Id<"freq">, { status, chal
 
 /** Returns what is wrong with the file, if anything. The plaintext is discarded. */
 async function examine(client: TaskClient, run: Run, request: Id<"freq">, record: FileRequest) {
-  const { file, isMachineOnly } = record;
-  if (isMachineOnly && !(await mayReadFile(client, await liveFile(client, file))))
+  const { isMachineOnly, released, recipient } = record;
+  const file = await liveFile(client, record.file);
+  if (isMachineOnly && !(await mayReadFile(client, file)))
     return "it is restricted to certified machines, and its owner has not granted you access";
   try {
     const reason = isMachineOnly ? undefined : ({ kind: "challenge", request } as const);
-    await fetchFile(client, { file, reason, save: discardBytes }, run);
-    return undefined;
+    const { key } = await fetchFile(client, { file: file.id, reason, save: discardBytes }, run);
+    if (key === undefined || !file.record.isDirect) return undefined;
+    if (released === undefined || !equalBytes(released.digest, file.record.digest))
+      return "its owner has replaced the bytes for which the challenger got a key";
+    // N-860: the owner may have given the right key only to the arbiter.
+    const isSame = equalBytes(released.encrypted, encryptReleasedKey(key, bindingOf(client, file), recipient));
+    return isSame ? undefined : "its owner released a wrong key to the challenger";
   } catch (error) {
     if (isFileFault(error)) return error.message;
+    if (error instanceof InputError && error.code === KEY_PENDING)
+      return `${error.message}. Allow the owner time to answer you before you rule`;
     throw error;
   }
 }

@@ -18,6 +18,7 @@ import {
   type AccessReason,
   balances,
   type FileRecord,
+  type FileRequest,
   fileCustody,
   fileRequests,
   firstRequests,
@@ -54,15 +55,16 @@ export interface KeyRequest {
 /** A licence that is taken only to read a file covers one unit for this long. */
 const READING_LICENCE_TERM = 30n * DAY;
 
-/** Makes one request, or resumes the one that `run` has made unless it has expired. */
+/** Makes one request, or resumes the one that `run` has made unless it has expired. `lasting` replaces a new recipient key. */
 export async function requestKey(
   client: TaskClient,
   run: Run,
   file: FileRef,
   options: KeyRequestOptions,
+  lasting?: EncryptionKeyPair,
 ): Promise<KeyRequest> {
   const { machineKeys = [], machineSigner } = options;
-  const own = encryptionKeyPairOf(await run.remember("recipient", () => newEncryptionKeyPair().secret));
+  const own = lasting ?? encryptionKeyPairOf(await run.remember("recipient", () => newEncryptionKeyPair().secret));
   const build = async () => {
     const { reason, recipient = own, fee } = await prepareAccess(client, run, file, options);
     return op("file.request", { file: file.id, reason, recipient: recipient.publicKey, fee });
@@ -74,9 +76,15 @@ export async function requestKey(
     const id = receipt.event("file.requested").request;
     const request = await client.require(fileRequests, id);
     const recipient = [own, ...machineKeys].find((it) => equalBytes(it.publicKey, request.recipient));
-    const isCurrent = client.now() < request.until && request.at >= file.record.registeredAt;
+    const isCurrent = file.record.isDirect ? isLiveRequest(request, file) : client.now() < request.until && request.at >= file.record.registeredAt;
     if (recipient !== undefined && (!isResumed || isCurrent)) return { id, recipient };
   }
+}
+
+/** F-14: whether a request for a direct file has the key of its current bytes, or may still get it. */
+export function isLiveRequest({ status, released }: FileRequest, { record }: FileRef): boolean {
+  if (released === undefined) return status === "WAITING";
+  return status !== "REFUNDED" && equalBytes(released.digest, record.digest);
 }
 
 interface Access {
@@ -116,6 +124,7 @@ async function confirmAccess(
   const title = `${takesLicence ? "Take a licence for one unit, and read" : "Read"} ${shortId("file", id)}${design}`;
   const owner = await participantName(client, await fileOwnerOf(client, record));
   const notes = [`${owner} will see your request in the file's access log.`];
+  if (record.isDirect) notes.push(`You then wait until ${owner} releases the key. Otherwise any fee is refunded.`);
   if (fee === undefined)
     return await client.confirm({ title, lines: [{ label: "Access fee", value: "none" }], notes });
   const { amount, currency } = fee;
@@ -207,18 +216,33 @@ export async function keyFromOwnCopy(
   client: TaskClient,
   file: FileRef,
 ): Promise<EncryptionKeyPair | undefined> {
-  const me = await client.me();
+  const [me, signingKey] = [await client.me(), await client.publicKey()];
   for (const copy of (await client.get(fileCustody, file.id))?.ownerCopies ?? []) {
     const holder = await client.get(keys, copy.key);
-    if (holder?.kind !== "participant" || !equalBytes(holder.id, me)) continue;
-    const own = (await unlockKey(client, copy.key))?.decryptionKey?.();
-    const key = own && (await decryptOwnerCopy(encryptionKeyPairOf(own), bindingOf(client, file), copy));
+    const isMine = holder?.kind === "participant" && equalBytes(holder.id, me);
+    if (!isMine && !equalBytes(copy.key, signingKey)) continue;
+    const own = decryptionKeyOf(await unlockKey(client, copy.key));
+    const key = own && (await decryptOwnerCopy(own, bindingOf(client, file), copy));
     if (key !== undefined) return key;
   }
   return undefined;
 }
 
-async function unlockKey(client: TaskClient, publicKey: Uint8Array): Promise<AsyncSigner | undefined> {
+/** Undefined for a key that can only sign. */
+export function decryptionKeyOf(signer: AsyncSigner | undefined): EncryptionKeyPair | undefined {
+  const secret = signer?.decryptionKey?.();
+  return secret && encryptionKeyPairOf(secret);
+}
+
+export function noOwnCopyError({ id }: FileRef): InputError {
+  return new InputError(
+    `${shortId("file", id)} has no custodians, and your key does not open it`,
+    "Use the participant key with which it was stored or last rekeyed. If that key is lost, store the original again.",
+    "KEY_UNAVAILABLE",
+  );
+}
+
+export async function unlockKey(client: TaskClient, publicKey: Uint8Array): Promise<AsyncSigner | undefined> {
   const { review, localKey } = client.options;
   const signer = await client.signer();
   if (equalBytes(signer.publicKey, publicKey)) return signer;

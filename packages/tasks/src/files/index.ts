@@ -1,3 +1,4 @@
+export * from "./confidential.ts";
 export { describeCustodyImpact } from "./custodians.ts";
 export * from "./documents.ts";
 export { downloadFile } from "./download.ts";
@@ -18,4 +19,5 @@ export {
 } from "./manage-file.ts";
 export { type HashedFile, hashFile, messageOf } from "./order-documents.ts";
 export { reencryptFile, rekeyFile } from "./rekey.ts";
+export { releaseFileKey } from "./release-key.ts";
 export * from "./store-file.ts";

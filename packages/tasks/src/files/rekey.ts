@@ -3,7 +3,7 @@
 import { InputError, op, TransactionError } from "@touchmark/client";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
-import { bytesToKey, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   attachments,
   designs,
@@ -21,13 +21,13 @@ import { findMine, linkedRecords } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { type Custodians, currentCustodians, shareKey } from "./custodians.ts";
+import { type Custodians, currentCustodians, custodiansFor, shareKey } from "./custodians.ts";
 import { verifyKey, withPlaintext } from "./fetch-file.ts";
 import { type FileRef, fileOwnerOf } from "./file-access.ts";
 import { fileFields } from "./file-field.ts";
-import { bindingOf, isFileFault, keyFromOwnCopy, recoverKey, requestKey } from "./file-key.ts";
+import { bindingOf, isFileFault, keyFromOwnCopy, noOwnCopyError, recoverKey, requestKey } from "./file-key.ts";
 import { isOwnEncrypted, ownEncryptedFile } from "./manage-file.ts";
-import { storeFile } from "./store-file.ts";
+import { storeFile, WITHOUT_CUSTODIANS } from "./store-file.ts";
 
 /** Each file has its own run, because one task can change many files, and a failure must not stop the others. */
 function runName(action: string, file: Id<"file">): string {
@@ -50,6 +50,7 @@ async function verifiedOwnKey(client: TaskClient, file: FileRef): Promise<Encryp
 async function verifiedKey(client: TaskClient, run: Run, file: FileRef): Promise<EncryptionKeyPair> {
   const own = await verifiedOwnKey(client, file);
   if (own !== undefined) return own;
+  if (file.record.isDirect) throw noOwnCopyError(file);
   const key = await recoverKey(client, file, await requestKey(client, run, file, {}));
   await verifyKey(client, file, key);
   return key;
@@ -71,7 +72,7 @@ export async function shareKeyAgain(
   buyer?: Id<"acct">,
 ): Promise<RekeyResult> {
   const file = await ownEncryptedFile(client, id);
-  const custodians = await currentCustodians(client);
+  const custodians = await custodiansFor(client, file.record);
   const owners = [await client.me(), ...(buyer === undefined ? [] : [buyer])];
   await client.run(runName("file.rekey", id), { buyer }, (run) =>
     run.submit("rekey", async () => {
@@ -84,6 +85,11 @@ export async function shareKeyAgain(
   return { threshold: custodians.threshold, custodians: custodians.members.map((it) => it.custodian) };
 }
 
+export function describeRekey({ threshold, custodians }: RekeyResult): string {
+  if (threshold === 0) return "Encrypted the file's key to your current key. It still has no custodians.";
+  return `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`;
+}
+
 /** Whether the file's shares are not those of the current custodians, or the caller's current key has no copy. */
 export async function needsRekey(
   client: TaskClient,
@@ -92,8 +98,10 @@ export async function needsRekey(
 ): Promise<boolean> {
   const custody = await client.get(fileCustody, file);
   if (custody === undefined) return false;
-  const { threshold, members } = current ?? (await currentCustodians(client));
   const { key } = await client.require(participants, await client.me());
+  if (!custody.ownerCopies.some((it) => equalBytes(it.key, key))) return true;
+  if (custody.threshold === 0) return false;
+  const { threshold, members } = current ?? (await currentCustodians(client));
   const holdersOf = (all: Custodians["members"]) =>
     all
       .map((it) => bytesToKey(it.custodian) + bytesToKey(it.key))
@@ -101,8 +109,7 @@ export async function needsRekey(
       .join();
   return (
     custody.threshold !== threshold ||
-    holdersOf(custody.shares) !== holdersOf(members) ||
-    !custody.ownerCopies.some((it) => equalBytes(it.key, key))
+    holdersOf(custody.shares) !== holdersOf(members)
   );
 }
 
@@ -204,6 +211,11 @@ async function reencryptAllFiles(client: TaskClient): Promise<{ readonly files: 
   return { files: own.length };
 }
 
+/** F-13: nobody could give a buyer the key of such a file after the sale. */
+export async function hasDirectFiles(client: TaskClient, design: Id<"dsgn">): Promise<boolean> {
+  return (await encryptedFilesOf(client, design)).some((it) => it.record.isDirect);
+}
+
 /** Gives `buyer` a copy of each key. Without one, renews stale shares, because a buyer then needs the custodians. */
 export async function prepareKeysForSale(
   client: TaskClient,
@@ -241,7 +253,7 @@ export async function requireReadableFiles(client: TaskClient, design: Id<"dsgn"
     "you cannot check the design's files before you pay",
     [
       ...problems,
-      "Ask the seller for a new offer that shares the keys, and accept it with your participant key. If you trust the seller, you can buy without checking. You then get no refund if a file is unusable.",
+      "Ask the seller for a new offer that shares the keys, and accept it with your participant key. If you trust the seller and the files have custodians, you can buy without checking. You then get no refund if a file is unusable.",
     ].join("\n"),
     "KEY_UNAVAILABLE",
     { fix: suggest("design.sale.accept", idToText("dsgn", design), { isUnchecked: "true" }) },
@@ -249,18 +261,17 @@ export async function requireReadableFiles(client: TaskClient, design: Id<"dsgn"
 }
 
 /** Encrypts the file again under a new key. Its id, grants, fee and access log stay, and nodes delete the old bytes. */
-async function replaceKey(client: TaskClient, id: Id<"file">): Promise<void> {
-  await client.run(runName("file.reencrypt", id), {}, (run) =>
+async function replaceKey(client: TaskClient, id: Id<"file">, becomesDirect = false): Promise<void> {
+  await client.run(runName("file.reencrypt", id), { becomesDirect }, (run) =>
     run.submit("replace", async () => {
       const file = await ownEncryptedFile(client, id);
       const name = shortId("file", id);
       await requireReplaceable(client, file);
-      const { plainDigest: digest, mediaType } = file.record;
-      let replacement: Id<"file"> | undefined;
-      await withPlaintext(client, file, await verifiedKey(client, run, file), async (source) => {
-        replacement = (await storeFile(client, { source, name, digest, mediaType }, run)).id;
-      });
-      return op("file.replace", { file: id, replacement: must(replacement, "the new copy") });
+      const { plainDigest: digest, mediaType, isDirect = becomesDirect } = file.record;
+      const copy = await withPlaintext(client, file, await verifiedKey(client, run, file), (source) =>
+        storeFile(client, { source, name, digest, mediaType, isDirect }, run),
+      );
+      return op("file.replace", { file: id, replacement: copy.id });
     }),
   );
 }
@@ -318,8 +329,8 @@ export const rekeyFile = task({
   },
   report: ({ result }) =>
     "threshold" in result
-      ? `Shared the key again. Reading needs ${result.threshold} of ${result.custodians.length} custodians.`
-      : { message: "The current validators hold the keys of your files.", fields: result },
+      ? describeRekey(result)
+      : { message: "The keys of your files are up to date.", fields: result },
 });
 
 export const reencryptFile = task({
@@ -329,11 +340,12 @@ export const reencryptFile = task({
   details:
     "Do this after a key has leaked. The file keeps its id and its readers, and nodes delete the old bytes. Anyone who kept those bytes and can get their key, such as former custodians, can still read them.",
   examples: ['"Wheel hub" --as ada', "--all --as ada"],
-  input: fileOrAll("Give every encrypted file of yours a new key"),
-  async execute(client, { file, all }) {
+  input: { ...fileOrAll("Give every encrypted file of yours a new key"), isDirect: WITHOUT_CUSTODIANS.hiddenBy("all") },
+  async execute(client, { file, all, isDirect }) {
     requireFileOrAll(file, all);
+    if (all && isDirect) throw new InputError("files leave their custodians one at a time", "Name one file.");
     if (file === undefined) return await reencryptAllFiles(client);
-    await replaceKey(client, file);
+    await replaceKey(client, file, isDirect);
     return {};
   },
   report: ({ input, result }) => ({

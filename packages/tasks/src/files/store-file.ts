@@ -3,10 +3,13 @@
 import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
 import {
   digestOfSource,
+  encryptOwnerCopy,
+  encryptReleasedKey,
   encryptStream,
   type FileInput,
   type FileSource,
   newEncryptionKeyPair,
+  recipientOfSigningKey,
   uploadFile,
   waitForCopies,
 } from "@touchmark/client/files";
@@ -27,11 +30,14 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { currentCustodians, shareKey } from "./custodians.ts";
+import { custodiansFor, shareKey } from "./custodians.ts";
+import { bindingOf, decryptionKeyOf, keyFromOwnCopy, unlockKey } from "./file-key.ts";
 
 export interface StoreFileInput extends FileInput {
   /** Stores the file unencrypted. */
   readonly isPublic?: boolean | undefined;
+  /** F-13: gives the custodians no share of the key. */
+  readonly isDirect?: boolean | undefined;
   /** The participants that are granted access to an encrypted file. */
   readonly readers?: readonly Id<"acct">[] | undefined;
 }
@@ -52,6 +58,13 @@ const MIB = 1024 * 1024;
 /** `age` adds 16 bytes to every 64 KiB, and a short header. */
 const ENCRYPTED_SIZE_RATIO = 1.000_25;
 
+export const WITHOUT_CUSTODIANS = field
+  .flag(
+    "Keep the key from the validators",
+    "By default, validators release the key for you, and a few of them, such as any 2 of 4 and including former ones, can decrypt the file together. With this option they cannot. But you or your agent must be online to answer each request, and if you lose your key, nobody can recover the file",
+  )
+  .flag("without-custodians");
+
 export const createFile = task({
   name: "file.create",
   title: "Store a file",
@@ -64,6 +77,7 @@ export const createFile = task({
     isPublic: field
       .flag("Public", "Store the file unencrypted, for anyone with access to the network")
       .flag("public"),
+    isDirect: WITHOUT_CUSTODIANS,
     readers: field
       .participant("Readers", "A participant that may read the file")
       .list()
@@ -74,13 +88,14 @@ export const createFile = task({
       .optional()
       .under("Advanced"),
   },
-  async execute(client, { file, isPublic, readers = [], mediaType = file.mediaType }, run) {
+  async execute(client, { file, isPublic, isDirect, readers = [], mediaType = file.mediaType }, run) {
     if (isPublic && readers.length > 0)
       throw new InputError(
         "a public file needs no grants",
         "Either make the file public, or name its readers.",
       );
-    return await storeFile(client, { ...file, mediaType, isPublic, readers }, run);
+    if (isPublic && isDirect) throw new InputError("a public file has no key to keep", "Choose one of the two.");
+    return await storeFile(client, { ...file, mediaType, isPublic, isDirect, readers }, run);
   },
   report({
     input: {
@@ -109,7 +124,7 @@ export async function storeFile(
   client.progress({ message: `Reading ${name}` });
   const digest = input.digest ?? (await digestOfSource(source, client.hasher));
   const upload = { ...input, digest, mediaType };
-  const step = `store ${bytesToHex(digest)} ${mediaType} ${isPublic}`;
+  const step = `store ${bytesToHex(digest)} ${mediaType} ${input.isDirect ? "direct" : isPublic}`;
   const store = async (within: Run) => {
     const { id, record } = await registerOnce(client, within, step, upload);
     await transfer(client, id, record, upload);
@@ -124,7 +139,7 @@ export async function checkStorable(client: TaskClient, file: StoreFileInput): P
   const size = file.isPublic === true ? file.source.size : Math.ceil(file.source.size * ENCRYPTED_SIZE_RATIO);
   checkSize(file.name, size);
   await checkQuota(client, file.name, size);
-  if (file.isPublic !== true) await currentCustodians(client);
+  if (file.isPublic !== true) await custodiansFor(client, file);
 }
 
 function checkSize(name: string, size: number): void {
@@ -184,7 +199,7 @@ async function register(client: TaskClient, run: Run, step: string, upload: Uplo
   }
 }
 
-/** The file's key is not saved: once this operation is signed, the shares in it hold the key. */
+/** The file's key is not saved: once this operation is signed, the shares and copies in it hold the key. */
 async function registration(client: TaskClient, upload: Upload) {
   const { name, source, mediaType, digest: plainDigest } = upload;
   // F-9: a machine key has its own operation and limits.
@@ -193,12 +208,18 @@ async function registration(client: TaskClient, upload: Upload) {
   if (!isMachine) await checkQuota(client, name, source.size);
   if (upload.isPublic === true)
     return op(kind, { size: source.size, mediaType, digest: plainDigest, encryption: undefined });
-  const custodians = await currentCustodians(client);
+  const custodians = await custodiansFor(client, upload);
+  const signingKey = await client.publicKey();
+  if (upload.isDirect && decryptionKeyOf(await unlockKey(client, signingKey)) === undefined)
+    throw new InputError(`your key can only sign, so it could never open ${name}`, "Use a key file, or custodians.");
   const key = newEncryptionKeyPair();
   const { digest, size } = await encryptToSpool(client, upload, key.publicKey);
   const binding = { chainId: client.chainId, registrant: await client.me(), digest };
   const custody = await shareKey(client, key, binding, { ...custodians, owners: [binding.registrant] });
-  const encryption = { plainDigest, ...custody };
+  const ownerCopies = [...custody.ownerCopies];
+  // A delegate needs the key for the grants that follow.
+  if (upload.isDirect && client.options.for !== undefined) ownerCopies.push(await encryptOwnerCopy(key, binding, signingKey));
+  const encryption = { plainDigest, ...custody, ownerCopies };
   return op(kind, { size, mediaType, digest, encryption });
 }
 
@@ -280,6 +301,19 @@ export async function grantAccess(
   const others = new Map(readers.filter((it) => !equalBytes(it, me)).map((it) => [bytesToKey(it), it]));
   for (const batch of batchesOf([...others.values()]))
     await run.submit(`grant ${[file, ...batch].map(bytesToHex).join()}`, () =>
-      batch.map((grantee) => op("file.grant", { file, grantee })),
+      grantsOf(client, file, batch),
     );
+}
+
+/** F-13: the grant of a direct file carries its key if the caller has it, so that the reader need not wait. */
+async function grantsOf(client: TaskClient, id: Id<"file">, grantees: readonly Id<"acct">[]) {
+  const file = { id, record: await client.require(files, id) };
+  const fileKey = file.record.isDirect ? await keyFromOwnCopy(client, file) : undefined;
+  const grantTo = async (grantee: Id<"acct">) => {
+    if (fileKey === undefined) return op("file.grant", { file: id, grantee });
+    const { key } = await client.require(participants, grantee);
+    const encrypted = encryptReleasedKey(fileKey, bindingOf(client, file), recipientOfSigningKey(key));
+    return op("file.grant", { file: id, grantee, copy: { key, encrypted } });
+  };
+  return await Promise.all(grantees.map(grantTo));
 }

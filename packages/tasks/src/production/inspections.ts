@@ -20,6 +20,7 @@ import { accreditedStandard, accreditedStandardField } from "../certification/ac
 import { field } from "../fields/field.ts";
 import { machineField, measurementsField } from "../fields/production.ts";
 import { selectedUnits, unitsFields } from "../fields/units.ts";
+import { findConfidential, storeConfidential } from "../files/confidential.ts";
 import { type DocumentResult, documentDigest, storeDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
@@ -40,6 +41,12 @@ export const INSPECTOR_FIELDS = {
     .optional()
     .under("Instrument"),
   standard: accreditedStandardField,
+  isConfidential: field
+    .flag(
+      "Keep the results from the validators",
+      "Encrypt the measurements, any defect and the report to the maker, buyer and arbiters. The ledger cannot check the tolerances, so the verdict is shown as your statement",
+    )
+    .flag("confidential"),
 };
 
 type InspectorOptions = Values<typeof INSPECTOR_FIELDS>;
@@ -185,8 +192,8 @@ export interface UnitInspection {
   readonly isDisputed: boolean;
 }
 
-export function verdictOf(results: readonly MeasuredCharacteristic[]): "PASS" | "FAIL" {
-  return results.every((it) => it.isWithin) ? "PASS" : "FAIL";
+export function verdictOf(results: readonly MeasuredCharacteristic[], defect?: string): "PASS" | "FAIL" {
+  return defect === undefined && results.every((it) => it.isWithin) ? "PASS" : "FAIL";
 }
 
 /** For example "bore 8.2mm (7.9mm to 8.1mm)". Empty if all results are within tolerance. */
@@ -216,6 +223,17 @@ export async function describeFailure(
     return value === undefined ? [] : [{ ...it, value, isWithin: it.lower <= value && value <= it.upper }];
   });
   return [formatFailures(results), defect].filter(Boolean).join(", ") || undefined;
+}
+
+/** F-15: undefined unless the unit's latest verdict is the inspector's statement. Only the parties find `file`. */
+export async function findStatedInspection(client: TaskClient, unit: Id<"unit">) {
+  const latest = (await readInspections(client, unit)).at(-1);
+  return latest?.confidential && { file: await findConfidential(client, latest.inspector, latest.confidential) };
+}
+
+function describeResults(results: readonly MeasuredCharacteristic[], defect: string | undefined): string {
+  const values = results.map((it) => `${it.code} ${formatMeasurement(it.value, it.unit)}${it.isWithin ? "" : " (out of tolerance)"}`);
+  return [...values, defect === undefined ? "no defect" : `defect: ${defect}`].join(", ");
 }
 
 async function confirmReport(client: TaskClient, inspections: readonly UnitInspection[]): Promise<void> {
@@ -270,25 +288,36 @@ async function recordInspections(
   inspections: readonly UnitInspection[],
   confirm: (remaining: readonly UnitInspection[], units: readonly InspectedUnit[]) => Promise<void>,
 ): Promise<DocumentResult> {
-  const { document, defect } = input;
+  const { defect, isConfidential } = input;
+  const document = input.document && { ...input.document, isDirect: isConfidential };
   const prepare = async (remaining: readonly UnitInspection[]) => {
     const found: InspectedUnit[] = [];
-    for (const { unit } of remaining) found.push(await readUnit(client, unit));
+    const described = new Map<string, string>();
+    for (const { unit, results } of remaining) {
+      const record = await readUnit(client, unit);
+      found.push(record);
+      described.set(record.serial, describeResults(results, defect));
+    }
     const { readers, standard } = await checkInspector(client, found, input);
     const instrument = await chooseInstrument(client, input.instrument);
     await confirm(remaining, found);
     await storeDocument(client, run, document, readers);
-    return { instrument, digest: await documentDigest(document), standard, defect };
+    const parties = readers.filter((it) => it !== undefined);
+    const hidden = isConfidential && (await storeConfidential(client, run, Object.fromEntries(described), parties));
+    return { instrument, digest: await documentDigest(document), standard, hidden };
   };
   const batches = inspectionBatches(inspections);
   let prepared: ReturnType<typeof prepare> | undefined;
   for (const [at, batch] of batches.entries())
     await run.submit(`inspect ${storageName(batch.map((it) => it.unit))}`, async () => {
       prepared ??= prepare(batches.slice(at).flat());
-      const fields = await prepared;
-      return batch.map(({ unit, results }) =>
-        op("job.inspect", { unit, values: results.map(({ code, value }) => ({ code, value })), ...fields }),
-      );
+      const { hidden, ...fields } = await prepared;
+      return batch.map(({ unit, results }) => {
+        const findings = hidden
+          ? { values: [], stated: { verdict: verdictOf(results, defect), digest: hidden.digest } }
+          : { values: results.map(({ code, value }) => ({ code, value })), defect };
+        return op("job.inspect", { unit, ...fields, ...findings });
+      });
     });
   return { file: await storeDocument(client, run, document, []) };
 }
@@ -311,7 +340,7 @@ export const inspectUnits = task({
       "A measured value for each characteristic, such as width=40.02mm",
     ),
     defect: field
-      .text("Defect", "A defect that you observed, which fails the unit. Anyone can read it")
+      .text("Defect", "A defect that you observed, which fails the unit. An open passport shows it")
       .optional(),
     report: field.file("Report", "It is stored encrypted, for the maker, buyer and arbiters").optional(),
     ...INSPECTOR_FIELDS,
@@ -323,7 +352,7 @@ export const inspectUnits = task({
     const { found, version } = await readUnits(client, await selectedUnits(client, input, run));
     const { characteristics } = await client.require(designVersions, version);
     const results = compareWithTolerances(characteristics, input.measurements ?? []);
-    const verdict = defect === undefined ? verdictOf(results) : "FAIL";
+    const verdict = verdictOf(results, defect);
     // A typing mistake could cause a FAIL.
     const confirm = async (_: unknown, remaining: readonly InspectedUnit[]) => {
       if (verdict === "PASS") return;
@@ -335,7 +364,7 @@ export const inspectUnits = task({
             label: `${it.code} (${formatTolerance(it)})`,
             value: formatMeasurement(it.value, it.unit),
           })),
-        notes: [...(defect === undefined ? [] : [`Anyone can read the defect: ${defect}`]), FAIL_NOTE],
+        notes: [...(defect === undefined ? [] : [`Defect: ${defect}`]), FAIL_NOTE],
       });
     };
     const inspections = found.map(({ id }) => ({ unit: id, results, isDisputed: false }));

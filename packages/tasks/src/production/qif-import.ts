@@ -76,17 +76,18 @@ interface ImportedInspection extends UnitInspection {
   readonly isNew: boolean;
 }
 
-function partialImport({ job, maker, prefix, qifUnits }: QifImportInput): Suggestion {
+function partialImport({ job, maker, prefix, qifUnits, isConfidential }: QifImportInput): Suggestion {
   return suggest("production.job.inspect", job && idToText("job", job), {
     ...(maker && { maker: idToText("acct", maker) }),
     ...(prefix && { prefix }),
     ...(qifUnits && { qifUnits }),
+    ...(isConfidential && { isConfidential: "true" }),
     partial: "true",
   });
 }
 
 async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
-  const { qif: file, instrument, standard } = input;
+  const { qif: file, instrument, standard, isConfidential } = input;
   const qif = await import("@touchmark/standards/qif");
   const document = await qif.readQif(file, input.qifUnits?.split(","));
   const total = document.results.length + document.unidentifiedLines.length;
@@ -119,7 +120,8 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
   const pending = inspections.filter((it) => it.isNew);
   const report = {
     inspections: pending,
-    document: { ...file, mediaType: "application/xml" },
+    document: { ...file, mediaType: "application/xml", isDirect: isConfidential },
+    isConfidential,
     instrument,
     standard,
   };

@@ -52,6 +52,7 @@ export function DesignFile({ page: { version, metadata, files, content } }: Desi
               </>
             ),
           ],
+          ["Key", content?.isDirect && "The owner releases it to each maker, so you may have to wait"],
           ["Restricted to", content?.restriction && <Restriction {...content.restriction} />],
         ]}
       />

@@ -16,6 +16,7 @@ import { useRoute } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
 import { readModelInWorker } from "../models/examine-model.ts";
 import { valueOfLoad } from "../network/use-load.ts";
+import { Confidential } from "../records/confidential.tsx";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink } from "../records/links.tsx";
@@ -236,11 +237,12 @@ function OpenModel({
   );
 }
 
-function About({ page: { metadata } }: DesignView) {
+function About({ page: { metadata, files } }: DesignView) {
+  const listing = files.find((it) => it.role === "listing");
   const { description = "", tags = [] } = metadata ?? {};
   return (
     <Card title="About this design">
-      {description === "" ? (
+      {listing ? (<Confidential file={listing.file} label="Show the confidential title and description" />) : description === "" ? (
         <p class="muted">The designer gave no description.</p>
       ) : (
         <p class="prose" dir="auto">

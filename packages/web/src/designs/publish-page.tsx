@@ -97,6 +97,8 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
       images,
       withoutPicture: "true",
       parents: parent && idToText("vers", parent.id),
+      ...(values.policy === "open" && { isDirect: "" }),
+      ...(values.policy !== "private" && { codeName: "" }),
       ...(parent && { currency: parent.record.currency }),
     },
     required: values.policy === "open" ? [] : ["price"],
@@ -116,11 +118,12 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
     <Form onSubmit={publish}>
       {parent && <Original {...parent} />}
       <FileFields files={files} onChoose={choose} />
-      <Card title="Listing" description="Everyone can read this part.">
+      <Card title="Listing" description="Others can read this part, unless a private design has a code name.">
         {fields.render("title", "description", "tags")}
       </Card>
       <Card title="Terms">
         <RadioGroup label="Access" options={POLICIES} {...bind("policy")} />
+        {fields.render("isDirect", "codeName")}
         <div class="columns">{fields.render(...TERMS)}</div>
         <Disclosure summary="More terms" keepsContent>
           <div class="stack disclosed">
@@ -133,7 +136,7 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
       <Notice tone={values.policy === "open" ? "warning" : "info"}>
         {values.policy === "open"
           ? "Anyone will be able to download the file. This cannot be undone."
-          : "The file is encrypted in this browser before it is uploaded. Its name, size and pictures are public."}
+          : "The file is encrypted in this browser before it is uploaded. Without a code name, its name, size and pictures are not."}
       </Notice>
       <div>
         <Button submit variant="primary" disabled={files.isBlocked}>

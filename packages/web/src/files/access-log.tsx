@@ -2,7 +2,7 @@ import { PAGE_MAX } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { type AccessReason, type FileRequest, fileRequests } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { fileAccessLog, type LoggedRequest } from "@touchmark/tasks/files";
+import { fileAccessLog, type LoggedRequest, releaseFileKey } from "@touchmark/tasks/files";
 import { ScrollText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useLiveRead, useRead } from "../account/reads.tsx";
@@ -10,6 +10,7 @@ import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { currentChain } from "../network/chains.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -26,20 +27,24 @@ const REASONS: Readonly<Record<AccessReason["kind"], string>> = {
   challenge: "To rule on a challenge",
 };
 
-/** F-7: only the first request under a licence has an outcome. */
+/** F-7, F-14: only a first request under a licence, or one that the owner answers, has an outcome. */
 const OUTCOMES: Readonly<Partial<Record<FileRequest["status"], readonly [string, Tone]>>> = {
+  WAITING: ["Waiting for the owner", "warning"],
+  RELEASED: ["Key released", "success"],
   PENDING: ["Open to challenge", "info"],
   CHALLENGED: ["Challenged", "warning"],
   CONFIRMED: ["Confirmed", "success"],
-  REFUNDED: ["Challenge upheld", "danger"],
+  REFUNDED: ["Refunded", "danger"],
 };
 
-function Outcome({ id, record: { fee, status, challenge } }: LoggedRequest) {
+function Outcome({ id, record }: LoggedRequest) {
+  const { fee, status, challenge } = record;
   const [label, tone] = OUTCOMES[status] ?? [];
   return (
     <div class="row">
       {fee === undefined ? <span class="muted">No fee</span> : <Money {...fee} />}
       {tone && <Badge tone={tone}>{label}</Badge>}
+      {status === "WAITING" && <RecordTasks small tasks={[releaseFileKey]} entity={fileRequests} id={id} record={record} />}
       {status === "CHALLENGED" && <ArbiterDraw of={{ kind: "challenge", id }} />}
       {challenge?.arbiter && (
         <span>

@@ -87,8 +87,8 @@ function Storage({ file: { stored, threshold, custodians } }: { readonly file: F
       <Details
         items={[
           ["Copies", `On ${countOf(stored.copies, "validator")}, as this node reports`],
-          ["Key held by", threshold !== undefined && holders],
-          ["Key release", threshold !== undefined && `Needs ${threshold} of ${custodians.length}`],
+          ["Key held by", threshold === 0 ? "The owner, and no validator" : threshold && holders],
+          ["Key release", threshold === 0 ? "By the owner, to each reader" : threshold && `Needs ${threshold} of ${custodians.length}`],
         ]}
       />
       {stored.copies < stored.required && (

@@ -9,6 +9,7 @@ const ROLE_NAMES: Readonly<Record<Attachment["role"], string>> = {
   content: "design file",
   representation: "other format",
   metadata: "description",
+  listing: "confidential description",
   image: "picture",
   terms: "licence terms",
   process: "process description",

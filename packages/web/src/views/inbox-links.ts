@@ -45,7 +45,7 @@ export async function inboxLink(
 ): Promise<string | undefined> {
   const read = <Kind extends IdKind, V>(kind: Kind, entity: Entity<Id<Kind>, V>) =>
     cached(client, `inbox ${record}`, () => client.require(entity, parseId(kind, record)));
-  if (action === "arbiter.reject" && record.startsWith("freq1"))
+  if (action === "file.release" || (action === "arbiter.reject" && record.startsWith("freq1")))
     return `/files/${idToText("file", (await read("freq", fileRequests)).file)}`;
   if (action === "arbiter.reject") return CASE_PAGES[record.slice(0, record.indexOf("1"))];
   if (action === "reward.decide")

@@ -117,6 +117,32 @@ export async function decryptOwnerCopy(
   return isBound ? encryptionKeyPairOf(plaintext.slice(DIGEST_BYTES)) : undefined;
 }
 
+/** XORs a key with a pad that only the holders of the Diffie-Hellman secret can derive. */
+function maskKey(key: Uint8Array, secret: Uint8Array, ...publicKeys: readonly Uint8Array[]): Uint8Array {
+  const label = utf8ToBytes("touchmark/v1/released-key");
+  const pad = hkdf(sha256, secret, concatBytes(...publicKeys), label, ENCRYPTION_KEY_BYTES);
+  return pad.map((byte, at) => byte ^ (key[at] ?? 0));
+}
+
+/**
+ * N-860: encrypts a file key to one reader. The result is deterministic, unlike an `age` file, so an arbiter that has
+ * the file key can check what the owner gave to someone else.
+ */
+export function encryptReleasedKey(fileKey: EncryptionKeyPair, binding: ShareBinding, recipient: Uint8Array): Uint8Array {
+  const seed = digestOf("released-key", binding.chainId, fileKey.secret, bindingDigest(binding), recipient);
+  const ephemeral = encryptionKeyPairOf(seed);
+  const secret = must(sharedSecret(ephemeral, recipient), "a recipient key that the ledger accepted");
+  return concatBytes(ephemeral.publicKey, maskKey(fileKey.secret, secret, ephemeral.publicKey, recipient));
+}
+
+/** Undefined unless the bytes were made for exactly this reader and record. */
+export function decryptReleasedKey(reader: EncryptionKeyPair, binding: ShareBinding, encrypted: Uint8Array): EncryptionKeyPair | undefined {
+  const [ephemeral, masked] = [encrypted.slice(0, ENCRYPTION_KEY_BYTES), encrypted.slice(ENCRYPTION_KEY_BYTES)];
+  const secret = sharedSecret(reader, ephemeral);
+  const key = secret && encryptionKeyPairOf(maskKey(masked, secret, ephemeral, reader.publicKey));
+  return key && equalBytes(encryptReleasedKey(key, binding, reader.publicKey), encrypted) ? key : undefined;
+}
+
 /** What a custodian and a recipient both know about one release. */
 export interface Release {
   readonly binding: ShareBinding;

@@ -63,6 +63,7 @@ interface DisclosedInspection {
   readonly inspector: string;
   readonly values: readonly number[];
   readonly defect?: string | undefined;
+  readonly confidential?: Uint8Array | undefined;
 }
 
 type DisclosedRecord =

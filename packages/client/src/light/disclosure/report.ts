@@ -148,7 +148,7 @@ function relatedSections(contents: DisclosedContents): readonly ReportSection[] 
     ...inspections.map((it) =>
       section(
         "Inspection",
-        ["Verdict", it.verdict],
+        ["Verdict", it.confidential ? `${it.verdict}, as the inspector states` : it.verdict],
         ["Inspector", it.inspector],
         ["Inspected", it.time],
         ["Raw measurements", it.values.join(", ") || undefined],

@@ -1,12 +1,14 @@
 /** Inbox rules for files and requests for them. */
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import {
+  awaitsRelease,
   currentValidators,
   encryptionKeys,
   type FileRecord,
   type FileRequest,
   fileCustody,
   fileOwner,
+  files,
   hasFileGrant,
   participants,
   safeShareCount,
@@ -32,6 +34,9 @@ export function* requestEntries(
     yield entry("file.rule", statusAt, "The challenge is dismissed.");
   if (status === "PENDING" && fee !== undefined && isMe(ctx, requester))
     yield about("file", file, entry("file.check", statusAt, "The owner receives your access fee."));
+  const awaited = awaitsRelease(ctx, request, ctx.now) ? ctx.get(files, file) : undefined;
+  if (awaited !== undefined && isMe(ctx, fileOwner(ctx, awaited)))
+    yield entry("file.release", statusAt, "The request ends, and any access fee is refunded.");
 }
 
 /**
@@ -50,7 +55,9 @@ export function* fileEntries(ctx: InboxContext, file: FileRecord, id: Id<"file">
   const { threshold } = custody;
   const own = ctx.get(participants, ctx.acting)?.key;
   const hasCopy = own !== undefined && custody.ownerCopies.some((it) => equalBytes(it.key, own));
-  if (left < safeShareCount(threshold, operators.length)) {
+  if (file.isDirect) {
+    if (!hasCopy) yield entry("file.rekey", undefined, "Only your previous key opens this file. If you lose that key, the file is lost.");
+  } else if (left < safeShareCount(threshold, operators.length)) {
     const risk =
       left < threshold
         ? "Readers may be unable to get the key"

@@ -7,7 +7,7 @@ export const FILE_ROWS: readonly RowRule[] = [
   rowRule("file", files, (file, { state, id, text }) => {
     const subject = file.attachedTo;
     const version = subject?.kind === "kit" ? state.get(kits, subject.id)?.version : subject?.id;
-    const custody = state.get(fileCustody, id);
+    const custody = file.isDirect ? undefined : state.get(fileCustody, id);
     const custodians = custody?.shares
       .map((it) => accountText(it.custodian))
       .sort()
@@ -15,5 +15,9 @@ export const FILE_ROWS: readonly RowRule[] = [
     const rows = custody === undefined ? [] : [{ file: text, threshold: custody.threshold, custodians }];
     return { version, parties: { owner: fileOwner(state, file) }, details: { file_custody: rows } };
   }),
-  rowRule("freq", fileRequests, ({ hold }) => ({ held: { accessFee: hold } })),
+  rowRule("freq", fileRequests, ({ hold, status, file }, { state }) => {
+    const awaited = status === "WAITING" ? state.get(files, file) : undefined;
+    const version = awaited?.attachedTo?.kind === "version" ? awaited.attachedTo.id : undefined;
+    return { version, parties: { owner: awaited && fileOwner(state, awaited) }, held: { accessFee: hold } };
+  }),
 ];

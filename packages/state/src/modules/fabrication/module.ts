@@ -53,7 +53,7 @@ import {
   type LotQuantities,
   lotQuantities,
 } from "../../records/fabrication.ts";
-import { measureSchema } from "../../records/fields.ts";
+import { choice, measureSchema } from "../../records/fields.ts";
 import { machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { licences } from "../../records/licences.ts";
@@ -633,22 +633,25 @@ const inspect = operation({
     /** The standard for which an independent laboratory is accredited. */
     standard: optional(idSchema("stnd")),
     defect: trailing(defectText),
+    /** F-15: replaces `values` and `defect` with a verdict, and the salted digest of a document that has them. */
+    stated: trailing(tuple({ verdict: choice(["PASS", "FAIL"]), digest: digestSchema })),
   },
   who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory",
   description:
-    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance and you report no `defect`, which is a public description. The maker must still own the unit and must not have shipped it.",
+    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance and you report no `defect`, which is a public description. To keep both off the ledger, give the verdict in `stated` instead. The maker must still own the unit and must not have shipped it.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "MEASUREMENTS_MISMATCH"],
   events: [inspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
-  run(ctx, { unit: id, instrument, values, digest, standard, defect }) {
+  run(ctx, { unit: id, instrument, values, digest, standard, defect, stated }) {
     const unit = ctx.require(units, id);
     const inspector = ctx.acting;
     requireInspectable(ctx, unit);
     requireInspector(ctx, unit, standard);
     requireCalibrated(ctx, instrument);
     const { characteristics } = ctx.require(designVersions, unit.version);
-    const { verdict: byTolerances, measured } = compareMeasurements(characteristics, values);
-    const verdict = defect === undefined ? byTolerances : "FAIL";
+    const { verdict: byTolerances, measured } = compareMeasurements(stated ? [] : characteristics, values);
+    check(stated === undefined || defect === undefined, "MEASUREMENTS_MISMATCH");
+    const verdict = stated?.verdict ?? (defect === undefined ? byTolerances : "FAIL");
     changeUnit(ctx, id, { quality: verdict });
     const job = ctx.require(jobs, unit.job);
     changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });
@@ -661,6 +664,7 @@ const inspect = operation({
       digest,
       values: measured,
       defect,
+      confidential: stated?.digest,
     };
     emitUnitEvent(ctx, inspected, eventFields);
     extendJobThread(ctx, inspected, eventFields);

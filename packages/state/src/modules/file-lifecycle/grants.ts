@@ -8,6 +8,7 @@ import {
   fileGrantees,
   fileGrants,
   fileId,
+  type GrantedKey,
   hasFileGrant,
   ownerOfFile,
 } from "../../records/files.ts";
@@ -27,13 +28,13 @@ export function keepGrantees(ctx: Context, file: Id<"file">, kept: readonly Id<"
 }
 
 /** Returns false, and changes nothing, if the list of grantees is full. */
-export function addGrant(ctx: Context, file: Id<"file">, owner: Id<"acct">, grantee: Id<"acct">): boolean {
+export function addGrant(ctx: Context, file: Id<"file">, owner: Id<"acct">, grantee: Id<"acct">, copy?: GrantedKey): boolean {
   // A previous owner's grants are dropped, so that they cannot fill the list.
   const listed = withoutId(ctx.get(fileGrantees, file) ?? [], grantee);
   const others = listed.filter((it) => hasFileGrant(ctx, file, it));
   if (others.length >= FILE_GRANTS_MAX) return false;
   keepGrantees(ctx, file, [...others, grantee]);
-  ctx.put(fileGrants, { file, grantee }, { by: owner });
+  ctx.put(fileGrants, { file, grantee }, { by: owner, ...(copy && { copy }) });
   ctx.emit(granted, { file, grantee });
   return true;
 }

@@ -40,7 +40,7 @@ export function putCustody(
   { threshold, shares, ownerCopies }: TupleOf<typeof custodyFields>,
 ): void {
   const custodians = shares.length;
-  const isValid = threshold <= custodians && (threshold > 1 || custodians === 1);
+  const isValid = threshold <= custodians && (threshold > 1 || threshold === custodians);
   check(isValid, "THRESHOLD_INVALID", { threshold, custodians });
   requireDistinct(shares.map((it) => bytesToKey(it.custodian)));
   for (const { custodian } of shares)

@@ -1,6 +1,6 @@
 /** F-6: decides whether the acting participant may have a file's key. */
 
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -9,14 +9,17 @@ import { contests } from "../../records/designs.ts";
 import {
   type AccessReason,
   type FileRecord,
+  type FileRequest,
   fileOwner,
   fileRequests,
+  files,
   firstRequests,
   hasFileGrant,
 } from "../../records/files.ts";
 import { licences } from "../../records/licences.ts";
 import { currentArbiter, orders } from "../../records/orders.ts";
-import { ownMachineCertificate } from "../certification/standing.ts";
+import type { StateView } from "../../store/keyspace.ts";
+import { certificateStatus, ownMachineCertificate } from "../certification/standing.ts";
 import { requireRole } from "../identity/guards.ts";
 
 export const ENTITLEMENT_CODES: readonly RefusalCode[] = [
@@ -38,6 +41,23 @@ export function requireEntitled(ctx: Context, file: FileRecord, access: Access):
   check(isEntitled(ctx, file, access), "NOT_ENTITLED", { reason: reason.kind });
   if (reason.kind === "licence") requireRestrictionMet(ctx, file, reason, access.recipient);
   else if (reason.kind !== "owner" && reason.kind !== "grant") requireRole(ctx, ctx.acting, "arbiter");
+}
+
+/** F-14: whether the request waits for the owner. That can take days, so its reason may have ended since. */
+export function awaitsRelease(state: StateView, request: FileRequest, now: Nanos): boolean {
+  const { reason, requester, status, statusAt, isMachineOnly } = request;
+  const file = state.get(files, request.file);
+  if (file === undefined || status !== "WAITING" || now > statusAt) return false;
+  if (reason.kind === "owner") return equalBytes(fileOwner(state, file), requester);
+  if (reason.kind === "grant") return hasFileGrant(state, request.file, requester);
+  // The owner decides for itself whether an arbiter gets the key.
+  if (reason.kind !== "licence") return true;
+  const licence = state.get(licences, reason.licence);
+  if (licence?.status !== "ACTIVE" || now > licence.until) return false;
+  if (file.restriction === undefined) return true;
+  const { certificate } = reason;
+  const isCertified = certificate !== undefined && certificateStatus(state, certificate, now) === "VALID";
+  return isCertified && (isMachineOnly || file.restriction.kind === "certificate");
 }
 
 function isEntitled(ctx: Context, file: FileRecord, { file: id, reason }: Access): boolean {
@@ -84,7 +104,8 @@ function holdsLicence(ctx: Context, { attachedTo }: FileRecord, id: Id<"licn">):
 function canReadPlaintext(ctx: Context, id: Id<"file">, file: FileRecord, party: Id<"acct">): boolean {
   if (equalBytes(fileOwner(ctx, file), party) || hasFileGrant(ctx, id, party)) return true;
   const first = ctx.get(firstRequests, { file: id, requester: party });
-  return first !== undefined && !ctx.require(fileRequests, first).isMachineOnly;
+  const request = first && ctx.require(fileRequests, first);
+  return request !== undefined && !request.isMachineOnly && request.status !== "WAITING";
 }
 
 /** Either side can have proposed the order's arbiter, and can provoke a dispute, so both count as complaining. */

@@ -1,6 +1,6 @@
 /** The owner's control over who may read an encrypted file: grants and restrictions (F-6), and the fee (F-7). */
 
-import { type Id, optional } from "@touchmark/core";
+import { type Id, optional, trailing } from "@touchmark/core";
 import { requireActing, withoutId } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -15,6 +15,7 @@ import {
   fileOwner,
   fileRestriction,
   files,
+  grantedKey,
   isPartFile,
   ownerOfFile,
 } from "../../records/files.ts";
@@ -52,17 +53,17 @@ function requireRestrictableFile(ctx: Context, id: Id<"file">): FileRecord {
 export const grant = operation({
   name: "file.grant",
   number: 1104,
-  fields: grantFields,
+  fields: { ...grantFields, copy: trailing(grantedKey) },
   who: "The file's owner",
   description:
-    "Let a participant read an encrypted file without a licence, fee or restriction. Repeating a grant changes nothing. The grant ends when the file's owner changes.",
+    "Let a participant read an encrypted file without a licence, fee or restriction. For a file without custodians, `copy` carries its key. Repeating a grant replaces only that copy. The grant ends when the file's owner changes.",
   codes: ["NOT_ENCRYPTED", "LIST_FULL"],
   events: [granted],
   objects: (fields) => [fields.file],
-  run(ctx, { file, grantee }) {
+  run(ctx, { file, grantee, copy }) {
     requireOwnEncryptedFile(ctx, file);
     requireNotClosed(ctx, grantee);
-    check(addGrant(ctx, file, ctx.acting, grantee), "LIST_FULL", { max: FILE_GRANTS_MAX });
+    check(addGrant(ctx, file, ctx.acting, grantee, copy), "LIST_FULL", { max: FILE_GRANTS_MAX });
   },
 });
 

@@ -4,13 +4,15 @@
  *   first request under a licence → PENDING → challenge → CHALLENGED → upheld → REFUNDED
  *                                   PENDING or CHALLENGED → dismissed, or no action in time → CONFIRMED
  *   any other request → OPEN → EXPIRED
+ *   for a direct file (F-14): WAITING → release → PENDING if it is a first request, and otherwise RELEASED
+ *                             WAITING → no release in time → REFUNDED, or otherwise EXPIRED
  *
- * The ledger cannot tell whether a file decrypts, so only an arbiter's ruling refunds the fee. A request is one
+ * The ledger cannot tell whether a file decrypts, so a wrong key needs an arbiter's ruling. A request is one
  * of the requester's open objects until its status is final, and has exactly one timer until then.
  */
 
 import { addNanos, boolean, type Digest, digestSchema, type Id, Nanos, optional } from "@touchmark/core";
-import { fromNow, requireActing } from "../../engine/checks.ts";
+import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
@@ -27,6 +29,7 @@ import {
   files,
   firstRequests,
   isPartFile,
+  releasedKey,
 } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
@@ -44,7 +47,8 @@ import {
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { isSamePrice } from "../materials/module.ts";
 import { HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "../payments/money.ts";
-import { ENTITLEMENT_CODES, requireEntitled } from "./entitlement.ts";
+import { awaitsRelease, ENTITLEMENT_CODES, requireEntitled } from "./entitlement.ts";
+import { requireOwnFile } from "./permissions.ts";
 
 const about = { request: fileRequestId, file: fileId, requester: acct } as const;
 const readers = readersOf(fileRequests, "request");
@@ -67,17 +71,18 @@ const ending = { ...about, fee: accessFee, digest: optional(digestSchema) } as c
 const confirmed = event("file.accessConfirmed", 1112, { ...ending, payee: acct }, readers);
 const refunded = event("file.accessRefunded", 1113, ending, readers);
 const expired = event("file.requestExpired", 1114, about, readers);
+const keyReleased = event("file.keyReleased", 790, about, readers);
 
 export const requestEnds = timer({
   name: "file.requestEnds",
   number: 1100,
   fields: { request: fileRequestId },
   description:
-    "Draw the arbiter of a challenge, or end a request. If it was not challenged in time, or no arbiter ruled in time, the file's owner receives the access fee.",
+    "Draw the arbiter of a challenge, or end a request. If it was not challenged in time, or no arbiter ruled in time, the file's owner receives the access fee. If the owner had to release the key and did not, the fee is refunded.",
   events: [expired, confirmed, refunded, ...DRAW_EVENTS],
   run(ctx, { request: id }) {
     const record = ctx.require(fileRequests, id);
-    if (record.status === "OPEN") return ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
+    if (record.status === "OPEN" || record.status === "WAITING") return lapse(ctx, id, record);
     const { challenge } = record;
     const isDrawing = challenge !== undefined && challenge.arbiter === undefined;
     const terms = isDrawing && drawTermsOf(ctx, id, record, challenge.digest);
@@ -99,10 +104,19 @@ export const requestEnds = timer({
   refund(ctx, { request: id }) {
     const record = ctx.require(fileRequests, id);
     cancelDraw(ctx, { kind: "challenge", id });
-    if (record.status !== "OPEN") return refund(ctx, id, record, undefined);
-    ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
+    lapse(ctx, id, record);
   },
 });
+
+function isFirstRequest(ctx: Context, id: Id<"freq">, { file, requester, status }: FileRequest): boolean {
+  return status !== "OPEN" && isSameId(ctx.get(firstRequests, { file, requester }), id);
+}
+
+/** Ends a request without paying the owner. */
+function lapse(ctx: Context, id: Id<"freq">, record: FileRequest): void {
+  if (isFirstRequest(ctx, id, record)) refund(ctx, id, record, undefined);
+  else ctx.emit(expired, endRequest(ctx, id, record, "EXPIRED"));
+}
 
 function drawTermsOf(
   ctx: Context,
@@ -145,22 +159,19 @@ function refund(ctx: Context, id: Id<"freq">, record: FileRequest, digest: Diges
   ctx.emit(refunded, { ...endRequest(ctx, id, record, "REFUNDED"), fee, digest });
 }
 
-type Phase = Pick<FileRequest, "fee" | "hold" | "statusAt" | "status">;
-
-/** Starts the challenge period of a first request, and holds the fee if there is one. */
-function startChallengePeriod(
+/** Records a first request, and holds the fee if there is one. */
+function chargeFirstRequest(
   ctx: Context,
   id: Id<"freq">,
   file: Id<"file">,
   agreed: FileRecord["fee"],
-): Phase {
+): Pick<FileRequest, "fee" | "hold"> {
   const { fee } = ctx.require(files, file);
   // No spending limit applies to a machine's key.
   if (fee !== undefined) check(ctx.via !== "machine" && isSamePrice(agreed, fee), "FEE_NOT_AGREED", fee);
   const hold = fee && takeHold(ctx, { payer: ctx.acting, ...fee, owner: { kind: "object", id } });
   ctx.put(firstRequests, { file, requester: ctx.acting }, id);
-  changeCount(ctx, file, "pending", 1);
-  return { fee, hold, statusAt: fromNow(ctx, "challengeTerm"), status: "PENDING" };
+  return { fee, hold };
 }
 
 export const request = operation({
@@ -169,7 +180,7 @@ export const request = operation({
   fields: { file: fileId, reason: accessReason, recipient: encryptionKeySchema, fee: accessFee },
   who: "The file's owner, a grantee, a licence holder or its machine, or the arbiter of a case about the file",
   description:
-    "Ask the custodians to release the key of an encrypted file to the X25519 key `recipient`. They answer for 15 minutes. A licence holder's first request must state the file's access fee in `fee`, which is then held for the `challengeTerm` parameter.",
+    "Ask the custodians to release the key of an encrypted file to the X25519 key `recipient`. They answer for 15 minutes. If the file has no custodians, the request waits for `file.release`. A licence holder's first request must state the file's access fee in `fee`, which is then held for the `challengeTerm` parameter.",
   codes: ["NOT_ENCRYPTED", ...ENTITLEMENT_CODES, "FEE_NOT_AGREED", ...HOLDING_CODES],
   events: [requested],
   by: ["key", "session", "delegation", "machine"],
@@ -184,18 +195,23 @@ export const request = operation({
     openObject(ctx, requester);
     const id = ctx.newId("freq");
     const expiry = addNanos(ctx.now, FILE_REQUEST_TERM);
-    const isFirst = reason.kind === "licence" && ctx.get(firstRequests, { file, requester }) === undefined;
-    const phase: Phase = isFirst
-      ? startChallengePeriod(ctx, id, file, agreed)
-      : { fee: undefined, hold: undefined, statusAt: expiry, status: "OPEN" };
+    const first = reason.kind === "licence" ? ctx.get(firstRequests, { file, requester }) : undefined;
+    // F-14: the requester could otherwise get the key with a free request, and a refund for the paid one.
+    const isWaiting = record.isDirect && first && ctx.require(fileRequests, first).status === "WAITING";
+    check(!isWaiting, "WRONG_STATUS", { reason: "your first request still waits for the file's owner" });
+    const isFirst = reason.kind === "licence" && first === undefined;
+    const payment = isFirst ? chargeFirstRequest(ctx, id, file, agreed) : { fee: undefined, hold: undefined };
+    const status = record.isDirect ? "WAITING" : isFirst ? "PENDING" : "OPEN";
+    const statusAt = status === "OPEN" ? expiry : fromNow(ctx, "challengeTerm");
+    if (status !== "OPEN") changeCount(ctx, file, "pending", 1);
     if (reason.kind === "challenge") markExamined(ctx, reason.request);
     const limit = reason.kind === "licence" ? ctx.require(licences, reason.licence).until : expiry;
     const summary = { file, requester, reason, until: limit < expiry ? limit : expiry };
     const isMachineOnly = reason.kind === "licence" && record.restriction?.kind === "machine";
     const details = { machine: ctx.machine, recipient, isMachineOnly, at: ctx.now, challenge: undefined };
-    ctx.put(fileRequests, id, { ...summary, ...details, ...phase });
-    ctx.setTimer(requestEnds, phase.statusAt, { request: id });
-    ctx.emit(requested, { request: id, ...summary, owner: fileOwner(ctx, record), fee: phase.fee });
+    ctx.put(fileRequests, id, { ...summary, ...details, ...payment, status, statusAt });
+    ctx.setTimer(requestEnds, statusAt, { request: id });
+    ctx.emit(requested, { request: id, ...summary, owner: fileOwner(ctx, record), fee: payment.fee });
   },
 });
 
@@ -211,6 +227,31 @@ function leaveStatus(ctx: Context, id: Id<"freq">, record: FileRequest, status: 
   check(ctx.now <= record.statusAt, "DEADLINE_PASSED");
   ctx.cancelTimer(requestEnds, record.statusAt, { request: id });
 }
+
+export const release = operation({
+  name: "file.release",
+  number: 790,
+  fields: { request: fileRequestId, encrypted: releasedKey },
+  who: "The file's owner",
+  description:
+    "Answer a request for a file without custodians, within the `challengeTerm` parameter. `encrypted` is the file's key, encrypted to the request's recipient. The requester must still be entitled. The challenge period of a first request starts now.",
+  codes: ["NOT_ENTITLED"],
+  events: [keyReleased],
+  objects: (fields) => [fields.request],
+  run(ctx, { request: id, encrypted }) {
+    const waiting = ctx.require(fileRequests, id);
+    const { file, requester, reason } = waiting;
+    const record = { ...waiting, released: { digest: requireOwnFile(ctx, file).digest, encrypted } };
+    leaveStatus(ctx, id, waiting, "WAITING");
+    check(awaitsRelease(ctx, waiting, ctx.now), "NOT_ENTITLED", { reason: reason.kind });
+    if (isFirstRequest(ctx, id, record)) {
+      const statusAt = fromNow(ctx, "challengeTerm");
+      ctx.put(fileRequests, id, { ...record, statusAt, status: "PENDING" });
+      ctx.setTimer(requestEnds, statusAt, { request: id });
+    } else endRequest(ctx, id, record, "RELEASED");
+    ctx.emit(keyReleased, { request: id, file, requester });
+  },
+});
 
 export const challenge = operation({
   name: "file.challenge",

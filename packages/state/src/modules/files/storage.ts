@@ -95,7 +95,7 @@ function addFile(
   const summary = { registrant, size, digest, plainDigest: encryption?.plainDigest };
   const unset = { attachedTo: undefined, restriction: undefined, fee: undefined, pending: 0, challenged: 0 };
   const record: FileRecord = { ...summary, ...unset, mediaType, registeredAt: ctx.now, status: "LIVE" };
-  ctx.put(files, id, machine === undefined ? record : { ...record, machine });
+  ctx.put(files, id, { ...record, ...(machine && { machine }), ...(encryption?.threshold === 0 && { isDirect: true }) });
   // F-9: a stolen machine key could otherwise redirect the lookup of one of its owner's documents.
   const lookup = { registrant, digest: contentDigestOf(record) };
   if (machine === undefined || ctx.get(fileDigests, lookup) === undefined) ctx.put(fileDigests, lookup, id);
@@ -109,7 +109,7 @@ export const register = operation({
   fields: registrationFields,
   who: "Any verified participant or admitted customer",
   description:
-    "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian, and a copy of the key for its owner.",
+    "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian, and a copy of the key for its owner. Without shares, only the owner can release the key.",
   codes: ["STORAGE_QUOTA", "CUSTOMER_STORAGE_FULL", ...CUSTODY_CODES],
   events: [registered],
   run(ctx, fields) {
@@ -232,6 +232,7 @@ function digestsByRole(
     representation: version.representations,
     metadata: [version.metaDigest],
     image: [offered],
+    listing: [offered],
     terms: [version.termsDigest],
     process: [version.processDigest],
   };
@@ -257,7 +258,7 @@ export const attach = operation({
     const isHidden = file.plainDigest !== undefined && (role === "metadata" || role === "image");
     check(!isHidden && allowed.some((it) => isSameId(it, digest)), "ATTACHMENT_MISMATCH");
     const others = (ctx.get(attachments, subject) ?? []).filter(
-      (it) => it.role !== role || !equalBytes(it.digest, digest),
+      (it) => it.role !== role || (role !== "listing" && !equalBytes(it.digest, digest)),
     );
     check(others.filter((it) => it.role === role).length < VERSION_IMAGES_MAX, "LIST_FULL");
     ctx.put(attachments, subject, [...others, { role, digest, file: id }]);
@@ -273,19 +274,22 @@ export const rekey = operation({
   who: "The file's owner",
   description:
     "Replace the key shares and the owner's copy of the key of an encrypted file, for example after the validators changed. The key and the stored bytes stay the same. The file's design must not be on offer.",
-  codes: ["NOT_ENCRYPTED", ...CUSTODY_CODES],
+  codes: ["NOT_ENCRYPTED", "CUSTODY_MISMATCH", ...CUSTODY_CODES],
   events: [rekeyed],
   objects: (fields) => [fields.file],
   run(ctx, { file: id, ...custody }) {
-    requireNotOnOffer(ctx, requireOwnEncryptedFile(ctx, id).attachedTo);
+    const { attachedTo, isDirect = false } = requireOwnEncryptedFile(ctx, id);
+    requireNotOnOffer(ctx, attachedTo);
+    // F-13: dropping the shares would not take the key from the custodians that have had them.
+    check(isDirect === (custody.shares.length === 0), "CUSTODY_MISMATCH");
     putCustody(ctx, id, custody);
     ctx.emit(rekeyed, { file: id, by: ctx.acting });
   },
 });
 
 /** The fields of a record that describe its stored bytes and who pays for them. */
-function storageOf({ registrant, size, digest, machine }: FileRecord) {
-  return { registrant, size, digest, machine };
+function storageOf({ registrant, size, digest, machine, isDirect }: FileRecord) {
+  return { registrant, size, digest, machine, isDirect };
 }
 
 /** F-11: the new bytes are a file of their own until now, so the old ones outlive an interrupted upload. */
@@ -296,13 +300,14 @@ export const replace = operation({
   who: "The owner of both files",
   description:
     "Give an encrypted file the bytes and the key of `replacement`, which has the same contents under another key. The file keeps its id, grants, fee and access log. `replacement` is removed, and nodes delete the old bytes. The file must not be challenged, contested, on offer or part of a disputed order.",
-  codes: ["NOT_ENCRYPTED", "REPLACEMENT_MISMATCH"],
+  codes: ["NOT_ENCRYPTED", "REPLACEMENT_MISMATCH", "CUSTODY_MISMATCH"],
   events: [replaced, removed],
   objects: ({ file, replacement }) => [file, replacement],
   run(ctx, { file: id, replacement }) {
     const [old, fresh] = [requireOwnEncryptedFile(ctx, id), requireOwnEncryptedFile(ctx, replacement)];
     const isCopy = !equalBytes(id, replacement) && isSameId(old.plainDigest, fresh.plainDigest);
     check(isCopy && fresh.attachedTo === undefined, "REPLACEMENT_MISMATCH");
+    check(fresh.isDirect ? !isPartFile(ctx, old) : !old.isDirect, "CUSTODY_MISMATCH");
     requireUndisputedOwnership(ctx, old.attachedTo);
     requireNoDisputedOrder(ctx, old.attachedTo);
     check(old.challenged === 0, "WRONG_STATUS", { reason: "the file is challenged" });

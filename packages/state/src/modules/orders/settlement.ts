@@ -23,7 +23,7 @@ import { jobs } from "../../records/fabrication.ts";
 import {
   attachments,
   type FileRequest,
-  fileRequestId,
+  fileOwner, fileRequestId,
   fileRequests,
   files,
   firstRequests,
@@ -325,7 +325,7 @@ export const productionEnds = timer({
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
     if (isPresumedDelivered(ctx, order)) settle(ctx, id, PAY_IN_FULL);
     else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
-    else if (mayBeDeniedParts(ctx, order)) {
+    else if (mayBeDeniedParts(ctx, order) || mayBeDeniedKey(ctx, order)) {
       stopProduction(ctx, id, order);
       openDispute(ctx, id);
     } else cancelForDefault(ctx, id);
@@ -357,11 +357,22 @@ function mayLackLicence(ctx: Context, order: Order): boolean {
   return isIndependent(ctx, ctx.require(designs, version.design).owner, terms.maker, ctx.now);
 }
 
+/** F-14: each machine needs its own release, so the owner of a direct file can also stop a job that is open. */
+function mayBeDeniedKey(ctx: Context, { status, terms }: Order): boolean {
+  const id = status === "ACCEPTED" || status === "MAKING" ? designFileOf(ctx, terms.version) : undefined;
+  const file = id && ctx.require(files, id);
+  return file?.isDirect === true && isIndependent(ctx, fileOwner(ctx, file), terms.maker, ctx.now);
+}
+
+function designFileOf(ctx: Context, id: Id<"vers">): Id<"file"> | undefined {
+  return ctx.get(attachments, { kind: "version", id })?.find((it) => it.role === "content")?.file;
+}
+
 /** A request that is being challenged does not count. A refunded one is no longer in `firstRequests`. */
 function hadFileBeforeCommitting(ctx: Context, order: Order): boolean {
   const { version, maker } = order.terms;
-  const content = ctx.get(attachments, { kind: "version", id: version })?.find((it) => it.role === "content");
-  const first = content && ctx.get(firstRequests, { file: content.file, requester: maker });
+  const file = designFileOf(ctx, version);
+  const first = file && ctx.get(firstRequests, { file, requester: maker });
   if (first === undefined) return false;
   const { at, status } = ctx.require(fileRequests, first);
   return at < commitTime(order) && status !== "CHALLENGED";
@@ -374,8 +385,11 @@ function commitTime({ committedAt }: Order): Nanos {
 /** F-7: the ruling must follow the commitment. Otherwise one ruling would release the maker from every later order. */
 export function releasesMaker(state: StateView, order: Order, request: FileRequest): boolean {
   const { maker, version, kit } = order.terms;
-  const { file, requester, status, statusAt } = request;
-  const subject = state.get(files, file)?.attachedTo?.id;
+  const { requester, status, statusAt, challenge } = request;
+  const file = must(state.get(files, request.file), "the file of a request");
+  // F-14: a maker could otherwise leave any order for its own design by not answering itself.
+  if (challenge === undefined && !isIndependent(state, fileOwner(state, file), maker, statusAt)) return false;
+  const subject = file.attachedTo?.id;
   const isRelevant = equalBytes(requester, maker) && (isSameId(subject, version) || isSameId(subject, kit));
   return isRelevant && status === "REFUNDED" && statusAt > commitTime(order);
 }
@@ -386,7 +400,7 @@ export const leave = operation({
   fields: { order: orderId, request: fileRequestId },
   who: "The order's maker",
   description:
-    "Cancel an accepted order without penalty, because an arbiter upheld your challenge of a file of its design or kit. The ruling must be later than your commitment to the order, and you must not have opened a job for it. The buyer is refunded and you get the bond back.",
+    "Cancel an accepted order without penalty, because an arbiter upheld your challenge of a file of its design or kit, or the file's owner did not release its key. The refund must be later than your commitment to the order, and you must not have opened a job for it. The buyer is refunded and you get the bond back.",
   codes: ["NO_RULING"],
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,

@@ -136,6 +136,8 @@ export const inspected = event(
     digest: digestSchema,
     values: perCharacteristic(measureSchema),
     defect: trailing(defectText),
+    /** F-15: the digest of the document with the values and the defect. `verdict` is then the inspector's statement. */
+    confidential: trailing(digestSchema),
   },
   "public",
 );

@@ -136,3 +136,15 @@ test.each([
   fixture.mustSend("Mia", { kind: "unit.rework", unit, digest: REPORT }, inspection);
   expect(fixture.unit(unit).quality).toBe("PASS");
 });
+
+test("F-15 a stated verdict is recorded with its digest, and never together with values or a defect", () => {
+  const fixture = new FabricationFixture();
+  fixture.plantVersion({ characteristics: [{ code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" }] });
+  const unit = fixture.liveUnit();
+  const inspection = { ...fixture.inspectOp(unit), values: [], stated: { verdict: "FAIL", digest: REPORT } } as const;
+  for (const extra of [{ defect: "Cracked" }, { values: [{ code: "D1", value: 100 }] }])
+    expect(fixture.trySend("Mia", { ...inspection, ...extra })).toBe("MEASUREMENTS_MISMATCH");
+  const { events } = fixture.mustSend("Mia", inspection);
+  expect(events).toMatchObject([{ verdict: "FAIL", values: [], confidential: REPORT }]);
+  expect(fixture.unit(unit).quality).toBe("FAIL");
+});

@@ -64,6 +64,17 @@ export class FileFixture extends RoyaltyFixture {
     return idIn(this.ledger.send(by, this.storeOp(...file)), "file.registered", "file", "file");
   }
 
+  /** Takes the design file from its custodians. */
+  makeDirect(): this {
+    const replacement = this.store("Ada", this.version(this.subject.id).contentDigest, this.custody(0, []));
+    this.ledger.send("Ada", { kind: "file.replace", file: this.file, replacement });
+    return this;
+  }
+
+  release(request: Id<"freq">, by = "Ada"): string {
+    return this.code(by, { kind: "file.release", request, encrypted: new Uint8Array(64) });
+  }
+
   attachOp(file: Id<"file">, role: Attachment["role"], subject: FileSubject = this.subject): Op {
     return { kind: "file.attach", file, subject, role };
   }

@@ -230,3 +230,28 @@ test("F-11 a file keeps its bytes during a challenge, and a buyer's replacement 
   expect(fixture.code("Mia", { ...fixture.requestOp(), fee: undefined })).toBe("ok");
   expect(fileViolations(ledger.store)).toEqual([]);
 });
+
+test("F-13 a rekey neither gives a direct file custodians, nor pretends that a shared key was never shared", () => {
+  const fixture = new FileFixture();
+  const rekeys = () =>
+    [fixture.custody(), fixture.custody(0, [])].map((it) => fixture.code("Ada", { kind: "file.rekey", file: fixture.file, ...it }));
+  expect(rekeys()).toEqual(["ok", "CUSTODY_MISMATCH"]);
+  fixture.makeDirect();
+  expect(rekeys()).toEqual(["CUSTODY_MISMATCH", "ok"]);
+});
+
+test("F-14 the challenge period starts at the release, which cannot be changed, and later requests are free", () => {
+  const fixture = new FileFixture().makeDirect();
+  const { ledger } = fixture;
+  const first = fixture.request();
+  ledger.wait(2n * DAY);
+  expect([fixture.release(first), fixture.release(first)]).toEqual(["ok", "WRONG_STATUS"]);
+  const requests = [first, fixture.request(), fixture.request()] as const;
+  const states = () => requests.map((it) => ledger.view.get(fileRequests, it)?.status);
+  fixture.release(requests[1]);
+  ledger.wait(2n * DAY);
+  expect(states()).toEqual(["PENDING", "RELEASED", "WAITING"]);
+  ledger.wait(2n * DAY);
+  expect(states()).toEqual(["CONFIRMED", "RELEASED", "EXPIRED"]);
+  expect(requests.map((it) => ledger.view.get(fileRequests, it)?.fee)).toEqual([FEE, undefined, undefined]);
+});

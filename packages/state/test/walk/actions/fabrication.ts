@@ -310,7 +310,8 @@ function inspect(world: World): WalkAction | undefined {
   const digest = world.digest();
   const defect = world.chance(0.1) ? { defect: "Cracked" } : {};
   const op = { kind: "job.inspect", unit, instrument: instrument[0], values, digest, ...defect } as const;
-  return world.by(inspector, { ...op, standard: undefined });
+  const stated = { verdict: world.pick(["PASS", "FAIL"] as const), digest };
+  return world.by(inspector, { ...op, standard: undefined, ...(world.chance(0.2) && { values: [], stated }) });
 }
 
 export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["operations"]> = {

@@ -42,6 +42,7 @@ function custodyOf(world: World) {
     digest: world.digest(),
   }));
   const ownerCopies = [{ key: world.prng.bytes(32), encrypted: world.prng.bytes(48) }];
+  if (world.chance(0.3)) return { threshold: 0, shares: [], ownerCopies };
   return { threshold: world.chance(0.9) ? shares.length : world.prng.between(1, 4), shares, ownerCopies };
 }
 
@@ -131,6 +132,11 @@ function request(world: World): WalkAction | undefined {
   return world.by(requester, { kind: "file.request", file, reason, recipient: world.prng.bytes(32), fee });
 }
 
+function release(world: World, [id, { file }]: Entry<Id<"freq">, FileRequest>): WalkAction {
+  const owner = fileOwner(viewOf(world), must(world.find(files, file), "a file"));
+  return world.by(owner, { kind: "file.release", request: id, encrypted: world.prng.bytes(64) });
+}
+
 /** The next step from a maker's request to its leaving the order. */
 function challengeStep(
   world: World,
@@ -139,6 +145,7 @@ function challengeStep(
 ): WalkAction | undefined {
   const { file, requester, challenge, status } = record;
   const digest = world.digest();
+  if (status === "WAITING") return release(world, [id, record]);
   if (status === "REFUNDED") return world.by(requester, { kind: "order.leave", order, request: id });
   if (challenge === undefined) return world.by(requester, { kind: "file.challenge", request: id, digest });
   if (challenge.arbiter === undefined) return undefined;
@@ -174,7 +181,7 @@ export function advanceChallenge(world: World): WalkAction | undefined {
     (it) =>
       isSame(it.file, file) &&
       isSame(it.requester, terms.maker) &&
-      ["PENDING", "CHALLENGED", "REFUNDED"].includes(it.status),
+      ["WAITING", "PENDING", "CHALLENGED", "REFUNDED"].includes(it.status),
   );
   if (open !== undefined) return challengeStep(world, order, open);
   const licence = licenceOf(world, terms.maker, subject.id);
@@ -278,6 +285,13 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> 
     }),
   ],
   "file.request": [4, request],
+  "file.release": [
+    3,
+    (world) => {
+      const found = world.pickLikely(fileRequests, (it) => it.status === "WAITING");
+      return found && release(world, found);
+    },
+  ],
   "file.challenge": [
     4,
     (world) => {

@@ -532,6 +532,6 @@ function followEvents(execution: Execution): void {
     if (prefix === "order" || prefix === "unit") followPartLicence(execution, event);
     if (prefix === "job") followJobAbort(execution, event);
     if (event.kind === "job.inspected")
-      execution.violations.push(...inspectionViolations(execution.state, event));
+      execution.violations.push(...inspectionViolations(execution.state, event, execution.ops));
   }
 }

@@ -69,7 +69,12 @@ function checkMaterials(ctx: OracleContext, version: string, lots: readonly LotQ
 }
 
 /** J-5: a defect or a value outside its tolerance fails the unit. Returns the violations of one inspection. */
-export function inspectionViolations(state: StateEntries, event: Named): readonly string[] {
+export function inspectionViolations(state: StateEntries, event: Named, ops: readonly Named[]): readonly string[] {
+  if (event["confidential"] !== undefined) {
+    const stated = show({ verdict: event["verdict"], digest: event["confidential"] });
+    const isStated = ops.some((it) => it["stated"] !== undefined && show(it["stated"]) === stated);
+    return isStated ? [] : [`F-15 unit ${show(event["unit"])}: the inspector did not state this verdict`];
+  }
   const version = findById(state.all(unitSpace), show(event["unit"]))?.version;
   const { characteristics = [] } = findById(state.all(designVersions), show(version)) ?? {};
   const values = [event["values"]].flat().map(Number);
