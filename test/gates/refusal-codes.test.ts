@@ -21,7 +21,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "order.place order.buy order.accept order.approve offer.take job.open contract.offer contract.accept",
     "It skips zero.",
   ],
-  ["AMOUNT_ZERO", "seal.report unit.regularise receivable.accept invoice.matures", "It skips zero."],
+  ["AMOUNT_ZERO", "offer.publish order.propose seal.report unit.regularise receivable.accept invoice.matures", "It skips zero."],
   [
     "AMOUNT_ZERO",
     "unit.accept lot.accept design.accept",
@@ -50,6 +50,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "An amendment changes neither the bond nor the licence.",
   ],
   ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "order.place order.buy", "It has no licence."],
+  ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "offer.take", "`offer.publish` reserved the quota."],
   ["TERMS_INCOMPLETE", "rateCard.set order.buy", "A rate card has no release conditions."],
   ["KIT_MISMATCH IN_DEFAULT", "order.buy", "It has no kit and no payment terms."],
   ["BOND_TOO_LOW", "order.buy", "`rateCard.set` checked the bond."],
@@ -121,5 +122,17 @@ test("L-6 a code planted in a shared function is found for the operations and ti
   expect(["order.windowEnds", "pay.transfer"].map((it) => found.has(`${it} NOT_FROZEN`))).toEqual([
     true,
     false,
+  ]);
+});
+
+test("L-94 only reviewed code reads a balance without the check in `money.ts`", () => {
+  const readers = TREE.filter(({ text }) => /\b(?:balanceOf\(|(?:get|require)\(\s*balances\b)/.test(text));
+  expect(readers.map((it) => it.path).sort()).toEqual([
+    "modules/channels/transfers.ts", // A freeze, and the payout of a removed member.
+    "modules/finance/payments.ts", // A timer.
+    "modules/finance/receivables.ts", // A freeze.
+    "modules/identity/customer-recovery.ts", // I-28.
+    "modules/payments/money.ts",
+    "modules/payments/transfers.ts", // A freeze.
   ]);
 });

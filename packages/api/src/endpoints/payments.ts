@@ -80,6 +80,8 @@ export const HOLD_PURPOSES = [
   "bidBonus",
   "rewardBudget",
   "bidDeposit",
+  "offerBonds",
+  "amendment",
   "invoicePool",
   "jobRoyalties",
   "accessFee",

@@ -199,6 +199,8 @@ const order = tuple({
       digest: digestSchema,
       /** FI-13: set once the financier of the order's advance has consented. */
       hasConsent: trailing(boolean),
+      /** A-8: what the buyer's own amendment would add to the escrow. */
+      hold: trailing(idSchema("hold")),
     }),
   ),
   until: optional(Nanos.schema),
@@ -309,7 +311,7 @@ export function currentArbiter({ dispute, terms: agreed }: Order): Id<"acct"> {
   return dispute?.isBackup === true ? agreed.backupArbiter : agreed.arbiter;
 }
 
-/** An offer's terms never change. Only `qtyLeft` and `status` do. */
+/** An offer's terms never change. Only `qtyLeft`, `status` and `bonds` do. */
 const offer = tuple({
   maker: acct,
   agreement: offerTermsSchema,
@@ -329,6 +331,8 @@ const offer = tuple({
   publishedAt: Nanos.schema,
   until: Nanos.schema,
   status: choice(["OPEN", "CLOSED"]),
+  /** A-1: the maker's bonds for the orders that an open firm offer can still take. */
+  bonds: trailing(idSchema("hold")),
 });
 export type Offer = ValueOf<typeof offer>;
 export const offers = entity(keyspace("offers", 100, offerId, offer, "members"), {

@@ -6,7 +6,7 @@ import { type Job, jobs } from "../../src/records/fabrication.ts";
 import { machines } from "../../src/records/identity.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
-import { orders } from "../../src/records/orders.ts";
+import { offers, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
@@ -36,6 +36,8 @@ export function fabricationViolations(reader: Reader): readonly string[] {
   for (const [, { job }] of readAll(reader, units)) unitTotals.add(job, 1);
   for (const [, { licence, quota }] of readAll(reader, orders))
     if (licence !== undefined) licenceTotals.add(licence, quota);
+  for (const [, { licence, firm, status, qtyLeft }] of readAll(reader, offers))
+    if (licence !== undefined && firm && status === "OPEN") licenceTotals.add(licence, qtyLeft);
   for (const [id, job] of readAll(reader, jobs)) {
     const faults = [...jobFaults(reader, job)];
     if (unitTotals.of(id) !== BigInt(job.made))

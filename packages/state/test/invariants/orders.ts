@@ -33,21 +33,23 @@ export function orderViolations(reader: Reader): readonly string[] {
     ];
     violations.push(...faults.map((it) => `order ${bytesToHex(id)}: ${it}`));
   }
-  for (const [id, { status, qtyLeft }] of readAll(reader, offers))
-    if (status === "OPEN" && qtyLeft === 0)
-      violations.push(`offer ${bytesToHex(id)}: OPEN with no quantity left`);
+  for (const [id, { status, qtyLeft, firm, agreement }] of readAll(reader, offers)) {
+    if (status === "OPEN" && qtyLeft === 0) violations.push(`offer ${bytesToHex(id)}: OPEN with no quantity left`);
+    if (owned.has(bytesToKey(id)) !== (status === "OPEN" && firm && agreement.bond > 0))
+      violations.push(`offer ${bytesToHex(id)}: its bonds do not match its status`);
+  }
   return violations;
 }
 
 /** FI-1: payment terms leave only the royalties, the kit fee and the fund's share in escrow. */
-function escrowPerUnit({ paymentTerms, unitPrice, table, fee, fundBps }: Order["terms"]): bigint {
+export function escrowPerUnit({ paymentTerms, unitPrice, table, fee, fundBps }: Order["terms"]): bigint {
   if (paymentTerms === undefined) return BigInt(unitPrice);
   const fund = (BigInt(unitPrice) * BigInt(fundBps) + 9_999n) / 10_000n;
   return table.reduce((sum, it) => sum + BigInt(it.amount), BigInt(fee) + fund);
 }
 
 /** A-15: shipping, and the tax on it and on the units, rounded half up. */
-function chargesIn({ charges, qty, unitPrice }: Order["terms"]): bigint {
+export function chargesIn({ charges, qty, unitPrice }: Order["terms"]): bigint {
   if (charges === undefined) return 0n;
   const taxable = BigInt(qty) * BigInt(unitPrice) + BigInt(charges.shipping);
   return BigInt(charges.shipping) + (taxable * BigInt(charges.taxBps) + 5_000n) / 10_000n;
@@ -93,7 +95,7 @@ function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<st
     const left = hold === undefined ? 0n : BigInt(view.get(holds, hold)?.left ?? -1);
     if (left !== amount) yield `${name} holds ${left}, expected ${amount}`;
   }
-  const referenced = [escrow, reserve, bond].filter((it) => it !== undefined).length;
+  const referenced = [escrow, reserve, bond, order.proposal?.hold].filter((it) => it !== undefined).length;
   if (referenced !== owned) yield `owns ${owned} holds but references ${referenced}`;
 }
 

@@ -74,6 +74,11 @@ const setUpWithoutTimers = (options: LedgerOptions) => new OrderFixture({ ...opt
 const OFFERS = casesOf(setUp, {
   "offer.publish": {
     ok: (it) => it.code("Mia", it.offerOp()),
+    INSUFFICIENT_FUNDS: (it) => it.code("Mia", it.offerOp({ maxOrders: undefined })),
+    FROZEN: (it) => [freeze(it, "Mia"), it.code("Mia", it.offerOp())],
+    CURRENCY_PAUSED: (it) => [pause(it), it.code("Mia", it.offerOp())],
+    LICENCE_EXHAUSTED: (it) => it.code("Mia", it.offerOp({ licence: it.plantLicence(4) })),
+    LICENCE_MISMATCH: (it) => it.code("Mia", it.offerOp({ licence: it.plantLicence(5, { order: NO_ORDER }) })),
     TERMS_CHANGED: (it) => it.code("Mia", it.offerOp({ maxDuesPerUnit: amount(0) })),
     ROLE_MISSING: (it) => it.code("Sue", it.offerOp()),
     NOT_VERIFIED: (it) => [unverify(it.ledger, "Mia"), it.code("Mia", it.offerOp())],
@@ -127,18 +132,13 @@ const OFFERS = casesOf(setUp, {
     INSUFFICIENT_FUNDS: (it) => it.code("Cy", take(it.offer({ unitPrice: amount(40_000) }))),
     FROZEN: (it) => {
       const offer = it.offer();
-      freeze(it, "Mia");
+      freeze(it, "Cy");
       it.code("Cy", take(offer));
     },
     CURRENCY_PAUSED: (it) => {
       const offer = it.offer();
       pause(it);
       it.code("Cy", take(offer));
-    },
-    LICENCE_EXHAUSTED: (it) => it.code("Cy", take(it.offer({ licence: it.plantLicence(1) }), 2)),
-    LICENCE_MISMATCH: (it) => {
-      const licence = it.plantLicence(1, { order: NO_ORDER });
-      it.code("Cy", take(it.offer({ licence })));
     },
   },
   "offer.ends": { ok: (it) => [it.offer(), it.ledger.wait(21n * DAY)] },
@@ -292,6 +292,18 @@ function amend(
   return agree(it, order, amendment(it, order, changes), meanwhile);
 }
 
+/** The buyer cannot pay for an amendment that it proposes or approves. */
+function unpaidAmendments(kind: "order.propose" | "order.approve") {
+  const send = (qty: number, prepare?: (it: OrderFixture) => void) => (it: OrderFixture) => {
+    const order = it.accepted();
+    const proposal = amendment(it, order, { qty });
+    it.mustSend("Mia", { kind: "order.propose", order, proposal });
+    prepare?.(it);
+    it.code("Cy", { kind, order, proposal });
+  };
+  return { INSUFFICIENT_FUNDS: send(200), FROZEN: send(4, (it) => freeze(it, "Cy")), CURRENCY_PAUSED: send(4, pause) };
+}
+
 /** An order whose inspection fee is paid and that is missing one scrapped unit. */
 function inspected(it: OrderFixture): Id<"ordr"> {
   const order = it.ready();
@@ -301,6 +313,7 @@ function inspected(it: OrderFixture): Id<"ordr"> {
 
 const AGREEMENTS = casesOf(setUp, {
   "order.propose": {
+    ...unpaidAmendments("order.propose"),
     ok: (it) => it.code("Cy", { kind: "order.propose", order: it.accepted(), proposal: { kind: "cancel" } }),
     NOT_FOUND: (it) => it.code("Cy", { kind: "order.propose", order: NO_ORDER, proposal: SETTLE }),
     NOT_YOURS: (it) => it.code("Max", { kind: "order.propose", order: it.delivered(), proposal: SETTLE }),
@@ -340,9 +353,7 @@ const AGREEMENTS = casesOf(setUp, {
       it.mustSend("Mia", accept(order, it.plantLicence(3)));
       agree(it, order, amendment(it, order, { qty: 4 }));
     },
-    INSUFFICIENT_FUNDS: (it) => amend(it, { qty: 200 }),
-    FROZEN: (it) => amend(it, { qty: 4 }, () => freeze(it, "Cy")),
-    CURRENCY_PAUSED: (it) => amend(it, { qty: 4 }, () => pause(it)),
+    ...unpaidAmendments("order.approve"),
   },
 });
 

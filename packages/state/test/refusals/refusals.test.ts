@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { MODULES, registry } from "../../src/modules/all.ts";
 import {
   addCoverage,
@@ -10,12 +10,33 @@ import {
 } from "../support/transition-table.ts";
 import { CASES } from "./all.ts";
 import type { Case } from "./cases.ts";
+import { Ledger } from "../support/ledger.ts";
+import { outsiderResult } from "./outsider.ts";
 
 const seen = new Map<Case, Coverage>();
 
+/** By operation. */
+const outsiderResults = new Map<string, Set<string>>();
+
+function runWithOutsider(it: Case, coverage: Coverage): void {
+  const { transaction } = Ledger.prototype;
+  const results = outsiderResults.get(it.transition) ?? new Set();
+  outsiderResults.set(it.transition, results);
+  const spy = vi.spyOn(Ledger.prototype, "transaction").mockImplementation(function (this: Ledger, sent) {
+    const result = sent.ops[0]?.kind === it.transition ? outsiderResult(this, sent) : undefined;
+    if (result !== undefined) results.add(result);
+    return transaction.call(this, sent);
+  });
+  try {
+    it.run(coverage);
+  } finally {
+    spy.mockRestore();
+  }
+}
+
 function coverageOf(it: Case): Coverage {
   const coverage: Coverage = seen.get(it) ?? new Map();
-  if (!seen.has(it)) it.run(coverage);
+  if (!seen.has(it)) runWithOutsider(it, coverage);
   seen.set(it, coverage);
   return coverage;
 }
@@ -60,4 +81,11 @@ test("L-18 suspension and withdrawal block every operation except the always-all
     ["SUSPENDED", "KIND_WITHDRAWN"].every((code) => timesOf(coverage, name, code) === 0);
   const open = registry.operations.filter((it) => isOpen(it.name));
   expect(open).toEqual(registry.operations.filter((it) => it.alwaysAllowed === true));
+});
+
+test("L-95 an outsider gets one refusal from each operation, whatever the state of a hidden record", () => {
+  totalCoverage(CASES);
+  const varying = [...outsiderResults].filter(([, results]) => results.size > 1);
+  expect(Object.fromEntries(varying.map(([name, results]) => [name, [...results].sort().join(", ")]))).toEqual({});
+  expect(outsiderResults.get("unit.release")).toEqual(new Set(["NOT_YOURS"]));
 });

@@ -60,11 +60,15 @@ export const createOffer = task({
     expiresIn: field.deadline("Open for", "How long the offer stays open").flag("expires").default("30d"),
     machine: fabricatorField("The machine whose model and region buyers see, if you have several kinds"),
     isFirm: field
-      .flag("Accept orders automatically", "Accept every order automatically. Each one holds your bond")
+      .flag("Accept orders automatically", "Accept every order automatically. Your bonds are held in advance")
       .flag("firm"),
+    maxOrders: field
+      .integer("Most orders", "The number of bonds that a firm offer holds. Each order uses one", 1, QTY_MAX)
+      .default("10")
+      .onlyIf("isFirm", "true"),
     ...termsFields,
     kit: dealKitField((context) => context.valueOf(designField)),
-    licence: dealLicenceField("The licence on which a firm offer's orders reserve their units", (context) =>
+    licence: dealLicenceField("The licence on which a firm offer reserves its units", (context) =>
       context.valueOf(designField),
     ),
     contract: contractField("It is a public file, because any member may take the offer"),
@@ -93,14 +97,18 @@ export const createOffer = task({
         acceptBy: dueAt,
         dueAt,
       };
+      const maxOrders = Math.min(qty, input.maxOrders ?? qty);
+      const bonds = firm ? agreement.bond * maxOrders : 0;
       await client.confirm({
         title: `Offer up to ${qty} × ${await versionTitle(client, version)} until ${formatDeadline(until)}`,
         lines: [
           await moneyLine(client, "A buyer of one unit pays", orderTotal(sample), currency),
           ...(await plannedLines(client, sample)),
+          ...(bonds > 0 ? [await moneyLine(client, "Your bonds, held now", bonds, currency)] : []),
         ],
         notes: [
-          `You deliver within ${durationToText(leadTime)}. ${firm ? "Each order is accepted automatically, and your bond is held." : "You can accept or reject each order."}`,
+          `You deliver within ${durationToText(leadTime)}. ${firm ? "Each order is accepted automatically." : "You can accept or reject each order."}`,
+          ...(bonds > 0 ? [`The offer closes after order number ${maxOrders}. Unused bonds return when it ends.`] : []),
           ...(firm && agreement.paymentTerms !== undefined
             ? ["Any verified buyer that is not in default can order on credit, without your approval."]
             : []),
@@ -119,6 +127,7 @@ export const createOffer = task({
         firm,
         until,
         maxDuesPerUnit: royaltiesAndKitFee(dues),
+        maxOrders,
       });
     });
     const files = await storeDocuments(client, run, [contract], "public");
@@ -176,7 +185,7 @@ export const cancelOffer = task({
   name: "trade.offer.cancel",
   title: "Cancel the offer",
   summary: "Cancel your offer",
-  details: "Existing orders are not affected.",
+  details: "Unused bonds return to you. Existing orders are not affected.",
   examples: ['"Wheel hub" --as mia'],
   input: {
     offer: field

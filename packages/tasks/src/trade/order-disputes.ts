@@ -24,7 +24,6 @@ import {
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
 import { type HashedFile, hashFile, storeDocuments, textFile } from "../files/order-documents.ts";
-import { requireFunds } from "../payments/payments.ts";
 import { participantName } from "../records/names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Values } from "../runtime/field.ts";
@@ -425,14 +424,17 @@ function proposalOf(client: TaskClient, { terms, ruling }: Order, change: OrderC
 
 async function confirmProposal(client: TaskClient, verb: string, order: Order, proposal: OrderProposal) {
   const { terms } = order;
+  const held: string[] = [];
   if (proposal.kind === "amend") {
     const after = { ...terms, ...proposal.terms };
     await checkPrice(client, after);
-    if (equalBytes(terms.buyer, await client.me()))
-      await requireFunds(client, Math.max(0, escrowTotal(after) - escrowTotal(terms)), terms.currency);
+    const added = escrowTotal(after) - escrowTotal(terms);
+    if (added > 0 && equalBytes(terms.buyer, await client.me()))
+      held.push(`Another ${await client.money(added, terms.currency)} of your money is held now.`);
   }
   const title = `${verb} to ${proposal.kind} the order for ${await describeGoods(client, terms)}`;
-  await client.confirm({ title, ...(await describeProposal(client, order, proposal)) });
+  const { lines, notes = [] } = await describeProposal(client, order, proposal);
+  await client.confirm({ title, lines, notes: [...held, ...notes] });
 }
 
 export async function describeProposal(

@@ -33,6 +33,8 @@ const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: st
   bidBonus: ["Bonus for an early bid", "Paid to the winner at settlement, and the rest returns"],
   rewardBudget: ["Reward budget", "Pays approved claims, and the rest returns at the end"],
   bidDeposit: ["Bid deposit", "Becomes your bond if you win"],
+  offerBonds: ["Bonds for an offer", "Each order takes one, and the rest returns when the offer ends"],
+  amendment: ["Proposed change to an order", "Goes into escrow if the maker approves"],
   invoicePool: ["Paid towards an invoice", "Goes to its holders on the due date"],
   jobRoyalties: ["Royalties for a job", "Paid as you make the units"],
   accessFee: ["File access fee", "Paid to the owner after the challenge period"],

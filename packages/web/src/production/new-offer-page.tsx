@@ -86,8 +86,8 @@ function OfferForm({ id, version: { currency, policy }, machines }: Awaited<Retu
       onSubmit={() => start(createOffer, fields.entries, { onDone: () => route(OFFERS_PATH) })}
     >
       <div class="columns">{fields.render(...DEAL)}</div>
-      {fields.render("machine", "isFirm")}
-      <OrderTermsFields fields={fields} except={[...DEAL, "machine", "isFirm"]} />
+      {fields.render("machine", "isFirm", "maxOrders")}
+      <OrderTermsFields fields={fields} except={[...DEAL, "machine", "isFirm", "maxOrders"]} />
     </Form>
   );
 }

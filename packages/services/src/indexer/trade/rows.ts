@@ -5,7 +5,7 @@ import type { RowRule } from "../row-rule.ts";
 import { rowRule, toMilliseconds } from "../row-rule.ts";
 
 export const TRADE_ROWS: readonly RowRule[] = [
-  rowRule("offr", offers, ({ agreement }) => ({ version: agreement.version })),
+  rowRule("offr", offers, ({ agreement, bonds }) => ({ version: agreement.version, held: { offerBonds: bonds } })),
   rowRule("rfq", rfqs, ({ agreement, budget, deposit, bonus }) => ({
     version: agreement.version,
     held: { rfqBudget: budget, rfqDeposit: deposit, bidBonus: bonus?.hold },
@@ -24,6 +24,7 @@ export const TRADE_ROWS: readonly RowRule[] = [
       escrow,
       arbiterReserve: reserve,
       makerBond: bond,
+      amendment: order.proposal?.hold,
       bidBonus: state.get(orderBonuses, id)?.hold,
     };
     // the destination stays out of the index, which may be shared.

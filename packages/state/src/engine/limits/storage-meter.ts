@@ -25,9 +25,17 @@ import {
 } from "./budgets.ts";
 import { reserveShareOf } from "./essential-operations.ts";
 import type { Charged } from "./quota.ts";
+import { balances } from "../../records/payments.ts";
+import { accountUsage } from "../../records/identity.ts";
 
 /** The index stores events and records a second time, as text and with several keys. */
 const INDEXED_BYTES_FACTOR = 8;
+
+/**
+ * L-94: a number's encoding grows with its value, so a sender could measure another participant's balance or
+ * counts from its own usage. The numbers of accounts and currencies bound these entries.
+ */
+const UNCOUNTED: ReadonlySet<number> = new Set([balances.number, accountUsage.number]);
 
 const writer = new Writer();
 
@@ -73,7 +81,7 @@ export class StorageMeter {
   addResults(mark: number, events: readonly Named[], timers: number): Refusal | undefined {
     const { overlay, registry } = this;
     // A timer is removed when it runs, and no transaction would get its bytes back.
-    const growth = overlay.growthSince(mark, (it) => it !== registry.timerSpace.number);
+    const growth = overlay.growthSince(mark, (it) => it !== registry.timerSpace.number && !UNCOUNTED.has(it));
     const refusal = growth === 0 ? undefined : this.addState(growth);
     if (refusal !== undefined) return refusal;
     writer.reset();

@@ -21,7 +21,8 @@ const reject = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.case.id],
   run(ctx, { case: key }) {
-    const draw = ctx.require(arbiterDraws, key);
+    // L-95: a draw shows that the case is disputed.
+    const draw = ctx.get(arbiterDraws, key) ?? refuse("NOT_YOURS");
     const { filer, respondent, candidate } = draw;
     requireActing(ctx, respondent);
     if (candidate === undefined) refuse("WRONG_STATUS", { reason: "no arbiter has been drawn yet" });

@@ -20,6 +20,7 @@ import { unitId } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { closeObject, removeDependent } from "../identity/guards.ts";
 import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
+import { requireActing } from "../../engine/checks.ts";
 
 export type ContractId = Id<"ctrt">;
 
@@ -57,7 +58,8 @@ export function requireContract(
   ...statuses: readonly Contract["status"][]
 ): Contract {
   const contract = ctx.require(contracts, id);
-  if (!statuses.includes(contract.status))
+  requireActing(ctx, contract.terms.provider, contract.terms.customer, contract.terms.arbiter);
+    if (!statuses.includes(contract.status))
     refuse("WRONG_STATUS", { status: contract.status, expected: statuses.join(" or ") });
   check(contract.until === undefined || ctx.now <= contract.until, "DEADLINE_PASSED");
   return contract;

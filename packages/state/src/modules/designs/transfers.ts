@@ -92,6 +92,7 @@ export const accept = operation({
     const design = requireDesign(ctx, id);
     const from = design.owner;
     const terms = ctx.get(designOffers, id);
+    requireActing(ctx, from, terms?.to);
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const to = ctx.acting;
     requireActing(ctx, terms.to);
@@ -121,8 +122,8 @@ export const rescind = operation({
   run(ctx, { design: id }) {
     const { owner } = requireDesign(ctx, id);
     const terms = ctx.get(designOffers, id);
+    requireActing(ctx, owner, terms?.to);
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
-    requireActing(ctx, owner, terms.to);
     ctx.cancelTimer(offerExpires, terms.until, { design: id });
     ctx.remove(designOffers, id);
     ctx.emit(rescinded, { design: id, by: ctx.acting });

@@ -230,6 +230,7 @@ function subjectOf(purpose: Purpose): Uint8Array {
 function planOf(ctx: Context, purpose: Purpose, settings: Digest): Plan {
   if (purpose.kind === "order") {
     const order = ctx.require(orders, purpose.order);
+    requireActing(ctx, order.terms.maker);
     if (order.terms.kit === undefined) requireNoKitFeeOwed(ctx, order, settings);
     return orderPlan(ctx, purpose.order);
   }
@@ -277,14 +278,17 @@ function reserveLicence(
 ): void {
   const covered = order === undefined ? 0 : jobOpened(ctx, order, job, qty);
   if (licence === undefined) return;
-  check(licenceCovers(ctx.require(licences, licence), request), "LICENCE_MISMATCH");
+  const record = ctx.require(licences, licence);
+  requireActing(ctx, record.grantee);
+  check(licenceCovers(record, request), "LICENCE_MISMATCH");
   if (qty > covered) reserveQuota(ctx, licence, request, qty - covered);
 }
 
 function reserveLots(ctx: Context, { materials }: Version, lots: LotQuantities): void {
   requireDistinct(lots.map((it) => bytesToKey(it.lot)));
   for (const { lot, quantity } of lots) {
-    const { class: name, unit } = ctx.require(lotSpace, lot);
+    const { class: name, unit, owner } = ctx.require(lotSpace, lot);
+    requireActing(ctx, owner);
     const isListed = materials.some((it) => it.class === name && it.unit === unit);
     // J-1: a recall of a lot must also reach the units of designs that list no materials.
     check(isListed || materials.length === 0, "MATERIAL_MISMATCH");
@@ -506,7 +510,8 @@ function requireActiveJob(ctx: Context, id: Id<"job">): Job {
 /** Requires the consumption of each material class to be within the design's per-piece bounds. */
 function checkMass(ctx: Context, { materials }: Version, consumed: LotQuantities, pieces: number): void {
   const consumedLots = consumed.map(({ lot, quantity }) => ({ ...ctx.require(lotSpace, lot), quantity }));
-  for (const { class: name, unit, min, max } of materials) {
+  for (const { owner } of consumedLots) requireActing(ctx, owner);
+    for (const { class: name, unit, min, max } of materials) {
     const matching = consumedLots.filter((it) => it.class === name && it.unit === unit);
     const sum = matching.reduce((total, it) => total + BigInt(it.quantity), 0n);
     const isWithin = sum >= BigInt(min) * BigInt(pieces) && sum <= BigInt(max) * BigInt(pieces);
@@ -645,8 +650,8 @@ const inspect = operation({
   run(ctx, { unit: id, instrument, values, digest, standard, defect, stated }) {
     const unit = ctx.require(units, id);
     const inspector = ctx.acting;
-    requireInspectable(ctx, unit);
     requireInspector(ctx, unit, standard);
+    requireInspectable(ctx, unit);
     requireCalibrated(ctx, instrument);
     const { characteristics } = ctx.require(designVersions, unit.version);
     const { verdict: byTolerances, measured } = compareMeasurements(stated ? [] : characteristics, values);
@@ -687,13 +692,10 @@ function requireInspectable(ctx: Context, { status, owner, maker, quality, order
 /** Checks who may inspect. An inspector named in the order was checked for independence at placement. */
 function requireInspector(ctx: Context, { order, maker }: Unit, standard: Id<"stnd"> | undefined): void {
   const named = order === undefined ? undefined : ctx.require(orders, order).terms.inspector;
-  if (named !== undefined) {
-    requireActing(ctx, named);
-    return;
-  }
-  if (equalBytes(maker, ctx.acting)) return;
-  if (standard === undefined) return refuse("NOT_ACCREDITED");
-  requireAccredited(ctx, standard, "lab");
+  if (equalBytes(named ?? maker, ctx.acting)) return;
+  // L-95: only the maker and laboratories learn whether the order names an inspector.
+  if (!equalBytes(maker, ctx.acting)) requireAccredited(ctx, standard ?? refuse("NOT_ACCREDITED"), "lab");
+  check(named === undefined, "NOT_YOURS");
   requireIndependent(ctx, maker, ctx.acting);
 }
 

@@ -16,7 +16,7 @@ import {
 } from "../invoice-lifecycle/events.ts";
 import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
 import { cancelAdvanceRequest, endAdvance, loanFields } from "../orders/financing.ts";
-import { changeOrder, replaceOrder, requireOrder } from "../orders/lifecycle.ts";
+import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../orders/lifecycle.ts";
 import { ORDER_PROPOSAL_STATUSES, proposalDigest } from "../orders/proposals.ts";
 import { makerShare } from "../orders/terms.ts";
 import { HOLDING_CODES, transfer } from "../payments/money.ts";
@@ -51,7 +51,7 @@ export const request = operation({
   events: [advanceRequested],
   by: ["key"],
   run(ctx, { order: id, financier, amount, repayment, lateInterest }) {
-    const order = requireOrder(ctx, id, ...ADVANCE_ORDER_STATUSES);
+    const order = requireOwnOrder(ctx, id, ...ADVANCE_ORDER_STATUSES);
     const { terms } = order;
     const { maker, version, currency } = terms;
     requireActing(ctx, maker);

@@ -43,6 +43,8 @@ export function mayRecover(
   }
   const known = ctx.get(knownPayers, account);
   if (!known?.isConfirmed || !isSameId(known.recovers, key.subarray(0, KEY_FINGERPRINT_BYTES))) return false;
+  // L-94: a payment earlier in the same transaction would let the registrar measure the balance for free.
+  if (ctx.opIndex > 0) return false;
   // A thief whose payment was confirmed by mistake must not gain the money that came from others.
   const { free = 0, held = 0 } = ctx.get(balances, { account, currency: known.currency }) ?? {};
   return free + held <= known.paid;

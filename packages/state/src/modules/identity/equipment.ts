@@ -259,6 +259,7 @@ export const accept = operation({
   run(ctx, { machine: id }) {
     const machine = ctx.require(machines, id);
     const { owner: from, offer: to } = machine;
+    requireActing(ctx, from, to);
     check(to !== undefined, "WRONG_STATUS", { reason: "the machine is not on offer" });
     requireActing(ctx, to);
     requireVerified(ctx, to);
@@ -282,8 +283,8 @@ export const rescind = operation({
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = ctx.require(machines, id);
-    check(machine.offer !== undefined, "WRONG_STATUS", { reason: "the machine is not on offer" });
     requireActing(ctx, machine.owner, machine.offer);
+    check(machine.offer !== undefined, "WRONG_STATUS", { reason: "the machine is not on offer" });
     ctx.put(machines, id, { ...machine, offer: undefined });
     ctx.emit(machineRescinded, { machine: id });
   },

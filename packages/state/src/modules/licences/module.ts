@@ -171,12 +171,6 @@ function requireOwnOrder(ctx: Context, id: Id<"ordr">, version: Id<"vers">): voi
   check(status === "ACCEPTED" || status === "MAKING", "WRONG_STATUS", { expected: "ACCEPTED or MAKING" });
 }
 
-function requireActiveLicence(ctx: Context, id: Id<"licn">): Licence {
-  const licence = ctx.require(licences, id);
-  check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
-  return licence;
-}
-
 const revoke = operation({
   name: "licence.revoke",
   number: 453,
@@ -186,8 +180,9 @@ const revoke = operation({
   events: [licenceEnded],
   objects: (fields) => [fields.licence],
   run(ctx, { licence: id }) {
-    const licence = requireActiveLicence(ctx, id);
+    const licence = ctx.require(licences, id);
     requireActing(ctx, licensorOf(ctx, licence), licence.grantee);
+    check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     revokeLicence(ctx, id, licence, ctx.acting);
   },
 });
@@ -238,7 +233,7 @@ export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest
   }
   check(licenceCovers(licence, request), "LICENCE_MISMATCH");
   const left = request.test ? licence.testLeft : quotaLeft(licence);
-  // L-38: a buyer reserves quota by taking an offer, and must not learn how much the maker has left.
+  // L-38: a buyer reserves quota by approving an amendment, and must not learn how much the maker has left.
   const isGrantee = ctx.via !== "timer" && equalBytes(ctx.acting, licence.grantee);
   if (units > left) refuse("LICENCE_EXHAUSTED", isGrantee ? { left, units } : { units });
   if (request.test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft - units });

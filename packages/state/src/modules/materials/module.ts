@@ -553,6 +553,7 @@ export const accept = operation({
   run(ctx, { lot: id, quantity, price }) {
     const lot = requireLot(ctx, id);
     const { offer: terms, owner: from } = lot;
+    requireActing(ctx, from, terms?.to);
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const to = ctx.acting;
     requireActing(ctx, terms.to);
@@ -577,8 +578,8 @@ const rescind = operation({
   run(ctx, { lot: id }) {
     const lot = requireLot(ctx, id);
     const { offer: terms, owner } = lot;
+    requireActing(ctx, owner, terms?.to);
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
-    requireActing(ctx, owner, terms.to);
     ctx.cancelTimer(offerExpires, terms.until, { lot: id });
     ctx.put(lots, id, { ...lot, offer: undefined, status: "OPEN" });
     ctx.emit(lotRescinded, { lot: id, by: ctx.acting });

@@ -40,8 +40,8 @@ const CERTIFIER =
 function requireMeterCertifier(ctx: Context, id: Id<"unit">): void {
   const { owner, custodian } = holdersOf(ctx, requireInService(ctx, id));
   requireRole(ctx, ctx.acting, "certifier");
-  for (const party of [owner, custodian]) requireIndependent(ctx, ctx.acting, party);
   requireAuthorised(ctx, id);
+    for (const party of [owner, custodian]) requireIndependent(ctx, ctx.acting, party);
 }
 
 function valueFor(values: MeterValues, meter: Meter): number | undefined {

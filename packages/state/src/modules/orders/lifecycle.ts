@@ -58,6 +58,7 @@ import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { bonusPaid, refundBonus } from "./bonus.ts";
 import { closeAdvance } from "./financing.ts";
 import { endPartLicence } from "./part-licences.ts";
+import { requireActing } from "../../engine/checks.ts";
 
 const fields = { order: orderId } as const;
 /** Timer names only. The handlers are defined next to the related operations. */
@@ -92,6 +93,13 @@ export function requireOrder(ctx: Context, id: Id<"ordr">, ...statuses: readonly
   if (!statuses.includes(order.status)) refuse("WRONG_STATUS", { status: order.status });
   check(order.until === undefined || ctx.now <= order.until, "DEADLINE_PASSED");
   return order;
+}
+
+/** L-95: like `requireOrder`, but first refuses a sender that the order does not name. */
+export function requireOwnOrder(ctx: Context, id: Id<"ordr">, ...statuses: readonly Order["status"][]): Order {
+  const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = ctx.require(orders, id).terms;
+  requireActing(ctx, buyer, maker, inspector, carrier, arbiter, backupArbiter);
+  return requireOrder(ctx, id, ...statuses);
 }
 
 /** Stores a new order. Its parties cannot close their accounts while it is open (I-12). */
@@ -145,7 +153,7 @@ export function replaceOrder(ctx: Context, id: Id<"ordr">, after: Order): Order 
   const before = ctx.require(orders, id);
   const [last, next] = [TIMER_BY_STATUS[before.status], TIMER_BY_STATUS[after.status]];
   ctx.put(orders, id, after);
-  if (before.proposal !== undefined && after.proposal === undefined) ctx.remove(orderProposals, id);
+  if (before.proposal !== undefined && after.proposal === undefined) dropProposal(ctx, id, before);
   if (last !== next || before.until !== after.until) {
     if (last !== undefined && before.until !== undefined) ctx.cancelTimer(last, before.until, { order: id });
     setTimer(ctx, id, after);
@@ -157,6 +165,11 @@ export function replaceOrder(ctx: Context, id: Id<"ordr">, after: Order): Order 
     ctx.emit(statusChanged, { order: id, buyer, maker, status: after.status, until: after.until });
   }
   return after;
+}
+
+function dropProposal(ctx: Context, id: Id<"ordr">, { proposal }: Order): void {
+  ctx.remove(orderProposals, id);
+  refundHold(ctx, proposal?.hold);
 }
 
 /** F-11: the files of a disputed order's version and kit are evidence, so they keep their bytes. */
@@ -211,7 +224,7 @@ export function postponeOrder(
       : status === "SHIPPED" && { lateMax: Duration.of(terms.lateMax + by) };
   // Approving an earlier amendment would restore the old due date.
   const isAmending = ctx.get(orderProposals, id)?.kind === "amend";
-  if (isAmending) ctx.remove(orderProposals, id);
+  if (isAmending) dropProposal(ctx, id, order);
   const proposal = isAmending ? undefined : order.proposal;
   const purchase =
     order.purchase?.checkUntil === undefined
@@ -259,7 +272,7 @@ interface OrderHold {
 
 export function holdForOrder(
   ctx: Context,
-  id: Id<"ordr">,
+  id: Id<"ordr"> | Id<"offr">,
   { payer, currency, amount, from }: OrderHold,
 ): Id<"hold"> | undefined {
   if (amount === 0) return undefined;

@@ -47,25 +47,25 @@ import {
   openObject,
   requireCustomer,
   requireIndependent,
-  requireOwnKey,
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
 import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
-import { granted, RESERVE_QUOTA_CODES, reserveQuota } from "../licences/module.ts";
-import { HOLDING_CODES } from "../payments/money.ts";
+import { granted, releaseQuota, RESERVE_QUOTA_CODES, reserveQuota } from "../licences/module.ts";
+import { HOLDING_CODES, multiplyAmount } from "../payments/money.ts";
 import {
   addOrder,
   CANCELLATION_EVENTS,
   cancelOrder,
   changeOrder,
+  holdBalance,
   holdForOrder,
   offerClosed,
   placed,
   published,
   refundHold,
   refundOrder,
-  requireOrder,
+  requireOwnOrder,
   statusChanged,
   TIMERS,
   unplannedUnits,
@@ -357,7 +357,7 @@ export const accept = operation({
   events: [statusChanged, granted],
   objects: (fields) => [fields.order],
   run(ctx, { order: id, licence: chosen }) {
-    const order = requireOrder(ctx, id, "PLACED");
+    const order = requireOwnOrder(ctx, id, "PLACED");
     requireActing(ctx, order.terms.maker);
     requireRole(ctx, ctx.acting, "maker");
     checkIndependenceOnAccept(ctx, ctx.acting, order.terms);
@@ -378,7 +378,7 @@ export const useLicence = operation({
   codes: RESERVE_QUOTA_CODES,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, licence }) {
-    const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
+    const order = requireOwnOrder(ctx, id, "ACCEPTED", "MAKING");
     const { maker, version } = order.terms;
     requireActing(ctx, maker);
     // Switching licences lets the maker replace a scrapped unit after the old licence is used up or ends.
@@ -405,7 +405,7 @@ export const decline = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id }) {
-    const { terms } = requireOrder(ctx, id, "PLACED");
+    const { terms } = requireOwnOrder(ctx, id, "PLACED");
     requireActing(ctx, terms.maker);
     cancelUnaccepted(ctx, id, "declined");
   },
@@ -421,7 +421,7 @@ export const withdraw = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id }) {
-    const { terms } = requireOrder(ctx, id, "PLACED");
+    const { terms } = requireOwnOrder(ctx, id, "PLACED");
     requireActing(ctx, terms.buyer);
     cancelUnaccepted(ctx, id, "withdrawn");
   },
@@ -438,16 +438,22 @@ export const acceptanceEnds = timer({
   refund: refundOrder,
 });
 
-// A-1: public offers by makers. Taking a firm offer creates an accepted order and holds the maker's bond
-// without asking the maker again. To protect the maker's margin, an offer is valid only while the version's
-// price and the kit's fee are unchanged.
+// A-1: public offers by makers. Taking a firm offer creates an accepted order without asking the maker again,
+// so its bonds and licence quota are set aside at publication (L-94). To protect the maker's margin, an offer
+// is valid only while the version's price and the kit's fee are unchanged.
 //
 //   publish → OPEN → withdrawn, expired or sold out → CLOSED
 
 const OFFER_QTY_MAX = 1_000_000;
 
+function releaseOfferQuota(ctx: Context, { firm, licence }: Offer, units: number): void {
+  if (firm && licence !== undefined) releaseQuota(ctx, licence, { units, test: false });
+}
+
 function closeOffer(ctx: Context, id: Id<"offr">, offer: Offer): void {
-  ctx.put(offers, id, { ...offer, status: "CLOSED" });
+  ctx.put(offers, id, { ...offer, status: "CLOSED", bonds: undefined });
+  refundHold(ctx, offer.bonds);
+  releaseOfferQuota(ctx, offer, offer.qtyLeft);
   closeObject(ctx, offer.maker);
   ctx.emit(offerClosed, { offer: id, maker: offer.maker, left: offer.qtyLeft });
 }
@@ -456,11 +462,12 @@ export const offerEnds = timer({
   name: "offer.ends",
   number: 600,
   fields: { offer: offerId },
-  description: "Close an offer when it expires.",
+  description: "Close an offer when it expires, and return its unused bonds and licence quota.",
   events: [offerClosed],
   run(ctx, { offer: id }) {
     closeOffer(ctx, id, ctx.require(offers, id));
   },
+  refund: (ctx, { offer: id }) => closeOffer(ctx, id, ctx.require(offers, id)),
 });
 
 /** The terms of an order placed on this offer now. */
@@ -492,18 +499,17 @@ export const publish = operation({
     firm: boolean,
     until: Nanos.schema,
     ...maxDuesField,
+    maxOrders: trailing(integer(1, OFFER_QTY_MAX)),
   },
   who: "A maker",
   description:
-    "Publish an offer to make units at a fixed price. It expires at `until`. If `firm` is set, orders are accepted automatically. A firm offer with a bond must be signed with the maker's own key. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
-  codes: [...PLACEMENT_CODES, ...PRICE_CODES],
+    "Publish an offer to make units at a fixed price. It expires at `until`. If `firm` is set, orders are accepted automatically. A firm offer reserves `qty` units on `licence`, and holds one bond per unit, up to `maxOrders` bonds. It closes when they are used up. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
+  codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...OPEN_ORDER_CODES],
   events: [published],
   run(ctx, fields) {
     const maker = ctx.acting;
     requireRole(ctx, maker, "maker");
     const { agreement, kit, licence, machineModel, region, unitPrice, leadTime, qty, firm, until } = fields;
-    // Each order will debit a bond from the maker later, when no session's spending limit can be applied.
-    if (firm && agreement.bond > 0) requireOwnKey(ctx);
     const submitted = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
     const offer = { ...submitted, maker, qtyLeft: qty, publishedAt: ctx.now, status: "OPEN" } as const;
     const terms = termsOf(ctx, offer, { buyer: maker, qty: 1, configDigest: undefined });
@@ -513,7 +519,10 @@ export const publish = operation({
     requireWithin(ctx, until, "deadlineMax");
     openObject(ctx, maker);
     const id = ctx.newId("offr");
-    ctx.put(offers, id, { ...offer, priceSeq: terms.priceSeq, feeSeq: terms.feeSeq });
+    if (firm && licence !== undefined) reserveQuota(ctx, licence, { maker, version, test: false }, qty);
+    const amount = firm ? multiplyAmount(agreement.bond, Math.min(qty, fields.maxOrders ?? qty)) : ZERO;
+    const bonds = holdForOrder(ctx, id, { payer: maker, currency, amount });
+    ctx.put(offers, id, { ...offer, priceSeq: terms.priceSeq, feeSeq: terms.feeSeq, bonds });
     ctx.setTimer(offerEnds, until, { offer: id });
     ctx.emit(published, { offer: id, maker, version, currency, unitPrice, qty, firm, until });
   },
@@ -524,7 +533,7 @@ export const withdrawOffer = operation({
   number: 601,
   fields: { offer: offerId },
   who: "The offer's maker",
-  description: "Close an open offer. Existing orders are not affected.",
+  description: "Close an open offer, and return its unused bonds and licence quota. Existing orders are not affected.",
   events: [offerClosed],
   objects: (fields) => [fields.offer],
   run(ctx, { offer: id }) {
@@ -550,7 +559,7 @@ const TAKE_OFFER_CODES: readonly RefusalCode[] = [
   "PRICE_TOO_LOW",
   "PENALTY_TOO_HIGH",
   "IN_DEFAULT",
-  ...OPEN_ORDER_CODES,
+  ...HOLDING_CODES,
   ...SUB_ORDER_CODES,
 ];
 
@@ -576,8 +585,11 @@ export const take = operation({
     const isAsOffered = terms.priceSeq === offer.priceSeq && terms.feeSeq === offer.feeSeq;
     check(isAsOffered, "TERMS_CHANGED");
     checkPlacement(ctx, terms);
+    // The order reserves this quota again, which also checks that the licence is still in force.
+    releaseOfferQuota(ctx, offer, qty);
     const order = openOrder(ctx, terms, {
       parent,
+      deposit: offer.bonds,
       licence: offer.firm ? offer.licence : undefined,
       offer: id,
       committedAt: offer.firm ? offer.publishedAt : undefined,
@@ -586,7 +598,7 @@ export const take = operation({
     // Only an order on a firm offer reduces the quantity on offer. Other orders can be withdrawn for free, so
     // a rival could use them to empty the offer.
     const after = { ...offer, qtyLeft: offer.firm ? offer.qtyLeft - qty : offer.qtyLeft };
-    if (after.qtyLeft > 0) {
+    if (after.qtyLeft > 0 && (offer.bonds === undefined || holdBalance(ctx, offer.bonds) > 0)) {
       ctx.put(offers, id, after);
       return;
     }

@@ -32,7 +32,7 @@ import {
 import { requireOwnKey, requireVerified } from "../identity/guards.ts";
 import { requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { releaseQuota, reserveQuota } from "../licences/module.ts";
-import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
+import { addToHold, HOLDING_CODES, moveHold, releaseHold } from "../payments/money.ts";
 import { dropAdvanceRequest, requireConsent } from "./financing.ts";
 import { updateProductionStatus } from "./hooks.ts";
 import {
@@ -47,7 +47,7 @@ import {
   refundHold,
   releaseParties,
   replaceOrder,
-  requireOrder,
+  requireOwnOrder,
   retainParties,
   SETTLEMENT_EVENTS,
   unplannedUnits,
@@ -96,31 +96,32 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   const escrow = adjustEscrow(ctx, id, order, terms);
   if (terms.qty > before.qty) raisePartQuota(ctx, order, terms.qty - before.qty);
   const quota = adjustQuota(ctx, id, order, terms);
-  replaceOrder(ctx, id, { ...order, terms, escrow, quota, until: finalDeadline(terms) });
+  replaceOrder(ctx, id, { ...order, terms, escrow, quota, proposal: undefined, until: finalDeadline(terms) });
   dropAdvanceRequest(ctx, order);
   const { version, currency, unitPrice, qty, dueAt } = terms;
   ctx.emit(amended, { order: id, version, currency, unitPrice, qty, escrow: escrowTotal(terms), dueAt });
   if (order.status === "MAKING") updateProductionStatus(ctx, id);
 }
 
-/**
- * L-8: no spending limit applies when the maker approves. The escrow and the invoice are compared separately,
- * because moving money from the invoice to a third party debits the buyer without changing the total.
- */
-function requireOwnKeyToPayMore(ctx: Context, terms: Terms, change: Amendment): void {
+/** L-94: a buyer pays for its own amendment in advance, because the maker's approval must not debit it. */
+function fundAmendment(ctx: Context, id: Id<"ordr">, terms: Terms, change: Amendment): Order["escrow"] {
+  const { buyer: payer, currency } = terms;
+  if (!equalBytes(payer, ctx.acting)) return undefined;
   const after = { ...terms, ...change };
-  const paysMore = escrowTotal(after) > escrowTotal(terms) || deferredTotal(after) > deferredTotal(terms);
-  if (paysMore && equalBytes(terms.buyer, ctx.acting)) requireOwnKey(ctx);
+  // FI-3: no spending limit applies to the invoice.
+  if (deferredTotal(after) > deferredTotal(terms)) requireOwnKey(ctx);
+  const amount = Amount.of(Math.max(0, escrowTotal(after) - escrowTotal(terms)));
+  return holdForOrder(ctx, id, { payer, currency, amount });
 }
 
-function adjustEscrow(ctx: Context, id: Id<"ordr">, { terms, escrow }: Order, after: Terms): Order["escrow"] {
+function adjustEscrow(ctx: Context, id: Id<"ordr">, order: Order, after: Terms): Order["escrow"] {
+  const { terms, escrow } = order;
   const [oldTotal, newTotal] = [escrowTotal(terms), escrowTotal(after)];
   const { buyer: payer, currency } = terms;
-  if (escrow === undefined) {
-    const amount = Amount.of(Math.max(0, newTotal - oldTotal));
-    return holdForOrder(ctx, id, { payer, currency, amount });
-  }
-  if (newTotal > oldTotal) addToHold(ctx, escrow, Amount.of(newTotal - oldTotal));
+  const [amount, from] = [Amount.of(Math.max(0, newTotal - oldTotal)), order.proposal?.hold];
+  if (escrow === undefined) return holdForOrder(ctx, id, { payer, currency, amount, from });
+  if (from === undefined) addToHold(ctx, escrow, amount);
+  else moveHold(ctx, from, amount, escrow);
   if (newTotal < oldTotal) releaseHold(ctx, escrow, Amount.of(oldTotal - newTotal));
   return holdBalance(ctx, escrow) === 0 ? undefined : escrow;
 }
@@ -148,7 +149,7 @@ export function proposalDigest(chain: ChainHasher, id: Id<"ordr">, proposal: Ord
 }
 
 function requireBuyerOrMaker(ctx: Context, id: Id<"ordr">, proposal: OrderProposal): Order {
-  const order = requireOrder(ctx, id, ...ORDER_PROPOSAL_STATUSES[proposal.kind]);
+  const order = requireOwnOrder(ctx, id, ...ORDER_PROPOSAL_STATUSES[proposal.kind]);
   const { buyer, maker } = order.terms;
   requireActing(ctx, buyer, maker);
   return order;
@@ -160,14 +161,16 @@ export const propose = operation({
   fields: { order: orderId, proposal: orderProposal },
   who: "The order's buyer or maker",
   description:
-    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. A buyer that proposes a larger escrow or invoice must sign with its own key.",
+    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. If the buyer proposes a larger escrow, the difference is held meanwhile. A larger invoice needs its own key.",
+  codes: HOLDING_CODES,
   events: [proposed],
   objects: (fields) => [fields.order],
   run(ctx, { order: id, proposal }) {
     const order = requireBuyerOrMaker(ctx, id, proposal);
-    if (proposal.kind === "amend") requireOwnKeyToPayMore(ctx, order.terms, proposal.terms);
+    refundHold(ctx, order.proposal?.hold);
+    const hold = proposal.kind === "amend" ? fundAmendment(ctx, id, order.terms, proposal.terms) : undefined;
     const digest = proposalDigest(ctx.chain, id, proposal);
-    replaceOrder(ctx, id, { ...order, proposal: { by: ctx.acting, digest } });
+    replaceOrder(ctx, id, { ...order, proposal: { by: ctx.acting, digest, hold } });
     ctx.put(orderProposals, id, proposal);
     ctx.emit(proposed, { order: id, by: ctx.acting, digest });
   },
@@ -187,7 +190,6 @@ export const approve = operation({
   run(ctx, { order: id, proposal }) {
     const order = requireBuyerOrMaker(ctx, id, proposal);
     requireApprovable(ctx, id, order, proposal);
-    replaceOrder(ctx, id, { ...order, proposal: undefined });
     applyProposal(ctx, id, order, proposal);
   },
 });

@@ -23,7 +23,7 @@ import {
 import { requireAvailableVersion } from "../designs/versions.ts";
 import { requireOwnPart } from "../files/unlisted-parts.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
-import { CANCELLATION_EVENTS, cancelOrder, placed, refundHold, requireOrder } from "./lifecycle.ts";
+import { CANCELLATION_EVENTS, cancelOrder, placed, refundHold, requireOwnOrder } from "./lifecycle.ts";
 import { checkDues, checkPlacement, openOrder, priceOfVersion } from "./placement.ts";
 import { standardTermsOf } from "./rate-cards.ts";
 import { chargesOf, royaltiesAndKitFee } from "./terms.ts";
@@ -119,7 +119,7 @@ export const leaveAfterCheck = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id }) {
-    const { terms, purchase } = requireOrder(ctx, id, "ACCEPTED");
+    const { terms, purchase } = requireOwnOrder(ctx, id, "ACCEPTED");
     requireActing(ctx, terms.maker);
     check(purchase?.checkUntil !== undefined, "WRONG_STATUS", {
       reason: "the order was not placed on a rate card",

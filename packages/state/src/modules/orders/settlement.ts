@@ -75,7 +75,7 @@ import {
   postponeOrder,
   refundHold,
   refundOrder,
-  requireOrder,
+  requireOwnOrder,
   ruled,
   SETTLEMENT_EVENTS,
   settled,
@@ -236,7 +236,7 @@ export const dispute = operation({
   run(ctx, { order: id, digest }) {
     // a rate-card order settles if the buyer stays silent, so a lost parcel must be reportable.
     const inTransit = ctx.require(orders, id).purchase === undefined ? [] : (["SHIPPED"] as const);
-    const { terms } = requireOrder(ctx, id, "DELIVERED", ...inTransit);
+    const { terms } = requireOwnOrder(ctx, id, "DELIVERED", ...inTransit);
     requireActing(ctx, terms.buyer);
     addDocument(ctx, id, "dispute", digest);
     openDispute(ctx, id, ctx.acting, digest);
@@ -288,7 +288,7 @@ export const rule = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, ruling, digest }) {
-    const order = requireOrder(ctx, id, "DISPUTED");
+    const order = requireOwnOrder(ctx, id, "DISPUTED");
     const by = currentArbiter(order);
     requireActing(ctx, by);
     requireUndismissedArbiter(ctx);
@@ -406,7 +406,7 @@ export const leave = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, request }) {
-    const order = requireOrder(ctx, id, "ACCEPTED");
+    const order = requireOwnOrder(ctx, id, "ACCEPTED");
     requireActing(ctx, order.terms.maker);
     check(releasesMaker(ctx, order, ctx.require(fileRequests, request)), "NO_RULING");
     const { escrow, reserve, bond } = cancelOrder(ctx, id, "left");

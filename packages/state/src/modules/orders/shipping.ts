@@ -19,7 +19,7 @@ import {
   payThirdParty,
   postponeOrder,
   refundOrder,
-  requireOrder,
+  requireOwnOrder,
   SETTLEMENT_EVENTS,
   statusChanged,
   TIMERS,
@@ -54,7 +54,7 @@ export const ship = operation({
   events: [...SETTLEMENT_EVENTS, ...CUSTODY_EVENTS],
   objects: (fields) => [fields.order],
   run(ctx, { order: id }) {
-    const order = requireOrder(ctx, id, "READY");
+    const order = requireOwnOrder(ctx, id, "READY");
     const { terms } = order;
     requireActing(ctx, terms.maker);
     const [obstacle] = shippingObstacles(ctx, order);
@@ -114,7 +114,7 @@ export const deliver = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id }) {
-    const order = requireOrder(ctx, id, "SHIPPED", "DISPUTED");
+    const order = requireOwnOrder(ctx, id, "SHIPPED", "DISPUTED");
     check(isInTransit(order), "WRONG_STATUS", { reason: "the order is not in transit" });
     requireActing(ctx, order.terms.carrier);
     const undelivered = order.units.filter((unit) => !includesId(order.received, unit));
@@ -134,7 +134,7 @@ export const confirm = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id }) {
-    const { terms } = requireOrder(ctx, id, "DELIVERED");
+    const { terms } = requireOwnOrder(ctx, id, "DELIVERED");
     requireActing(ctx, terms.buyer);
     settle(ctx, id, PAY_IN_FULL);
   },

@@ -13,7 +13,7 @@ import { isIndependent } from "../identity/guards.ts";
 import { endJob } from "../job-lifecycle/transitions.ts";
 import { isLicenceFree } from "../licences/module.ts";
 import { isComplete } from "../unit-lifecycle/bills.ts";
-import { changeOrder, isOrderEnded, requireOrder } from "./lifecycle.ts";
+import { changeOrder, isOrderEnded, requireOwnOrder } from "./lifecycle.ts";
 
 export const parentField = { parent: trailing(orderId) } as const;
 
@@ -35,7 +35,7 @@ function openQuantity(ctx: Context, { rfq, order }: SubOrder): number {
  */
 export function addSubOrder(ctx: Context, parent: Id<"ordr"> | undefined, entry: SubOrder): void {
   if (parent === undefined) return;
-  const { terms } = requireOrder(ctx, parent, "ACCEPTED", "MAKING", "READY");
+  const { terms } = requireOwnOrder(ctx, parent, "ACCEPTED", "MAKING", "READY");
   requireActing(ctx, terms.maker);
   const isSamePart = (it: { readonly version: Id<"vers"> }) => equalBytes(it.version, entry.version);
   const line = ctx.get(bills, terms.version)?.lines.find(isSamePart);

@@ -25,6 +25,7 @@ import {
 } from "../../records/payments.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
 import { changeUsage, requireNotClosed } from "../identity/guards.ts";
+import { channelLink } from "../../records/channels.ts";
 
 export const moneyFields = { currency: currencyCode, amount: Amount.schema } as const;
 
@@ -96,14 +97,25 @@ export function subtractCovered(total: Amount, part: Amount, name: string): Amou
   return Amount.of(total - part);
 }
 
+/** Governance spends the fund's money (I-13), and pays out a channel's removed members (H-4). */
+function isGoverned(ctx: Context, account: Id<"acct">): boolean {
+  const members = ctx.get(channelLink, SINGLETON_KEY)?.members ?? [];
+  return equalBytes(account, fundAccount(ctx)) || members.some((it) => it.isRemoved && equalBytes(it.participant, account));
+}
+
 function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balance {
   const { account, currency } = key;
+  const isOwn = ctx.via !== "timer" && equalBytes(ctx.acting, account);
+  // L-94: a sender that can make such a debit fail can measure the balance with refused transactions.
+  assert(
+    isOwn || ctx.via === "timer" || isGoverned(ctx, account),
+    "an operation must debit only its sender: have the payer fund a hold in advance",
+  );
   if (ctx.require(currencies, currency).paused) refuse("CURRENCY_PAUSED");
   const balance = balanceAt(ctx, key);
   if (balance.frozen !== undefined) refuse("FROZEN");
-  const isOwn = ctx.via !== "timer" && equalBytes(ctx.acting, account);
   if (balance.free < amount) {
-    // L-38: the sender reads the details. It may be a delegate, or a buyer that triggers a maker's bond.
+    // L-38: the sender reads the details. It may be a delegate.
     const isHolder = isOwn && ctx.delegate === undefined;
     refuse(
       "INSUFFICIENT_FUNDS",

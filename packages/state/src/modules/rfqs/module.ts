@@ -217,7 +217,11 @@ function requireOpenRfq<Kind extends Bidding["kind"]>(
 ): OpenRfq<Kind> {
   const rfq = ctx.require(rfqs, id);
   const { bidding, until, status } = rfq;
-  if (!isOfKind(bidding, kind)) return refuse("BIDDING_MISMATCH", { bidding: bidding.kind });
+  // L-95: these criteria decide who may read the RFQ, so they come before its status and its price limit.
+  const { role = "maker", invited } = rfq.eligibility;
+  check(invited.length === 0 || includesId(invited, ctx.acting), "NOT_ELIGIBLE", { criterion: "invitation" });
+  for (const it of new Set<Role>(["maker", role])) requireRole(ctx, ctx.acting, it);
+    if (!isOfKind(bidding, kind)) return refuse("BIDDING_MISMATCH", { bidding: bidding.kind });
   if (status !== "OPEN" || until === undefined) return refuse("WRONG_STATUS", { status });
   // a late bid is refused even if the closing timer is still queued.
   check(ctx.now <= until, "DEADLINE_PASSED");
@@ -266,7 +270,8 @@ function checkResources(
 
 function requireLicenceUntil(ctx: Context, id: Id<"licn">, until: Nanos): void {
   const licence = ctx.require(licences, id);
-  check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
+  requireActing(ctx, licence.grantee);
+    check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
   check(until < licence.until, "DEADLINE_OUT_OF_BOUNDS", { reason: "the licence ends before the award" });
 }
 
@@ -415,10 +420,7 @@ function requireRoleUntil(ctx: Context, id: Id<"acct"> | undefined, role: Role, 
 }
 
 function checkEligible(ctx: Context, criteria: Eligibility, resources: BidResources): void {
-  const { role, invited, standards } = criteria;
-  if (role !== undefined) requireRole(ctx, ctx.acting, role);
-  const isInvited = invited.length === 0 || includesId(invited, ctx.acting);
-  check(isInvited, "NOT_ELIGIBLE", { criterion: "invitation" });
+  const { standards } = criteria;
   check(hasReputation(ctx, criteria), "NOT_ELIGIBLE", { criterion: "reputation" });
   check(hasMatchingMachine(ctx, criteria, resources), "NOT_ELIGIBLE", { criterion: "machine" });
   const isCertified = standards.every((standard) => meetsStandard(ctx, standard, resources));

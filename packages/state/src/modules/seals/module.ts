@@ -245,9 +245,6 @@ const retire = operation({
   objects: (fields) => [fields.seal],
   run(ctx, { seal: id }) {
     const seal = ctx.require(seals, id);
-    check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS", {
-      reason: "the seal is retired or has an open case",
-    });
     if (seal.unit === undefined) {
       requireActing(ctx, seal.issuer);
       ctx.emit(discarded, { seal: id, by: ctx.acting });
@@ -256,6 +253,9 @@ const retire = operation({
       // Otherwise an issuer colluding with the buyer could block shipping, and the maker would lose its bond.
       check(equalBytes(owner, ctx.acting) || !isOrderOpen(ctx, order), "UNIT_IN_DELIVERY");
     }
+    check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS", {
+      reason: "the seal is retired or has an open case",
+    });
     retireSeal(ctx, id);
   },
 });

@@ -502,10 +502,10 @@ export const clear = operation({
   alwaysAllowed: true,
   objects: (fields) => [fields.seal],
   run(ctx, { seal: id, isGenuine }) {
+    requireRosterArbiter(ctx);
     const seal = ctx.require(seals, id);
     const { unit, status } = seal;
     if (status !== "SUSPECT" || unit === undefined) return refuse("WRONG_STATUS", { status });
-    requireRosterArbiter(ctx);
     const { owner } = holdersOf(ctx, ctx.require(units, unit));
     const reporter = ctx.get(sealCases, id)?.by;
     for (const party of [owner, reporter ?? owner]) requireIndependent(ctx, ctx.acting, party);

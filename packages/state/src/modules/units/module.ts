@@ -96,6 +96,12 @@ function transferorOf({ owner, custodian }: Unit, what: Right): Id<"acct"> {
   return transferor ?? refuse("WRONG_STATUS");
 }
 
+/** L-95: anyone with the label knows the id, but must not learn that the unit is on offer or pledged. */
+function requireUnitParty(ctx: Context, unit: Unit): void {
+  const { owner, custodian } = holdersOf(ctx, unit);
+  requireActing(ctx, owner, custodian, unit.lien, unit.offer?.to);
+}
+
 const offer = operation({
   name: "unit.offer",
   number: 800,
@@ -116,6 +122,7 @@ const offer = operation({
   run(ctx, { unit: id, what, to, price, until, coreCharge }) {
     const unit = requireUnit(ctx, id);
     const by = ctx.acting;
+    requireUnitParty(ctx, unit);
     requireActing(ctx, transferorOf(unit, what));
     if (what === "both") requireActing(ctx, transferorOf(unit, "custody"));
     check(unit.offer === undefined, "WRONG_STATUS", { reason: "the unit is already on offer" });
@@ -159,6 +166,7 @@ export const accept = operation({
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id, what, price, coreCharge, acknowledged }) {
     const unit = requireUnit(ctx, id);
+    requireUnitParty(ctx, unit);
     const { offer: terms } = unit;
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const to = ctx.acting;
@@ -193,6 +201,7 @@ const rescind = operation({
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id }) {
     const unit = requireUnit(ctx, id);
+    requireUnitParty(ctx, unit);
     const { offer: terms } = unit;
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     const by = ctx.acting;
@@ -314,7 +323,9 @@ export const remove = operation({
 });
 
 export function removeUnit(ctx: Context, owner: Id<"acct">, id: Id<"unit">): void {
-  const { parent } = ctx.require(units, id);
+  const part = ctx.require(units, id);
+  check(equalBytes(holdersOf(ctx, part).owner, owner), "NOT_YOURS");
+  const { parent } = part;
   if (parent === undefined) return refuse("WRONG_STATUS", { reason: "the unit is not installed" });
   const assembly = requireModifiableAssembly(ctx, parent, owner);
   const children = assembly.children.filter((it) => !equalBytes(it.unit, id));
@@ -534,6 +545,7 @@ const release = operation({
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id }) {
     const unit = ctx.require(units, id);
+    requireUnitParty(ctx, unit);
     const { lien } = unit;
     check(lien !== undefined, "WRONG_STATUS", { reason: "the unit is not pledged" });
     const by = ctx.acting;

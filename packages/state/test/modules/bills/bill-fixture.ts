@@ -132,6 +132,7 @@ export class BillFixture extends DesignFixture {
         leadTime: Duration.of(5n * DAY),
         qty: 99,
         firm: true,
+        maxOrders: 3,
         until: this.after(DAY),
       },
     });

@@ -117,13 +117,13 @@ describe("payment terms", () => {
   test("FI-3 attack: a session cannot propose to move the deferred share into a payment to a third party", () => {
     const it = new FinanceFixture();
     const order = it.accepted({ paymentTerms: NET_60 });
-    // The total stays the same, but the maker's approval would debit the buyer with no spending limit.
+    // The total stays the same, but the escrow grows.
     const lines = [{ payee: it.ledger.id("Sue"), amount: amount(12_000), when: "shipped" }] as const;
     const op = {
       kind: "order.propose",
       ...it.amendmentOf(order, { unitPrice: amount(999), lines }),
     } as const;
-    expect(it.code(session(it.ledger, "Cy", 619), op)).toBe("NOT_PERMITTED");
+    expect(it.code(session(it.ledger, "Cy", 619), op)).toBe("SPENDING_LIMIT");
     expect(it.code("Cy", op)).toBe("ok");
   });
 

@@ -90,3 +90,14 @@ test("I-28 a thief that is the only payer cannot recover the account", () => {
   payIn("thief", 1, "thief");
   expect(recover("thief")).toBe(UNPROVEN);
 });
+
+test("L-94 attack: a registrar cannot test a customer's balance by paying it before a recovery", () => {
+  const { ledger, participant, money, payIn, allowBank } = setUp();
+  payIn("Nova", 50);
+  allowBank();
+  payIn("Nova", 1, "new");
+  sendOk(ledger, "Nova", { kind: "pay.transfer", ...money(10), to: ledger.id("Reg") });
+  const recovery = { kind: "participant.recover", participant, ...newKey(ledger, participant, "new") } as const;
+  expect(code(ledger, "Reg", { kind: "pay.transfer", ...money(1) }, recovery)).toBe(UNPROVEN);
+  expect(code(ledger, "Reg", recovery)).toBe("ok");
+});

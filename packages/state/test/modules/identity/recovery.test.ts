@@ -205,7 +205,7 @@ test("I-7 the new key takes effect despite rotations, and the recovery key is ke
   expectInvariants(ledger);
 });
 
-test("I-7 a recovery removes sessions, delegations and the pending recovery key that a thief set up", () => {
+test("I-7 a recovery removes sessions, delegations, auditors and the pending recovery key that a thief set up", () => {
   const ledger = fundedLedger({ Mia: 1_000 }, { registry });
   const mia = ledger.id("Mia");
   const scope = { ...sessionGrant(ledger, mia, "gate", 60n * DAY) };
@@ -218,6 +218,8 @@ test("I-7 a recovery removes sessions, delegations and the pending recovery key 
   const acceptance = (to: string) =>
     ({ kind: "delegation.accept", from: mia, delegation: idOf(to) ?? expect.fail() }) as const;
   const late = acceptance("Max");
+  const pair = { company: mia, auditor: ledger.id("Max") };
+  sendOk(ledger, "Mia", { kind: "auditor.grant", ...pair, areas: ["accounts"], until });
   sendOk(ledger, "Moe", acceptance("Moe"));
   sendOk(ledger, "Mia", recoveryKey(ledger, mia, "thief's recovery key"));
   recoverWithBoth(ledger);
@@ -228,6 +230,7 @@ test("I-7 a recovery removes sessions, delegations and the pending recovery key 
   expect(code(ledger, "gate", pay)).toBe("SESSION_OVER");
   expect(ledger.sendAny({ by: "Moe", for: mia, ops: [pay] }).refusal?.code).toBe("NOT_DELEGATED");
   expect(code(ledger, "Max", late)).toBe("NOT_FOUND");
+  expect(code(ledger, "Max", { kind: "auditor.accept", ...pair })).toBe("NOT_FOUND");
   ledger.wait(60n * DAY);
   expect(participantOf(ledger, mia).recoveryKey).toBeUndefined();
   expectInvariants(ledger);

@@ -37,8 +37,8 @@ describe("offers", () => {
       qty: 3,
       dueAt: now + 10n * DAY,
     });
-    expect(fixture.held("Cy", "Mia")).toEqual([16_797, 1_000]);
-    expect(fixture.ledger.view.get(licences, licence)).toMatchObject({ reserved: 3 });
+    expect(fixture.held("Cy", "Mia")).toEqual([16_797, 2_000]);
+    expect(fixture.ledger.view.get(licences, licence)).toMatchObject({ reserved: 5 });
     // Reserved quota outlives the licence and is released when the order ends.
     const record = must(fixture.ledger.view.get(licences, licence), "a licence");
     fixture.ledger.plant(licences, licence, { ...record, status: "REVOKED" });
@@ -75,6 +75,26 @@ describe("offers", () => {
     fixture.plantKit({});
     expect(fixture.code("Cy", takeOp(other))).toBe("ok");
     expect(fixture.ledger.view.get(offers, other)).toMatchObject({ status: "CLOSED", qtyLeft: 0 });
+    fixture.expectInvariants();
+  });
+
+  test.each([
+    ["withdrawn", 1_000, 1],
+    ["expired", 1_000, 1],
+    ["sold out", 2_000, 5],
+    ["out of bonds", 3_000, 3],
+  ])("A-1 a firm offer that is %s closes, and returns its unused bonds and quota", (how, held, reserved) => {
+    const fixture = new OrderFixture({ makerCash: 3_000 });
+    const licence = fixture.plantLicence(5);
+    const offer = fixture.offer({ licence, maxOrders: 3, until: fixture.after(DAY) });
+    fixture.mustSend("Cy", takeOp(offer));
+    if (how === "withdrawn") fixture.mustSend("Mia", { kind: "offer.withdraw", offer });
+    if (how === "expired") fixture.ledger.wait(DAY);
+    if (how === "sold out") fixture.mustSend("Cy", takeOp(offer, 4));
+    if (how === "out of bonds") fixture.mustSend("Cy", takeOp(offer), takeOp(offer));
+    expect(fixture.ledger.view.get(offers, offer)?.status).toBe("CLOSED");
+    expect(fixture.held("Mia")).toEqual([held]);
+    expect(fixture.ledger.view.get(licences, licence)).toMatchObject({ reserved });
     fixture.expectInvariants();
   });
 

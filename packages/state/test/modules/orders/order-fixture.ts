@@ -232,6 +232,7 @@ export class OrderFixture {
       leadTime: Duration.of(10n * DAY),
       qty: 5,
       firm: true,
+      maxOrders: 2,
       until: this.after(20n * DAY),
       ...change,
     };

@@ -69,12 +69,12 @@ describe("proposals", () => {
     const { unitPrice, qty } = fixture.terms(order);
     const propose = (by: string, change: object) =>
       fixture.code(by, { kind: "order.propose", order, proposal: amendProposal(fixture, order, change) });
-    expect(propose("Cy's session", { unitPrice: amount(unitPrice + 1) })).toBe("NOT_PERMITTED");
-    expect(propose("Cy's session", { qty: qty + 1 })).toBe("NOT_PERMITTED");
+    expect(propose("Cy's session", { unitPrice: amount(unitPrice + 1) })).toBe("SPENDING_LIMIT");
+    expect(propose("Cy's session", { qty: qty + 1 })).toBe("SPENDING_LIMIT");
     expect(propose("Cy's session", { unitPrice: amount(unitPrice - 1) })).toBe("ok");
     expect(propose("Mia's session", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
     expect(propose("Cy", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
-    expect(fixture.code("Mia's session", fixture.offerOp({ firm: true }))).toBe("NOT_PERMITTED");
+    expect(fixture.code("Mia's session", fixture.offerOp({ firm: true }))).toBe("SPENDING_LIMIT");
     expect(fixture.code("Mia's session", fixture.offerOp({ firm: false }))).toBe("ok");
     fixture.expectInvariants();
   });
@@ -149,6 +149,20 @@ describe("amendments", () => {
     expect(fixture.held("Cy")).toEqual([5_600]);
     fixture.expectInvariants();
     expect(agree(fixture, order, amendProposal(fixture, order, { qty: 200 }))).toBe("INSUFFICIENT_FUNDS");
+  });
+
+  test("A-8 the money for a buyer's amendment returns when the proposal is replaced or lapses", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted();
+    const propose = (by: string, qty: number) => {
+      fixture.mustSend(by, { kind: "order.propose", order, proposal: amendProposal(fixture, order, { qty }) });
+      fixture.expectInvariants();
+      return fixture.held("Cy")[0];
+    };
+    const held = [propose("Cy", 5), propose("Cy", 4), propose("Mia", 5), propose("Cy", 4)];
+    expect(held).toEqual([26_795, 21_796, 16_797, 21_796]);
+    fixture.makeAll(order);
+    expect(fixture.held("Cy")).toEqual([16_797]);
   });
 
   test("A-8 an amendment must pass the placement checks at the pinned prices", () => {

@@ -212,6 +212,7 @@ function publishOffer(world: World): WalkAction | undefined {
     leadTime: Duration.of(BigInt(world.prng.between(10, 90)) * DAY),
     qty: world.prng.between(1, 5),
     firm: world.chance(0.7),
+    maxOrders: maybe(world, () => world.prng.between(1, 3)),
     until: farDeadline(world, 600),
   });
 }

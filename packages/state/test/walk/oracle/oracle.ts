@@ -36,7 +36,7 @@ import { endJob, inspectionViolations, jobEffect } from "./modules/jobs.ts";
 import { followLicence, followPartLicence } from "./modules/licences.ts";
 import { expireLotOffer, lotEffect } from "./modules/lots.ts";
 import { MeterModel } from "./modules/meters.ts";
-import { followJobAbort, followOrder } from "./modules/orders.ts";
+import { followJobAbort, followOffer, followOrder } from "./modules/orders.ts";
 import { type Effect, expireHold, type OpOf, paymentEffect } from "./modules/payments.ts";
 import { expireProgramme, programmeEffect } from "./modules/programmes.ts";
 import { proposalEffect } from "./modules/proposals.ts";
@@ -517,6 +517,7 @@ function followEvents(execution: Execution): void {
   for (const event of execution.events) {
     const [prefix] = event.kind.split(".");
     if (prefix === "order") followOrder(execution, event);
+    if (prefix === "offer") followOffer(execution, event);
     if (prefix === "rfq") followRfq(execution, event);
     if (event.kind === "unit.paid") execution.ctx.model.paidUnits.add(show(event["unit"]));
     if (prefix === "invoice" || prefix === "receivable" || prefix === "advance")

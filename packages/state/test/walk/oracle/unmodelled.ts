@@ -80,6 +80,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "recall.acceptRemedy": REMEDY,
   "programme.revoke": ["NOT_ACCREDITED"],
   "unit.accept": [
+    "NOT_YOURS",
     "NOT_FOUND",
     "DEADLINE_PASSED",
     "WRONG_STATUS",

@@ -157,7 +157,7 @@ function accept(ctx: OracleContext, op: OpOf<"design.accept">): Effect {
   const design = show(op.design);
   const [terms, from = ""] = [currentOffer(ctx, design), model.designOwners.get(design)];
   checkNotClosed(ctx);
-  ctx.check(terms !== undefined, "WRONG_STATUS");
+  ctx.check(terms !== undefined, from === to ? "WRONG_STATUS" : "NOT_YOURS");
   if (terms === undefined) return undefined;
   ctx.check(terms.to === to, "NOT_YOURS");
   const { price } = terms;
@@ -182,7 +182,7 @@ function rescind(ctx: OracleContext, op: OpOf<"design.rescind">): Effect {
   const design = show(op.design);
   const terms = currentOffer(ctx, design);
   ctx.check(terms !== undefined, "WRONG_STATUS");
-  ctx.check(terms === undefined || [terms.to, model.designOwners.get(design)].includes(acting), "NOT_YOURS");
+  ctx.check([terms?.to, model.designOwners.get(design)].includes(acting), "NOT_YOURS");
   return () => endOffer(model, design);
 }
 

@@ -230,7 +230,7 @@ function accept(ctx: OracleContext, op: OpOf<"lot.accept">): Effect {
   const { model, acting: to = "" } = ctx;
   const view = readLot(ctx, show(op.lot));
   checkNotClosed(ctx);
-  ctx.check(view?.lot.offer !== undefined, "WRONG_STATUS");
+  ctx.check(view?.lot.offer !== undefined, view?.lot.owner === ctx.acting ? "WRONG_STATUS" : "NOT_YOURS");
   if (view?.lot.offer === undefined) return undefined;
   const { id, lot } = view;
   const { offer: terms, owner: from } = view.lot;
@@ -255,7 +255,7 @@ function accept(ctx: OracleContext, op: OpOf<"lot.accept">): Effect {
 
 function rescind(ctx: OracleContext, op: OpOf<"lot.rescind">): Effect {
   const view = readLot(ctx, show(op.lot));
-  ctx.check(view?.lot.offer !== undefined, "WRONG_STATUS");
+  ctx.check(view?.lot.offer !== undefined, view?.lot.owner === ctx.acting ? "WRONG_STATUS" : "NOT_YOURS");
   if (view?.lot.offer === undefined) return undefined;
   const { id, lot } = view;
   ctx.check(lot.owner === ctx.acting || view.lot.offer.to === ctx.acting, "NOT_YOURS");

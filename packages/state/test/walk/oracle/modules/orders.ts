@@ -5,15 +5,26 @@
 
 import type { Named } from "../../../../src/engine/registry.ts";
 import type { Op } from "../../../../src/modules/all.ts";
-import { type Order, offers, orders, type Ruling } from "../../../../src/records/orders.ts";
+import { type Offer, offers, type Order, orders, type Ruling } from "../../../../src/records/orders.ts";
 import { show } from "../encoding.ts";
 import type { UnitCharges } from "../model.ts";
-import { type Execution, findById, holdOf, leftIn, payOut, release, type Stake, stake } from "../stakes.ts";
+import {
+  type Execution,
+  findById,
+  holdOf,
+  leftIn,
+  moveStake,
+  payOut,
+  release,
+  type Stake,
+  stake,
+} from "../stakes.ts";
 import { settleBonus } from "./bid-bonus.ts";
 import { checkConsent, payMakerShare } from "./finance.ts";
 import { endJob, payFee, payRoyalties } from "./jobs.ts";
 import { awardOf, passToOrder } from "./rfqs.ts";
 import { settlement } from "./settlement.ts";
+import { chargesIn, escrowPerUnit } from "../../../invariants/orders.ts";
 
 const NO_RULING: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
@@ -38,6 +49,41 @@ export function followJobAbort({ ctx }: Execution, event: Named): void {
   if (event.kind === "job.aborted" && ctx.model.timers.has(`job.overdue ${job}`)) endJob(ctx, job);
 }
 
+function bondsOf(id: string, { maker, agreement, bonds }: Offer): Stake {
+  return { entity: id, part: "bonds", payer: show(maker), currency: agreement.currency, hold: bonds };
+}
+
+/** The operation that emitted the event. Each operation of its kind emits exactly one. */
+function causeOf({ ops, events }: Execution, event: Named, kind: Op["kind"]): Op | undefined {
+  return ops.filter((it) => it.kind === kind)[events.filter((it) => it.kind === event.kind).indexOf(event)];
+}
+
+/** A-1: a firm offer holds its bonds from publication until it closes. */
+export function followOffer(execution: Execution, event: Named): void {
+  const { ctx, state } = execution;
+  const id = show(event["offer"]);
+  const offer = findById(state.all(offers), id);
+  if (offer?.firm !== true) return;
+  const op = causeOf(execution, event, "offer.publish");
+  if (event.kind === "offer.closed") release(ctx, bondsOf(id, offer));
+  else if (op?.kind === "offer.publish")
+    stake(ctx, bondsOf(id, offer), BigInt(op.agreement.bond) * BigInt(Math.min(op.qty, op.maxOrders ?? op.qty)));
+}
+
+/** A-8: a buyer's amendment holds what it would add to the escrow, for as long as it is pending. */
+function followProposal(execution: Execution, event: Named, id: string, order: Order): void {
+  const { ctx } = execution;
+  const held = { ...stakeOf(id, order, "escrow"), part: "amendment", hold: order.proposal?.hold };
+  release(ctx, held);
+  const op = event.kind === "order.proposed" ? causeOf(execution, event, "order.propose") : undefined;
+  if (op?.kind !== "order.propose" || op.proposal.kind !== "amend" || ctx.acting !== held.payer) return;
+  const terms = { ...order.terms, ...op.proposal.terms };
+  const fees = terms.lines.reduce((sum, it) => sum + BigInt(it.amount), BigInt(terms.inspectionFee));
+  const perUnit = escrowPerUnit(terms) < terms.unitPrice ? escrowPerUnit(terms) : BigInt(terms.unitPrice);
+  const added = BigInt(terms.qty) * perUnit + chargesIn(terms) + fees - (ctx.model.escrowAmounts.get(id) ?? 0n);
+  if (added > 0n) stake(ctx, held, added);
+}
+
 function place(execution: Execution, event: Named, id: string, order: Order): void {
   const { ctx, state } = execution;
   const { terms } = order;
@@ -53,7 +99,7 @@ function place(execution: Execution, event: Named, id: string, order: Order): vo
     stake(ctx, ...stakes.escrow);
     stake(ctx, ...stakes.reserve);
     const offer = findById(state.all(offers), show(event["offer"]));
-    if (offer?.firm === true) stake(ctx, ...stakes.bond);
+    if (offer?.firm === true) moveStake(ctx, bondsOf(show(event["offer"]), offer), ...stakes.bond);
   } else passToOrder(execution, award, stakes);
   ctx.model.escrowAmounts.set(id, escrow);
   ctx.model.orderCharges.set(id, chargesOf(order));
@@ -161,6 +207,7 @@ export function followOrder(execution: Execution, event: Named): void {
     violations.push(`order ${id} does not exist`);
     return;
   }
+  if (/^order\.(?:proposed|amended|statusChanged)$/.test(event.kind)) followProposal(execution, event, id, order);
   if (event.kind === "order.placed") place(execution, event, id, order);
   if (event.kind === "order.amended") amend(execution, event, id, order);
   if (event.kind === "order.settled") settle(execution, event, id, order);

@@ -1,0 +1,63 @@
+/** Each attack runs on ledgers that differ only in a quantity that the attacker may not read. */
+import { expect, test } from "vitest";
+import { stateUsage } from "../../src/engine/limits/budgets.ts";
+import { operation } from "../../src/engine/module.ts";
+import { createRegistry } from "../../src/engine/registry.ts";
+import { DEBIT_CODES, debit } from "../../src/modules/payments/money.ts";
+import { acct } from "../../src/records/identity.ts";
+import { OrderFixture } from "../modules/orders/order-fixture.ts";
+import { Ledger } from "../support/ledger.ts";
+import { amount } from "../support/money.ts";
+
+function pay({ ledger }: OrderFixture, to: string, value: number) {
+  return { kind: "pay.transfer", to: ledger.id(to), currency: "EUR", amount: amount(value) } as const;
+}
+
+test("L-94 attack: taking a firm offer until it fails shows neither the maker's balance nor its quota", () => {
+  const probe = (makerCash: number, quota: number) => {
+    const it = new OrderFixture({ buyerCash: 100_000, makerCash });
+    const offer = it.offer({ licence: it.plantLicence(quota) });
+    const take = { kind: "offer.take", offer, qty: 1, configDigest: undefined } as const;
+    return it.send("Cy", pay(it, "Mia", 500), take, take, take, take, pay(it, "Mia", 0)).refusal;
+  };
+  const first = probe(2_499, 5);
+  expect([probe(2_500, 5), probe(9_000, 50)]).toEqual([first, first]);
+  expect(first).toMatchObject({ code: "WRONG_STATUS", opIndex: 3 });
+});
+
+test("L-94 attack: approving the buyer's amendment does not show the buyer's balance", () => {
+  const probe = (left: number) => {
+    const it = new OrderFixture();
+    const order = it.accepted();
+    const proposal = { kind: "amend", terms: { ...it.terms(order), qty: 4 } } as const;
+    it.mustSend("Cy", { kind: "order.propose", order, proposal });
+    it.mustSend("Cy", pay(it, "Max", (it.free("Cy")[0] ?? 0) - left));
+    return it.code("Mia", pay(it, "Cy", 999), { kind: "order.approve", order, proposal }, pay(it, "Cy", 0));
+  };
+  expect([probe(3_999), probe(4_000)]).toEqual(["AMOUNT_ZERO", "AMOUNT_ZERO"]);
+});
+
+test("L-94 attack: the payer's state usage does not show when the payee's balance needs more bytes", () => {
+  const probe = (makerCash: number) => {
+    const it = new OrderFixture({ makerCash });
+    it.mustSend("Cy", pay(it, "Mia", 1));
+    return it.ledger.view.get(stateUsage, { account: it.ledger.id("Cy") });
+  };
+  expect(probe(65_535)).toBe(probe(65_534));
+});
+
+test("L-94 an operation that debits another participant is a fault, before it reads the balance", () => {
+  const collect = operation({
+    name: "toy.collect",
+    number: 1,
+    fields: { from: acct },
+    who: "anyone",
+    description: "debits another participant",
+    codes: DEBIT_CODES,
+    run: (ctx, { from }) => debit(ctx, from, "EUR", amount(1)),
+  });
+  const registry = createRegistry([{ name: "toy", operations: { "toy.collect": collect }, timers: [] }]);
+  const ledger = new Ledger({ registry });
+  const ops = [{ kind: "toy.collect", from: ledger.id("Mia") }];
+  expect(() => ledger.sendAny({ by: "Cy", ops })).toThrow("must debit only its sender");
+});
