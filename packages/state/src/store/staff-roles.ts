@@ -40,6 +40,7 @@ const GOODS: Area = {
   reads: [
     ...["units", "seals", "sealCases", "unitMaterials", "jobs", "licences", "claims"],
     ...["warrantyClaims", "openWarrantyClaims", "remedyOffers", "coreDeposits"],
+    ...["recallSources", "jobPeriods", "jobAcknowledgements"],
     ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],
   ],
   events: ["unit", "seal", "job", "licence", "warranty", "recall", "core", "design", "file"],
@@ -89,7 +90,7 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
         rfq: ["bid", "commit", "reveal"],
         licence: ["take"],
         file: ["register", "request", "challenge"],
-        job: ["declare", "open", "produce", "inspect", "close", "abort"],
+        job: ["declare", "open", "produce", "inspect", "acknowledgeRecalls", "close", "abort"],
         lot: ["register", "split", "merge", "accept"],
         unit: ["install", "rework", "note"],
         seal: ["bind", "prove"],

@@ -16,12 +16,15 @@ import {
 } from "../../src/records/designs.ts";
 import { JOB_UNITS_MAX } from "../../src/records/fabrication.ts";
 import { participants } from "../../src/records/identity.ts";
+import { PARTS_MAX } from "../../src/records/materials.ts";
 import { ORDER_UNITS_MAX } from "../../src/records/orders.ts";
+import { INHERITED_MARKS_MAX, RECALL_UNITS_MAX } from "../../src/records/recalls.ts";
 import { MADE_CHILDREN_MAX } from "../../src/records/units.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { MainFixture } from "../modules/channels/channel-fixture.ts";
 import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
+import { RecallFixture } from "../modules/recalls/recall-fixture.ts";
 import { plantParts } from "../modules/units/parts.ts";
 import { load, STORIES } from "../stories/files.ts";
 import { runStory } from "../stories/run.ts";
@@ -149,6 +152,19 @@ function recordOrder(recorder: Recorder, end: "confirmation" | "agreement"): voi
   it.mustSend("Cy", { kind: "order.approve", order, proposal });
 }
 
+function recordRecalls(recorder: Recorder): void {
+  const it = new RecallFixture();
+  const [ids, lot, part] = [it.made(RECALL_UNITS_MAX), it.giveLot("Mia", 1_000), it.liveUnit()];
+  const assembly = it.liveUnit();
+  it.flood("Sue", { kind: "lot", id: lot }, INHERITED_MARKS_MAX);
+  it.flood("Mia", { kind: "units", ids: [part] }, INHERITED_MARKS_MAX);
+  recorder.watch(it.ledger);
+  it.fanOut("Mia", lot, PARTS_MAX);
+  it.mustSend("Mia", it.installOp(part, assembly, INHERITED_MARKS_MAX));
+  it.mustSend("Mia", { kind: "unit.remove", unit: part });
+  it.mustSend("Mia", { kind: "recall.withdraw", recall: it.recall("Mia", { kind: "units", ids }) });
+}
+
 function recordLineage(recorder: Recorder): void {
   const it = new FabricationFixture();
   const record = must(it.view.get(designVersions, it.version), "the version");
@@ -199,5 +215,6 @@ export function largeSamples(): ReadonlyMap<string, Sample> {
   recordOrder(recorder, "agreement");
   recordPayout(recorder);
   recordLineage(recorder);
+  recordRecalls(recorder);
   return recorder.samples;
 }

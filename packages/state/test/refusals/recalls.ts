@@ -1,7 +1,9 @@
 import { DAY, type Id, Nanos, toId } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
+import { SPREADING_RECALLS_MAX } from "../../src/modules/unit-lifecycle/recall-spread.ts";
+import { INHERITED_MARKS_MAX } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";
-import { plantRole } from "../modules/certification/world.ts";
+import { plantRole, REASON } from "../modules/certification/world.ts";
 import { NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";
 import {
   NO_RECALL,
@@ -36,12 +38,37 @@ function refunded(it: RecallFixture): Recalled {
   return recalled;
 }
 
-function lotLink(
-  it: RecallFixture,
-  recallOf = (id: Id<"lot">) => it.recall("Sue", { kind: "lot", id }),
-): Named {
-  const from = it.giveLot("Mia", 100);
-  return it.extendOp(recallOf(from), { kind: "lotToLot", from, to: it.split(from, 10) });
+function floodedLot(it: RecallFixture): Id<"lot"> {
+  const id = it.giveLot("Mia", 100);
+  it.flood("Sue", { kind: "lot", id });
+  return id;
+}
+
+function floodedUnit(it: RecallFixture): Id<"unit"> {
+  const unit = it.liveUnit();
+  it.flood("Mia", { kind: "units", ids: [unit] });
+  return unit;
+}
+
+function exceedLimit(it: RecallFixture, opOf: (id: Id<"lot">) => Named): void {
+  const { root: id } = it.certifiedLot();
+  it.flood("Cert", { kind: "lot", id }, SPREADING_RECALLS_MAX);
+  it.sendAtOnce("Cert", opOf(id));
+}
+
+/** Prepares an operation on a lot, marks the lot's parent, and then sends the operation. */
+function markedLotCases(prepare: (it: RecallFixture, lot: Id<"lot">) => Named) {
+  const after = (mark: (it: RecallFixture, root: Id<"lot">) => unknown) => (it: RecallFixture) => {
+    const { root, lot } = it.certifiedLot();
+    const op = prepare(it, lot);
+    mark(it, root);
+    it.trySend("Mia", op);
+  };
+  return {
+    LOT_RECALLED: after((it, id) => it.recall("Sue", { kind: "lot", id })),
+    LOT_BLOCKED: after((it, lot) => it.mustSend("Cert", { kind: "lot.block", lot, reason: REASON })),
+    TOO_MANY_RECALLS: after((it, id) => it.flood("Sue", { kind: "lot", id })),
+  };
 }
 
 function fund(it: RecallFixture, changes: Partial<Named> = {}, by = "Mia"): string {
@@ -51,6 +78,7 @@ function fund(it: RecallFixture, changes: Partial<Named> = {}, by = "Mia"): stri
 const RECALLS = casesOf(setUp, {
   "recall.open": {
     ok: (it) => it.recalled(),
+    RECALL_LIMIT: (it) => exceedLimit(it, (id) => it.recallOp({ kind: "lot", id })),
     NOT_FOUND: (it) => it.trySend("Mia", it.recallOp({ kind: "units", ids: [NO_UNIT] })),
     NOT_YOURS: (it) => it.trySend("Mia", it.recallOp({ kind: "version", id: it.version })),
     DUPLICATE: (it) => it.trySend("Mia", it.recallOp({ kind: "units", ids: [NO_UNIT, NO_UNIT] })),
@@ -64,27 +92,21 @@ const RECALLS = casesOf(setUp, {
       it.trySend("Otto", it.recallOp({ kind: "lot", id }, [it.issue(id)]));
     },
   },
-  "recall.extend": {
-    ok: (it) => it.trySend("Cy", lotLink(it)),
-    NOT_FOUND: (it) =>
-      it.trySend(
-        "Cy",
-        lotLink(it, () => NO_RECALL),
-      ),
-    WRONG_STATUS: (it) =>
-      it.trySend(
-        "Cy",
-        lotLink(it, () => withdrawn(it)),
-      ),
-    RECALL_LINK_INVALID: (it) =>
-      it.trySend(
-        "Cy",
-        lotLink(it, () => it.recalled().recall),
-      ),
+  "recall.spread": { ok: (it) => [it.recall("Sue", { kind: "lot", id: it.certifiedLot().root }), it.spread()] },
+  "lot.block": { RECALL_LIMIT: (it) => exceedLimit(it, (lot) => ({ kind: "lot.block", lot, reason: REASON })) },
+  "lot.split": { TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.splitOp(floodedLot(it), 1)) },
+  "lot.merge": { TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.mergeOp(floodedLot(it), it.giveLot("Mia", 1))) },
+  "unit.recycle": {
+    TOO_MANY_RECALLS: (it) => {
+      plantRole(it.ledger, "Mia", "supplier");
+      it.trySend("Mia", it.recycleOp(floodedUnit(it)));
+    },
   },
-  "recall.updateAssemblies": {
-    ok: (it) => it.trySend("Cy", { kind: "recall.updateAssemblies", part: it.liveUnit() }),
-    NOT_FOUND: (it) => it.trySend("Cy", { kind: "recall.updateAssemblies", part: NO_UNIT }),
+  "job.open": markedLotCases((it, lot) => it.openOp(it.stock(), { lot })),
+  "job.produce": markedLotCases((it, lot) => it.produceOp(it.running(it.stock(), { lot }), 1)),
+  "job.acknowledgeRecalls": {
+    ok: (it) => it.trySend("Mia", it.acknowledgeOp(it.open(), NO_RECALL)),
+    NOT_YOURS: (it) => it.trySend("Max", it.acknowledgeOp(it.open(), NO_RECALL)),
   },
   "recall.withdraw": {
     ok: withdrawn,
@@ -122,6 +144,7 @@ const RECALLS = casesOf(setUp, {
     },
   },
   "unit.install": {
+    TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.installOp(floodedUnit(it), it.liveUnit(), INHERITED_MARKS_MAX + 1)),
     RECALL_UNACKNOWLEDGED: (it) => it.trySend("Mia", it.installOp(it.recalled().unit, it.liveUnit())),
   },
 });

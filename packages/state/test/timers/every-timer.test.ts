@@ -26,7 +26,7 @@ const NEVER_MOVED = [
   ],
   ...["offer.ends", "lot.offerExpires", "unit.offerExpires", "design.offerExpires", "contract.offerExpires"],
   ...["order.acceptanceEnds", "rfq.biddingEnds", "contract.periodEnds"],
-  ...["validator.joiningEnds", "evidence.depositEnds"],
+  ...["validator.joiningEnds", "evidence.depositEnds", "recall.spread"],
 ];
 
 const GAP = 4n * DAY;

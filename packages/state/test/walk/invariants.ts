@@ -24,7 +24,7 @@ import { lots } from "../../src/records/materials.ts";
 import { type Order, offers, orders } from "../../src/records/orders.ts";
 import { currencies, holds } from "../../src/records/payments.ts";
 import { rateCards } from "../../src/records/rate-cards.ts";
-import { recallFunds } from "../../src/records/recalls.ts";
+import { recallBacklog, recallFunds } from "../../src/records/recalls.ts";
 import { coreDeposits } from "../../src/records/remanufacture.ts";
 import { rewardClaims, rewards } from "../../src/records/rewards.ts";
 import { bids, type Rfq, rfqs } from "../../src/records/rfqs.ts";
@@ -299,6 +299,7 @@ function* expectedTimers(store: DecodedStore): Iterable<string> {
   for (const [id, { until }] of store.all(warrantyClaims))
     if (until !== undefined) yield timerName("warranty.claimEnds", until, id);
   for (const [id, { until }] of store.all(sealCases)) yield timerName("seal.caseEnds", until, id);
+  if (store.all(recallBacklog).length > 0) yield "recall.spread";
   for (const [id, { until }] of store.all(recallFunds)) yield timerName("recall.fundEnds", until, id);
   for (const [id, { status, dueBy }] of store.all(jobs))
     if (status === "OPEN" || status === "RUNNING") yield timerName("job.overdue", dueBy, id);
@@ -326,6 +327,8 @@ function timerViolations(store: DecodedStore, { timerSpace }: Registry): readonl
     const ids = Object.values(fields).filter((it) => it instanceof Uint8Array);
     // This timer is not cancelled when a validator finishes joining or is dropped.
     if (kind === JOINING_ENDS) for (const id of ids) joining.add(bytesToHex(id));
+    // The backlog does not store the due time. A second timer gets its full name, and so is unexpected.
+    else if (kind === "recall.spread" && !actual.has(kind)) actual.add(kind);
     else actual.add(timerName(kind, due, ...ids));
   }
   const expected = new Set(expectedTimers(store));

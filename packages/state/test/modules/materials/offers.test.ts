@@ -247,7 +247,7 @@ describe("blocking", () => {
     const terms = { to: world.ledger.id("Mia"), price: undefined, until: world.after(DAY) };
     expect(world.code("Sue", { kind: "lot.offer", lot, ...terms })).toBe("ok");
     const receipt = world.ledger.send("Cert", block(lot));
-    expect(eventsOf(receipt)).toEqual(["lot.rescinded", "lot.blocked"]);
+    expect(eventsOf(receipt)).toEqual(["lot.rescinded", "lot.blocked", "recall.opened", "recall.marked"]);
     const accept = { kind: "lot.accept", lot, quantity: quantity(10), price: undefined } as const;
     expect(world.code("Mia", accept)).toBe("WRONG_STATUS");
     // The lot stays blocked past the offer's deadline.

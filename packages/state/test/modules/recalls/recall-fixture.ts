@@ -1,20 +1,36 @@
-import { DAY, type Id, must, toId } from "@touchmark/core";
+import { DAY, type Id, must, SECOND, toId } from "@touchmark/core";
 import { expect } from "vitest";
+import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import { balanceOf } from "../../../src/modules/payments/money.ts";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
+import { isMarked } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
 import { isAffected } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
-import type { RecallLink, RecallSource, Remedy } from "../../../src/records/recalls.ts";
+import { lots, PARTS_MAX } from "../../../src/records/materials.ts";
+import { PARAMETERS } from "../../../src/records/parameters.ts";
+import { INHERITED_MARKS_MAX, type RecallSource, type RecallSubject, type Remedy, recallBacklog } from "../../../src/records/recalls.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
+import type { LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
-import { idIn, quantity } from "../certification/world.ts";
+import { idIn, plantRole, quantity } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
 
 export const NO_RECALL = toId("rcll", new Uint8Array(20));
 export const REFUND: Remedy = { kind: "refund", currency: "EUR", amount: amount(50) };
 export const REPAIR: Remedy = { kind: "repair", report: digestOf("repair report") };
+
+export const LARGE_BUDGETS: LedgerOptions = {
+  genesis: {
+    parameters: [PARAMETERS.quotaOps, PARAMETERS.dailyBudgetMiB].map(({ number }) => ({
+      number,
+      value: { kind: "number", value: 1_000_000 },
+    })),
+  },
+};
+
+const OPS_PER_TRANSACTION = 64;
 
 export interface Recalled {
   readonly recall: Id<"rcll">;
@@ -43,18 +59,82 @@ export class RecallFixture extends FabricationFixture {
     return this.recalled(unit);
   }
 
-  extendOp(recall: Id<"rcll">, link: RecallLink): Named {
-    return { kind: "recall.extend", recall, link };
+  /** By default, opens one recall more than a new record can inherit. */
+  flood(by: string, source: RecallSource, count = INHERITED_MARKS_MAX + 1): void {
+    this.repeat(by, this.recallOp(source), count);
   }
 
-  split(lot: Id<"lot">, count: number): Id<"lot"> {
-    const receipt = this.mustSend("Mia", { kind: "lot.split", lot, quantities: [quantity(count)] });
-    return idIn(receipt, "lot.split", "lot", "part");
+  /** Splits off at least `count` lots. */
+  fanOut(by: string, lot: Id<"lot">, count: number): void {
+    const quantities = Array.from({ length: PARTS_MAX }, () => quantity(1));
+    this.repeat(by, { kind: "lot.split", lot, quantities }, Math.ceil(count / PARTS_MAX));
   }
 
-  merge(...lots: readonly Id<"lot">[]): Id<"lot"> {
-    const receipt = this.mustSend("Mia", { kind: "lot.merge", lots, digest: digestOf("blend") });
-    return idIn(receipt, "lot.merged", "lot", "lot");
+  private repeat(by: string, op: Named, count: number): void {
+    for (let left = count; left > 0; left -= OPS_PER_TRANSACTION)
+      this.mustSend(by, ...Array.from({ length: Math.min(left, OPS_PER_TRANSACTION) }, () => op));
+  }
+
+  /** Sends a transaction before the spreading timer can run again. */
+  sendAtOnce(by: string, ...ops: readonly Named[]): Receipt {
+    return this.ledger.sendAny({ by, ops, time: this.after(1n) });
+  }
+
+  get hasBacklog(): boolean {
+    return this.view.get(recallBacklog, 0) !== undefined;
+  }
+
+  spread(): void {
+    while (this.hasBacklog) expect(this.ledger.wait(SECOND).receipts).not.toHaveLength(0);
+  }
+
+  isMarked(recall: Id<"rcll">, subject: RecallSubject): boolean {
+    return isMarked(this.view, recall, subject);
+  }
+
+  acknowledgeOp(job: Id<"job">, ...recalls: readonly Id<"rcll">[]): Named {
+    return { kind: "job.acknowledgeRecalls", job, recalls };
+  }
+
+  splitOp(lot: Id<"lot">, count: number): Named {
+    return { kind: "lot.split", lot, quantities: [quantity(count)] };
+  }
+
+  split(lot: Id<"lot">, count: number, by = "Mia"): Id<"lot"> {
+    return idIn(this.mustSend(by, this.splitOp(lot, count)), "lot.split", "lot", "part");
+  }
+
+  mergeOp(...ids: readonly Id<"lot">[]): Named {
+    return { kind: "lot.merge", lots: ids, digest: digestOf("blend") };
+  }
+
+  merge(...ids: readonly Id<"lot">[]): Id<"lot"> {
+    return idIn(this.mustSend("Mia", this.mergeOp(...ids)), "lot.merged", "lot", "lot");
+  }
+
+  pass(lot: Id<"lot">, from: string, to: string): Id<"lot"> {
+    const { left } = must(this.view.get(lots, lot), "a lot");
+    this.mustSend(from, { kind: "lot.offer", lot, to: this.ledger.id(to), price: undefined, until: this.after(DAY) });
+    this.mustSend(to, { kind: "lot.accept", lot, quantity: left, price: undefined });
+    return lot;
+  }
+
+  /** Mia's `lot` comes from Sue's `root`, which Cert can block. */
+  certifiedLot(): { readonly root: Id<"lot">; readonly lot: Id<"lot"> } {
+    const root = this.register(200, { programme: this.programme() });
+    return { root, lot: this.pass(this.split(root, 100, "Sue"), "Sue", "Mia") };
+  }
+
+  recycleOp(unit: Id<"unit">): Named {
+    const yields = [{ class: "PA12", in: "mg", quantity: quantity(5) }];
+    return { kind: "unit.recycle", unit, yields, digest: digestOf("recycling") };
+  }
+
+  /** Recycles the unit, and returns a larger lot that contains its material. */
+  recycle(unit: Id<"unit">): Id<"lot"> {
+    plantRole(this.ledger, "Mia", "supplier");
+    const lot = idIn(this.mustSend("Mia", this.recycleOp(unit)), "lot.registered", "lot", "lot");
+    return this.merge(lot, this.giveLot("Mia", 100));
   }
 
   madeFrom(lot: Id<"lot">): { readonly job: Id<"job">; readonly unit: Id<"unit"> } {

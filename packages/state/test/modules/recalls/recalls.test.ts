@@ -1,7 +1,8 @@
-import { type Id, must, Nanos } from "@touchmark/core";
+import { type Id, must, Nanos, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { lots } from "../../../src/records/materials.ts";
-import { jobPeriods, MARKS_CHECKED_MAX, recalls } from "../../../src/records/recalls.ts";
+import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { designVersions } from "../../../src/records/designs.ts";
+import { jobPeriods, recalls } from "../../../src/records/recalls.ts";
 import { change } from "../../refusals/cases.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
@@ -48,75 +49,35 @@ describe("opening a recall", () => {
     expect(it.trySend("Cert2", it.recallOp(lot))).toBe("NOT_YOURS");
     expect(it.view.get(recalls, it.recall("Cert", lot))?.as).toBe("certifier");
   });
-
-  test("RC-2 RC-4 a flood of withdrawn recalls neither blocks nor hides another issuer's recall", () => {
-    const it = new RecallFixture();
-    const lot = it.giveLot("Mia", 100);
-    const { job, unit } = it.madeFrom(lot);
-    for (let i = 0; i < MARKS_CHECKED_MAX; i++)
-      it.mustSend("Mia", { kind: "recall.withdraw", recall: it.recall("Mia", { kind: "job", id: job }) });
-    expect(it.isAffected(unit)).toBe(false);
-    const recall = it.recall("Sue", { kind: "lot", id: lot });
-    it.mustSend("Cy", it.extendOp(recall, { kind: "lotToJob", from: lot, to: job }));
-    expect(it.isAffected(unit)).toBe(true);
-    it.expectInvariants();
-  });
 });
 
 describe("links", () => {
-  test("RC-3 splitting and merging a lot 40 times does not stop a recall, and each link must follow the last", () => {
+  test("RC-3 RC-4 a recall follows 40 splits and merges, and does not reach the parent of its lot", () => {
     const it = new RecallFixture();
-    const root = it.giveLot("Mia", 100);
-    const links: { kind: "lotToLot"; from: Id<"lot">; to: Id<"lot"> }[] = [];
+    const parent = it.giveLot("Mia", 200);
+    const root = it.split(parent, 100);
     let lot = root;
-    for (let i = 0; i < 40; i++) {
-      const part = it.split(lot, 50);
-      const merged = it.merge(part, lot);
-      links.push({ kind: "lotToLot", from: lot, to: part }, { kind: "lotToLot", from: part, to: merged });
-      lot = merged;
-    }
-    const { job, unit } = it.madeFrom(lot);
-    const recall = it.recall("Sue", { kind: "lot", id: root });
-    const last = it.extendOp(recall, { kind: "lotToJob", from: lot, to: job });
-    expect(it.trySend("Cy", last)).toBe("RECALL_LINK_INVALID");
-    expect(it.trySend("Cy", it.extendOp(recall, must(links[1], "a link")))).toBe("RECALL_LINK_INVALID");
-    for (const link of links) it.mustSend("Cy", it.extendOp(recall, link));
-    expect(it.isAffected(unit)).toBe(false);
-    expect(eventsOf(it.mustSend("Cy", last))).toEqual(["recall.extended"]);
-    expect(it.isAffected(unit)).toBe(true);
-    expect(eventsOf(it.mustSend("Cy", last))).toEqual([]);
+    for (let i = 0; i < 40; i++) lot = it.merge(it.split(lot, 50), lot);
+    const made = [it.madeFrom(lot), it.madeFrom(parent)];
+    it.recall("Sue", { kind: "lot", id: root });
+    it.spread();
+    expect(made.map(({ unit }) => it.isAffected(unit))).toEqual([true, false]);
     it.expectInvariants();
   });
 
-  test("RC-3 a recall cannot be extended to a parent lot, an unrelated lot or an unrelated job", () => {
-    const it = new RecallFixture();
-    const [parent, unrelated] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
-    const from = it.split(parent, 50);
-    const recall = it.recall("Sue", { kind: "lot", id: from });
-    const { job, unit } = it.madeFrom(parent);
-    for (const link of [
-      { kind: "lotToLot", from, to: parent },
-      { kind: "lotToLot", from, to: unrelated },
-      { kind: "lotToJob", from, to: job },
-      { kind: "machineToJob", from: it.printer, to: job },
-      { kind: "unitToLot", from: unit, to: unrelated },
-    ] as const)
-      expect(it.trySend("Cy", it.extendOp(recall, link))).toBe("RECALL_LINK_INVALID");
-  });
+  function machineRecallReaches(it: RecallFixture, id: Id<"job">, from: bigint, to: bigint, by = "Mia"): boolean {
+    const recall = it.recall(by, { kind: "machine", id: it.printer, from: Nanos.of(from), to: Nanos.of(to) });
+    it.spread();
+    return it.isMarked(recall, { kind: "job", id });
+  }
 
   test("RC-3 a machine recall reaches a job if their periods share one nanosecond", () => {
     const it = new RecallFixture();
     const { job } = it.madeFrom(it.giveLot("Mia", 100));
-    const period = must(it.view.get(jobPeriods, job), "a period");
-    const [start, end] = [period.from, period.to];
-    const result = (from: bigint, to: bigint) => {
-      const range = { from: Nanos.of(from), to: Nanos.of(to) };
-      const recall = it.recall("Mia", { kind: "machine", id: it.printer, ...range });
-      return it.trySend("Cy", it.extendOp(recall, { kind: "machineToJob", from: it.printer, to: job }));
-    };
-    expect([result(0n, start), result(end, end + 1n)]).toEqual(["ok", "ok"]);
-    for (const code of [result(0n, start - 1n), result(end + 1n, end + 1n)])
-      expect(code).toBe("RECALL_LINK_INVALID");
+    const { from: start, to: end } = must(it.view.get(jobPeriods, job), "a period");
+    const reaches = (from: bigint, to: bigint) => machineRecallReaches(it, job, from, to);
+    expect([reaches(0n, start), reaches(end, end + 1n)]).toEqual([true, true]);
+    expect([reaches(0n, start - 1n), reaches(end + 1n, end + 1n)]).toEqual([false, false]);
   });
 
   test("RC-3 the buyer of a used machine cannot recall the previous owner's jobs", () => {
@@ -124,32 +85,23 @@ describe("links", () => {
     const { job } = it.madeFrom(it.giveLot("Mia", 100));
     it.mustSend("Mia", { kind: "machine.offer", machine: it.printer, to: it.ledger.id("Max") });
     it.mustSend("Max", { kind: "machine.accept", machine: it.printer });
-    const recall = it.recall("Max", {
-      kind: "machine",
-      id: it.printer,
-      from: Nanos.of(0n),
-      to: it.ledger.now,
-    });
-    const link = { kind: "machineToJob", from: it.printer, to: job } as const;
-    expect(it.trySend("Max", it.extendOp(recall, link))).toBe("RECALL_LINK_INVALID");
+    expect(machineRecallReaches(it, job, 0n, it.ledger.now, "Max")).toBe(false);
   });
 
-  test("RC-3 a machine recall does not reach a job that has not started", () => {
+  test("RC-3 a machine recall reaches a job that is still running, but not one that has not started", () => {
     const it = new RecallFixture();
-    const job = it.open();
-    const source = { kind: "machine", id: it.printer, from: Nanos.of(0n), to: it.ledger.now } as const;
-    const op = it.extendOp(it.recall("Mia", source), { kind: "machineToJob", from: it.printer, to: job });
-    expect(it.trySend("Mia", op)).toBe("RECALL_LINK_INVALID");
+    const both = [it.running(), it.open()];
+    const { now } = it.ledger;
+    expect(both.map((job) => machineRecallReaches(it, job, now, now))).toEqual([true, false]);
   });
 
-  test("RC-3 a recall follows a recycled unit into the lot that it became", () => {
+  test("RC-3 a recall follows a recycled unit into the lot that it became, which a repair cannot prevent", () => {
     const it = new RecallFixture();
-    const [{ recall, unit }, other] = [it.recalled(), it.recalled()];
-    const to = it.giveLot("Mia", 100);
-    it.ledger.plant(lots, to, { ...must(it.view.get(lots, to), "a lot"), recycledFrom: unit });
-    const link = { kind: "unitToLot", from: unit, to } as const;
-    expect(it.trySend("Cy", it.extendOp(other.recall, link))).toBe("RECALL_LINK_INVALID");
-    expect(eventsOf(it.mustSend("Cy", it.extendOp(recall, link)))).toEqual(["recall.extended"]);
+    const unit = it.liveUnit();
+    const id = it.recycle(unit);
+    const recalled = it.recalled(unit);
+    expect(it.trySend("Mia", it.offerRemedyOp(recalled, REPAIR))).toBe("WRONG_STATUS");
+    expect(it.isMarked(recalled.recall, { kind: "lot", id })).toBe(true);
   });
 });
 
@@ -159,7 +111,6 @@ describe("assemblies", () => {
     const [part, middle, top] = [it.liveUnit(), it.liveUnit(), it.liveUnit()];
     it.mustSend("Mia", it.installOp(part, middle), it.installOp(middle, top));
     const { recall } = it.recalled(part);
-    it.mustSend("Cy", { kind: "recall.updateAssemblies", part });
     const affected = () => [part, middle, top].map((unit) => it.isAffected(unit));
     expect(affected()).toEqual([true, true, true]);
     return { part, middle, top, recall, affected };
@@ -174,10 +125,22 @@ describe("assemblies", () => {
     expect(affected()).toEqual([true, false, false]);
     it.mustSend("Mia", it.installOp(part, middle, 1));
     expect(it.trySend("Mia", it.installOp(middle, top))).toBe("RECALL_UNACKNOWLEDGED");
-    it.mustSend("Mia", it.installOp(middle, top, 1));
+    it.mustSend("Mia", it.installOp(middle, top, 2));
     expect(affected()).toEqual([true, true, true]);
     it.mustSend("Mia", { kind: "unit.scrap", unit: top, how: "destroyed" });
     it.expectInvariants();
+  });
+
+  test("RC-5 the recall of a version reaches an assembly of another version", () => {
+    const it = new RecallFixture();
+    const version = toId("vers", new Uint8Array(20));
+    it.ledger.plant(designVersions, version, must(it.view.get(designVersions, it.version), "a version"));
+    const id = must(it.produce(it.running({ ...it.stock(), version }), 1)[0], "an assembly");
+    it.mustSend("Mia", it.installOp(it.liveUnit(), id));
+    const recall = it.recall("Ada", { kind: "version", id: it.version });
+    it.spread();
+    expect(marksOf(it.view, { kind: "unit", id })).toEqual([{ recall, isInPart: true }]);
+    expect(it.trySend("Ada", it.offerRemedyOp({ recall, unit: id }, REPAIR))).toBe("NOT_RECALLED");
   });
 
   test("RC-5 RC-9 repairing an installed part clears every assembly above it", () => {
@@ -192,15 +155,13 @@ describe("assemblies", () => {
     it.expectInvariants();
   });
 
-  test("RC-7 after governance withdraws a recall, its fund returns and anyone can clear the assemblies", () => {
+  test("RC-7 after governance withdraws a recall, its fund returns and the assemblies are clear", () => {
     const it = new RecallFixture();
-    const { part, recall, affected } = nested(it);
+    const { recall, affected } = nested(it);
     const before = it.free("Mia");
     it.mustSend("Mia", it.fundOp(recall));
     expect(enact(it.ledger, { kind: "recall.withdraw", recall })).toBe("EXECUTED");
     expect(it.free("Mia")).toBe(before);
-    expect(affected()).toEqual([false, true, true]);
-    it.mustSend("Cy", { kind: "recall.updateAssemblies", part });
     expect(affected()).toEqual([false, false, false]);
     it.expectInvariants();
   });
@@ -209,10 +170,11 @@ describe("assemblies", () => {
 describe("acknowledgement", () => {
   test("RC-6 an acknowledgement does not cover a recall that arrives after the buyer signed it", () => {
     const it = new RecallFixture();
-    const { unit } = it.recalled();
+    const { unit, recall } = it.recalled();
     it.mustSend("Mia", it.offerOp(unit));
     expect(it.trySend("Cy", it.acceptOp(unit))).toBe("RECALL_UNACKNOWLEDGED");
-    it.recall("Ada", { kind: "version", id: it.version });
+    it.mustSend("Mia", { kind: "recall.withdraw", recall });
+    it.recalled(unit);
     expect(it.trySend("Cy", it.acceptOp(unit, { acknowledged: 1 }))).toBe("RECALL_UNACKNOWLEDGED");
     const receipt = it.mustSend("Cy", it.acceptOp(unit, { acknowledged: 2 }));
     expect(eventsOf(receipt)).toEqual(["unit.recallAcknowledged", "unit.accepted"]);

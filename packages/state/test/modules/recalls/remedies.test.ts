@@ -1,6 +1,5 @@
 import { DAY, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { lots } from "../../../src/records/materials.ts";
 import { holds } from "../../../src/records/payments.ts";
 import { recallFunds } from "../../../src/records/recalls.ts";
 import { unitWarranties } from "../../../src/records/warranties.ts";
@@ -39,7 +38,8 @@ test("RC-9 units made from recalled material after the recall get a refund only 
   // Starting the job before the recall does not help.
   const job = it.running(it.stock(), { lot });
   const recall = it.recall("Sue", { kind: "lot", id: lot });
-  it.mustSend("Sue", it.fundOp(recall), it.extendOp(recall, { kind: "lotToJob", from: lot, to: job }));
+  it.mustSend("Sue", it.fundOp(recall));
+  it.mustSend("Mia", it.acknowledgeOp(job, recall));
   const farmed = { recall, unit: must(it.produce(job, 1)[0], "a unit") };
   expect(it.trySend("Mia", it.acceptRemedyOp(farmed, REFUND))).toBe("REMEDY_NOT_OFFERED");
   it.mustSend("Sue", it.offerRemedyOp(farmed, REFUND));
@@ -49,14 +49,11 @@ test("RC-9 units made from recalled material after the recall get a refund only 
 
 test("RC-9 units made from a recycled unit get a refund only if the issuer offers it", () => {
   const it = new RecallFixture();
-  const [original, lot] = [it.liveUnit(), it.giveLot("Mia", 100)];
-  it.ledger.plant(lots, lot, { ...must(it.view.get(lots, lot), "a lot"), recycledFrom: original });
-  const { job, unit } = it.madeFrom(lot);
+  const original = it.liveUnit();
+  const { unit } = it.madeFrom(it.recycle(original));
   it.sell(unit, "Mia", "Cy");
   const { recall } = it.recalled(original);
   it.mustSend("Mia", it.fundOp(recall));
-  it.mustSend("Cy", it.extendOp(recall, { kind: "unitToLot", from: original, to: lot }));
-  it.mustSend("Cy", it.extendOp(recall, { kind: "lotToJob", from: lot, to: job }));
   expect(it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("REMEDY_NOT_OFFERED");
   it.mustSend("Mia", it.offerRemedyOp({ recall, unit }, REFUND));
   expect(it.trySend("Cy", it.acceptRemedyOp({ recall, unit }, REFUND))).toBe("ok");
@@ -159,7 +156,7 @@ function fundedThenMade(it: RecallFixture) {
   const recall = it.recall("Sue", { kind: "lot", id: lot });
   it.mustSend("Cy", { kind: "pay.transfer", to: it.ledger.id("Sue"), currency: "EUR", amount: amount(150) });
   it.mustSend("Sue", it.fundOp(recall, { units: 1 }));
-  it.mustSend("Sue", it.extendOp(recall, { kind: "lotToJob", from: lot, to: job }));
+  it.mustSend("Mia", it.acknowledgeOp(job, recall));
   return { recall, unit: must(it.produce(job, 1)[0], "a unit") };
 }
 

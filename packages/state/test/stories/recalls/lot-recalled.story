@@ -1,5 +1,5 @@
 A supplier recalls a lot, one bracket is repaired, the other is refunded, and the rest of the fund returns
-rules: RC-1, RC-3, RC-5, RC-6, RC-7, RC-8, RC-9
+rules: RC-1, RC-3, RC-5, RC-6, RC-7, RC-8, RC-9, RC-14
 after: made-for-stock.story
 times: end = @20 d
 
@@ -7,17 +7,21 @@ when | who    | action                                                          
 +1 s | Mia    | unit.install unit=b2 into=b1 slot=left                                       | ok
 =    | Mia    | pay.transfer to=Sue currency=EUR amount=300                                  | ok
 +1 s | Sue    | recall.open source={lot id=powder} reason="Damp powder" certificates=[] -> rcll damp | ok
-# Anyone can carry the recall from the lot to the job, and from a part to its assembly.
-=    | Cy     | recall.extend recall=damp link={lotToJob from=powder to=batch}               | ok
-=    | Cy     | recall.updateAssemblies part=b2                                              | ok; unit.partRecalled unit=b1 part=b2
+# The ledger carries the recall from the lot to the job, its units and their assemblies.
++1 s | clock  | waits                                                                        | runs recall.spread; recall.marked owner=Mia
++1 s | Mia    | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=6}] qty=1
+                ... settingsDigest=digest(settings) dueBy=due | LOT_RECALLED
++1 s | Mia    | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=6}] qty=1
+                ... settingsDigest=digest(settings) dueBy=due acknowledged=[damp] -> job second | ok; recall.marked
++1 s | Mia    | job.acknowledgeRecalls job=second recalls=[damp]                             | ok
 =    | Mia    | unit.offer unit=b1 what=both to=Cy until=end                                 | ok
-# The buyer must acknowledge two marks: the job's, and the affected part.
-+1 s | Cy     | unit.accept unit=b1 what=both                                                | RECALL_UNACKNOWLEDGED marks=2
-+1 s | Cy     | unit.accept unit=b1 what=both acknowledged=2                                 | ok
++1 s | Cy     | unit.accept unit=b1 what=both                                                | RECALL_UNACKNOWLEDGED marks=1
++1 s | Cy     | unit.accept unit=b1 what=both acknowledged=1                                 | ok
 =    | Sue    | recall.fund recall=damp currency=EUR perUnit=120 units=2 until=end           | ok
 +1 s | Sue    | recall.offerRemedy recall=damp unit=b2 remedy={repair report=digest(r)} until=end | ok
-+1 s | Cy     | recall.acceptRemedy recall=damp unit=b2 remedy={repair report=digest(r)}     | ok; unit.partRecalled isAffected=no
++1 s | Cy     | recall.acceptRemedy recall=damp unit=b2 remedy={repair report=digest(r)}     | ok; recall.cleared owner=Cy
 +1 s | Cy     | recall.acceptRemedy recall=damp unit=b1 remedy={refund currency=EUR amount=120} | ok
      | expect | balance Cy EUR free=1120                                                     |
 end  | clock  | waits                                                                        | runs recall.fundEnds recall=damp; recall.fundReturned amount=120
 +1 s | Sue    | recall.withdraw recall=damp                                                  | ok
++1 s | clock  | waits                                                                        | runs recall.spread; recall.cleared owner=Cy

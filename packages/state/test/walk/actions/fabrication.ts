@@ -11,6 +11,7 @@ import { type Order, orders } from "../../../src/records/orders.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { accreditedHolder } from "./certification.ts";
+import { recallsOfLots } from "./recalls.ts";
 
 type JobOpen = Extract<WalkAction["op"], { kind: "job.open" }>;
 type Purpose = JobOpen["purpose"];
@@ -214,7 +215,7 @@ function openPlanned(world: World, plan: Plan): WalkAction | undefined {
   } as const;
   // Usually leave enough time to finish the job.
   const dueBy = world.chance(0.8) ? world.after(60n * DAY) : world.deadline(60n * DAY);
-  return world.by(maker, { ...op, settingsDigest, dueBy });
+  return world.by(maker, { ...op, settingsDigest, dueBy, acknowledged: recallsOfLots(world, reserved) });
 }
 
 function jobWith(world: World, matches: (it: Job) => boolean): Entry<Id<"job">, Job> | undefined {
@@ -357,6 +358,14 @@ export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["o
     },
   ],
   "job.inspect": [10, inspect],
+  "job.acknowledgeRecalls": [
+    2,
+    (world) => {
+      const found = jobWith(world, (it) => it.status === "RUNNING");
+      const recalls = found && recallsOfLots(world, found[1].lots);
+      return found && recalls && world.by(found[1].maker, { kind: "job.acknowledgeRecalls", job: found[0], recalls });
+    },
+  ],
   "job.close": [
     2.5,
     (world) => {

@@ -1,6 +1,7 @@
 import { bytesToHex, DAY, type Id, Nanos } from "@touchmark/core";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import type { recallsModule } from "../../../src/modules/recalls/module.ts";
+import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
 import { hasReachedUnit, isAffected, markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { certificates } from "../../../src/records/certification.ts";
@@ -9,11 +10,10 @@ import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
 import {
-  type RecallLink,
+  INHERITED_MARKS_MAX,
   type RecallSource,
   type Remedy,
   recallFunds,
-  recallMarkIndexes,
   recalls,
   remedies,
   remedyOffers,
@@ -32,6 +32,13 @@ function viewOf(world: World): StateView {
 export function acknowledgementOf(world: World, unit: Id<"unit">): { readonly acknowledged?: number } {
   const view = viewOf(world);
   return isAffected(view, unit) && world.chance(0.6) ? { acknowledged: markCountOf(view, unit) } : {};
+}
+
+/** The recalls of a job's lots, if it has any. They are sometimes missing. */
+export function recallsOfLots(world: World, used: readonly { readonly lot: Id<"lot"> }[]) {
+  const marks = used.flatMap(({ lot: id }) => marksOf(viewOf(world), { kind: "lot", id }));
+  const ids = marks.slice(0, INHERITED_MARKS_MAX).map((it) => it.recall);
+  return ids.length > 0 && world.chance(0.8) ? ids : undefined;
 }
 
 function openBy(
@@ -69,29 +76,6 @@ function open(world: World): WalkAction | undefined {
   ]);
 }
 
-function extend(world: World): WalkAction | undefined {
-  const found = world.pickMatching(recallMarkIndexes, (_, key) => key.subject.kind !== "version");
-  if (found === undefined) return undefined;
-  const [{ recall, subject }] = found;
-  const isSource = (id: Uint8Array | undefined) => isSame(id, subject.id) || world.chance(0.01);
-  const links = [
-    ...world
-      .all(lots)
-      .flatMap(([to, { parents, recycledFrom }]): RecallLink[] => [
-        ...parents.map((from) => ({ kind: "lotToLot", from, to }) as const),
-        ...(recycledFrom === undefined ? [] : [{ kind: "unitToLot", from: recycledFrom, to } as const]),
-      ]),
-    ...world
-      .all(jobs)
-      .flatMap(([to, job]): RecallLink[] => [
-        ...job.lots.map(({ lot: from }) => ({ kind: "lotToJob", from, to }) as const),
-        ...(job.machine === undefined ? [] : [{ kind: "machineToJob", from: job.machine, to } as const]),
-      ]),
-  ].filter((it) => isSource(it.from));
-  if (links.length === 0) return undefined;
-  return world.by(world.anyParticipant(), { kind: "recall.extend", recall, link: world.pick(links) });
-}
-
 /** Few walks would otherwise sell or install an affected unit. */
 function passOnAffected(world: World): WalkAction | undefined {
   const found = world.pickMatching(units, (it, id) => it.status === "LIVE" && isAffected(viewOf(world), id));
@@ -113,12 +97,6 @@ function passOnAffected(world: World): WalkAction | undefined {
     return world.by(owner, { kind: "unit.install", unit, into, slot: "recalled", ...acknowledgement });
   const terms = { to: world.otherThan(owner), price: undefined, until: world.after(100n * DAY) };
   return world.by(owner, { kind: "unit.offer", unit, what: "ownership", ...terms });
-}
-
-function updateAssemblies(world: World): WalkAction | undefined {
-  if (world.chance(0.7)) return passOnAffected(world);
-  const part = world.pickLikely(units, (it) => it.parent !== undefined)?.[0];
-  return part && world.by(world.anyParticipant(), { kind: "recall.updateAssemblies", part });
 }
 
 function fund(world: World): WalkAction | undefined {
@@ -195,9 +173,7 @@ function useCode(world: World): WalkAction | undefined {
 }
 
 export const recallActions: ActionTable<keyof (typeof recallsModule)["operations"]> = {
-  "recall.open": [4, open],
-  "recall.extend": [6, extend],
-  "recall.updateAssemblies": [8, updateAssemblies],
+  "recall.open": [6, (world) => (world.chance(0.5) ? passOnAffected(world) : undefined) ?? open(world)],
   "recall.withdraw": [
     1,
     (world) => {

@@ -153,7 +153,7 @@ export interface ModelRecall {
   readonly period: { readonly from: bigint; readonly to: bigint; readonly isCertified: boolean } | undefined;
   /** The ids of the source, if that is a version, a job or units. */
   readonly products: ReadonlySet<string> | undefined;
-  /** The ids of the versions, jobs, lots, machines and units that it has reached. */
+  /** The ids of the version and the units that it has reached. */
   readonly marked: ReadonlySet<string>;
   readonly fund:
     | { readonly currency: string; readonly perUnit: bigint; readonly until: bigint; readonly hold: string }

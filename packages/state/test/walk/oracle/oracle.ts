@@ -40,7 +40,7 @@ import { followJobAbort, followOffer, followOrder } from "./modules/orders.ts";
 import { type Effect, expireHold, type OpOf, paymentEffect } from "./modules/payments.ts";
 import { expireProgramme, programmeEffect } from "./modules/programmes.ts";
 import { proposalEffect } from "./modules/proposals.ts";
-import { endRecallFund, recallEffect } from "./modules/recalls.ts";
+import { endRecallFund, followRecall, recallEffect } from "./modules/recalls.ts";
 import { laterLifeEffect } from "./modules/remanufacture.ts";
 import { endReward, endRewardClaim, rewardEffect } from "./modules/rewards.ts";
 import { followRfq } from "./modules/rfqs.ts";
@@ -523,6 +523,7 @@ function followEvents(execution: Execution): void {
     if (prefix === "invoice" || prefix === "receivable" || prefix === "advance")
       followFinance(execution, event);
     if (event.kind === "channel.settled") followSettlement(execution, event);
+    if (prefix === "recall") followRecall(execution.ctx, event);
     if (prefix === "file") followFile(execution, event);
     if (prefix === "warranty") followWarranty(execution, event);
     if (event.kind === "unit.offered") noteCoreCharge(execution.ctx, event);

@@ -8,7 +8,7 @@ const UNMODELLED_CODES: ReadonlySet<string> = new Set([
   "NOT_VERIFIED",
   "NOT_INDEPENDENT",
   "TOO_MANY_OPEN",
-  "RECALL_UNACKNOWLEDGED",
+  ...["RECALL_UNACKNOWLEDGED", "RECALL_LIMIT", "LOT_RECALLED", "LOT_BLOCKED", "TOO_MANY_RECALLS"],
 ]);
 
 const AUDIT = [
@@ -75,7 +75,6 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "job.abort": ["WRONG_STATUS"],
   "unit.regularise": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
   "recall.open": ["NOT_FOUND", "NOT_YOURS", "NOT_ACCREDITED", "DUPLICATE", "DEADLINE_OUT_OF_BOUNDS"],
-  "recall.extend": ["NOT_FOUND"],
   "recall.offerRemedy": [...REMEDY, "DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS"],
   "recall.acceptRemedy": REMEDY,
   "programme.revoke": ["NOT_ACCREDITED"],

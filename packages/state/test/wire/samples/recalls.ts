@@ -7,7 +7,8 @@ const until = SAMPLE_TIME;
 const money = { currency: "EUR", amount: SAMPLE_AMOUNT };
 const perUnit = SAMPLE_AMOUNT;
 const source = { kind: "machine", id: sampleId("mach", 6), from: SAMPLE_TIME, to: SAMPLE_TIME };
-const link = { kind: "lotToJob", from: sampleId("lot", 7), to: sampleId("job", 8) };
+const acknowledgement = { job: sampleId("job", 8), recalls: [recall] };
+const mark = { recall, subject: { kind: "unit", id: unit }, owner: by, custodian: issuer };
 const reason = "May crack";
 const evidence = { notice: sampleDigest(9), certificates: [sampleId("cert", 10)] };
 const use = { nonce: new Uint8Array(16).fill(11), country: "DE", signature: new Uint8Array(64).fill(12) };
@@ -15,8 +16,7 @@ const use = { nonce: new Uint8Array(16).fill(11), country: "DE", signature: new 
 export const recallSamples: Samples = {
   operations: [
     { kind: "recall.open", source, reason, ...evidence },
-    { kind: "recall.extend", recall, link },
-    { kind: "recall.updateAssemblies", part },
+    { kind: "job.acknowledgeRecalls", ...acknowledgement },
     { kind: "recall.withdraw", recall },
     { kind: "recall.fund", recall, currency: "EUR", perUnit, units: 40, until },
     { kind: "recall.offerRemedy", recall, unit, remedy: { kind: "replacement", unit: part }, until },
@@ -25,15 +25,16 @@ export const recallSamples: Samples = {
     { kind: "code.use", unit, ...use },
     { kind: "unit.assignMarket", unit, market: "US,CA" },
   ],
-  timers: [{ kind: "recall.fundEnds", recall }],
+  timers: [{ kind: "recall.fundEnds", recall }, { kind: "recall.spread" }],
   events: [
-    { kind: "recall.opened", recall, issuer, source, reason },
-    { kind: "recall.extended", recall, link },
+    { kind: "recall.opened", recall, issuer, version: sampleId("vers", 7), reason },
+    { kind: "recall.marked", ...mark, isInPart: true },
+    { kind: "recall.cleared", ...mark },
+    { kind: "job.recallsAcknowledged", ...acknowledgement },
     { kind: "recall.withdrawn", recall, by },
     { kind: "recall.funded", recall, issuer, ...money, perUnit, until },
     { kind: "recall.fundReturned", recall, issuer, ...money },
     { kind: "unit.recalled", unit, recall },
-    { kind: "unit.partRecalled", unit, part, isAffected: true },
     { kind: "unit.recallAcknowledged", unit, by },
     { kind: "unit.remedyOffered", unit, recall, issuer, remedy: "repair", until },
     { kind: "unit.recallRefunded", unit, recall, issuer, owner: by, ...money },

@@ -1,10 +1,11 @@
 /**
- * RC-3, RC-7, RC-8, RC-9: the oracle's model of which records a recall reaches, and of its refunds. Who may open
- * a recall, and who owns a unit, are taken from the receipts.
+ * RC-6 to RC-9: the oracle's model of acknowledgements and refunds. Who may open a recall, who owns a unit and
+ * when a mark arrives are taken from the receipts. invariants/recall-reach.ts checks where the marks arrive.
  */
+import type { Named } from "../../../../src/engine/registry.ts";
 import type { Op } from "../../../../src/modules/all.ts";
 import { show } from "../encoding.ts";
-import { type Model, type ModelJob, type ModelRecall, type OracleContext, SAFE_MAX } from "../model.ts";
+import { type Model, type ModelRecall, type OracleContext, SAFE_MAX } from "../model.ts";
 import {
   addFree,
   addHeld,
@@ -34,47 +35,32 @@ function reaches(model: Model, { marked }: Pick<ModelRecall, "marked">, unit: st
   return [unit, job, model.jobs.get(job)?.version ?? ""].some((it) => marked.has(it));
 }
 
+const NEW_RECALL = { fund: undefined, remedies: new Map(), offers: new Map() };
+
 function open(ctx: OracleContext, { source, certificates }: OpOf<"recall.open">): Effect {
-  const marked = new Set((source.kind === "units" ? source.ids : [source.id]).map(show));
-  const period = source.kind === "machine" ? { ...source, isCertified: certificates.length > 0 } : undefined;
+  const ids = new Set((source.kind === "units" ? source.ids : [source.id]).map(show));
   const opening = {
-    period,
-    products: source.kind === "lot" || source.kind === "machine" ? undefined : marked,
+    period: source.kind === "machine" ? { ...source, isCertified: certificates.length > 0 } : undefined,
+    products: source.kind === "lot" || source.kind === "machine" ? undefined : ids,
+    marked: source.kind === "units" || source.kind === "version" ? ids : new Set<string>(),
     issuer: ctx.acting ?? "",
     openedAt: ctx.now,
     isWithdrawn: false,
-    fund: undefined,
   };
-  return () =>
-    void ctx.model.recalls.set(ctx.newId("rcll"), {
-      ...opening,
-      marked,
-      remedies: new Map(),
-      offers: new Map(),
-    });
+  return () => void ctx.model.recalls.set(ctx.newId("rcll"), { ...NEW_RECALL, ...opening });
 }
 
-function ranInPeriod({ period, issuer }: ModelRecall, job: ModelJob | undefined, machine: string): boolean {
-  if (period === undefined || job?.machine !== machine || (job.maker !== issuer && !period.isCertified))
-    return false;
-  const { startedAt, lastOutputAt } = job;
-  return startedAt !== undefined && startedAt <= period.to && (lastOutputAt ?? startedAt) >= period.from;
-}
-
-function extend(ctx: OracleContext, op: OpOf<"recall.extend">): Effect {
-  const { model } = ctx;
-  const [id, from, to] = [show(op.recall), show(op.link.from), show(op.link.to)];
-  const recall = openRecall(ctx, id);
-  if (recall === undefined) return undefined;
-  const isMarked = recall.marked.has(from);
-  const isValid = {
-    lotToLot: isMarked && model.lots.get(to)?.parents.includes(from) === true,
-    lotToJob: isMarked && model.jobs.get(to)?.lots.has(from) === true,
-    machineToJob: isMarked && ranInPeriod(recall, model.jobs.get(to), from),
-    unitToLot: reaches(model, recall, from) && model.lots.get(to)?.recycledFrom === from,
-  }[op.link.kind];
-  ctx.check(isValid, "RECALL_LINK_INVALID");
-  return () => change(model, id, { marked: new Set([...recall.marked, to]) });
+export function followRecall({ model, now }: OracleContext, event: Named): void {
+  const id = show(event["recall"]);
+  const recall = model.recalls.get(id);
+  if (recall === undefined) {
+    // RC-15: the operations on recalls treat a block like a withdrawn recall.
+    const block = { period: undefined, products: undefined, marked: new Set<string>(), isWithdrawn: true };
+    model.recalls.set(id, { ...NEW_RECALL, ...block, issuer: show(event["issuer"]), openedAt: now });
+  } else if (event.kind === "recall.marked" && event["isInPart"] === false) {
+    const subject = event["subject"] as Named;
+    if (subject.kind === "unit") change(model, id, { marked: new Set([...recall.marked, show(subject["id"])]) });
+  }
 }
 
 function fund(ctx: OracleContext, op: OpOf<"recall.fund">): Effect {
@@ -210,8 +196,6 @@ export function recallEffect(ctx: OracleContext, op: Op): Effect | "other" {
   switch (op.kind) {
     case "recall.open":
       return open(ctx, op);
-    case "recall.extend":
-      return extend(ctx, op);
     case "recall.fund":
       return fund(ctx, op);
     case "recall.withdraw":

@@ -1,0 +1,83 @@
+/** RC-3, RC-5: compares the marks with a search of the records' own references. It reads no forward link. */
+import { bytesToHex as hex, type Id, must } from "@touchmark/core";
+import { jobs } from "../../src/records/fabrication.ts";
+import { lots } from "../../src/records/materials.ts";
+import {
+  DESIGNER_MARKS_MAX,
+  jobPeriods,
+  type Recall,
+  recallBacklog,
+  recallCounts,
+  recallMarks,
+  recallSources,
+  recalls,
+  remedies,
+} from "../../src/records/recalls.ts";
+import { units } from "../../src/records/units.ts";
+import { type Reader, readAll, viewOf } from "./reader.ts";
+
+type Edges = ReadonlyMap<string, readonly { readonly to: string }[]>;
+
+function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installedIn: Edges } {
+  const edges = (to: Uint8Array, inputs: readonly (Uint8Array | undefined)[]) =>
+    inputs.filter((it) => it !== undefined).map((it) => ({ from: hex(it), to: hex(to) }));
+  const all = [...readAll(reader, units)];
+  const made = [
+    ...[...readAll(reader, lots)].flatMap(([id, it]) => edges(id, [...it.parents, it.recycledFrom])),
+    ...[...readAll(reader, jobs)].flatMap(([id, it]) => it.lots.flatMap(({ lot }) => edges(id, [lot]))),
+    ...all.flatMap(([id, it]) => edges(id, [it.job, it.version])),
+  ];
+  const installed = all.flatMap(([id, { parent }]) => (parent === undefined ? [] : edges(parent, [id])));
+  return { madeInto: Map.groupBy(made, (it) => it.from), installedIn: Map.groupBy(installed, (it) => it.from) };
+}
+
+function search(edges: Edges, starts: Iterable<string>, excluded: readonly string[]): ReadonlySet<string> {
+  const found = new Set([...starts].filter((it) => !excluded.includes(it)));
+  for (const from of found) for (const { to } of edges.get(from) ?? []) if (!excluded.includes(to)) found.add(to);
+  return found;
+}
+
+function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: ReadonlyMap<string, boolean>) {
+  const view = viewOf(reader);
+  const source = must(view.get(recallSources, id), "a source");
+  if (recall.status === "WITHDRAWN") return [];
+  if (source.kind !== "machine") return (source.kind === "units" ? source.ids : [source.id]).map((it) => hex(it));
+  const covered = [...readAll(reader, jobs)].filter(([job, { machine, maker }]) => {
+    const period = view.get(jobPeriods, job);
+    if (machine === undefined || hex(machine) !== hex(source.id)) return false;
+    if (period === undefined || period.from > source.to) return false;
+    if (recall.as === "producer" && hex(maker) !== hex(recall.issuer)) return false;
+    // The state does not show whether an idle job was still running when the recall reached it.
+    return (period.to >= source.from && period.from < recall.openedAt) || marked.has(hex(job));
+  });
+  return covered.map(([job]) => hex(job));
+}
+
+/** RC-13: a new unit does not get a copy of every mark of a version that has many. */
+function uncopiedUnits(reader: Reader, recall: Id<"rcll">): readonly string[] {
+  const view = viewOf(reader);
+  const source = view.get(recallSources, recall);
+  if (source?.kind !== "version" || (view.get(recallCounts, source)?.added ?? 0) <= DESIGNER_MARKS_MAX) return [];
+  return [...readAll(reader, units)].filter(([, it]) => hex(it.version) === hex(source.id)).map(([id]) => hex(id));
+}
+
+export function* reachFaults(reader: Reader): Iterable<string> {
+  const all = [...readAll(reader, recalls)];
+  if (all.length === 0 || viewOf(reader).get(recallBacklog, 0) !== undefined) return;
+  const { madeInto, installedIn } = edgesOf(reader);
+  const stored = [...readAll(reader, recallMarks)].filter(([key]) => key.subject.kind !== "product");
+  const marks = Map.groupBy(stored, ([, it]) => hex(it.recall));
+  const repairs = [...readAll(reader, remedies)].filter(([, it]) => it.kind === "repair").map(([key]) => key);
+  for (const [id, recall] of all) {
+    const name = hex(id);
+    if (recall.isSpreading) yield `recall ${name}: is spreading without a backlog`;
+    const marked = new Map(marks.get(name)?.map(([{ subject }, it]) => [hex(subject.id), it.isInPart]));
+    const repaired = repairs.filter((it) => hex(it.recall) === name).map((it) => hex(it.unit));
+    const own = search(madeInto, startsOf(reader, id, recall, marked), repaired);
+    const affected = search(installedIn, own, []);
+    const uncopied = uncopiedUnits(reader, id);
+    for (const it of marked.keys()) if (!affected.has(it)) yield `recall ${name}: must not mark ${it}`;
+    for (const it of affected)
+      if (marked.get(it) !== !own.has(it) && !uncopied.includes(it)) yield `recall ${name}: misses ${it}`;
+  }
+}

@@ -1,0 +1,233 @@
+import { DAY, Duration, HOUR, type Id, must, Nanos, Prng, SECOND } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../../test/support/sample-size.ts";
+import { budgetLevel, budgetOf, budgetUsage, levelOfBytes } from "../../../src/engine/limits/budgets.ts";
+import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { SPREADING_RECALLS_MAX } from "../../../src/modules/unit-lifecycle/recall-spread.ts";
+import { markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
+import { lots } from "../../../src/records/materials.ts";
+import { DESIGNER_MARKS_MAX, lotBlocks, recallCounts, recalls } from "../../../src/records/recalls.ts";
+import { units } from "../../../src/records/units.ts";
+import type { Keyspace } from "../../../src/store/keyspace.ts";
+import { recallViolations } from "../../invariants/recalls.ts";
+import { idIn, plantRole, quantity, REASON } from "../certification/world.ts";
+import { LARGE_BUDGETS, NO_RECALL, REPAIR, RecallFixture } from "./recall-fixture.ts";
+import { expectRecallToCrossCompanies } from "./supply-chain.ts";
+
+const JUNK = sampleSize({ quick: 1_024, full: 4_096 });
+const ofLot = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
+
+test("RC-3 RC-12 one transaction recalls 1,600 lots of four companies within the timer budget", () => {
+  expectRecallToCrossCompanies(1_600);
+});
+
+describe("attacks", () => {
+  test("RC-3 RC-13 splitting, merging and consuming lots while a recall spreads leaves nothing unmarked", () => {
+    const it = new RecallFixture(LARGE_BUDGETS);
+    const [root, clean] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
+    const ahead = it.split(root, 50);
+    const job = it.running(it.stock(), { lot: ahead });
+    const recall = it.recall("Sue", ofLot(root));
+    const behind = idIn(it.sendAtOnce("Mia", it.splitOp(root, 10)), "lot.split", "lot", "part");
+    const part = idIn(it.sendAtOnce("Mia", it.splitOp(ahead, 10)), "lot.split", "lot", "part");
+    const merged = idIn(it.sendAtOnce("Mia", it.mergeOp(clean, part)), "lot.merged", "lot", "lot");
+    const unit = idIn(it.sendAtOnce("Mia", it.produceOp(job, 1)), "unit.made", "unit", "unit");
+    const marked = () => [behind, merged, clean].map((id) => it.isMarked(recall, ofLot(id)));
+    expect([...marked(), it.isAffected(unit)]).toEqual([true, false, false, false]);
+    it.spread();
+    expect([...marked(), it.isAffected(unit)]).toEqual([true, true, false, true]);
+    it.expectInvariants();
+  });
+
+  test("RC-12 a backlog of junk recalls does not delay another issuer's recall or affect other units", () => {
+    const it = new RecallFixture(LARGE_BUDGETS);
+    const [lot, other] = [it.giveLot("Mia", 100), it.liveUnit()];
+    const { unit } = it.madeFrom(it.split(lot, 50));
+    plantRole(it.ledger, "Max", "supplier");
+    const junk = it.register(1_000, {}, "Max");
+    it.fanOut("Max", junk, 256);
+    it.flood("Max", ofLot(junk), SPREADING_RECALLS_MAX);
+    expect(it.sendAtOnce("Max", it.recallOp(ofLot(junk))).refusal?.code).toBe("RECALL_LIMIT");
+    it.recall("Sue", ofLot(lot));
+    expect(it.ledger.wait(DAY).receipts).toHaveLength(1);
+    expect([it.isAffected(unit), it.isAffected(other), it.hasBacklog]).toEqual([true, false, true]);
+  });
+
+  test("RC-2 RC-13 a flood of marks keeps no recall out, and adds no work to an operation", () => {
+    const it = new RecallFixture(LARGE_BUDGETS);
+    const lot = it.giveLot("Mia", 100);
+    const [{ unit }, assembly] = [it.madeFrom(lot), it.liveUnit()];
+    it.mustSend("Mia", it.installOp(unit, assembly));
+    it.flood("Mia", { kind: "units", ids: [unit] }, JUNK);
+    const recall = it.recall("Sue", ofLot(lot));
+    it.spread();
+    expect(it.isMarked(recall, { kind: "unit", id: assembly })).toBe(true);
+    it.mustSend("Mia", { kind: "unit.remove", unit });
+    expect(it.ledger.lastCost).toBeLessThan(50);
+    expect(it.trySend("Mia", it.installOp(unit, assembly, JUNK + 1))).toBe("TOO_MANY_RECALLS");
+    expect(it.ledger.lastCost).toBeLessThan(50);
+    it.spread();
+    expect(it.view.get(recallCounts, { kind: "unit", id: assembly })?.open).toBe(0);
+    it.expectInvariants();
+  });
+
+  test("RC-13 a design's owner cannot stop a running job with recalls of the version or of the job", () => {
+    const it = new RecallFixture();
+    const job = it.running();
+    it.flood("Ada", { kind: "version", id: it.version });
+    it.flood("Ada", { kind: "job", id: job }, DESIGNER_MARKS_MAX);
+    expect(it.trySend("Ada", it.recallOp({ kind: "job", id: job }))).toBe("RECALL_LIMIT");
+    expect(it.produce(job, 1).map((unit) => it.isAffected(unit))).toEqual([true]);
+    it.mustSend("Mia", { kind: "job.close", job });
+    expect(it.trySend("Ada", it.recallOp({ kind: "job", id: job }))).toBe("ok");
+  });
+});
+
+describe("charges", () => {
+  const budgetOfSue = (it: RecallFixture) => budgetOf(it.view, { account: it.ledger.id("Sue"), by: "key" });
+
+  test.each([
+    [16, 64],
+    [64, 64],
+    [80, 128],
+  ])("RC-12 for %i steps the issuer pays %i KiB", (steps, kib) => {
+    const it = new RecallFixture();
+    const lot = it.giveLot("Mia", 100);
+    it.fanOut("Mia", lot, steps);
+    it.recall("Sue", ofLot(lot));
+    const budget = budgetOfSue(it);
+    const before = budgetLevel(it.view, budget, it.after(SECOND));
+    it.ledger.wait(SECOND);
+    expect(budgetLevel(it.view, budget, it.ledger.now) - before).toBe(levelOfBytes(budget, kib * 1_024));
+  });
+
+  test("RC-12 an issuer's debt does not delay its recall, but limits it to one new recall per hour", () => {
+    const it = new RecallFixture();
+    const lot = it.giveLot("Mia", 100);
+    const { unit } = it.madeFrom(lot);
+    const { id, bytesPerDay: rate } = budgetOfSue(it);
+    it.ledger.plant(budgetUsage, id, { level: Duration.of(9n * DAY), at: it.ledger.now, rate });
+    it.recall("Sue", ofLot(lot));
+    expect(it.trySend("Sue", it.recallOp(ofLot(lot)))).toBe("RECALL_LIMIT");
+    expect(it.isAffected(unit)).toBe(true);
+    it.ledger.wait(HOUR);
+    expect(it.trySend("Sue", it.recallOp(ofLot(lot)))).toBe("ok");
+  });
+});
+
+describe("marked lots", () => {
+  test("RC-14 a job uses a recalled lot only while its maker has acknowledged every recall", () => {
+    const it = new RecallFixture();
+    const lot = it.giveLot("Mia", 100);
+    const first = it.recall("Sue", ofLot(lot));
+    const open = it.openOp(it.stock(), { lot });
+    expect(it.trySend("Mia", { ...open, acknowledged: [NO_RECALL] })).toBe("LOT_RECALLED");
+    const job = idIn(it.send("Mia", { ...open, acknowledged: [first] }), "job.opened", "job", "job");
+    it.mustSend("printer", it.startOp(job), it.stepOp(job));
+    const acknowledge = it.acknowledgeOp(job, first, it.recall("Sue", ofLot(lot)));
+    expect(it.trySend("printer", it.produceOp(job, 1))).toBe("LOT_RECALLED");
+    expect(it.trySend("printer", acknowledge)).toBe("NOT_PERMITTED");
+    it.mustSend("Mia", acknowledge);
+    expect(it.produce(job, 1).map((id) => marksOf(it.view, { kind: "unit", id }).length)).toEqual([2]);
+    it.expectInvariants();
+  });
+
+  test("RC-15 RC-7 a block spreads and cannot be acknowledged, and unblocking removes only its own marks", () => {
+    const it = new RecallFixture();
+    const { root, lot } = it.certifiedLot();
+    const { unit } = it.madeFrom(lot);
+    it.mustSend("Cert", { kind: "lot.block", lot: root, reason: REASON });
+    const [block, recall] = [must(it.view.get(lotBlocks, root), "a block"), it.recall("Sue", ofLot(root))];
+    const open = { ...it.openOp(it.stock(), { lot }), acknowledged: [block, recall] };
+    expect(it.trySend("Mia", open)).toBe("LOT_BLOCKED");
+    expect(it.view.get(recallCounts, { kind: "unit", id: unit })).toEqual({ open: 2, blocks: 1, added: 2 });
+    expect(it.trySend("Cert", { kind: "recall.withdraw", recall: block })).toBe("WRONG_STATUS");
+    it.mustSend("Cert", { kind: "lot.unblock", lot: root });
+    expect(it.trySend("Mia", open)).toBe("ok");
+    expect(it.view.get(recallCounts, { kind: "unit", id: unit })).toEqual({ open: 1, blocks: 0, added: 2 });
+    it.expectInvariants();
+  });
+});
+
+test.each([
+  ["open", ["maker", "designer"], ["maker", "designer"]],
+  ["private", [], ["designer"]],
+] as const)("RC-16 if the design is %s, notices by %j name it, and its page has those by %j", (policy, named, shown) => {
+  const it = new RecallFixture();
+  const lot = it.giveLot("Mia", 100);
+  const source = { kind: "job", id: it.madeFrom(lot).job } as const;
+  it.plantVersion({ policy });
+  const all = { supplier: it.recall("Sue", ofLot(lot)), maker: it.recall("Mia", source), designer: it.recall("Ada", source) };
+  it.spread();
+  const matching = (matches: (id: Id<"rcll">) => boolean) =>
+    Object.entries(all).flatMap(([name, id]) => (matches(id) ? [name] : []));
+  const page = { kind: "product", id: it.version } as const;
+  expect(matching((id) => it.view.get(recalls, id)?.version !== undefined)).toEqual(named);
+  expect(matching((id) => it.isMarked(id, page))).toEqual(shown);
+  it.mustSend("Ada", { kind: "recall.withdraw", recall: all.designer });
+  expect(it.isMarked(all.designer, page)).toBe(false);
+});
+
+/** Operations on random records. Many are refused. They take no time, so most run while there is a backlog. */
+function randomActions(it: RecallFixture, prng: Prng): readonly (() => unknown)[] {
+  const pick = <K, V>(space: Keyspace<K, V>, isPreferred: (record: V) => boolean = () => true): K => {
+    const all = it.ledger.store.all(space);
+    const preferred = all.filter(([, record]) => isPreferred(record));
+    const entries = preferred.length > 0 ? preferred : all;
+    return must(entries[prng.below(entries.length)], space.name)[0];
+  };
+  const lot = () => pick(lots, ({ left }) => left >= 4);
+  const unit = () => pick(units, ({ status }) => status === "LIVE");
+  const openRecall = () => pick(recalls, ({ status }) => status === "OPEN");
+  const send = it.sendAtOnce.bind(it);
+  const issuers = ["Sue", "Mia", "Ada"];
+  const make = () => {
+    const id = lot();
+    const acknowledged = [NO_RECALL, ...marksOf(it.view, ofLot(id)).slice(0, 15).map(({ recall }) => recall)];
+    const receipt = send("Mia", { ...it.openOp(it.stock(), { lot: id, qty: 1, reserve: 5 }), acknowledged });
+    if (receipt.refusal !== undefined) return;
+    const job = idIn(receipt, "job.opened", "job", "job");
+    send("printer", it.startOp(job), it.stepOp(job), it.produceOp(job, 1));
+  };
+  const install = (part = unit()) => send("Mia", it.installOp(part, unit(), markCountOf(it.view, part)));
+  const recall = () => {
+    const sources = [
+      ofLot(pick(lots)),
+      { kind: "job", id: pick(jobs) },
+      { kind: "units", ids: [pick(units)] },
+      { kind: "version", id: it.version },
+      { kind: "machine", id: it.printer, from: Nanos.of(0n), to: it.ledger.now },
+    ] as const;
+    const op = it.recallOp(must(sources[prng.below(sources.length)], "a source"));
+    issuers.some((by) => send(by, op).refusal === undefined);
+  };
+  const repair = (key = { recall: openRecall(), unit: pick(units) }) => {
+    for (const by of issuers) send(by, it.offerRemedyOp(key, REPAIR));
+    send("Mia", it.acceptRemedyOp(key, REPAIR));
+  };
+  return [
+    ...[make, make, make, install, install, recall, recall, repair],
+    () => send("Mia", { kind: "lot.split", lot: lot(), quantities: [quantity(20), quantity(20)] }),
+    () => send("Mia", it.mergeOp(lot(), lot())),
+    () => send("Mia", it.recycleOp(unit())),
+    () => send("Mia", { kind: "unit.remove", unit: pick(units, ({ parent }) => parent !== undefined) }),
+    () => send("Mia", { kind: "unit.scrap", unit: pick(units, ({ height }) => height > 1), how: "destroyed" }),
+    (id = openRecall()) => issuers.map((by) => send(by, { kind: "recall.withdraw", recall: id })),
+  ];
+}
+
+const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 40 }) }, (_, i) => i + 1);
+
+test.each(SEEDS)("RC-3 RC-5 RC-7 the marks of random history %i agree with a search of the records", (seed) => {
+  const it = new RecallFixture(LARGE_BUDGETS);
+  plantRole(it.ledger, "Mia", "supplier");
+  it.recalled();
+  const prng = new Prng(seed);
+  const actions = randomActions(it, prng);
+  for (let round = 0; round < 16; round++) {
+    for (let i = 0; i < 10; i++) actions[prng.below(actions.length)]?.();
+    it.spread();
+    expect(recallViolations(it.ledger.store)).toEqual([]);
+  }
+});
