@@ -6,8 +6,9 @@ import {
   decodeStored,
   decodeTransaction,
   envelopeSchema,
-  KEYSPACE_DEFINITIONS,
+  isBusiness,
   keyOf,
+  KEYSPACE_DEFINITIONS,
   MemoryStore,
   numberOfKey,
   type Preview,
@@ -88,7 +89,7 @@ function readAsMember({ store, transaction, time: now }: Case): ReadEntries {
     if (isRejection(id)) return space.visibility === "public";
     const stored = store.get(key);
     const entry = { key: keyOf(space, key), value: stored && decodeStored(space.value, stored, space.name) };
-    return allows(space.visibility, { id, state, now }, entry);
+    return allows(space.visibility, { id, state, now, isBusiness: isBusiness(state, id, now) }, entry);
   };
   return (keys) => (keys.every(mayRead) ? readAll(store)(keys) : Promise.resolve(undefined));
 }

@@ -243,4 +243,4 @@ export {
 } from "./store/keyspace.ts";
 export * from "./store/staff-roles.ts";
 export * from "./store/store.ts";
-export { allows } from "./store/visibility.ts";
+export { allows, allowsListing, audienceOf, listAudienceOf } from "./store/visibility.ts";

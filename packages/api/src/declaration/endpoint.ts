@@ -34,15 +34,24 @@ export type RouteVisibility =
   | "public"
   /** No sign-in is needed, and the node leaves out what the caller may not read. */
   | "filtered"
+  /** For verified businesses and their staff. */
   | "members"
   /** Sign-in is needed, and the node returns only what the caller may read. */
   | "parties"
   | "operator";
 
-/** The visibility of an endpoint that serves the entries of one keyspace. */
+/** The visibility of an endpoint that serves an entry of one keyspace by its key. */
 export function visibilityOf({ visibility }: Keyspace<unknown, unknown>): RouteVisibility {
   if (visibility === "label") return "public";
-  return typeof visibility === "string" ? visibility : "parties";
+  if (typeof visibility === "string") return visibility;
+  const when = visibility.shared?.when;
+  return (when?.public ?? when?.label) === undefined ? "parties" : "filtered";
+}
+
+/** The visibility of an endpoint that lists the entries of one keyspace. */
+export function listVisibilityOf({ visibility }: Keyspace<unknown, unknown>): RouteVisibility {
+  if (typeof visibility === "string") return visibility === "label" ? "operator" : visibility;
+  return visibility.shared?.when.public === undefined ? "parties" : "filtered";
 }
 
 export interface Endpoint<P = Parameters, Q = Parameters, B = unknown, R = ResponseSpec> {

@@ -53,7 +53,7 @@ export const DESIGN_CURSOR = /^([0-2])_(\d{1,15})_(\d{1,16})_([A-Z0-9.-]{1,12})$
 export const searchDesigns = get("/v1/search/designs", {
   visibility: "public",
   description:
-    "Searches the designs that can be ordered. Each result is a design's newest available version. In order of price, more pages may follow a short or empty one.",
+    "Searches the listed designs that can be ordered. Each result is a design's newest available version. In order of price, more pages may follow a short or empty one.",
   query: {
     q: writtenAs(
       textParameter(
@@ -67,7 +67,7 @@ export const searchDesigns = get("/v1/search/designs", {
       (tags: readonly string[]) => tags.join(",") || undefined,
     ),
     designer: optionalId("acct", "The design's owner."),
-    policy: textParameter("The licensing policy: open, licensed or private.", /^(?:open|licensed|private)$/),
+    policy: textParameter("The licensing policy: open or licensed.", /^(?:open|licensed)$/),
     licence: textParameter("The name of the licence, such as CC-BY-4.0.", SEARCH_TEXT),
     format: textParameter("The file format, such as stl.", SEARCH_TEXT),
     currency: textParameter("The currency of the price.", /^[A-Z0-9.-]{1,12}$/),
@@ -104,7 +104,7 @@ export const assembliesResponse = pageOf(billLine);
 
 export const listAssemblies = get("/v1/versions/{id}/assemblies", {
   visibility: visibilityOf(bills),
-  description: "Lists the versions whose bill of materials names this version as a direct part.",
+  description: "Lists the versions whose bill of materials names this version as a direct part. In members mode, the first 1,000 are examined for bills that the caller may read.",
   parameters: { id: idParameter("vers") },
   query: { after: afterId("vers"), limit: pageLimit },
   response: pageResponse(assembliesResponse),

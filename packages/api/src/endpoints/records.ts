@@ -2,7 +2,7 @@
 
 import { list, text, tuple, type ValueOf } from "@touchmark/core";
 import { ENTITIES, type Entity, type LinkedEntity, routeOf } from "@touchmark/state";
-import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
+import { get, jsonResponse, listVisibilityOf, visibilityOf } from "../declaration/endpoint.ts";
 import {
   AS_OF_PROBLEMS,
   AS_OF_QUERY,
@@ -26,7 +26,7 @@ const LIST_QUERY = {
 
 export function listRecords<K, V>(entity: Entity<K, V>, item = recordOf(entity)) {
   return get(routeOf(entity), {
-    visibility: visibilityOf(entity),
+    visibility: listVisibilityOf(entity),
     description: `List ${entity.path}, ordered by id, optionally filtered by a linked id or a status.`,
     query: LIST_QUERY,
     response: pageResponse(pageOf(item)),

@@ -92,7 +92,7 @@ export type MakerMatch = ValueOf<typeof makerMatch>;
 const makerMatches = searchPageOf(makerMatch);
 
 export const matchMakers = get("/v1/rfqs/{id}/makers", {
-  visibility: visibilityOf(rfqs),
+  visibility: "members",
   description:
     "Lists the makers that meet an RFQ's criteria, by most completed orders, with reasons. It says nothing about bids. More pages may follow a short one.",
   parameters: { id: idParameter("rfq") },

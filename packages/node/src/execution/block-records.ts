@@ -2,9 +2,10 @@
 import { bytesToKey, type FieldShapes, type Height, ID_BYTES, type Shape } from "@touchmark/core";
 import {
   derived,
-  ENTITIES,
   type Engine,
+  ENTITIES,
   isLinked,
+  listAudienceOf,
   type Named,
   type Receipt,
   registry,
@@ -140,7 +141,7 @@ const linkingEvents = derived(() => {
   const events = new Map<string, { readonly audience: LinkAudience; readonly fields: FieldList }>();
   for (const { name, visibility, fields: schemas } of registry.events) {
     const fields = Object.entries(schemas).map(([field, { shape }]) => [field, shape] as const);
-    const audience = visibility === "public" || visibility === "members" ? visibility : "private";
+    const audience = listAudienceOf(visibility) ?? "private";
     if (fields.flatMap(([, it]) => idKindsOf(it)).some((it) => linkedEntities().has(it)))
       events.set(name, { audience, fields });
   }
@@ -162,7 +163,7 @@ function addLinks(links: Map<string, Link>, event: Named): void {
     const linked = linkedEntities().get(kind);
     if (linked === undefined) continue;
     // A list of private entities reads the links of every audience, so one link is enough.
-    const audience = typeof linked.visibility === "string" ? definition.audience : "private";
+    const audience = listAudienceOf(linked.visibility) === undefined ? "private" : definition.audience;
     const suffix = bytesToKey(entity) + audience;
     for (const { id: of } of ids)
       if (of !== entity) links.set(bytesToKey(of) + suffix, { of, kind: linked.linkIndex, audience, entity });

@@ -3,13 +3,16 @@
 import { Problem } from "@touchmark/api";
 import { equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";
 import {
-  allows,
+  allowsListing,
+  audienceOf,
   auditedCompanies,
   auditorGrantOf,
   auditRights,
   decodeStored,
   decodeStoreKey,
   employers,
+  type Entity,
+  isBusiness,
   keys,
   type Keyspace,
   KEYSPACE_DEFINITIONS,
@@ -21,6 +24,7 @@ import {
   numberOfKey,
   registry,
   type RoleRights,
+  routeOf,
   sessions,
   STAFF_RIGHTS,
   staffOf,
@@ -67,7 +71,7 @@ export class Viewer {
   /** The signed-in participant, if any. */
   readonly participant: Id<"acct"> | undefined;
   private readonly machine: MachineReader | undefined;
-  private readonly isSignedIn: boolean;
+  readonly isSignedIn: boolean;
   private readonly present: Present;
 
   constructor(mode: AccessMode, caller: Caller, present: Present) {
@@ -82,10 +86,25 @@ export class Viewer {
     this.present = present;
   }
 
-  /** With an undefined `value`: whether the viewer may learn that the entry is absent. */
+  /** For a request that names the key. With an undefined `value`: whether the viewer may learn that the entry is absent. */
   canSeeEntry<K, V>(space: Keyspace<K, V>, key: K, value: V | undefined): boolean {
     if (this.machine !== undefined && machineCanRead(this.machine, space, key, value)) return true;
+    if (audienceOf(space.visibility, this.present.state, { key, value }) === "label") return true;
     return this.canSee(space.visibility, { key, value }, (it) => it.reads.includes(space.name));
+  }
+
+  /** N-174: whether a list or search may show the record, and so reveal its id. */
+  canList<K, V>(entity: Entity<K, V>, key: K, value: V | undefined): boolean {
+    const { machine } = this;
+    if (machine && this.isMachineOn(routeOf(entity)) && machineCanRead(machine, entity, key, value)) return true;
+    return this.canSee(entity.visibility, { key, value }, (it) => it.reads.includes(entity.name));
+  }
+
+  /** Like `canList`, but being in the record's audience is not enough. */
+  isPartyTo<K, V>({ name, visibility }: Keyspace<K, V>, key: K, value: V | undefined): boolean {
+    if (typeof visibility === "string") return false;
+    const { shared: _, ...parties } = visibility;
+    return this.canSee(parties, { key, value }, (it) => it.reads.includes(name));
   }
 
   canSeeEvent(event: Named): boolean {
@@ -94,7 +113,7 @@ export class Viewer {
     return this.canSee(EVENT_VISIBILITY.get(event.kind) ?? "operator", event, isInRole);
   }
 
-  /** Whether the viewer may read every subject that has this visibility. */
+  /** Whether the viewer may list every subject that has this visibility. */
   canSeeAll(visibility: Visibility<never>): boolean {
     return typeof visibility === "string" ? this.canSee(visibility, undefined) : this.seesEverything;
   }
@@ -103,7 +122,7 @@ export class Viewer {
   canSeeStored(key: Uint8Array, value: Uint8Array | undefined): boolean {
     const space = KEYSPACES_BY_NUMBER.get(numberOfKey(key));
     if (space === undefined) return this.seesEverything;
-    if (this.canSeeAll(space.visibility)) return true;
+    if (space.visibility === "label" || this.canSeeAll(space.visibility)) return true;
     if (typeof space.visibility === "string" && this.machine === undefined) return false;
     const decodedKey = decodeStoreKey(space, key);
     if (isRejection(decodedKey)) return false;
@@ -171,16 +190,32 @@ export class Viewer {
       : new Problem("SIGN_IN_REQUIRED", "", ASK_FOR_TOKEN);
   }
 
+  /** N-174: the error for a record that is hidden, or whose absence is. */
+  notFound(): Problem {
+    const mayBeParty = this.seesEverything || (this.participant ?? this.machine) !== undefined;
+    return mayBeParty ? new Problem("RECORD_NOT_FOUND") : this.denial();
+  }
+
   private canSee<Subject>(visibility: Visibility<Subject>, subject: Subject, isInRole?: RoleTest): boolean {
-    if (this.seesEverything || visibility === "public" || visibility === "label") return true;
-    if (this.participant === undefined) return false;
-    const member: Member = { id: this.participant, state: this.present.state, now: this.present.now() };
-    if (allows(visibility, member, subject)) return true;
+    if (this.seesEverything || visibility === "public") return true;
+    const [id, { state }] = [this.participant, this.present];
+    if (id === undefined) return audienceOf(visibility, state, subject) === "public";
+    const now = this.present.now();
+    const member: Member = {
+      id,
+      state,
+      now,
+      // Most rules do not ask, and the answer needs a read.
+      get isBusiness() {
+        return isBusiness(state, id, now);
+      },
+    };
+    if (allowsListing(visibility, member, subject)) return true;
     // I-20, I-29: staff and auditors read what the company reads, in the keyspaces and events of their role.
     return this.companies().some((company) => {
       const rights = this.rightsIn(company);
       const isCovered = rights !== undefined && isInRole?.(rights) === true;
-      return isCovered && allows(visibility, { ...member, id: company }, subject);
+      return isCovered && allowsListing(visibility, { id: company, state, now }, subject);
     });
   }
 }

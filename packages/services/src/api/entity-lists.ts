@@ -3,16 +3,15 @@
 import { PAGE_MAX, type Page, Problem } from "@touchmark/api";
 import {
   bytesToHex,
-  compareBytes,
   decode,
   encode,
   equalBytes,
   fromBech32m,
   hexToBytes,
-  ID_BYTES,
   type Id,
-  type IdKind,
+  ID_BYTES,
   idFromText,
+  type IdKind,
   isRejection,
   toId,
 } from "@touchmark/core";
@@ -20,12 +19,21 @@ import { idsIn } from "@touchmark/node/execution/block-records";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { LINK_AUDIENCES, type LinkAudience } from "@touchmark/node/execution/tables";
-import { ENTITIES, isLinked, type Keyspace, type LinkedEntity, units } from "@touchmark/state";
+import {
+  ENTITIES,
+  isLinked,
+  type Keyspace,
+  type LinkedEntity,
+  listAudienceOf,
+  routeOf,
+  units,
+} from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import type { Sql } from "../indexer/database.ts";
 import { unitsOfLot } from "../indexer/production/lot-trace.ts";
 import { inTurn } from "../scheduling/scheduler.ts";
-import { type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
+import { cursorCipher, type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
+import { type Service } from "./service.ts";
 
 export interface EntityQuery extends PageQuery {
   /** Only return entities linked to this id, which can be of any kind. */
@@ -49,13 +57,13 @@ interface Source {
   readonly mentions: Uint8Array | undefined;
 }
 
-const PRIVATE_ENTITIES = ENTITIES.filter(isLinked).filter((it) => typeof it.visibility !== "string");
-
-function isPartyTo(chain: ChainReader, viewer: Viewer, bytes: Uint8Array, prefix: string): boolean {
-  const entity = PRIVATE_ENTITIES.find((it) => it.idKind === prefix);
+function isPartyTo(chain: ChainReader, viewer: Viewer, list: LinkedEntity, bytes: Uint8Array, prefix: string) {
+  const entity = ENTITIES.filter(isLinked).find((it) => it.idKind === prefix);
   if (entity === undefined) return false;
   const id = toId(entity.idKind, bytes);
-  return viewer.canSeeEntry(entity, id, chain.view.get(entity, id));
+  // The pages of a design's orders would let one of its makers count those of the others.
+  if (listAudienceOf(entity.visibility) !== undefined && listAudienceOf(list.visibility) === undefined) return false;
+  return viewer.isPartyTo(entity, id, chain.view.get(entity, id));
 }
 
 /**
@@ -76,15 +84,17 @@ function sourceOf(
   const of = parsed.bytes;
   const everyLink = { of, audiences: LINK_AUDIENCES };
   if (viewer.seesEverything || viewer.is(of)) return { links: everyLink, mentions: undefined };
-  if (viewer.canSeeAll(entity.visibility)) {
-    const audiences = LINK_AUDIENCES.filter((it) => it !== "private" && viewer.canSeeAll(it));
-    return { links: { of, audiences }, mentions: undefined };
-  }
-  // N-557: not for public entities, whose private links would show a machine what its owner has ordered.
+  const audiences = LINK_AUDIENCES.filter((it) => it !== "private" && viewer.canSeeAll(it));
+  const sharedLinks = { links: { of, audiences }, mentions: undefined };
+  if (viewer.canSeeAll(entity.visibility)) return sharedLinks;
   const isInRole = viewer.rightsIn(toId("acct", of))?.reads.includes(entity.name) === true;
-  if (isInRole || viewer.isMachineOf(of) || isPartyTo(chain, viewer, of, parsed.prefix))
+  // N-557: the private links of designs would show a machine what its owner has ordered.
+  const isOwnWork = viewer.isMachineOf(of) && viewer.isMachineOn(routeOf(entity));
+  if (isInRole || isOwnWork || isPartyTo(chain, viewer, entity, of, parsed.prefix))
     return { links: everyLink, mentions: undefined };
-  return { links: undefined, mentions: of };
+  // A company's shared links also lead to its private designs, which their pages would count.
+  const isShared = listAudienceOf(entity.visibility) !== undefined && parsed.prefix !== "acct";
+  return isShared ? sharedLinks : { links: undefined, mentions: of };
 }
 
 function statusOf(record: unknown): unknown {
@@ -93,14 +103,16 @@ function statusOf(record: unknown): unknown {
 
 /** A filter examines at most PAGE_MAX entities, so a page can be short or empty and still have a `next`. */
 export async function entityPage(
-  chain: ChainReader,
+  service: Pick<Service, "chain" | "salts">,
   viewer: Viewer,
   entity: LinkedEntity,
   { of, status, after, limit }: EntityQuery,
 ): Promise<EntityPage> {
+  const { chain } = service;
   const { links, mentions } = sourceOf(chain, viewer, entity, of);
   const isRestricted = !viewer.canSeeAll(entity.visibility);
-  const query = { after, limit: status === undefined && !isRestricted ? limit : PAGE_MAX };
+  const cipher = isRestricted ? cursorCipher(service) : undefined;
+  const query = { after: after && (cipher?.decrypt(after) ?? after), limit: status === undefined && !isRestricted ? limit : PAGE_MAX };
   const examined = await (links === undefined
     ? entryPage(chain, entity, query)
     : linkedPage(chain, entity, links, query));
@@ -109,18 +121,18 @@ export async function entityPage(
     // D-12: an unlisted part is found only by its id.
     statusOf(record) !== "UNLISTED" &&
     (status === undefined || statusOf(record) === status) &&
-    viewer.canSeeEntry(entity, id, record) &&
+    viewer.canList(entity, id, record) &&
     (mentions === undefined || idsIn(entity.value.shape, record).some((it) => equalBytes(it.id, mentions)));
   // Access rules read other records, so they have a budget of their own.
-  const checked = readPage(entity, examined, ({ id, record }) => ({
+  const page = readPage(entity, examined, ({ id, record }) => ({
     id,
     record: matches(id, record) ? record : undefined,
   }));
-  const page = isRestricted ? endAtRoundId(entity, checked) : checked;
   const found = page.items.filter((it) => it.record !== undefined);
   const items = found.slice(0, limit);
   const last = items.at(-1);
-  return { items, next: found.length > limit && last ? cursorOf(entity, last.id) : page.next };
+  const next = found.length > limit && last ? cursorOf(entity, last.id) : page.next;
+  return { items, next: next && (cipher?.encrypt(next) ?? next) };
 }
 
 /** No event names both a lot and a unit, so the index provides these units. */
@@ -139,18 +151,6 @@ export async function lotUnitsPage(
     return isListed && viewer.canSeeEntry(units, id, record) ? { id, record } : undefined;
   });
   return { items, next: next && Buffer.from(next).toString("hex") };
-}
-
-/**
- * The usual cursor is the last id examined, which may belong to a hidden record. This ends the page earlier,
- * at the shortest prefix that lies between its first and last ids, padded with zeros.
- */
-function endAtRoundId(entity: LinkedEntity, page: EntityPage): EntityPage {
-  const [first, last] = [page.items[0]?.id, page.items.at(-1)?.id];
-  if (page.next === undefined || first === undefined || last === undefined) return page;
-  const length = last.findIndex((byte, at) => byte !== first[at]) + 1;
-  const end = toId(entity.idKind, Uint8Array.from(last).fill(0, length));
-  return { items: page.items.filter(({ id }) => compareBytes(id, end) <= 0), next: cursorOf(entity, end) };
 }
 
 function cursorOf(entity: LinkedEntity, id: EntityId): string {

@@ -56,7 +56,8 @@ interface Call<P extends Parameters, Q extends Parameters, B> {
 }
 
 function mayCall(viewer: Viewer, visibility: RouteVisibility): boolean {
-  return visibility === "filtered" || viewer.canSeeAll(visibility === "parties" ? "members" : visibility);
+  if (visibility === "parties") return viewer.seesEverything || viewer.participant !== undefined;
+  return visibility === "filtered" || viewer.canSeeAll(visibility);
 }
 
 type Handler<P extends Parameters, Q extends Parameters, B, T> = (

@@ -1,11 +1,20 @@
 /** State queries for the ledger routes: pages of a keyspace and reads at a past height. */
 
+import { createCipheriv, createDecipheriv, createHmac } from "node:crypto";
 import { Problem } from "@touchmark/api";
 import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";
-import { decodeStored, type Keyspace, type StoredEntry, storeKey, storeKeyPrefix } from "@touchmark/state";
+import {
+  decodeStored,
+  type Keyspace,
+  type SecretHolder,
+  type StoredEntry,
+  storeKey,
+  storeKeyPrefix,
+} from "@touchmark/state";
 import { inTurn } from "../scheduling/scheduler.ts";
+import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 
 export interface EntryPage<K, V> {
   readonly items: readonly { readonly id: K; readonly record: V }[];
@@ -53,6 +62,30 @@ export async function entryPage<K, V>(
     }
     if (found.length < scanned) return { items: entries.map(decoded), next: undefined };
   }
+}
+
+/** AES key wrap with padding (RFC 5649), which is deterministic and authenticated. */
+const CURSOR_CIPHER = "id-aes256-wrap-pad";
+const CURSOR_IV = Buffer.from("a65959a6", "hex");
+
+/**
+ * N-174: encrypts the hex cursors of a list that skips hidden records. A cursor can be a hidden id, and a caller
+ * that could choose where a page starts would find such ids by bisection. All nodes derive the same key.
+ */
+export function cursorCipher({ chain, salts }: { readonly chain: ChainReader; readonly salts: SecretHolder }) {
+  const key = () =>
+    createHmac("sha256", requireSaltSource(salts, chain.view, chain.height).secret).update("list cursor").digest();
+  return {
+    encrypt: (cursor: string) => createCipheriv(CURSOR_CIPHER, key(), CURSOR_IV).update(cursor, "hex", "hex"),
+    decrypt(cursor: string): string {
+      const decipher = createDecipheriv(CURSOR_CIPHER, key(), CURSOR_IV);
+      try {
+        return decipher.update(cursor, "hex", "hex");
+      } catch {
+        throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+      }
+    },
+  };
 }
 
 export interface AsOf {

@@ -3,7 +3,7 @@
 import { NAMES_MAX, type NamesResponse } from "@touchmark/api";
 import { equalBytes, type Id } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import { programmes, publicLots, routeOf, type StateView } from "@touchmark/state";
+import { listAudienceOf, programmes, publicLots, routeOf, type StateView } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
@@ -46,9 +46,12 @@ function matching(kind: string, text: string, isPrefix: boolean): Matching {
     const titled = `SELECT d.${column} AS id FROM designs d WHERE d.title_key = ? AND d.is_available =
       COALESCE((SELECT 1 FROM designs WHERE title_key = ? AND is_available = 1 LIMIT 1), 0)`;
     const design = kind === "vers" ? "v.design" : "r.id";
+    // The table `designs` has only listed versions.
+    const unlisted = `SELECT w.${kind === "vers" ? "id" : "design"} AS id FROM metadata t CROSS JOIN versions w
+      WHERE t.title_key = ? AND w.meta_digest = t.digest AND w.is_listed = 0`;
     return {
-      ranges: [range(`${titled} ORDER BY d.number DESC`, key, key)],
-      test: [`r.id = (${titled} AND d.id = ${design})`, key, key],
+      ranges: [range(`${titled} ORDER BY d.number DESC`, key, key), range(unlisted, key)],
+      test: [`(r.id = (${titled} AND d.id = ${design}) OR (v.is_listed = 0 AND m.title_key = ?))`, key, key, key],
     };
   }
   const named = "SELECT id FROM records WHERE name_key = ? AND kind = ? ORDER BY first_height DESC";
@@ -68,6 +71,13 @@ function isResponsibleFor(state: StateView, participant: Id<"acct"> | undefined,
   return [lot.supplier, certifier].some((it) => it !== undefined && equalBytes(it, participant));
 }
 
+/** The newest version of each design, among the available versions if there are any. */
+function currentVersions(rows: readonly Row[]): readonly Row[] {
+  const available = rows.filter((it) => numberIn(it, "is_available") === 1);
+  const byDesign = Map.groupBy(available.length > 0 ? available : rows, (it) => it["design"]);
+  return Array.from(byDesign.values(), (it) => it.reduce((a, b) => (numberIn(b, "seq") > numberIn(a, "seq") ? b : a)));
+}
+
 export async function findNames(
   sql: Sql,
   state: StateView,
@@ -78,7 +88,7 @@ export async function findNames(
   const isPrefix = new RegExp(`^${kind}1[02-9ac-hj-np-z]+$`).test(text);
   // U-21: anyone may look up a unit by its serial number, but not list units by prefix.
   const seesAll = viewer.canSeeAll(entity.visibility) || (kind === "unit" && !isPrefix);
-  if (!seesAll && viewer.participant === undefined && !viewer.isMachineOn(routeOf(entity)))
+  if (!seesAll && listAudienceOf(entity.visibility) !== "public" && viewer.participant === undefined && !viewer.isMachineOn(routeOf(entity)))
     throw viewer.denial();
   const { ranges, test } = matching(kind, text, isPrefix);
   // The records of other participants must not hide the party's own.
@@ -87,7 +97,8 @@ export async function findNames(
   const [ids, ...parameters] = unionOf([...ranges, ...own]);
   const [matches, ...testParameters] = test;
   const rows = await sql.query(
-    `SELECT r.id, r.name, m.title, r.first_height, r.first_position FROM records r
+    `SELECT r.id, r.name, m.title, r.first_height, r.first_position, v.design, v.seq, v.is_available
+     FROM records r
      LEFT JOIN versions v ON v.id = r.version LEFT JOIN metadata m ON m.digest = v.meta_digest
      WHERE r.id IN (${ids}) AND ${matches}
      ORDER BY ${hasParty("r.id")} DESC, ${NEWEST_FIRST} LIMIT ?`,
@@ -100,13 +111,14 @@ export async function findNames(
   );
   const isVisible = (row: Row) => {
     const id = storedId(kind, textIn(row, "id"));
-    return seesAll || viewer.canSeeEntry(entity, id, state.get(entity, id));
+    return seesAll || viewer.canList(entity, id, state.get(entity, id));
   };
   const by = (column: string, a: Row, b: Row) => numberIn(b, column) - numberIn(a, column);
   const isResponsible = (row: Row) =>
     kind === "lot" && isResponsibleFor(state, viewer.participant, storedId("lot", textIn(row, "id")));
   const visible = Array.from(new ReadBudget().take(rows), (it) => (isVisible(it) ? [it] : [])).flat();
-  const items = [...new Set([...visible, ...rows.filter(isResponsible)])]
+  const current = kind === "vers" && !isPrefix ? currentVersions(visible) : visible;
+  const items = [...new Set([...current, ...rows.filter(isResponsible)])]
     .slice(0, NAMES_MAX)
     .sort((a, b) => by("first_height", a, b) || by("first_position", a, b))
     .map((it) => ({ id: textIn(it, "id"), name: textIn(it, "name") || textIn(it, "title") || entity.noun }));

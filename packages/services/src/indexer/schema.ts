@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 10;
+export const SCHEMA_VERSION = 11;
 
 /** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
 export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
@@ -20,7 +20,7 @@ const TABLES = {
   party_rows: `record INTEGER NOT NULL, participant INTEGER NOT NULL, role INTEGER NOT NULL,
     category INTEGER NOT NULL, first_height INTEGER NOT NULL, PRIMARY KEY (record, participant, role)`,
   versions: `id TEXT PRIMARY KEY, design TEXT NOT NULL, seq INTEGER NOT NULL, meta_digest TEXT NOT NULL,
-    is_available INTEGER NOT NULL`,
+    is_available INTEGER NOT NULL, is_listed INTEGER NOT NULL`,
   bill_lines:
     "assembly TEXT NOT NULL, part TEXT NOT NULL, qty INTEGER NOT NULL, PRIMARY KEY (assembly, part)",
   metadata: `digest TEXT PRIMARY KEY, status TEXT NOT NULL, attempts INTEGER NOT NULL, retry_at INTEGER NOT NULL,
@@ -108,7 +108,7 @@ const INDEXES = {
   records_by_name: "records (name_key, kind, first_height) WHERE name_key IS NOT NULL",
   records_by_version: "records (version, kind, first_height DESC) WHERE version IS NOT NULL",
   parties_by_participant: "party_rows (participant, category, first_height)",
-  versions_by_design: "versions (design, is_available, seq)",
+  versions_by_design: "versions (design, is_listed, is_available, seq)",
   versions_by_metadata: "versions (meta_digest)",
   bills_by_part: "bill_lines (part, assembly)",
   metadata_by_title: "metadata (title_key)",

@@ -2,6 +2,7 @@
 
 import { assert } from "@touchmark/core";
 import { billsManifest } from "./bills.ts";
+import { certificatesManifest } from "./certificates.ts";
 import { certificationManifest } from "./certification.ts";
 import { channelsManifest } from "./channels.ts";
 import { contractsManifest } from "./contracts.ts";
@@ -34,6 +35,7 @@ import { unitsManifest } from "./units.ts";
 import { warrantiesManifest } from "./warranties.ts";
 
 export * from "./bills.ts";
+export * from "./certificates.ts";
 export * from "./certification.ts";
 export * from "./channels.ts";
 export * from "./contracts.ts";
@@ -68,6 +70,7 @@ const ALL = [
   serversManifest,
   staffManifest,
   certificationManifest,
+  certificatesManifest,
   materialsManifest,
   arbitrationManifest,
   designsManifest,

@@ -4,7 +4,7 @@
  */
 import { idSchema, integer, list, optional, tuple, type ValueOf } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { versionId } from "./designs.ts";
+import { isListedId, isMaker, isVersionParty, versionId } from "./designs.ts";
 import { countSchema } from "./fields.ts";
 import type { Manifest } from "./manifest.ts";
 import { orderId, orderReaders } from "./orders.ts";
@@ -33,8 +33,12 @@ const bill = tuple({
 });
 export type Bill = ValueOf<typeof bill>;
 
-/** BM-1: written once, with its version. */
-export const bills = keyspace("bills", 340, versionId, bill, "public");
+/** BM-1: written once, with its version. Any maker may make a listed version, and needs the bill to set a price. */
+export const bills = keyspace("bills", 340, versionId, bill, {
+  who: "The version's parties and, if it is listed, its buyers and every maker",
+  includes: (member, { key, value }) =>
+    value === undefined || isVersionParty(member, key) || (isListedId(member.state, key) && isMaker(member)),
+});
 
 /** An RFQ gets its `order` when it is awarded. An order that was placed directly has no `rfq`. */
 export const subOrder = tuple({

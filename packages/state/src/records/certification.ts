@@ -3,8 +3,9 @@
  * laboratories for it. They then audit and certify programmes, or issue certificates against the standard.
  */
 import {
-  Duration,
   digestSchema,
+  Duration,
+  type Id,
   idSchema,
   integer,
   list,
@@ -16,10 +17,11 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { keyspace, type Member, type Parties } from "../store/keyspace.ts";
 import { choice, encryptionKeySchema, measureSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
+import { isAmong, recordParties } from "../store/visibility.ts";
 
 export const standardId = idSchema("stnd");
 export const accreditationId = idSchema("accr");
@@ -92,8 +94,6 @@ const programme = tuple({
   class: className,
   unit: unitName,
   capacity: Quantity.schema,
-  /** The total quantity of lots registered against the programme. Never exceeds `capacity`. */
-  used: Quantity.schema,
   from: Nanos.schema,
   to: Nanos.schema,
   /** The application for the programme lapses at this time unless it has been certified. */
@@ -102,8 +102,6 @@ const programme = tuple({
   /** The audit and time of the last certification or capacity increase. */
   audit: optional(auditId),
   decidedAt: optional(Nanos.schema),
-  /** The time of the last failed audit. */
-  failedAt: optional(Nanos.schema),
   /** Who suspended the programme. A certifier cannot lift a suspension imposed by the standards body. */
   suspendedBy: optional(acct),
   status: choice(["APPLIED", "ACTIVE", "SUSPENDED", "ENDED", "LAPSED", "REVOKED"]),
@@ -111,9 +109,37 @@ const programme = tuple({
 export type Programme = ValueOf<typeof programme>;
 export const programmes = entity(keyspace("programmes", 32, programmeId, programme, "members"), {
   noun: "programme",
-  columns: ["class", "capacity", "used", "unit", "status"],
+  columns: ["class", "capacity", "unit", "status"],
   linkIndex: 16,
 });
+
+const PROGRAMME_PARTIES =
+  "The producer, its certifier and the standards body. Until certification, the standard's auditors and certifiers too";
+
+function isProgrammeParty(member: Member, id: Id<"prog">): boolean {
+  const { state } = member;
+  const record = state.get(programmes, id);
+  if (record === undefined) return false;
+  const holds = (office: Office) => {
+    const held = state.get(accreditationHolders, { standard: record.standard, holder: member.id, office });
+    return held !== undefined && state.get(accreditations, held)?.status === "ACTIVE";
+  };
+  return (
+    isAmong(member, [record.producer, record.certifier, state.get(standards, record.standard)?.body]) ||
+    (record.status === "APPLIED" && (holds("certifier") || holds("auditor")))
+  );
+}
+
+const programmeParties: Parties<{ readonly key: Id<"prog"> }> = {
+  who: PROGRAMME_PARTIES,
+  includes: (member, { key }) => isProgrammeParty(member, key),
+};
+
+/** The total quantity of the lots registered against a programme, once there is one. Never above its capacity. */
+export const usedCapacity = keyspace("usedCapacity", 772, programmeId, Quantity.schema, programmeParties);
+
+/** The time of a programme's last failed audit. */
+export const failedAudits = keyspace("failedAudits", 773, programmeId, Nanos.schema, programmeParties);
 
 export const verdict = choice(["PASS", "FAIL"]);
 
@@ -126,7 +152,11 @@ const audit = tuple({
   at: Nanos.schema,
 });
 export type Audit = ValueOf<typeof audit>;
-export const audits = entity(keyspace("audits", 33, auditId, audit, "members"), {
+const auditReaders = recordParties<Id<"audt">, Audit>(
+  `The auditor. ${PROGRAMME_PARTIES}`,
+  (member, it) => isAmong(member, [it.auditor]) || isProgrammeParty(member, it.programme),
+);
+export const audits = entity(keyspace("audits", 33, auditId, audit, auditReaders), {
   noun: "audit",
   columns: ["verdict", "auditor", "programme"],
   linkIndex: 20,
@@ -148,7 +178,7 @@ export const certificateValues = list(
   VALUES_MAX,
 );
 
-const certificate = tuple({
+export const certificateSchema = tuple({
   subject: certificateSubject,
   standard: standardId,
   issuer: acct,
@@ -162,12 +192,7 @@ const certificate = tuple({
   /** F-6: the key of a certified machine, to which files that are restricted to machines are released. */
   encryptionKey: optional(encryptionKeySchema),
 });
-export type Certificate = ValueOf<typeof certificate>;
-export const certificates = entity(keyspace("certificates", 34, certificateId, certificate, "public"), {
-  noun: "certificate",
-  columns: ["verdict", "issuer", "subject"],
-  linkIndex: 17,
-});
+export type Certificate = ValueOf<typeof certificateSchema>;
 
 /** The maximum number of certificates stored per unit. */
 const UNIT_CERTIFICATES_MAX = 16;
@@ -177,7 +202,7 @@ export const unitCertificates = keyspace(
   37,
   idSchema("unit"),
   list(certificateId, 1, UNIT_CERTIFICATES_MAX),
-  "public",
+  "label",
 );
 
 export const certificationManifest = {
@@ -188,8 +213,9 @@ export const certificationManifest = {
     accreditations,
     accreditationHolders,
     programmes,
+    usedCapacity,
+    failedAudits,
     audits,
-    certificates,
     unitCertificates,
   ],
   commands: {
@@ -197,7 +223,6 @@ export const certificationManifest = {
     accreditation: "Accredit certifiers, auditors and laboratories",
     programme: "Manage certified production programmes",
     audit: "Record programme audits, or audit the transaction order",
-    certificate: "Issue certificates against a standard",
   },
   refusals: {
     NOT_ACCREDITED: [

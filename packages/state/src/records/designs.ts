@@ -21,11 +21,18 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, type Parties, type StateView } from "../store/keyspace.ts";
+import {
+  type Audience,
+  keyspace,
+  type Keyspace,
+  type Member,
+  type Parties,
+  type StateView,
+} from "../store/keyspace.ts";
 import { isAmong, keyParties } from "../store/visibility.ts";
 import { className, unitName } from "./certification.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
-import { acct } from "./identity.ts";
+import { acct, hasRole, participants } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { priceSchema } from "./materials.ts";
 
@@ -47,6 +54,8 @@ const TABLE_MAX = ANCESTORS_MAX + 1;
 /** Minimum age of a claim before it can be used. This delay prevents front-running a registration. */
 export const CLAIM_AGE_MIN: Duration = Duration.of(SECOND);
 
+export const IF_LISTED = "if the design is listed";
+
 export const bps = integer(0, BPS);
 
 /** Claims are keyed by claimant too, so copying a pending claim neither helps nor blocks anyone. */
@@ -59,6 +68,16 @@ export const claims = keyspace(
   keyParties("The claimant", ({ by }) => [by]),
 );
 
+/** D-13: shows a subject to everyone if its version is listed. Otherwise, others read it only by its id. */
+export function sharedIfListed<Subject>(
+  versionOf: (subject: Subject) => Id<"vers"> | undefined,
+): NonNullable<Parties<Subject>["shared"]> {
+  return {
+    when: { public: IF_LISTED, label: "" },
+    audience: (state, subject) => (isListedId(state, versionOf(subject)) ? "public" : "label"),
+  };
+}
+
 const design = tuple({
   owner: acct,
   /** The newest version. `seq` counts all versions. */
@@ -70,7 +89,12 @@ const design = tuple({
   status: trailing(choice(["UNLISTED"])),
 });
 export type Design = ValueOf<typeof design>;
-export const designs = entity(keyspace("designs", 81, designId, design, "public"), {
+const designSpace: Keyspace<Id<"dsgn">, Design> = keyspace("designs", 81, designId, design, {
+  who: "The parties to its newest version",
+  includes: (member, { value }) => isVersionParty(member, value?.head),
+  shared: sharedIfListed(({ value }) => value?.head),
+});
+export const designs = entity(designSpace, {
   noun: "design",
   columns: ["seq", "owner", "head"],
   linkIndex: 1,
@@ -182,16 +206,76 @@ const version = tuple({
   hasBill: trailing(boolean),
 });
 export type Version = ValueOf<typeof version>;
-export const designVersions = entity(keyspace("designVersions", 82, versionId, version, "public"), {
+const versionSpace: Keyspace<Id<"vers">, Version> = keyspace("designVersions", 82, versionId, version, {
+  who: "The version's parties: its owner, authors and licensees, those that they order it from, and the recipient of an offer of the design",
+  includes: (member, { key }) => isVersionParty(member, key),
+  shared: {
+    when: { public: IF_LISTED, label: "" },
+    audience: (_, { value }) => (isListed(value) ? "public" : "label"),
+  },
+});
+export const designVersions = entity(versionSpace, {
   noun: "version",
   path: "versions",
   columns: [],
   linkIndex: 2,
 });
 
-/** L-37: whether the shop, lists and feeds show the version to everyone. A version's policy never changes. */
+/** D-13: whether the shop, lists and feeds show the version to everyone. A version's policy never changes. */
 export function isListed(version: Pick<Version, "policy"> | undefined): boolean {
   return version !== undefined && version.policy !== "private";
+}
+
+export function isListedId(state: StateView, id: Id<"vers"> | undefined): boolean {
+  return isListed(id && state.get(designVersions, id));
+}
+
+/** D-13: the parties that a version's records do not name. Without a `reader`, the entry stands for every maker. */
+export const versionReaders = keyspace(
+  "versionReaders",
+  770,
+  tuple({ version: versionId, reader: optional(acct) }),
+  boolean,
+  {
+    who: "The reader and the design's owner",
+    includes: (member, { key }) => isAmong(member, [key.reader, ownerOfVersion(member.state, key.version)]),
+  },
+);
+
+export function ownerOfVersion(state: StateView, id: Id<"vers">): Id<"acct"> | undefined {
+  const record = state.get(designVersions, id);
+  return record && state.get(designs, record.design)?.owner;
+}
+
+export function isMaker({ id, state, now }: Member): boolean {
+  const self = state.get(participants, id);
+  return self?.status === "VERIFIED" && hasRole(self, "maker", now);
+}
+
+/** D-13: whether the member is one of the version's parties. */
+export function isVersionParty(member: Member, id: Id<"vers"> | undefined): boolean {
+  const { state } = member;
+  const record = id && state.get(designVersions, id);
+  if (id === undefined || record === undefined) return false;
+  const hasReader = (reader: Id<"acct"> | undefined) => state.get(versionReaders, { version: id, reader }) === true;
+  return (
+    isAmong(member, [state.get(designs, record.design)?.owner, ...record.authors.map((it) => it.payee)]) ||
+    hasReader(member.id) ||
+    (hasReader(undefined) && isMaker(member)) ||
+    isAmong(member, [state.get(designOffers, record.design)?.to])
+  );
+}
+
+/** The parties to the version that an event names and, if it is listed, the audience. */
+export function versionParties(audience: Audience): Parties<{ readonly version: Id<"vers"> }> {
+  return {
+    who: "the parties to the `version`",
+    includes: (member, event) => isVersionParty(member, event.version),
+    shared: {
+      when: { [audience]: IF_LISTED },
+      audience: (state, event) => (isListedId(state, event.version) ? audience : undefined),
+    },
+  };
 }
 
 export function isUnlisted(state: Pick<StateView, "get">, id: Id<"vers">): boolean {
@@ -199,7 +283,7 @@ export function isUnlisted(state: Pick<StateView, "get">, id: Id<"vers">): boole
 }
 
 /** Maps each content or representation digest to the version that registered it. */
-export const contentDigests = keyspace("contentDigests", 83, digestSchema, versionId, "public");
+export const contentDigests = keyspace("contentDigests", 83, digestSchema, versionId, "label");
 
 /** An undecided contest. The version's royalties go into the `royalties` hold until it is decided. */
 const contest = tuple({
@@ -222,7 +306,17 @@ const contest = tuple({
   until: Nanos.schema,
 });
 export type Contest = ValueOf<typeof contest>;
-export const contests = keyspace("contests", 84, versionId, contest, "members");
+export const contests = keyspace("contests", 84, versionId, contest, {
+  who: "The version's parties, the contester and the arbiter",
+  includes: (member, { key, value }) => isAmong(member, [value?.contester, value?.arbiter]) || isVersionParty(member, key),
+  shared: {
+    when: { members: IF_LISTED, label: "only that there is none" },
+    audience(state, { key, value }) {
+      if (value === undefined) return "label";
+      return isListedId(state, key) ? "members" : undefined;
+    },
+  },
+});
 
 /** How many of a participant's contests of a version ended undecided. Each doubles its next bond. */
 export const lapsedContests = keyspace(
@@ -230,7 +324,7 @@ export const lapsedContests = keyspace(
   90,
   tuple({ version: versionId, contester: acct }),
   countSchema,
-  "members",
+  keyParties("The contester", ({ contester }) => [contester]),
 );
 
 /** Designers who may derive from a version whose `remix` is `approval`. */
@@ -239,7 +333,10 @@ export const remixApprovals = keyspace(
   85,
   tuple({ version: versionId, designer: acct }),
   tuple({ at: Nanos.schema }),
-  "members",
+  {
+    who: "The designer and the design's owner",
+    includes: (member, { key }) => isAmong(member, [key.designer, ownerOfVersion(member.state, key.version)]),
+  },
 );
 
 export const designsManifest = {
@@ -249,6 +346,7 @@ export const designsManifest = {
     designs,
     designOffers,
     designVersions,
+    versionReaders,
     contentDigests,
     contests,
     lapsedContests,

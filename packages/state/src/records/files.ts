@@ -23,9 +23,17 @@ import {
   variant,
 } from "@touchmark/core";
 import { type Keyspace, keyspace, type Member, type Parties, type StateView } from "../store/keyspace.ts";
-import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
+import { allows, canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { standardId } from "./certification.ts";
-import { designs, designVersions, isUnlisted, versionId } from "./designs.ts";
+import {
+  designs,
+  designVersions,
+  IF_LISTED,
+  isListedId,
+  isUnlisted,
+  isVersionParty,
+  versionId,
+} from "./designs.ts";
 import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countSchema, encryptionKeySchema } from "./fields.ts";
 import { acct, publicKey } from "./identity.ts";
@@ -80,10 +88,6 @@ const fileSchema = tuple({
   attachedTo: optional(fileSubject),
   restriction: optional(fileRestriction),
   fee: accessFee,
-  /** The number of requests that are WAITING, PENDING or CHALLENGED. They prevent the file's removal. */
-  pending: countSchema,
-  /** The number of requests that are CHALLENGED. The file keeps its bytes while there are any. */
-  challenged: countSchema,
   /** When the current bytes were registered, or replaced the previous ones. Older requests do not open them. */
   registeredAt: Nanos.schema,
   status: choice(["LIVE", "REMOVED"]),
@@ -128,16 +132,32 @@ export function hasFileGrant(state: StateView, file: Id<"file">, grantee: Id<"ac
   return record !== undefined && grant !== undefined && equalBytes(grant.by, fileOwner(state, record));
 }
 
+export function versionOfFile(state: StateView, { attachedTo }: FileRecord): Id<"vers"> | undefined {
+  return attachedTo?.kind === "kit" ? state.get(kits, attachedTo.id)?.version : attachedTo?.id;
+}
+
 export const files = entity(
   keyspace("files", 170, fileId, fileSchema, {
-    who: "The owner and its grantees, and every member if the file is attached or not encrypted. For an unlisted part, the makers and arbiters of its accepted orders take the place of every member",
+    who: "The owner and its grantees, and the parties to the version or kit that it is attached to. For an unlisted part, the makers and arbiters of its accepted orders",
     includes: (member, { key, value }): boolean =>
       value !== undefined &&
-      ((value.attachedTo !== undefined && !isPartFile(member.state, value)) ||
-        value.plainDigest === undefined ||
-        isAmong(member, [value.registrant]) ||
+      (isAmong(member, [value.registrant]) ||
+        isVersionParty(member, versionOfFile(member.state, value)) ||
         member.state.get(fileGrants, { file: key, grantee: member.id }) !== undefined ||
         member.state.get(partReaders, { file: key, reader: member.id }) !== undefined),
+    shared: {
+      when: {
+        public: "for the unencrypted files of a listed design",
+        members: IF_LISTED,
+        label: "for unencrypted files, and those of a private design",
+      },
+      audience(state, { value }) {
+        if (value === undefined || isPartFile(state, value)) return undefined;
+        const isEncrypted = value.plainDigest !== undefined;
+        if (isListedId(state, versionOfFile(state, value))) return isEncrypted ? "members" : "public";
+        return isEncrypted && value.attachedTo === undefined ? undefined : "label";
+      },
+    },
   }),
   { noun: "file", columns: ["mediaType", "size", "status", "registrant"], linkIndex: 18 },
 );
@@ -154,6 +174,23 @@ export const partReaders = keyspace(
 function ownsFile(member: Member, id: Id<"file">): boolean {
   const record = member.state.get(files, id);
   return record !== undefined && isAmong(member, [fileOwner(member.state, record)]);
+}
+
+const requestCounts = tuple({
+  /** The number of requests that are WAITING, PENDING or CHALLENGED. They prevent the file's removal. */
+  pending: countSchema,
+  /** The number of requests that are CHALLENGED. The file keeps its bytes while there are any. */
+  challenged: countSchema,
+});
+
+/** L-38: separate from the file's record, where it would count a design's licensees. Absent if both are zero. */
+export const fileRequestCounts = keyspace("fileRequestCounts", 774, fileId, requestCounts, {
+  who: "The file's owner",
+  includes: (member, { key }) => ownsFile(member, key),
+});
+
+function canReadById(member: Member, key: Id<"file"> | undefined): boolean {
+  return key !== undefined && allows(files.visibility, member, { key, value: member.state.get(files, key) });
 }
 
 /** The current owner of the file that an event names. */
@@ -200,8 +237,8 @@ export function safeShareCount(threshold: number, validators: number): number {
 
 /** The key shares of each live encrypted file. They are large, so they are not in the file's record. */
 export const fileCustody = keyspace("fileCustody", 171, fileId, custody, {
-  who: "Readers of the file",
-  includes: (member, { key }) => canRead(member, files, key),
+  who: "Readers of the file. Of those that only know its id, verified businesses",
+  includes: (member, { key }) => (member.isBusiness ? canReadById(member, key) : canRead(member, files, key)),
 });
 
 /** F-4: the X25519 key to which a participant wants new shares to be encrypted. */
@@ -215,7 +252,7 @@ const registrantDigest = tuple({ registrant: acct, digest: digestSchema });
  */
 export const fileDigests = keyspace("fileDigests", 173, registrantDigest, fileId, {
   who: "The registrant and readers of the file",
-  includes: (member, { key, value }) => isAmong(member, [key.registrant]) || canRead(member, files, value),
+  includes: (member, { key, value }) => isAmong(member, [key.registrant]) || canReadById(member, value),
 });
 
 /** F-4: shares are bound to a registrant and a ciphertext digest, so only one live file may have that pair. */
@@ -285,7 +322,7 @@ export const attachments = keyspace(
   177,
   fileSubject,
   list(attachment, 1, ATTACHMENTS_MAX),
-  "public",
+  "label",
 );
 
 /** F-11: the number of DISPUTED orders for a version or kit. Absent if zero. */
@@ -393,6 +430,7 @@ export const filesManifest = {
   keyspaces: [
     files,
     fileCustody,
+    fileRequestCounts,
     encryptionKeys,
     fileDigests,
     ciphertexts,

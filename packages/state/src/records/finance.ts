@@ -16,7 +16,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { canRead, isAmong, recordParties } from "../store/visibility.ts";
+import { canRead, isAmong, keyParties, membersAnd, recordParties } from "../store/visibility.ts";
 import { bps, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
@@ -171,7 +171,7 @@ export const advances = entity(
 const creditRecord = tuple({ defaults: countSchema, overdue: countSchema });
 export type CreditRecord = ValueOf<typeof creditRecord>;
 export const NO_DEFAULTS: CreditRecord = { defaults: 0, overdue: 0 };
-export const creditRecords = keyspace("creditRecords", 283, acct, creditRecord, "members");
+export const creditRecords = keyspace("creditRecords", 283, acct, creditRecord, membersAnd(keyParties("The participant", (id) => [id])));
 
 export const financeManifest = {
   name: "finance",

@@ -244,8 +244,6 @@ const machineSchema = tuple({
   key: publicKey,
   parent: optional(idSchema("mach")),
   calibratedUntil: optional(Nanos.schema),
-  /** The number of jobs that have not ended. Must be zero for key rotation, transfer and retirement. */
-  openJobs: countSchema,
   /** The participant that the machine is currently offered to. */
   offer: optional(acct),
   status: choice(MACHINE_STATUSES),
@@ -254,9 +252,9 @@ export type Machine = ValueOf<typeof machineSchema>;
 
 const machineId = idSchema("mach");
 
-/** U-21: the part of a machine that anyone may read. */
+/** U-21: the part of a machine that a passport shows. */
 const publicMachine = tuple(machineIdentity);
-export const publicMachines = keyspace("publicMachines", 125, machineId, publicMachine, "public");
+export const publicMachines = keyspace("publicMachines", 125, machineId, publicMachine, "label");
 
 const machineSpace = keyspace("machines", 22, machineId, machineSchema, "members");
 export const machines = entity(
@@ -267,6 +265,15 @@ export const machines = entity(
     linkIndex: 13,
   },
 );
+
+/** The number of a machine's unfinished jobs. Absent if zero, as key rotation, transfer and retirement require. */
+export const openJobCounts = keyspace("openJobCounts", 771, machineId, integer(1, Number.MAX_SAFE_INTEGER), {
+  who: "The machine's owner, and the recipient of an offer",
+  includes(member, { key }) {
+    const machine = member.state.get(machines, key);
+    return isAmong(member, [machine?.owner, machine?.offer]);
+  },
+});
 
 /** Maps the registering participant, model and serial number to one machine, permanently. */
 export const machineSerials = keyspace(
@@ -453,6 +460,7 @@ export const identityManifest = {
     keys,
     machines,
     publicMachines,
+    openJobCounts,
     machineSerials,
     machineConditions,
     sessions,

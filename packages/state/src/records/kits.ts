@@ -1,9 +1,10 @@
 import { Amount, digestSchema, idSchema, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { versionId } from "./designs.ts";
+import { isVersionParty, sharedIfListed, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
+import { isAmong } from "../store/visibility.ts";
 
 export const kitId = idSchema("kit");
 
@@ -13,18 +14,20 @@ const kit = tuple({
   machineModel: text(1, 64),
   settingsDigest: digestSchema,
   reportDigest: digestSchema,
-  testJob: idSchema("job"),
   currency: currencyCode,
   fee: Amount.schema,
   feeSeq: countSchema,
   /** Orders, bids and firm offers made up to this time owe no fee for the settings. */
   publishedAt: Nanos.schema,
-  /** The number of units for which the fee has been paid. */
-  used: countSchema,
   status: choice(["LIVE", "RETIRED"]),
 });
 export type Kit = ValueOf<typeof kit>;
-export const kits = entity(keyspace("kits", 86, kitId, kit, "public"), {
+const kitSpace = keyspace("kits", 86, kitId, kit, {
+  who: "The author and the version's parties",
+  includes: (member, { value }) => isAmong(member, [value?.author]) || isVersionParty(member, value?.version),
+  shared: sharedIfListed(({ value }) => value?.version),
+});
+export const kits = entity(kitSpace, {
   noun: "kit",
   columns: ["machineModel", "fee", "currency", "status"],
   linkIndex: 3,
@@ -36,7 +39,7 @@ export const kitSettings = keyspace(
   87,
   tuple({ version: versionId, settingsDigest: digestSchema }),
   kitId,
-  "public",
+  "label",
 );
 
 /** D-9: the maker that first used a settings digest in a job, for any version. Only it can publish a kit. */

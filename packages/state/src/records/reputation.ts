@@ -6,6 +6,7 @@ import { fileId } from "./files.ts";
 import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
 import { orderId, orderReaders } from "./orders.ts";
+import { keyParties, membersAnd } from "../store/visibility.ts";
 
 const sideSchema = choice(["maker", "buyer"]);
 export type Side = ValueOf<typeof sideSchema>;
@@ -31,7 +32,7 @@ export const reputations = keyspace(
   70,
   tuple({ who: acct, side: sideSchema }),
   reputation,
-  "members",
+  membersAnd(keyParties("The participant", ({ who }) => [who])),
 );
 
 /** The outcomes already counted for one counterparty. */

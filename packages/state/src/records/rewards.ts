@@ -19,7 +19,7 @@ import {
 } from "@touchmark/core";
 import { keyspace, type Member } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
-import { designId, versionId } from "./designs.ts";
+import { designId, designs, designVersions, isListedId, versionId } from "./designs.ts";
 import { choice, currencyCode } from "./fields.ts";
 import { acct, participants } from "./identity.ts";
 import { kitId } from "./kits.ts";
@@ -87,7 +87,19 @@ const reward = tuple({
   status: choice(["OPEN", "ENDED"]),
 });
 export type Reward = ValueOf<typeof reward>;
-export const rewards = entity(keyspace("rewards", 320, rewardId, reward, "members"), {
+const rewardSpace = keyspace("rewards", 320, rewardId, reward, {
+  who: "The funder, the attestors, and the verified businesses that can read all of its designs",
+  includes: (member, { value }) =>
+    value !== undefined &&
+    (isAmong(member, [value.funder, ...value.attestors]) ||
+      (member.isBusiness === true && value.designs.every((it) => canRead(member, designs, it)))),
+  shared: {
+    when: { members: "unless it names a private design" },
+    audience: (state, { value }) =>
+      value?.designs.every((it) => isListedId(state, state.get(designs, it)?.head)) ? "members" : undefined,
+  },
+});
+export const rewards = entity(rewardSpace, {
   noun: "reward",
   columns: ["name", "available", "until", "status"],
   linkIndex: 42,
@@ -170,7 +182,10 @@ export const firstKits = keyspace(
   325,
   tuple({ version: versionId, machineModel: text(1, 64) }),
   kitId,
-  "public",
+  {
+    who: "The verified businesses among the readers of the version",
+    includes: (member, { key }) => member.isBusiness === true && canRead(member, designVersions, key.version),
+  },
 );
 
 export const rewardsManifest = {

@@ -44,6 +44,13 @@ export function staffOf(
   return state.get(participants, company)?.status === "SUSPENDED" ? undefined : delegation.staff;
 }
 
+/** L-37: whether the participant is a verified business, or on the staff of one. */
+export function isBusiness(state: StateView, id: Id<"acct">, now: Nanos): boolean {
+  const isVerified = (it: Id<"acct">) => state.get(participants, it)?.status === "VERIFIED";
+  const isEmployer = (it: Id<"acct">) => isVerified(it) && staffOf(state, it, id, now) !== undefined;
+  return isVerified(id) || (state.get(employers, id) ?? []).some(isEmployer);
+}
+
 /** I-21: how much of the limit is in use at `now`. */
 export function spentBy({ spent }: Staff, now: Nanos): number {
   return spent.reduce((sum, it) => (now <= it.until ? sum + it.amount : sum), 0);

@@ -63,7 +63,7 @@ export interface Parties<Subject> {
   readonly who: string;
   /** A pure function. It must not throw if the subject refers to a record that does not exist. */
   includes(member: Member, subject: Subject): boolean;
-  /** The other readers of some subjects. `when` says which subjects, as in "if the design is listed". */
+  /** The other readers of some subjects. `when` says which subjects, as in "if the design is listed", or is empty for all. */
   readonly shared?: {
     readonly when: Readonly<Partial<Record<Audience, string>>>;
     audience(state: StateView, subject: Subject): Audience | undefined;
@@ -75,6 +75,8 @@ export interface Member {
   readonly id: Id<"acct">;
   readonly state: StateView;
   readonly now: Nanos;
+  /** Set for a verified business and its staff. Any other account reads only public data and its own records. */
+  readonly isBusiness?: boolean;
 }
 
 /** The number and position are permanent. The keyspace must also be listed in its module's manifest. */

@@ -42,8 +42,10 @@ const GOODS: Area = {
     ...["warrantyClaims", "openWarrantyClaims", "remedyOffers", "coreDeposits"],
     ...["recallSources", "jobPeriods", "jobAcknowledgements"],
     ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],
+    ...["designs", "designVersions", "bills", "kits", "certificates", "offers", "offerSales"],
+    ...["openJobCounts", "usedCapacity", "audits"],
   ],
-  events: ["unit", "seal", "job", "licence", "warranty", "recall", "core", "design", "file"],
+  events: ["unit", "seal", "job", "licence", "warranty", "recall", "core", "design", "file", "offer", "certificate"],
 };
 
 const WORKSHOP: Area = {

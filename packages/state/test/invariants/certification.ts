@@ -5,7 +5,6 @@ import {
   accreditations,
   audits,
   type Certificate,
-  certificates,
   type Programme,
   programmes,
   standardCodes,
@@ -15,6 +14,7 @@ import { machines, participants } from "../../src/records/identity.ts";
 import { lots } from "../../src/records/materials.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
+import { certificates } from "../../src/records/certificates.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;

@@ -1,9 +1,10 @@
 /** Lot invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
-import { certificates, programmes } from "../../src/records/certification.ts";
+import { programmes } from "../../src/records/certification.ts";
 import { participants } from "../../src/records/identity.ts";
 import { type Lot, lots } from "../../src/records/materials.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
+import { certificates } from "../../src/records/certificates.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;

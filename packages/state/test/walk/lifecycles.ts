@@ -4,7 +4,7 @@
  */
 import { bytesToHex, encode, equalBytes } from "@touchmark/core";
 import { validators } from "../../src/engine/validators.ts";
-import { accreditations, certificates, programmes, standards } from "../../src/records/certification.ts";
+import { accreditations, programmes, standards } from "../../src/records/certification.ts";
 import {
   channelAnchors,
   channelLink,
@@ -31,6 +31,7 @@ import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { decodeStored, type Keyspace, numberOfKey } from "../../src/store/keyspace.ts";
 import type { Write } from "../../src/store/store.ts";
+import { certificates } from "../../src/records/certificates.ts";
 
 /** A write and the value that it replaced, if any. */
 export interface Change {

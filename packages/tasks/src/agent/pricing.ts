@@ -86,9 +86,9 @@ export async function estimate(client: Reader, policy: Prices, root: Id<"vers">)
   };
   const estimateOf = async (id: Id<"vers">): Promise<Estimate> => {
     const record = await client.require(designVersions, id);
-    const bill = record.hasBill ? await client.get(bills, id) : undefined;
     const name = `the design ${shortId("vers", id)}`;
     if (record.policy === "private") throw new Declined(`${name} is private`);
+    const bill = record.hasBill ? await client.get(bills, id) : undefined;
     if (bill === undefined && record.materials.length === 0)
       throw new Declined(`${name} lists no materials, so its cost is unknown`);
     const parts: PartPlan[] = [];

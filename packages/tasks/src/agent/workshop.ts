@@ -2,7 +2,7 @@
 
 import { formatMeasurement, shortId } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
-import { type Job, machines, type Version } from "@touchmark/state";
+import { type Job, machines, openJobCounts, type Version } from "@touchmark/state";
 import { finishJob } from "../production/job-finish.ts";
 import { usableLots } from "../production/job-plans.ts";
 import { closeJob, startJob } from "../production/jobs.ts";
@@ -50,8 +50,8 @@ export async function chooseLots(
 /** A machine runs one job at a time. Undefined while all are busy. */
 export async function freeMachine({ client, policy }: AgentContext): Promise<Id<"mach"> | undefined> {
   for (const id of policy.machines) {
-    const { status, openJobs } = await client.require(machines, id);
-    if (status === "ACTIVE" && openJobs === 0) return id;
+    const { status } = await client.require(machines, id);
+    if (status === "ACTIVE" && (await client.get(openJobCounts, id)) === undefined) return id;
   }
   return undefined;
 }

@@ -3,7 +3,7 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId, storageUnitOf } from "@touchmark/client/text";
 import { addNanos, equalBytes, type Id, idToText } from "@touchmark/core";
-import { audits, type Office, type Programme, programmes, standards } from "@touchmark/state";
+import { audits, failedAudits, type Office, type Programme, programmes, standards } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField, standardField } from "../fields/production.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
@@ -16,6 +16,7 @@ import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { accreditedStandard, isAccredited } from "./accreditations.ts";
 import { VERDICTS, verdictField } from "./certificates.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 type Statuses = readonly Programme["status"][];
 
@@ -121,7 +122,8 @@ export const createAudit = task({
 });
 
 /** The newest passed audit since the programme's last decision and last failed audit. */
-async function usableAudit(client: TaskClient, id: Id<"prog">, { decidedAt, failedAt }: Programme) {
+async function usableAudit(client: TaskClient, id: Id<"prog">, { decidedAt }: Programme) {
+  const failedAt = await getIfReadable(client, failedAudits, id);
   const passed = await findRelated(
     client,
     audits,

@@ -28,6 +28,7 @@ import { linkedRecords } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 export interface FileRef {
   readonly id: Id<"file">;
@@ -129,7 +130,7 @@ async function findCase(client: TaskClient, { id, record }: FileRef): Promise<En
     return isOpen && equalBytes(it.file, id) && isSame(it.challenge?.arbiter, me);
   });
   for await (const { id: request } of challenges) return { kind: "challenge", request };
-  if (subject.kind === "version" && isSame((await client.get(contests, subject.id))?.arbiter, me))
+  if (subject.kind === "version" && isSame((await getIfReadable(client, contests, subject.id))?.arbiter, me))
     return { kind: "contest", version: subject.id };
   const disputes = linkedRecords(client, orders, of, (it) => {
     const isAbout = isSame(subject.kind === "kit" ? it.terms.kit : it.terms.version, subject.id);

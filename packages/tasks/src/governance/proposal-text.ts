@@ -13,6 +13,7 @@ import { participantName } from "../records/names.ts";
 import { operationName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { parkedSubjects } from "./parked-timers.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** Undefined unless the action sets a known parameter. */
 export function parameterChangeOf(
@@ -127,7 +128,7 @@ export async function describeAction(client: TaskClient, action: Action): Promis
     case "timer.pause":
       return `Pause every period for a response for ${formatParameter(action.duration)}`;
     case "timer.refund": {
-      const timer = await client.get(parkedTimers, action.parked);
+      const timer = await getIfReadable(client, parkedTimers, action.parked);
       const details = timer === undefined ? "" : ` (${timer.name} of ${parkedSubjects(timer)})`;
       return `Remove parked timer ${action.parked}${details}, and return its money to the payers`;
     }

@@ -43,7 +43,7 @@ export interface Profile {
   readonly credit: CreditRecord | undefined;
 }
 
-/** In members mode, the reader must be signed in. */
+/** In members mode, the reader must be a verified business. */
 export async function readProfile(client: TaskClient, who: Id<"acct">): Promise<Profile> {
   const of = idToText("acct", who);
   const [owned, asMaker, asBuyer, held] = await Promise.all([

@@ -3,7 +3,15 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId, storageUnitOf, timeFromText } from "@touchmark/client/text";
 import { addNanos, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
-import { type Lot, lots, type PublicLot, programmes, publicLots, standards } from "@touchmark/state";
+import {
+  type Lot,
+  lots,
+  programmes,
+  type PublicLot,
+  publicLots,
+  standards,
+  usedCapacity,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
 import type { RecordOptions } from "../fields/records.ts";
@@ -60,7 +68,7 @@ async function programmeFor(client: TaskClient, { material, programme }: Values<
     active,
     { plural: "programmes", by: "its id" },
     ({ id, record }) =>
-      `${shortId("prog", id)}  ${formatMeasurement(record.capacity - record.used, record.unit)} left`,
+      `${shortId("prog", id)}  ${formatMeasurement(record.capacity, record.unit)} in total`,
   );
 }
 
@@ -90,7 +98,7 @@ export const createLot = task({
       const programme = await programmeFor(client, input);
       const unit = programme?.record.unit ?? storageUnitOf(input.quantity.unit || "pcs");
       const quantity = quantityIn(input.quantity, unit);
-      const left = programme === undefined ? quantity : programme.record.capacity - programme.record.used;
+      const left = programme === undefined ? quantity : programme.record.capacity - ((await client.get(usedCapacity, programme.id)) ?? 0);
       if (quantity > left)
         throw new InputError(
           `the programme has ${formatMeasurement(left, unit)} of capacity left, not ${formatMeasurement(quantity, unit)}`,

@@ -9,8 +9,9 @@ import {
   type Job,
   keys,
   type Machine,
-  machineSerials,
   machines,
+  machineSerials,
+  openJobCounts,
   participants,
   type Role,
 } from "@touchmark/state";
@@ -133,9 +134,10 @@ const offeredMachineField = machineField({ where: (it, { isMe }) => isMe(it.offe
 /** Requires an owner or a recipient to act on a machine that has no jobs. */
 async function requireIdle(client: TaskClient, id: Id<"mach">, party: "owner" | "offer", verb: string) {
   const machine = await client.require(machines, id);
-  const { serial, openJobs } = machine;
+  const { serial } = machine;
   await requireActingAs(client, [machine[party]], `${verb} the machine ${serial}`);
-  if (openJobs === 0) return machine;
+  const openJobs = await client.get(openJobCounts, id);
+  if (openJobs === undefined) return machine;
   throw new InputError(
     `the machine ${serial} has unfinished jobs: ${openJobs}`,
     "Finish or cancel them first.",

@@ -16,6 +16,7 @@ import type { Found } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { readAssemblies } from "../trade/bills.ts";
+import { ignoreDenial } from "@touchmark/client";
 
 type Reader = Pick<TaskClient, "get" | "require">;
 
@@ -49,7 +50,7 @@ export async function readOrderProduction(client: Reader, id: Id<"ordr">): Promi
     client.require(designVersions, order.terms.version),
     Promise.all([...ids.values()].map(async (job) => ({ id: job, record: await client.require(jobs, job) }))),
   ]);
-  const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
+  const lines = order.hasBill && (await client.get(bills, order.terms.version).catch(ignoreDenial))?.lines;
   const assemblies = lines ? await readAssemblies(client, lines, order.units) : [];
   const incomplete = units.filter((_, at) => assemblies[at]?.isComplete === false);
   return { order, version, units, incomplete, jobs: found };

@@ -91,7 +91,7 @@ export async function previewByReading(
   let guesses = [...usualKeys(request), ...likelyKeys];
   let wasDenied = false;
   for (let requests = 0; requests < REQUESTS_MAX && needed.length <= EXCERPT_ENTRIES_MAX; requests++) {
-    const batch = distinct([...needed, ...(wasDenied ? guesses.filter(isOpenToMembers) : guesses)]);
+    const batch = distinct([...needed, ...(wasDenied ? guesses.filter(isOpenToAll) : guesses)]);
     const proven = await read(batch.slice(0, EXCERPT_ENTRIES_MAX));
     if (proven === undefined) {
       if (wasDenied || batch.length === needed.length)
@@ -128,9 +128,11 @@ function usualKeys({ sender }: PreviewRequest): readonly Uint8Array[] {
   return [storeKey(keys, sender), storeKey(withdrawn, SINGLETON_KEY), storeKey(pauses, "business")];
 }
 
-function isOpenToMembers(key: Uint8Array): boolean {
+/** Whether every account may read the entry, whatever it holds. */
+function isOpenToAll(key: Uint8Array): boolean {
   const visibility = KEYSPACE_DEFINITIONS.find((it) => it.number === numberOfKey(key))?.visibility;
-  return visibility === "public" || visibility === "label" || visibility === "members";
+  if (typeof visibility === "object") return visibility.shared?.when.label === "";
+  return visibility === "public" || visibility === "label";
 }
 
 /** Keeps the order of first occurrence. */

@@ -1,7 +1,7 @@
 /** Bills of materials, an order's sub-orders, and installing its parts. All reads are proven. */
 
 import { listAssemblies } from "@touchmark/api";
-import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { type FieldsOf, ignoreDenial, InputError, op } from "@touchmark/client";
 import { PIECES } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
@@ -44,10 +44,10 @@ export interface BillOfMaterials {
   readonly boughtIn: readonly { readonly name: string; readonly qty: number }[];
 }
 
-/** Undefined if the version lists no parts of either kind. */
+/** Undefined if the version lists no parts that the caller may read. */
 export async function readBill(client: TaskClient, id: Id<"vers">): Promise<BillOfMaterials | undefined> {
   const { materials, hasBill } = await client.require(designVersions, id);
-  const bill = hasBill ? await client.get(bills, id) : undefined;
+  const bill = hasBill ? await client.get(bills, id).catch(ignoreDenial) : undefined;
   const boughtIn = materials
     .filter((it) => it.unit === PIECES && it.min === it.max)
     .map((it) => ({ name: it.class, qty: it.max }));
@@ -63,9 +63,9 @@ export async function findAssemblies(
   part: Id<"vers">,
   limit: number,
 ): Promise<readonly Id<"vers">[]> {
-  const { items } = await client.api.call(listAssemblies, { id: part, limit, signal: client.signal });
+  const page = await client.api.call(listAssemblies, { id: part, limit, signal: client.signal }).catch(ignoreDenial);
   const found: Id<"vers">[] = [];
-  for (const { version } of items.slice(0, limit))
+  for (const { version } of page?.items.slice(0, limit) ?? [])
     if ((await client.get(bills, version))?.lines.some((it) => equalBytes(it.version, part)))
       found.push(version);
   return found;
@@ -135,12 +135,12 @@ export interface OrderPart extends BillPart {
   readonly subOrders: readonly (SubOrder & { readonly details: SubOrderDetails | undefined })[];
 }
 
-/** One entry for each line of the order's bill. Empty if its design has no bill. */
+/** One entry for each line of the order's bill. Empty if its design has no bill that the caller may read. */
 export async function readOrderParts(
   client: TaskClient,
   { id, record: order }: Found<"ordr", Order>,
 ): Promise<readonly OrderPart[]> {
-  const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
+  const lines = order.hasBill && (await getIfReadable(client, bills, order.terms.version))?.lines;
   if (!lines) return [];
   const [entries = [], assemblies] = await Promise.all([
     client.get(subOrders, id),

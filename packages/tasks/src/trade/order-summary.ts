@@ -20,6 +20,7 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { formatPercent } from "./order-terms.ts";
 import { type OrderPayout, payoutTotal, plannedPayouts } from "./payouts.ts";
+import { ignoreDenial } from "@touchmark/client";
 
 /** For example "3 × Wheel hub". */
 export async function describeGoods(client: TaskClient, { qty, version }: Pick<Terms, "qty" | "version">) {
@@ -74,7 +75,9 @@ export function describePaymentTerms({ period, lateInterest }: PaymentTerms): st
 
 /** FI-8: a participant's proven record as a debtor, as a sentence. */
 export async function describeCredit(client: TaskClient, debtor: Id<"acct">): Promise<string> {
-  const { defaults, overdue } = (await client.get(creditRecords, debtor)) ?? NO_DEFAULTS;
+  const credit = await client.get(creditRecords, debtor).then((it) => it ?? NO_DEFAULTS, ignoreDenial);
+  if (credit === undefined) return "Only verified businesses can read credit records.";
+  const { defaults, overdue } = credit;
   const name = await participantName(client, debtor);
   if (defaults === 0) return `${name} has never defaulted on an invoice.`;
   return `${name} has defaulted on ${defaults} ${defaults === 1 ? "invoice" : "invoices"}. Still unpaid: ${overdue}.`;

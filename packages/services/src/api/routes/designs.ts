@@ -1,4 +1,4 @@
-import { getBill, getDesignOffer, listAssemblies, Problem, searchDesigns } from "@touchmark/api";
+import { getBill, getDesignOffer, listAssemblies, PAGE_MAX, Problem, searchDesigns } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { bills, designOffers, designVersions } from "@touchmark/state";
 import { numberIn, textIn } from "../../indexer/database.ts";
@@ -6,24 +6,31 @@ import { findDesigns } from "../../indexer/designs/search.ts";
 import { storedId } from "../../indexer/ids.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 
 export const DESIGN_ROUTES: readonly Route[] = [
   route(searchDesigns, async (service, { query }) => findDesigns(await currentIndex(service), query)),
-  route(getBill, ({ chain: { view } }, { path: { id } }) => {
+  route(getBill, ({ chain: { view } }, { path: { id }, viewer }) => {
     if (view.get(designVersions, id) === undefined) throw new Problem("RECORD_NOT_FOUND");
-    return { items: view.get(bills, id)?.lines ?? [] };
+    const bill = view.get(bills, id);
+    if (!viewer.canSeeEntry(bills, id, bill)) throw viewer.denial();
+    return { items: bill?.lines ?? [] };
   }),
-  route(listAssemblies, async (service, { path: { id }, query: { after, limit } }) => {
+  route(listAssemblies, async (service, { path: { id }, query: { after, limit }, viewer }) => {
     const sql = await currentIndex(service);
+    const start = after === undefined ? "" : idToText("vers", after);
+    // A participant's rows do not depend on the cursor, so pages neither count hidden assemblies nor locate their ids.
     const rows = await sql.query(
       "SELECT assembly, qty FROM bill_lines WHERE part = ? AND assembly > ? ORDER BY assembly LIMIT ?",
-      [idToText("vers", id), after === undefined ? "" : idToText("vers", after), limit + 1],
+      [idToText("vers", id), ...(viewer.seesEverything ? [start, limit + 1] : ["", PAGE_MAX])],
     );
-    const items = rows
-      .slice(0, limit)
-      .map((it) => ({ version: storedId("vers", textIn(it, "assembly")), qty: numberIn(it, "qty") }));
-    const last = rows.length > limit ? items.at(-1) : undefined;
-    return { items, next: last && idToText("vers", last.version) };
+    const found = Array.from(new ReadBudget().take(rows), (it) => {
+      const version = storedId("vers", textIn(it, "assembly"));
+      const isVisible = viewer.seesEverything || viewer.canSeeEntry(bills, version, service.chain.view.get(bills, version));
+      return isVisible && textIn(it, "assembly") > start ? [{ version, qty: numberIn(it, "qty") }] : [];
+    }).flat();
+    const last = found.length > limit ? found[limit - 1] : undefined;
+    return { items: found.slice(0, limit), next: last && idToText("vers", last.version) };
   }),
   route(getDesignOffer, ({ chain: { view } }, { path: { id }, viewer }) => {
     const record = view.get(designOffers, id);

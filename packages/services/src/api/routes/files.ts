@@ -18,6 +18,7 @@ import { bytesToHex, equalBytes, type Id, idToText, isRejection, Nanos } from "@
 import { nativeVerifier } from "@touchmark/core/native";
 import {
   disclosedFiles,
+  fileCustody,
   fileOwner,
   fileRequests,
   files,
@@ -75,12 +76,14 @@ export const FILE_ROUTES: readonly Route[] = [
 function readableFile({ chain }: Service, viewer: Viewer, id: Id<"file">): StoredFile {
   const record = chain.view.get(files, id);
   const isPublished = (chain.view.get(disclosedFiles, id) ?? chain.view.get(reviewFiles, id)) !== undefined;
-  if (
-    record?.status === "LIVE" &&
-    (isPublished || isCatalogueFile(record) || viewer.canSeeEntry(files, id, record))
-  )
+  // A label does not open ciphertext, and only catalogue files are served without sign-in.
+  const mayRead = () =>
+    record?.plainDigest === undefined
+      ? viewer.isSignedIn || viewer.seesEverything
+      : viewer.canSeeEntry(fileCustody, id, undefined);
+  if (record?.status === "LIVE" && (isPublished || isCatalogueFile(record) || mayRead()))
     return { id, digest: record.digest, size: record.size };
-  throw isPublished || viewer.canSeeAll("members") ? new Problem("RECORD_NOT_FOUND") : viewer.denial();
+  throw isPublished ? new Problem("RECORD_NOT_FOUND") : viewer.notFound();
 }
 
 function rejectBlocked(service: Service, { digest }: StoredFile): void {

@@ -39,7 +39,8 @@ export const IDENTITY_ROUTES: readonly Route[] = [
     if (record === undefined) throw new Problem("RECORD_NOT_FOUND", path.id);
     return { id, record };
   }),
-  route(getReputation, async ({ chain }, { path: { id }, query }) => {
+  route(getReputation, async ({ chain }, { path: { id }, query, viewer }) => {
+    if (!viewer.canSeeEntry(reputations, { who: id, side: "maker" }, undefined)) throw viewer.denial();
     if ((await recordAt(chain, participants, id, query)) === undefined) throw new Problem("RECORD_NOT_FOUND");
     const reputationAs = async (side: Side) =>
       (await recordAt(chain, reputations, { who: id, side }, query)) ?? NO_REPUTATION;

@@ -35,13 +35,13 @@ function routesOf(entity: LinkedEntity): readonly Route[] {
     route(endpoints.listRecords, async (service, { query, viewer }) => {
       if (entity.idKind === "unit" && query.of?.startsWith("lot1") === true)
         return await lotUnitsPage(await currentIndex(service), service.chain, viewer, query);
-      return await entityPage(service.chain, viewer, entity, query);
+      return await entityPage(service, viewer, entity, query);
     }),
     route(endpoints.getRecord, async ({ chain }, { path: { id }, query, viewer }) => {
       const record = await recordAt(chain, entity, id, query);
       // N-174: a hidden record gets the same response as a missing one.
-      if (record === undefined || !viewer.canSeeEntry(entity, id, record))
-        throw new Problem("RECORD_NOT_FOUND");
+      if (!viewer.canSeeEntry(entity, id, record)) throw viewer.notFound();
+      if (record === undefined) throw new Problem("RECORD_NOT_FOUND");
       return { id, record };
     }),
   ];

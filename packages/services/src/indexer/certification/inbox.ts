@@ -1,7 +1,8 @@
 /** Inbox rules for programmes. */
 import {
-  type Audit,
   accreditationOf,
+  type Audit,
+  failedAudits,
   isIndependent,
   isInGoodStanding,
   type Office,
@@ -16,7 +17,7 @@ export function* programmeEntries(
   programme: Programme,
   audits: readonly Audit[],
 ): Iterable<InboxEntry> {
-  const { standard, producer, status, lapsesAt, failedAt = 0n } = programme;
+  const { standard, producer, status, lapsesAt } = programme;
   const { acting: holder, now } = ctx;
   if (status !== "APPLIED" || !isIndependent(ctx, holder, producer, now)) return;
   const holds = (office: Office) => accreditationOf(ctx, { standard, holder, office }, now) !== undefined;
@@ -25,7 +26,7 @@ export function* programmeEntries(
   const usable = audits.filter(
     (it) =>
       it.verdict === "PASS" &&
-      it.at > failedAt &&
+      it.at > (ctx.get(failedAudits, it.programme) ?? 0n) &&
       now - it.at <= auditMaxAge &&
       isInGoodStanding(ctx, it.accreditation),
   );

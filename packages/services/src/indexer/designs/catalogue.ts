@@ -1,4 +1,4 @@
-/** The searchable row of each design, from its newest available version and that version's metadata. */
+/** The searchable row of each design, from its newest available listed version and that version's metadata. */
 import type { DesignMetadata } from "@touchmark/client/files";
 import { designs, designVersions, participants, type StateView } from "@touchmark/state";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "../database.ts";
@@ -9,7 +9,7 @@ const DESIGN_SOURCES = `
   SELECT v.design, v.id AS version, v.is_available, d.number, m.title, m.title_key, m.tags, m.format, m.description
   FROM records r
   JOIN versions v ON v.id = (
-    SELECT id FROM versions WHERE design = r.id ORDER BY is_available DESC, seq DESC LIMIT 1)
+    SELECT id FROM versions WHERE design = r.id AND is_listed = 1 ORDER BY is_available DESC, seq DESC LIMIT 1)
   JOIN metadata m ON m.digest = v.meta_digest
   LEFT JOIN designs d ON d.id = r.id
   WHERE r.id IN (?) ORDER BY r.first_height, r.first_position, r.id`;

@@ -5,6 +5,7 @@ import {
   designOffers,
   designs,
   designVersions,
+  isListed,
   kits,
   licences,
   subjectOwner,
@@ -18,7 +19,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
     version: head,
     parties: { offer: state.get(designOffers, id)?.to },
   })),
-  rowRule("vers", designVersions, ({ design, seq, metaDigest, status }, { state, id, text }) => {
+  rowRule("vers", designVersions, ({ design, seq, metaDigest, status, policy }, { state, id, text }) => {
     const related = [{ kind: "dsgn", id: design }] as const;
     // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
     if (status === "UNLISTED")
@@ -35,7 +36,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
       },
       held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
       details: {
-        versions: [{ ...row, is_available: Number(isAvailable) }],
+        versions: [{ ...row, is_available: Number(isAvailable), is_listed: Number(isListed({ policy })) }],
         ...markRows(state, { kind: "version", id }, text),
         bill_lines: (state.get(bills, id)?.lines ?? []).map(({ version, qty }) => ({
           assembly: text,

@@ -1,12 +1,11 @@
-import { fileCustody, fileOwner, fileRequests, files, kits } from "@touchmark/state";
+import { fileCustody, fileOwner, fileRequests, files, versionOfFile } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule } from "../row-rule.ts";
 
 export const FILE_ROWS: readonly RowRule[] = [
   rowRule("file", files, (file, { state, id, text }) => {
-    const subject = file.attachedTo;
-    const version = subject?.kind === "kit" ? state.get(kits, subject.id)?.version : subject?.id;
+    const version = versionOfFile(state, file);
     const custody = file.isDirect ? undefined : state.get(fileCustody, id);
     const custodians = custody?.shares
       .map((it) => accountText(it.custodian))

@@ -4,6 +4,7 @@ import {
   binary,
   boolean,
   DAY,
+  equalBytes,
   HOUR,
   type Id,
   type Nanos,
@@ -17,7 +18,7 @@ import { acct, limitFor, type Participant, participants } from "../../records/id
 import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../../records/parameters.ts";
 import { levelAt, rateUsage, withCharge } from "../../records/rate-usage.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
-import { keyParties } from "../../store/visibility.ts";
+import { keyParties, membersAnd } from "../../store/visibility.ts";
 import { TRANSACTION_BYTES_MAX } from "../transaction.ts";
 import { readValidatorSet, type StateWriter } from "../validators.ts";
 import {
@@ -109,7 +110,11 @@ export const storageLimits = keyspace(
   ENGINE_KEYSPACES.storageLimits,
   acct,
   tuple(STORAGE_LIMIT_FIELDS),
-  "members",
+  membersAnd({
+    who: "The participant and, for a registrar, the customers that share its budget",
+    includes: (member, { key }) =>
+      [member.id, member.state.get(participants, member.id)?.registrar].some((it) => it && equalBytes(it, key)),
+  }),
 );
 
 /** A participant's daily budget or state quota, in bytes. */

@@ -9,6 +9,8 @@ import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../..
 import type { Overlay } from "../../store/overlay.ts";
 import type { Context } from "../module.ts";
 import type { Registry, TimerEntry, TimerKey } from "../registry.ts";
+import { isAmong } from "../../store/visibility.ts";
+import { validators, validatorSet } from "../validators.ts";
 
 const SUBJECTS_MAX = 8;
 const NAME_MAX = 256;
@@ -28,7 +30,13 @@ export const parkedTimers = keyspace(
   ENGINE_KEYSPACES.parkedTimers,
   integer(1, Number.MAX_SAFE_INTEGER),
   parkedTimer,
-  "members",
+  {
+    who: "The participants that run validators",
+    includes: (member) =>
+      (member.state.get(validatorSet, SINGLETON_KEY)?.members ?? []).some((key) =>
+        isAmong(member, [member.state.get(validators, key)?.participant]),
+      ),
+  },
 );
 
 const counters = tuple({

@@ -9,10 +9,9 @@ import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {
   type Certificate,
-  type CertificateSubject,
   certificateId,
+  type CertificateSubject,
   certificateSubject,
-  certificates,
   certificateValues,
   standardId,
   standards,
@@ -31,6 +30,8 @@ import { certified } from "../unit-lifecycle/events.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
 import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
 import { requireStandardsBody } from "./standing.ts";
+import { certificates } from "../../records/certificates.ts";
+import { readersOf } from "../../store/visibility.ts";
 
 const certificateIssued = event(
   "certificate.issued",
@@ -44,13 +45,13 @@ const certificateIssued = event(
     digest: digestSchema,
     until: optional(Nanos.schema),
   },
-  "public",
+  readersOf(certificates, "certificate"),
 );
 const certificateRevoked = event(
   "certificate.revoked",
   231,
   { certificate: certificateId, subject: certificateSubject, by: acct, reason: digestSchema },
-  "public",
+  readersOf(certificates, "certificate"),
 );
 
 export const issue = operation({

@@ -15,12 +15,14 @@ import {
   auditId,
   audits,
   className,
+  failedAudits,
   type Programme,
   programmeId,
   programmes,
   standardId,
   standards,
   unitName,
+  usedCapacity,
   verdict,
 } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
@@ -32,6 +34,7 @@ import {
   requireVerified,
 } from "../identity/guards.ts";
 import { isInGoodStanding, programmeStatus, requireOverseer } from "./standing.ts";
+import { readersOf } from "../../store/visibility.ts";
 
 const applicationFields = {
   standard: standardId,
@@ -132,11 +135,9 @@ export const apply = operation({
     const application = { producer, standard, class: materialClass, unit, capacity, from, to, lapsesAt };
     ctx.put(programmes, programme, {
       ...application,
-      used: Quantity.of(0),
       certifier: undefined,
       audit: undefined,
       decidedAt: undefined,
-      failedAt: undefined,
       suspendedBy: undefined,
       status: "APPLIED",
     });
@@ -162,7 +163,8 @@ function requireUsableAudit(ctx: Context, id: Id<"prog">, programme: Programme, 
   check(equalBytes(audit.programme, id), "AUDIT_PROGRAMME_MISMATCH");
   check(audit.verdict === "PASS", "AUDIT_FAILED");
   // The pass must be later than the last failure, so an earlier pass cannot override a failed audit.
-  check(programme.failedAt === undefined || audit.at > programme.failedAt, "AUDIT_FAILED");
+  const failedAt = ctx.get(failedAudits, audit.programme);
+  check(failedAt === undefined || audit.at > failedAt, "AUDIT_FAILED");
   // Each decision needs an audit recorded after the previous decision.
   check(programme.decidedAt === undefined || audit.at > programme.decidedAt, "AUDIT_NOT_NEW");
   const { auditMaxAge } = ctx.require(standards, programme.standard);
@@ -217,7 +219,8 @@ export const amend = operation({
     const programme = ctx.require(programmes, id);
     const role = requireOverseer(ctx, programme);
     check(isRunning(programme, ctx.now), "WRONG_STATUS", { reason: "the programme is not running" });
-    if (capacity < programme.used) refuse("CAPACITY_BELOW_USED", { used: programme.used });
+    const used = ctx.get(usedCapacity, id) ?? 0;
+    if (capacity < used) refuse("CAPACITY_BELOW_USED", { used });
     const isIncrease = capacity > programme.capacity;
     if (isIncrease) {
       if (audit === undefined) return refuse("AUDIT_MISSING");
@@ -304,7 +307,7 @@ const auditRecorded = event(
   "audit.recorded",
   221,
   { audit: auditId, programme: programmeId, auditor: acct, verdict, digest: digestSchema },
-  "members",
+  readersOf(audits, "audit"),
 );
 
 export const recordAudit = operation({
@@ -328,12 +331,12 @@ export const recordAudit = operation({
     requireIndependent(ctx, auditor, programme.producer);
     const audit = ctx.newId("audt");
     ctx.put(audits, audit, { programme: id, auditor, accreditation, verdict: result, digest, at: ctx.now });
-    if (result === "FAIL") ctx.put(programmes, id, { ...programme, failedAt: ctx.now });
+    if (result === "FAIL") ctx.put(failedAudits, id, ctx.now);
     ctx.emit(auditRecorded, { audit, programme: id, auditor, verdict: result, digest });
   },
 });
 
-// Capacity accounting for the materials module. No other code changes a programme's `used`.
+// Capacity accounting for the materials module. No other code changes `usedCapacity`.
 
 export const CAPACITY_CODES: readonly RefusalCode[] = [
   "PROGRAMME_MISMATCH",
@@ -348,21 +351,21 @@ export function drawCapacity(
   goods: Pick<Programme, "class" | "unit"> & { readonly quantity: Quantity },
 ): void {
   const programme = ctx.require(programmes, id);
-  const { producer, from, to, capacity, used } = programme;
+  const { producer, from, to, capacity } = programme;
   requireActing(ctx, producer);
   check(programme.class === goods.class && programme.unit === goods.unit, "PROGRAMME_MISMATCH");
   const status = programmeStatus(programme, ctx.now);
   if (status === "ENDED") refuse("NOT_IN_PERIOD", { to });
   check(status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
   if (ctx.now < from) refuse("NOT_IN_PERIOD", { from });
+  const used = ctx.get(usedCapacity, id) ?? 0;
   // Subtract, because the sum could exceed the safe integer range.
   const left = capacity - used;
   if (goods.quantity > left) refuse("CAPACITY_EXCEEDED", { left, quantity: goods.quantity });
-  ctx.put(programmes, id, { ...programme, used: Quantity.of(used + goods.quantity) });
+  ctx.put(usedCapacity, id, Quantity.of(used + goods.quantity));
 }
 
 /** Gives a withdrawn lot's quantity back to the programme, whatever the programme's status. */
 export function returnCapacity(ctx: Context, id: Id<"prog">, quantity: Quantity): void {
-  const programme = ctx.require(programmes, id);
-  ctx.put(programmes, id, { ...programme, used: Quantity.of(programme.used - quantity) });
+  ctx.put(usedCapacity, id, Quantity.of(ctx.require(usedCapacity, id) - quantity));
 }

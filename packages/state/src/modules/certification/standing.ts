@@ -10,7 +10,6 @@ import {
   type Accreditation,
   accreditations,
   type Certificate,
-  certificates,
   type Programme,
   type Standard,
   standards,
@@ -18,6 +17,7 @@ import {
 import { machines, type Participant, participants } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { requireRole } from "../identity/guards.ts";
+import { certificates } from "../../records/certificates.ts";
 
 /** Returns the standard if the acting participant published it and still has the `standards` role. */
 export function requireStandardsBody(ctx: Context, id: Id<"stnd">): Standard {

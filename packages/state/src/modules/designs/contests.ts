@@ -31,11 +31,12 @@ import {
   lapsedContests,
   type Version,
   versionId,
+  versionParties,
 } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
-import { named } from "../../store/visibility.ts";
+import { either, named } from "../../store/visibility.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -79,7 +80,7 @@ const contested = event(
     reason: digestSchema,
     until: Nanos.schema,
   },
-  "members",
+  either(named("contester"), versionParties("members")),
 );
 /** `amount` is the returned bond plus the withheld royalties. */
 const contestUpheld = event(
@@ -106,27 +107,27 @@ const contestDismissed = event(
     bond: Amount.schema,
     reason: digestSchema,
   },
-  "members",
+  either(named("by", "contester"), versionParties("members")),
 );
 /** The first ruling. It takes effect at `until`, unless it is appealed. */
 const contestRuled = event(
   "design.contestRuled",
   415,
   { version: versionId, by: acct, upheld: boolean, reason: digestSchema, until: Nanos.schema },
-  "members",
+  either(named("by"), versionParties("members")),
 );
 const contestAppealed = event(
   "design.contestAppealed",
   417,
   { version: versionId, by: acct, reason: digestSchema },
-  "members",
+  either(named("by"), versionParties("members")),
 );
 /** No arbiter decided. The bond returns to the contester. */
 const contestLapsed = event(
   "design.contestLapsed",
   416,
   { version: versionId, contester: acct, currency: currencyCode, bond: Amount.schema },
-  "members",
+  either(named("contester"), versionParties("members")),
 );
 
 /** An arbiter should be independent of every author with at least this share. */

@@ -16,6 +16,7 @@ import {
   designVersions,
   type Version,
   versionId,
+  versionParties,
 } from "../../records/designs.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
@@ -31,7 +32,7 @@ const shareAssigned = event(
   "design.shareAssigned",
   406,
   { version: versionId, from: acct, to: acct, bps },
-  "public",
+  either(named("from"), versionParties("public")),
 );
 const offered = event(
   "design.offered",
@@ -158,7 +159,7 @@ export const assign = operation({
   },
 });
 
-const authorConfirmed = event("design.authorConfirmed", 408, { version: versionId, author: acct }, "public");
+const authorConfirmed = event("design.authorConfirmed", 408, { version: versionId, author: acct }, versionParties("public"));
 
 export const confirmAuthorship = operation({
   name: "design.confirm",

@@ -30,8 +30,8 @@ import { postponeUntil } from "../../engine/timers/outages.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { billLines } from "../../records/bills.ts";
 import {
-  AUTHORS_MAX,
   author,
+  AUTHORS_MAX,
   BPS,
   bps,
   CLAIM_AGE_MIN,
@@ -44,25 +44,31 @@ import {
   designOwner,
   designs,
   designVersions,
+  isListed,
+  isVersionParty,
+  ownerOfVersion,
   policySchema,
-  REPRESENTATIONS_MAX,
   remixApprovals,
   remixFields,
+  REPRESENTATIONS_MAX,
   specificationFields,
   termsFields,
-  VERSION_PARENTS_MAX,
   type Version,
+  VERSION_PARENTS_MAX,
   versionId,
+  versionParties,
+  versionReaders,
 } from "../../records/designs.ts";
 import { countSchema, currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { named } from "../../store/visibility.ts";
+import { isAmong, named } from "../../store/visibility.ts";
 import { addDependent, closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { addAmounts } from "../payments/money.ts";
 import { addBill } from "./bills.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
+import { type Terms } from "../../records/orders.ts";
 
 const priceFields = { currency: currencyCode, price: Amount.schema } as const;
 const claimed = event(
@@ -87,22 +93,25 @@ const registered = event(
     parents: list(versionId, 0, VERSION_PARENTS_MAX),
     ...priceFields,
   },
-  "public",
+  versionParties("public"),
 );
 const repriced = event(
   "design.repriced",
   403,
   { version: versionId, ...priceFields, priceSeq: countSchema },
-  "public",
+  versionParties("public"),
 );
 const representationAdded = event(
   "design.representationAdded",
   404,
   { version: versionId, digest: digestSchema },
-  "public",
+  versionParties("public"),
 );
-const remixApproved = event("design.remixApproved", 405, { version: versionId, designer: acct }, "members");
-const retired = event("design.retired", 407, { version: versionId }, "public");
+const remixApproved = event("design.remixApproved", 405, { version: versionId, designer: acct }, {
+  who: "`designer`, the design's owner",
+  includes: (member, it) => isAmong(member, [it.designer, ownerOfVersion(member.state, it.version)]),
+});
+const retired = event("design.retired", 407, { version: versionId }, versionParties("public"));
 export const offerLapsed = event("design.offerLapsed", 423, { design: designId }, designOwner);
 
 const versionFields = {
@@ -459,6 +468,24 @@ function requireOwnVersion(ctx: Context, id: Id<"vers">): Version {
   requireOwnDesign(ctx, version.design);
   check(version.status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   return version;
+}
+
+/**
+ * D-13: lets the others in an order or RFQ find a private version and read a bill. The id on a label is enough to
+ * place an order, so only a party can share a private version.
+ */
+export function shareVersion(
+  ctx: Context,
+  { version, buyer, ...terms }: Pick<Terms, "version" | "buyer" | "inspector" | "arbiter" | "backupArbiter">,
+  makers: readonly Id<"acct">[] | "all",
+): void {
+  const record = ctx.require(designVersions, version);
+  if (record.status === "UNLISTED") return;
+  const isShared = isListed(record) ? record.hasBill : isVersionParty({ id: buyer, state: ctx, now: ctx.now }, version);
+  if (isShared !== true) return;
+  const others = [buyer, terms.inspector, terms.arbiter, terms.backupArbiter].filter((it) => it !== undefined);
+  for (const reader of [...others, ...(makers === "all" ? [undefined] : makers)])
+    ctx.put(versionReaders, { version, reader }, true);
 }
 
 /** Counts available versions. A design that has any counts towards its owner's limit of open objects. */

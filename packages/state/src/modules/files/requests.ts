@@ -20,10 +20,11 @@ import {
   accessFee,
   accessReason,
   FILE_REQUEST_TERM,
-  type FileRecord,
-  type FileRequest,
   fileId,
   fileOwner,
+  type FileRecord,
+  type FileRequest,
+  fileRequestCounts,
   fileRequestId,
   fileRequests,
   files,
@@ -129,8 +130,10 @@ function drawTermsOf(
 }
 
 function changeCount(ctx: Context, id: Id<"file">, count: "pending" | "challenged", change: 1 | -1): void {
-  const file = ctx.require(files, id);
-  ctx.put(files, id, { ...file, [count]: file[count] + change });
+  const before = ctx.get(fileRequestCounts, id) ?? { pending: 0, challenged: 0 };
+  const after = { ...before, [count]: before[count] + change };
+  if (after.pending + after.challenged === 0) ctx.remove(fileRequestCounts, id);
+  else ctx.put(fileRequestCounts, id, after);
 }
 
 /** Stores the final status, and returns the fields that every event about a request has. */

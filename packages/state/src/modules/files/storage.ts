@@ -24,14 +24,15 @@ import {
   custodyFields,
   disputedOrderCounts,
   FILE_CHARGE_BYTES_MIN,
-  type FileRecord,
-  type FileSubject,
   fileCustody,
   fileDigests,
   fileId,
-  fileSize,
-  fileSubject,
+  type FileRecord,
+  fileRequestCounts,
   files,
+  fileSize,
+  type FileSubject,
+  fileSubject,
   isPartFile,
   machineStorageUsage,
   mediaTypeSchema,
@@ -65,7 +66,7 @@ const attached = event(
   "file.attached",
   1102,
   { file: fileId, subject: fileSubject, role: attachmentRole, digest: digestSchema },
-  "public",
+  readersOf(files, "file"),
 );
 const rekeyed = event("file.rekeyed", 1103, { file: fileId, by: acct }, readersOf(files, "file"));
 const replaced = event("file.replaced", 1108, { ...stored, by: acct }, readersOf(files, "file"));
@@ -93,7 +94,7 @@ function addFile(
     putCustody(ctx, id, encryption);
   }
   const summary = { registrant, size, digest, plainDigest: encryption?.plainDigest };
-  const unset = { attachedTo: undefined, restriction: undefined, fee: undefined, pending: 0, challenged: 0 };
+  const unset = { attachedTo: undefined, restriction: undefined, fee: undefined };
   const record: FileRecord = { ...summary, ...unset, mediaType, registeredAt: ctx.now, status: "LIVE" };
   ctx.put(files, id, { ...record, ...(machine && { machine }), ...(encryption?.threshold === 0 && { isDirect: true }) });
   // F-9: a stolen machine key could otherwise redirect the lookup of one of its owner's documents.
@@ -165,10 +166,10 @@ export const remove = operation({
 });
 
 export function removeUnusedFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
-  const { attachedTo, pending } = file;
+  const { attachedTo } = file;
   if (attachedTo !== undefined && isPartFile(ctx, file)) ctx.remove(attachments, attachedTo);
   const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
-  check(isAttached !== true && pending === 0, "FILE_IN_USE");
+  check(isAttached !== true && ctx.get(fileRequestCounts, id) === undefined, "FILE_IN_USE");
   requireNoDisputedOrder(ctx, attachedTo);
   removeFile(ctx, id, file);
 }
@@ -310,7 +311,7 @@ export const replace = operation({
     check(fresh.isDirect ? !isPartFile(ctx, old) : !old.isDirect, "CUSTODY_MISMATCH");
     requireUndisputedOwnership(ctx, old.attachedTo);
     requireNoDisputedOrder(ctx, old.attachedTo);
-    check(old.challenged === 0, "WRONG_STATUS", { reason: "the file is challenged" });
+    check(!ctx.get(fileRequestCounts, id)?.challenged, "WRONG_STATUS", { reason: "the file is challenged" });
     const { registrant, size, digest } = fresh;
     removeLookup(ctx, id, old);
     ctx.remove(missingReports, id);

@@ -96,7 +96,6 @@ export const register = operation({
       key,
       parent,
       calibratedUntil: undefined,
-      openJobs: 0,
       offer: undefined,
       status: "ACTIVE",
     });
@@ -130,7 +129,7 @@ export const rotate = operation({
   by: ["key"],
   run(ctx, { machine: id, key, proof }) {
     const machine = requireOwnMachine(ctx, id);
-    requireIdle(machine);
+    requireIdle(ctx, id);
     const record = { kind: "machine", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: machine.owner, proof });
     ctx.put(machines, id, { ...machine, key });
@@ -182,7 +181,7 @@ export const retire = operation({
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
     const machine = requireOwnMachine(ctx, id);
-    requireIdle(machine);
+    requireIdle(ctx, id);
     ctx.put(machines, id, { ...machine, status: "RETIRED", offer: undefined });
     closeObject(ctx, machine.owner);
     ctx.emit(machineRetired, { machine: id, owner: machine.owner });
@@ -240,7 +239,7 @@ export const offer = operation({
     check(!equalBytes(machine.owner, to), "SAME_PARTY");
     ctx.require(participants, to);
     check(machine.offer === undefined, "WRONG_STATUS", { reason: "the machine is already on offer" });
-    requireIdle(machine);
+    requireIdle(ctx, id);
     ctx.put(machines, id, { ...machine, offer: to });
     ctx.emit(machineOffered, { machine: id, to });
   },
@@ -263,7 +262,7 @@ export const accept = operation({
     check(to !== undefined, "WRONG_STATUS", { reason: "the machine is not on offer" });
     requireActing(ctx, to);
     requireVerified(ctx, to);
-    requireIdle(machine);
+    requireIdle(ctx, id);
     closeObject(ctx, from);
     openObject(ctx, to);
     // The calibrating auditor was checked for independence from the seller only, not from the buyer.

@@ -19,6 +19,7 @@ import {
   limitFor,
   type Machine,
   machines,
+  openJobCounts,
   type Participant,
   participants,
   type Role,
@@ -141,14 +142,15 @@ export function requireOwnMachine(ctx: Context, id: Id<"mach">): Machine {
   return machine;
 }
 
-export function requireIdle(machine: Machine): void {
-  check(machine.openJobs === 0, "MACHINE_BUSY");
+export function requireIdle(ctx: Context, id: Id<"mach">): void {
+  check(ctx.get(openJobCounts, id) === undefined, "MACHINE_BUSY");
 }
 
 /** Adjusts the machine's count of unfinished jobs. Called by the fabrication module. */
 export function adjustJobCount(ctx: Context, id: Id<"mach">, change: 1 | -1): void {
-  const machine = ctx.require(machines, id);
-  ctx.put(machines, id, { ...machine, openJobs: machine.openJobs + change });
+  const count = (ctx.get(openJobCounts, id) ?? 0) + change;
+  if (count === 0) ctx.remove(openJobCounts, id);
+  else ctx.put(openJobCounts, id, count);
 }
 
 /** Re-reads the record before updating it, so earlier writes in the same operation are preserved. */

@@ -26,7 +26,7 @@ import { type Kit, kitId, kitSettings, kits, settingsAuthors } from "../../recor
 import { holds } from "../../records/payments.ts";
 import { firstKits } from "../../records/rewards.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { named } from "../../store/visibility.ts";
+import { named, readersOf } from "../../store/visibility.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { multiplyAmount, payeeOrFund, postHold } from "../payments/money.ts";
@@ -44,15 +44,15 @@ const published = event(
     settingsDigest: digestSchema,
     ...price,
   },
-  "public",
+  readersOf(kits, "kit"),
 );
 const kitRepriced = event(
   "kit.repriced",
   431,
   { kit: kitId, ...price, feeSeq: integer(1, Number.MAX_SAFE_INTEGER) },
-  "public",
+  readersOf(kits, "kit"),
 );
-const kitRetired = event("kit.retired", 432, { kit: kitId }, "public");
+const kitRetired = event("kit.retired", 432, { kit: kitId }, readersOf(kits, "kit"));
 
 const publish = operation({
   name: "kit.publish",
@@ -78,8 +78,8 @@ const publish = operation({
     const kit = ctx.newId("kit");
     const { model: machineModel } = ctx.require(machines, must(job.machine, "the machine of a test job"));
     const summary = { author, version, machineModel, settingsDigest, currency, fee };
-    const initial = { feeSeq: 1, publishedAt: ctx.now, used: 0, status: "LIVE" } as const;
-    ctx.put(kits, kit, { ...summary, reportDigest, testJob, ...initial });
+    const initial = { feeSeq: 1, publishedAt: ctx.now, status: "LIVE" } as const;
+    ctx.put(kits, kit, { ...summary, reportDigest, ...initial });
     ctx.put(kitSettings, settings, kit);
     const target = { version, machineModel };
     if (ctx.get(firstKits, target) === undefined) ctx.put(firstKits, target, kit);
@@ -185,7 +185,6 @@ export function postKitFee(
 ): void {
   if (units === 0) return;
   const kit = ctx.require(kits, id);
-  ctx.put(kits, id, { ...kit, used: kit.used + units });
   const amount = multiplyAmount(fee, units);
   if (amount === 0) return;
   const from = must(hold, "the hold that pays the kit fee");

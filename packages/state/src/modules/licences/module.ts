@@ -9,7 +9,14 @@ import { requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import { designs, designVersions, type Version, versionId } from "../../records/designs.ts";
+import {
+  designs,
+  designVersions,
+  isUnlisted,
+  type Version,
+  versionId,
+  versionReaders,
+} from "../../records/designs.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct, machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
@@ -85,6 +92,9 @@ export function addLicence(ctx: Context, licence: NewLicence): Id<"licn"> {
   const id = ctx.newId("licn");
   ctx.setTimer(licenceExpires, until, { licence: id });
   ctx.put(licences, id, record);
+  // D-13: a taken licence is for a listed version, which every maker can read.
+  if (!taken && !isUnlisted(ctx, licence.version))
+    ctx.put(versionReaders, { version: licence.version, reader: grantee }, true);
   ctx.emit(granted, { licence: id, subject, grantor, grantee, taken, quota, until });
   return id;
 }

@@ -19,8 +19,7 @@ import { fromNow, includesId, requireActing, requireWithin } from "../../engine/
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import { bills } from "../../records/bills.ts";
-import type { Version } from "../../records/designs.ts";
+import { designVersions, type Version } from "../../records/designs.ts";
 import { arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { kitId, kits } from "../../records/kits.ts";
@@ -39,7 +38,7 @@ import {
   type Terms,
 } from "../../records/orders.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { requireAvailableVersion } from "../designs/versions.ts";
+import { requireAvailableVersion, shareVersion } from "../designs/versions.ts";
 import { isOwnBackup } from "../identity/arbiters.ts";
 import { recordPayingCustomer } from "../identity/customer-limits.ts";
 import {
@@ -285,7 +284,7 @@ export function openOrder(
     placedAt: ctx.now,
     until: terms.acceptBy,
     status: "PLACED",
-    hasBill: ctx.get(bills, terms.version) !== undefined || undefined,
+    hasBill: ctx.require(designVersions, terms.version).hasBill,
     parent,
     purchase,
   };
@@ -293,6 +292,7 @@ export function openOrder(
     makerSources.committedAt === undefined ? {} : commitMaker(ctx, id, order, makerSources);
   addOrder(ctx, id, { ...order, ...acceptedFields });
   const { version, unitPrice, dueAt, inspector, carrier, arbiter, backupArbiter } = terms;
+  shareVersion(ctx, terms, [maker]);
   const everyParty = { buyer, maker, inspector, carrier, arbiter, backupArbiter };
   ctx.emit(placed, { order: id, ...everyParty, version, currency, unitPrice, qty, escrow, dueAt, offer });
   return id;

@@ -3,7 +3,7 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { includesId, isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { certificates, programmes } from "../../records/certification.ts";
+import { programmes } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { machines } from "../../records/identity.ts";
@@ -13,6 +13,7 @@ import { units } from "../../records/units.ts";
 import { requireAccredited } from "../identity/guards.ts";
 import { isJobOpen } from "../job-lifecycle/transitions.ts";
 import { marksOf } from "../unit-lifecycle/recall-marks.ts";
+import { certificates } from "../../records/certificates.ts";
 
 interface Origin {
   readonly producers: readonly Id<"acct">[];

@@ -41,10 +41,10 @@ const opened = event(
   "reward.opened",
   1700,
   { reward: rewardId, funder: acct, ...moneyFields, attestors: rewardAttestors, until: Nanos.schema },
-  "members",
+  readersOf(rewards, "reward"),
 );
 /** `amount` is the unclaimed budget, which returned to the funder. */
-const ended = event("reward.ended", 1701, { reward: rewardId, funder: acct, ...moneyFields }, "members");
+const ended = event("reward.ended", 1701, { reward: rewardId, funder: acct, ...moneyFields }, readersOf(rewards, "reward"));
 
 const claimFields = {
   claim: rewardClaimId,

@@ -78,6 +78,7 @@ import {
   statusChanged,
   termsOfBid,
 } from "./lifecycle.ts";
+import { shareVersion } from "../designs/versions.ts";
 
 // publishing and cancelling an RFQ. Its terms are fixed and fully funded at publication.
 
@@ -164,6 +165,7 @@ const publish = operation({
     addRfq(ctx, id, { ...submitted, ...price, ...money, ...initial, ...withBonus });
     const { version, qty } = agreement;
     addSubOrder(ctx, parent, { version, rfq: id, order: undefined });
+    shareVersion(ctx, { ...agreement, buyer }, eligibility.invited.length === 0 ? "all" : eligibility.invited);
     ctx.emit(published, { rfq: id, buyer, version, currency, qty, maxUnitPrice, dueAt, closesAt });
   },
 });

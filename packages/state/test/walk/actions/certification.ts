@@ -4,9 +4,8 @@ import {
   type Accreditation,
   accreditations,
   audits,
-  certificates,
-  OFFICES,
   type Office,
+  OFFICES,
   type Programme,
   programmes,
   type Standard,
@@ -15,6 +14,7 @@ import {
 import { hasRole, machines } from "../../../src/records/identity.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { CLASSES, lotWith, UNIT } from "./materials.ts";
+import { certificates } from "../../../src/records/certificates.ts";
 
 type ProgrammeEntry = Entry<Id<"prog">, Programme>;
 
