@@ -29,7 +29,7 @@ import type { Row } from "../terminal/output.ts";
 const DEFAULT_LIMIT = "20";
 const LIMIT_MAX = 100_000;
 const BPS_PER_PERCENT = 100;
-const POLICIES = ["open", "licensed", "private"];
+const POLICIES = ["open", "licensed"];
 
 interface SearchFlags {
   readonly makers?: boolean;

@@ -22,7 +22,16 @@ import {
 import { keyspace, type Parties } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { standardId } from "./certification.ts";
-import { bps, payoutTable, versionId } from "./designs.ts";
+import {
+  bps,
+  IF_LISTED,
+  isListedId,
+  isMaker,
+  isVersionParty,
+  ownerOfVersion,
+  payoutTable,
+  versionId,
+} from "./designs.ts";
 import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
 import { advanceId, advances, invoiceId, paymentTermsSchema } from "./finance.ts";
 import { acct } from "./identity.ts";
@@ -311,7 +320,7 @@ export function currentArbiter({ dispute, terms: agreed }: Order): Id<"acct"> {
   return dispute?.isBackup === true ? agreed.backupArbiter : agreed.arbiter;
 }
 
-/** An offer's terms never change. Only `qtyLeft`, `status` and `bonds` do. */
+/** An offer's terms never change. Only `status` and `bonds` do. */
 const offer = tuple({
   maker: acct,
   agreement: offerTermsSchema,
@@ -325,7 +334,7 @@ const offer = tuple({
   region: text(0, 32),
   unitPrice: Amount.schema,
   leadTime: Duration.schema,
-  qtyLeft: countSchema,
+  qty: countSchema,
   /** Orders from a firm offer are accepted automatically. */
   firm: boolean,
   publishedAt: Nanos.schema,
@@ -335,15 +344,34 @@ const offer = tuple({
   bonds: trailing(idSchema("hold")),
 });
 export type Offer = ValueOf<typeof offer>;
-export const offers = entity(keyspace("offers", 100, offerId, offer, "members"), {
+const offerSpace = keyspace("offers", 100, offerId, offer, {
+  who: "The maker, the design's owner, and the version's parties that are not makers",
+  includes(member, { value }) {
+    if (value === undefined) return false;
+    const { version } = value.agreement;
+    const isBuyer = () => member.isBusiness === true && !isMaker(member) && isVersionParty(member, version);
+    return isAmong(member, [value.maker, ownerOfVersion(member.state, version)]) || isBuyer();
+  },
+  shared: {
+    when: { members: IF_LISTED, label: "for a private design" },
+    audience: (state, { value }) => value && (isListedId(state, value.agreement.version) ? "members" : "label"),
+  },
+});
+export const offers = entity(offerSpace, {
   noun: "offer",
-  columns: ["machineModel", "unitPrice", "qtyLeft", "status"],
+  columns: ["machineModel", "unitPrice", "qty", "status"],
   linkIndex: 5,
+});
+
+/** L-38: the units that have been ordered on a firm offer. Absent if zero. */
+export const offerSales = keyspace("offerSales", 775, offerId, countSchema, {
+  who: "The maker",
+  includes: (member, { key }) => isAmong(member, [member.state.get(offers, key)?.maker]),
 });
 
 export const ordersManifest = {
   name: "orders",
-  keyspaces: [orders, offers, orderDocuments, orderProposals, orderOutcomes, orderBonuses],
+  keyspaces: [orders, offers, offerSales, orderDocuments, orderProposals, orderOutcomes, orderBonuses],
   commands: { offer: "Publish manufacturing offers", order: "Manage orders from escrow to settlement" },
   refusals: {
     PRICE_TOO_LOW: [600, "Price does not cover royalties and fees", "Raise the unit price."],

@@ -103,7 +103,6 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
     key: keyOf("machine"),
     parent: undefined,
     calibratedUntil: undefined,
-    openJobs: 0,
     offer: undefined,
     status: "ACTIVE" as const,
   };

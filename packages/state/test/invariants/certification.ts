@@ -5,10 +5,12 @@ import {
   accreditations,
   audits,
   type Certificate,
+  failedAudits,
   type Programme,
   programmes,
   standardCodes,
   standards,
+  usedCapacity,
 } from "../../src/records/certification.ts";
 import { machines, participants } from "../../src/records/identity.ts";
 import { lots } from "../../src/records/materials.ts";
@@ -69,19 +71,21 @@ function* accreditationViolations(reader: Reader): Iterable<Violation> {
 function* programmeViolations(reader: Reader): Iterable<Violation> {
   for (const [id, programme] of readAll(reader, programmes)) {
     const name = `programme ${bytesToHex(id)}`;
-    const { producer, standard, used, capacity, certifier } = programme;
+    const { producer, standard, capacity, certifier } = programme;
+    const used = viewOf(reader).get(usedCapacity, id) ?? 0;
     if (used > capacity) yield `${name}: used ${used} exceeds capacity ${capacity}`;
     if (!existsIfSet(reader, participants, producer)) yield `${name}: producer does not exist`;
     if (!existsIfSet(reader, participants, certifier)) yield `${name}: certifier does not exist`;
     if (!existsIfSet(reader, standards, standard)) yield `${name}: standard does not exist`;
     if (!hasSupportingAudit(reader, id, programme)) yield `${name}: its audit does not support the decision`;
-    if (!statusMatchesDecision(programme)) yield `${name}: status does not match its decision fields`;
+    if (!statusMatchesDecision(programme, used)) yield `${name}: status does not match its decision fields`;
   }
 }
 
 /** Q-3: the decision needs a recent, passed audit of this programme with no later failure. */
 function hasSupportingAudit(reader: Reader, id: Id<"prog">, programme: Programme): boolean {
-  const { audit: auditId, decidedAt, failedAt } = programme;
+  const { audit: auditId, decidedAt } = programme;
+  const failedAt = viewOf(reader).get(failedAudits, id);
   if (auditId === undefined || decidedAt === undefined) return auditId === decidedAt;
   const view = viewOf(reader);
   const audit = view.get(audits, auditId);
@@ -94,8 +98,8 @@ function hasSupportingAudit(reader: Reader, id: Id<"prog">, programme: Programme
   return bytesToKey(audit.programme) === bytesToKey(id) && isRecent && !hasFailed;
 }
 
-function statusMatchesDecision(programme: Programme): boolean {
-  const { status, certifier, audit, decidedAt, suspendedBy, used } = programme;
+function statusMatchesDecision(programme: Programme, used: number): boolean {
+  const { status, certifier, audit, decidedAt, suspendedBy } = programme;
   const decisions = [certifier, audit, decidedAt].filter((it) => it !== undefined).length;
   if (status === "APPLIED" || status === "LAPSED") return decisions === 0 && used === 0;
   if (status === "ACTIVE" && suspendedBy !== undefined) return false;

@@ -3,13 +3,14 @@ import { bytesToHex, bytesToKey } from "@touchmark/core";
 import { royaltyPerUnit } from "../../src/modules/designs/royalty-split.ts";
 import { isJobOpen } from "../../src/modules/job-lifecycle/transitions.ts";
 import { type Job, jobs } from "../../src/records/fabrication.ts";
-import { machines } from "../../src/records/identity.ts";
+import { machines, openJobCounts } from "../../src/records/identity.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
-import { offers, orders } from "../../src/records/orders.ts";
+import { offers, offerSales, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
+import { viewOf } from "../../src/store/store.ts";
 
 class Sums {
   private readonly sums = new Map<string, bigint>();
@@ -36,8 +37,8 @@ export function fabricationViolations(reader: Reader): readonly string[] {
   for (const [, { job }] of readAll(reader, units)) unitTotals.add(job, 1);
   for (const [, { licence, quota }] of readAll(reader, orders))
     if (licence !== undefined) licenceTotals.add(licence, quota);
-  for (const [, { licence, firm, status, qtyLeft }] of readAll(reader, offers))
-    if (licence !== undefined && firm && status === "OPEN") licenceTotals.add(licence, qtyLeft);
+  for (const [id, { licence, firm, status, qty }] of readAll(reader, offers))
+    if (licence !== undefined && firm && status === "OPEN") licenceTotals.add(licence, qty - (viewOf(reader).get(offerSales, id) ?? 0));
   for (const [id, job] of readAll(reader, jobs)) {
     const faults = [...jobFaults(reader, job)];
     if (unitTotals.of(id) !== BigInt(job.made))
@@ -54,7 +55,7 @@ export function fabricationViolations(reader: Reader): readonly string[] {
   };
   for (const [id, { reserved }] of readAll(reader, lots)) compare("lot", id, reserved, lotTotals);
   for (const [id, { reserved }] of readAll(reader, licences)) compare("licence", id, reserved, licenceTotals);
-  for (const [id, { openJobs }] of readAll(reader, machines)) compare("machine", id, openJobs, machineTotals);
+  for (const [id] of readAll(reader, machines)) compare("machine", id, viewOf(reader).get(openJobCounts, id) ?? 0, machineTotals);
   return violations;
 }
 

@@ -10,6 +10,7 @@ import {
   fileDigests,
   fileGrantees,
   fileGrants,
+  fileRequestCounts,
   fileRequests,
   files,
   firstRequests,
@@ -75,11 +76,11 @@ function* checkIndexes(reader: Reader): Iterable<string> {
       ),
     ],
     pending: [
-      live.map(([id, it]) => [[id], it.pending]),
+      [...readAll(reader, fileRequestCounts)].map(([id, it]) => [[id], it.pending]),
       requests.map(([, it]) => [[it.file], Number(UNSETTLED.includes(it.status))]),
     ],
     challenged: [
-      live.map(([id, it]) => [[id], it.challenged]),
+      [...readAll(reader, fileRequestCounts)].map(([id, it]) => [[id], it.challenged]),
       requests.map(([, it]) => [[it.file], Number(it.status === "CHALLENGED")]),
     ],
     disputedOrderCounts: [

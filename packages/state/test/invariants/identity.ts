@@ -6,8 +6,9 @@ import {
   credentials,
   delegations,
   keys,
-  machineSerials,
   machines,
+  machineSerials,
+  openJobCounts,
   type Participant,
   participants,
   sessions,
@@ -192,7 +193,7 @@ function machineViolations(scan: Scan): readonly Violation[] {
       view.get(participants, it.owner)?.status === "CLOSED" && it.status !== "RETIRED" && "owner is closed",
       it.parent !== undefined && view.get(machines, it.parent) === undefined && "parent does not exist",
       it.status === "RETIRED" &&
-        (it.openJobs > 0 || it.offer !== undefined) &&
+        (view.get(openJobCounts, id) !== undefined || it.offer !== undefined) &&
         "is retired but has a job or an offer",
       serialCounts.get(bytesToKey(id)) !== 1 && "is not in the serial index exactly once",
     ]);

@@ -1,10 +1,11 @@
 /** Lot invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
-import { programmes } from "../../src/records/certification.ts";
+import { programmes, usedCapacity } from "../../src/records/certification.ts";
 import { participants } from "../../src/records/identity.ts";
 import { type Lot, lots } from "../../src/records/materials.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 import { certificates } from "../../src/records/certificates.ts";
+import { viewOf } from "../../src/store/store.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;
@@ -32,11 +33,12 @@ export function materialViolations(reader: Reader): readonly Violation[] {
   for (const difference of inTransit.values()) {
     if (difference !== 0n) violations.push(`lots: quantities moved out and moved in differ by ${difference}`);
   }
-  for (const [id, programme] of readAll(reader, programmes)) {
+  for (const [id] of readAll(reader, programmes)) {
+    const recorded = viewOf(reader).get(usedCapacity, id) ?? 0;
     const registered = used.get(bytesToKey(id)) ?? 0n;
-    if (registered !== BigInt(programme.used))
+    if (registered !== BigInt(recorded))
       violations.push(
-        `programme ${bytesToHex(id)}: used is ${programme.used} but its lots total ${registered}`,
+        `programme ${bytesToHex(id)}: used is ${recorded} but its lots total ${registered}`,
       );
   }
   return violations;

@@ -5,11 +5,19 @@ import { isOrderEnded } from "../../src/modules/orders/lifecycle.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";
-import { type Order, offers, orderBonuses, orderOutcomes, orders } from "../../src/records/orders.ts";
+import {
+  offers,
+  offerSales,
+  type Order,
+  orderBonuses,
+  orderOutcomes,
+  orders,
+} from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
+import { viewOf } from "../../src/store/store.ts";
 
 export function orderViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);
@@ -33,8 +41,8 @@ export function orderViolations(reader: Reader): readonly string[] {
     ];
     violations.push(...faults.map((it) => `order ${bytesToHex(id)}: ${it}`));
   }
-  for (const [id, { status, qtyLeft, firm, agreement }] of readAll(reader, offers)) {
-    if (status === "OPEN" && qtyLeft === 0) violations.push(`offer ${bytesToHex(id)}: OPEN with no quantity left`);
+  for (const [id, { status, qty, firm, agreement }] of readAll(reader, offers)) {
+    if (status === "OPEN" && (viewOf(reader).get(offerSales, id) ?? 0) >= qty) violations.push(`offer ${bytesToHex(id)}: OPEN with no quantity left`);
     if (owned.has(bytesToKey(id)) !== (status === "OPEN" && firm && agreement.bond > 0))
       violations.push(`offer ${bytesToHex(id)}: its bonds do not match its status`);
   }

@@ -1,5 +1,5 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import { machines, SERVERS_MAX, servers } from "../../src/records/identity.ts";
+import { machines, openJobCounts, servers, SERVERS_MAX } from "../../src/records/identity.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {
@@ -59,7 +59,7 @@ function suspendAndResume(ledger: Ledger): void {
 
 /** Marks the machine as running a job. */
 function busy(ledger: Ledger, machine = printer(ledger)): Id<"mach"> {
-  ledger.plant(machines, machine, { ...must(ledger.view.get(machines, machine), "a machine"), openJobs: 1 });
+  ledger.plant(openJobCounts, machine, 1);
   return machine;
 }
 

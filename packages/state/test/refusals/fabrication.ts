@@ -38,12 +38,10 @@ function plantKit(it: FabricationFixture, machineModel = "CMM 7"): Id<"kit"> {
     machineModel,
     settingsDigest: SETTINGS,
     reportDigest: digestOf("report"),
-    testJob: NO_JOB,
     currency: "EUR",
     fee,
     feeSeq: 1,
     publishedAt: ledger.now,
-    used: 0,
     status: "LIVE",
   });
   it.ledger.plant(kitSettings, { version, settingsDigest: SETTINGS }, kit);

@@ -47,7 +47,7 @@ function otherFile(it: MeterFixture): Id<"file"> {
       mediaType: "text/plain",
     },
     ...{ plainDigest: undefined, attachedTo: undefined, restriction: undefined, fee: undefined },
-    ...{ pending: 0, challenged: 0, registeredAt: it.ledger.now, status: "LIVE" },
+    ...{ registeredAt: it.ledger.now, status: "LIVE" },
   });
   return file;
 }

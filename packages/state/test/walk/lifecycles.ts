@@ -249,23 +249,23 @@ const LIFECYCLES: readonly Lifecycle[] = [
       return isReversed ? "remaining quantity increased or a running total decreased" : undefined;
     },
   }),
-  // D-9: a kit's fee sequence number and use count never decrease.
+  // D-9: a kit's fee sequence number never decreases.
   lifecycle(kits, {
     statusOf: (it) => it.status,
     transitions: { LIVE: ["RETIRED"], RETIRED: [] },
     fieldViolation: (previous, current) =>
-      current.feeSeq >= previous.feeSeq && current.used >= previous.used
+      current.feeSeq >= previous.feeSeq
         ? undefined
-        : "feeSeq or used decreased",
+        : "feeSeq decreased",
   }),
-  // an offer's price is fixed and its remaining quantity only decreases.
+  // an offer's price and quantity are fixed.
   lifecycle(offers, {
     statusOf: (it) => it.status,
     transitions: { OPEN: ["CLOSED"], CLOSED: [] },
     fieldViolation: (previous, current) =>
-      current.qtyLeft <= previous.qtyLeft && previous.unitPrice === current.unitPrice
+      current.qty === previous.qty && previous.unitPrice === current.unitPrice
         ? undefined
-        : "price changed or remaining quantity increased",
+        : "price or quantity changed",
   }),
   // a buyer relies on the revision to name the terms that it saw.
   lifecycle(rateCards, {

@@ -25,6 +25,7 @@ import { requireActingAs, viewerHasRole } from "../records/checks.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
 export type NewMachineKey = (serial: string) => Promise<AsyncSigner>;
@@ -128,7 +129,10 @@ function ownMachineField(fits: (machine: Machine) => boolean = () => true) {
   }).positional();
 }
 
-const idleMachineField = ownMachineField((it) => it.openJobs === 0);
+const idleMachineField = machineField({
+  where: async (it, { isMe, client }, id) =>
+    isMe(it.owner) && it.status !== "RETIRED" && (await getIfReadable(client, openJobCounts, id)) === undefined,
+}).positional();
 const offeredMachineField = machineField({ where: (it, { isMe }) => isMe(it.offer) }).positional();
 
 /** Requires an owner or a recipient to act on a machine that has no jobs. */

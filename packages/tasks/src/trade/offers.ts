@@ -202,7 +202,7 @@ export interface OfferQuery {
   readonly qty: number;
 }
 
-/** The offers that can be taken now, cheapest first. */
+/** The offers that are open, cheapest first. Only its maker knows how much of a firm offer is left. */
 export async function findOffers(
   client: TaskClient,
   { version, maker, qty }: OfferQuery,
@@ -213,7 +213,7 @@ export async function findOffers(
     equalBytes(it.agreement.version, version) &&
     (maker === undefined || equalBytes(it.maker, maker)) &&
     it.priceSeq === priceSeq &&
-    it.qtyLeft >= qty;
+    it.qty >= qty;
   const found = await findRelated(client, offers, idToText("vers", version), fits);
   return found.toSorted((a, b) => a.record.unitPrice - b.record.unitPrice);
 }

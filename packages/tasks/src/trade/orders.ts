@@ -153,8 +153,8 @@ async function draftOrder(client: TaskClient, input: OrderInput) {
   const agreed = await completeTerms(client, { ...deal, contract }, chosenTerms(input), offer?.agreement);
   const agreement = { ...agreed, qty, configDigest };
   const isTaken = offer !== undefined && takesAsOffered(client, input, offer);
-  if (isTaken && qty > offer.qtyLeft)
-    throw new InputError("the offer has too few units left", `Order at most ${offer.qtyLeft}.`);
+  if (isTaken && qty > offer.qty)
+    throw new InputError("the offer has too few units left", `Order at most ${offer.qty}.`);
   const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
   const dueAt = client.after(dueIn);
   const answerBy = client.after(acceptanceDeadline(client, input, client.timeUntil(dueIn)));

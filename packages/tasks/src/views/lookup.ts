@@ -56,9 +56,14 @@ async function byName({ api, signal }: TaskClient, kind: IdKind, text: string) {
   return items.filter((it) => entityOfId(it.id) !== undefined).map((it) => record(it.id));
 }
 
-async function byTitle({ api, signal }: TaskClient, text: string) {
-  const { items } = await api.call(searchDesigns, { q: text, limit: DESIGNS_MAX, signal });
-  return items.map((it) => record(idToText("vers", it.version)));
+/** The versions with exactly this title, including the caller's private ones, and the listed ones with these words. Not proven. */
+export async function findVersions({ api, signal }: TaskClient, q: string, limit: number): Promise<readonly string[]> {
+  const [named, found] = await Promise.all([
+    q === "" ? { items: [] } : api.call(searchNames, { kind: "vers", q, signal }),
+    api.call(searchDesigns, { q, limit, signal }),
+  ]);
+  const ids = [...named.items.map((it) => it.id), ...found.items.map((it) => idToText("vers", it.version))];
+  return [...new Set(ids)].filter((it) => entityOfId(it)?.idKind === "vers").slice(0, limit);
 }
 
 async function byCurrency(client: TaskClient, code: string) {
@@ -82,7 +87,7 @@ export async function lookUp(client: TaskClient, input: string): Promise<readonl
     ...(prefixKind === undefined ? [] : [byName(client, prefixKind, lowercase)]),
     byCurrency(client, text.toUpperCase()),
     ...NAMED_KINDS.filter((it) => it !== prefixKind).map((kind) => byName(client, kind, text)),
-    byTitle(client, text),
+    ...(prefixKind === "vers" ? [] : [findVersions(client, text, DESIGNS_MAX).then((ids) => ids.map((it) => record(it)))]),
   ];
   return (await Promise.all(searches.map(orNothing))).flat();
 }

@@ -35,7 +35,7 @@ async function findDesigns(
   return await client.api.call(searchDesigns, {
     q: q?.trim(),
     tags: tag ? [tag] : [],
-    policy: policyOf(policy)?.value,
+    policy: policy === "private" ? undefined : policyOf(policy)?.value,
     sort: DESIGN_SORTS.find((it) => it === sort),
     currency: format?.code,
     maxPrice: max && format ? parseMoney(max.trim(), format) : undefined,
@@ -122,7 +122,7 @@ function Filters() {
           <div class="filters disclosed">
             <Select
               label="Access"
-              options={[{ value: "", label: "All designs" }, ...POLICIES]}
+              options={[{ value: "", label: "All designs" }, ...POLICIES.filter((it) => it.value !== "private")]}
               {...choice("policy")}
             />
             {codes.length > 1 && (

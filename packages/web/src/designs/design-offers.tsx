@@ -18,8 +18,9 @@ import { actionsColumn, Table } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
 import type { DesignView } from "./design-view.ts";
 import { regionName } from "./places.ts";
+import { currentChain } from "../network/chains.ts";
 
-/** The value is undefined if the node shows offers only to members. */
+/** The value is undefined for a visitor. A customer's list is empty. */
 export function useOffers({ id, idText }: DesignView) {
   return useRead((client) => findOffers(client, { version: id, qty: 1 }).catch(ignoreDenial), [idText]);
 }
@@ -136,6 +137,7 @@ export function Offers(props: OffersProps) {
 }
 
 function OfferTable({ idText, offers }: OffersProps) {
+  const isHidden = useMe()?.isVerified !== true && currentChain().access === "members";
   const empty = (
     <Empty icon={Factory} title="No maker has made an offer yet">
       You can still order at a price that you agree with a maker, or request quotes.
@@ -144,7 +146,7 @@ function OfferTable({ idText, offers }: OffersProps) {
   return (
     <Loaded load={offers}>
       {(rows) =>
-        rows === undefined ? (
+        rows === undefined || (isHidden && rows.length === 0) ? (
           <SignInNotice to="see makers' offers" />
         ) : (
           <Table

@@ -1,5 +1,5 @@
-import { idToText } from "@touchmark/core";
-import { type Machine, machines } from "@touchmark/state";
+import { type Id, idToText } from "@touchmark/core";
+import { type Machine, machines, openJobCounts } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import {
   acceptMachine,
@@ -27,6 +27,7 @@ import { dateOf, Time } from "../ui/time.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { provideNewKey, RowTasks } from "./row-tasks.tsx";
 import { Workshop } from "./workshop.tsx";
+import { useLiveRead } from "../account/reads.tsx";
 
 type Row = Found<"mach", Machine>;
 
@@ -55,7 +56,7 @@ const OWN_COLUMNS: readonly Column<Row>[] = [
     ),
   },
   { header: "Region", wideOnly: true, cell: ({ record }) => record.region },
-  { header: "Status", cell: ({ record }) => <MachineStatus machine={record} /> },
+  { header: "Status", cell: (it) => <MachineStatus {...it} /> },
   {
     header: "Key and actions",
     number: true,
@@ -131,18 +132,16 @@ function Machines({ me }: { readonly me: Me }) {
   );
 }
 
-function MachineStatus({
-  machine: { status, kind, calibratedUntil, openJobs },
-}: {
-  readonly machine: Machine;
-}) {
+function Workload({ id }: { readonly id: Id<"mach"> }) {
+  const count = useLiveRead((client) => client.get(openJobCounts, id), [idToText("mach", id)]);
+  if (count.status !== "done") return null;
+  if (count.value === undefined) return <Badge tone="success">Idle</Badge>;
+  return <Badge tone="info">{countOf(count.value, "open job")}</Badge>;
+}
+
+function MachineStatus({ id, record: { status, kind, calibratedUntil } }: Found<"mach", Machine>) {
   if (status !== "ACTIVE") return <Badge tone="warning">{humanize(status)}</Badge>;
-  if (kind !== "instrument")
-    return openJobs === 0 ? (
-      <Badge tone="success">Idle</Badge>
-    ) : (
-      <Badge tone="info">{countOf(openJobs, "open job")}</Badge>
-    );
+  if (kind !== "instrument") return <Workload id={id} />;
   if (calibratedUntil === undefined || dateOf(calibratedUntil) <= new Date())
     return <TwoLines first={<Badge tone="warning">Not calibrated</Badge>} second="Ask an auditor" />;
   const until = (

@@ -1,6 +1,6 @@
 import { durationInWords } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { designVersions, type Offer, offers } from "@touchmark/state";
+import { designVersions, type Offer, offers, offerSales } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { cancelOffer } from "@touchmark/tasks/trade";
 import { Plus, Tag } from "lucide-preact";
@@ -19,6 +19,7 @@ import type { Column } from "../ui/tables/table.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { Workshop } from "./workshop.tsx";
+import { useLiveRead } from "../account/reads.tsx";
 
 type Row = Found<"offr", Offer>;
 
@@ -38,7 +39,7 @@ const COLUMNS: readonly Column<Row>[] = [
   },
   { header: "Lead time", wideOnly: true, cell: ({ record }) => durationInWords(record.leadTime) },
   { header: "Expires", wideOnly: true, cell: ({ record }) => <Time value={record.until} relative /> },
-  { header: "Units left", number: true, wideOnly: true, cell: ({ record }) => record.qtyLeft },
+  { header: "Units left", number: true, wideOnly: true, cell: (it) => <UnitsLeft {...it} /> },
   moneyColumn("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
   actionsColumn(({ id: offer }) => (
     <TaskButton small task={cancelOffer} fixed={{ offer: idToText("offr", offer) }} label={cancelOffer.title}>
@@ -46,6 +47,11 @@ const COLUMNS: readonly Column<Row>[] = [
     </TaskButton>
   )),
 ];
+
+function UnitsLeft({ id, record }: Row) {
+  const sold = useLiveRead((client) => client.get(offerSales, id), [idToText("offr", id)]);
+  return <>{sold.status === "done" && record.qty - (sold.value ?? 0)}</>;
+}
 
 /** an offer stays OPEN after the design's royalty changes, but nobody can take it. */
 function OfferNote({ offer: { agreement, priceSeq, firm } }: { readonly offer: Offer }) {

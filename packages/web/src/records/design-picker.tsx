@@ -1,5 +1,3 @@
-import { searchDesigns } from "@touchmark/api";
-import { idToText } from "@touchmark/core";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
@@ -8,6 +6,8 @@ import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DesignImage } from "./design-image.tsx";
 import { DesignTitle } from "./links.tsx";
+import { parseId } from "./ids.ts";
+import { findVersions } from "@touchmark/tasks/views";
 
 const RESULTS_MAX = 8;
 
@@ -15,23 +15,23 @@ const RESULTS_MAX = 8;
 export function DesignPicker({ hrefOf }: { readonly hrefOf: (version: string) => string }) {
   const [text, setText] = useState("");
   const found = useRead(
-    (client) => client.api.call(searchDesigns, { q: text.trim(), limit: RESULTS_MAX }),
+    (client) => findVersions(client, text.trim(), RESULTS_MAX),
     [text],
   );
   return (
     <Card title="Choose a design">
       <TextField label="Search designs" type="search" value={text} onChange={setText} />
       <Loaded load={found}>
-        {({ items }) =>
+        {(items) =>
           items.length === 0 ? (
             <Empty icon={SearchX} title="No design matches" />
           ) : (
             <ul class="items">
-              {items.map(({ version }) => (
-                <li key={idToText("vers", version)}>
-                  <a class="goods" href={hrefOf(idToText("vers", version))}>
-                    <DesignImage version={version} />
-                    <DesignTitle version={version} />
+              {items.map((id) => (
+                <li key={id}>
+                  <a class="goods" href={hrefOf(id)}>
+                    <DesignImage version={parseId("vers", id)} />
+                    <DesignTitle version={parseId("vers", id)} />
                   </a>
                 </li>
               ))}

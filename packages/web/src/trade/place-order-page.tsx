@@ -28,14 +28,14 @@ const DEAL = ["maker", "unitPrice", "dueIn"];
 const NEEDS = ["qty", "configuration"];
 
 function offerOption({ id, makerName, record }: OrderChoices["offers"][number]) {
-  const { unitPrice, agreement, leadTime, firm, qtyLeft } = record;
+  const { unitPrice, agreement, leadTime, firm, qty } = record;
   return {
     value: idToText("offr", id),
     label: makerName,
     hint: (
       <>
         <Money amount={unitPrice} currency={agreement.currency} /> each, within {durationInWords(leadTime)}.{" "}
-        {qtyLeft} available.{agreement.releaseSeal && " Sealed."}
+        Up to {qty} available.{agreement.releaseSeal && " Sealed."}
         {agreement.releaseInspection && " Inspected."}
         {firm && " Accepted at once."}
       </>

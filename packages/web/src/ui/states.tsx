@@ -62,7 +62,7 @@ interface ErrorProps {
 export function SignInNotice({ to }: { readonly to: string }) {
   return (
     <Notice>
-      <a href={signInLink()}>Sign in</a> to {to}. This node shows them only to members.
+      <a href={signInLink()}>Sign in</a> to {to}. This node shows them only to verified businesses.
     </Notice>
   );
 }

@@ -32,10 +32,11 @@ import { acct } from "../../records/identity.ts";
 import {
   type CancellationReason,
   chargesSchema,
-  ORDER_STATUSES,
-  type Order,
-  type OrderDocument,
   offerId,
+  offers,
+  type Order,
+  ORDER_STATUSES,
+  type OrderDocument,
   orderDocuments,
   orderId,
   orderOutcomes,
@@ -326,14 +327,14 @@ export const published = event(
   "offer.published",
   600,
   { offer: offerId, maker: acct, ...deal, firm: boolean, until: Nanos.schema },
-  "members",
+  readersOf(offers, "offer"),
 );
 /** `left` is the quantity that was not taken. */
 export const offerClosed = event(
   "offer.closed",
   601,
   { offer: offerId, maker: acct, left: countSchema },
-  "members",
+  named("maker"),
 );
 
 export const placed = event(

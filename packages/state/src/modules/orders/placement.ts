@@ -28,11 +28,12 @@ import {
   agreementSchema,
   type CancellationReason,
   type Offer,
-  ORDER_UNITS_MAX,
-  type Order,
   offerId,
   offers,
+  offerSales,
   offerTermsSchema,
+  type Order,
+  ORDER_UNITS_MAX,
   orderId,
   type Purchase,
   type Terms,
@@ -453,9 +454,10 @@ function releaseOfferQuota(ctx: Context, { firm, licence }: Offer, units: number
 function closeOffer(ctx: Context, id: Id<"offr">, offer: Offer): void {
   ctx.put(offers, id, { ...offer, status: "CLOSED", bonds: undefined });
   refundHold(ctx, offer.bonds);
-  releaseOfferQuota(ctx, offer, offer.qtyLeft);
+  const left = offer.qty - (ctx.get(offerSales, id) ?? 0);
+  releaseOfferQuota(ctx, offer, left);
   closeObject(ctx, offer.maker);
-  ctx.emit(offerClosed, { offer: id, maker: offer.maker, left: offer.qtyLeft });
+  ctx.emit(offerClosed, { offer: id, maker: offer.maker, left });
 }
 
 export const offerEnds = timer({
@@ -511,7 +513,7 @@ export const publish = operation({
     requireRole(ctx, maker, "maker");
     const { agreement, kit, licence, machineModel, region, unitPrice, leadTime, qty, firm, until } = fields;
     const submitted = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
-    const offer = { ...submitted, maker, qtyLeft: qty, publishedAt: ctx.now, status: "OPEN" } as const;
+    const offer = { ...submitted, maker, qty, publishedAt: ctx.now, status: "OPEN" } as const;
     const terms = termsOf(ctx, offer, { buyer: maker, qty: 1, configDigest: undefined });
     checkDues(terms, fields.maxDuesPerUnit);
     checkTerms(ctx, terms);
@@ -580,7 +582,8 @@ export const take = operation({
   objects: ({ offer, parent }) => (parent === undefined ? [offer] : [offer, parent]),
   run(ctx, { offer: id, qty, configDigest, parent }) {
     const offer = requireOpenOffer(ctx, id);
-    check(qty <= offer.qtyLeft, "QUANTITY_EXCEEDED", { left: offer.qtyLeft });
+    const sold = qty + (offer.firm ? (ctx.get(offerSales, id) ?? 0) : 0);
+    check(sold <= offer.qty, "QUANTITY_EXCEEDED");
     const terms = termsOf(ctx, offer, { buyer: ctx.acting, qty, configDigest });
     const isAsOffered = terms.priceSeq === offer.priceSeq && terms.feeSeq === offer.feeSeq;
     check(isAsOffered, "TERMS_CHANGED");
@@ -597,12 +600,10 @@ export const take = operation({
     addSubOrder(ctx, parent, { version: terms.version, rfq: undefined, order });
     // Only an order on a firm offer reduces the quantity on offer. Other orders can be withdrawn for free, so
     // a rival could use them to empty the offer.
-    const after = { ...offer, qtyLeft: offer.firm ? offer.qtyLeft - qty : offer.qtyLeft };
-    if (after.qtyLeft > 0 && (offer.bonds === undefined || holdBalance(ctx, offer.bonds) > 0)) {
-      ctx.put(offers, id, after);
-      return;
-    }
+    if (!offer.firm) return;
+    ctx.put(offerSales, id, sold);
+    if (sold < offer.qty && (offer.bonds === undefined || holdBalance(ctx, offer.bonds) > 0)) return;
     ctx.cancelTimer(offerEnds, offer.until, { offer: id });
-    closeOffer(ctx, id, after);
+    closeOffer(ctx, id, offer);
   },
 });

@@ -68,7 +68,6 @@ test("Q-4 the issuer must be independent of a machine's owner, and the subject m
     key: keyOf("Cy"),
     parent: undefined,
     calibratedUntil: undefined,
-    openJobs: 0,
     offer: undefined,
     status: "ACTIVE",
   } as const;

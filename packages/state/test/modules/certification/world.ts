@@ -12,7 +12,7 @@ import {
 } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
-import { accreditations, programmes, standards } from "../../../src/records/certification.ts";
+import { accreditations, programmes, standards, usedCapacity } from "../../../src/records/certification.ts";
 import { accountUsage, type Role } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
@@ -158,7 +158,7 @@ export class CertificationWorld {
   }
 
   programmeRecord(id: Id<"prog">) {
-    return must(this.view.get(programmes, id), "a programme");
+    return { ...must(this.view.get(programmes, id), "a programme"), used: this.view.get(usedCapacity, id) ?? 0 };
   }
 
   registerOp(count: number, changes: { programme?: Id<"prog">; class?: string; bestBefore?: Nanos } = {}) {

@@ -22,7 +22,7 @@ describe("D-9 kits", () => {
     expect(fixture.sendStub("Mia", { kind: "stub.fee", kit, units: 3 })).toBe("ok");
     expect(free(fixture.ledger, "Otto")).toBe(240);
     expect(fixture.sendStub("Otto", { kind: "kit.reprice", kit, fee: amount(90) })).toBe("ok");
-    expect(fixture.ledger.view.get(kits, kit)).toMatchObject({ used: 3, fee: 90, feeSeq: 2 });
+    expect(fixture.ledger.view.get(kits, kit)).toMatchObject({ fee: 90, feeSeq: 2 });
     fixture.expectInvariants();
   });
 

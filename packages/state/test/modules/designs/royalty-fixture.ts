@@ -30,7 +30,7 @@ export class RoyaltyFixture extends DesignFixture {
     const maker = ledger.id(by);
     const machine = toId("mach", new Uint8Array(20).fill(this.entities));
     const defaults = { site: "", region: "", tags: [], parent: undefined, calibratedUntil: undefined };
-    const model = { kind: "fabricator", model: "P400", serial: `${this.entities}`, openJobs: 0 } as const;
+    const model = { kind: "fabricator", model: "P400", serial: `${this.entities}` } as const;
     const key = keyOf(`machine ${this.entities}`);
     ledger.plant(machines, machine, {
       ...defaults,

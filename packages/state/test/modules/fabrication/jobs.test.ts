@@ -1,7 +1,7 @@
 import { DAY, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { publicJobs } from "../../../src/records/fabrication.ts";
-import { machines } from "../../../src/records/identity.ts";
+import { machines, openJobCounts } from "../../../src/records/identity.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { free, held } from "../../support/money.ts";
@@ -17,14 +17,14 @@ test("J-1 a job reserves material, quota and funds, and aborting releases them",
   expect(held(fixture.ledger, "Mia")).toBe(200);
   expect(fixture.view.get(licences, licence)).toMatchObject({ reserved: 2, used: 0 });
   expect(fixture.view.get(lots, lot)).toMatchObject({ left: 20, reserved: 12 });
-  expect(must(fixture.view.get(machines, fixture.printer), "the printer").openJobs).toBe(1);
+  expect(fixture.view.get(openJobCounts, fixture.printer)).toBe(1);
   expect(fixture.trySend("Mia", { kind: "machine.retire", machine: fixture.printer })).toBe("MACHINE_BUSY");
   expect(fixture.trySend("Mia", { kind: "job.abort", job })).toBe("ok");
   expect(held(fixture.ledger, "Mia")).toBe(0);
   expect(free(fixture.ledger, "Mia")).toBe(10_000);
   expect(fixture.view.get(licences, licence)).toMatchObject({ reserved: 0, used: 0 });
   expect(fixture.view.get(lots, lot)).toMatchObject({ left: 20, reserved: 0 });
-  expect(must(fixture.view.get(machines, fixture.printer), "the printer").openJobs).toBe(0);
+  expect(fixture.view.get(openJobCounts, fixture.printer)).toBeUndefined();
   fixture.expectInvariants();
 });
 

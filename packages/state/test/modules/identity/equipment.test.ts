@@ -1,7 +1,7 @@
 import { DAY, Duration, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
-import { type Machine, machines } from "../../../src/records/identity.ts";
+import { type Machine, machines, openJobCounts } from "../../../src/records/identity.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import {
@@ -32,10 +32,6 @@ function machineOf(ledger: Ledger, id: Id<"mach">): Machine {
   return must(ledger.view.get(machines, id), "a machine");
 }
 
-function change(ledger: Ledger, id: Id<"mach">, changes: Partial<Machine>): void {
-  ledger.plant(machines, id, { ...machineOf(ledger, id), ...changes });
-}
-
 function rotation(ledger: Ledger, machine: Id<"mach">, owner: string, key: string) {
   const proof = proofOf(ledger, "machine", key, ledger.id(owner));
   return { kind: "machine.rotate", machine, key: keyOf(key), proof } as const;
@@ -50,7 +46,7 @@ function opOf(ledger: Ledger, name: (typeof NAMES)[number], machine: Id<"mach">)
 
 test("I-10 a verified participant can register a machine once per model and serial, with a new key", () => {
   const { ledger, id } = withMachine();
-  expect(machineOf(ledger, id)).toMatchObject({ owner: ledger.id("Mia"), status: "ACTIVE", openJobs: 0 });
+  expect(machineOf(ledger, id)).toMatchObject({ owner: ledger.id("Mia"), status: "ACTIVE" });
   expect(code(ledger, "Mia", machineRegistration(ledger, "Mia", "other", "printer"))).toBe("DUPLICATE");
   expect(code(ledger, "Max", machineRegistration(ledger, "Max", "printer", "other"))).toBe("KEY_USED");
   expect(code(ledger, "Max", machineRegistration(ledger, "Mia", "other"))).toBe("POSSESSION_UNPROVEN");
@@ -140,7 +136,7 @@ test("I-10 rotation disables the old machine key, and sessions cannot rotate or 
 test("I-10 a machine with a running job cannot be rekeyed, retired or transferred", () => {
   const { ledger, id } = withMachine();
   sendOk(ledger, "Mia", opOf(ledger, "offer", id));
-  change(ledger, id, { openJobs: 1 });
+  ledger.plant(openJobCounts, id, 1);
   expect(code(ledger, "Max", opOf(ledger, "accept", id))).toBe("MACHINE_BUSY");
   sendOk(ledger, "Mia", opOf(ledger, "rescind", id));
   for (const name of ["rotate", "retire", "offer"] as const) {

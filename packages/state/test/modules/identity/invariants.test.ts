@@ -4,8 +4,9 @@ import {
   credentials,
   delegations,
   keys,
-  machineSerials,
   machines,
+  machineSerials,
+  openJobCounts,
   sessions,
 } from "../../../src/records/identity.ts";
 import { identityViolations } from "../../invariants/identity.ts";
@@ -152,8 +153,8 @@ test("I-8 to I-11 the invariants detect broken references in machines, sessions,
     parent: unknownMachine,
     serial: "other",
     status: "RETIRED",
-    openJobs: 1,
   });
+  ledger.plant(openJobCounts, machine, 1);
   ledger.plant(machineSerials, { registrant: moe, model: "CMM 7", serial: "twice" }, machine);
   ledger.plant(sessions, session, {
     ...sessionRecord,

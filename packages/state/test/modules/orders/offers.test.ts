@@ -1,7 +1,7 @@
 import { DAY, Duration, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { licences } from "../../../src/records/licences.ts";
-import { offers } from "../../../src/records/orders.ts";
+import { offers, offerSales } from "../../../src/records/orders.ts";
 import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";
 import { OrderFixture } from "./order-fixture.ts";
@@ -57,7 +57,8 @@ describe("offers", () => {
     expect(fixture.terms(order).acceptBy).toBe(must(fixture.ledger.view.get(offers, offer), "it").until);
     expect(fixture.held("Mia")).toEqual([0]);
     // The quantity is unchanged, so orders that are later withdrawn cannot drain the offer.
-    expect(fixture.ledger.view.get(offers, offer)).toMatchObject({ status: "OPEN", qtyLeft: 5 });
+    expect(fixture.ledger.view.get(offers, offer)).toMatchObject({ status: "OPEN", qty: 5 });
+    expect(fixture.ledger.view.get(offerSales, offer)).toBeUndefined();
     fixture.mustSend("Mia", { kind: "order.accept", order, licence: undefined });
     fixture.expectInvariants();
   });
@@ -74,7 +75,7 @@ describe("offers", () => {
     expect(fixture.code("Cy", takeOp(other))).toBe("TERMS_CHANGED");
     fixture.plantKit({});
     expect(fixture.code("Cy", takeOp(other))).toBe("ok");
-    expect(fixture.ledger.view.get(offers, other)).toMatchObject({ status: "CLOSED", qtyLeft: 0 });
+    expect(fixture.ledger.view.get(offers, other)).toMatchObject({ status: "CLOSED" });
     fixture.expectInvariants();
   });
 

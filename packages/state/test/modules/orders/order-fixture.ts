@@ -104,12 +104,10 @@ export class OrderFixture {
       machineModel: "printer",
       settingsDigest: ZERO_DIGEST,
       reportDigest: ZERO_DIGEST,
-      testJob: toId("job", KIT),
       currency: "EUR",
       fee: amount(80),
       feeSeq: 1,
       publishedAt: this.ledger.now,
-      used: 0,
       status: "LIVE",
       ...change,
     });

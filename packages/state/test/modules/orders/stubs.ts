@@ -16,7 +16,7 @@ import { CUSTODY_EVENTS } from "../../../src/modules/unit-lifecycle/events.ts";
 import { offerExpires } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { choice } from "../../../src/records/fields.ts";
-import { acct, type Machine, machines } from "../../../src/records/identity.ts";
+import { acct, type Machine, machines, openJobCounts } from "../../../src/records/identity.ts";
 import { orderId, orders } from "../../../src/records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
 import { type Unit, unitId } from "../../../src/records/units.ts";
@@ -37,7 +37,6 @@ const PRINTER: Omit<Machine, "owner" | "key"> = {
   tags: [],
   parent: undefined,
   calibratedUntil: undefined,
-  openJobs: 1,
   offer: undefined,
   status: "ACTIVE",
 };
@@ -55,6 +54,7 @@ const openJob = operation({
     const reserved = hooks.jobOpened(ctx, order, job, qty);
     const machine = ctx.newId("mach");
     ctx.put(machines, machine, { ...PRINTER, owner: maker, key: ctx.cause });
+    ctx.put(openJobCounts, machine, 1);
     openObject(ctx, maker);
     ctx.put(jobs, job, {
       maker,

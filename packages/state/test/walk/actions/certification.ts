@@ -10,6 +10,7 @@ import {
   programmes,
   type Standard,
   standards,
+  usedCapacity,
 } from "../../../src/records/certification.ts";
 import { hasRole, machines } from "../../../src/records/identity.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
@@ -150,7 +151,8 @@ function overseer(world: World, [, { certifier, standard }]: ProgrammeEntry): Id
 function amendProgramme(world: World): WalkAction | undefined {
   const found = world.pickLikely(programmes, (it) => it.status === "ACTIVE" || it.status === "SUSPENDED");
   if (found === undefined) return undefined;
-  const [programme, { capacity, used }] = found;
+  const [programme, { capacity }] = found;
+  const used = world.state.get(usedCapacity, programme) ?? 0;
   const audit = auditFor(world, programme);
   const isIncrease = audit !== undefined && world.chance(0.6);
   const next = isIncrease

@@ -11,9 +11,10 @@ import { kits } from "../../../src/records/kits.ts";
 import { licences } from "../../../src/records/licences.ts";
 import {
   type Offer,
+  offers,
+  offerSales,
   type Order,
   type OrderProposal,
-  offers,
   orders,
   type Ruling,
   type Terms,
@@ -220,7 +221,8 @@ function publishOffer(world: World): WalkAction | undefined {
 function takeOffer(world: World): WalkAction | undefined {
   const found = world.pickLikely(offers, (it) => it.status === "OPEN");
   if (found === undefined) return undefined;
-  const [offer, { qtyLeft, agreement: terms }] = found;
+  const [offer, { qty: offered, agreement: terms }] = found;
+  const qtyLeft = offered - (world.state.get(offerSales, offer) ?? 0);
   const qty = Math.min(Math.max(world.near(qtyLeft), 1), 256);
   return world.by(pickBuyer(world, terms.currency)[0], {
     kind: "offer.take",

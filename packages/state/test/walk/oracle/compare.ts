@@ -27,7 +27,7 @@ function showCached<V extends object>(record: V, textOf: (record: V) => string =
 }
 
 /** Drops the fields that the oracle does not model. */
-function modelledFields({ audit: _, decidedAt: __, failedAt: ___, ...rest }: Programme): object {
+function modelledFields({ audit: _, decidedAt: __, ...rest }: Programme): object {
   return rest;
 }
 
@@ -122,7 +122,7 @@ export function differences(
     ...differencesOf(coreDeposits, model.laterLife.deposits, state, show, showStatus, showStatus),
     ...differencesOf(warrantyClaims, model.laterLife.claims, state, show, showStatus, showStatus),
     ...differencesOf(designVersions, model.versions, state, show, showEarnings, showModelEarnings),
-    ...differencesOf(programmes, model.programmes, state, show, (it) => show(modelledFields(it))),
+    ...differencesOf(programmes, model.programmes, state, show, (it) => show(modelledFields(it)), ({ used: _, ...it }) => show(it)),
     ...differencesOf(licences, model.licences, state, show, showLicence),
     ...contractDifferences(model, state),
     ...poolDifferences(model, state),

@@ -34,7 +34,13 @@ import { commit } from "../../../src/modules/rfqs/module.ts";
 import { bind } from "../../../src/modules/seals/module.ts";
 import { accept as acceptUnit } from "../../../src/modules/units/module.ts";
 import { bills } from "../../../src/records/bills.ts";
-import { accreditationHolders, audits, programmes } from "../../../src/records/certification.ts";
+import {
+  accreditationHolders,
+  audits,
+  failedAudits,
+  programmes,
+  usedCapacity,
+} from "../../../src/records/certification.ts";
 import { receivedTransfers, sentTransfers } from "../../../src/records/channels.ts";
 import { contentDigests, designVersions } from "../../../src/records/designs.ts";
 import { advances, receivables } from "../../../src/records/finance.ts";
@@ -264,7 +270,7 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   [
     "certification-audit",
     withOperation(certify, (ctx, fields) => {
-      const withoutFailure = withAlteredReads(ctx, programmes, (it) => ({ ...it, failedAt: undefined }));
+      const withoutFailure = withAlteredReads(ctx, failedAudits, () => undefined);
       certify.run(
         withAlteredReads(withoutFailure, audits, (it) => ({ ...it, verdict: "PASS" as const })),
         fields,
@@ -275,12 +281,10 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
   [
     "certification-capacity",
     withOperation(amend, (ctx, fields) => {
-      const { used } = ctx.require(programmes, fields.programme);
       amend.run(
-        withAlteredReads(ctx, programmes, (it) => ({ ...it, used: Quantity.of(0) })),
+        withAlteredReads(ctx, usedCapacity, () => undefined),
         fields,
       );
-      ctx.put(programmes, fields.programme, { ...ctx.require(programmes, fields.programme), used });
     }),
   ],
   // lots can exceed the programme's capacity.
