@@ -93,6 +93,8 @@ export function unitOf({ id }: Account): Unit {
     lien: undefined,
     compromisedSeal: undefined,
     unsealedSlots: [],
+    ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
+    ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined },
     offer: undefined,
     head: ZERO_DIGEST,
     seq: 1,

@@ -18,7 +18,7 @@ import {
   toJson,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { publicUnits, storeKey, TreeCommitment, ZERO_SECRET } from "@touchmark/state";
+import { unitDetails, storeKey, TreeCommitment, ZERO_SECRET } from "@touchmark/state";
 import {
   CHAIN,
   certify,
@@ -57,8 +57,8 @@ function drawFixture(prng: Prng, inputs: number): Fixture {
   const unit = toId("unit", prng.bytes(20));
   const events = Array.from({ length: EVENTS }, (_, at) => noted(unit, at + 1));
   const entry = {
-    key: storeKey(publicUnits, unit),
-    value: encode(publicUnits.value, { ...unitOf(maker), ...threadOf(events) }),
+    key: storeKey(unitDetails, unit),
+    value: encode(unitDetails.value, { ...unitOf(maker), parts: [], ...threadOf(events) }),
   };
   const others = Array.from({ length: OTHER_ENTRIES * inputs }, () => {
     return { key: prng.bytes(entry.key.length), value: prng.bytes(32) };

@@ -2,10 +2,10 @@
 import { ApiError, ClientError } from "@touchmark/client";
 import { type AuthenticitySubject, type ProvenReader, verifyAuthenticity } from "@touchmark/client/light";
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import { type Keyspace, publicLots, publicUnits, UNIT_SEALS_MAX, units } from "@touchmark/state";
+import { type Keyspace, publicUnits, UNIT_SEALS_MAX, units } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { idIn, quantity, REASON } from "../../packages/state/test/modules/certification/world.ts";
-import { PassportFixture } from "../support/passport-fixture.ts";
+import { finishSpreading, PassportFixture } from "../support/passport-fixture.ts";
 
 const fixture = new PassportFixture();
 
@@ -83,18 +83,20 @@ test("U-20 unsealed slots count towards a unit's limit of slots, and can be seal
   expect(fixture.unit(unit).unsealedSlots).toEqual(unsealedSlots.slice(1));
 });
 
-test("N-161 an assembly inherits the faults of its parts, and a part inherits the flag of its assembly", async () => {
+test("N-161 U-24 an assembly inherits the faults of its parts, and a part inherits the flag of its assembly", async () => {
   const [screw, part, assembly] = [fixture.liveUnit(), fixture.sealed(), fixture.sealed()];
   fixture.install(screw, part.unit);
   fixture.install(part.unit, assembly.unit);
   const { result, notChecked } = await verifyAuthenticity(fixture, { unit: assembly.unit });
   expect(result).toBe("genuine");
-  expect(notChecked).toContain("Identity of the parts without a seal: 1");
+  expect(notChecked).toContain("Identity of the parts without a seal");
   fixture.mustSend("Mia", { kind: "unit.flag", unit: assembly.unit, flag: "stolen" });
   expect(await check({ unit: screw })).toBe("stolen FLAGGED_STOLEN NO_SEAL");
   fixture.mustSend("Mia", { kind: "unit.flag", unit: screw, flag: "lost" });
   fixture.tamper(part);
   expect(await checkUnit(assembly)).toBe("tampered SEAL_TAMPERED FLAGGED_STOLEN FLAGGED_LOST");
+  fixture.mustSend("Mia", { kind: "unit.unflag", unit: screw }, { kind: "unit.remove", unit: part.unit });
+  expect([await checkUnit(assembly), await check({ unit: screw })]).toEqual(["stolen FLAGGED_STOLEN", "unverified NO_SEAL"]);
 });
 
 test("N-161 blocking an exhausted ancestor of a part's lot affects the assembly", async () => {
@@ -113,8 +115,8 @@ test("N-161 blocking an exhausted ancestor of a part's lot affects the assembly"
   const assembly = fixture.sealed();
   fixture.install(part, assembly.unit);
   expect(await checkUnit(assembly)).toBe("genuine");
-  expect(fixture.view.get(publicLots, lot)).toMatchObject({ supplier: undefined, parents: [barrel] });
   fixture.mustSend("Cert", { kind: "lot.block", lot: barrel, reason: REASON });
+  finishSpreading(fixture);
   expect(await checkUnit(assembly)).toBe("blocked material LOT_BLOCKED");
 });
 
@@ -133,9 +135,9 @@ test("N-161 a check that cannot read every record is unverified", async () => {
     const { result, reasons, checked } = await verifyAuthenticity(...args);
     return [result, reasons[0]?.code, checked];
   };
-  // The unit, its slots, its seal, its job and its lot.
-  expect((await verifyAuthenticity(fixture, { unit }, { maxEntries: 5 })).result).toBe("genuine");
-  expect(await firstReason(fixture, { unit }, { maxEntries: 4 })).toEqual([
+  // The unit, its slots, its seal, two counts of marks and the backlog.
+  expect((await verifyAuthenticity(fixture, { unit }, { maxEntries: 6 })).result).toBe("genuine");
+  expect(await firstReason(fixture, { unit }, { maxEntries: 5 })).toEqual([
     "unverified",
     "TOO_MANY_RECORDS",
     [],

@@ -1,27 +1,29 @@
 /** A passport's contents, on records that the real ledger rules produced. */
-import { ClientError } from "@touchmark/client";
+import { ApiError, ClientError } from "@touchmark/client";
 import {
   type AuthenticitySubject,
   isOnlyUnavailable,
-  isPublicEvent,
   type PassportSource,
   readPassport,
 } from "@touchmark/client/light";
-import { DAY, encode, type Id, MINUTE, must, toId } from "@touchmark/core";
+import { bytesToHex, DAY, encode, type Id, MINUTE, must, toId } from "@touchmark/core";
 import {
   certificates,
   designVersions,
   eventDigest,
   eventSalt,
+  isEvent,
+  isPassportEvent,
   type Keyspace,
   type Participant,
   participants,
   publicSeals,
-  publicUnits,
   recycledContent,
+  registry,
   threadEventSchema,
   unhonouredWarranties,
   unitConditions,
+  unitDetails,
   unitWarranties,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
@@ -34,6 +36,7 @@ import {
 } from "../../packages/state/test/modules/certification/world.ts";
 import { eventsOfUnit } from "../../packages/state/test/support/threads.ts";
 import { PassportFixture } from "../support/passport-fixture.ts";
+import { threadEntry } from "@touchmark/api";
 
 const fixture = new PassportFixture();
 
@@ -45,7 +48,7 @@ function sourceDisclosing(isDisclosed: (kind: string) => boolean): PassportSourc
     file: () => Promise.resolve(undefined),
     async thread(id) {
       const { chain, blocks } = fixture.ledger;
-      const { value: unit, height } = await fixture.read(publicUnits, id);
+      const { value: unit, height } = await fixture.read(unitDetails, id);
       if (unit === undefined) throw new ClientError("UNPROVEN", "node");
       const items = eventsOfUnit(blocks, id).map(({ event, ...link }) => {
         const bytes = encode(threadEventSchema, event);
@@ -59,7 +62,7 @@ function sourceDisclosing(isDisclosed: (kind: string) => boolean): PassportSourc
 }
 
 /** What a node in members mode shows to a visitor. */
-const source = sourceDisclosing(isPublicEvent);
+const source = sourceDisclosing(isPassportEvent);
 
 async function productOf(unit: Id<"unit">) {
   return must((await readPassport(source, { unit })).product, "a product");
@@ -90,7 +93,7 @@ test("a passport has every inspection with its tolerances, its parts, and no pri
     { verdict: "FAIL", results: [{ value: 106, isWithin: false }] },
   ]);
   expect(parts).toMatchObject([{ id: screw }]);
-  expect((await productOf(screw)).assembly).toMatchObject({ id: unit });
+  expect((await productOf(screw)).assembly).toBeUndefined();
   expect(timeline[0]).toMatchObject({ kind: "unit.made", fields: { maker: "Mia" } });
   expect(timeline.at(-1)).toMatchObject({ kind: "unit.accepted", fields: undefined });
 });
@@ -171,11 +174,14 @@ test("a passport proves the label, the warranty and the recycled content, or sho
     expect((await readPassport(failingOn(space), { unit })).product).toBeUndefined();
 });
 
-test("a passport follows a lot to its supplier, and shows failed and revoked certificates", async () => {
+test("U-25 a passport names a supplier that has consented, and shows failed and revoked certificates", async () => {
+  expect((await productOf(fixture.liveUnit())).materials).toMatchObject([{ suppliers: [] }]);
+  fixture.mustSend("Sue", { kind: "passport.consent", isGiven: true });
   const barrel = fixture.register(100);
+  const failed = fixture.issue(barrel, "FAIL", "Cert");
   const split = fixture.send("Sue", { kind: "lot.split", lot: barrel, quantities: [quantity(50)] });
   const lot = idIn(split, "lot.split", "lot", "part");
-  const [revoked, failed] = [fixture.issue(lot), fixture.issue(barrel, "FAIL", "Cert")];
+  const revoked = fixture.issue(lot);
   fixture.mustSend("Std", { kind: "certificate.revoke", certificate: revoked, reason: REASON });
   const terms = { lot, price: undefined };
   const to = fixture.ledger.id("Mia");
@@ -187,10 +193,10 @@ test("a passport follows a lot to its supplier, and shows failed and revoked cer
     subject: { kind: "unit", id: unit },
   });
   expect(await productOf(unit)).toMatchObject({
-    materials: [{ id: lot, supplier: undefined, origins: [{ id: barrel, supplier: { name: "Sue" } }] }],
+    materials: [{ id: lot, suppliers: [{ name: "Sue" }] }],
     certificates: [
-      { id: idIn(own, "certificate.issued", "cert", "certificate"), status: "VALID" },
       { id: failed, record: { verdict: "FAIL" } },
+      { id: idIn(own, "certificate.issued", "cert", "certificate"), status: "VALID" },
       { id: revoked, status: "REVOKED" },
     ],
   });
@@ -230,8 +236,9 @@ test("an unknown id is not found, which is no fault of the node", async () => {
   });
 });
 
-test("only a recent challenge that is in the digital thread shows presence", async () => {
-  const sealed = fixture.sealed();
+test.each(["liveUnit", "restricted"] as const)("only a recent, recorded challenge shows presence (%s)", async (make) => {
+  const sealed = fixture.sealed(fixture[make]());
+  fixture.liveUnit();
   const outcome = async (of: AuthenticitySubject, from = source) => {
     const { result, isPresent } = (await readPassport(from, of)).authenticity;
     return [result, isPresent];
@@ -256,4 +263,104 @@ test("a seal's entry from before the challenge cannot hide the clone that it rev
   };
   const { authenticity, failure } = await readPassport({ ...source, read }, challenged(sealed.seal));
   expect([authenticity.result, failure?.code]).toEqual(["unverified", "STALE"]);
+});
+
+/** Reads a passport, and keeps every entry and event that the node would send for it. */
+async function observe(unit: Id<"unit">) {
+  const entries: string[] = [];
+  const events: string[] = [];
+  const read: PassportSource["read"] = async (space, key) => {
+    const proven = await source.read(space, key);
+    entries.push(proven.value === undefined ? "" : bytesToHex(encode(space.value, proven.value)));
+    return proven;
+  };
+  const thread: PassportSource["thread"] = async (id) => {
+    const proven = await source.thread(id);
+    events.push(...proven.items.map((it) => bytesToHex(encode(threadEntry, it))));
+    return proven;
+  };
+  const passport = await readPassport({ ...source, read, thread }, { unit });
+  const reveals = (id: Uint8Array) => [...entries, ...events].some((it) => it.includes(bytesToHex(id)));
+  return { ...passport, proofs: entries.length, reveals };
+}
+
+test("N-161 a passport needs the same number of proofs for 1 and for 1,000 ancestor lots", async () => {
+  const split = (lot: Id<"lot">, count: number) => {
+    const receipt = fixture.mustSend("Mia", { kind: "lot.split", lot, quantities: Array(count).fill(96 / count) });
+    return receipt.events.flatMap((it) => (isEvent(it, "lot.split") ? [it.part] : []));
+  };
+  const madeFrom = (lot: Id<"lot">) => must(fixture.produce(fixture.running(fixture.stock(), { lot }), 1)[0], "a unit");
+  const near = await observe(madeFrom(must(split(fixture.giveLot("Mia", 96), 1)[0], "a lot")));
+  let lot = fixture.giveLot("Mia", 96);
+  for (let ancestors = 0; ancestors < 1_000; ancestors += 17) {
+    const merged = fixture.mustSend("Mia", { kind: "lot.merge", lots: split(lot, 16), digest: REASON });
+    lot = idIn(merged, "lot.merged", "lot", "lot");
+  }
+  expect(await observe(madeFrom(lot))).toMatchObject({ proofs: near.proofs, product: { materials: [{ id: lot }] } });
+});
+
+test("U-23 a restricted passport shows the verdict and the certificates, and nothing about production", async () => {
+  const unit = fixture.restricted();
+  const { job } = fixture.unit(unit);
+  const { lot } = must(fixture.job(job).lots[0], "a lot");
+  fixture.mustSend("Mia", fixture.inspectOp(unit, 106));
+  const certify = (verdict: string) => fixture.mustSend("Cert", { ...fixture.certificateOp(lot), subject: { kind: "unit", id: unit }, verdict });
+  const certificate = idIn(certify("PASS"), "certificate.issued", "cert", "certificate");
+  certify("FAIL");
+  fixture.mustSend("Std", { kind: "certificate.revoke", certificate, reason: REASON });
+  const { product, reveals } = await observe(unit);
+  expect(product).toMatchObject({
+    ...{ isRestricted: true, maker: { name: "Mia" }, unit: { quality: "FAIL" }, inspections: [] },
+    certificates: [{ record: { verdict: "FAIL" } }, { status: "REVOKED" }],
+  });
+  const txids = eventsOfUnit(fixture.ledger.blocks, unit).map((it) => it.cause);
+  expect([job, lot, fixture.printer, ...txids, fixture.version].filter(reveals)).toEqual([fixture.version]);
+});
+
+test("U-24 a label opens neither an assembly nor a restricted part, but their problems count", async () => {
+  const [screw, part, assembly] = [fixture.liveUnit(), fixture.sealed(fixture.restricted()), fixture.liveUnit()];
+  fixture.install(screw, part.unit);
+  const work = { work: "repair", summary: "", removed: [], report: REASON, file: undefined, certificates: [] };
+  fixture.mustSend("Mia", { kind: "service.record", unit: assembly, installed: [{ unit: part.unit, slot: "arm" }], ...work });
+  fixture.clone(part);
+  fixture.mustSend("Mia", { kind: "unit.flag", unit: assembly, flag: "stolen" });
+  const results = new Map([[screw, "stolen"], [part.unit, "suspected clone"], [assembly, "suspected clone"]]);
+  for (const [unit, result] of results) {
+    const { authenticity, failure, reveals } = await observe(unit);
+    expect([authenticity.result, failure]).toEqual([result, undefined]);
+    expect([...results.keys()].filter(reveals)).toEqual([unit]);
+    expect(reveals(part.seal)).toBe(unit === part.unit);
+  }
+});
+
+test("N-820 a node cannot pass an open passport off as restricted", async () => {
+  const denial = new ApiError({ code: "ACCESS_DENIED", status: 403, title: "", detail: undefined }, undefined);
+  const denying = { ...source, thread: () => Promise.reject(denial) };
+  const [open, restricted] = [fixture.sealed(), fixture.sealed(fixture.restricted())];
+  for (const asParty of [false, true]) {
+    expect(await readPassport(denying, open, { asParty })).toMatchObject({ authenticity: { result: "unverified" }, product: undefined });
+    expect(await readPassport(denying, restricted, { asParty })).toMatchObject({ authenticity: { result: "genuine" }, product: { isRestricted: true } });
+  }
+});
+
+test("N-314 a backlog of other recalls is shown, and changes no result", async () => {
+  const sealed = fixture.sealed();
+  const { job: id } = fixture.unit(fixture.liveUnit());
+  const notice = { reason: "Damp", notice: undefined, certificates: [] };
+  fixture.mustSend("Mia", { kind: "recall.open", source: { kind: "job", id }, ...notice });
+  const { result, backlogSince } = (await readPassport(source, sealed)).authenticity;
+  expect([result, typeof backlogSince]).toEqual(["genuine", "bigint"]);
+});
+
+test("U-23 every event about production is for its parties only", () => {
+  const isProduction = /^(unit|job|lot|seal|meter|service|warranty|core)\./;
+  const shared = registry.events.filter(({ name, visibility }) => isProduction.test(name) && (typeof visibility === "string" || visibility.shared));
+  expect(shared.map((it) => it.name).filter((it) => it !== "service.planned")).toEqual([]);
+});
+
+test("U-23 the units of a private design are restricted unless their maker chooses otherwise", () => {
+  const it = new PassportFixture();
+  const jobs = [it.running(), it.running(it.stock(), { passport: "open" })];
+  it.plantVersion({ policy: "private" });
+  expect(jobs.flatMap((job) => it.produce(job, 1)).map((id) => it.unit(id).passport)).toEqual(["restricted", "open"]);
 });

@@ -1,6 +1,6 @@
 import { readUsage } from "@touchmark/client/light";
 import { HOUR, toJson } from "@touchmark/core";
-import { type Keyspace, publicUnits } from "@touchmark/state";
+import { type Keyspace, unitDetails } from "@touchmark/state";
 import { confirmRemoval } from "@touchmark/tasks";
 import { parseReadings, signedReadingSchema, signReading } from "@touchmark/tasks/service";
 import { expect, test, vi } from "vitest";
@@ -12,7 +12,7 @@ test("a node cannot lower a part's hours by pairing its record with a unit entry
   const [engine, fan] = [it.engine(), it.make(it.fans)];
   it.certify(fan, 90);
   it.run(engine, 60);
-  const loose = it.view.get(publicUnits, fan);
+  const loose = it.view.get(unitDetails, fan);
   it.mustSend("Mia", installOp(fan, engine));
   it.run(engine, 10);
   const honest = <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(it.view.get(space, key));
@@ -21,7 +21,7 @@ test("a node cannot lower a part's hours by pairing its record with a unit entry
     faults: ["expired"],
   });
   const mixed: typeof honest = (space, key) =>
-    space.name === publicUnits.name ? Promise.resolve(loose as never) : honest(space, key);
+    space.name === unitDetails.name ? Promise.resolve(loose as never) : honest(space, key);
   await expect(readUsage(mixed, fan, it.fans)).rejects.toMatchObject({ code: "UNPROVEN" });
 });
 

@@ -1,4 +1,4 @@
-import { type Id, must } from "@touchmark/core";
+import { type Id, must, SECOND } from "@touchmark/core";
 import {
   bindingDigest,
   blocks,
@@ -6,6 +6,8 @@ import {
   deviceAttestationContext,
   type Keyspace,
   possessionDigest,
+  recallBacklog,
+  SINGLETON_KEY,
 } from "@touchmark/state";
 import { idIn } from "../../packages/state/test/modules/certification/world.ts";
 import { FabricationFixture } from "../../packages/state/test/modules/fabrication/fabrication-fixture.ts";
@@ -21,12 +23,18 @@ export interface Sealed {
 export class PassportFixture extends FabricationFixture {
   private chips = 0;
 
-  /** Reads the current state as a light client would. */
+  /** Reads the current state as a light client would that has not signed in. */
   readonly read = <K, V>(space: Keyspace<K, V>, key: K) => {
-    if (space.visibility !== "public") throw new Error(`${space.name} is not public`);
+    const [{ visibility }, value] = [space, this.view.get(space, key)];
+    const audience = typeof visibility === "string" ? visibility : visibility.shared?.audience(this.view, { key, value });
+    if (audience !== "public" && audience !== "label") throw new Error(`${space.name} is not public`);
     const { engine, now } = this.ledger;
-    return Promise.resolve({ value: this.view.get(space, key), height: engine.height, time: now });
+    return Promise.resolve({ value, height: engine.height, time: now });
   };
+
+  restricted(): Id<"unit"> {
+    return must(this.produce(this.running(this.stock(), { passport: "restricted" }), 1)[0], "a unit");
+  }
 
   /** Provisions a new seal and binds it. */
   bound(unit: Id<"unit">, slot = "lid"): Sealed {
@@ -79,4 +87,9 @@ export class PassportFixture extends FabricationFixture {
   install(unit: Id<"unit">, into: Id<"unit">): void {
     this.mustSend("Mia", { kind: "unit.install", unit, into, slot: "arm" });
   }
+}
+
+/** Runs blocks until every recall has reached all of its records. */
+export function finishSpreading({ ledger }: Pick<FabricationFixture, "ledger">): void {
+  while (ledger.view.get(recallBacklog, SINGLETON_KEY) !== undefined) ledger.wait(SECOND);
 }

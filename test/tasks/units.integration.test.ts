@@ -100,6 +100,7 @@ taskStories("units", {
     expect(await story.uninterruptedExample(units.scanSeal)).toContain("GENUINE");
 
     await story.example(units.addUnitNote);
+    await story.example(units.setNamingConsent);
     await story.example(units.installUnit);
     await story.example(units.removeUnit);
     await story.example(units.pledgeUnit);

@@ -22,6 +22,7 @@ import {
   transferLot,
 } from "@touchmark/tasks/production";
 import type { Actors } from "./actors.ts";
+import { setNamingConsent } from "@touchmark/tasks/units";
 
 export const MATERIAL = "PLA";
 const YEAR = Duration.of(365n * DAY);
@@ -90,6 +91,7 @@ export async function supplyMaterial(
   programme: Id<"prog">,
 ): Promise<Id<"lot">> {
   const [sue, quantity] = [await actors.once("sue", maker), parseMeasurement("100kg")];
+  await setNamingConsent(sue, {});
   const { lot } = await createLot(sue, { material: MATERIAL, quantity, programme });
   return await handOverLot(sue, await actors.once(maker, maker), lot);
 }

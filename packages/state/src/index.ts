@@ -199,8 +199,9 @@ export {
 } from "./modules/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/seals/proofs.ts";
-export { isComplete, matchesBill } from "./modules/unit-lifecycle/bills.ts";
-export { THREAD_EVENTS, type ThreadEventName, threadEventSchema } from "./modules/unit-lifecycle/events.ts";
+export { isComplete } from "./modules/unit-lifecycle/bills.ts";
+export { isPassportEvent, THREAD_EVENTS, type ThreadEventName, threadEventSchema } from "./modules/unit-lifecycle/events.ts";
+export { CHALLENGE_EVENTS, challengeHandle } from "./modules/unit-lifecycle/passports.ts";
 export { isMarked, marksOf } from "./modules/unit-lifecycle/recall-marks.ts";
 export {
   hasReachedUnit,

@@ -1,6 +1,6 @@
 import { bytesToHex, integer, tuple } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { publicJobs, publicLots, publicSeals, publicUnits } from "../src/records/all.ts";
+import { publicJobs, publicLots, publicSeals, unitDetails } from "../src/records/all.ts";
 import { keyspace, withProjection } from "../src/store/keyspace.ts";
 import { Overlay } from "../src/store/overlay.ts";
 import { MemoryStore } from "../src/store/store.ts";
@@ -45,18 +45,18 @@ test("L-36 a module that reads a projection fails, because it would see a stale 
   expect(() => overlay.takeChanges()).toThrow("must not access a projection");
 });
 
-test("U-21 the public records of a sold unit name its maker and supplier, but not its owner", () => {
+test("U-21 the public records of a sold unit name its maker, but neither its owner nor a supplier without consent", () => {
   const fixture = new FabricationFixture();
   const unit = fixture.liveUnit();
   fixture.sell(unit, "Mia", "Cy");
   const { ledger, view } = fixture;
   const { job, head, seq } = fixture.unit(unit);
   const lots = view.get(publicJobs, job)?.lots.map((it) => view.get(publicLots, it));
-  expect(view.get(publicUnits, unit)).toMatchObject({ maker: ledger.id("Mia"), head, seq });
-  expect(lots).toMatchObject([{ supplier: ledger.id("Sue"), class: "PA12" }]);
+  expect(view.get(unitDetails, unit)).toMatchObject({ maker: ledger.id("Mia"), head, seq });
+  expect(lots).toMatchObject([{ suppliers: [], class: "PA12" }]);
   const textOf = (value: unknown) =>
     JSON.stringify(value, (_, it) => (typeof it === "bigint" ? `${it}` : it));
-  const published = textOf([view.get(publicUnits, unit), view.get(publicJobs, job), lots]);
+  const published = textOf([view.get(unitDetails, unit), view.get(publicJobs, job), lots]);
   expect(published).not.toContain(textOf(ledger.id("Cy")));
   expect(textOf(lots)).not.toContain(textOf(ledger.id("Mia")));
 });

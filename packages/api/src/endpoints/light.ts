@@ -82,7 +82,7 @@ export type ThreadResponse = ValueOf<typeof threadResponse>;
 export const getThread = get("/v1/units/{id}/thread", {
   visibility: "filtered",
   description:
-    "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1). An event that the caller may not see has no `disclosed` field. `after` is the number of events to skip.",
+    "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1). An event that the caller may not see has no `disclosed` field. `after` is the number of events to skip. If the passport is restricted, only the unit's parties may read it.",
   parameters: { id: idParameter("unit") },
   query: {
     after: afterOffset,

@@ -32,9 +32,9 @@ const maintenanceResponse = tuple({
 export type Maintenance = ValueOf<typeof maintenanceResponse>;
 
 export const getUnitMaintenance = get("/v1/units/{id}/maintenance", {
-  visibility: "public",
+  visibility: "filtered",
   description:
-    "Lists the service intervals and life limits of a unit and its parts, whether each is due or overdue, and the date that recent usage forecasts.",
+    "Lists the service intervals and life limits of a unit and its parts, whether each is due or overdue, and the date that recent usage forecasts. Only the unit's holders get its assembly and its hidden parts.",
   parameters: { id: idParameter("unit") },
   response: jsonResponse("The limits, most urgent first.", maintenanceResponse),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],

@@ -20,7 +20,15 @@ import {
   secretKeyFromSeed,
   type SignatureAlgorithm,
 } from "@touchmark/core";
-import { counterDigest, type Op, publicJobs, publicUnits, sealSlots, storeKey } from "@touchmark/state";
+import {
+  counterDigest,
+  type Op,
+  publicJobs,
+  publicUnits,
+  sealSlots,
+  storeKey,
+  unitDetails,
+} from "@touchmark/state";
 import {
   CHARACTERISTICS,
   type Machine,
@@ -180,7 +188,7 @@ export function* orderSteps(plan: ManufacturingPlan, parties: OrderParties): Ste
   yield step("order.confirm", buyer, () => [op("order.confirm", { order })]);
   for (let read = 0; read < plan.order.passportReads; read++) {
     const unit = itemAt(units, read);
-    const keys = [storeKey(publicUnits, unit), storeKey(sealSlots, unit), storeKey(publicJobs, job)];
+    const keys = [storeKey(publicUnits, unit), storeKey(unitDetails, unit), storeKey(sealSlots, unit), storeKey(publicJobs, job)];
     yield { action: "passport", unit, keys };
   }
 }

@@ -9,6 +9,7 @@ import {
   isTap,
   PRIVATE_CUSTOMER,
   unitGtin,
+  unlessRestricted,
 } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
@@ -30,7 +31,7 @@ export function authenticityJson(authenticity: Authenticity): Row {
       recall: idToText("rcll", it.id),
       unit: idToText("unit", it.unit),
       reason: it.record.reason,
-      isRecorded: it.isRecorded,
+      isInPart: it.isInPart,
       remedy: it.remedy?.kind,
     })),
     notChecked,
@@ -96,7 +97,7 @@ async function unitFields(client: TaskClient, { unit, unitRecord }: Authenticity
       throw error;
     });
   const faults = await orElse(
-    readUnitUsage(client, unit).then((usage) => usage.faults.map((it) => FAULT_TEXT[it]).join(", ")),
+    unlessRestricted(unitRecord, readUnitUsage(client, unit)).then((usage) => (usage?.faults ?? []).map((it) => FAULT_TEXT[it]).join(", ")),
     "unknown, because the node did not prove the unit's usage",
   );
   const failure = await orElse(
@@ -112,6 +113,7 @@ async function unitFields(client: TaskClient, { unit, unitRecord }: Authenticity
     ...(gtin !== "" && { gtin }),
     design: await orElse(versionTitle(client, version), shortId("vers", version)),
     maker: await orElse(participantName(client, maker), idToText("acct", maker)),
+    ...(unitRecord.passport === "restricted" && { passport: "restricted" }),
     status,
     inspection: quality === "NONE" ? "none" : quality,
     ...(failure !== "" && { "failed because": failure }),

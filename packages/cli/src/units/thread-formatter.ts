@@ -4,7 +4,9 @@ import {
   type LightClient,
   type ProvenThread,
   readThread,
+  readUnitLinks,
   type TrustPoint,
+  unlessRestricted,
   verifyAuthenticity,
 } from "@touchmark/client/light";
 import { formatMeasurement, formatTotals, shortId } from "@touchmark/client/text";
@@ -16,8 +18,9 @@ import {
   publicLots,
   publicMachines,
   publicUnits,
+  unitDetails,
 } from "@touchmark/state";
-import { TaskClient, versionTitle } from "@touchmark/tasks";
+import { namedUnits, TaskClient, versionTitle } from "@touchmark/tasks";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines, passportName } from "./authenticity-output.ts";
 
@@ -76,11 +79,21 @@ export class ThreadFormatter {
   private async threadJson(unit: Id<"unit">, depth = 0): Promise<Readonly<Record<string, unknown>>> {
     const { unit: record, height, items } = await readThread(this.api, this.light, unit);
     const parts: Readonly<Record<string, unknown>>[] = [];
-    for (const { unit: part, slot } of depth < DEPTH_MAX ? record.children : [])
+    for (const { unit: part, slot } of await this.partsOf(unit, record, depth))
       parts.push({ slot, ...(await this.threadJson(part, depth + 1)) });
     const events = items.map((it) => toJson(threadEntry, it));
     const { serial, status, quality } = record;
     return { unit: idToText("unit", unit), height, serial, status, quality, events, parts };
+  }
+
+  /** The parts whose digital threads the caller may read. */
+  private async partsOf(id: Id<"unit">, details: ProvenThread["unit"], depth: number) {
+    const { client } = this;
+    const { parts } = await readUnitLinks(client, id, details);
+    const read = async (part: Id<"unit">) => await unlessRestricted(await client.require(namedUnits, part), client.get(unitDetails, part));
+    const readable: typeof parts = [];
+    for (const part of depth < DEPTH_MAX ? parts : []) if (await read(part.unit)) readable.push(part);
+    return readable;
   }
 
   async lines(unit: Id<"unit">): Promise<readonly string[]> {
@@ -96,9 +109,9 @@ export class ThreadFormatter {
 
   private async tree(unit: Id<"unit">, depth = 0): Promise<ThreadTree> {
     const thread = await readThread(this.api, this.light, unit);
-    const { serial, status, quality, children } = thread.unit;
+    const { serial, status, quality } = thread.unit;
     const parts: Branch[] = [];
-    for (const { unit: part, slot } of depth < DEPTH_MAX ? children : []) {
+    for (const { unit: part, slot } of await this.partsOf(unit, thread.unit, depth)) {
       const { text, branches = [] } = await this.tree(part, depth + 1);
       parts.push({ text: `${slot}: ${text}`, branches });
     }
@@ -141,10 +154,9 @@ export class ThreadFormatter {
 
   private async material(id: Id<"lot">): Promise<Branch> {
     const { value: lot } = await this.light.read(publicLots, id);
-    const supplier =
-      lot?.supplier === undefined ? "" : ` from ${await passportName(this.client, lot.supplier)}`;
-    const branches = (lot?.parents ?? []).map((it) => ({ text: `from ${shortId("lot", it)}` }));
-    return { text: `material ${lot?.class ?? ""} ${shortId("lot", id)}${supplier}`, branches };
+    const names = await Promise.all((lot?.suppliers ?? []).map((it) => passportName(this.client, it)));
+    const supplier = names.length === 0 ? "" : ` from ${names.join(", ")}`;
+    return { text: `material ${lot?.class ?? ""} ${shortId("lot", id)}${supplier}` };
   }
 
   private async eventLines({ items }: ProvenThread): Promise<readonly Branch[]> {

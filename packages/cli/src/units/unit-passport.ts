@@ -1,9 +1,22 @@
-/** N-123: the commands that check a unit. They need no key, because a passport is public. */
+/** N-123: the commands that check a unit. They need no key, only the id on the unit's label. */
 
-import { type AuthenticitySubject, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import {
+  type AuthenticitySubject,
+  parseSubject,
+  unlessDenied,
+  unlessRestricted,
+  verifyAuthenticity,
+} from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
-import { type PublicUnit, publicUnits, type Unit, units } from "@touchmark/state";
+import {
+  type PublicUnit,
+  publicUnits,
+  type Unit,
+  type UnitDetails,
+  unitDetails,
+  units,
+} from "@touchmark/state";
 import { readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import { usageFields } from "@touchmark/tasks/service";
@@ -17,7 +30,6 @@ import { laterLifeFields } from "../service/remanufacture.ts";
 import { command, commands } from "../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
-import { isDenial } from "../session/record-formatter.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
 import {
   authenticityJson,
@@ -33,26 +45,19 @@ async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Pro
   return { unit: (await findUnit(cli, text, flags)).id };
 }
 
-/** The full record. Undefined if the caller is not a party to it. */
-function privateRecord({ client }: Invocation, id: Id<"unit">): Promise<Unit | undefined> {
-  return client
-    .get(units, id)
-    .catch((error: unknown) => (isDenial(error) ? undefined : Promise.reject(error)));
-}
-
 async function unitFields(
   { client }: Invocation,
   id: Id<"unit">,
-  unit: PublicUnit & Partial<Unit>,
+  unit: PublicUnit & Partial<Unit & UnitDetails>,
 ): Promise<Row> {
   const nameOf = (account: Id<"acct"> | undefined) => account && passportName(client, account);
   const serialOf = async (other: Id<"unit">) => (await client.get(publicUnits, other))?.serial;
   const parts: string[] = [];
-  for (const { unit: part, slot } of unit.children) parts.push(`${slot}: ${await serialOf(part)}`);
+  for (const { unit: part, slot } of unit.children ?? unit.parts ?? []) parts.push(`${slot}: ${part ? await serialOf(part) : "(private)"}`);
   const seals = (await sealsOnUnits(client, [id])).map(
     ({ seal, record }) => `${record.slot}: ${shortId("seal", seal)} ${record.status}`,
   );
-  const { offer, parent, bestBefore, order, kit } = unit;
+  const { offer, parent, bestBefore, order, kit, job } = unit;
   const price = offer?.price && ` for ${await client.money(offer.price.amount, offer.price.currency)}`;
   const right = offer?.what === "both" ? "ownership and custody" : offer?.what;
   return {
@@ -60,6 +65,7 @@ async function unitFields(
     gtin: await gtinText(client, id),
     design: await versionTitle(client, unit.version),
     maker: await nameOf(unit.maker),
+    passport: unit.passport,
     status: unit.status,
     inspection: unit.quality === "NONE" ? "none" : unit.quality,
     "failed because": await describeFailure(client, id, unit),
@@ -71,14 +77,14 @@ async function unitFields(
     offer:
       offer && `${right} to ${await nameOf(offer.to)}${price ?? ""}, until ${formatTime(`${offer.until}`)}`,
     royalty: unit.royalty,
-    ...(await laterLifeFields(client, id)),
+    ...(job && (await laterLifeFields(client, id))),
     seals: seals.join(", ") || "none",
     "installed in": parent && `${await serialOf(parent)} (${unit.slot})`,
     parts: parts.join(", ") || undefined,
-    ...usageFields(await readUnitUsage(client, id)),
+    ...(job && usageFields(await readUnitUsage(client, id))),
     "best before": bestBefore && `${bestBefore}`,
     order: order && shortId("ordr", order),
-    job: shortId("job", unit.job),
+    job: job && shortId("job", job),
     kit: kit && shortId("kit", kit),
     id: idToText("unit", id),
   };
@@ -90,7 +96,8 @@ const showCommand = command("unit show <unit>", {
   flags: [makerOption()],
 }).onRead(async (cli, text: string, flags: UnitFlags) => {
   const { id, record } = await findUnit(cli, text, flags);
-  const full = await privateRecord(cli, id);
+  const full = await unlessDenied(cli.client.get(units, id));
+  const details = full ? undefined : await unlessRestricted(record, cli.client.get(unitDetails, id));
   const authenticity = await verifyAuthenticity(cli.client.light, { unit: id });
   const { height } = authenticity;
   if (cli.session.isJson)
@@ -100,15 +107,15 @@ const showCommand = command("unit show <unit>", {
       height,
       isProven: true,
       isPublicPart: full === undefined,
-      record: full === undefined ? toJson(publicUnits.value, record) : toJson(units.value, full),
+      record: (full && toJson(units.value, full)) ?? (details ? toJson(unitDetails.value, details) : toJson(publicUnits.value, record)),
     });
-  const fields = await unitFields(cli, id, full ?? record);
+  const fields = await unitFields(cli, id, full ?? details ?? record);
   cli.out.note(...authenticityLines(authenticity));
   cli.out.record(fields);
   if (full === undefined)
     cli.out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
   cli.out.verification(true);
-  cli.hint(`unit thread ${idToText("unit", id)}`);
+  if (full ?? details) cli.hint(`unit thread ${idToText("unit", id)}`);
 });
 
 const verifyCommand = command("unit verify <unit>", {

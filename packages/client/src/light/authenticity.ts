@@ -1,25 +1,27 @@
 /**
- * N-161: decides whether a unit is genuine. It reads only public, proven state entries (U-21), so it needs no
+ * N-161: decides whether a unit is genuine. It reads only the restricted passport (U-21), so it needs no
  * key and no trust in the node. See docs/spec/authenticity.md.
  */
-import { equalBytes, type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
+import { type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import {
+  assemblyFlags,
   type Keyspace,
-  type PublicJob,
-  type PublicLot,
   type PublicSeal,
   type PublicUnit,
-  publicJobs,
-  publicLots,
   publicSeals,
   publicUnits,
-  recalledParts,
+  recallBacklog,
+  recalls,
+  remedies,
+  SEAL_PROBLEMS,
+  SINGLETON_KEY,
   sealSlots,
+  subjectsOfUnit,
 } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import type { LightClient, Proven } from "./light-client.ts";
-import { type CheckedUnit, isUnrepaired, type OpenRecall, RecallFinder, type UnitRecall } from "./recalls.ts";
+import { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
 
 /** If several results apply, the earliest in this list counts. */
 const FAILING_RESULTS = [
@@ -41,7 +43,7 @@ const REASONS = {
   FLAGGED_LOST: ["stolen", "The owner flagged the unit as lost."],
   RECALLED: ["recalled", "The unit is recalled."],
   PART_RECALLED: ["recalled", "An installed part is recalled."],
-  LOT_BLOCKED: ["blocked material", "The certifier blocked this lot, which supplied material."],
+  LOT_BLOCKED: ["blocked material", "A certifier blocked a lot that supplied material."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],
   SEAL_NOT_ACTIVATED: ["unverified", "Nobody has confirmed yet that the seal is on this unit."],
@@ -53,26 +55,16 @@ const REASONS = {
   NOT_FOUND: ["unverified", "The ledger has no such record."],
   CHALLENGE_FAILED: ["unverified", "There is no proof that the ledger accepted the chip's response."],
   TAP_REPLAYED: ["unverified", "The tag's link was used before, or is older than one that was used."],
-  TOO_MANY_RECORDS: ["unverified", "The unit has too many parts and lots to check them all."],
+  TOO_MANY_RECORDS: ["unverified", "The unit has too many recalls to check them all."],
   NOT_PROVEN: ["unverified", "A record could not be verified."],
   NO_GENESIS: ["unverified", "There is no trusted genesis to verify the node's responses against."],
 } as const satisfies Record<string, readonly [Exclude<AuthenticityResult, "genuine">, string]>;
 export type AuthenticityCode = keyof typeof REASONS;
 
-const SEAL_REASONS: Readonly<Record<PublicSeal["status"], AuthenticityCode | undefined>> = {
-  PROVISIONED: "SEAL_NOT_BOUND",
-  BOUND: "SEAL_NOT_ACTIVATED",
-  ACTIVE: undefined,
-  SUSPENDED: "SEAL_SUSPENDED",
-  SUSPECT: "SEAL_SUSPECT",
-  TAMPERED: "SEAL_TAMPERED",
-  RETIRED: "SEAL_RETIRED",
-};
-
 export interface AuthenticityReason {
   readonly code: AuthenticityCode;
   readonly result: Exclude<AuthenticityResult, "genuine">;
-  /** The id of the unit, seal or lot that the reason is about. */
+  /** The id of the unit, seal or recall that the reason is about. */
   readonly subject: string;
   readonly message: string;
   /** N-711: set with NOT_PROVEN if the node lacks a record, which is no sign of a forgery. */
@@ -88,8 +80,10 @@ export interface Authenticity {
   readonly challenge: ChipChallenge | undefined;
   /** Most serious first. Empty if and only if the result is genuine. */
   readonly reasons: readonly AuthenticityReason[];
-  /** N-314: the open recalls of the unit and its parts. A repaired one is listed, but is not a reason. */
+  /** N-314: the open recalls of the unit and its parts. A repaired one is not a reason. */
   readonly recalls: readonly UnitRecall[];
+  /** Since when the ledger has been spreading some recall, if it is. This never changes the result. */
+  readonly backlogSince: Nanos | undefined;
   readonly checked: readonly string[];
   readonly notChecked: readonly string[];
   /** Undefined if the subject is a seal whose unit is unknown. */
@@ -135,8 +129,6 @@ export interface AuthenticityOptions {
   /** The maximum number of state entries to read. */
   readonly maxEntries?: number;
   readonly timer?: RetryTimer;
-  /** N-481: the records that the check does not read, because a disclosure leaves them out. */
-  readonly without?: readonly ("materials" | "units")[];
 }
 
 export type ProvenReader = Pick<LightClient, "read">;
@@ -151,9 +143,9 @@ const ENDED_EARLY = "The remaining records: the check ended early";
 export async function verifyAuthenticity(
   light: ProvenReader | undefined,
   subject: AuthenticitySubject,
-  { maxEntries = ENTRIES_MAX, timer = systemTimer, without = [] }: AuthenticityOptions = {},
+  { maxEntries = ENTRIES_MAX, timer = systemTimer }: AuthenticityOptions = {},
 ): Promise<Authenticity> {
-  const check = new AuthenticityCheck(light, subject, { maxEntries, timer, without });
+  const check = new AuthenticityCheck(light, subject, { maxEntries, timer });
   await check.run();
   return check.report();
 }
@@ -198,30 +190,18 @@ function reasonOf(code: AuthenticityCode, subject: string, detail?: string): Aut
 /** Ends the check early. The reason has already been recorded. */
 class CheckStopped extends Error {}
 
-interface CheckedJob {
-  readonly id: Id<"job">;
-  readonly record: PublicJob;
-  /** Those of the subject and its parts that the job made. */
-  readonly units: CheckedUnit[];
-}
-
 class AuthenticityCheck {
   private readonly light: ProvenReader | undefined;
   private readonly subject: AuthenticitySubject;
   private readonly challenge: ChipChallenge | undefined;
   private readonly options: Required<AuthenticityOptions>;
   private readonly reasons: AuthenticityReason[] = [];
-  /** The seals, jobs and lots checked so far, by id. Parts often share jobs and lots. */
-  private readonly seen = {
-    seal: new Set<string>(),
-    job: new Map<string, CheckedJob>(),
-    lot: new Map<string, PublicLot>(),
-  };
-  /** Undefined until the unit has been read. */
-  private recalls: RecallFinder | undefined;
-  /** RC-5: the subject's count of affected parts is positive, and the parts themselves have not all been read. */
-  private hasRecalledParts = false;
-  private readonly counts = { entries: 0, parts: 0, assemblies: 0, unsealedParts: 0, sealsWithoutCounter: 0 };
+  private readonly seals = new Set<string>();
+  /** By id, because a recall can mark both the unit and its version. */
+  private readonly recalls = new Map<string, UnitRecall>();
+  private backlogSince: Nanos | undefined;
+  private hasUnsealedParts = false;
+  private readonly counts = { entries: 0, sealsWithoutCounter: 0 };
   private unit: Id<"unit"> | undefined;
   private oldest: { readonly height: number; readonly time: Nanos } | undefined;
   private unitRecord: PublicUnit | undefined;
@@ -249,14 +229,10 @@ class AuthenticityCheck {
       if ("seal" in subject) this.sealRecord = await this.checkSeal(subject.seal);
       this.unit = "unit" in subject ? subject.unit : this.sealRecord?.unit;
       if (this.unit === undefined) return;
-      const record = await this.checkUnit(this.unit, "subject");
+      const record = await this.checkUnit(this.unit);
       this.unitRecord = record;
-      await this.startRecalls({ id: this.unit, record });
-      if (this.reads("units")) await this.checkAssemblies(record);
-      await this.checkContents({ id: this.unit, record });
-      if (this.reads("units")) this.hasRecalledParts = false;
-      // Lots come last, so that a long ancestry cannot use up the limit before a recorded recall is read.
-      for (const job of this.seen.job.values()) await this.checkMaterial(job);
+      await this.checkAssemblies(record, idToText("unit", this.unit));
+      await this.checkRecalls(this.unit, record);
       this.isComplete = true;
     } catch (error) {
       const isNodeFailure = error instanceof ClientError || error instanceof ApiError;
@@ -277,7 +253,8 @@ class AuthenticityCheck {
       isPresent,
       challenge,
       reasons,
-      recalls: this.recalls?.found ?? [],
+      recalls: [...this.recalls.values()].filter((it) => !it.record.isBlock),
+      backlogSince: this.backlogSince,
       ...scope,
       unit,
       unitRecord,
@@ -288,42 +265,35 @@ class AuthenticityCheck {
   }
 
   private recallReasons(): readonly AuthenticityReason[] {
-    const reasons = (this.recalls?.found ?? []).filter(isUnrepaired).map(({ id, record, unit, serial }) => {
-      const isPart = this.unit !== undefined && !equalBytes(unit, this.unit);
-      const detail = isPart ? `${serial}: ${record.reason}` : record.reason;
-      return reasonOf(isPart ? "PART_RECALLED" : "RECALLED", idToText("rcll", id), detail);
+    return [...this.recalls.values()].filter(isUnrepaired).map(({ id, record, isInPart }) => {
+      if (record.isBlock) return reasonOf("LOT_BLOCKED", idToText("rcll", id));
+      return reasonOf(isInPart ? "PART_RECALLED" : "RECALLED", idToText("rcll", id), record.reason);
     });
-    const isCountNeeded = reasons.length === 0 && this.hasRecalledParts;
-    return isCountNeeded ? [reasonOf("PART_RECALLED", this.subjectId)] : reasons;
   }
 
   private checked(isPresent: boolean): readonly string[] {
     if (!this.isComplete) return [];
-    const { seen, counts } = this;
     const presence = isTap(this.challenge)
       ? "Presence: the seal's tag produced this link, and nobody used it or a later one before"
       : "Presence: the seal's chip answered a new challenge";
     return [
       ...(isPresent ? [presence] : []),
       "The unit's status, and whether it is flagged as stolen or lost",
-      `Seals: ${seen.seal.size}, and the history of retired seals`,
-      `Material lots, including the lots they came from: ${seen.lot.size}`,
-      ...(this.recalls === undefined
-        ? []
-        : ["Recalls of the unit, its parts, and their designs, jobs, machines and lots"]),
-      ...(counts.parts > 0 ? [`Installed parts: ${counts.parts}`] : []),
-      ...(counts.assemblies > 0 ? [`Flags of the assemblies that contain it: ${counts.assemblies}`] : []),
+      `Seals: ${this.seals.size}, and the history of retired seals`,
+      "Recalls and blocks of the unit, its parts, and their designs, jobs, machines and lots",
+      "The seals and flags of its parts, and the flags of the assemblies that contain it",
     ];
   }
 
   private notChecked(): readonly string[] {
-    const { unsealedParts, sealsWithoutCounter } = this.counts;
+    const { sealsWithoutCounter } = this.counts;
     const presence = "Presence: only a chip challenge shows that an item is the one in this record";
     return [
       ...(this.isComplete ? [] : [ENDED_EARLY]),
       ...(this.challenge === undefined ? [presence] : []),
       ...(isTap(this.challenge) ? ["When the tag was tapped: someone may have saved the link earlier"] : []),
-      ...(unsealedParts > 0 ? [`Identity of the parts without a seal: ${unsealedParts}`] : []),
+      ...(this.backlogSince === undefined ? [] : ["Recalls that are still spreading and have not reached this unit"]),
+      ...(this.hasUnsealedParts ? ["Identity of the parts without a seal"] : []),
       ...(sealsWithoutCounter > 0
         ? [`Cloning and tampering of seals without a counter: ${sealsWithoutCounter}`]
         : []),
@@ -331,11 +301,15 @@ class AuthenticityCheck {
     ];
   }
 
-  private async checkUnit(id: Id<"unit">, role: "subject" | "part"): Promise<PublicUnit> {
+  private async checkUnit(id: Id<"unit">): Promise<PublicUnit> {
     const name = idToText("unit", id);
     const unit = await this.require(publicUnits, id, name);
     const { status, compromisedSeal, unsealedSlots } = unit;
     this.checkFlag(unit, name);
+    // Small parts rarely have seals of their own. The seals of the assembly vouch for them.
+    this.hasUnsealedParts = unit.partProblems.includes("NO_SEAL");
+    for (const code of unit.partProblems) if (code !== "NO_SEAL") this.add(code, name, "In an installed part");
+    if (unit.isTest) this.add("TEST_UNIT", name);
     if (compromisedSeal !== undefined) {
       const code = compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED";
       this.add(code, idToText("seal", compromisedSeal.seal));
@@ -346,99 +320,58 @@ class AuthenticityCheck {
     }
     for (const slot of unsealedSlots) this.add("SEAL_REMOVED", name, `Slot: ${slot}`);
     const slots = (await this.read(sealSlots, id)) ?? [];
-    for (const { seal } of slots) if (!this.seen.seal.has(idToText("seal", seal))) await this.checkSeal(seal);
-    if (slots.length > 0 || unsealedSlots.length > 0) return unit;
-    // Small parts rarely have seals of their own. The seals of the assembly vouch for them.
-    if (role === "part") this.counts.unsealedParts++;
-    else this.add("NO_SEAL", name);
+    for (const { seal } of slots) if (!this.seals.has(idToText("seal", seal))) await this.checkSeal(seal);
+    if (slots.length === 0 && unsealedSlots.length === 0) this.add("NO_SEAL", name);
     return unit;
   }
 
-  private checkFlag({ flag }: PublicUnit, name: string, detail?: string): void {
+  private checkFlag({ flag }: Pick<PublicUnit, "flag">, name: string, detail?: string): void {
     if (flag !== "none") this.add(flag === "stolen" ? "FLAGGED_STOLEN" : "FLAGGED_LOST", name, detail);
   }
 
   private async checkSeal(id: Id<"seal">): Promise<PublicSeal> {
     const name = idToText("seal", id);
-    this.seen.seal.add(name);
+    this.seals.add(name);
     const seal = await this.require(publicSeals, id, name);
-    const code = SEAL_REASONS[seal.status];
+    const code = SEAL_PROBLEMS[seal.status];
     if (code !== undefined) this.add(code, name);
     if (seal.profile === "challenge") this.counts.sealsWithoutCounter++;
     return seal;
   }
 
   /** A part of a stolen assembly is stolen too, although only the assembly is flagged. */
-  private async checkAssemblies({ parent }: PublicUnit): Promise<void> {
-    if (parent === undefined) return;
-    const name = idToText("unit", parent);
-    const assembly = await this.require(publicUnits, parent, name);
-    this.counts.assemblies++;
-    this.checkFlag(assembly, name, "It contains the unit that was checked");
-    await this.checkAssemblies(assembly);
+  private async checkAssemblies({ flagHandle }: Pick<PublicUnit, "flagHandle">, name: string): Promise<void> {
+    const assembly = flagHandle && (await this.read(assemblyFlags, flagHandle));
+    if (assembly === undefined) return;
+    this.checkFlag(assembly, name, "An assembly that contains this unit");
+    await this.checkAssemblies(assembly, name);
   }
 
-  private async startRecalls(unit: CheckedUnit): Promise<void> {
-    const readCount = async <K, V>(space: Keyspace<K, V>, key: K) => (await this.prove(space, key)).value;
-    this.recalls = new RecallFinder((space, key) => this.read(space, key), readCount);
-    const parts = unit.record.children.length === 0 ? undefined : await readCount(recalledParts, unit.id);
-    this.hasRecalledParts = parts !== undefined && parts.count > 0;
+  private async checkRecalls(unit: Id<"unit">, record: PublicUnit): Promise<void> {
+    for (const subject of subjectsOfUnit(unit, record))
+      for await (const recall of openRecallsOn(this.readerInOrder(), subject)) {
+        const name = idToText("rcll", recall.id);
+        const isMarked = subject.kind === "unit" || this.recalls.has(name);
+        // The recall counts even if the node then refuses to prove that there is no repair.
+        const finding = { ...recall, unit, serial: record.serial, remedy: undefined };
+        this.recalls.set(name, finding);
+        const remedy = await this.read(remedies, { recall: recall.id, unit });
+        // A repair removes the unit's own mark, so one that remains is for a part.
+        const isForPart = isMarked && remedy?.kind === "repair";
+        this.recalls.set(name, isForPart ? { ...finding, isInPart: true } : { ...finding, remedy });
+      }
+    this.backlogSince = (await this.read(recallBacklog, SINGLETON_KEY))?.since;
   }
 
-  /** Checks the recorded recalls and the job of the unit, and then its parts. */
-  private async checkContents(unit: CheckedUnit): Promise<void> {
-    await this.recalls?.add(unit, await this.recalls.onUnit(unit), true);
-    (await this.checkJob(unit.record.job)).units.push(unit);
-    if (!this.reads("units")) return;
-    for (const { unit: id } of unit.record.children) {
-      this.counts.parts++;
-      await this.checkContents({ id, record: await this.checkUnit(id, "part") });
-    }
-  }
-
-  private async checkJob(id: Id<"job">): Promise<CheckedJob> {
-    const name = idToText("job", id);
-    const known = this.seen.job.get(name);
-    if (known !== undefined) return known;
-    const job = { id, record: await this.require(publicJobs, id, name), units: [] };
-    this.seen.job.set(name, job);
-    if (job.record.isTest) this.add("TEST_UNIT", name);
-    return job;
-  }
-
-  /** Follows the job's lots through splits, merges and recycling, nearest first. */
-  private async checkMaterial({ id, record, units }: CheckedJob): Promise<void> {
-    const { recalls } = this;
-    const addToUnits = async (open: readonly OpenRecall[] = []) => {
-      for (const unit of units) await recalls?.add(unit, open, false);
+  /** Each count and mark must be from no older state than the previous one. A notice may be cached from earlier. */
+  private readerInOrder() {
+    let newest: number | undefined;
+    return async <K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> => {
+      if (space.number === recalls.number) return await this.read(space, key);
+      const { value, height } = await this.prove(space, key, newest);
+      newest = height;
+      return value;
     };
-    const lots = new Map<string, Id<"lot">>();
-    const addJob = async (job: Id<"job">, made: PublicJob) => {
-      for (const lot of made.lots) lots.set(idToText("lot", lot), lot);
-      await addToUnits(await recalls?.onMachineOf(job, made));
-    };
-    await addJob(id, record);
-    // The iteration also visits the lots that it adds.
-    for (const lot of lots.values()) {
-      await addToUnits(await recalls?.on({ kind: "lot", id: lot }));
-      if (!this.reads("materials")) continue;
-      const { parents, recycledFrom } = await this.checkLot(lot);
-      for (const parent of parents) lots.set(idToText("lot", parent), parent);
-      if (recycledFrom === undefined || !this.reads("units")) continue;
-      const origin = await this.require(publicUnits, recycledFrom, idToText("unit", recycledFrom));
-      await addToUnits(await recalls?.onUnit({ id: recycledFrom, record: origin }));
-      await addJob(origin.job, await this.require(publicJobs, origin.job, idToText("job", origin.job)));
-    }
-  }
-
-  private async checkLot(id: Id<"lot">): Promise<PublicLot> {
-    const name = idToText("lot", id);
-    const known = this.seen.lot.get(name);
-    if (known !== undefined) return known;
-    const lot = await this.require(publicLots, id, name);
-    this.seen.lot.set(name, lot);
-    if (lot.isBlocked) this.add("LOT_BLOCKED", name);
-    return lot;
   }
 
   private async require<K, V>(space: Keyspace<K, V>, key: K, name: string): Promise<V> {
@@ -446,25 +379,19 @@ class AuthenticityCheck {
   }
 
   private async read<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
-    const { maxEntries } = this.options;
-    if (++this.counts.entries > maxEntries)
-      this.stop("TOO_MANY_RECORDS", this.subjectId, `Limit: ${maxEntries} records`);
     return (await this.prove(space, key)).value;
   }
 
-  /** Reads without counting towards the limit. Callers do so only a few times for each counted entry. */
-  private async prove<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>> {
-    const { light, challenge } = this;
+  private async prove<K, V>(space: Keyspace<K, V>, key: K, since?: number): Promise<Proven<V>> {
+    const { light, challenge, options } = this;
+    if (++this.counts.entries > options.maxEntries)
+      this.stop("TOO_MANY_RECORDS", this.subjectId, `Limit: ${options.maxEntries} records`);
     if (light === undefined) return this.stop("NO_GENESIS", this.subjectId);
     // N-162: a proof that reveals a clone also succeeds. Only the state after it shows the difference.
-    const minHeight = challenge?.kind === "executed" ? challenge.height : undefined;
+    const minHeight = since ?? (challenge?.kind === "executed" ? challenge.height : undefined);
     const proven = await this.retries.run(() => light.read(space, key, { minHeight }));
     this.oldest ??= proven;
     return proven;
-  }
-
-  private reads(records: "materials" | "units"): boolean {
-    return !this.options.without.includes(records);
   }
 
   private get subjectId(): string {

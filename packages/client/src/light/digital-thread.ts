@@ -19,27 +19,18 @@ import {
   type EventOf,
   eventDigest,
   isEvent,
-  type PublicUnit,
-  publicUnits,
-  THREAD_EVENTS,
+  isPassportEvent,
   type Thread,
   type ThreadEventName,
   threadEventSchema,
+  type UnitDetails,
+  unitDetails,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import type { LightClient } from "./light-client.ts";
 
 /** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */
 export type ThreadMismatch = "INCOMPLETE" | "ALTERED";
-
-const PUBLIC_EVENTS = new Set<string>(
-  THREAD_EVENTS.filter((it) => it.visibility === "public").map((it) => it.name),
-);
-
-/** Whether every node must disclose the fields of events of this kind (N-160). */
-export function isPublicEvent(kind: string): boolean {
-  return PUBLIC_EVENTS.has(kind);
-}
 
 interface ChainContext {
   readonly chainId: string;
@@ -54,7 +45,7 @@ export function verifyThread(
   { chainId, hasher = portableHasher }: ChainContext,
   expected: Thread,
   entries: readonly ThreadEntry[],
-  needsFields: (kind: string) => boolean = isPublicEvent,
+  needsFields: (kind: string) => boolean = isPassportEvent,
 ): ThreadMismatch | undefined {
   if (entries.length < expected.seq) return "INCOMPLETE";
   let thread = EMPTY_THREAD;
@@ -93,7 +84,7 @@ export interface ThreadSource {
 }
 
 export interface ProvenThread {
-  readonly unit: PublicUnit;
+  readonly unit: UnitDetails;
   /** The height at which the unit's entry was proven. */
   readonly height: number;
   /** Every event of the unit, in order. */
@@ -120,7 +111,7 @@ export async function readThread(
   const items: ThreadEntry[] = [];
   for (let round = 1; ; round++) {
     await readRemaining(source, unit, items);
-    const { value, height } = await light.read(publicUnits, unit);
+    const { value, height } = await light.read(unitDetails, unit);
     if (value === undefined) throw unproven("the unit does not exist");
     if (items.length > value.seq) throw unproven(`got ${items.length} events, but the unit has ${value.seq}`);
     if (items.length < value.seq && round < ROUNDS_MAX) continue;

@@ -22,7 +22,6 @@ export {
 export { certificateVerifier } from "./certificate-verifier.ts";
 export { readAnchoredSet } from "./channel-checkpoint.ts";
 export {
-  isPublicEvent,
   type ProvenThread,
   readThread,
   type ThreadMismatch,
@@ -103,7 +102,6 @@ export type {
   PassportDesign,
   PassportEvent,
   PassportInspection,
-  PassportLot,
   PassportMachine,
   PassportMaterial,
   PassportParty,
@@ -172,3 +170,4 @@ export {
 } from "./usage.ts";
 export { readVerifiedEvents, type VerifiedFeedOptions } from "./verified-events.ts";
 export { WEB_CONFIG_PATH, type WebConfig, webConfig } from "./web-config.ts";
+export { readUnitLinks, unlessDenied, unlessRestricted } from "./unit-access.ts";

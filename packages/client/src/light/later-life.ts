@@ -1,4 +1,4 @@
-/** A unit's condition, warranties and recycled content, from public state entries only. */
+/** A unit's condition, warranties and recycled content, from the entries of an open passport. */
 import type { Id, Nanos } from "@touchmark/core";
 import {
   type Keyspace,

@@ -1,4 +1,4 @@
-/** Assembles the product of a passport from public, proven records. Independent reads run in parallel. */
+/** Assembles the product of a passport from proven records. Independent reads run in parallel. */
 
 import type { ThreadEntry } from "@touchmark/api";
 import {
@@ -14,7 +14,6 @@ import {
   type Attachment,
   accreditations,
   attachments,
-  bills,
   type Certificate,
   type CertificateStatus,
   type Characteristic,
@@ -26,7 +25,7 @@ import {
   isEventName,
   type Keyspace,
   type MeterValues,
-  matchesBill,
+  NO_UNIT_USAGE,
   type PublicLot,
   type PublicSeal,
   type PublicUnit,
@@ -44,7 +43,9 @@ import {
   standards,
   type ThreadEventName,
   threadEventSchema,
+  type UnitDetails,
   type UnitGtin,
+  unitCertificates,
   type Version,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
@@ -62,6 +63,7 @@ import { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-nam
 import type { PassportSource } from "./passport-source.ts";
 import type { UnitRecall } from "./recalls.ts";
 import { EVENTS_WITH_TOTALS, type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
+import { readUnitLinks, shownParts } from "./unit-access.ts";
 
 export interface PassportParty {
   readonly id: Id<"acct">;
@@ -89,15 +91,11 @@ export interface PassportMachine {
   readonly serial: string;
 }
 
-export interface PassportLot {
+export interface PassportMaterial {
   readonly id: Id<"lot">;
   readonly record: PublicLot;
-  readonly supplier: PassportParty | undefined;
-}
-
-export interface PassportMaterial extends PassportLot {
-  /** The lots that this lot was split or merged from, nearest first. */
-  readonly origins: readonly PassportLot[];
+  /** U-25: only those that consented to be named. */
+  readonly suppliers: readonly PassportParty[];
 }
 
 export interface PassportCertificate {
@@ -163,6 +161,8 @@ export interface PassportUsage extends Usage {
 export interface Product {
   readonly id: Id<"unit">;
   readonly unit: PublicUnit;
+  /** U-23: the production, history, usage and parts are withheld, and `madeAt` is only the day. */
+  readonly isRestricted: boolean;
   readonly gtin: UnitGtin | undefined;
   readonly madeAt: Nanos | undefined;
   readonly design: PassportDesign;
@@ -181,9 +181,12 @@ export interface Product {
   readonly usage: PassportUsage;
   readonly recalls: readonly PassportRecall[];
   readonly code: ScratchCode | undefined;
-  readonly parts: readonly RelatedUnit[];
+  readonly parts: readonly (RelatedUnit & { readonly slot: string })[];
+  /** U-25: the number of further parts, which the reader may not identify. */
+  readonly hiddenParts: number;
   /** Whether the parts are those of the bill of materials. Undefined if the design has none. */
   readonly matchesBill: boolean | undefined;
+  /** Only for the unit's holders. */
   readonly assembly: RelatedUnit | undefined;
   /** SC-12: the unit is rented out, so neither its owner nor its holder can sell it. */
   readonly isUnderContract: boolean;
@@ -195,7 +198,6 @@ export interface Product {
 
 /** These limits bound the number of proofs for a unit with a long history. */
 const LIMITS = {
-  "source lots": 32,
   certificates: 48,
   inspections: 8,
   recalls: 16,
@@ -215,13 +217,19 @@ const PARTY_FIELDS: readonly string[] = [
   "brand",
 ] satisfies EventField<ThreadEventName>[];
 
-export function readProduct(
-  source: PassportSource,
-  id: Id<"unit">,
-  thread: ProvenThread,
-  recalls: readonly UnitRecall[],
-): Promise<Product> {
-  return new ProductReader(source, thread).read(id, recalls);
+const NO_USAGE: Usage = { plan: undefined, chain: [NO_UNIT_USAGE], meters: [], faults: [] };
+const NO_LATER_LIFE = { label: undefined, work: [], warranties: [], recycledContent: [] };
+
+interface ProductRequest {
+  readonly id: Id<"unit">;
+  readonly unit: PublicUnit;
+  /** Undefined if the reader gets only the restricted passport. */
+  readonly thread: ProvenThread | undefined;
+  readonly asParty: boolean;
+}
+
+export function readProduct(source: PassportSource, request: ProductRequest, recalls: readonly UnitRecall[]): Promise<Product> {
+  return new ProductReader(source, request).read(request, recalls);
 }
 
 function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
@@ -231,18 +239,24 @@ function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
 class ProductReader {
   private readonly source: PassportSource;
   private readonly unit: PublicUnit;
+  private readonly details: UnitDetails | undefined;
   private readonly items: readonly ThreadEntry[];
   private readonly truncated = new Set<string>();
 
-  constructor(source: PassportSource, { unit, items }: ProvenThread) {
+  constructor(source: PassportSource, { unit, thread }: ProductRequest) {
     this.source = source;
     this.unit = unit;
-    this.items = items;
+    this.details = thread?.unit;
+    this.items = thread?.items ?? [];
   }
 
-  async read(id: Id<"unit">, recalled: readonly UnitRecall[]): Promise<Product> {
-    const { unit, items } = this;
-    const job = await this.require(publicJobs, unit.job);
+  private readonly get = async <K, V>(space: Keyspace<K, V>, key: K) => (await this.source.read(space, key)).value;
+
+  async read({ id, asParty }: ProductRequest, recalled: readonly UnitRecall[]): Promise<Product> {
+    const { unit, details, items, get } = this;
+    const job = details && (await this.require(publicJobs, details.job));
+    const allParts = details?.parts ?? [];
+    const links = details && asParty ? await readUnitLinks({ get }, id, details) : { parent: undefined, parts: shownParts(allParts) };
     const contract = items.findLast((it) =>
       isEventName(it.kind, "unit.contractStarted", "unit.contractEnded"),
     );
@@ -271,34 +285,30 @@ class ProductReader {
       this.design(unit.version),
       this.lineage(),
       this.party(unit.maker),
-      job.machine && this.require(publicMachines, job.machine),
-      this.materialsAndCertificates(job.lots),
+      job?.machine && this.require(publicMachines, job.machine),
+      this.materialsAndCertificates(id, job?.lots ?? []),
       this.inspections(),
       this.usage(id),
-      this.laterLife(id),
+      details ? readLaterLife(get, (it) => this.party(it), id) : NO_LATER_LIFE,
       this.seals(id),
-      Promise.all(unit.children.map((it) => this.relatedUnit(it.unit))),
-      unit.parent && this.relatedUnit(unit.parent),
+      Promise.all(links.parts.map(async (it) => ({ ...(await this.relatedUnit(it.unit)), slot: it.slot }))),
+      links.parent && this.relatedUnit(links.parent),
       Promise.all(events.map((it) => this.event(it))),
       Promise.all(this.limit("recalls", recalled).map((it) => this.recall(it))),
-      this.code(id),
-      this.gtin(id),
+      this.mayHave("unit.codeRegistered") ? get(scratchCodes, id) : undefined,
+      this.mayHave("unit.gtinAssigned") ? unitGtin({ get }, id) : undefined,
     ]);
-    const lines = design.record.hasBill ? (await this.require(bills, unit.version)).lines : undefined;
-    const origin = { gtin, madeAt: items[0]?.time, design, lineage, maker, machine, materials };
+    const origin = { gtin, madeAt: items[0]?.time ?? unit.madeOn, design, lineage, maker, machine, materials };
     const quality = { certificates: certified, inspections, laterLife, seals, usage, recalls, code };
     return {
       id,
       unit,
+      isRestricted: details === undefined,
       ...origin,
       ...quality,
       parts,
-      matchesBill:
-        lines &&
-        matchesBill(
-          lines,
-          parts.map((it) => it.record),
-        ),
+      hiddenParts: Math.max(0, allParts.length - parts.length),
+      matchesBill: details?.matchesBill,
       assembly,
       isUnderContract: isEventName(contract?.kind ?? "", "unit.contractStarted"),
       timeline,
@@ -330,48 +340,34 @@ class ProductReader {
     return { files, metadata: isRejection(metadata) ? undefined : metadata };
   }
 
-  private async lineage(): Promise<readonly PassportDesign[]> {
-    const ids = await this.ancestors("remixed designs", this.unit.version, async (id) =>
-      (await this.require(designVersions, id)).parents.map((it) => it.version),
-    );
-    return await Promise.all(ids.map((id) => this.design(id)));
-  }
-
   /** Reads one generation at a time, so that a node and a proof file are asked for the same entries. */
-  private async ancestors<T extends Uint8Array>(
-    list: keyof typeof LIMITS,
-    start: T,
-    parentsOf: (id: T) => Promise<readonly T[]>,
-  ): Promise<readonly T[]> {
-    let found: readonly T[] = [];
-    for (let generation: readonly T[] = [start]; generation.length > 0; ) {
-      const parents = (await Promise.all(generation.map(parentsOf))).flat();
+  private async lineage(): Promise<readonly PassportDesign[]> {
+    let found: readonly Id<"vers">[] = [];
+    for (let generation = [this.unit.version]; generation.length > 0; ) {
+      const versions = await Promise.all(generation.map((id) => this.require(designVersions, id)));
+      const parents = versions.flatMap((it) => it.parents).map((it) => it.version);
       const known = found.length;
-      found = this.limit(list, distinct([...found, ...parents]));
+      found = this.limit("remixed designs", distinct([...found, ...parents]));
       generation = found.slice(known);
     }
-    return found;
+    return await Promise.all(found.map((id) => this.design(id)));
   }
 
-  private async materialsAndCertificates(lots: readonly Id<"lot">[]) {
+  private async materialsAndCertificates(unit: Id<"unit">, lots: readonly Id<"lot">[]) {
     const materials = await Promise.all(lots.map((id) => this.material(id)));
-    const records = materials.flatMap((it) => [it, ...it.origins]).map((it) => it.record);
-    const own = this.eventsOf("unit.certified").map((it) => it.certificate);
+    const records = materials.map((it) => it.record);
+    const own = this.details
+      ? this.eventsOf("unit.certified").map((it) => it.certificate)
+      : ((await this.get(unitCertificates, unit)) ?? []);
     // Failed certificates come before passed ones, so that the limit does not hide them.
-    const ofLots = [...records.flatMap((it) => it.findings), ...records.flatMap((it) => it.certificates)];
-    const ids = this.limit("certificates", distinct([...own, ...ofLots]));
+    const failed = [this.unit, ...records].flatMap((it) => it.findings);
+    const ids = this.limit("certificates", distinct([...failed, ...own, ...records.flatMap((it) => it.certificates)]));
     return [materials, await Promise.all(ids.map((id) => this.certificate(id)))] as const;
   }
 
   private async material(id: Id<"lot">): Promise<PassportMaterial> {
-    const parentsOf = async (child: Id<"lot">) => (await this.require(publicLots, child)).parents;
-    const [lot, origins] = await Promise.all([this.lot(id), this.ancestors("source lots", id, parentsOf)]);
-    return { ...lot, origins: await Promise.all(origins.map((it) => this.lot(it))) };
-  }
-
-  private async lot(id: Id<"lot">): Promise<PassportLot> {
     const record = await this.require(publicLots, id);
-    return { id, record, supplier: record.supplier && (await this.party(record.supplier)) };
+    return { id, record, suppliers: await Promise.all(record.suppliers.map((it) => this.party(it))) };
   }
 
   private async certificate(id: Id<"cert">): Promise<PassportCertificate> {
@@ -420,7 +416,7 @@ class ProductReader {
       Promise.all(ids.map(async (it) => (await this.require(publicUnits, it)).serial));
     const recorded = this.limit("service records", this.eventsOf("service.recorded"));
     const [usage, ...services] = await Promise.all([
-      readUsage(async (space, key) => (await this.source.read(space, key)).value, id, this.unit.version),
+      this.details ? readUsage(this.get, id, this.unit.version) : NO_USAGE,
       ...recorded.map(async ({ time, work, summary, totals, ...event }) => ({
         ...{ time, work, summary, totals },
         organisation: await this.party(event.organisation),
@@ -433,15 +429,6 @@ class ProductReader {
     ).length;
     const histories = usage.meters.map((it) => meterHistory(this.items, it.meter));
     return { ...usage, histories, services, decreases };
-  }
-
-  private async laterLife(id: Id<"unit">): Promise<LaterLife<PassportParty>> {
-    const { source } = this;
-    return await readLaterLife(
-      async (space, key) => (await source.read(space, key)).value,
-      (it) => this.party(it),
-      id,
-    );
   }
 
   private async seals(unit: Id<"unit">): Promise<readonly PassportSeal[]> {
@@ -462,16 +449,9 @@ class ProductReader {
     return { ...recall, issuer, refundsUntil: fund.value?.until };
   }
 
-  /** The verified digital thread shows whether there is a code to read. */
-  private async code(unit: Id<"unit">): Promise<ScratchCode | undefined> {
-    const hasCode = this.items.some((it) => isEventName(it.kind, "unit.codeRegistered"));
-    return hasCode ? (await this.source.read(scratchCodes, unit)).value : undefined;
-  }
-
-  /** As for the code, the digital thread shows whether there is a GTIN to read. */
-  private async gtin(unit: Id<"unit">): Promise<UnitGtin | undefined> {
-    if (!this.items.some((it) => isEventName(it.kind, "unit.gtinAssigned"))) return undefined;
-    return await unitGtin({ get: async (space, key) => (await this.source.read(space, key)).value }, unit);
+  /** Saves a proof if the verified digital thread shows that there is no entry to read. */
+  private mayHave(event: ThreadEventName): boolean {
+    return this.details === undefined || this.items.some((it) => it.kind === event);
   }
 
   private async relatedUnit(id: Id<"unit">): Promise<RelatedUnit> {
@@ -500,14 +480,9 @@ class ProductReader {
   }
 
   private async party(id: Id<"acct">): Promise<PassportParty> {
-    const { source } = this;
     const record = await this.require(participants, id);
     if (isPrivatePerson(record)) return { id, name: PRIVATE_CUSTOMER, country: "", isSuspended: false };
-    const name = await provenName(
-      source.chain,
-      async (space, key) => (await source.read(space, key)).value,
-      id,
-    );
+    const name = await provenName(this.source.chain, this.get, id);
     return { id, name, country: record.country, isSuspended: record.status === "SUSPENDED" };
   }
 

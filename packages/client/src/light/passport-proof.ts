@@ -22,9 +22,16 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { type Attachment, type Keyspace, type LedgerHeader, publicUnits, storeKey } from "@touchmark/state";
+import {
+  type Attachment,
+  isPassportEvent,
+  type Keyspace,
+  type LedgerHeader,
+  storeKey,
+  unitDetails,
+} from "@touchmark/state";
 import { type AuthenticitySubject, parseSubject, subjectToText } from "./authenticity.ts";
-import { isPublicEvent, type ProvenThread, verifyThread } from "./digital-thread.ts";
+import { type ProvenThread, verifyThread } from "./digital-thread.ts";
 import { HEAD_KEY, LightClient, type LightOptions, PORTABLE_CRYPTO, type Proven } from "./light-client.ts";
 import { readPassport } from "./passport.ts";
 import { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
@@ -89,7 +96,7 @@ export async function exportPassport(
   const changes = await fetchSetChanges(api, last.finality.epoch);
   const fields = { format: FORMAT, chainId: trusted.chainId, subject: subjectToText(subject), first, last };
   // A node in public mode also discloses owners and prices, which do not belong in a file that is passed on.
-  const thread = source.items.map((it) => (isPublicEvent(it.kind) ? it : { ...it, disclosed: undefined }));
+  const thread = source.items.map((it) => (isPassportEvent(it.kind) ? it : { ...it, disclosed: undefined }));
   return {
     header: toJson(header, fields),
     changes: changes.map((it) => toJson(setChange, it)),
@@ -175,7 +182,7 @@ export class PassportProof implements PassportSource {
 
   async thread(id: Id<"unit">): Promise<ProvenThread> {
     const { items } = this;
-    const { value: unit, height } = await this.read(publicUnits, id);
+    const { value: unit, height } = await this.read(unitDetails, id);
     if (
       unit === undefined ||
       items.length !== unit.seq ||

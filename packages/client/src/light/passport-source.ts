@@ -1,6 +1,6 @@
 /** The proven data behind a passport. It comes from a node, or from a proof file (passport-proof.ts). */
 import { bytesToHex, type Id } from "@touchmark/core";
-import { type Attachment, type Keyspace, type LedgerHeader, publicUnits, storeKey } from "@touchmark/state";
+import { type Attachment, type Keyspace, type LedgerHeader, unitDetails, storeKey } from "@touchmark/state";
 import { ApiError } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import type { LightApi } from "../http/light-api.ts";
@@ -48,7 +48,7 @@ export class NodePassportSource implements PassportSource {
     const { api, chain } = this;
     // `readThread` proves the unit again whenever the unit gains events while they are read.
     const read: PassportSource["read"] = async (space, key) => {
-      await this.prove(storeKey(publicUnits, unit));
+      await this.prove(storeKey(unitDetails, unit));
       return await this.read(space, key);
     };
     const thread: PassportApi["thread"] = (id, page) => this.retry(() => api.thread(id, page));

@@ -1,10 +1,10 @@
 /** Reads a unit's passport. Either everything in it is proven, or it shows no product at all. */
 import { durationBetween, type Id, MINUTE } from "@touchmark/core";
 import {
-  isEventName,
+  CHALLENGE_EVENTS,
   type Keyspace,
-  publicJobs,
   publicSeals,
+  publicUnits,
   sealSlots,
   type UnitGtin,
 } from "@touchmark/state";
@@ -18,11 +18,11 @@ import {
   verifyAuthenticity,
   withUnprovenRecord,
 } from "./authenticity.ts";
-import type { ProvenThread } from "./digital-thread.ts";
 import { findUnitByGtin } from "./gtins.ts";
 import type { ReadOptions } from "./light-client.ts";
 import { type Product, readProduct } from "./passport-product.ts";
 import type { PassportSource } from "./passport-source.ts";
+import { unlessRestricted } from "./unit-access.ts";
 
 export interface Passport {
   readonly authenticity: Authenticity;
@@ -38,6 +38,8 @@ export interface PassportOptions {
    * are read. A detail that fails verification still makes the final result "unverified".
    */
   readonly onResult?: (authenticity: Authenticity) => void;
+  /** Also reads what only the unit's parties may see, if the node allows it. Never use it for a public document. */
+  readonly asParty?: boolean;
 }
 
 /** An older chip challenge no longer shows that the item is present. */
@@ -47,14 +49,14 @@ const PRESENCE_AGE_MAX = 5n * MINUTE;
 export async function readPassport(
   source: PassportSource,
   subject: AuthenticitySubject,
-  { onResult }: PassportOptions = {},
+  { onResult, asParty = false }: PassportOptions = {},
 ): Promise<Passport> {
   let failure: NodeFailure | undefined;
   const record = (error: unknown): undefined => {
     if (!(error instanceof ClientError || error instanceof ApiError)) throw error;
     failure ??= error;
   };
-  const history = await readHistory(source, subject).catch(record);
+  const history = await readHistory(source, subject, asParty).catch(record);
   // The check also runs after a failure, because a proven clone is worse than an unproven record.
   const read: ProvenReader["read"] = (space, key, options) =>
     readSince(source, space, key, options).catch((error: unknown) => {
@@ -62,15 +64,12 @@ export async function readPassport(
       throw error;
     });
   const authenticity = await verifyAuthenticity({ read }, history?.subject ?? withoutPresence(subject));
-  // A node has no digital thread for a unit that is proven not to exist.
   if (authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND"))
     return { authenticity, product: undefined, failure: undefined };
   let product: Product | undefined;
-  if (failure === undefined && history?.thread !== undefined && authenticity.unit !== undefined) {
+  if (failure === undefined && history?.item !== undefined) {
     onResult?.(authenticity);
-    product = await readProduct(source, authenticity.unit, history.thread, authenticity.recalls).catch(
-      record,
-    );
+    product = await readProduct(source, { ...history.item, asParty }, authenticity.recalls).catch(record);
   }
   if (failure === undefined) return { authenticity, product, failure };
   const id = subjectToText(subject);
@@ -97,34 +96,30 @@ async function readSince<K, V>(
   throw new ClientError("STALE", space.name, `got height ${proven.height}, expected at least ${minHeight}`);
 }
 
-/** Verifies the digital thread. The returned subject keeps a successful challenge only if the thread confirms it. */
-async function readHistory(source: PassportSource, subject: AuthenticitySubject) {
-  const unit = await unitOf(source, subject);
-  if (unit === undefined) return { subject: withoutPresence(subject), thread: undefined };
-  const thread = await source.thread(unit);
+/** Verifies the digital thread. The returned subject keeps a successful challenge only if the ledger confirms it. */
+async function readHistory(source: PassportSource, subject: AuthenticitySubject, asParty: boolean) {
+  const id = await unitOf(source, subject);
   // The authenticity check reads one entry at a time, and will find these two in the cache.
-  const [{ time }] = await Promise.all([
-    source.read(sealSlots, unit),
-    source.read(publicJobs, thread.unit.job),
-  ]);
-  if (!("seal" in subject) || subject.challenge?.kind !== "executed") return { subject, thread };
-  const event = findChallenge(thread, subject.challenge.height);
-  if (event === undefined) {
-    const detail = "the unit's digital thread does not have the challenge";
-    return { subject: { seal: subject.seal, challenge: { kind: "failed", detail } } as const, thread };
+  const [proven] = id ? await Promise.all([source.read(publicUnits, id), source.read(sealSlots, id)]) : [];
+  if (id === undefined || proven?.value === undefined) return { subject: withoutPresence(subject), item: undefined };
+  const { value: unit, time } = proven;
+  // N-820: the proven entry decides whether there must be a digital thread, whatever the node answers.
+  const thread = unit.passport === "open" || asParty ? await unlessRestricted(unit, source.thread(id)) : undefined;
+  const item = { id, unit: thread?.unit ?? unit, thread };
+  if (!("seal" in subject) || subject.challenge?.kind !== "executed") return { subject, item };
+  const { height } = subject.challenge;
+  // The kind and height of an event are proven even if its fields are private.
+  const event = thread?.items.find((it) => it.height === height && CHALLENGE_EVENTS.includes(it.kind)) ?? unit.lastChallenge;
+  if (event === undefined || event.height < height) {
+    const detail = "the unit's records do not have the challenge";
+    return { subject: { seal: subject.seal, challenge: { kind: "failed", detail } } as const, item };
   }
   const isRecent = event.time >= time || durationBetween(event.time, time) <= PRESENCE_AGE_MAX;
-  return { subject: isRecent ? subject : withoutPresence(subject), thread };
+  return { subject: isRecent && event.height === height ? subject : withoutPresence(subject), item };
 }
 
 async function unitOf(source: PassportSource, subject: AuthenticitySubject): Promise<Id<"unit"> | undefined> {
   return "unit" in subject ? subject.unit : (await source.read(publicSeals, subject.seal)).value?.unit;
-}
-
-/** The kind and height of an event are proven even if its fields are private. */
-function findChallenge({ items }: ProvenThread, height: number) {
-  const outcomes = ["seal.proven", "seal.suspected", "seal.tampered"] as const;
-  return items.find((it) => it.height === height && isEventName(it.kind, ...outcomes));
 }
 
 /** Keeps a failed challenge, which always counts against the item. */

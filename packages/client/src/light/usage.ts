@@ -4,6 +4,7 @@ import type { ThreadEntry } from "@touchmark/api";
 import type { Id, Nanos } from "@touchmark/core";
 import {
   ASSEMBLY_DEPTH_MAX,
+  assemblyCounters,
   faultsOf,
   type Keyspace,
   METERS,
@@ -11,11 +12,11 @@ import {
   meterStateOf,
   meterUsageOf,
   NO_UNIT_USAGE,
-  publicUnits,
   type ServicePlan,
   servicePlans,
   type UnitFault,
   type UsageChain,
+  unitDetails,
   unitUsage,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
@@ -53,13 +54,21 @@ function inconsistent(): ClientError {
   return new ClientError("UNPROVEN", "unit usage", "the records of the unit and its assembly do not agree");
 }
 
-async function readChain(get: Get, id: Id<"unit">, depth = 0): Promise<UsageChain> {
-  const [unit, record = NO_UNIT_USAGE] = await Promise.all([get(publicUnits, id), get(unitUsage, id)]);
-  if (unit === undefined || depth > ASSEMBLY_DEPTH_MAX) throw inconsistent();
-  if (unit.parent !== undefined) return [record, ...(await readChain(get, unit.parent, depth + 1))];
+async function readChain(get: Get, id: Id<"unit">): Promise<UsageChain> {
+  const [unit, own = NO_UNIT_USAGE] = await Promise.all([get(unitDetails, id), get(unitUsage, id)]);
+  if (unit === undefined) throw inconsistent();
+  let chain: UsageChain = [own];
+  let top = { counterHandle: unit.counterHandle, installedAt: own.installedAt };
+  while (top.counterHandle !== undefined) {
+    if (chain.length > ASSEMBLY_DEPTH_MAX) throw inconsistent();
+    const assembly = await get(assemblyCounters, top.counterHandle);
+    if (assembly === undefined) break;
+    chain = [...chain, assembly];
+    top = assembly;
+  }
   // The entries can be from different blocks. An offset without its parent would understate the total.
-  if (record.installedAt !== undefined) throw inconsistent();
-  return [record];
+  if (top.installedAt !== undefined) throw inconsistent();
+  return chain;
 }
 
 export function meterStatuses(chain: UsageChain, plan: ServicePlan | undefined): readonly MeterStatus[] {

@@ -56,7 +56,7 @@ export function parseEntryKey(text: string): Uint8Array | undefined {
 
 /** L-36: the key of the entry that publishes part of this record. Undefined if its keyspace has no projection. */
 export function projectionKeyOf(key: Uint8Array): Uint8Array | undefined {
-  const projection = ENTITIES.find((it) => it.number === numberOfKey(key))?.projection;
+  const projection = ENTITIES.find((it) => it.number === numberOfKey(key))?.projections?.[0];
   return projection && projectedKey(projection, key);
 }
 

@@ -1,7 +1,7 @@
 import type { ThreadEntry as Item } from "@touchmark/api";
-import { Epoch, encode, Height, toId, utf8ToBytes } from "@touchmark/core";
+import { Epoch, encode, Height, Nanos, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { MemoryStore, type PublicUnit, publicUnits, StateStore, storeKey } from "@touchmark/state";
+import { MemoryStore, type UnitDetails, unitDetails, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { newLedgerSecret } from "../../src/keys/keys.ts";
 import { readThread, type ThreadSource } from "../../src/light/digital-thread.ts";
@@ -20,12 +20,14 @@ const by = toId("acct", digestOf("by").slice(0, 20));
 const noted = (at: number, text?: string) => notedAt(unit, at, text);
 
 /** The public state entry of a unit with these events. */
-function entryOf(items: readonly Item[]): PublicUnit {
+function entryOf(items: readonly Item[]): UnitDetails {
   const id = <Kind extends "job" | "vers">(kind: Kind) => toId(kind, digestOf(kind).slice(0, 20));
   return {
     ...{ job: id("job"), version: id("vers"), kit: undefined, maker: by, serial: "1", fingerprints: [] },
-    ...{ quality: "PASS", parent: undefined, slot: undefined, children: [], bestBefore: undefined },
-    ...{ flag: "none", compromisedSeal: undefined, unsealedSlots: [], ...threadOf(items), status: "LIVE" },
+    ...{ quality: "PASS", parts: [], bestBefore: undefined },
+    ...{ flag: "none", compromisedSeal: undefined, unsealedSlots: [],
+    ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
+    ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined }, ...threadOf(items), status: "LIVE" },
   };
 }
 
@@ -35,8 +37,8 @@ function nodeWith(
   actual: readonly Item[],
   signers = VALIDATORS,
 ): LightSource & ThreadSource {
-  const key = storeKey(publicUnits, unit);
-  const value = encode(publicUnits.value, entryOf(actual));
+  const key = storeKey(unitDetails, unit);
+  const value = encode(unitDetails.value, entryOf(actual));
   const store = new MemoryStore();
   const { commitment, head } = StateStore.create({ ...CRYPTO, secret: newLedgerSecret() }, store, [
     { key, value },
@@ -107,9 +109,9 @@ test("N-123 events that occur during reading are included", async () => {
 
 test("N-87 a valid proof of a different entry is rejected", async () => {
   const node = nodeWith(EVENTS, EVENTS);
-  const other = { ...node, proof: () => node.proof(storeKey(publicUnits, unit)) };
+  const other = { ...node, proof: () => node.proof(storeKey(unitDetails, unit)) };
   const point = { chainId: CHAIN.chainId, epoch: Epoch.of(0), validators: keysOf(VALIDATORS) };
   const light = new LightClient(other, point, CRYPTO);
   const wanted = toId("unit", digestOf("another unit").slice(0, 20));
-  await expect(light.read(publicUnits, wanted)).rejects.toMatchObject({ code: "UNPROVEN" });
+  await expect(light.read(unitDetails, wanted)).rejects.toMatchObject({ code: "UNPROVEN" });
 });

@@ -10,7 +10,7 @@ import { depositToChannel, disclose, linkClients, withdrawFromChannel } from "@t
 import { hashFile } from "@touchmark/tasks/files";
 import { createLot, inspectUnits } from "@touchmark/tasks/production";
 import { acceptOrder, createOrder } from "@touchmark/tasks/trade";
-import { installUnit } from "@touchmark/tasks/units";
+import { installUnit, setNamingConsent } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -123,6 +123,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
 async function buyMaterial(actors: Actors): Promise<Id<"lot">> {
   const [sue, { standard }] = await Promise.all([actors.as("sue"), equipMaker(actors, "max")]);
   const programme = await setUpProgramme(actors, standard);
+  await setNamingConsent(sue, {});
   const { lot } = await createLot(sue, { material: MATERIAL, quantity: parseMeasurement("40kg"), programme });
   return await handOverLot(sue, await actors.as("mia"), lot, { amount: MATERIAL_PRICE, currency: CURRENCY });
 }

@@ -3,7 +3,7 @@
 import { NAMES_MAX, type NamesResponse } from "@touchmark/api";
 import { equalBytes, type Id } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import { listAudienceOf, programmes, publicLots, routeOf, type StateView } from "@touchmark/state";
+import { listAudienceOf, lots, programmes, routeOf, type StateView } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
@@ -63,12 +63,12 @@ function matching(kind: string, text: string, isPrefix: boolean): Matching {
   };
 }
 
-/** N-174: a lot's supplier and certifier must find it to recall or block it. Its public record leads to both. */
+/** N-174: a lot's supplier and certifier must find it to recall or block it. */
 function isResponsibleFor(state: StateView, participant: Id<"acct"> | undefined, id: Id<"lot">): boolean {
-  const lot = state.get(publicLots, id);
-  if (participant === undefined || lot?.supplier === undefined) return false;
+  const lot = state.get(lots, id);
+  if (participant === undefined || lot === undefined || lot.parents.length > 0) return false;
   const certifier = lot.programme && state.get(programmes, lot.programme)?.certifier;
-  return [lot.supplier, certifier].some((it) => it !== undefined && equalBytes(it, participant));
+  return [...lot.producers, certifier].some((it) => it !== undefined && equalBytes(it, participant));
 }
 
 /** The newest version of each design, among the available versions if there are any. */

@@ -36,7 +36,7 @@ interface Ledger {
 }
 
 /** Ada registers a design. Ben prints one unit for stock and adds `notes` notes to it. */
-export async function printUnit({ loop, chain }: Ledger, notes: number): Promise<Id<"unit">> {
+export async function printUnit({ loop, chain }: Ledger, notes: number, passport?: "restricted"): Promise<Id<"unit">> {
   const { builder } = loop;
   const send = async (sender: string, ...ops: readonly Op[]) => {
     const height = await loop.commit([builder.transaction(sender, ops, builder.nextTime)]);
@@ -68,7 +68,7 @@ export async function printUnit({ loop, chain }: Ledger, notes: number): Promise
   } as const;
   const dueBy = Nanos.of(builder.nextTime + DAY);
   const plan = { purpose, machine, lots: [], qty: 1, settingsDigest: digestOf("settings"), dueBy };
-  const job = toId("job", idIn(await send("Ben", { kind: "job.open", ...plan }), "job"));
+  const job = toId("job", idIn(await send("Ben", { kind: "job.open", ...plan, passport }), "job"));
   const output = [{ serial: "B-1", fingerprints: [], bestBefore: undefined }];
   const produced = await send(
     "printer",

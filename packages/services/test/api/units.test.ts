@@ -3,7 +3,15 @@ import { Api } from "@touchmark/client";
 import { verifyThread } from "@touchmark/client/light";
 import { fromJson, idToText, isRejection, must, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { storeKey, unitEvents, units } from "@touchmark/state";
+import {
+  publicUnits,
+  storeKey,
+  unitDetails,
+  unitEvents,
+  unitUsage,
+  unitWarranties,
+  units,
+} from "@touchmark/state";
 import { expect, test } from "vitest";
 import { call, problem, startNode } from "./node.ts";
 import { printUnit } from "./print-unit.ts";
@@ -54,4 +62,15 @@ test("N-160 in members mode, an anonymous caller gets only digests of private ev
   await expect(stored).rejects.toMatchObject({ code: "SIGN_IN_REQUIRED" });
   const thread = must(node.chain.view.get(units, unit), "the unit");
   expect(verifyThread(node.loop.builder.start.chain, thread, items)).toBeUndefined();
+});
+
+test("U-23 in members mode, a label opens neither the digital thread nor the details of a restricted passport", async () => {
+  const node = await startNode({ access: "members" });
+  const [unit, api] = [await printUnit(node, 0, "restricted"), new Api({ url: node.url })];
+  expect((await api.proof(storeKey(publicUnits, unit))).value).toBeDefined();
+  const denied = { code: "SIGN_IN_REQUIRED" };
+  await expect(api.thread(unit)).rejects.toMatchObject(denied);
+  for (const space of [unitDetails, unitUsage, unitWarranties])
+    await expect(api.proof(storeKey(space, unit))).rejects.toMatchObject(denied);
+  expect(await problem(call(node.url, `/v1/units/${idToText("unit", unit)}/maintenance`))).toBe("401 SIGN_IN_REQUIRED");
 });

@@ -218,14 +218,14 @@ export class RunContext implements Context {
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
     this.work.chargeRecord("write", keyspace.value, value);
-    if (keyspace.projection !== undefined) this.work.charge(WORK.projection);
+    if (keyspace.projections !== undefined) this.work.charge(WORK.projection);
     if (this.isBeforeLatestVersion) {
       const format = Math.max(versionOf(keyspace.key, key), versionOf(keyspace.value, value));
       this.assertActive(keyspace.name, "record", keyspace.number, format);
     }
     if (this.validatesOutput) {
       encode(keyspace.value, value);
-      keyspace.projection?.encode(value);
+      for (const projection of keyspace.projections ?? []) projection.encode(value);
     }
     this.overlay.put(keyspace, key, value);
   }

@@ -170,6 +170,8 @@ export interface EventDefinition<F extends Fields = Fields, Name extends string 
   /** The encoding of the event in a receipt. */
   readonly schema: Schema<Named>;
   readonly visibility: Visibility<TupleOf<F>>;
+  /** N-160: every reader of a unit's digital thread gets this event's fields there. */
+  readonly isOnPassport?: true;
 }
 
 export function event<const F extends Fields, Name extends string = string>(

@@ -10,6 +10,7 @@ import {
   optional,
   Quantity,
   text,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -21,6 +22,7 @@ import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { lotId } from "./materials.ts";
 import { orders } from "./orders.ts";
+import { passportKind } from "./units.ts";
 
 export const jobId = idSchema("job");
 const JOB_LOTS_MAX = 16;
@@ -70,10 +72,12 @@ const job = tuple({
   region: optional(text(0, 32)),
   dueBy: Nanos.schema,
   status: choice(["OPEN", "RUNNING", "COMPLETED", "ABORTED"]),
+  /** U-23: the maker's choice for the job's units, if it made one. */
+  passport: trailing(passportKind),
 });
 export type Job = ValueOf<typeof job>;
 
-/** U-21: the part of a job that anyone may read. */
+/** U-21: the part of a job that an open passport shows. */
 const publicJob = tuple({
   maker: acct,
   isTest: boolean,
@@ -83,7 +87,7 @@ const publicJob = tuple({
   lots: list(lotId, 0, JOB_LOTS_MAX),
 });
 export type PublicJob = ValueOf<typeof publicJob>;
-export const publicJobs = keyspace("publicJobs", 124, jobId, publicJob, "public");
+export const publicJobs = keyspace("publicJobs", 124, jobId, publicJob, "label");
 
 function toPublicJob({ maker, type, version, kit, machine, lots }: Job): PublicJob {
   return { maker, isTest: type === "test", version, kit, machine, lots: lots.map((it) => it.lot) };

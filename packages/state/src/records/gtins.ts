@@ -1,11 +1,11 @@
 /** GS1 identifiers: company prefixes, and the GTINs that units and lots carry under them. */
 import { equalBytes, integer, list, text, tuple, type ValueOf, where } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { keyParties } from "../store/visibility.ts";
+import { canRead, isAmong, keyParties } from "../store/visibility.ts";
 import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
-import { lotId } from "./materials.ts";
-import { unitId } from "./units.ts";
+import { lotId, lots } from "./materials.ts";
+import { namingConsents, unitId } from "./units.ts";
 
 const GTIN_DIGITS = 14;
 export const PREFIX_DIGITS_MIN = 4;
@@ -92,13 +92,23 @@ export type GtinOrigin = ValueOf<typeof origin>;
 export const serialFields = { gtin: gtinSchema, serial: gs1Text } as const;
 const unitGtin = tuple({ ...serialFields, ...originFields });
 export type UnitGtin = ValueOf<typeof unitGtin>;
-export const unitGtins = keyspace("unitGtins", 503, unitId, unitGtin, "public");
+export const unitGtins = keyspace("unitGtins", 503, unitId, unitGtin, "label");
 export const gtinUnits = keyspace("gtinUnits", 504, tuple(serialFields), unitId, "public");
 
 export const batchFields = { gtin: gtinSchema, batch: gs1Text } as const;
 const lotGtin = tuple({ ...batchFields, ...originFields });
 export type LotGtin = ValueOf<typeof lotGtin>;
-export const lotGtins = keyspace("lotGtins", 505, lotId, lotGtin, "public");
+export const lotGtins = keyspace("lotGtins", 505, lotId, lotGtin, {
+  who: "The brand, and the producers and readers of the lot",
+  includes: (member, { key, value }) =>
+    isAmong(member, [value?.brand, ...(member.state.get(lots, key)?.producers ?? [])]) || canRead(member, lots, key),
+  // U-25: a GTIN names its brand.
+  shared: {
+    when: { label: "if the brand has consented to be named" },
+    audience: (state, { value }) =>
+      value === undefined || state.get(namingConsents, value.brand) === true ? "label" : undefined,
+  },
+});
 export const gtinLots = keyspace("gtinLots", 506, tuple(batchFields), lotId, "public");
 
 /**

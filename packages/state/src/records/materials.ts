@@ -43,6 +43,8 @@ const lot = tuple({
   owner: acct,
   /** Sorted ids: the participant that registered or merged the lot, and the producers of any merged lots. */
   producers: list(acct, 1, PRODUCERS_MAX),
+  /** U-25: those who registered its material, if they had consented to be named. */
+  suppliers: list(acct, 0, PRODUCERS_MAX),
   class: className,
   unit: unitName,
   /** B-1: registered = left + consumed + moved (to other lots) + lost, and reserved ≤ left. */
@@ -73,27 +75,19 @@ const lot = tuple({
 });
 export type Lot = ValueOf<typeof lot>;
 
-/** U-21: the part of a lot that anyone may read. */
+/** U-21: the summary of a lot and its ancestors that an open passport shows. A programme would name the supplier. */
 const publicLot = tuple({
-  /** Absent for a split or merged lot, whose suppliers are those of its parents. */
-  supplier: optional(acct),
+  suppliers: list(acct, 0, PRODUCERS_MAX),
   class: className,
-  programme: optional(programmeId),
-  parents: list(lotId, 0, PARENTS_MAX),
   certificates: list(certificateId, 0, CERTIFICATES_MAX),
   findings: list(certificateId, 0, CERTIFICATES_MAX),
   producedAt: Nanos.schema,
   bestBefore: optional(Nanos.schema),
   isBlocked: boolean,
-  ...recyclingFields,
+  recycledBps: recyclingFields.recycledBps,
 });
 export type PublicLot = ValueOf<typeof publicLot>;
-export const publicLots = keyspace("publicLots", 41, lotId, publicLot, "public");
-
-/** The producers of a merged lot include its owner, so they are not published. */
-function toPublicLot(record: Lot): PublicLot {
-  return { ...record, supplier: record.parents.length === 0 ? record.producers[0] : undefined };
-}
+export const publicLots = keyspace("publicLots", 41, lotId, publicLot, "label");
 
 const lotSpace = keyspace(
   "lots",
@@ -104,7 +98,7 @@ const lotSpace = keyspace(
     isAmong(member, [it.owner, it.offer?.to]),
   ),
 );
-export const lots = entity(withProjection(lotSpace, publicLots, toPublicLot), {
+export const lots = entity(withProjection(lotSpace, publicLots, (it) => it), {
   noun: "lot",
   columns: ["class", "left", "unit", "status", "owner"],
   linkIndex: 12,

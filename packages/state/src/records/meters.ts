@@ -19,13 +19,13 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { keyspace, type StateView } from "../store/keyspace.ts";
-import { canRead, isAmong } from "../store/visibility.ts";
+import { isAmong, recordParties } from "../store/visibility.ts";
 import { certificateId, standardId } from "./certification.ts";
 import { versionId } from "./designs.ts";
 import { choice, countSchema, measureSchema } from "./fields.ts";
 import { acct, publicKey } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { slotName, unitId, units } from "./units.ts";
+import { isUnitParty, passportReaders, serviceAuthorisations, slotName, unitId, units } from "./units.ts";
 
 /** A fixed set, so that an assembly cannot count a part's hours under another name. */
 export const METERS = ["hours", "cycles", "kilometres", "days"] as const;
@@ -35,7 +35,6 @@ export const meterSchema = choice(METERS);
 /** MT-13: far enough below the largest safe integer that the sums of nested assemblies cannot overflow. */
 export const METER_TOTAL_MAX = 1_000_000_000_000;
 const CONDITION_LIMITS_MAX = 8;
-export const AUTHORISATIONS_MAX = 8;
 export const SERVICE_PARTS_MAX = 16;
 /** One for the unit's own plan, and one for the assembly that it was damaged in. */
 const SERVICE_CERTIFICATES_MAX = 2;
@@ -145,7 +144,21 @@ const usage = tuple({
 });
 export type UnitUsage = ValueOf<typeof usage>;
 /** A unit without an entry has NO_UNIT_USAGE, so it has the same totals as its parent. */
-export const unitUsage = keyspace("unitUsage", 201, unitId, usage, "public");
+export const unitUsage = keyspace("unitUsage", 201, unitId, usage, {
+  ...passportReaders,
+  who: `${passportReaders.who}, and the certifier of its device`,
+  includes: (member, { key, value }) => isAmong(member, [value?.device?.certifier]) || isUnitParty(member, key),
+});
+
+const publishedCounters = tuple({
+  meters: list(meterUsage, 0, METERS.length),
+  device: optional(tuple({ at: Nanos.schema, meters: list(tuple({ meter: meterSchema }), 1, METERS.length) })),
+  installedAt: optional(Nanos.schema),
+  counterHandle: optional(digestSchema),
+});
+type Counters = Pick<ValueOf<typeof publishedCounters>, "meters" | "device">;
+/** U-24: what the parts of an assembly need to compute their totals, under their `counterHandle`. */
+export const assemblyCounters = keyspace("assemblyCounters", 732, digestSchema, publishedCounters, "label");
 
 export const NO_UNIT_USAGE: UnitUsage = {
   meters: [],
@@ -155,19 +168,6 @@ export const NO_UNIT_USAGE: UnitUsage = {
   partFaults: [],
   lastService: undefined,
 };
-
-/** MT-9: an entry counts only while `owner` owns the unit. */
-export const serviceAuthorisations = keyspace(
-  "serviceAuthorisations",
-  202,
-  unitId,
-  list(tuple({ organisation: acct, owner: acct, until: Nanos.schema }), 1, AUTHORISATIONS_MAX),
-  {
-    who: "The readers of the unit and the authorised organisations",
-    includes: (member, { key, value }) =>
-      canRead(member, units, key) || isAmong(member, value?.map((it) => it.organisation) ?? []),
-  },
-);
 
 export const SERVICE_WORK = ["inspection", "maintenance", "repair", "overhaul"] as const;
 export type ServiceWork = (typeof SERVICE_WORK)[number];
@@ -192,22 +192,32 @@ const service = tuple({
   previous: optional(serviceId),
 });
 export type Service = ValueOf<typeof service>;
-export const services = entity(keyspace("services", 203, serviceId, service, "public"), {
+const serviceSpace = keyspace(
+  "services",
+  203,
+  serviceId,
+  service,
+  recordParties(
+    "The organisation, and the parties to the unit",
+    (member, it) => isAmong(member, [it.organisation]) || isUnitParty(member, it.unit),
+  ),
+);
+export const services = entity(serviceSpace, {
   noun: "service",
   columns: ["work", "unit", "organisation", "at"],
   linkIndex: 22,
 });
 
 /** A unit's usage record, followed by those of its ancestors from the nearest to the top-level assembly. */
-export type UsageChain = readonly [UnitUsage, ...UnitUsage[]];
+export type UsageChain = readonly [UnitUsage, ...Counters[]];
 
-export function usageChainOf(state: Pick<StateView, "get">, id: Id<"unit">): UsageChain {
+export function usageChainOf(state: Pick<StateView, "get">, id: Id<"unit">): readonly [UnitUsage, ...UnitUsage[]] {
   const { parent } = must(state.get(units, id), "the unit of a usage record");
   const own = state.get(unitUsage, id) ?? NO_UNIT_USAGE;
   return parent === undefined ? [own] : [own, ...usageChainOf(state, parent)];
 }
 
-export function meterUsageOf({ meters }: UnitUsage, meter: Meter): MeterUsage {
+export function meterUsageOf({ meters }: Counters, meter: Meter): MeterUsage {
   return meters.find((it) => it.meter === meter) ?? emptyMeterUsage(meter);
 }
 
@@ -216,7 +226,7 @@ function emptyMeterUsage(meter: Meter): MeterUsage {
   return { meter, total: zero, unmetered: zero, servicedAt: 0 };
 }
 
-export function hasOwnMeter({ device: own }: UnitUsage, meter: Meter): boolean {
+export function hasOwnMeter({ device: own }: Counters, meter: Meter): boolean {
   return own?.meters.some((it) => it.meter === meter) ?? false;
 }
 
@@ -228,7 +238,7 @@ export interface MeterState {
 }
 
 /** MT-5: sums the offsets up to the nearest unit that has its own device for the meter. */
-export function meterStateOf(chain: readonly UnitUsage[], meter: Meter): MeterState {
+export function meterStateOf(chain: readonly Counters[], meter: Meter): MeterState {
   let [total, unmetered] = [0, 0];
   for (const record of chain) {
     const entry = meterUsageOf(record, meter);
@@ -297,7 +307,7 @@ export function faultsOf(
 
 export const metersManifest = {
   name: "meters",
-  keyspaces: [servicePlans, unitUsage, serviceAuthorisations, services],
+  keyspaces: [servicePlans, unitUsage, serviceAuthorisations, services, assemblyCounters],
   commands: {
     meter: "Bind meter devices to units and submit their signed readings",
     service: "Plan, authorise and record the servicing of units",

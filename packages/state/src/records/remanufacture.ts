@@ -18,7 +18,7 @@ import { BPS, designId, VERSION_MATERIALS_MAX } from "./designs.ts";
 import { choice, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { unitId, units } from "./units.ts";
+import { passportReaders, unitId, units } from "./units.ts";
 
 const work = optional(tuple({ by: acct, at: Nanos.schema }));
 
@@ -32,7 +32,7 @@ const unitCondition = tuple({
 });
 export type UnitCondition = ValueOf<typeof unitCondition>;
 /** A unit without an entry is in its original condition. */
-export const unitConditions = keyspace("unitConditions", 240, unitId, unitCondition, "public");
+export const unitConditions = keyspace("unitConditions", 240, unitId, unitCondition, passportReaders);
 
 /** `in` is the unit of measurement. */
 export const materialQuantityFields = { class: className, in: unitName, quantity: Quantity.schema } as const;
@@ -54,7 +54,7 @@ export const recycledContent = keyspace(
   242,
   unitId,
   list(recycledShare, 1, VERSION_MATERIALS_MAX),
-  "public",
+  passportReaders,
 );
 
 export const coreDepositId = idSchema("core");

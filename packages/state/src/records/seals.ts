@@ -59,6 +59,17 @@ const SEAL_STATUSES = [
   "RETIRED",
 ] as const;
 
+/** N-161: the reason against a unit that each status of its seal gives. */
+export const SEAL_PROBLEMS = {
+  PROVISIONED: "SEAL_NOT_BOUND",
+  BOUND: "SEAL_NOT_ACTIVATED",
+  ACTIVE: undefined,
+  SUSPENDED: "SEAL_SUSPENDED",
+  SUSPECT: "SEAL_SUSPECT",
+  TAMPERED: "SEAL_TAMPERED",
+  RETIRED: "SEAL_RETIRED",
+} as const;
+
 const seal = tuple({
   chip: chipSchema,
   uid: uidSchema,
@@ -86,7 +97,7 @@ const seal = tuple({
 });
 export type Seal = ValueOf<typeof seal>;
 
-/** U-21: the part of a seal that anyone may read. */
+/** U-21: the part of a seal that anyone with its id may read. */
 const publicSeal = tuple({
   profile: choice(["challenge", "counter", "attested"]),
   uid: uidSchema,
@@ -96,7 +107,7 @@ const publicSeal = tuple({
   status: choice(SEAL_STATUSES),
 });
 export type PublicSeal = ValueOf<typeof publicSeal>;
-export const publicSeals = keyspace("publicSeals", 146, sealId, publicSeal, "public");
+export const publicSeals = keyspace("publicSeals", 146, sealId, publicSeal, "label");
 
 function toPublicSeal({ chip, uid, issuer, unit, slot, status }: Seal): PublicSeal {
   return { profile: chip.kind, uid, issuer, unit, slot, status };
@@ -107,7 +118,13 @@ const sealSpace = keyspace(
   140,
   sealId,
   seal,
-  recordParties("The readers of its unit, and its verifiers. Any member until it is bound", canReadSeal),
+  {
+    ...recordParties("The readers of its unit, and its verifiers. Until it is bound, its issuer and binder", canReadSeal),
+    shared: {
+      when: { label: "until it is bound" },
+      audience: (_, { value }) => (value?.unit === undefined ? "label" : undefined),
+    },
+  },
 );
 export const seals = entity(withProjection(sealSpace, publicSeals, toPublicSeal), {
   noun: "seal",
@@ -116,9 +133,11 @@ export const seals = entity(withProjection(sealSpace, publicSeals, toPublicSeal)
 });
 
 /** A bound seal records who last proved it, which identifies a holder of the unit. */
-function canReadSeal(member: Member, { unit, chip }: Seal): boolean {
+function canReadSeal(member: Member, { unit, chip, issuer }: Seal): boolean {
   const verifiers = chip.kind === "attested" ? chip.verifiers : [];
-  return unit === undefined || isAmong(member, verifiers) || canRead(member, units, unit);
+  if (unit === undefined)
+    return isAmong(member, [issuer, ...verifiers, chip.kind === "attested" ? chip.binder : undefined]);
+  return isAmong(member, verifiers) || canRead(member, units, unit);
 }
 
 /** Every UID ever provisioned. */
@@ -127,7 +146,7 @@ export const sealUids = keyspace("sealUids", 141, uidSchema, sealId, "public");
 /** The seals bound to a unit, one per slot. */
 const slots = list(tuple({ slot: slotName, seal: sealId }), 1, UNIT_SEALS_MAX);
 export type SealSlots = ValueOf<typeof slots>;
-export const sealSlots = keyspace("sealSlots", 142, unitId, slots, "public");
+export const sealSlots = keyspace("sealSlots", 142, unitId, slots, "label");
 
 /** The verifiers that have vouched for one response of an `attested` chip, while fewer than `threshold`. */
 export const attestations = keyspace(

@@ -2,9 +2,12 @@
 import {
   Amount,
   binary,
+  boolean,
   Duration,
   digestSchema,
+  equalBytes,
   Height,
+  type Id,
   idSchema,
   integer,
   list,
@@ -15,13 +18,13 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, type Member, withProjection } from "../store/keyspace.ts";
+import { keyspace, type Member, type Parties, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { priceSchema } from "./materials.ts";
+import { CERTIFICATES_MAX, priceSchema } from "./materials.ts";
 import { orders } from "./orders.ts";
 
 export const unitId = idSchema("unit");
@@ -31,6 +34,7 @@ export const MADE_CHILDREN_MAX = 16;
 export const ASSEMBLY_DEPTH_MAX = 8;
 export const FINGERPRINTS_MAX = 4;
 export const UNIT_SEALS_MAX = 8;
+export const AUTHORISATIONS_MAX = 8;
 export const slotName = text(1, 32);
 export const serialText = text(1, 64);
 /** J-5: a defect that an inspector observed, such as a crack. */
@@ -43,37 +47,88 @@ const coreCharge = tuple({ currency: currencyCode, amount: Amount.schema, term: 
 export type CoreCharge = ValueOf<typeof coreCharge>;
 export const coreChargeField = { coreCharge: trailing(coreCharge) } as const;
 
+export const PASSPORT_KINDS = ["open", "restricted"] as const;
+export const passportKind = choice(PASSPORT_KINDS);
+const unitFlag = choice(["none", "stolen", "lost"]);
+
+/** U-24: what an assembly records about its parts, named like the reasons of an authenticity result. */
+export const PART_PROBLEMS = [
+  ...["SEAL_SUSPECT", "SEAL_RETIRED_SUSPECT", "SEAL_TAMPERED", "FLAGGED_STOLEN", "FLAGGED_LOST"],
+  ...["SEAL_NOT_ACTIVATED", "SEAL_SUSPENDED", "SEAL_REMOVED", "NO_SEAL"],
+] as const;
+export type PartProblem = (typeof PART_PROBLEMS)[number];
+const partProblems = list(choice(PART_PROBLEMS), 0, PART_PROBLEMS.length);
+
 const publicFields = {
-  job: idSchema("job"),
+  /** U-23: never changes. */
+  passport: passportKind,
   version: versionId,
-  kit: optional(idSchema("kit")),
   maker: acct,
   serial: serialText,
-  /** Digests of features that identify this physical unit, such as a surface scan. */
-  fingerprints: list(digestSchema, 0, FINGERPRINTS_MAX),
+  /** The start of the day, in UTC. The exact time would identify the transaction. */
+  madeOn: Nanos.schema,
+  isTest: boolean,
   quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
-  parent: optional(unitId),
-  slot: optional(slotName),
-  children: list(tuple({ unit: unitId, slot: slotName }), 0, CHILDREN_MAX),
+  /** Certificates with the verdict FAIL. `unitCertificates` has the others. */
+  findings: list(idSchema("cert"), 0, CERTIFICATES_MAX),
   bestBefore: optional(Nanos.schema),
-  flag: choice(["none", "stolen", "lost"]),
+  flag: unitFlag,
+  /** U-24: the key of its assembly in `assemblyFlags`. */
+  flagHandle: optional(digestSchema),
   /** U-20: the first seal that was retired while it had this status. Never cleared. */
   compromisedSeal: optional(tuple({ seal: idSchema("seal"), status: choice(["SUSPECT", "TAMPERED"]) })),
   /** U-20: the slots whose activated seal was retired, until a new seal is activated there. */
   unsealedSlots: list(slotName, 0, UNIT_SEALS_MAX),
-  /** U-1: the running hash and count of the unit's events. */
-  head: digestSchema,
-  seq: countSchema,
+  /** U-24: the problems of its parts, at any depth. */
+  partProblems,
+  /** N-162: a restricted passport has no digital thread to confirm a chip's response, so it has the latest one. */
+  lastChallenge: optional(tuple({ height: Height.schema, time: Nanos.schema, handle: digestSchema })),
   status: choice(["MADE", "LIVE", "INSTALLED", "RETIRED", "SCRAPPED"]),
 } as const;
 
-/** U-21: the part of a unit that anyone may read. */
+/** U-21: the restricted passport, which anyone with the unit's id may read. */
 const publicUnit = tuple(publicFields);
 export type PublicUnit = ValueOf<typeof publicUnit>;
-export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "public");
+export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "label");
+
+const detailFields = {
+  ...publicFields,
+  job: idSchema("job"),
+  kit: optional(idSchema("kit")),
+  /** Digests of features that identify this physical unit, such as a surface scan. */
+  fingerprints: list(digestSchema, 0, FINGERPRINTS_MAX),
+  /** BM-2: absent if the version has no bill of materials. */
+  matchesBill: optional(boolean),
+  /** U-24: the key of its assembly in `assemblyCounters`. */
+  counterHandle: optional(digestSchema),
+  /** U-1: the running hash and count of the unit's events. */
+  head: digestSchema,
+  seq: countSchema,
+} as const;
+
+/** U-23: the readers of the entries that only an open passport shows. */
+export const passportReaders: Parties<{ readonly key: Id<"unit"> }> = {
+  who: "The unit's maker, the readers of the unit and of its order, and the authorised service organisations",
+  includes: (member, { key }) => isUnitParty(member, key),
+  shared: {
+    when: { label: "if the passport is open" },
+    audience: (state, { key }) => (state.get(units, key)?.passport === "restricted" ? undefined : "label"),
+  },
+};
+
+const details = tuple({
+  ...detailFields,
+  /** U-25: a hidden part has no id. */
+  parts: list(tuple({ unit: optional(unitId), slot: slotName }), 0, CHILDREN_MAX),
+});
+export type UnitDetails = ValueOf<typeof details>;
+export const unitDetails = keyspace("unitDetails", 730, unitId, details, passportReaders);
 
 const unit = tuple({
-  ...publicFields,
+  ...detailFields,
+  parent: optional(unitId),
+  slot: optional(slotName),
+  children: list(tuple({ unit: unitId, slot: slotName, isShown: boolean, problems: partProblems }), 0, CHILDREN_MAX),
   order: optional(idSchema("ordr")),
   /** Both are absent while the unit is INSTALLED. `holdersOf` then takes them from the assembly. */
   owner: optional(acct),
@@ -104,15 +159,62 @@ const unitSpace = keyspace(
     canReadUnit,
   ),
 );
-// A schema encodes only its own fields, so the projection drops the others.
+// A schema encodes only its own fields, so each projection drops the others.
 export const units = entity(
-  withProjection(unitSpace, publicUnits, (it) => it),
+  withProjection(
+    withProjection(unitSpace, publicUnits, (it) => it),
+    unitDetails,
+    (it) => ({ ...it, parts: it.children.map((part) => (part.isShown ? part : { ...part, unit: undefined })) }),
+  ),
   {
     noun: "unit",
     columns: ["serial", "status", "quality", "owner"],
     linkIndex: 10,
   },
 );
+
+/** U-23: whether the member may read all of the unit's passport, even a restricted one. */
+export function isUnitParty(member: Member, id: Id<"unit">): boolean {
+  const it = member.state.get(units, id);
+  if (it === undefined) return false;
+  const isInvolved = isAmong(member, [it.maker]) || canReadUnit(member, it) || canRead(member, orders, it.order);
+  return isInvolved || isServicer(member, id);
+}
+
+/** MT-9: whether the present owner has authorised the member for the unit or for an assembly above it. */
+export function isServicer(member: Member, id: Id<"unit">, grantors: readonly Id<"acct">[] = []): boolean {
+  const { parent, owner } = member.state.get(units, id) ?? {};
+  const grants = member.state.get(serviceAuthorisations, id) ?? [];
+  const valid = grants.filter((it) => isAmong(member, [it.organisation]) && member.now <= it.until);
+  const all = [...grantors, ...valid.map((it) => it.owner)];
+  if (parent !== undefined) return isServicer(member, parent, all);
+  return owner !== undefined && all.some((it) => equalBytes(it, owner));
+}
+
+/** MT-9: an entry counts only while `owner` owns the unit. */
+export const serviceAuthorisations = keyspace(
+  "serviceAuthorisations",
+  202,
+  unitId,
+  list(tuple({ organisation: acct, owner: acct, until: Nanos.schema }), 1, AUTHORISATIONS_MAX),
+  {
+    who: "The readers of the unit and the authorised organisations",
+    includes: (member, { key, value }) =>
+      canRead(member, units, key) || isAmong(member, value?.map((it) => it.organisation) ?? []),
+  },
+);
+
+/** U-24: the flag of an assembly, and the handle of the assembly above it. Absent if it has neither. */
+export const assemblyFlags = keyspace(
+  "assemblyFlags",
+  731,
+  digestSchema,
+  tuple({ flag: unitFlag, flagHandle: optional(digestSchema) }),
+  "label",
+);
+
+/** U-25: whether other makers' open passports may name the company as a supplier. */
+export const namingConsents = keyspace("namingConsents", 733, acct, boolean, "public");
 
 /** The maker loses access with the sale, so that it does not learn later owners and prices. */
 function canReadUnit(member: Member, it: Unit): boolean {
@@ -157,8 +259,8 @@ export const unitEvents = keyspace(
 
 export const unitsManifest = {
   name: "units",
-  keyspaces: [units, unitSerials, publicUnits, unitEvents],
-  commands: { unit: "Track serialised units and their digital threads" },
+  keyspaces: [units, unitSerials, publicUnits, unitDetails, unitEvents, assemblyFlags, namingConsents],
+  commands: { unit: "Track serialised units and their digital threads", passport: "Choose what product passports show" },
   refusals: {
     UNIT_FLAGGED: [800, "Unit is flagged as stolen or lost", "Its owner must remove the flag first."],
     UNIT_PLEDGED: [801, "Unit is pledged as collateral", "The financier must release the pledge first."],

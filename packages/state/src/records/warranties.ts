@@ -18,7 +18,7 @@ import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { priceSchema } from "./materials.ts";
-import { unitId } from "./units.ts";
+import { passportReaders, unitId } from "./units.ts";
 
 export const UNIT_WARRANTIES_MAX = 4;
 /** An arbiter and a backup. */
@@ -80,7 +80,7 @@ const warranties = tuple({
   warranties: list(warranty, 1, UNIT_WARRANTIES_MAX),
 });
 export type UnitWarranties = ValueOf<typeof warranties>;
-export const unitWarranties = keyspace("unitWarranties", 245, unitId, warranties, "public");
+export const unitWarranties = keyspace("unitWarranties", 245, unitId, warranties, passportReaders);
 
 export const warrantyClaimId = idSchema("wclm");
 export const remedySchema = choice(["none", "repair", "replacement", "refund"]);

@@ -5,7 +5,7 @@ import { type Keyspace, numberOfKey, projectedKey } from "./keyspace.ts";
 import type { Reader, Write } from "./store.ts";
 
 export interface Change {
-  readonly space: Pick<Keyspace<unknown, unknown>, "value" | "projection">;
+  readonly space: Pick<Keyspace<unknown, unknown>, "value" | "projections">;
   /** The entry's store key is at `index` in `keys`. */
   readonly keys: KeyTable;
   readonly index: number;
@@ -26,13 +26,15 @@ export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "
     if (writes === undefined) byKeyspace.set(number, [write]);
     else writes.push(write);
   };
-  changes.forEach(({ space: { projection }, value }, i) => {
+  changes.forEach(({ space: { projections }, value }, i) => {
     const key = must(keys[i], "an encoded key");
     add({ key, value: value === undefined ? undefined : values[i] });
-    if (projection === undefined) return;
-    const projected = value === undefined ? undefined : projection.encode(value);
-    const write = { key: projectedKey(projection, key), value: projected };
-    if (!isStored(reader, write)) add(write);
+    if (projections === undefined) return;
+    for (const projection of projections) {
+      const projected = value === undefined ? undefined : projection.encode(value);
+      const write = { key: projectedKey(projection, key), value: projected };
+      if (!isStored(reader, write)) add(write);
+    }
   });
   const sorted: Write[] = [];
   // The keyspace number is also the key prefix.

@@ -32,7 +32,7 @@ export interface Keyspace<K, V> {
   readonly position?: Position;
   readonly value: Schema<V>;
   readonly visibility: Visibility<Entry<K, V>>;
-  readonly projection?: Projection<V>;
+  readonly projections?: readonly Projection<V>[];
 }
 
 /** L-36: a second keyspace with the same keys, whose values the engine derives from this keyspace's values. */
@@ -100,7 +100,7 @@ export function withProjection<K, V, P>(
   assert(target.position !== "blinded", `the projection ${target.name} must not be blinded`);
   assert(space.key === target.key, `${target.name} must have the key schema of ${space.name}`);
   const projection = { number: target.number, encode: (value: V) => encode(target.value, project(value)) };
-  return { ...space, projection };
+  return { ...space, projections: [...(space.projections ?? []), projection] };
 }
 
 /** The key of the projection's entry for the record with this store key. */

@@ -31,7 +31,7 @@ const EVICTED = Symbol("evicted");
 
 /** The cached entries of one keyspace. */
 class Table {
-  readonly space: Pick<Keyspace<unknown, unknown>, "number" | "value" | "projection">;
+  readonly space: Pick<Keyspace<unknown, unknown>, "number" | "value" | "projections">;
   readonly entries = new KeyCache<unknown>();
   /** The last key looked up, compared by identity. A `put` usually follows a `get` of the same key. */
   lastKey: unknown;
@@ -68,7 +68,7 @@ function entryBytes({ space, entries }: Table, index: number, value: unknown): n
   sizeWriter.reset();
   entries.keys.write(sizeWriter, index);
   const base = ENTRY_OVERHEAD_BYTES + sizeWriter.offset;
-  const projected = space.projection === undefined ? 0 : base + space.projection.encode(value).length;
+  const projected = space.projections?.reduce((sum, it) => sum + base + it.encode(value).length, 0) ?? 0;
   space.value.write(sizeWriter, value);
   return ENTRY_OVERHEAD_BYTES + sizeWriter.offset + projected;
 }
@@ -175,7 +175,7 @@ export class Overlay implements StateView {
       const { space, entries, changed } = table;
       if (changed.size === 0) continue;
       this.undo.recorder?.push(table.undoOfChanges());
-      const isProjectionUsed = space.projection && this.tableByNumber[space.projection.number] !== undefined;
+      const isProjectionUsed = space.projections?.some((it) => this.tableByNumber[it.number] !== undefined);
       assert(isProjectionUsed !== true, "a module must not access a projection");
       changed.forEach((wasStored, index) => {
         const value = entries.values[index];

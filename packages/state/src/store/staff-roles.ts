@@ -39,6 +39,7 @@ const BIDDING: Area = { reads: ["rfqs", "bids"], events: ["rfq"] };
 const GOODS: Area = {
   reads: [
     ...["units", "seals", "sealCases", "unitMaterials", "jobs", "licences", "claims"],
+    ...["unitDetails", "unitUsage", "unitConditions", "unitWarranties", "recycledContent", "services"],
     ...["warrantyClaims", "openWarrantyClaims", "remedyOffers", "coreDeposits"],
     ...["recallSources", "jobPeriods", "jobAcknowledgements"],
     ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],
@@ -49,8 +50,8 @@ const GOODS: Area = {
 };
 
 const WORKSHOP: Area = {
-  reads: ["lots", "machineConditions", "fileRequests", "firstRequests", "gtinAuthorizations"],
-  events: ["lot", "machine", "kit", "gtin", "service"],
+  reads: ["lots", "machineConditions", "fileRequests", "firstRequests", "gtinAuthorizations", "lotGtins"],
+  events: ["lot", "machine", "kit", "gtin", "service", "meter"],
 };
 
 /** A buyer must know whether the company can pay, but needs no list of its payments. */

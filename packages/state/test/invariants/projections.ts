@@ -1,13 +1,13 @@
 /** L-36: every record's projection is stored and up to date. */
-import { bytesToHex, equalBytes, must } from "@touchmark/core";
+import { bytesToHex, equalBytes } from "@touchmark/core";
 import { ENTITIES } from "../../src/records/all.ts";
 import { projectedKey, storeKey } from "../../src/store/keyspace.ts";
 import { type Reader, readAll } from "./reader.ts";
 
 export function projectionViolations(reader: Reader): readonly string[] {
   const violations: string[] = [];
-  for (const space of ENTITIES.filter((it) => it.projection !== undefined)) {
-    const projection = must(space.projection, "a projection");
+  const all = ENTITIES.flatMap((space) => (space.projections ?? []).map((it) => [space, it] as const));
+  for (const [space, projection] of all) {
     for (const [id, record] of readAll(reader, space)) {
       const key = projectedKey(projection, storeKey(space, id));
       const stored = reader.get(key);

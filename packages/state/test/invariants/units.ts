@@ -6,6 +6,7 @@ import { isEndOfLife } from "../../src/modules/unit-lifecycle/transitions.ts";
 import { ASSEMBLY_DEPTH_MAX, type Unit, unitSerials, units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
+import { sealSlots, seals } from "../../src/records/seals.ts";
 
 export function unitViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);
@@ -46,6 +47,13 @@ function* assemblyFaults(view: StateView, id: Uint8Array, unit: Unit): Iterable<
   const parts = children.map((it) => view.get(units, it.unit));
   if (!parts.every((it) => isSameId(it?.parent, id))) yield "a part has a different parent";
   if (new Set(children.map((it) => it.slot)).size < children.length) yield "two parts share a slot";
+  for (const { unit: part, problems } of children) {
+    const { flag, partProblems = [] } = view.get(units, part) ?? {};
+    const statuses = (view.get(sealSlots, part) ?? []).map((it) => view.get(seals, it.seal)?.status);
+    const own = { FLAGGED_STOLEN: flag === "stolen", SEAL_SUSPECT: statuses.includes("SUSPECT"), SEAL_SUSPENDED: statuses.includes("SUSPENDED") };
+    for (const code of ["FLAGGED_STOLEN", "SEAL_SUSPECT", "SEAL_SUSPENDED"] as const)
+      if (problems.includes(code) !== (own[code] || partProblems.includes(code))) yield `U-24: ${code} of a part is out of date`;
+  }
   const expectedHeight = Math.max(0, ...parts.map((it) => (it?.height ?? 0) + 1));
   if (height !== expectedHeight || height > ASSEMBLY_DEPTH_MAX)
     yield `height is ${height}, expected ${expectedHeight} and within the limit`;

@@ -146,7 +146,7 @@ const ASSEMBLIES = casesOf(setUp, {
     },
     SLOT_TAKEN: (it) => it.trySend("Mia", install(it, it.liveUnit(), installed(it)[1])),
     LIST_FULL: (it) => {
-      const children = Array.from({ length: 64 }, (_, i) => ({ unit: NO_UNIT, slot: `slot ${i}` }));
+      const children = Array.from({ length: 64 }, (_, i) => ({ unit: NO_UNIT, slot: `slot ${i}`, isShown: true, problems: [] }));
       it.trySend("Mia", install(it, it.liveUnit(), plant(it, it.liveUnit(), { children })));
     },
     ASSEMBLY_TOO_DEEP: (it) => it.trySend("Mia", install(it, plant(it, it.liveUnit(), { height: 8 }))),
@@ -282,6 +282,7 @@ const ANNOTATIONS = casesOf(setUp, {
       it.trySend("Mia", ...["a", "b", "c", "d", "e"].map((text) => fingerprintOp(unit, text)));
     },
   },
+  "passport.consent": { ok: (it) => it.trySend("Mia", { kind: "passport.consent", isGiven: true }) },
   "unit.note": {
     ok: (it) => it.trySend("Mia", noteOp(it.liveUnit(), 0)),
     NOT_FOUND: (it) => it.trySend("Mia", noteOp(it.liveUnit(), 9)),

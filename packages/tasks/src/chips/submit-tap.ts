@@ -12,7 +12,14 @@ import {
 import type { ChipChallenge, LightClient } from "@touchmark/client/light";
 import { readThread, type ThreadSource } from "@touchmark/client/light";
 import { equalBytes, type Id, isRejection, portableHasher, type Txid } from "@touchmark/core";
-import { decodeTransaction, envelopeSchema, publicSeals, registry } from "@touchmark/state";
+import {
+  challengeHandle,
+  decodeTransaction,
+  envelopeSchema,
+  publicSeals,
+  publicUnits,
+  registry,
+} from "@touchmark/state";
 
 export interface TapLedger {
   readonly api: ThreadSource;
@@ -45,7 +52,11 @@ async function heightOfEvent({ api, light, timer = systemTimer }: TapLedger, sea
   const unit = (await light.read(publicSeals, seal)).value?.unit;
   for (let reads = 0; unit !== undefined && reads < THREAD_READS_MAX; reads++) {
     if (reads > 0) await timer.sleep(THREAD_READ_PAUSE_MS, new AbortController().signal);
-    const event = (await readThread(api, light, unit)).items.find((it) => equalBytes(it.cause, txid));
+    const { value: record } = await light.read(publicUnits, unit);
+    const event =
+      record?.passport === "restricted"
+        ? [record.lastChallenge].find((it) => it && equalBytes(it.handle, challengeHandle(light.chain, txid)))
+        : (await readThread(api, light, unit)).items.find((it) => equalBytes(it.cause, txid));
     if (event !== undefined) return event.height;
   }
   return undefined;

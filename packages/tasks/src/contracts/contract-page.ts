@@ -2,7 +2,7 @@
 
 import { type ContractStep, nextContractStep } from "@touchmark/api";
 import type { Suggestion } from "@touchmark/client";
-import { FAULT_TEXT, isUnrepaired, verifyAuthenticity } from "@touchmark/client/light";
+import { FAULT_TEXT, isUnrepaired, unlessRestricted, verifyAuthenticity } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
@@ -28,6 +28,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
 import type { ListedDocument } from "../trade/listed-documents.ts";
+import { namedUnits } from "../records/production-names.ts";
 
 /** Each statement needs a proof. */
 export const STATEMENTS_PAGE = 24;
@@ -65,16 +66,18 @@ export async function describeContractTerms(
 
 /** The proven faults and open recalls of a unit and its parts. The ledger allows a contract despite them. */
 export async function unitWarnings(client: TaskClient, id: Id<"unit">): Promise<readonly string[]> {
-  const [{ unit, faults }, { recalls, reasons }] = await Promise.all([
-    readUnitUsage(client, id),
+  const unit = await client.require(namedUnits, id);
+  const [usage, { recalls, reasons }] = await Promise.all([
+    unlessRestricted(unit, readUnitUsage(client, id)),
     verifyAuthenticity(client.light, { unit: id }),
   ]);
   const recalled = recalls.filter(isUnrepaired).map((it) => {
-    const subject = equalBytes(it.unit, id) ? it.serial : `The part ${it.serial} of ${unit.serial}`;
+    const subject = it.isInPart ? `A part of ${unit.serial}` : unit.serial;
     return `${subject} is recalled: ${it.record.reason}`;
   });
   return [
-    ...faults.map((it) => `${unit.serial} is not serviceable: ${FAULT_TEXT[it].toLowerCase()}.`),
+    ...(usage ? [] : [`The passport of ${unit.serial} is restricted. Ask its owner whether it is serviceable.`]),
+    ...(usage?.faults ?? []).map((it) => `${unit.serial} is not serviceable: ${FAULT_TEXT[it].toLowerCase()}.`),
     ...recalled,
     ...(reasons.some((it) => it.code === "NOT_PROVEN")
       ? [`The node did not prove whether ${unit.serial} is recalled. Check it with another node.`]

@@ -2,7 +2,7 @@
 
 import { ApiError, InputError, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
-import { NodePassportSource, threadEvents } from "@touchmark/client/light";
+import { NodePassportSource, threadEvents, unlessRestricted } from "@touchmark/client/light";
 import { formatMeasurement, measurementIn, type NamedMeasurement } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
@@ -214,10 +214,11 @@ export async function readInspections(client: TaskClient, unit: Id<"unit">) {
 export async function describeFailure(
   client: TaskClient,
   id: Id<"unit">,
-  { quality, version }: PublicUnit,
+  unit: PublicUnit,
 ): Promise<string | undefined> {
+  const { quality, version } = unit;
   if (quality !== "FAIL" && quality !== "CONCESSION") return undefined;
-  const { values = [], defect } = (await readInspections(client, id)).at(-1) ?? {};
+  const { values = [], defect } = (await unlessRestricted(unit, readInspections(client, id)))?.at(-1) ?? {};
   const results = (await client.require(designVersions, version)).characteristics.flatMap((it, at) => {
     const value = values[at];
     return value === undefined ? [] : [{ ...it, value, isWithin: it.lower <= value && value <= it.upper }];

@@ -27,6 +27,7 @@ import {
   lots,
   type Machine,
   machines,
+  PASSPORT_KINDS,
   standards,
   type Version,
 } from "@touchmark/state";
@@ -61,6 +62,14 @@ export const JOB_OPTIONS = {
   spare: field
     .integer("Spare pieces", "Also reserve material for this many failed pieces", 0, JOB_UNITS_MAX)
     .optional(),
+  passport: field
+    .choice(
+      "Passport",
+      "An open one shows materials and measurements to anyone with the label. Leave it out for open if the design is listed",
+      PASSPORT_KINDS,
+    )
+    .optional()
+    .under("Details"),
   machine: machineField({ hint: "Leave it out for your only machine that fits" })
     .optional()
     .under("Machine and material"),

@@ -45,7 +45,7 @@ async function open(
   if ((await actingMachine(client)) !== undefined)
     throw new InputError("a machine cannot open a job", "Its owner must create the job first.", "NOT_YOURS");
   const prepare = async () => {
-    const { takesLicence, ...fields } = await planJob(client, target, input);
+    const { takesLicence, ...fields } = { ...(await planJob(client, target, input)), passport: input.passport };
     await check(fields);
     const { purpose, qty: quota, dueBy: until } = fields;
     // An order from an RFQ or a firm offer can be accepted without a licence.

@@ -3,15 +3,7 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId, storageUnitOf, timeFromText } from "@touchmark/client/text";
 import { addNanos, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
-import {
-  type Lot,
-  lots,
-  programmes,
-  type PublicLot,
-  publicLots,
-  standards,
-  usedCapacity,
-} from "@touchmark/state";
+import { type Lot, lots, type PublicLot, programmes, standards, usedCapacity } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
 import type { RecordOptions } from "../fields/records.ts";
@@ -19,12 +11,12 @@ import { TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { confirmPurchase } from "../payments/sales.ts";
-import { requireActingAs } from "../records/checks.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 const LOT_FIELDS = {
   material: field.text("Material", "For example PLA").positional(),
@@ -340,10 +332,12 @@ export const cancelLot = task({
   report: "Cancelled the lot.",
 });
 
-/** A certifier may read only the public part of a lot. */
+/** A certifier may read only the summary of a lot, which has no programme. The ledger then checks the sender. */
 function certifiedLotField(isBlocked: boolean) {
-  const where = async (lot: Pick<PublicLot, "isBlocked" | "programme">, { client, isMe }: Viewer) => {
-    if (lot.isBlocked !== isBlocked || lot.programme === undefined) return false;
+  const where = async (summary: Pick<PublicLot, "isBlocked">, { client, isMe }: Viewer, id: Id<"lot">) => {
+    if (summary.isBlocked !== isBlocked) return false;
+    const lot = await getIfReadable(client, lots, id);
+    if (lot?.programme === undefined) return lot === undefined;
     const { certifier, standard } = await client.require(programmes, lot.programme);
     return isMe(certifier) || (isBlocked && isMe((await client.require(standards, standard)).body));
   };
@@ -365,8 +359,8 @@ export const blockLot = task({
   input: { lot: certifiedLotField(false), reason: field.text("Reason", "Anyone can read it") },
   execute: (client, { lot, reason: text }, run) =>
     submitWithDocument(client, run, textDocument(text), async (reason) => {
-      const record = await client.get(publicLots, lot);
-      if (record?.programme === undefined)
+      const record = await getIfReadable(client, lots, lot);
+      if (record !== undefined && record.programme === undefined)
         throw new InputError(
           `lot ${shortId("lot", lot)} has no programme, so no certifier can block it`,
           "Record the finding in a certificate.",
@@ -379,9 +373,7 @@ export const blockLot = task({
             }),
           },
         );
-      const { certifier } = await client.require(programmes, record.programme);
-      await requireActingAs(client, [certifier], "block this lot");
-      if (record.isBlocked) throw new InputError("the lot is already blocked", "", "WRONG_STATUS");
+      if ((await client.require(namedLots, lot)).isBlocked) throw new InputError("the lot is already blocked", "", "WRONG_STATUS");
       return { readers: "public", ops: op("lot.block", { lot, reason }) };
     }),
   report: ({ input, result }) => ({

@@ -1,26 +1,23 @@
 /** An order's jobs, units and seals, and who must do what next to make and deliver it. All of it is proven. */
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import {
-  bills,
   designVersions,
   type Job,
   jobs,
   type Order,
   orders,
-  type PublicUnit,
-  publicUnits,
+  type UnitDetails,
   type Version,
 } from "@touchmark/state";
 import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";
 import type { Found } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { readAssemblies } from "../trade/bills.ts";
-import { ignoreDenial } from "@touchmark/client";
+import { detailedUnits } from "../records/production-names.ts";
 
 type Reader = Pick<TaskClient, "get" | "require">;
 
-export interface SealedUnit extends Found<"unit", PublicUnit> {
+export interface SealedUnit extends Found<"unit", UnitDetails> {
   readonly seals: readonly UnitSeal[];
 }
 
@@ -35,8 +32,7 @@ export interface OrderProduction {
 }
 
 export async function readSealedUnit(client: Reader, id: Id<"unit">): Promise<SealedUnit> {
-  const entity = { ...publicUnits, noun: "unit", path: "units", idKind: "unit" } as const;
-  const [record, seals] = await Promise.all([client.require(entity, id), sealsOnUnits(client, [id])]);
+  const [record, seals] = await Promise.all([client.require(detailedUnits, id), sealsOnUnits(client, [id])]);
   return { id, record, seals };
 }
 
@@ -50,9 +46,7 @@ export async function readOrderProduction(client: Reader, id: Id<"ordr">): Promi
     client.require(designVersions, order.terms.version),
     Promise.all([...ids.values()].map(async (job) => ({ id: job, record: await client.require(jobs, job) }))),
   ]);
-  const lines = order.hasBill && (await client.get(bills, order.terms.version).catch(ignoreDenial))?.lines;
-  const assemblies = lines ? await readAssemblies(client, lines, order.units) : [];
-  const incomplete = units.filter((_, at) => assemblies[at]?.isComplete === false);
+  const incomplete = units.filter((it) => it.record.matchesBill === false);
   return { order, version, units, incomplete, jobs: found };
 }
 

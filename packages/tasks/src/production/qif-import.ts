@@ -10,6 +10,7 @@ import {
   type PublicUnit,
   publicJobs,
   publicUnits,
+  unitDetails,
   unitSerials,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -275,7 +276,8 @@ class Matcher {
     for (const serial of candidates(inFile).filter((it) => utf8Length(it) <= SERIAL_BYTES_MAX)) {
       const unit = await this.client.get(unitSerials, { maker, serial }).catch(ignoreDenial);
       const record = unit && (await this.client.get(publicUnits, unit));
-      if (unit && record && equalBytes(record.job, job ?? record.job)) return { ...record, unit };
+      const madeIn = unit && job && (await this.client.get(unitDetails, unit))?.job;
+      if (unit && record && (job === undefined || (madeIn && equalBytes(madeIn, job)))) return { ...record, unit };
     }
     return undefined;
   }

@@ -14,6 +14,8 @@ import {
   publicUnits,
   standardCodes,
   standards,
+  type UnitDetails,
+  unitDetails,
   unitSerials,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
@@ -43,6 +45,9 @@ export const namedUnits: Entity<Id<"unit">, PublicUnit> = {
   path: "units",
   idKind: "unit",
 };
+
+/** Like `namedUnits`, for a caller that is a party to the unit. */
+export const detailedUnits: Entity<Id<"unit">, UnitDetails> = { ...unitDetails, noun: "unit", path: "units", idKind: "unit" };
 
 /** Replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
 async function followDigitalLink(client: TaskClient, text: string): Promise<string> {

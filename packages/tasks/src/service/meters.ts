@@ -2,7 +2,7 @@
 
 import { type FieldsOf, InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { FAULT_TEXT, type Usage } from "@touchmark/client/light";
+import { FAULT_TEXT, type Usage, unlessDenied, unlessRestricted } from "@touchmark/client/light";
 import { formatTotals, timeToText } from "@touchmark/client/text";
 import { fromJson, hexToBytes, type Id, idToText, isRejection, portableHasher, tuple } from "@touchmark/core";
 import {
@@ -26,6 +26,7 @@ import { requireOwnRole, viewerHasRole } from "../records/checks.ts";
 import { readUnitUsage, unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { namedUnits } from "../records/production-names.ts";
 
 /** N-303: a reading with its device's signature. Anyone can carry it to a node. */
 export type SignedReading = FieldsOf<"meter.submit">;
@@ -121,7 +122,8 @@ export const bindMeter = task({
   execute: (client, { unit, device: key, shows: shown = [] }, run) =>
     run.submitOnly(async () => {
       await requireOwnRole(client, "certifier");
-      const { plan, unit: record } = await readUnitUsage(client, unit);
+      const record = await client.require(namedUnits, unit);
+      const plan = await client.get(servicePlans, record.version);
       const own = (plan?.meters ?? []).filter((it) => it.maxRate !== undefined).map((it) => it.meter);
       const other = shown.find((it) => !own.includes(it.meter));
       if (own.length === 0 || other !== undefined)
@@ -185,7 +187,9 @@ export async function signReadingNow(
 /** Throws unless the reading is newer and no lower than the last one, with both values in the error. */
 export async function checkedReading(client: TaskClient, reading: SignedReading): Promise<Op> {
   const { unit, at, values } = reading;
-  const device = await requireDevice(client, unit);
+  // Anyone may relay a reading, even without access to the unit's usage.
+  const device = await unlessDenied(requireDevice(client, unit));
+  if (device === undefined) return op("meter.submit", reading);
   const isLower = device.meters.some((last) =>
     values.some((it) => it.meter === last.meter && it.value < last.value),
   );
@@ -237,7 +241,7 @@ export const relayReadings = task({
     for (const [done, reading] of readings.toSorted((a, b) => Number(a.at - b.at)).entries()) {
       client.progress({ message: "Submitting readings", done, total: readings.length });
       const step = `${idToText("unit", reading.unit)} ${reading.at}`;
-      const last = (await client.get(unitUsage, reading.unit))?.device?.at;
+      const last = (await unlessDenied(client.get(unitUsage, reading.unit)))?.device?.at;
       const isOld = last !== undefined && reading.at <= last;
       if (submitted.has(step) || (isOld && !(await run.isSigned(step)))) continue;
       await run.submit(step, () => checkedReading(client, reading));
@@ -266,10 +270,11 @@ export const certifyTotals = task({
   execute: (client, { unit, totals, ...note }, run) =>
     submitWithDocument(client, run, noteDocument(note), async (evidence) => {
       await requireOwnRole(client, "certifier");
-      const { chain, unit: record } = await readUnitUsage(client, unit);
+      const record = await client.require(namedUnits, unit);
+      const usage = await unlessRestricted(record, readUnitUsage(client, unit));
       const lines = totals.map(({ meter, value }) => ({
         label: meter,
-        value: `${meterStateOf(chain, meter).total} → ${value}`,
+        value: `${usage ? meterStateOf(usage.chain, meter).total : "restricted"} → ${value}`,
       }));
       const notes = ["The passport shows both totals, your name and the evidence."];
       await client.confirm({ title: `Certify the totals of ${record.serial}`, lines, notes });
@@ -290,7 +295,7 @@ export const refreshLimits = task({
   examples: ["IMPELLER-1 --as mia"],
   input: unitFields({
     where: async (it, { client }) =>
-      it.parent !== undefined && (await client.get(servicePlans, it.version)) !== undefined,
+      it.status === "INSTALLED" && (await client.get(servicePlans, it.version)) !== undefined,
   }),
   execute: (_, { unit }, run) => run.submitOnly(() => op("meter.refresh", { unit })),
   report: ({ shown }) => `Applied the limits of ${shown.unit}.`,

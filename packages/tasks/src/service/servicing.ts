@@ -8,8 +8,8 @@ import {
   type Certificate,
   certificates,
   designs,
-  METER_TOTAL_MAX,
   METERS,
+  METER_TOTAL_MAX,
   machines,
   type PlannedMeter,
   SERVICE_WORK,
@@ -19,7 +19,6 @@ import {
   servicePlans,
   services,
   standards,
-  unitUsage,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { standardField } from "../fields/production.ts";
@@ -41,6 +40,7 @@ import {
   type SignedReading,
   signReadingNow,
 } from "./meters.ts";
+import { NodePassportSource, threadEvents, unlessDenied } from "@touchmark/client/light";
 
 /** Parses `temperature=2C..8C`. */
 function parseCondition(text: string): ServicePlan["conditions"][number] {
@@ -357,18 +357,13 @@ export const reportDamage = task({
   }),
 });
 
-/** The newest service records, newest first. Each names the previous one, so a node cannot omit any. */
-export async function readServiceHistory(
-  client: TaskClient,
-  unit: Id<"unit">,
-  limit: number,
-): Promise<{ readonly items: readonly Found<"srvc", Service>[]; readonly isComplete: boolean }> {
-  const items: Found<"srvc", Service>[] = [];
-  let id = (await client.get(unitUsage, unit))?.lastService;
-  while (id !== undefined && items.length < limit) {
-    const record: Service = await client.require(services, id);
-    items.push({ id, record });
-    id = record.previous;
-  }
-  return { items, isComplete: id === undefined };
+/** The newest service records, newest first. They follow the verified digital thread, so a node cannot omit any. */
+export async function readServiceHistory(client: TaskClient, unit: Id<"unit">, limit: number) {
+  const thread = await new NodePassportSource(client.api, client.light).thread(unit);
+  const events = threadEvents(thread.items, "service.recorded").toReversed();
+  const items: Found<"srvc", Omit<Service, "previous">>[] = [];
+  // U-25: only the record, which is for the parties, lists the hidden parts.
+  for (const { service: id, time: at, ...event } of events.slice(0, limit))
+    items.push({ id, record: (await unlessDenied(client.get(services, id))) ?? { ...event, at } });
+  return { items, isComplete: events.length <= limit };
 }

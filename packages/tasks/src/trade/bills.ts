@@ -9,7 +9,6 @@ import {
   type BillLines,
   bills,
   designVersions,
-  matchesBill,
   type Order,
   orders,
   type PublicUnit,
@@ -18,18 +17,20 @@ import {
   type SubOrder,
   subOrders,
   type Unit,
+  type UnitDetails,
   units,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
-import { namedUnits } from "../records/production-names.ts";
+import { detailedUnits, namedUnits } from "../records/production-names.ts";
 import { findMine } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, showOrder } from "./order-checks.ts";
+import { readUnitLinks } from "@touchmark/client/light";
 
 export interface BillPart {
   readonly version: Id<"vers">;
@@ -78,22 +79,22 @@ export function isInProduction({ status }: Order): boolean {
   return IN_PRODUCTION.some((it) => it === status);
 }
 
-export interface AssemblyState extends Found<"unit", PublicUnit> {
+export interface AssemblyState extends Found<"unit", UnitDetails> {
   readonly parts: readonly PublicUnit[];
   readonly isComplete: boolean;
 }
 
 /** The parts that are installed in each of these units. */
 export async function readAssemblies(
-  client: Pick<TaskClient, "require">,
-  lines: BillLines,
+  client: Pick<TaskClient, "get" | "require">,
   ids: readonly Id<"unit">[],
 ): Promise<readonly AssemblyState[]> {
   const assemblies: AssemblyState[] = [];
   for (const id of ids) {
-    const record = await client.require(namedUnits, id);
-    const parts = await Promise.all(record.children.map((it) => client.require(namedUnits, it.unit)));
-    assemblies.push({ id, record, parts, isComplete: matchesBill(lines, parts) });
+    const record = await client.require(detailedUnits, id);
+    const links = await readUnitLinks(client, id, record);
+    const parts = await Promise.all(links.parts.map((it) => client.require(namedUnits, it.unit)));
+    assemblies.push({ id, record, parts, isComplete: record.matchesBill !== false });
   }
   return assemblies;
 }
@@ -144,12 +145,12 @@ export async function readOrderParts(
   if (!lines) return [];
   const [entries = [], assemblies] = await Promise.all([
     client.get(subOrders, id),
-    readAssemblies(client, lines, order.units),
+    readAssemblies(client, order.units),
   ]);
   return await Promise.all(
     lines.map(async ({ version, qty }) => ({
       ...{ version, qty, title: await versionTitle(client, version), needed: qty * order.terms.qty },
-      installed: assemblies.reduce((sum, it) => sum + countOf(version, it), 0),
+      installed: assemblies.reduce((sum, it) => sum + (it.isComplete ? qty : countOf(version, it)), 0),
       subOrders: await Promise.all(
         entries
           .filter((it) => equalBytes(it.version, version))
@@ -226,7 +227,7 @@ async function availableParts(
 }
 
 /** For example `2.1` for the first part of the bill's second line. */
-function freeSlots({ children }: PublicUnit, line: number, count: number): readonly string[] {
+function freeSlots({ parts: children }: UnitDetails, line: number, count: number): readonly string[] {
   const names = Array.from({ length: count + children.length }, (_, at) => `${line + 1}.${at + 1}`);
   return names.filter((name) => !children.some((it) => it.slot === name)).slice(0, count);
 }
@@ -260,7 +261,7 @@ export const assembleOrder = task({
         "NOT_FOUND",
         { fix: suggest("unit.install") },
       );
-    const assemblies = await readAssemblies(client, lines, order.units);
+    const assemblies = await readAssemblies(client, order.units);
     const available = await availableParts(client, input.order, input.parts, lines);
     const installs: FieldsOf<"unit.install">[] = [];
     const missing: BillPart[] = [];
@@ -305,7 +306,7 @@ export const assembleOrder = task({
 /** BM-2: throws unless every unit of the order has the parts of its bill. */
 export async function requireAssembled(client: TaskClient, id: Id<"ordr">, order: Order): Promise<void> {
   const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
-  const incomplete = lines && (await readAssemblies(client, lines, order.units)).find((it) => !it.isComplete);
+  const incomplete = lines && (await readAssemblies(client, order.units)).find((it) => !it.isComplete);
   if (!incomplete) return;
   const counts = await Promise.all(
     lines.map(

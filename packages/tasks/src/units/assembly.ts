@@ -2,7 +2,7 @@
 
 import { op } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
-import { publicUnits, type Unit, units } from "@touchmark/state";
+import { type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
 import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-remedies.ts";
@@ -10,6 +10,7 @@ import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 const liveAndOwned = wherePrivate((it, { isMe }) => it.status === "LIVE" && isMe(it.owner));
 
@@ -45,7 +46,7 @@ export const removeUnit = task({
   input: unitFields({ label: "Part", where: wherePrivate((it) => it.parent !== undefined) }),
   execute: (client, { unit }, run) =>
     run.submitOnly(async () => {
-      const assembly = (await client.get(publicUnits, unit))?.parent;
+      const assembly = (await getIfReadable(client, units, unit))?.parent;
       if (assembly !== undefined) await confirmRemoval(client, assembly, [unit]);
       return op("unit.remove", { unit });
     }),

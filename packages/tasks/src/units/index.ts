@@ -2,6 +2,7 @@ export * from "./assembly.ts";
 export * from "./company-prefixes.ts";
 export * from "./documents.ts";
 export * from "./gtins.ts";
+export * from "./naming-consent.ts";
 export { scanSeal } from "./scan-seal.ts";
 export * from "./scratch-codes.ts";
 export * from "./seal-status.ts";

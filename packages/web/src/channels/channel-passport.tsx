@@ -1,4 +1,4 @@
-/** A channel's node needs sign-in, so its passports are pages of the app. */
+/** Passports that need sign-in are pages of the app: those of a channel, and the full ones for a unit's parties. */
 import "../passport/passport.css";
 import { type AuthenticitySubject, parseDisclosureId } from "@touchmark/client/light";
 import { idToText } from "@touchmark/core";
@@ -6,7 +6,7 @@ import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { addressOn } from "../network/address.ts";
-import { currentChain, mainChain } from "../network/chains.ts";
+import { currentChain, isInChannel, mainChain } from "../network/chains.ts";
 import { subjectWithOwnScan } from "../network/own-scan.ts";
 import { IdLookup } from "../passport/lookup.tsx";
 import { ModelButton } from "../passport/model-button.tsx";
@@ -16,11 +16,11 @@ import { DisclosePrompt } from "./disclose-prompt.tsx";
 
 function Passport({ subject }: { readonly subject: AuthenticitySubject }) {
   const { api } = useClient();
-  const request = useMemo(() => ({ subject, nodes: [api] }), [subject, api]);
+  const request = useMemo(() => ({ subject, nodes: [api], asParty: true }), [subject, api]);
   const site: Site = {
     kind: "node",
     trusted: currentChain().trusted,
-    hrefOf: (unit) => `/p/${idToText("unit", unit)}`,
+    hrefOf: (unit) => `/units/passport/${idToText("unit", unit)}`,
     // A customer cannot open this page. Only a disclosure has an address for a label.
     publicUrlOf: () => undefined,
     Model: ModelButton,
@@ -41,7 +41,7 @@ export function ChannelPassport() {
   const subject = useMemo(() => subjectWithOwnScan(text), [text]);
   return (
     <div class="passport passport-in-app stack">
-      {subject !== undefined && (
+      {subject !== undefined && isInChannel() && (
         <div class="row-between screen-only">
           <p class="muted">Only the channel's participants can open this passport.</p>
           <DisclosePrompt id={text} />

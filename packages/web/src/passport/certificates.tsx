@@ -13,11 +13,11 @@ const STATUSES: Readonly<Record<PassportCertificate["status"], readonly [string,
   REVOKED: ["Revoked", "danger"],
 };
 
-export function Certificates({ product: { certificates } }: { readonly product: Product }) {
+export function Certificates({ product: { certificates, isRestricted } }: { readonly product: Product }) {
   return (
     <Card title="Certificates">
       {certificates.length === 0 && (
-        <p class="muted small">Neither this unit nor its material has a certificate.</p>
+        <p class="muted small">{isRestricted ? "This unit has no certificate." : "Neither this unit nor its material has a certificate."}</p>
       )}
       {certificates.map((it) => (
         <Certificate {...it} />

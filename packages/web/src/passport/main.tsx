@@ -57,6 +57,7 @@ async function content() {
   const site: Site = {
     kind: "node",
     trusted: network().trusted,
+    partyHrefOf: (unit) => `/units/passport/${idToText("unit", unit)}`,
     hrefOf: (unit) => `/p/${idToText("unit", unit)}`,
     publicUrlOf: (product) => unitUrl(location.origin, product),
     Model: ModelButton,

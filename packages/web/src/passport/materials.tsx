@@ -1,9 +1,9 @@
-import type { PassportLot, Product } from "@touchmark/client/light";
+import type { PassportMaterial, Product } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";
-import { Party } from "./party.tsx";
+import { Parties } from "./party.tsx";
 
 export function Materials({ product: { materials } }: { readonly product: Product }) {
   return (
@@ -13,9 +13,7 @@ export function Materials({ product: { materials } }: { readonly product: Produc
         <div class="stack-tight entry">
           <strong>{material.record.class}</strong>
           <ol class="trail small">
-            {[material, ...material.origins].map((lot) => (
-              <Lot {...lot} />
-            ))}
+            <Lot {...material} />
           </ol>
         </div>
       ))}
@@ -23,11 +21,7 @@ export function Materials({ product: { materials } }: { readonly product: Produc
   );
 }
 
-function Lot({
-  id,
-  record: { parents, producedAt, isBlocked, findings, recycledBps, recycledFrom },
-  supplier,
-}: PassportLot) {
+function Lot({ id, record: { producedAt, isBlocked, findings, recycledBps }, suppliers }: PassportMaterial) {
   return (
     <li class={isBlocked ? "tone-danger" : "tone-neutral"}>
       <div class="row">
@@ -39,14 +33,8 @@ function Lot({
         {recycledBps !== undefined && <Badge tone="success">{recycledBps / 100}% recycled</Badge>}
       </div>
       <p class="muted">
-        {supplier === undefined ? (
-          `${parents.length > 1 ? "Merged" : "Split"} from ${parents.map((it) => shortId("lot", it)).join(", ")}`
-        ) : (
-          <>
-            {recycledFrom === undefined ? "Produced" : `Recovered from ${shortId("unit", recycledFrom)}`} by{" "}
-            <Party party={supplier} /> on <Time value={producedAt} />
-          </>
-        )}
+        Produced by {suppliers.length === 0 ? "an unnamed supplier" : <Parties parties={suppliers} />} on{" "}
+        <Time value={producedAt} />
       </p>
     </li>
   );

@@ -69,6 +69,7 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
 
 function ProductSections(props: ProductProps) {
   const { site, passport, product } = props;
+  const { isRestricted } = product;
   return (
     <>
       <UsageWarning product={product} />
@@ -83,15 +84,24 @@ function ProductSections(props: ProductProps) {
           <Origin product={product} />
           <Usage product={product} />
           <Condition product={product} />
-          <Inspections product={product} />
-          <Materials product={product} />
+          {!isRestricted && <Inspections product={product} />}
+          {!isRestricted && <Materials product={product} />}
           <Certificates product={product} />
           <Seals product={product} />
           <ScratchCode product={product} />
           <Parts site={site} product={product} canLink={passport.api !== undefined} />
         </div>
         <div class="stack">
-          <Timeline events={product.timeline} />
+          {isRestricted ? (
+            <Card title="Restricted passport">
+              <p class="small">Only this item's maker and holders can see its materials, measurements and history.</p>
+            </Card>
+          ) : (
+            <Timeline events={product.timeline} />
+          )}
+          {passport.api && site.partyHrefOf && (isRestricted || product.hiddenParts > 0 || product.unit.status === "INSTALLED") && (
+            <a class="small screen-only" href={site.partyHrefOf(product.id)}>If this item is yours, sign in to see its full passport</a>
+          )}
           <Documents {...props} />
         </div>
       </div>

@@ -2,7 +2,7 @@
 
 import { IMAGE_BYTES_MAX, imageBlob } from "@touchmark/client/files";
 import { designTitle, type PassportSource, type Product, type RelatedUnit } from "@touchmark/client/light";
-import { shortId } from "@touchmark/client/text";
+import { shortId, timeToText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { Box } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
@@ -10,7 +10,7 @@ import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Details, lines } from "../ui/details.tsx";
-import { humanize } from "../ui/text.ts";
+import { countOf, humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import type { ProductProps } from "./documents.tsx";
 import { ConditionBadges } from "./later-life.tsx";
@@ -118,14 +118,14 @@ export function ProductCard({ site: { Model }, passport: { source, authenticity 
 }
 
 export function Origin({ product }: { readonly product: Product }) {
-  const { id, unit, gtin, madeAt, design, lineage, machine } = product;
+  const { id, unit, gtin, madeAt, design, lineage, machine, isRestricted } = product;
   const { metadata, record } = design;
   return (
     <Card title="Design and production">
       {metadata?.description && <p class="prose small">{metadata.description}</p>}
       <Details
         items={[
-          ["Made on", madeAt === undefined ? undefined : <Time value={madeAt} />],
+          ["Made on", isRestricted ? timeToText(unit.madeOn).split("T")[0] : <Time value={madeAt ?? unit.madeOn} />],
           ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
           ["GTIN", gtin?.gtin],
           ["GS1 serial number", gtin?.serial === unit.serial ? undefined : gtin?.serial],
@@ -141,7 +141,7 @@ export function Origin({ product }: { readonly product: Product }) {
           [
             "Machine",
             machine === undefined ? (
-              "Not recorded. The maker declared this item as made, without machine or material records."
+              !isRestricted && "Not recorded. The maker declared this item as made, without machine or material records."
             ) : (
               <>
                 {machine.model} <span class="muted">({machine.serial})</span>
@@ -210,8 +210,8 @@ interface PartsProps {
   readonly canLink: boolean;
 }
 
-export function Parts({ site, product: { parts, assembly, matchesBill }, canLink }: PartsProps) {
-  if (parts.length === 0 && assembly === undefined && matchesBill === undefined) return null;
+export function Parts({ site, product: { parts, hiddenParts, assembly, matchesBill }, canLink }: PartsProps) {
+  if (parts.length + hiddenParts === 0 && assembly === undefined && matchesBill === undefined) return null;
   const row = ({ id, record, title = record.serial }: RelatedUnit, relation: string) => (
     <div class="stack-tight entry">
       <div class="row-between">
@@ -224,7 +224,7 @@ export function Parts({ site, product: { parts, assembly, matchesBill }, canLink
     </div>
   );
   return (
-    <Card title={parts.length === 0 ? "Assembly" : "Installed parts"}>
+    <Card title={parts.length + hiddenParts === 0 ? "Assembly" : "Installed parts"}>
       {matchesBill !== undefined && (
         <div>
           <Badge tone={matchesBill ? "success" : "warning"}>
@@ -232,7 +232,8 @@ export function Parts({ site, product: { parts, assembly, matchesBill }, canLink
           </Badge>
         </div>
       )}
-      {parts.map((it) => row(it, `In the slot "${it.record.slot}"`))}
+      {parts.map((it) => row(it, `In the slot "${it.slot}"`))}
+      {hiddenParts > 0 && <p class="muted small">Not identified in this passport: {countOf(hiddenParts, "part")}.</p>}
       {assembly && row(assembly, "This unit is installed in this assembly")}
     </Card>
   );

@@ -185,6 +185,11 @@ export function Result(props: ResultProps) {
           The item that you just scanned carries this unit's seal. A link to this page shows only the record.
         </Note>
       )}
+      {authenticity.backlogSince !== undefined && (
+        <Note icon={History} title="Recalls are still spreading">
+          The network has been passing on recalls since <Time value={authenticity.backlogSince} />. They may concern other products only. Check again later.
+        </Note>
+      )}
       {props.children}
       <Scope authenticity={authenticity} />
     </section>

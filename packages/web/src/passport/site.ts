@@ -5,6 +5,8 @@ import type { ComponentType } from "preact";
 /** What differs between the passport that a node serves and the static passport. */
 export interface Site {
   readonly kind: "node" | "static";
+  /** The page that shows a unit's parties all of its passport. */
+  readonly partyHrefOf?: (unit: Id<"unit">) => string;
   readonly trusted: TrustPoint;
   /** The address of a unit's passport, for links. */
   hrefOf(unit: Id<"unit">): string;

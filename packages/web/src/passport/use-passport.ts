@@ -20,7 +20,7 @@ export type PassportTarget = AuthenticitySubject | SerialisedGtin;
 
 export type PassportRequest =
   /** The nodes are tried in order until one proves the passport. */
-  | { readonly subject: PassportTarget; readonly nodes: readonly (string | LightApi)[] }
+  | { readonly subject: PassportTarget; readonly nodes: readonly (string | LightApi)[]; readonly asParty?: boolean }
   /** `expected` is the id in the page's address, if it has one. */
   | { readonly file: File; readonly expected: PassportTarget | undefined };
 
@@ -83,7 +83,7 @@ async function open(
   onResult: (early: Authenticity) => void,
 ): Promise<OpenedPassport> {
   if ("file" in request) return await openFile(trusted, request.file, request.expected);
-  const { subject: target, nodes } = request;
+  const { subject: target, nodes, asParty = false } = request;
   let opened: OpenedPassport | undefined;
   for (const [at, node] of nodes.entries()) {
     const api = typeof node === "string" ? new LightApi({ url: node }) : node;
@@ -93,7 +93,7 @@ async function open(
       if (!isNodeFailure || at === nodes.length - 1) throw error;
     });
     if (subject === undefined) continue;
-    opened = { ...(await readPassport(source, subject, { onResult })), subject, source, api };
+    opened = { ...(await readPassport(source, subject, { onResult, asParty })), subject, source, api };
     // A second node could serve older state, so it must not overrule a proven warning.
     if (opened.failure === undefined || opened.authenticity.result !== "unverified") break;
   }

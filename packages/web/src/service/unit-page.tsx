@@ -1,7 +1,13 @@
 /** One unit's meters, limits and service history. Everything but the forecast is proven. */
 
 import { getUnitMaintenance } from "@touchmark/api";
-import { FAULT_TEXT, type MeterPoint, meterHistory, readThread } from "@touchmark/client/light";
+import {
+  FAULT_TEXT,
+  type MeterPoint,
+  meterHistory,
+  readThread,
+  readUnitLinks,
+} from "@touchmark/client/light";
 import { formatTotals } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
@@ -43,11 +49,10 @@ const BACK = { href: "/maintenance", label: "Maintenance" };
 async function readPage(client: TaskClient, id: Id<"unit">) {
   const usage = await readUnitUsage(client, id);
   const serialOf = async (unit: Id<"unit">) => (await client.get(publicUnits, unit))?.serial ?? "";
-  const [{ items }, parts] = await Promise.all([
-    readThread(client.api, client.light, id),
-    Promise.all(usage.unit.children.map(async (it) => ({ ...it, serial: await serialOf(it.unit) }))),
-  ]);
-  return { id, ...usage, parts, histories: usage.meters.map((it) => meterHistory(items, it.meter)) };
+  const { items, unit: details } = await readThread(client.api, client.light, id);
+  const { parent, parts: known } = await readUnitLinks(client, id, details);
+  const parts = await Promise.all(known.map(async (it) => ({ ...it, serial: await serialOf(it.unit) })));
+  return { id, ...usage, parent, parts, histories: usage.meters.map((it) => meterHistory(items, it.meter)) };
 }
 type UnitView = Awaited<ReturnType<typeof readPage>>;
 
@@ -97,7 +102,7 @@ function Actions({ view: { id, unit, parts, chain } }: { readonly view: UnitView
 }
 
 function Sections({ view }: { readonly view: UnitView }) {
-  const { id, unit, faults, meters, histories, chain } = view;
+  const { id, parent, faults, meters, histories, chain } = view;
   const me = useMe();
   const reason = chain[0].inspection?.reason;
   return (
@@ -113,7 +118,7 @@ function Sections({ view }: { readonly view: UnitView }) {
           <Details
             items={[
               ["Last reading", readAt === undefined ? "No meter counts for it now" : <Time value={readAt} />],
-              ["Installed in", unit.parent && <UnitLink unit={unit.parent} />],
+              ["Installed in", parent && <UnitLink unit={parent} />],
             ]}
           />
           <MeterChart meter={meter} points={histories[at] ?? []} />

@@ -74,6 +74,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/rfqs": async () => (await import("../trade/rfqs-page.tsx")).RfqsPage,
   "/rfqs/new": async () => (await import("../trade/new-rfq-page.tsx")).NewRfqPage,
   "/rfqs/:rfq": async () => (await import("../trade/rfq-page.tsx")).RfqPage,
+  "/units/passport/:unit": async () => (await import("../channels/channel-passport.tsx")).ChannelPassport,
   "/units/check/:seal": async () => (await import("../units/check-chip-page.tsx")).CheckChipPage,
   "/labels": async () => (await import("../units/codes-page.tsx")).CodesPage,
   "/inbox": async () => (await import("../views/inbox-page.tsx")).InboxPage,

@@ -5,11 +5,12 @@ import {
   decodeStored,
   eventDigest,
   eventSalt,
+  isPassportEvent,
   type SaltSource,
   threadEventSchema,
   type UnitEvent,
+  unitDetails,
   unitEvents,
-  units,
 } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { type Route, route } from "../router.ts";
@@ -18,14 +19,16 @@ import { type Route, route } from "../router.ts";
 function toThreadEntry(salts: SaltSource, viewer: Viewer, { event: bytes, ...link }: UnitEvent): ThreadEntry {
   const event = decodeStored(threadEventSchema, bytes, unitEvents.name);
   const salt = eventSalt(salts, link.cause, bytes);
-  const disclosed = viewer.canSeeEvent(event) ? { salt, event } : undefined;
+  const disclosed = isPassportEvent(event.kind) || viewer.canSeeEvent(event) ? { salt, event } : undefined;
   return { ...link, kind: event.kind, digest: eventDigest(salts, salt, bytes), disclosed };
 }
 
 export const UNIT_ROUTES: readonly Route[] = [
   route(getThread, ({ chain: { view }, salts }, { path: { id: unit }, query: { after, limit }, viewer }) => {
-    const count = view.get(units, unit)?.seq;
-    if (count === undefined) throw new Problem("RECORD_NOT_FOUND");
+    const details = view.get(unitDetails, unit);
+    if (details === undefined) throw new Problem("RECORD_NOT_FOUND");
+    if (!viewer.canSeeEntry(unitDetails, unit, details)) throw viewer.denial();
+    const count = details.seq;
     const numbers = Array.from({ length: Math.min(limit, count - after) }, (_, at) => after + at);
     const items = Array.from(new ReadBudget().take(numbers), (seq) => {
       const stored = view.get(unitEvents, { unit, seq });

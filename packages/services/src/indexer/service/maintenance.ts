@@ -41,8 +41,10 @@ interface Examination {
   readonly isComplete: boolean;
 }
 
+type PartFilter = (part: Unit["children"][number]) => boolean;
+
 /** The units that are in service, followed by their parts, level by level. */
-function examine(state: StateView, roots: readonly Id<"unit">[]): Examination {
+function examine(state: StateView, roots: readonly Id<"unit">[], includes: PartFilter = () => true): Examination {
   const ids = [...roots];
   const found: ExaminedUnit[] = [];
   const budget = new ReadBudget(REPORT_BYTES);
@@ -52,7 +54,7 @@ function examine(state: StateView, roots: readonly Id<"unit">[]): Examination {
     const record = state.get(units, id);
     if (record === undefined || record.status === "RETIRED" || record.status === "SCRAPPED") continue;
     found.push({ id, record, plan: state.get(servicePlans, record.version), chain: usageChainOf(state, id) });
-    ids.push(...record.children.map((it) => it.unit));
+    ids.push(...record.children.filter(includes).map((it) => it.unit));
   }
   return { found, isComplete: !budget.hasTruncated };
 }
@@ -164,8 +166,8 @@ function forecastOf({ total, dueAt }: Limit, rate: Rate | undefined): Nanos | un
   return ms > FORECAST_MS_MAX ? undefined : Nanos.of(BigInt(rate.at + Math.round(ms)) * MILLISECOND);
 }
 
-export function findUnitMaintenance(sql: Sql, state: StateView, unit: Id<"unit">): Promise<Maintenance> {
-  return maintenanceOf(sql, state, examine(state, [unit]));
+export function findUnitMaintenance(sql: Sql, state: StateView, unit: Id<"unit">, includes?: PartFilter): Promise<Maintenance> {
+  return maintenanceOf(sql, state, examine(state, [unit], includes));
 }
 
 export async function findFleetMaintenance(

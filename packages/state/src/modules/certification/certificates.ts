@@ -25,7 +25,7 @@ import { kits } from "../../records/kits.ts";
 import { CERTIFICATES_MAX, lots } from "../../records/materials.ts";
 import { units } from "../../records/units.ts";
 import { requireAccredited, requireIndependent } from "../identity/guards.ts";
-import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
 import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
@@ -142,6 +142,8 @@ function attachCertificate(
     emitUnitEvent(ctx, certified, { unit: subject.id, certificate: id, verdict: result });
     const existing = ctx.get(unitCertificates, subject.id) ?? [];
     if (result === "PASS") ctx.put(unitCertificates, subject.id, withCertificate(ctx, existing, id));
+    else
+      changeUnit(ctx, subject.id, { findings: withCertificate(ctx, ctx.require(units, subject.id).findings, id) });
   }
   if (subject.kind !== "lot") return;
   const lot = ctx.require(lots, subject.id);

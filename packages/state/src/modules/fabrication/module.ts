@@ -10,6 +10,7 @@ import {
   Amount,
   addNanos,
   bytesToKey,
+  DAY,
   type Digest,
   digestSchema,
   equalBytes,
@@ -41,6 +42,7 @@ import { check, refuse } from "../../engine/refusal.ts";
 import {
   type Characteristic,
   designVersions,
+  isListed,
   perCharacteristic,
   type Version,
   versionId,
@@ -63,6 +65,7 @@ import { acknowledgedRecalls, jobAcknowledgements, recallIds } from "../../recor
 import {
   defectText,
   FINGERPRINTS_MAX,
+  passportKind,
   serialText,
   type Unit,
   unitId,
@@ -165,6 +168,7 @@ const open = operation({
     settingsDigest: digestSchema,
     dueBy: Nanos.schema,
     acknowledged: acknowledgedRecalls,
+    passport: trailing(passportKind),
   },
   who: "A maker",
   description:
@@ -181,7 +185,7 @@ const open = operation({
   ],
   events: [opened, markAdded, lotReserved, lotOfferLapsed, ...ORDER_HOOK_EVENTS],
   objects: ({ purpose, machine, lots }) => [subjectOf(purpose), machine, ...lots.map((it) => it.lot)],
-  run(ctx, { purpose, machine, lots, qty, settingsDigest, dueBy, acknowledged }) {
+  run(ctx, { purpose, machine, lots, qty, settingsDigest, dueBy, acknowledged, passport }) {
     const maker = ctx.acting;
     const equipment = requireOwnMachine(ctx, machine);
     check(equipment.status === "ACTIVE" && equipment.kind === "fabricator", "MACHINE_UNSUITABLE");
@@ -214,6 +218,7 @@ const open = operation({
       made: 0,
       royaltyHold,
       settingsDigest,
+      passport,
       openedAt: ctx.now,
       dueBy,
       status: "OPEN",
@@ -542,7 +547,12 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
   check(ctx.get(unitSerials, { maker, serial }) === undefined, "DUPLICATE", { serial });
   const unit = ctx.newId("unit");
   ctx.put(unitSerials, { maker, serial }, unit);
+  const design = ctx.require(designVersions, version);
   addUnit(ctx, unit, {
+    passport: job.passport ?? (isListed(design) ? "open" : "restricted"),
+    madeOn: Nanos.of(ctx.now - (ctx.now % DAY)),
+    isTest: job.type === "test",
+    matchesBill: design.hasBill ? false : undefined,
     job: id,
     order,
     version,
@@ -560,6 +570,11 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
     height: 0,
     market: order === undefined ? "" : ctx.require(orders, order).terms.market,
     flag: "none",
+    findings: [],
+    partProblems: [],
+    flagHandle: undefined,
+    counterHandle: undefined,
+    lastChallenge: undefined,
     compromisedSeal: undefined,
     unsealedSlots: [],
     lien: undefined,
@@ -575,14 +590,14 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
 const declare = operation({
   name: "job.declare",
   number: 2400,
-  fields: { order: idSchema("ordr"), serials: list(serialText, 1, JOB_UNITS_MAX) },
+  fields: { order: idSchema("ordr"), serials: list(serialText, 1, JOB_UNITS_MAX), passport: trailing(passportKind) },
   who: "The maker of a rate-card order",
   description:
     "Create units for a rate-card order on your own word, without a machine or lots. They use licence quota and owe royalties like any other unit, and their job is completed at once. Refused if the design, the licence or the order requires the records of a machine or of lots.",
   codes: [...new Set([...RESERVE_QUOTA_CODES, ...USE_QUOTA_CODES]), "QUANTITY_EXCEEDED", "JOB_REQUIRED"],
   events: [declared, unitMade, markAdded, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.order],
-  run(ctx, { order, serials }) {
+  run(ctx, { order, serials, passport }) {
     const [maker, qty, id] = [ctx.acting, serials.length, ctx.newId("job")];
     const ordered = ctx.require(orders, order);
     // L-38: this comes first, so that only the maker learns anything about the order.
@@ -604,6 +619,7 @@ const declare = operation({
       made: qty,
       royaltyHold: undefined,
       settingsDigest: ZERO_DIGEST,
+      passport,
       openedAt: ctx.now,
       dueBy: ctx.now,
       status: "COMPLETED",

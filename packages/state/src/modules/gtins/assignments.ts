@@ -24,10 +24,12 @@ import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { gtinAssigned, gtinRemoved } from "../unit-lifecycle/events.ts";
 import { holdersOf, isEndOfLife } from "../unit-lifecycle/transitions.ts";
 import { requireOrigin, requireRightToAssign } from "./prefixes.ts";
+import { either, named, readersOf } from "../../store/visibility.ts";
 
 const lotEventFields = { lot: lotId, ...batchFields, brand: acct } as const;
-const lotGtinAssigned = event("lot.gtinAssigned", 2112, lotEventFields, "public");
-const lotGtinRemoved = event("lot.gtinRemoved", 2113, lotEventFields, "public");
+const lotParties = either(named("brand"), readersOf(lots, "lot"));
+const lotGtinAssigned = event("lot.gtinAssigned", 2112, lotEventFields, lotParties);
+const lotGtinRemoved = event("lot.gtinRemoved", 2113, lotEventFields, lotParties);
 
 const ASSIGN_CODES: readonly RefusalCode[] = [
   "PREFIX_UNCONFIRMED",

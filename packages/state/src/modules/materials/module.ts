@@ -48,6 +48,7 @@ import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../unit-l
 import { endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
 import { recycledBpsOf } from "./shares.ts";
+import { namingConsents } from "../../records/units.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event(
@@ -181,11 +182,16 @@ export const register = operation({
     if (programme !== undefined) drawCapacity(ctx, programme, fields);
     const { class: materialClass, unit, digest } = fields;
     const description = { class: materialClass, unit, programme, producedAt, bestBefore, digest };
-    const provenance = { producers: [owner], parents: [], certificates: [], findings: [] };
-    const lot = addLot(ctx, quantity, { ...description, ...provenance });
+    const lot = addLot(ctx, quantity, { ...description, ...newProvenance(ctx) });
     ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
   },
 });
+
+function newProvenance(ctx: Context) {
+  const producers = [ctx.acting];
+  const suppliers = ctx.get(namingConsents, ctx.acting) === true ? producers : [];
+  return { producers, suppliers, parents: [], certificates: [], findings: [] };
+}
 
 /** RM-8: registers the material recovered from a unit. Emits `lotRegistered` and MARK_EVENTS. */
 export function addRecycledLot(
@@ -198,8 +204,7 @@ export function addRecycledLot(
   const owner = ctx.acting;
   const dates = { producedAt: ctx.now, bestBefore: undefined };
   const description = { class: materialClass, unit, programme: undefined, ...dates, digest };
-  const provenance = { producers: [owner], parents: [], certificates: [], findings: [] };
-  const lot = addLot(ctx, quantity, { ...description, ...provenance, recycledBps: BPS, recycledFrom });
+  const lot = addLot(ctx, quantity, { ...description, ...newProvenance(ctx), recycledBps: BPS, recycledFrom });
   ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
   linkInput(ctx, { kind: "unit", id: recycledFrom }, { kind: "lot", id: lot });
   return lot;
@@ -389,6 +394,7 @@ function mergeAttributes(
     // Certifiers must be independent of a lot's producers. Listing the owner as one stops the owner's
     // laboratory from certifying the mixture, even after it is sold.
     producers: union([owner, ...parts.flatMap((it) => it.producers)], PRODUCERS_MAX),
+    suppliers: union(parts.flatMap((it) => it.suppliers), PRODUCERS_MAX),
     certificates: union(commonCertificates, CERTIFICATES_MAX),
     findings: union(findings, CERTIFICATES_MAX),
     producedAt: parts.map((it) => it.producedAt).reduce(earlier),

@@ -3,8 +3,7 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { serviceAuthorisations } from "../../records/meters.ts";
-import { type Unit, units } from "../../records/units.ts";
+import { isServicer, type Unit, units } from "../../records/units.ts";
 import { ownMachineCertificate } from "../certification/standing.ts";
 import { requireVerified } from "../identity/guards.ts";
 import { holdersOf, isEndOfLife } from "../unit-lifecycle/transitions.ts";
@@ -21,20 +20,10 @@ export function requireInService(ctx: Context, id: Id<"unit">): Unit {
 /** MT-9: requires the unit's owner, or an organisation that it authorised for the unit or an assembly above it. */
 export function requireAuthorised(ctx: Context, id: Id<"unit">): void {
   const { owner } = holdersOf(ctx, ctx.require(units, id));
-  check(equalBytes(owner, ctx.acting) || isAuthorised(ctx, id, owner), "SERVICE_NOT_AUTHORISED", {
+  const sender = { id: ctx.acting, state: ctx, now: ctx.now };
+  check(equalBytes(owner, ctx.acting) || isServicer(sender, id), "SERVICE_NOT_AUTHORISED", {
     unit: id,
   });
-}
-
-function isAuthorised(ctx: Context, id: Id<"unit">, owner: Id<"acct">): boolean {
-  const isListed = ctx
-    .get(serviceAuthorisations, id)
-    ?.some(
-      (it) => equalBytes(it.organisation, ctx.acting) && equalBytes(it.owner, owner) && ctx.now <= it.until,
-    );
-  if (isListed === true) return true;
-  const { parent } = ctx.require(units, id);
-  return parent !== undefined && isAuthorised(ctx, parent, owner);
 }
 
 /** MT-10: one of the certificates must be a valid pass under the standard for a machine of the sender. */

@@ -8,10 +8,8 @@ import { designs, designVersions, versionId } from "../../records/designs.ts";
 import { contentDigestOf, files } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
 import {
-  AUTHORISATIONS_MAX,
   inspectionReason,
   meterStateOf,
-  serviceAuthorisations,
   serviceFields,
   servicePlanFields,
   servicePlans,
@@ -19,7 +17,7 @@ import {
   totalsOf,
   usageChainOf,
 } from "../../records/meters.ts";
-import { unitId, units } from "../../records/units.ts";
+import { AUTHORISATIONS_MAX, serviceAuthorisations, unitId, units } from "../../records/units.ts";
 import { requireVerified } from "../identity/guards.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import {
@@ -39,6 +37,7 @@ import {
   SERVICER_CODES,
 } from "./access.ts";
 import { bind, certify, submit } from "./devices.ts";
+import { showsPart } from "../unit-lifecycle/passports.ts";
 
 const planned = event("service.planned", 1200, { version: versionId, by: acct }, "public");
 
@@ -195,7 +194,10 @@ const record = operation({
     const entry = { ...fields, organisation: ctx.acting, totals: totalsOf(chain) };
     ctx.put(services, service, { ...entry, at: ctx.now, previous: chain[0].lastService });
     applyWork(ctx, fields, service);
-    emitUnitEvent(ctx, serviceRecorded, { service, ...entry });
+    // U-25: a passport shows the event, so only the record lists the hidden parts.
+    const isShown = (part: Id<"unit">) => showsPart(ctx, ctx.require(units, unit), ctx.require(units, part));
+    const shown = { removed: removed.filter(isShown), installed: installed.filter((it) => isShown(it.unit)) };
+    emitUnitEvent(ctx, serviceRecorded, { service, ...entry, ...shown });
   },
 });
 

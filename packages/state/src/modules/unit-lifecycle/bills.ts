@@ -5,20 +5,18 @@ import { check } from "../../engine/refusal.ts";
 import { type BillLines, bills } from "../../records/bills.ts";
 import { type Unit, units } from "../../records/units.ts";
 
-/** Whether the parts are exactly those of the bill, and none has failed its inspection. */
-export function matchesBill(lines: BillLines, parts: readonly Pick<Unit, "version" | "quality">[]): boolean {
+/** Whether each line has its number of parts that have not failed their inspection. */
+function coversBill(lines: BillLines, parts: readonly Pick<Unit, "version" | "quality">[]): boolean {
   const good = parts.filter((it) => it.quality !== "FAIL");
-  return (
-    parts.length === lines.reduce((sum, it) => sum + it.qty, 0) &&
-    lines.every(({ version, qty }) => good.filter((it) => equalBytes(it.version, version)).length === qty)
-  );
+  return lines.every(({ version, qty }) => good.filter((it) => equalBytes(it.version, version)).length === qty);
 }
 
 /** A unit whose version has no bill is always complete. */
 export function isComplete(ctx: Pick<Context, "get" | "require">, { version, children }: Unit): boolean {
   const bill = ctx.get(bills, version);
   if (bill === undefined) return true;
-  return matchesBill(
+  if (children.length !== bill.lines.reduce((sum, it) => sum + it.qty, 0)) return false;
+  return coversBill(
     bill.lines,
     children.map((it) => ctx.require(units, it.unit)),
   );

@@ -5,8 +5,10 @@
 import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
 import { extendThread } from "../../engine/digital-thread.ts";
 import type { Context, EventDefinition } from "../../engine/module.ts";
-import { type Unit, unitEvents, units } from "../../records/units.ts";
+import { PART_PROBLEMS, type Unit, unitEvents, units } from "../../records/units.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
+import { isComplete } from "./bills.ts";
+import { CHALLENGE_EVENTS, challengeHandle, problemsOf, publishAssembly } from "./passports.ts";
 
 /** Emits the event, stores it (U-22) and hashes it into the unit's digital thread. */
 export function emitUnitEvent<const F extends Fields>(
@@ -21,6 +23,28 @@ export function emitUnitEvent<const F extends Fields>(
   ctx.put(unitEvents, { unit: fields.unit, seq: unit.seq }, { height, time, cause, event: bytes });
   const { head, seq } = extendThread(ctx, unit, event, fields);
   ctx.put(units, fields.unit, { ...unit, head, seq });
+  // Every change of a seal's status is followed by its event.
+  if (unit.parent !== undefined && event.name.startsWith("seal.")) reportProblems(ctx, fields.unit);
+  if (unit.passport === "restricted" && [...CHALLENGE_EVENTS, "seal.activated"].includes(event.name))
+    changeUnit(ctx, fields.unit, { lastChallenge: { height, time, handle: challengeHandle(ctx.chain, cause) } });
+}
+
+/** U-24: updates the part's entry in its assembly. `changeUnit` continues with the next assembly above. */
+function reportProblems(ctx: Context, id: Id<"unit">): void {
+  const part = ctx.require(units, id);
+  if (part.parent === undefined) return;
+  const problems = problemsOf(ctx, id, part);
+  const { children } = ctx.require(units, part.parent);
+  const stale = children.find((it) => it.slot === part.slot && it.problems.join() !== problems.join());
+  if (stale !== undefined)
+    changeUnit(ctx, part.parent, { children: children.map((it) => (it === stale ? { ...it, problems } : it)) });
+}
+
+/** BM-2: a passport shows the result, because its reader can see neither the bill nor every part. */
+function compareWithBill(ctx: Context, id: Id<"unit">): void {
+  const unit = ctx.require(units, id);
+  if (unit.matchesBill !== undefined && unit.matchesBill !== isComplete(ctx, unit))
+    changeUnit(ctx, id, { matchesBill: !unit.matchesBill });
 }
 
 type Change = Partial<Omit<Unit, "head" | "seq">>;
@@ -29,8 +53,16 @@ type Change = Partial<Omit<Unit, "head" | "seq">>;
 export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   const before = ctx.require(units, id);
   const after = { ...before, ...change };
+  if ("children" in change)
+    after.partProblems = PART_PROBLEMS.filter((it) => after.children.some(({ problems }) => problems.includes(it)));
   ctx.put(units, id, after);
   updateDependents(ctx, before, after);
+  const hasOtherParts = after.children.length !== before.children.length;
+  if (hasOtherParts) compareWithBill(ctx, id);
+  if ("quality" in change && after.parent !== undefined) compareWithBill(ctx, after.parent);
+  if (hasOtherParts || (after.children.length > 0 && ("flag" in change || "parent" in change)))
+    publishAssembly(ctx, id);
+  if ("flag" in change || "children" in change) reportProblems(ctx, id);
 }
 
 export function addUnit(ctx: Context, id: Id<"unit">, unit: Unit): void {

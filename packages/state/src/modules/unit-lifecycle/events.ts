@@ -37,6 +37,7 @@ import { either, named, readersOf } from "../../store/visibility.ts";
 import { LATER_LIFE_EVENTS } from "./later-life-events.ts";
 import { METER_THREAD_EVENTS } from "./meter-events.ts";
 import { RECALL_THREAD_EVENTS } from "./recall-events.ts";
+import { passportEvent, unitParties } from "./passport-event.ts";
 
 const seal = { seal: sealId } as const;
 const sealOnUnit = { ...seal, unit: unitId } as const;
@@ -45,7 +46,7 @@ export const provisioned = event(
   "seal.provisioned",
   900,
   { ...seal, issuer: acct, uid: uidSchema },
-  "public",
+  named("issuer"),
 );
 export const attached = event(
   "seal.bound",
@@ -96,7 +97,7 @@ export const resumed = event(
   { ...sealOnUnit, by: acct },
   either(named("by"), readersOf(units, "unit")),
 );
-export const sealRetired = event("seal.retired", 909, sealOnUnit, "public");
+export const sealRetired = passportEvent("seal.retired", 909, sealOnUnit);
 /** The seal was retired without ever being bound. */
 export const discarded = event("seal.discarded", 910, { ...seal, by: acct }, named("by"));
 /** A report against the seal was closed, and the bond of the reporter `by` was paid to `payee`. */
@@ -107,7 +108,7 @@ export const caseEnded = event(
   named("by", "payee"),
 );
 
-export const made = event(
+export const made = passportEvent(
   "unit.made",
   800,
   {
@@ -118,13 +119,12 @@ export const made = event(
     maker: acct,
     serial: serialText,
   },
-  "public",
 );
 /**
  * `values` are in the order of the version's characteristics, and the ledger computed `verdict` from them and `defect`.
  * `digest` identifies the full inspection report. The event also extends the job's digital thread (J-2).
  */
-export const inspected = event(
+export const inspected = passportEvent(
   "job.inspected",
   704,
   {
@@ -139,7 +139,7 @@ export const inspected = event(
     /** F-15: the digest of the document with the values and the defect. `verdict` is then the inspector's statement. */
     confidential: trailing(digestSchema),
   },
-  "public",
+  named("inspector"),
 );
 export const offered = event(
   "unit.offered",
@@ -175,13 +175,13 @@ export const installed = event(
   "unit.installed",
   806,
   { unit: unitId, into: unitId, slot: slotName },
-  "public",
+  unitParties("into"),
 );
 export const partInstalled = event(
   "unit.partInstalled",
   807,
   { unit: unitId, part: unitId, slot: slotName },
-  "public",
+  unitParties("unit"),
 );
 /** Emitted for the part. The assembly gets `unit.partRemoved`. */
 export const removed = event(
@@ -194,7 +194,7 @@ export const partRemoved = event(
   "unit.partRemoved",
   809,
   { unit: unitId, part: unitId, slot: slotName },
-  "public",
+  unitParties("unit"),
 );
 /** How a unit was disposed of. "core" is the trade term for a used part returned for remanufacturing. */
 const DISPOSALS = ["destroyed", "recycled", "core"] as const;
@@ -204,8 +204,8 @@ export const disposal = choice(DISPOSALS);
  * `how` is the disposal method. It is absent if the ledger scrapped the unit automatically. That happens to
  * test units when their job ends, and to void units that the buyer received when their order is settled.
  */
-export const scrapped = event("unit.scrapped", 810, { unit: unitId, how: optional(disposal) }, "public");
-export const retired = event("unit.retired", 811, { unit: unitId, how: disposal }, "public");
+export const scrapped = passportEvent("unit.scrapped", 810, { unit: unitId, how: optional(disposal) });
+export const retired = passportEvent("unit.retired", 811, { unit: unitId, how: disposal });
 export const reworked = event(
   "unit.reworked",
   812,
@@ -222,28 +222,25 @@ export const conceded = event(
   { unit: unitId, by: acct, as: choice(["designer", "buyer", "both"]), digest: digestSchema },
   either(named("by"), readersOf(units, "unit")),
 );
-export const flagged = event(
+export const flagged = passportEvent(
   "unit.flagged",
   814,
   { unit: unitId, flag: choice(["none", "stolen", "lost"]) },
-  "public",
 );
 /** The owner pledged the unit to the financier `to` as collateral. */
 export const pledged = event("unit.pledged", 815, { unit: unitId, to: acct }, named("to"));
 /** The pledge on the unit was released. */
 export const released = event("unit.released", 816, { unit: unitId, by: acct }, named("by"));
 /** A service contract started, and its customer has custody. The parties and terms are not public. */
-export const contractStarted = event(
+export const contractStarted = passportEvent(
   "unit.contractStarted",
   1520,
   { unit: unitId, contract: idSchema("ctrt") },
-  "public",
 );
-export const contractEnded = event(
+export const contractEnded = passportEvent(
   "unit.contractEnded",
   1521,
   { unit: unitId, contract: idSchema("ctrt") },
-  "public",
 );
 /** A machine reported the range of a condition, such as temperature, over the period `from` to `to`. */
 export const conditionReported = event(
@@ -275,16 +272,15 @@ export const noted = event(
   { unit: unitId, by: acct, digest: digestSchema, corrects: optional(countSchema) },
   named("by"),
 );
-export const certified = event(
+export const certified = passportEvent(
   "unit.certified",
   820,
   { unit: unitId, certificate: idSchema("cert"), verdict },
-  "public",
 );
 /** `brand` held the GTIN's company prefix when the GTIN was assigned. */
 const gtinFields = { unit: unitId, ...serialFields, brand: acct } as const;
-export const gtinAssigned = event("unit.gtinAssigned", 2110, gtinFields, "public");
-export const gtinRemoved = event("unit.gtinRemoved", 2111, gtinFields, "public");
+export const gtinAssigned = passportEvent("unit.gtinAssigned", 2110, gtinFields, named("brand"));
+export const gtinRemoved = passportEvent("unit.gtinRemoved", 2111, gtinFields, named("brand"));
 
 /** U-1: every event with a `unit` field. A light client needs only these, and not the whole registry. */
 export const THREAD_EVENTS = [
@@ -299,6 +295,13 @@ export const THREAD_EVENTS = [
   ...[gtinAssigned, gtinRemoved],
 ] as const;
 export type ThreadEventName = (typeof THREAD_EVENTS)[number]["name"];
+
+const PASSPORT_EVENTS = new Set<string>(THREAD_EVENTS.filter((it) => it.isOnPassport).map((it) => it.name));
+
+/** N-160: whether a node must disclose the fields of such events to every reader of the digital thread. */
+export function isPassportEvent(kind: string): boolean {
+  return PASSPORT_EVENTS.has(kind);
+}
 
 /** Encodes these events exactly as the registry does. */
 export const threadEventSchema = schemaOf(THREAD_EVENTS);

@@ -14,10 +14,11 @@ import {
   warrantyClaims,
   warrantyFields,
 } from "../../records/warranties.ts";
-import { readersOf } from "../../store/visibility.ts";
+import { named, readersOf } from "../../store/visibility.ts";
+import { passportEvent } from "./passport-event.ts";
 
 /** `values` are in the order of the version's characteristics, and all are within tolerance. */
-export const remanufactured = event(
+export const remanufactured = passportEvent(
   "unit.remanufactured",
   1400,
   {
@@ -27,21 +28,21 @@ export const remanufactured = event(
     values: perCharacteristic(measureSchema),
     digest: digestSchema,
   },
-  "public",
+  named("by"),
 );
 export const refurbishment = choice(["reconditioned", "repaired"]);
-export const refurbished = event(
+export const refurbished = passportEvent(
   "unit.refurbished",
   1401,
   { unit: unitId, by: acct, work: refurbishment, digest: digestSchema },
-  "public",
+  named("by"),
 );
 /** The quantities are in the `lot.registered` events, which are private. */
-export const recycled = event(
+export const recycled = passportEvent(
   "unit.recycled",
   1402,
   { unit: unitId, by: acct, lots: list(lotId, 0, VERSION_MATERIALS_MAX), digest: digestSchema },
-  "public",
+  named("by"),
 );
 
 export const depositFields = {
@@ -67,7 +68,7 @@ export const coreReturned = event(
   depositReaders,
 );
 
-export const warrantyStarted = event("warranty.started", 1450, { unit: unitId, ...warrantyFields }, "public");
+export const warrantyStarted = passportEvent("warranty.started", 1450, { unit: unitId, ...warrantyFields }, named("warrantor"));
 
 const claim = { unit: unitId, claim: warrantyClaimId, claimant: acct, warrantor: acct } as const;
 const claimReaders = readersOf(warrantyClaims, "claim");

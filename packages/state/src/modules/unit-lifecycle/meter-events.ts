@@ -5,25 +5,25 @@ import { acct, publicKey } from "../../records/identity.ts";
 import { inspectionReason, meterTotals, serviceFields, serviceId } from "../../records/meters.ts";
 import { unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
+import { passportEvent } from "./passport-event.ts";
 
-export const meterBound = event(
+export const meterBound = passportEvent(
   "meter.bound",
   1201,
   { unit: unitId, certifier: acct, key: publicKey, totals: meterTotals },
-  "public",
+  named("certifier"),
 );
 /** `at` is the device time. `totals` are the unit's totals, which differ from the values that the device shows. */
-export const meterRead = event(
+export const meterRead = passportEvent(
   "meter.read",
   1202,
   { unit: unitId, at: Nanos.schema, totals: meterTotals },
-  "public",
 );
-export const meterCertified = event(
+export const meterCertified = passportEvent(
   "meter.certified",
   1203,
   { unit: unitId, certifier: acct, before: meterTotals, totals: meterTotals, evidence: digestSchema },
-  "public",
+  named("certifier"),
 );
 /** `until` is absent if the authorisation was revoked. */
 export const serviceAuthorised = event(
@@ -32,11 +32,11 @@ export const serviceAuthorised = event(
   { unit: unitId, owner: acct, organisation: acct, until: optional(Nanos.schema) },
   either(named("owner", "organisation"), readersOf(units, "unit")),
 );
-export const serviceRecorded = event(
+export const serviceRecorded = passportEvent(
   "service.recorded",
   1211,
   { service: serviceId, ...serviceFields, organisation: acct, totals: meterTotals },
-  "public",
+  named("organisation"),
 );
 export const damageReported = event(
   "service.damageReported",
@@ -44,11 +44,10 @@ export const damageReported = event(
   { unit: unitId, by: acct, reason: inspectionReason, evidence: digestSchema },
   either(named("by"), readersOf(units, "unit")),
 );
-export const inspectionRequired = event(
+export const inspectionRequired = passportEvent(
   "service.inspectionRequired",
   1213,
   { unit: unitId, reason: inspectionReason },
-  "public",
 );
 
 export const METER_THREAD_EVENTS = [

@@ -7,6 +7,7 @@ import { acct } from "../../records/identity.ts";
 import { recallId, recallReason, recallSubject, remedyKind } from "../../records/recalls.ts";
 import { unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
+import { passportEvent } from "./passport-event.ts";
 
 export const recallOpened = event(
   "recall.opened",
@@ -28,7 +29,7 @@ export const MARK_EVENTS = [markAdded, markCleared] as const;
 // The remaining events extend a unit's digital thread.
 
 /** The recall lists the unit. A recall of a lot, job, machine or version adds no event to each unit. */
-export const unitRecalled = event("unit.recalled", 1310, { unit: unitId, recall: recallId }, "public");
+export const unitRecalled = passportEvent("unit.recalled", 1310, { unit: unitId, recall: recallId });
 export const recallAcknowledged = event(
   "unit.recallAcknowledged",
   1312,
@@ -54,13 +55,12 @@ export const refunded = event(
   },
   named("issuer", "owner"),
 );
-export const remedied = event(
+export const remedied = passportEvent(
   "unit.remedied",
   1313,
   { unit: unitId, recall: recallId, remedy: remedyKind },
-  "public",
 );
-export const codeRegistered = event("unit.codeRegistered", 1314, { unit: unitId }, "public");
+export const codeRegistered = passportEvent("unit.codeRegistered", 1314, { unit: unitId });
 /** `by` is the relayer. `country` is where the holder of the code says it is. */
 export const codeUsed = event(
   "unit.codeUsed",

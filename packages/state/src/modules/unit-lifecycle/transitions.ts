@@ -157,7 +157,8 @@ export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): voi
   const slot = must(part.slot, "the slot of an installed part");
   const holders = holdersOf(ctx, part);
   endAccrual(ctx, id, from);
-  changeUnit(ctx, id, { parent: undefined, slot: undefined, status: "LIVE", ...holders });
+  const noAssembly = { parent: undefined, slot: undefined, flagHandle: undefined, counterHandle: undefined };
+  changeUnit(ctx, id, { ...noAssembly, status: "LIVE", ...holders });
   emitUnitEvent(ctx, removed, { unit: id, from, slot, ...holders });
   emitUnitEvent(ctx, partRemoved, { unit: from, part: id, slot });
 }

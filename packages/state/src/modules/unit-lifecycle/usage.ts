@@ -30,6 +30,7 @@ import {
 import { units } from "../../records/units.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
 import { inspectionRequired } from "./meter-events.ts";
+import { publishAssembly } from "./passports.ts";
 
 const FAULT_CODES = {
   expired: "LIFE_EXPIRED",
@@ -74,6 +75,8 @@ export function putUsage(ctx: Context, id: Id<"unit">, record: UnitUsage): void 
     [device, installedAt, inspection, lastService].every((it) => it === undefined);
   if (!isEmpty) ctx.put(unitUsage, id, record);
   else if (ctx.get(unitUsage, id) !== undefined) ctx.remove(unitUsage, id);
+  else return;
+  if (ctx.require(units, id).children.length > 0) publishAssembly(ctx, id);
 }
 
 /** MT-13: a removal cannot refuse, so every other change of an offset checks the total. */

@@ -4,9 +4,18 @@
  * An assembly is a unit in which other units, its parts, are installed.
  */
 
-import { digestSchema, equalBytes, type Id, Nanos, optional, type TupleOf, text } from "@touchmark/core";
+import {
+  boolean,
+  digestSchema,
+  equalBytes,
+  type Id,
+  Nanos,
+  optional,
+  type TupleOf,
+  text,
+} from "@touchmark/core";
 import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
-import { type Context, type Module, operation } from "../../engine/module.ts";
+import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
@@ -21,6 +30,7 @@ import {
   coreChargeField,
   FINGERPRINTS_MAX,
   MADE_CHILDREN_MAX,
+  namingConsents,
   offeredRight,
   slotName,
   type Unit,
@@ -85,6 +95,7 @@ import {
 } from "../unit-lifecycle/transitions.ts";
 import { checkCondition, SERVICEABLE_CODES, startAccrual } from "../unit-lifecycle/usage.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
+import { handlesOf, problemsOf, showsPart } from "../unit-lifecycle/passports.ts";
 
 // U-2: transfers of ownership, custody or both, by offer and acceptance. Payment and transfer happen in one
 // step. Only a LIVE unit can be sold, because only then are its royalties paid.
@@ -295,13 +306,14 @@ export function installUnit(
   requireAcknowledged(ctx, id, acknowledged);
   requireCompletePart(ctx, part, assembly);
   startAccrual(ctx, id, into);
+  const child = { unit: id, slot, isShown: showsPart(ctx, assembly, part), problems: problemsOf(ctx, id, part) };
   changeUnit(ctx, into, {
-    children: [...children, { unit: id, slot }],
+    children: [...children, child],
     height,
     quality: qualityAfterChange(assembly),
   });
   const noHolders = { owner: undefined, custodian: undefined };
-  changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...noHolders });
+  changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...noHolders, ...handlesOf(ctx.chain, into) });
   emitUnitEvent(ctx, installed, { unit: id, into, slot });
   emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot });
   markAssembly(ctx, into, id);
@@ -641,6 +653,22 @@ const note = operation({
   },
 });
 
+const consentChanged = event("passport.consentChanged", 730, { by: acct, isGiven: boolean }, "public");
+
+const consent = operation({
+  name: "passport.consent",
+  number: 730,
+  fields: { isGiven: boolean },
+  who: "Any participant",
+  description:
+    "Give or withdraw your consent to be named in other makers' open passports. It applies to the lots that you register from now on, and to your units that are installed from now on.",
+  events: [consentChanged],
+  run(ctx, { isGiven }) {
+    ctx.put(namingConsents, ctx.acting, isGiven);
+    ctx.emit(consentChanged, { by: ctx.acting, isGiven });
+  },
+});
+
 export const unitsModule = {
   name: "units",
   operations: {
@@ -661,6 +689,7 @@ export const unitsModule = {
     "unit.condition": condition,
     "unit.fingerprint": fingerprint,
     "unit.note": note,
+    "passport.consent": consent,
   },
   timers: [offerExpires],
 } as const satisfies Module;

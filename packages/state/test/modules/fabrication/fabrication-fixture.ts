@@ -40,6 +40,7 @@ interface OpenOptions {
   readonly by?: string;
   readonly qty?: number;
   readonly lot?: Id<"lot">;
+  readonly passport?: Unit["passport"];
   readonly reserve?: number;
   readonly dueBy?: Nanos;
   readonly machine?: Id<"mach">;
@@ -153,7 +154,7 @@ export class FabricationFixture extends CertificationWorld {
     const { machine = this.printer } = opening;
     const lot = opening.lot ?? this.giveLot(by, 1_000);
     const lots = [{ lot, quantity: quantity(reserve) }];
-    return { kind: "job.open", purpose, machine, lots, qty, settingsDigest: SETTINGS, dueBy };
+    return { kind: "job.open", purpose, machine, lots, qty, settingsDigest: SETTINGS, dueBy, passport: opening.passport };
   }
 
   stock(licence?: Id<"licn">): Named {

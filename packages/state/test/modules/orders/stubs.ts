@@ -3,7 +3,7 @@
  * call the order hooks, so order tests do not depend on those modules' rules.
  */
 
-import { bytesToHex, Height, integer, must, optional, ZERO_DIGEST } from "@touchmark/core";
+import { bytesToHex, Height, integer, must, Nanos, optional, ZERO_DIGEST } from "@touchmark/core";
 import { type Module, operation, timer } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
@@ -104,6 +104,8 @@ const UNIT: Omit<Unit, "job" | "order" | "version" | "maker" | "owner" | "custod
   lien: undefined,
   compromisedSeal: undefined,
   unsealedSlots: [],
+    ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
+    ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined },
   offer: undefined,
   head: ZERO_DIGEST,
   seq: 0,

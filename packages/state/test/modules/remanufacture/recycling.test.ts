@@ -1,6 +1,5 @@
 import { type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { publicLots } from "../../../src/records/materials.ts";
 import { recycledContent, unitConditions } from "../../../src/records/remanufacture.ts";
 import { idIn, quantity } from "../certification/world.ts";
 import { digest, LaterLifeFixture } from "./later-life-fixture.ts";
@@ -81,7 +80,7 @@ test("RM-8 a recycled lot names its unit in public and inherits no certificate, 
   const unit = must(batch(1, 0, [source, 5])[0], "a unit");
   const lot = it.recycle(unit);
   expect(it.lotRecord(source).certificates).toHaveLength(1);
-  expect(it.view.get(publicLots, lot)).toMatchObject({
+  expect(it.lotRecord(lot)).toMatchObject({
     recycledFrom: unit,
     recycledBps: 10_000,
     certificates: [],

@@ -1,4 +1,4 @@
-import { decode, encode, type Id, must, toId } from "@touchmark/core";
+import { decode, encode, type Id, must, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { EMPTY_THREAD } from "../../../src/engine/digital-thread.ts";
 import { budgetUsage, stateUsage } from "../../../src/engine/limits/budgets.ts";
@@ -37,6 +37,8 @@ function unitOf(holder: Id<"acct">): Unit {
     lien: undefined,
     compromisedSeal: undefined,
     unsealedSlots: [],
+    ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
+    ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined },
     offer: undefined,
     ...EMPTY_THREAD,
     status: "LIVE",

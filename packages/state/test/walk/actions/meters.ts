@@ -8,12 +8,11 @@ import { hasRole } from "../../../src/records/identity.ts";
 import {
   faultsOf,
   SERVICE_WORK,
-  serviceAuthorisations,
   servicePlans,
   unitUsage,
   usageChainOf,
 } from "../../../src/records/meters.ts";
-import { type Unit, units } from "../../../src/records/units.ts";
+import { serviceAuthorisations, type Unit, units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { makeSimpleStock } from "./bills.ts";

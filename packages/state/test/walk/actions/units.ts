@@ -249,6 +249,13 @@ export const unitActions: ActionTable<keyof (typeof unitsModule)["operations"]> 
         fingerprint: world.digest(),
       })),
   ],
+  "passport.consent": [
+    0.7,
+    (world) => {
+      const by = world.withRole(world.chance(0.5) ? "supplier" : "maker");
+      return by && world.by(by, { kind: "passport.consent", isGiven: world.chance(0.8) });
+    },
+  ],
   "unit.note": [
     0.7,
     (world) => {

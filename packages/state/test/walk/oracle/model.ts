@@ -61,6 +61,7 @@ interface Price {
 
 export interface ModelLot {
   readonly owner: string;
+  readonly suppliers: readonly string[];
   readonly producers: readonly string[];
   readonly class: string;
   readonly unit: string;
@@ -301,6 +302,7 @@ export class Model {
   /** Maps each unit to the job that made it. */
   unitJobs = new Map<string, string>();
   unitOffers = new Map<string, { readonly by: string; readonly to: string }>();
+  namingConsents = new Map<string, boolean>();
   licences = new Map<string, ModelLicence>();
   laterLife = new LaterLifeModel();
   channels = new ChannelModel();
@@ -360,6 +362,7 @@ export class Model {
     copy.kits = new Map(this.kits);
     copy.serials = new Set(this.serials);
     copy.unitJobs = new Map(this.unitJobs);
+    copy.namingConsents = new Map(this.namingConsents);
     copy.unitOffers = new Map(this.unitOffers);
     copy.licences = new Map(this.licences);
     copy.laterLife = this.laterLife.copy();

@@ -38,6 +38,7 @@ export const unitSamples: Samples = {
     { kind: "unit.release", unit },
     { kind: "unit.condition", unit, ...range },
     { kind: "unit.fingerprint", unit, fingerprint: digest },
+    { kind: "passport.consent", isGiven: true },
     { kind: "unit.note", unit, digest, corrects: 3 },
   ],
   timers: [{ kind: "unit.offerExpires", unit }],
@@ -62,6 +63,7 @@ export const unitSamples: Samples = {
     { kind: "unit.conditionReported", unit, machine, ...range },
     { kind: "unit.fingerprinted", unit, by: mia, fingerprint: digest },
     { kind: "unit.certified", unit, certificate: sampleId("cert", 11), verdict: "PASS" },
+    { kind: "passport.consentChanged", by: mia, isGiven: true },
     { kind: "unit.noted", unit, by: mia, digest, corrects: 3 },
   ],
 };

@@ -92,9 +92,10 @@ export function addLot(ctx: OracleContext, quantity: bigint, provenance: Provena
 }
 
 function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents"> {
-  const { producers, unit, programme, certificates, findings, producedAt, bestBefore, digest } = lot;
+  const { producers, suppliers, unit, programme, certificates, findings, producedAt, bestBefore, digest } = lot;
   return {
     producers,
+    suppliers,
     class: lot.class,
     unit,
     programme,
@@ -120,7 +121,7 @@ function register(ctx: OracleContext, op: OpOf<"lot.register">): Effect {
   return () => {
     useCapacity?.();
     const fields = { class: op.class, unit, programme, producedAt, bestBefore, digest: show(op.digest) };
-    const provenance = { ...fields, owner, producers: [owner], parents: [], certificates: [], findings: [] };
+    const provenance = { ...fields, owner, producers: [owner], suppliers: ctx.model.namingConsents.get(owner) ? [owner] : [], parents: [], certificates: [], findings: [] };
     const lot = addLot(ctx, quantity, provenance);
     ctx.emit("lot.registered", { lot, owner, quantity, ...fields });
   };
@@ -185,6 +186,7 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
       ...provenanceOf(first),
       owner,
       producers,
+      suppliers: union(lots.map((it) => it.suppliers)),
       findings,
       certificates: union([common]),
       parents: ids,
@@ -353,6 +355,8 @@ export function lotEffect(ctx: OracleContext, op: Op, bodies: StandardsBodies): 
   switch (op.kind) {
     case "lot.register":
       return register(ctx, op);
+    case "passport.consent":
+      return () => void ctx.model.namingConsents.set(ctx.acting ?? "", op.isGiven);
     case "lot.split":
       return split(ctx, op);
     case "lot.merge":

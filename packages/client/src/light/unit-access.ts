@@ -1,0 +1,31 @@
+/** U-23: reads of a unit that only some callers may make. */
+import type { Id } from "@touchmark/core";
+import { type Keyspace, type PublicUnit, type UnitDetails, units } from "@touchmark/state";
+
+/** Undefined if the node denies the read. A denial is only the node's word. */
+export function unlessDenied<T>(read: Promise<T>): Promise<T | undefined> {
+  return read.catch((error: unknown) => {
+    const code = error instanceof Error && "code" in error ? error.code : undefined;
+    if (code === "SIGN_IN_REQUIRED" || code === "ACCESS_DENIED") return undefined;
+    throw error;
+  });
+}
+
+/** Accepts a denial only if the proven record says that the passport is restricted. */
+export function unlessRestricted<T>({ passport }: PublicUnit, read: Promise<T>): Promise<T | undefined> {
+  return passport === "restricted" ? unlessDenied(read) : read;
+}
+
+/** A unit's holders get its assembly and every part. Other callers get the parts that its details show. */
+export async function readUnitLinks(
+  source: { get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> },
+  id: Id<"unit">,
+  details: Pick<UnitDetails, "parts">,
+) {
+  const full = await unlessDenied(source.get(units, id));
+  return { parent: full?.parent, parts: shownParts(full?.children ?? details.parts) };
+}
+
+export function shownParts(parts: UnitDetails["parts"]) {
+  return parts.flatMap(({ unit, slot }) => (unit === undefined ? [] : [{ unit, slot }]));
+}

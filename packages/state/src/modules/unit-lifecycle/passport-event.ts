@@ -1,0 +1,30 @@
+/** U-23: the readers of the events in a unit's digital thread. */
+import type { Fields, Id, TupleOf } from "@touchmark/core";
+import { type EventDefinition, event } from "../../engine/module.ts";
+import { isUnitParty, type unitId } from "../../records/units.ts";
+import type { Parties } from "../../store/keyspace.ts";
+import { either } from "../../store/visibility.ts";
+
+/** The parties to the unit that a field of an event refers to. */
+export function unitParties<const Field extends string>(
+  field: Field,
+): Parties<Readonly<Record<Field, Id<"unit">>>> {
+  return {
+    who: `parties to the \`${field}\``,
+    includes: (member, fields) => isUnitParty(member, fields[field]),
+  };
+}
+
+/**
+ * Feeds and receipts show this event only to the unit's parties and to `others`. The digital thread of an open
+ * passport shows it to anyone, so it must not hold the id of an assembly or of a hidden part.
+ */
+export function passportEvent<const F extends Fields & { readonly unit: typeof unitId }, Name extends string>(
+  name: Name,
+  number: number,
+  fields: F,
+  others?: NoInfer<Parties<TupleOf<F>>>,
+): EventDefinition<F, Name> {
+  const parties: Parties<unknown> = unitParties("unit");
+  return { ...event(name, number, fields, others ? either(parties, others) : parties), isOnPassport: true };
+}
