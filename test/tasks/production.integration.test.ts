@@ -1,4 +1,4 @@
-import { copyFileSync } from "node:fs";
+import { appendFileSync, copyFileSync } from "node:fs";
 import { join } from "node:path";
 import * as production from "@touchmark/tasks/production";
 import { expect } from "vitest";
@@ -70,6 +70,9 @@ taskStories("production", {
     });
     await story.example(production.closeJob);
     expect(await story.example(production.inspectUnits)).toMatchObject({ verdict: "PASS" });
+    await story.interrupted("unit inspect WHEEL-HUB-1 --measure width=40.03mm --defect Cracked --confidential --as ivo");
+    expect(await story.run("unit show WHEEL-HUB-1 --as mia")).toMatch(/FAIL, as the inspector states.*width 40.03mm, defect: Cracked/s);
+    expect(await story.run("unit thread WHEEL-HUB-1 --json --as mia")).not.toMatch(/Cracked|\b40030\b/);
 
     const changes = await story.watchBalances("mia");
     await story.interrupted('production job start "Wheel hub" --stock --qty 3 --as mia');
@@ -94,5 +97,10 @@ taskStories("production", {
       units: [{ verdict: "PASS" }, { verdict: "FAIL" }],
     });
     expect(await story.run(line)).toContain("These results are already recorded.");
+
+    appendFileSync("results.qif", "<!-- measured again -->");
+    const { file } = await story.interrupted(`${line} --partial --confidential`);
+    expect(await story.run(`file show ${file} --as cy`)).toMatch(/custodians +none/);
+    expect(await story.run("unit show WHEEL-HUB-1 --as cy")).toMatch(/PASS, as the inspector states.*no defect/s);
   },
 });

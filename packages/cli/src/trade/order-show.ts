@@ -12,6 +12,7 @@ import {
   payoutLines,
   payoutTotal,
 } from "@touchmark/tasks/trade";
+import { describeQuality } from "@touchmark/tasks/production";
 import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -102,7 +103,7 @@ async function printOrder(cli: Invocation, id: Id<"ordr">, page: OrderPage) {
   const { client } = cli;
   const { terms, status, until, received, purchase } = order;
   const party = next && terms[next.by];
-  const made = units.map(({ serial, quality }) => (quality === "NONE" ? serial : `${serial} (${quality})`));
+  const made = units.map((it) => (it.quality === "NONE" ? it.serial : `${it.serial} (${describeQuality(it)})`));
   cli.out.record({
     order: idToText("ordr", id),
     status,

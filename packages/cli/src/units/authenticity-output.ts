@@ -15,7 +15,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { participantName, readUnitUsage, type TaskClient, versionTitle } from "@touchmark/tasks";
-import { describeFailure } from "@touchmark/tasks/production";
+import { describeFailure, describeQuality } from "@touchmark/tasks/production";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
@@ -89,7 +89,7 @@ export async function gtinText(client: TaskClient, unit: Id<"unit">): Promise<st
 /** Names the maker, because a serial number is unique only per maker. */
 async function unitFields(client: TaskClient, { unit, unitRecord }: Authenticity): Promise<Row> {
   if (unit === undefined || unitRecord === undefined) return {};
-  const { serial, version, maker, status, quality } = unitRecord;
+  const { serial, version, maker, status } = unitRecord;
   // A node that fails now must not hide the result.
   const orElse = (text: Promise<string>, fallback: string) =>
     text.catch((error: unknown) => {
@@ -115,7 +115,7 @@ async function unitFields(client: TaskClient, { unit, unitRecord }: Authenticity
     maker: await orElse(participantName(client, maker), idToText("acct", maker)),
     ...(unitRecord.passport === "restricted" && { passport: "restricted" }),
     status,
-    inspection: quality === "NONE" ? "none" : quality,
+    inspection: describeQuality(unitRecord),
     ...(failure !== "" && { "failed because": failure }),
     ...(faults !== "" && { faults }),
     id: idToText("unit", unit),

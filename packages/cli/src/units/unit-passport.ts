@@ -18,7 +18,7 @@ import {
   units,
 } from "@touchmark/state";
 import { readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
-import { describeFailure } from "@touchmark/tasks/production";
+import { describeFailure, describeQuality, findConfidentialResults } from "@touchmark/tasks/production";
 import { usageFields } from "@touchmark/tasks/service";
 import {
   isDisclosureArgument,
@@ -38,6 +38,7 @@ import {
   passportName,
   printAuthenticity,
 } from "./authenticity-output.ts";
+import { confidentialValues } from "../files/confidential.ts";
 import { ThreadFormatter } from "./thread-formatter.ts";
 
 async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
@@ -46,10 +47,12 @@ async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Pro
 }
 
 async function unitFields(
-  { client }: Invocation,
+  cli: Invocation,
   id: Id<"unit">,
   unit: PublicUnit & Partial<Unit & UnitDetails>,
 ): Promise<Row> {
+  const { client } = cli;
+  const results = unit.isVerdictStated ? await findConfidentialResults(client, id) : undefined;
   const nameOf = (account: Id<"acct"> | undefined) => account && passportName(client, account);
   const serialOf = async (other: Id<"unit">) => (await client.get(publicUnits, other))?.serial;
   const parts: string[] = [];
@@ -67,7 +70,8 @@ async function unitFields(
     maker: await nameOf(unit.maker),
     passport: unit.passport,
     status: unit.status,
-    inspection: unit.quality === "NONE" ? "none" : unit.quality,
+    inspection: describeQuality(unit),
+    "confidential results": (await confidentialValues(cli, results))?.[unit.serial],
     "failed because": await describeFailure(client, id, unit),
     flag: unit.flag === "none" ? undefined : unit.flag,
     owner: await nameOf(unit.owner),

@@ -111,6 +111,8 @@ export interface PassportInspection {
   readonly verdict: "PASS" | "FAIL";
   readonly inspector: PassportParty;
   readonly defect: string | undefined;
+  /** F-15: the results are confidential, so the verdict is the inspector's statement. */
+  readonly isStated: boolean;
   readonly instrument: PassportMachine;
   readonly results: readonly (Characteristic & { readonly value: number; readonly isWithin: boolean })[];
 }
@@ -390,6 +392,7 @@ class ProductReader {
       ...it,
       inspector: it.by,
       defect: undefined,
+      confidential: undefined,
       verdict: "PASS" as const,
     }));
     const all = [...renewals, ...this.eventsOf("job.inspected")].sort((a, b) => Number(b.time - a.time));
@@ -406,7 +409,7 @@ class ProductReader {
             ? []
             : [{ ...it, value, isWithin: it.lower <= value && value <= it.upper }];
         });
-        return { time, verdict, defect, inspector, instrument, results };
+        return { time, verdict, defect, isStated: event.confidential !== undefined, inspector, instrument, results };
       }),
     );
   }

@@ -78,6 +78,7 @@ function ledgerProperties(passport: ProvenPassport) {
     Warnings: warningCodes(passport).join(" ") || undefined,
     UnitStatus: product.unit.status,
     InspectionResult: product.unit.quality,
+    ...(product.unit.isVerdictStated && { InspectionBasis: "The inspector's statement" }),
     Condition: product.laterLife.label,
     MakerSerialNumber: product.unit.serial,
     LedgerUnitId: idToText("unit", product.id),

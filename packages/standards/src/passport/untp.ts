@@ -78,6 +78,7 @@ function characteristics(passport: ProvenPassport) {
     warnings: warningCodes(passport),
     unitStatus: unit.status,
     inspectionResult: unit.quality,
+    ...(unit.isVerdictStated && { inspectionBasis: "The inspector's statement" }),
     condition: laterLife.label,
     makerSerialNumber: unit.serial,
     designVersion: recordUri("vers", design.id),

@@ -69,6 +69,8 @@ const publicFields = {
   madeOn: Nanos.schema,
   isTest: boolean,
   quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
+  /** F-15: whether the latest verdict is the inspector's statement, which the ledger could not check. */
+  isVerdictStated: boolean,
   /** Certificates with the verdict FAIL. `unitCertificates` has the others. */
   findings: list(idSchema("cert"), 0, CERTIFICATES_MAX),
   bestBefore: optional(Nanos.schema),

@@ -1,6 +1,6 @@
 /** Inspects units against the tolerances of their design. */
 
-import { ApiError, InputError, op } from "@touchmark/client";
+import { ApiError, InputError, ignoreDenial, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import { NodePassportSource, threadEvents, unlessRestricted } from "@touchmark/client/light";
 import { formatMeasurement, measurementIn, type NamedMeasurement } from "@touchmark/client/text";
@@ -226,10 +226,16 @@ export async function describeFailure(
   return [formatFailures(results), defect].filter(Boolean).join(", ") || undefined;
 }
 
-/** F-15: undefined unless the unit's latest verdict is the inspector's statement. Only the parties find `file`. */
-export async function findStatedInspection(client: TaskClient, unit: Id<"unit">) {
-  const latest = (await readInspections(client, unit)).at(-1);
-  return latest?.confidential && { file: await findConfidential(client, latest.inspector, latest.confidential) };
+/** F-15: the file with the results of the unit's latest inspection, if they are confidential and the caller is a party. */
+export async function findConfidentialResults(client: TaskClient, unit: Id<"unit">) {
+  const latest = (await readInspections(client, unit).catch(ignoreDenial))?.at(-1);
+  return latest?.confidential && (await findConfidential(client, latest.inspector, latest.confidential));
+}
+
+/** For example "PASS". */
+export function describeQuality({ quality, isVerdictStated }: Pick<PublicUnit, "quality" | "isVerdictStated">): string {
+  if (quality === "NONE") return "none";
+  return isVerdictStated ? `${quality}, as the inspector states` : quality;
 }
 
 function describeResults(results: readonly MeasuredCharacteristic[], defect: string | undefined): string {

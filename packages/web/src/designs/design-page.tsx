@@ -242,7 +242,7 @@ function About({ page: { metadata, files } }: DesignView) {
   const { description = "", tags = [] } = metadata ?? {};
   return (
     <Card title="About this design">
-      {listing ? (<Confidential file={listing.file} label="Show the confidential title and description" />) : description === "" ? (
+      {listing ? (<Confidential find={() => listing.file} label="Show the confidential title and description" />) : description === "" ? (
         <p class="muted">The designer gave no description.</p>
       ) : (
         <p class="prose" dir="auto">

@@ -32,7 +32,7 @@ export function Inspections({ product: { inspections, unit, maker } }: { readonl
 }
 
 function Inspection(props: PassportInspection & { readonly isByMaker: boolean }) {
-  const { verdict, defect, time, inspector, instrument, results, isByMaker } = props;
+  const { verdict, defect, time, inspector, instrument, results, isByMaker, isStated } = props;
   return (
     <div class="stack">
       <p class="muted small">
@@ -47,7 +47,8 @@ function Inspection(props: PassportInspection & { readonly isByMaker: boolean })
           Defect: <bdi>{defect}</bdi>
         </p>
       )}
-      {results.length === 0 && <p class="muted small">The design specifies no tolerances.</p>}
+      {isStated && <p class="muted small">The measurements are confidential, so this verdict is the inspector's statement.</p>}
+      {!isStated && results.length === 0 && <p class="muted small">The design specifies no tolerances.</p>}
       <Results results={results} />
     </div>
   );

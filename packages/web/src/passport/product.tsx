@@ -34,6 +34,7 @@ const QUALITIES: Readonly<Record<Product["unit"]["quality"], readonly [string, T
 
 /** Without tolerances, a pass means only that the inspector reported no defect. */
 function qualityOf({ unit, design }: Product): readonly [string, Tone] {
+  if (unit.quality === "PASS" && unit.isVerdictStated) return ["Passed, as the inspector states", "neutral"];
   const isUnmeasured = unit.quality === "PASS" && design.record.characteristics.length === 0;
   return isUnmeasured ? ["Inspected without measurements", "neutral"] : QUALITIES[unit.quality];
 }

@@ -25,7 +25,8 @@ import { PagedTable } from "../ui/tables/paged.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { HandOverChip } from "../units/chip-controls.tsx";
-import { JobBadge, JobMachine, PassportLink, QualityBadge, SealBadge } from "../units/labels.tsx";
+import { InspectionResult } from "../units/inspection-result.tsx";
+import { JobBadge, JobMachine, PassportLink, SealBadge } from "../units/labels.tsx";
 import { StepActions } from "./step-actions.tsx";
 import { stepText } from "./step-text.ts";
 import "./production.css";
@@ -52,7 +53,7 @@ const UNIT_COLUMNS: readonly Column<SealedUnit>[] = [
       </div>
     ),
   },
-  { header: "Inspection", cell: ({ record }) => <QualityBadge status={record.quality} /> },
+  { header: "Inspection", cell: (it) => <InspectionResult {...it} /> },
   {
     header: "Seal",
     cell: ({ seals }) => (

@@ -18,7 +18,8 @@ import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
 import { HandOverChip } from "../units/chip-controls.tsx";
-import { OfferPrice, QualityBadge, SealBadge } from "../units/labels.tsx";
+import { InspectionResult } from "../units/inspection-result.tsx";
+import { OfferPrice, SealBadge } from "../units/labels.tsx";
 import { UnitActions } from "../units/unit-actions.tsx";
 
 interface UnitProps {
@@ -73,7 +74,7 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
           ["Maker", <ParticipantLink id={maker} />],
           ["Owner", !isDelivery && owner && !isMe(me, owner) && <ParticipantLink id={owner} />],
           ["Held by", !isDelivery && custodian && !isMe(me, custodian) && <ParticipantLink id={custodian} />],
-          ["Inspection", quality !== "NONE" && <QualityBadge status={quality} />],
+          ["Inspection", quality !== "NONE" && <InspectionResult {...unit} />],
           ["Seal", sealBadges],
           [
             "Contract",

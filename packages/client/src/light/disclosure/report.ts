@@ -77,6 +77,7 @@ function unitRows(
     ["Maker", producer],
     ["Made", thread?.[0]?.time],
     ["Inspection", QUALITY[unit.quality]],
+    ["Latest verdict", unit.isVerdictStated ? "The inspector's statement" : undefined],
     ["Status", unit.status],
     ["Reported", unit.flag === "none" ? undefined : unit.flag],
     ["Best before", unit.bestBefore],

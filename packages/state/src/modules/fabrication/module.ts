@@ -563,6 +563,7 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
     owner: maker,
     custodian: maker,
     quality: "NONE",
+    isVerdictStated: false,
     concession: undefined,
     parent: undefined,
     slot: undefined,
@@ -673,7 +674,7 @@ const inspect = operation({
     const { verdict: byTolerances, measured } = compareMeasurements(stated ? [] : characteristics, values);
     check(stated === undefined || defect === undefined, "MEASUREMENTS_MISMATCH");
     const verdict = stated?.verdict ?? (defect === undefined ? byTolerances : "FAIL");
-    changeUnit(ctx, id, { quality: verdict });
+    changeUnit(ctx, id, { quality: verdict, isVerdictStated: stated !== undefined });
     const job = ctx.require(jobs, unit.job);
     changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });
     const eventFields = {

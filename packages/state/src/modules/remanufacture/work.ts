@@ -209,7 +209,7 @@ export const remanufacture = operation({
     const { verdict, measured } = compareMeasurements(characteristics, values);
     check(verdict === "PASS", "OUT_OF_SPECIFICATION");
     useLicence(ctx, licence, id, unit);
-    changeUnit(ctx, id, { quality: "PASS", concession: undefined });
+    changeUnit(ctx, id, { quality: "PASS", isVerdictStated: false, concession: undefined });
     emitUnitEvent(ctx, remanufactured, { unit: id, by: ctx.acting, instrument, values: measured, digest });
     completeWork(ctx, id, "remanufactured", warranty);
   },

@@ -146,5 +146,5 @@ test("F-15 a stated verdict is recorded with its digest, and never together with
     expect(fixture.trySend("Mia", { ...inspection, ...extra })).toBe("MEASUREMENTS_MISMATCH");
   const { events } = fixture.mustSend("Mia", inspection);
   expect(events).toMatchObject([{ verdict: "FAIL", values: [], confidential: REPORT }]);
-  expect(fixture.unit(unit).quality).toBe("FAIL");
+  expect(fixture.unit(unit)).toMatchObject({ quality: "FAIL", isVerdictStated: true });
 });

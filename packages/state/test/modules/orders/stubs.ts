@@ -93,6 +93,7 @@ const UNIT: Omit<Unit, "job" | "order" | "version" | "maker" | "owner" | "custod
   fingerprints: [],
   royalty: "DUE",
   quality: "NONE",
+    isVerdictStated: false,
   concession: undefined,
   parent: undefined,
   slot: undefined,

@@ -26,6 +26,7 @@ function unitOf(holder: Id<"acct">): Unit {
     custodian: holder,
     royalty: "PAID",
     quality: "NONE",
+    isVerdictStated: false,
     concession: undefined,
     parent: undefined,
     slot: undefined,
