@@ -80,7 +80,6 @@ test("every route whose response has a list returns CSV, except those that retur
     "/v1/proofs/events",
     "/v1/proofs/receipts/{txid}",
     "/v1/proofs/txids",
-    "/v1/recalls/{id}/steps",
     "/v1/transactions/{txid}",
   ]);
 });

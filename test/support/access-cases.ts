@@ -283,9 +283,11 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
         evidence: world.account("mia"),
       }),
     ],
-    ["GET /v1/recalls/{id}/steps", caseOf(MEMBERS, `${recall}/steps`, { evidence: "links" })],
-    ["GET /v1/recalls/{id}/progress", caseOf(MEMBERS, `${recall}/progress`, { evidence: "refunded" })],
-    ["GET /v1/recalls/{id}/units", caseOf(PARTY_LIST, `${recall}/units`, { evidence: cy })],
+    ["GET /v1/warnings", caseOf(ANYONE, `/v1/warnings?records=${unit}`, { evidence: "items" })],
+    // The recall is withdrawn, so it has no marks. The index's recall suite tests who sees which.
+    ...["lots", "units", "progress"].map(
+      (it) => [`GET /v1/recalls/{id}/${it}`, caseOf([401, 200, 200, 200], `${recall}/${it}`)] as const,
+    ),
     ["GET /v1/diversions", caseOf(PARTY_KEY, `/v1/diversions?participant=${cy}`, { evidence: "items" })],
     [
       "GET /v1/lots/{id}/trace",

@@ -3,6 +3,8 @@ import { join } from "node:path";
 import * as production from "@touchmark/tasks/production";
 import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
+import { jobs } from "@touchmark/state";
+import { resolve } from "@touchmark/tasks";
 
 const FLANGE_RESULTS = join(import.meta.dirname, "../../examples/integrations/qif/flange.qif");
 const PLAIN = { "--as": "--insecure-plain-keys --as" };
@@ -51,6 +53,7 @@ taskStories("production", {
     expect(await story.json(`production lot show ${lot} --as sue`)).toMatchObject({
       record: { status: "BLOCKED" },
     });
+    expect(await story.run("inbox --as sue")).toContain("Stop using blocked material");
     await story.example(production.unblockLot, { lot1k3v9x2mq: lot });
   },
 
@@ -78,6 +81,20 @@ taskStories("production", {
     await story.interrupted('production job start "Wheel hub" --stock --qty 3 --as mia');
     await story.interrupted('production job finish "Wheel hub" --as mia');
     expect(await changes()).toEqual({ mia: -300 });
+  },
+
+  async "a running job whose lot is recalled continues only once its maker acknowledges that"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --material PLA=8g..12g --as ada');
+    const { lots } = await story.json('production job start "Wheel hub" --stock --as mia');
+    await story.run(`service recall create --lot ${lots} --reason Damp --as sue`);
+    const finish = 'production job finish "Wheel hub" --as mia';
+    expect(await story.failure(finish)).toContain("production job acknowledge-recall");
+    const mia = await story.as("mia");
+    const { id, record } = await resolve(mia, jobs, "Wheel hub");
+    await expect(production.requireUsableMaterial(mia, id, record)).rejects.toThrow("Damp");
+    await story.example(production.acknowledgeJobRecalls);
+    await production.requireUsableMaterial(mia, id, record);
+    await story.run(finish);
   },
 
   async "a QIF file is recorded once for each unit that it names"(story) {

@@ -42,9 +42,7 @@ const MIXED = [
   "+1 s | Mia | job.close job=stock | ok",
 ].join("\n");
 
-interface Unit {
-  readonly record: { readonly serial: string };
-}
+type Unit = { readonly serial: string } | { readonly record: { readonly serial: string } };
 
 export function productionSuite(database: NewDatabase): void {
   test("names and id prefixes find only the records that the caller may read", async () => {
@@ -121,16 +119,22 @@ export function productionSuite(database: NewDatabase): void {
       const { items, next } = await node.get<Unit>(route, { ...call, query: { ...call.query, limit: "1" } });
       const rest =
         next === undefined ? [] : await serials(route, { ...call, query: { ...call.query, after: next } });
-      return [...items.map(({ record }) => record.serial), ...rest].sort();
+      return [...items.map((unit) => ("record" in unit ? unit.record : unit).serial), ...rest].sort();
     };
     const trace = "/v1/lots/{id}/trace";
     const [first, white] = [it.id("lot", "first"), it.id("lot", "white")];
     expect(await serials(trace, { id: first })).toEqual(["X1", "X2"]);
     expect(await serials(trace, { id: it.id("lot", "unused") })).toEqual([]);
     expect(await serials("/v1/units", { query: { of: it.id("lot", "second") } })).toEqual(["X1", "X2"]);
-    expect((await node.get(trace, { id: first })).lots).toEqual(
-      ["part", "unused", "mixed"].map((lot) => it.id("lot", lot)).sort(),
+    expect((await node.get(trace, { id: first })).lots?.map((lot) => lot.id).sort()).toEqual(
+      ["first", "part", "unused", "mixed"].map((lot) => it.id("lot", lot)).sort(),
     );
+    const mixed = it.id("lot", "mixed");
+    const [bySue, byMia] = [await node.get(trace, { id: first, as: it.member("Sue") }), await node.get(trace, { id: mixed, as: it.member("Mia") })];
+    const sold = { id: mixed, material: "PA12", unit: "mg" };
+    expect(bySue.lots).toContainEqual({ ...sold, customer: it.id("acct", "Mia") });
+    expect(bySue.items).toEqual([]);
+    expect(byMia.lots).toEqual([{ ...sold, left: 0, supplier: it.id("acct", "Sue") }]);
     // Mia has sold these units, so she can trace them but not read their records.
     expect(await serials(trace, { id: white, as: it.member("Mia") })).toEqual(["B1", "B2", "B3"]);
     expect(await serials("/v1/units", { query: { of: white }, as: it.member("Mia") })).toEqual([]);

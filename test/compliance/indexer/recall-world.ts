@@ -1,16 +1,6 @@
 /** A random supply chain on the real ledger, and a brute-force account of what each unit contains. */
 import { Amount, bytesToHex, type Id, must, Prng } from "@touchmark/core";
-import {
-  type Context,
-  createRegistry,
-  lots,
-  MODULES,
-  type Named,
-  OPS_MAX,
-  type Operation,
-  STORAGE_LIMIT_MIB_MAX,
-  storageLimits,
-} from "@touchmark/state";
+import { lots, type Named, OPS_MAX, STORAGE_LIMIT_MIB_MAX, storageLimits } from "@touchmark/state";
 import { idIn, quantity } from "../../../packages/state/test/modules/certification/world.ts";
 import { RecallFixture } from "../../../packages/state/test/modules/recalls/recall-fixture.ts";
 
@@ -19,31 +9,6 @@ const ROOT_QUANTITY = 2 ** 48;
 const MERGE_CHANCE = 0.2;
 const INSTALLED_SHARE = 0.3;
 const DEPTH_MAX = 8;
-const MEASURED = /^(?:recall\.|unit\.(?:accept|install|remove)$)/;
-
-export interface Cost {
-  reads: number;
-  writes: number;
-}
-
-/** Records the most state reads and writes that one execution of the operation has made. */
-function measured(operation: Operation, costs: Map<string, Cost>): Operation {
-  const run: Operation["run"] = (ctx, fields) => {
-    const cost = { reads: 0, writes: 0 };
-    const counting = new Proxy<Context>(ctx, {
-      get(target, name) {
-        if (name === "get" || name === "require") cost.reads++;
-        if (name === "put" || name === "remove") cost.writes++;
-        const value: unknown = Reflect.get(target, name, target);
-        return typeof value === "function" ? value.bind(target) : value;
-      },
-    });
-    operation.run(counting, fields);
-    const { reads = 0, writes = 0 } = costs.get(operation.name) ?? {};
-    costs.set(operation.name, { reads: Math.max(reads, cost.reads), writes: Math.max(writes, cost.writes) });
-  };
-  return MEASURED.test(operation.name) ? { ...operation, run } : operation;
-}
 
 interface Material {
   readonly id: Id<"lot">;
@@ -57,26 +22,16 @@ export interface Item {
 }
 
 export class RecallWorld {
-  readonly costs = new Map<string, Cost>();
-  readonly fixture: RecallFixture;
+  readonly fixture = new RecallFixture();
   readonly items: Item[] = [];
   /** The lot to recall. */
   readonly source: Material;
   /** A unit from the source lot that is nested as deeply as the ledger allows, followed by its assemblies. */
-  readonly deepest: readonly Item[];
-  lotCount = ROOT_LOTS;
+  private readonly deepest: readonly Item[];
   private readonly prng = new Prng(33);
   private readonly stock: Material[];
 
   constructor(unitCount: number) {
-    const modules = MODULES.map((it) => {
-      const operations = Object.entries<Operation>(it.operations).map(([name, op]) => [
-        name,
-        measured(op, this.costs),
-      ]);
-      return { ...it, operations: Object.fromEntries(operations) };
-    });
-    this.fixture = new RecallFixture({ registry: createRegistry(modules) });
     const { fixture, prng } = this;
     // L-55: the largest world is made in less than a day.
     const limits = { dailyBudgetMiB: STORAGE_LIMIT_MIB_MAX, stateQuotaMiB: STORAGE_LIMIT_MIB_MAX };
@@ -121,7 +76,6 @@ export class RecallWorld {
   private splitOrMerge(): void {
     const { fixture, prng, stock } = this;
     const [first, second] = [prng.pick(stock), prng.pick(stock)];
-    this.lotCount++;
     if (first !== second && stock.length > ROOT_LOTS && prng.chance(MERGE_CHANCE)) {
       for (const it of [first, second]) stock.splice(stock.indexOf(it), 1);
       stock.push({ id: fixture.merge(first.id, second.id), parents: [first, second] });

@@ -67,6 +67,7 @@ const NOT_RUN = [
   "production job finish",
   "production job inspect",
   "load",
+  "service recall lots",
   "service recall units",
   "finance reward show",
   "unit inspect",

@@ -5,6 +5,10 @@ import { expect, test } from "vitest";
 import { goTo, openTab, visit } from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
+import { parseMeasurement } from "@touchmark/client/text";
+import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
+import { createRecall } from "@touchmark/tasks/recalls";
+import { screenshot } from "X";
 
 const { actors } = await webDevnet();
 
@@ -56,4 +60,22 @@ test("a designer recalls a design, and the passport of its unit shows the warnin
   const tab = await openTab(passport);
   expect(await card(tab, "Recalls").innerText()).toMatch(new RegExp(`The rim can crack.*${serial}`, "s"));
   expect(await tab.locator("h1").innerText()).toBe("Recalled");
+});
+
+test("a maker's recalled lot is not shown as in stock, and its inbox leads to the lot's supplier", async () => {
+  const [sue, material] = [await clientOf("sue"), uniqueName("Resin")];
+  const { lot } = await createLot(sue, { material, quantity: parseMeasurement("1kg") });
+  await transferLot(sue, { lot, to: actors.account("otto"), expires: DAY });
+  await acceptLot(await clientOf("otto"), { lot });
+  const page = await visit("/workshop/materials", "otto");
+  const row = page.getByRole("row", { name: material });
+  await row.getByText("In stock").waitFor();
+  await createRecall(sue, { lot, reason: `${material} cures too slowly` });
+  await row.getByText("Recalled").waitFor();
+  expect(await row.innerText()).not.toContain("In stock");
+  await screenshot(page, "recalled-lot");
+  await goTo(page, "/inbox", "otto");
+  await page.getByRole("link", { name: "cures too slowly" }).click();
+  await card(page, "Affected lots").getByRole("link", { name: "sue" }).waitFor();
+  await screenshot(page, "recall-of-a-lot");
 });

@@ -1,5 +1,5 @@
-import { idSchema, list, optional, tuple } from "@touchmark/core";
-import { lots, publicUnits } from "@touchmark/state";
+import { idSchema, list, optional, tuple, Quantity, text, type ValueOf } from "@touchmark/core";
+import { lots, className, unitName, serialText } from "@touchmark/state";
 import { get, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterUnit,
@@ -13,10 +13,33 @@ import { idParameter } from "../declaration/parameters.ts";
 
 export const TRACE_LOTS_MAX = 1_000;
 
-const tracedUnit = tuple({ id: idSchema("unit"), record: publicUnits.value });
+const company = optional(idSchema("acct"));
+
+export const tracedLot = tuple({
+  id: idSchema("lot"),
+  material: className,
+  unit: unitName,
+  /** Absent once the caller has sold the lot. */
+  left: optional(Quantity.schema),
+  /** The company from which the caller got the lot, and the one to which it passed the lot on. */
+  supplier: company,
+  customer: company,
+});
+export type TracedLot = ValueOf<typeof tracedLot>;
+
+const tracedUnit = tuple({
+  id: idSchema("unit"),
+  serial: serialText,
+  maker: idSchema("acct"),
+  job: idSchema("job"),
+  status: text(1, 16),
+  quality: text(1, 16),
+  customer: company,
+});
+
 const lotTrace = tuple({
-  /** The lots that were split or merged from the lot, directly or not. Only on the first page. */
-  lots: list(idSchema("lot"), 0, TRACE_LOTS_MAX),
+  /** The lot, the lots that it came from, and those that were split or merged from it. Only on the first page. */
+  lots: list(tracedLot, 0, TRACE_LOTS_MAX),
   items: list(tracedUnit, 0, SEARCH_PAGE_MAX),
   next: optional(searchLine),
 });
@@ -24,7 +47,7 @@ const lotTrace = tuple({
 export const traceLot = get("/v1/lots/{id}/trace", {
   visibility: visibilityOf(lots),
   description:
-    "Follows a lot through splits and merges, and lists the public records of the units that may contain its material. In members mode, it lists the lots that the caller may read, and the units whose record or job it may read.",
+    "Follows a lot through splits and merges, and lists the units that may contain its material. In members mode, it follows only the caller's own lots and jobs, and names their direct suppliers and customers.",
   parameters: { id: idParameter("lot") },
   query: { after: afterUnit, limit: searchLimit },
   response: pageResponse(lotTrace),

@@ -1,47 +1,56 @@
-/** Reports on recalls and diversion. */
+/** Reports on recalls and diversion, and the warnings that accompany a design, lot or unit. */
 
-import { idSchema, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
-import {
-  ASSEMBLY_DEPTH_MAX,
-  choice,
-  countSchema,
-  recallLink,
-  remedyKind,
-  serialText,
-  units,
-} from "@touchmark/state";
+import { idSchema, list, Nanos, optional, text, tuple, type ValueOf, boolean } from "@touchmark/core";
+import { ASSEMBLY_DEPTH_MAX, choice, countSchema, remedyKind, serialText, units, lots, recallReason } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
-import {
-  afterText,
-  afterUnit,
-  INDEX_PROBLEMS,
-  pageResponse,
-  SEARCH_PAGE_MAX,
-  searchLimit,
-} from "../declaration/pages.ts";
-import { idParameter } from "../declaration/parameters.ts";
+import { afterText, afterUnit, INDEX_PROBLEMS, pageResponse, SEARCH_PAGE_MAX, searchLimit, idText } from "../declaration/pages.ts";
+import { idParameter, requiredText } from "../declaration/parameters.ts";
+import { tracedLot } from "./production.ts";
 
-export const RECALL_STEPS_MAX = 1_024;
+export const WARNING_RECORDS_MAX = 50;
+export const RECORD_WARNINGS_MAX = 16;
 
 const unitId = idSchema("unit");
 const cursor = optional(text(1, 90));
 
-export const recallSteps = tuple({
-  /** In an order in which the ledger accepts them. Submit them before asking for the next page. */
-  links: list(recallLink, 0, RECALL_STEPS_MAX),
-  /** The installed parts whose assemblies count them wrongly. Listed only once there are no links. */
-  parts: list(unitId, 0, RECALL_STEPS_MAX),
-  next: cursor,
+const warning = tuple({
+  record: idText(),
+  /** `unitsRecalled` is a recall of some units of a design. */
+  kind: choice(["recalled", "blocked", "unitsRecalled", "certificateFailed", "certificateRevoked"]),
+  /** The id of the recall or the certificate. */
+  source: idText(),
+  /** The reason of the recall, or the code of the certificate's standard. */
+  detail: recallReason,
 });
-export type RecallSteps = ValueOf<typeof recallSteps>;
+export type Warning = ValueOf<typeof warning>;
 
-export const getRecallSteps = get("/v1/recalls/{id}/steps", {
-  visibility: "members",
+const WARNED_ID = "(?:vers|lot|unit)1[a-z0-9]{38}";
+
+export const listWarnings = get("/v1/warnings", {
+  visibility: "public",
   description:
-    "Lists up to 1,024 links that `recall.extend` would add, in order. If any page had links, submit them and start again after the last page. Once there are none, it lists the parts that need `recall.updateAssemblies`. More pages may follow a short one.",
+    "Lists the open recalls, blocks, and failed or revoked certificates of design versions, lots and units, up to 16 for each. A unit also has those of its version. A full id grants access, as on a label.",
+  query: {
+    records: requiredText(
+      `Up to ${WARNING_RECORDS_MAX} ids, separated by commas.`,
+      new RegExp(`^${WARNED_ID}(?:,${WARNED_ID}){0,${WARNING_RECORDS_MAX - 1}}$`),
+    ),
+  },
+  response: jsonResponse(
+    "The warnings.",
+    tuple({ items: list(warning, 0, WARNING_RECORDS_MAX * RECORD_WARNINGS_MAX) }),
+  ),
+});
+
+export const recalledLots = tuple({ items: list(tracedLot, 0, SEARCH_PAGE_MAX), next: cursor });
+
+export const listRecalledLots = get("/v1/recalls/{id}/lots", {
+  visibility: visibilityOf(lots),
+  description:
+    "Lists the lots that a recall has reached. In members mode, it lists those that the caller owns or has sold, with their direct suppliers and customers.",
   parameters: { id: idParameter("rcll") },
-  query: { after: afterUnit },
-  response: jsonResponse("The next steps.", recallSteps),
+  query: { after: afterUnit, limit: searchLimit },
+  response: pageResponse(recalledLots),
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
 });
 
@@ -50,11 +59,15 @@ const recalledUnit = tuple({
   id: unitId,
   serial: serialText,
   status: text(1, 16),
-  /** From the unit's own assembly up to the top-level one. */
+  /** Whether the recall applies to an installed part, and not to the unit itself. */
+  isInPart: boolean,
+  /** From the unit's own assembly upwards, as far as the caller may read them. */
   assemblies: list(namedUnit, 0, ASSEMBLY_DEPTH_MAX),
   /** Both are absent unless the caller may read the unit's record. */
   owner: optional(idSchema("acct")),
   custodian: optional(idSchema("acct")),
+  /** The company to which the caller sold the unit. */
+  customer: optional(idSchema("acct")),
   remedy: optional(remedyKind),
 });
 export type RecalledUnit = ValueOf<typeof recalledUnit>;
@@ -63,7 +76,7 @@ export const recalledUnits = tuple({ items: list(recalledUnit, 0, SEARCH_PAGE_MA
 export const listRecalledUnits = get("/v1/recalls/{id}/units", {
   visibility: visibilityOf(units),
   description:
-    "Lists the units that a recall has reached, with their assemblies, holders and remedies. In members mode, the issuer sees every unit, others see those that they may read, and holders are shown only to a unit's readers.",
+    "Lists the units that a recall has reached, with their assemblies, holders and remedies. In members mode, it lists those that the caller made or holds. The issuer sees no more than that.",
   parameters: { id: idParameter("rcll") },
   query: { after: afterUnit, limit: searchLimit },
   response: pageResponse(recalledUnits),
@@ -71,15 +84,13 @@ export const listRecalledUnits = get("/v1/recalls/{id}/units", {
 });
 
 export const recallProgress = tuple({
-  /** The units that the recall has reached. */
+  /** The units that the recall has reached, without the assemblies that contain them. */
   units: countSchema,
   repaired: countSchema,
   replaced: countSchema,
   refunded: countSchema,
   /** Scrapped or retired without a remedy. */
   outOfService: countSchema,
-  /** A lower bound, capped at RECALL_STEPS_MAX. It is 0 on every page only if no link is missing. */
-  pendingLinks: countSchema,
   next: cursor,
 });
 export type RecallProgress = ValueOf<typeof recallProgress>;
@@ -96,9 +107,9 @@ export function completionOf({
 }
 
 export const getRecallProgress = get("/v1/recalls/{id}/progress", {
-  visibility: "members",
+  visibility: visibilityOf(units),
   description:
-    "Counts the units that a recall has reached, by remedy, and the links that are still missing. A page counts up to 10,000 units, so add up the counts of all pages.",
+    "Counts the units that a recall has reached, by remedy. In members mode, it counts those that the caller made or holds. A page counts up to 10,000 units, so add up the counts of all pages.",
   parameters: { id: idParameter("rcll") },
   query: { after: afterUnit },
   response: jsonResponse("The counts.", recallProgress),

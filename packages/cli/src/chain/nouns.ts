@@ -25,7 +25,7 @@ import {
   publicUnits,
   storeKey,
 } from "@touchmark/state";
-import { participantName, type TaskClient } from "@touchmark/tasks";
+import { participantName, type TaskClient, warningLines } from "@touchmark/tasks";
 import type { Command } from "commander";
 import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
@@ -39,6 +39,7 @@ import { group, groupOfNoun } from "../terminal/groups.ts";
 import { type JsonObject, objectOf, type Row, rowsOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
 import { printRecordsAsCsv } from "./list-csv.ts";
+import { withWarnings } from "../session/warnings.ts";
 
 /** Adds `show` and `list` for each kind of record under a top-level command, unless a domain has its own. */
 export function addRecordCommands(program: Command, sessionOf: SessionOf, topLevel: string): void {
@@ -146,8 +147,10 @@ async function showEntry(
   const subject = parseSubject(id);
   const authenticity = subject && (await verifyAuthenticity(light, subject));
   const label = isProven ? await lotLabel(session, id) : undefined;
+  const warnings = (await warningLines(api, [id])).join("; ") || undefined;
   if (isJson)
     return out.record({
+      warnings,
       authenticity: authenticity && authenticityJson(authenticity),
       id,
       height,
@@ -157,7 +160,7 @@ async function showEntry(
       record,
     });
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
-  out.record({ id, ...label });
+  out.record({ id, ...label, warnings });
   out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
   if (isPublicPart)
     out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
@@ -279,12 +282,11 @@ function listCommand(parent: string, entity: ListedEntity): AddCommands {
     const leading = [...(hasAuthenticity ? ["authenticity"] : []), "id"];
     const page = session.isCsv ? undefined : await read(undefined);
     if (page === undefined) await printRecordsAsCsv(session, entity, leading, eachPage(read, count));
-    else
-      out.list(
-        [...leading, ...columns],
-        await readableRows(session, entity, page.items),
-        `No ${path} found.`,
-      );
+    else {
+      const ids = page.items.map((it) => `${it[name === "design" ? "head" : "id"]}`);
+      const table = await withWarnings(session, await readableRows(session, entity, page.items), ids);
+      out.list([...leading, ...columns, ...table.columns], table.rows, `No ${path} found.`);
+    }
     if (light !== undefined)
       out.note(
         "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",

@@ -1,6 +1,6 @@
 import { parseTolerances } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
-import { type AnyTask, type Entries, performTask, resolveVersion } from "@touchmark/tasks";
+import { type AnyTask, type Entries, performTask, resolveVersion, warningLines } from "@touchmark/tasks";
 import { createDesign, readDesignPage, reviseDesign } from "@touchmark/tasks/designs";
 import { Option } from "commander";
 import { confidentialValues } from "../files/confidential.ts";
@@ -12,6 +12,7 @@ import { parseId } from "../terminal/flags.ts";
 import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
 import { formatGeometry, pageJson, pageLines, royaltyLines } from "./design-page.ts";
+import { idToText } from "@touchmark/core";
 
 interface PublishFlags {
   readonly description?: string;
@@ -49,17 +50,18 @@ async function publish(cli: Invocation, task: AnyTask, entries: Entries, flags: 
 const showCommand = command("design show <design>", {
   summary: "Show a design's catalogue page",
   details:
-    "Give a title, or the id of a design or a version. Everything shown is verified against the genesis.",
+    "Give a title, or the id of a design or a version. Everything but the warnings is verified against the genesis.",
   examples: ['design show "Wheel hub"'],
 }).onRead(async (cli, name: string) => {
   const { id } = await resolveVersion(cli.client, name);
   const page = await readDesignPage(cli.client, id);
   const { io, isJson } = cli.session;
   const confidential = await confidentialValues(cli, page.files.find((it) => it.role === "listing")?.file);
-  if (isJson) return cli.out.record({ ...pageJson(id, page), confidential, isProven: true });
+  const warnings = await warningLines(cli.client.api, [idToText("vers", id)]);
+  if (isJson) return cli.out.record({ ...pageJson(id, page), warnings: warnings.join("; ") || undefined, confidential, isProven: true });
   const lines = await pageLines(cli.client, id, page);
   io.out(`${paint(io, "bold", printable(page.metadata?.title ?? shortId("vers", id)))}\n`);
-  cli.out.note(...Object.entries(confidential ?? {}).flatMap(([name, it]) => (it === "" ? [] : `Confidential ${name}: ${it}`)), ...lines);
+  cli.out.note(...warnings, ...Object.entries(confidential ?? {}).flatMap(([name, it]) => (it === "" ? [] : `Confidential ${name}: ${it}`)), ...lines);
   cli.out.verification(true);
   if (page.version.status === "LIVE")
     cli.hint(`order create ${shortId("vers", id)} --maker MAKER --qty 1 --due 14d`);

@@ -1,16 +1,17 @@
-/** The commands that show a recall and its units. */
+/** The commands that show a recall, its lots and its units. */
 
-import { completionOf, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { completionOf, listRecalledUnits, SEARCH_PAGE_MAX, listRecalledLots } from "@touchmark/api";
 import { allItems } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
-import { describeRecallSource, readRecallProgress, resolveRecall } from "@touchmark/tasks/recalls";
+import { readRecallProgress, resolveRecall, describeRecalled, STILL_SPREADING } from "@touchmark/tasks/recalls";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
 import type { Row } from "../terminal/output.ts";
+import { printLots } from "../views/lot-table.ts";
 
 const EXAMPLE = '"May crack in frost"';
 
@@ -32,7 +33,8 @@ async function showRecall(cli: Invocation, text: string): Promise<void> {
   out.record({
     reason: record.reason,
     status: record.status,
-    source: await describeRecallSource(client, record.source),
+    spreading: record.isSpreading ? STILL_SPREADING : "finished",
+    source: await describeRecalled(client, id, record),
     issuer: `${await participantName(client, record.issuer)} (${record.as})`,
     opened: `${record.openedAt}`,
     refund: fund && `${await client.money(fund.perUnit, fund.currency)} per unit`,
@@ -41,14 +43,13 @@ async function showRecall(cli: Invocation, text: string): Promise<void> {
   });
   out.verification(true);
   if (progress === undefined) return;
-  const { units, repaired, replaced, refunded, outOfService, pendingLinks } = progress;
-  out.note("", "According to the node's index:");
+  const { units, repaired, replaced, refunded, outOfService } = progress;
+  out.note("", "Of the units that you may see, according to the node's index:");
   out.record({
     ...{ units, repaired, replaced, refunded, "out of service": outOfService },
-    completion: `${completionOf(progress)}%`,
-    "missing links": pendingLinks || undefined,
+    completion: units === 0 ? undefined : `${completionOf(progress)}%`,
   });
-  cli.hint(`service recall ${pendingLinks > 0 ? "extend" : "units"} ${shortId("rcll", id)}`);
+  cli.hint(...["lots", "units"].map((it) => `service recall ${it} ${shortId("rcll", id)}`));
 }
 
 async function listUnits(cli: Invocation, text: string): Promise<void> {
@@ -60,19 +61,28 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
   const items = await allItems((after) =>
     client.api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }),
   );
-  for (const { id, serial, status, assemblies, owner, custodian, remedy } of items) {
+  for (const { id, serial, status, assemblies, owner, custodian, customer, remedy, isInPart } of items) {
     const holders = {
       owner: owner && (await nameOf(owner)),
       custodian: custodian && (await nameOf(custodian)),
+      customer: customer && (await nameOf(customer)),
     };
     const inside = session.isJson
       ? assemblies.map((it) => idToText("unit", it.id))
       : assemblies.map((it) => it.serial).join(" in ");
-    rows.push({ id: idToText("unit", id), serial, status, assemblies: inside, ...holders, remedy });
+    rows.push({ id: idToText("unit", id), serial, status, recalled: isInPart ? "a part" : "the unit", assemblies: inside, ...holders, remedy });
   }
-  const columns = ["serial", "status", "assemblies", "owner", "custodian", "remedy"];
+  const columns = ["serial", "status", "recalled", "assemblies", "owner", "custodian", "customer", "remedy"];
   cli.out.list(columns, rows, "The recall has reached no unit that you may see.", { csvColumns: ["id"] });
   cli.out.unproven("`touchmark unit verify UNIT` verifies a unit.");
+  if (rows.length > 0) cli.hint("service recall accept UNIT");
+}
+
+async function listLots(cli: Invocation, text: string): Promise<void> {
+  const id = await resolveRecall(cli.client, text);
+  const items = await allItems((after) => cli.client.api.call(listRecalledLots, { id, limit: SEARCH_PAGE_MAX, after }));
+  await printLots(cli, items, "The recall has reached no lot that you may see.");
+  cli.out.unproven();
 }
 
 const showCommand = command("service recall show <recall>", {
@@ -82,9 +92,16 @@ const showCommand = command("service recall show <recall>", {
 
 const unitsCommand = command("service recall units <recall>", {
   summary: "List the recalled units with their assemblies, holders and remedies",
-  details: "If the node restricts reading, it names the holders only of units that you may read.",
+  details: "If the node restricts reading, it lists the units that you made or hold.",
   examples: [`service recall units ${EXAMPLE} --as sue`],
   csv: true,
 }).onRead(listUnits);
 
-export const addCommands = commands(showCommand, unitsCommand);
+const lotsCommand = command("service recall lots <recall>", {
+  summary: "List the recalled lots with their suppliers and customers",
+  details: "If the node restricts reading, it lists the lots that you own or have sold.",
+  examples: [`service recall lots ${EXAMPLE} --as sue`],
+  csv: true,
+}).onRead(listLots);
+
+export const addCommands = commands(showCommand, lotsCommand, unitsCommand);

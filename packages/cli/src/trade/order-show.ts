@@ -2,7 +2,7 @@ import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
-import { formatDeadline, moneyLine, participantName, resolve, type Summary, suggest } from "@touchmark/tasks";
+import { formatDeadline, moneyLine, participantName, resolve, type Summary, suggest, goodsOfOrder, warningLines } from "@touchmark/tasks";
 import {
   describeDueDate,
   describeGoods,
@@ -34,6 +34,7 @@ export const addOrderShowCommands = command("order show <order>", {
   cli.out.record({
     ...recordJson(orders, { id, record: page.order }),
     isProven: true,
+    warnings: await orderWarnings(cli, page.order),
     outcome: page.outcome && toJson(orderOutcomes.value, page.outcome),
     payouts: page.payouts.map((it) => ({ ...it, payee: it.payee && idToText("acct", it.payee) })),
     documents: page.documents.map(documentJson),
@@ -41,6 +42,10 @@ export const addOrderShowCommands = command("order show <order>", {
     next: page.next && { ...page.next, command: await commandOfStep(id, page.next) },
   });
 });
+
+async function orderWarnings({ client }: Invocation, order: Order): Promise<string | undefined> {
+  return (await warningLines(client.api, goodsOfOrder(order))).join("; ") || undefined;
+}
 
 function commandOfStep(id: Id<"ordr">, step: OrderStep): Promise<string> {
   return suggestedCommand(suggest(step.task, idToText("ordr", id)));
@@ -107,6 +112,7 @@ async function printOrder(cli: Invocation, id: Id<"ordr">, page: OrderPage) {
   cli.out.record({
     order: idToText("ordr", id),
     status,
+    warnings: await orderWarnings(cli, order),
     goods: `${await describeGoods(client, terms)} at ${await client.money(terms.unitPrice, terms.currency)} each`,
     material: purchase && `${purchase.material}, ${purchase.colour}`,
     destination: purchase?.country,

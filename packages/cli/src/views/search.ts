@@ -1,22 +1,10 @@
 /** Commands that query the node's index. */
 
-import {
-  DESIGN_SORTS,
-  type DesignSort,
-  type FoundMachine,
-  type FoundMaker,
-  type MakerMatch,
-  matchMakers,
-  type Page,
-  SEARCH_PAGE_MAX,
-  searchDesigns,
-  searchMakers,
-  traceLot,
-} from "@touchmark/api";
+import { DESIGN_SORTS, type DesignSort, type FoundMachine, type FoundMaker, type MakerMatch, matchMakers, type Page, SEARCH_PAGE_MAX, searchDesigns, searchMakers, traceLot, type TracedLot } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { lots, publicLots, rfqs, standards } from "@touchmark/state";
-import { resolve } from "@touchmark/tasks";
+import { resolve, warningLines } from "@touchmark/tasks";
 import { Option } from "commander";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -25,6 +13,8 @@ import { parseLimit } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect, parseInteger } from "../terminal/flags.ts";
 import type { Row } from "../terminal/output.ts";
+import { withWarnings } from "../session/warnings.ts";
+import { printLots } from "./lot-table.ts";
 
 const DEFAULT_LIMIT = "20";
 const LIMIT_MAX = 100_000;
@@ -112,7 +102,7 @@ export const addMatchCommand = command("trade rfq match <rfq>", {
 
 export const addTraceCommand = command("production lot trace <lot>", {
   summary: "List the units made from a lot, also after splits and merges",
-  details: "In members mode, it lists the units that you hold or made.",
+  details: "In members mode, it shows your own lots and jobs, and your direct suppliers and customers.",
   examples: ["production lot trace PLA --as mia"],
   flags: [["--limit <count>", "The most units to show", "1000"]],
   csv: true,
@@ -192,7 +182,9 @@ async function showDesigns(cli: Invocation, text: string, flags: SearchFlags): P
       summary: it.summary,
     });
   const empty = "No designs match. Try fewer words or filters.";
-  cli.out.list(["title", "designer", "royalty", "policy", "licence", "tags", "version"], rows, empty, {
+  const table = await withWarnings(cli.session, rows, found.items.map((it) => idToText("vers", it.version)));
+  const columns = ["title", "designer", "royalty", "policy", "licence", "tags", "version", ...table.columns];
+  cli.out.list(columns, table.rows, empty, {
     csvColumns: ["currency", "design", "designerId", "summary"],
   });
   noteEnd(cli, found);
@@ -306,30 +298,27 @@ async function findLot(cli: Invocation, name: string): Promise<Id<"lot">> {
 async function showTrace(cli: Invocation, name: string, flags: { readonly limit: string }): Promise<void> {
   const { client, out } = cli;
   const lot = await findLot(cli, name);
-  const derived: Id<"lot">[] = [];
+  const related: TracedLot[] = [];
   const found = await readPages(flags.limit, async (page) => {
     const trace = await client.api.call(traceLot, { id: lot, ...page });
-    derived.push(...trace.lots);
+    related.push(...trace.lots);
     return trace;
   });
   const names = new RecordFormatter(client);
-  const rows: (Row & { readonly serial: string })[] = [];
-  for (const { id, record } of found.items) {
-    const maker = await names.nameOf(record.maker);
-    const { serial, status, quality } = record;
+  const sorted = found.items.toSorted((a, b) => a.serial.localeCompare(b.serial, "en", { numeric: true }));
+  const rows: Row[] = [];
+  for (const { id, maker, customer, job, ...unit } of sorted)
     rows.push({
-      serial,
-      maker,
-      status,
-      quality,
-      job: cli.out.id("job", record.job),
-      unit: cli.out.id("unit", id),
+      ...unit,
+      maker: await names.nameOf(maker),
+      customer: customer && (await names.nameOf(customer)),
+      job: out.id("job", job),
+      unit: out.id("unit", id),
     });
-  }
-  rows.sort((a, b) => a.serial.localeCompare(b.serial, "en", { numeric: true }));
-  if (derived.length > 0)
-    out.note(`Lots split or merged from it: ${derived.map((it) => shortId("lot", it)).join(", ")}`);
+  if (!cli.session.isJson && !cli.session.isCsv) await printLots(cli, related, "You have never owned this lot.");
+  out.note(...(await warningLines(client.api, [idToText("lot", lot)])), "");
+  const table = await withWarnings(cli.session, rows, sorted.map((it) => idToText("unit", it.id)));
   const empty = `No units that you may see were made from ${shortId("lot", lot)}.`;
-  out.list(["serial", "maker", "status", "quality", "job", "unit"], rows, empty);
+  out.list(["serial", "maker", "customer", "status", "quality", "job", "unit", ...table.columns], table.rows, empty);
   noteEnd(cli, found);
 }

@@ -117,7 +117,7 @@ export { NodePassportSource, type PassportApi, type PassportSource } from "./pas
 export { ProofBuilder } from "./proof-builder.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";
-export { isUnrepaired, type UnitRecall } from "./recalls.ts";
+export { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
 export {
   type ChallengeAnswer,
   fetchRightOfUse,

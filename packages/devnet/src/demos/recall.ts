@@ -176,11 +176,11 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
     alice: REFUND,
   });
   out.note(`The fund still holds ${formatCents(unclaimed)}. What nobody claims returns to Sue in a day.`);
-  const progress = await sue.api.call(getRecallProgress, { id: recall });
+  const progress = await (await actors.as("mia")).api.call(getRecallProgress, { id: recall });
   expectEqual(
     "the progress",
-    [progress.units, progress.repaired, progress.refunded, progress.pendingLinks],
-    [3, 1, 1, 0],
+    [progress.units, progress.repaired, progress.refunded],
+    [3, 1, 1],
   );
   out.note(`The recall is ${completionOf(progress)}% complete: 2 of 3 wheels have had a remedy.`);
 }
@@ -201,13 +201,8 @@ export async function runRecallDemo(demo: Demo): Promise<void> {
     "Wheel D is meant for the US. Its scratch-off code is used in France, which Mia's diversion report shows.",
   );
   out.note("  The first check of the code succeeds. The second reports that it was already used.");
-  const { recall, links, parts } = await createRecall(await actors.as("sue"), { lot: damp, reason: REASON });
-  // The links lead to two split lots, the blend and two jobs. Only wheel A is installed.
-  expectEqual("the links and installed parts", [links, parts], [5, 1]);
-  out.note(
-    "",
-    `Sue recalls the first lot. The command finds ${links} links in the index, and the ledger verifies each.`,
-  );
+  const { recall } = await createRecall(await actors.as("sue"), { lot: damp, reason: REASON });
+  out.note("", "Sue recalls the first lot with one transaction. The ledger spreads it to every holder's inbox.");
   await expectRecalled(demo, "sue", units, ["wheel A", "wheel B", "wheel C", "axle", "trolley"]);
   await remedy(demo, recall, units);
 }

@@ -1,7 +1,7 @@
 /** The shop demo. A customer without an account buys a part, and everyone who contributed is paid. */
 
 import { Amount, equalBytes, type Id, must } from "@touchmark/core";
-import { balances } from "@touchmark/state";
+import { balances, orders } from "@touchmark/state";
 import { participantName, TaskClient } from "@touchmark/tasks";
 import { chooseRegistrarServer, confirmEmail, sendEmailCode, signUp } from "@touchmark/tasks/identity";
 import { readAddress, readConversation, readTracking, sendMessage } from "@touchmark/tasks/messages";
@@ -143,7 +143,10 @@ async function fulfil({ actors, out }: Demo, order: Id<"ordr">): Promise<void> {
     messages.flatMap(({ body }) => (body.kind === "text" ? [body.text] : [])),
     [QUESTION],
   );
-  const { units } = await shop.markPurchaseMade(mia, { order });
+  // Other demos leave Mia with several lots. The oldest is her regular stock.
+  const record = await mia.require(orders, order);
+  const [stock] = shop.isPurchase(record) ? await shop.lotsForPurchase(mia, record) : [];
+  const { units } = await shop.markPurchaseMade(mia, { order, lot: stock?.id });
   await shop.shipPurchase(mia, { order, ...TRACKING });
   out.note(
     `Mia accepts, which shows her the address. She makes ${units.map((it) => it.serial).join(" and ")}, and ships them.`,

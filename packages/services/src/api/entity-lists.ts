@@ -34,6 +34,7 @@ import { unitsOfLot } from "../indexer/production/lot-trace.ts";
 import { inTurn } from "../scheduling/scheduler.ts";
 import { cursorCipher, type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
 import { type Service } from "./service.ts";
+import { scopeOf } from "../indexer/production/trading-partners.ts";
 
 export interface EntityQuery extends PageQuery {
   /** Only return entities linked to this id, which can be of any kind. */
@@ -145,7 +146,7 @@ export async function lotUnitsPage(
   const lot = idFromText("lot", of);
   if (isRejection(lot)) throw new Problem("PARAMETER_INVALID", "`of` must be a valid id.");
   const range = { after: after && Buffer.from(after, "hex").toString(), limit };
-  const { items, next } = await unitsOfLot(sql, lot, range, (id) => {
+  const { items, next } = await unitsOfLot(sql, { lot, scope: scopeOf(viewer, units) }, range, (id) => {
     const record = view.get(units, id);
     const isListed = record !== undefined && (status ?? record.status) === record.status;
     return isListed && viewer.canSeeEntry(units, id, record) ? { id, record } : undefined;

@@ -19,6 +19,7 @@ import { isLocatingEvent, type LocatingEvent, locationOf } from "./recalls/rows.
 import { DETAIL_TABLES, type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
 import { type RecordRows, rowsOf } from "./rows.ts";
 import { nameKey } from "./terms.ts";
+import { transferOf } from "./production/trading-partners.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
 const COUNTED_ONLY: EventName = "pay.transferred";
@@ -46,6 +47,7 @@ export class Changes {
   private readonly events: CompactRow[] = [];
   /** The events that show where a unit is, each with its position and time. */
   private readonly locating: (readonly [LocatingEvent, NewRow])[] = [];
+  private readonly transfers: NewRow[] = [];
   /** The designs whose owner has changed. */
   private readonly withNewOwner = new Set<string>();
   private readonly counts = new Map<string, number>();
@@ -85,6 +87,7 @@ export class Changes {
   async write(sql: Sql, state: StateView): Promise<void> {
     await insertEvents(sql, this.events);
     await insert(sql, "unit_locations", this.locations(state));
+    await insert(sql, "transfers", this.transfers);
     await insert(
       sql,
       "event_counts",
@@ -140,6 +143,8 @@ export class Changes {
     if (isEvent(event, "design.accepted")) this.withNewOwner.add(idToText("dsgn", event.design));
     const time = toMilliseconds(timeOfReceipt(receipt));
     if (isLocatingEvent(event)) this.locating.push([event, { height, position, time }]);
+    const transfer = transferOf(event);
+    if (transfer !== undefined) this.transfers.push({ height, position, ...transfer });
     const txid = receipt.kind === "timer" ? undefined : receipt.txid;
     const textOf = (id: Reference) => this.mention(id, height, position);
     this.events.push(eventRow(event, { height, position, time, txid }, textOf));

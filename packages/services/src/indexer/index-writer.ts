@@ -36,6 +36,7 @@ export const HISTORY_TABLES: readonly TableName[] = [
   "event_rows",
   "meter_readings",
   "unit_locations",
+  "transfers",
   "movement_blocks",
   "earnings",
 ];

@@ -1,5 +1,5 @@
 /**
- * Pages of the units of a lot or a recall. A page walks the indexes from its cursor, for example from lots to
+ * Pages of the units of a lot. A page walks the indexes from its cursor, from lots to
  * jobs to units, so it never sorts the whole list.
  */
 import type { Page } from "@touchmark/api";
@@ -19,7 +19,6 @@ const CURSOR_ID_LENGTH = 24;
 export interface UnitRange {
   readonly after: string | undefined;
   readonly limit: number;
-  readonly workMax?: number;
 }
 
 /**
@@ -69,22 +68,22 @@ async function* walk(
 }
 
 /** N-174: the ids may belong to hidden records, so cursors in both directions have only the start of each. */
-export function shortened(ids: readonly string[]): readonly string[] {
+function shortened(ids: readonly string[]): readonly string[] {
   return ids.map((it) => it.slice(0, CURSOR_ID_LENGTH));
 }
 
 /** `pick` returns undefined to leave a unit out. The cursor is the path of the first row of the next page. */
 export async function unitPage<T>(
   levels: readonly Level[],
-  { after = "", limit, workMax = WORK_MAX }: UnitRange,
-  pick: (id: Id<"unit">, row: Row) => T | undefined,
+  { after = "", limit }: UnitRange,
+  pick: (id: Id<"unit">) => T | undefined,
 ): Promise<Page<T>> {
   const items: T[] = [];
   let work = 0;
   for await (const { path, unit } of walk(levels, [], shortened(after.split("-")))) {
     work += unit === undefined ? GROUP_WORK : 1;
-    const item = unit && pick(storedId("unit", textIn(unit, "id")), unit);
-    if (work > workMax || (item !== undefined && items.length === limit))
+    const item = unit && pick(storedId("unit", textIn(unit, "id")));
+    if (work > WORK_MAX || (item !== undefined && items.length === limit))
       return { items, next: shortened(path).join("-") };
     if (item !== undefined) items.push(item);
   }

@@ -187,7 +187,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       `/v1/units/${idToText("unit", toId("unit", new Uint8Array(20)))}/maintenance`,
       404,
     ),
-    ...["steps", "units", "progress"].map((it) =>
+    get("/v1/warnings", `/v1/warnings?records=${idToText("lot", toId("lot", new Uint8Array(20)))}`),
+    ...["lots", "units", "progress"].map((it) =>
       get(
         `/v1/recalls/{id}/${it}`,
         `/v1/recalls/${idToText("rcll", toId("rcll", new Uint8Array(20)))}/${it}`,

@@ -1,15 +1,12 @@
 /** N-73: tests that count the rows that a query reads from large tables. They run on both databases. */
 import { allItems } from "@touchmark/client";
-import { type IdKind, idToText, Nanos } from "@touchmark/core";
-import type { Recall } from "@touchmark/state";
+import { type IdKind, idToText } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { insert, type Sql, textIn } from "../../src/indexer/database.ts";
 import { type DesignQuery, findDesigns } from "../../src/indexer/designs/search.ts";
 import { adjustCustodyCounts, countCustody } from "../../src/indexer/files/custody.ts";
 import { unitsOfLot } from "../../src/indexer/production/lot-trace.ts";
-import { findProgress } from "../../src/indexer/recalls/reports.ts";
-import { findSteps } from "../../src/indexer/recalls/steps.ts";
 import type { NewRow } from "../../src/indexer/row-rule.ts";
 import { writeTerms } from "../../src/indexer/terms.ts";
 import { FakeChainReader } from "./fake-chain-reader.ts";
@@ -18,7 +15,6 @@ import { plantedId } from "./planted-designs.ts";
 
 type NewDatabase = () => Promise<IndexSettings>;
 
-const NO_STATE = { get: () => undefined };
 /** A step of a PostgreSQL plan that reads a table. SQLite cannot count the rows of `design_terms` either. */
 const TABLE_SCAN = /(?:Seq Scan|Heap Scan|using \w+) on (?!design_terms).* rows=([\d.]+) loops=(\d+)/g;
 
@@ -56,55 +52,7 @@ async function openWith(settings: IndexSettings, rowsMax: number, tables: Record
   return { writer, sql: { ...writer, query } };
 }
 
-function recallTests(database: NewDatabase): void {
-  const [id, lot] = [plantedId("rcll", "0"), textOf("lot")];
-  const recallOf = (source: Recall["source"]) => ({ id, record: { status: "OPEN", source } as Recall });
-  const mark = (subject: string) => ({ subject, recall: textOf("rcll") });
-
-  test("the pages of a large recall have each missing link once", async () => {
-    const jobs = times(3_000, (at) => textOf("job", at));
-    const [missing, marked] = [jobs.slice(0, 1_100), jobs.slice(1_100)];
-    const recycled = [
-      ...marked.slice(0, 20).map((job) => ({ job })),
-      { version: textOf("vers") },
-      { unit: textOf("unit", 1) },
-      {},
-    ].map((it, at) => ({ lot: textOf("lot", at + 1), unit: textOf("unit"), job: "", version: "", ...it }));
-    const { sql } = await openWith(await database(), 2_100, {
-      job_lots: jobs.map((job) => ({ job, lot })),
-      recycled_lots: recycled,
-      recall_marks: [lot, ...marked, textOf("vers"), textOf("unit", 1)].map(mark),
-    });
-    const recall = recallOf({ kind: "lot", id: plantedId("lot", "0") });
-    const targets = await allItems(async (after: string | undefined) => {
-      const { links, next } = await findSteps(sql, NO_STATE, recall, after);
-      return {
-        items: links.map((it) =>
-          it.kind === "unitToLot" || it.kind === "lotToLot" ? idToText("lot", it.to) : idToText("job", it.to),
-        ),
-        next,
-      };
-    });
-    expect(targets.toSorted()).toEqual([...missing, ...recycled.slice(0, -1).map((it) => it.lot)].sort());
-  });
-
-  test("a page of links ends after a fixed number of a machine's jobs, and the next one finds the link", async () => {
-    const job = { machine: textOf("mach"), maker: "", worked_from: 1, worked_until: 1 };
-    const { sql } = await openWith(await database(), 2_100, {
-      job_machines: times(33_000, (at) => ({ job: `job1${at}`.padEnd(25, "x"), ...job })),
-      job_lots: [{ job: textOf("job"), lot }],
-      recall_marks: [mark(lot)],
-    });
-    const recall = recallOf({ kind: "machine", id: plantedId("mach", "0"), from: Nanos.min, to: Nanos.min });
-    const first = await findProgress(sql, NO_STATE, recall, undefined);
-    const second = await findProgress(sql, NO_STATE, recall, first.next);
-    expect([first.pendingLinks, second.pendingLinks, second.next]).toEqual([0, 1, undefined]);
-  });
-}
-
 export function largeListSuite(database: NewDatabase): void {
-  recallTests(database);
-
   test("the custody count reads one row for each set of custodians", async () => {
     const files = times(600, (at) => `file1${at}`);
     const { sql, writer } = await openWith(await database(), 2, {
@@ -161,7 +109,7 @@ export function largeListSuite(database: NewDatabase): void {
   });
 
   test("only the first page of a trace reads the derived lots, and a new trace sees a new lot", async () => {
-    const unit = { maker: "", serial: "", version: "", recalled_parts: 0 };
+    const unit = { maker: "", serial: "", version: "" };
     const { sql, writer } = await openWith(await database(), 100, {
       records: [{ id: textOf("lot"), kind: "lot", first_height: 0, first_position: 0 }],
       lot_parents: times(3, (at) => ({ lot: textOf("lot", at + 1), parent: textOf("lot", at) })),
@@ -171,7 +119,7 @@ export function largeListSuite(database: NewDatabase): void {
     const query = vi.fn(sql.query);
     const trace = () =>
       allItems((after) =>
-        unitsOfLot({ ...sql, query }, plantedId("lot", "0"), { after, limit: 1 }, (id) => id),
+        unitsOfLot({ ...sql, query }, { lot: plantedId("lot", "0"), scope: undefined }, { after, limit: 1 }, (id) => id),
       );
     expect(await trace()).toHaveLength(4);
     expect(query.mock.calls.filter(([it]) => it.includes("lot_parents"))).toHaveLength(1);

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { allItems } from "@touchmark/client";
 import { ID_BYTES, type Id, type IdKind, idToText, must, Nanos, toId } from "@touchmark/core";
-import type { Recall } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
@@ -14,17 +13,16 @@ import { indexedEntities } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
 import { findNames } from "../../src/indexer/names.ts";
 import { unitsOfLot } from "../../src/indexer/production/lot-trace.ts";
-import { heldUnits } from "../../src/indexer/recalls/inbox.ts";
+import { recallEntries } from "../../src/indexer/recalls/inbox.ts";
 import { findDiversions, findProgress } from "../../src/indexer/recalls/reports.ts";
-import { reachedUnits } from "../../src/indexer/recalls/steps.ts";
 import { findRecords } from "../../src/indexer/records.ts";
-import { unitPage } from "../../src/indexer/unit-pages.ts";
 import { digestOf, FakeChainReader } from "./fake-chain-reader.ts";
 import { createTables, openSqlite } from "./indexed-node.ts";
+import { type InboxContext } from "../../src/indexer/inbox-rule.ts";
 
 const LARGE_JOIN = "SELECT 1 FROM units a CROSS JOIN units b WHERE b.serial || a.serial = 'none'";
-const LOT = idOf("lot", 0);
-const RECALL = { id: idOf("rcll", 0), record: { status: "WITHDRAWN" } as Recall };
+const LOT = { lot: idOf("lot", 0), scope: undefined };
+const RECALL = idOf("rcll", 0);
 const OWNER = idOf("acct", 0);
 const NO_STATE = { get: () => undefined };
 
@@ -38,7 +36,7 @@ function textOf(kind: IdKind, number: number): string {
 
 /**
  * Half of the units are from one job, and the others from small ones. Each job used the lot and a lot derived from
- * it. The recall marks every job and one unit. Another account owns the oldest unit, and `OWNER` the others.
+ * it. The recall marks every unit. Another account owns the oldest unit, and `OWNER` the others.
  */
 async function openIndex({ count = 2_500, rowsExaminedMax = 100_000 } = {}) {
   const database = openSqlite(join(temporaryDirectory(), "index.sqlite"), rowsExaminedMax);
@@ -50,13 +48,13 @@ async function openIndex({ count = 2_500, rowsExaminedMax = 100_000 } = {}) {
   const jobs = Array.from({ length: 400 }, (_, i) => textOf("job", i));
   const [lot, derived, recall] = [textOf("lot", 0), textOf("lot", 1), textOf("rcll", 0)];
   const record = { status: "LIVE", name_key: "same", first_position: 0 };
-  const unit = { maker: "", serial: "", version: "vers", recalled_parts: 0 };
+  const unit = { maker: "", serial: "", version: "vers" };
   const tables = {
     records: [lot, ...units].map((id, i) => ({ ...record, id, kind: id.split("1")[0], first_height: i })),
     lot_parents: [{ lot: derived, parent: lot }],
     job_lots: jobs.flatMap((job) => [lot, derived].map((it) => ({ job, lot: it }))),
     units: units.map((id, i) => ({ ...unit, id, job: jobs[i < count / 2 ? 0 : i % jobs.length] })),
-    recall_marks: [lot, ...jobs, units[0]].map((subject) => ({ subject, recall })),
+    recall_marks: units.map((subject) => ({ subject, recall, party: "", outcome: "LIVE", is_waiting: 1 })),
   };
   for (const [table, rows] of Object.entries(tables)) await insert(writer, table, rows);
   const [owner, other] = [textOf("acct", 0), textOf("acct", 1)];
@@ -94,7 +92,7 @@ test("the short pages of a trace together have each visible unit once", async ()
   expect(found.toSorted()).toEqual(visible);
 });
 
-test("N-73 a page of a trace, a recall or a participant's records reads rows in proportion to its size", async () => {
+test("N-73 a page of a trace or a participant's records reads rows in proportion to its size", async () => {
   const { sql, units } = await openIndex({ rowsExaminedMax: 300 });
   const pick = (id: Id<"unit">) => idToText("unit", id);
   const traced = await allItems(
@@ -102,10 +100,6 @@ test("N-73 a page of a trace, a recall or a participant's records reads rows in 
     units.length - 30,
   );
   expect(new Set(traced).size).toBe(units.length - 30);
-  const recalled = await allItems((after) =>
-    unitPage(reachedUnits(sql, RECALL.id), { after, limit: 30 }, pick),
-  );
-  expect(recalled.toSorted()).toEqual(units.toSorted());
   for (const query of [{ party: OWNER }, { statuses: ["LIVE", "MADE"] }])
     expect((await findRecords(sql, "unit", { ...query, limit: 30 })).map(pick)).toEqual(
       units.slice(-30).reverse(),
@@ -115,10 +109,10 @@ test("N-73 a page of a trace, a recall or a participant's records reads rows in 
 
 test("N-73 a large recall is counted in pages, and a common name or prefix finds the caller's old record", async () => {
   const { sql, units } = await openIndex({ count: 11_000, rowsExaminedMax: 30_000 });
-  const first = await findProgress(sql, NO_STATE, RECALL, undefined);
-  const second = await findProgress(sql, NO_STATE, RECALL, must(first.next, "a cursor"));
-  expect([first.units + second.units, second.next]).toEqual([units.length, undefined]);
   const viewer = new Viewer("public", ANONYMOUS, { state: NO_STATE, now: () => Nanos.min });
+  const first = await findProgress({ sql, state: NO_STATE, viewer }, RECALL, undefined);
+  const second = await findProgress({ sql, state: NO_STATE, viewer }, RECALL, must(first.next, "a cursor"));
+  expect([first.units + second.units, second.next]).toEqual([units.length, undefined]);
   const query = { entity: must(indexedEntities().get("unit"), "units"), party: idOf("acct", 1) };
   for (const text of ["Same", textOf("unit", 0).slice(0, 6)])
     expect((await findNames(sql, NO_STATE, viewer, { ...query, text })).items.map((it) => it.id)).toContain(
@@ -126,14 +120,20 @@ test("N-73 a large recall is counted in pages, and a common name or prefix finds
     );
 });
 
-test("the inbox finds the oldest unit of a large holder from the recall that marks it", async () => {
-  const { sql, writer, units } = await openIndex({ count: 20_100, rowsExaminedMax: 300_000 });
-  const recall = textOf("rcll", 1);
-  await insert(writer, "records", [
-    { id: recall, kind: "rcll", status: "OPEN", first_height: 0, first_position: 0 },
-  ]);
-  await insert(writer, "recall_marks", [{ subject: units[1], recall }]);
-  expect(await heldUnits(sql, OWNER)).toEqual({ ids: [idOf("unit", 1)], isComplete: true });
+test("the inbox of a holder of thousands of recalled units has one entry, and reads one row for it", async () => {
+  const { sql, writer } = await openIndex({ rowsExaminedMax: 5 });
+  await writer.query("UPDATE recall_marks SET party = ?", [idToText("acct", OWNER)]);
+  const ctx: object = { acting: OWNER, require: () => ({ status: "OPEN" }) };
+  expect(await recallEntries(sql, ctx as InboxContext)).toMatchObject({
+    entries: [{ action: "recall.read", record: idToText("rcll", RECALL) }],
+    isComplete: true,
+  });
+});
+
+test("a supplier's trace has no cursor from which it could count its customers' units", async () => {
+  const { sql } = await openIndex();
+  const trace = { ...LOT, scope: [textOf("acct", 2)] };
+  expect(await unitsOfLot(sql, trace, { after: undefined, limit: 1 }, () => undefined)).toEqual({ items: [], next: undefined });
 });
 
 test("a page of diversions ends after a fixed number of other participants' locations", async () => {

@@ -177,6 +177,10 @@ const PRODUCTION = casesOf(setUp, {
     NOT_YOURS: (it) => it.trySend("Max", it.declareOp(it.plantPurchase())),
     WRONG_STATUS: (it) => it.trySend("Mia", it.declareOp(it.plantPurchase({ status: "PLACED" }))),
     JOB_REQUIRED: (it) => it.trySend("Mia", it.declareOp(it.plantOrder())),
+    QUANTITY_ZERO: (it) => it.trySend("Mia", it.declareFromOp(it.giveLot("Mia", 100), 0)),
+    MATERIAL_MISMATCH: (it) =>
+      it.trySend("Mia", it.declareFromOp(it.giveLot("Mia", 10, { class: "PA11" }), 10)),
+    MASS_OUT_OF_BOUNDS: (it) => it.trySend("Mia", it.declareFromOp(it.giveLot("Mia", 100), 1)),
     QUANTITY_EXCEEDED: (it) => it.trySend("Mia", it.declareOp(it.plantPurchase(), 3)),
     LICENCE_MISMATCH: (it) => {
       it.plantVersion({ policy: "licensed" });

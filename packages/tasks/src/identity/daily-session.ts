@@ -43,7 +43,6 @@ const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   meter: ["submit"],
   seal: ["provision", "bind", "prove", "attest", "reportClone"],
   contract: ["fund", "reportOutage", "restore"],
-  recall: ["extend", "updateAssemblies"],
   code: ["use"],
   approval: ["request", "reject"],
   notification: ["set"],

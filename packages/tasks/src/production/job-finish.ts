@@ -187,6 +187,7 @@ export const finishJob = task({
   examples: ['"Wheel hub" --qty 1 --as mia', '"Wheel hub" --serial HUB-0042 --as mia'],
   input: FINISH_FIELDS,
   inbox: ["job.finish"],
+  fixes: { LOT_RECALLED: "production.job.acknowledge-recall" },
   hasTable: true,
   async execute(client, input, run) {
     const { job } = input;

@@ -67,7 +67,7 @@ export function planReservations(
     const needed = `the job needs at least ${formatMeasurement(min * pieces, unit)} of ${name}`;
     throw new InputError(
       `${needed}, but ${given.length > 0 ? `the lots have ${formatMeasurement(totalOf(given), unit)}` : "none of your usable lots has that much"}`,
-      "Choose several lots, or ask a supplier to transfer more material to you.",
+      "Choose several lots, or ask a supplier to transfer more material to you. A recalled lot is used only if you name it.",
       "QUANTITY_EXCEEDED",
     );
   });

@@ -46,6 +46,7 @@ import { unplannedUnits } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { planReservations, type Stock } from "./job-materials.ts";
 import { ownLotField } from "./lots.ts";
+import { acknowledgeLotField, acknowledgeLots, recallsOfLots } from "./lot-recalls.ts";
 
 export const JOB_OPTIONS = {
   type: field
@@ -81,6 +82,7 @@ export const JOB_OPTIONS = {
     .optional()
     .flag("lot")
     .under("Machine and material"),
+  acknowledgeRecall: acknowledgeLotField.under("Machine and material"),
   settings: digestField(
     "Machine settings",
     "Only the digest is recorded. Leave it out for those of the order's kit",
@@ -145,18 +147,31 @@ async function chooseMachine(
   );
 }
 
-/** The caller's lots that a job can draw these materials from. A design without materials can use any. */
-export async function usableLots(
+export type StockLot = Found<"lot", Lot> & {
+  /** Also true for blocked material. Only the maker may choose such a lot. */
+  readonly isRecalled: boolean;
+};
+
+/** The caller's open lots of these materials. A design without materials can use any. */
+export async function stockLots(
   client: TaskClient,
   materials: Version["materials"],
-): Promise<readonly Found<"lot", Lot>[]> {
+): Promise<readonly StockLot[]> {
   const isUsable = (it: Lot, me: Id<"acct">) =>
     equalBytes(it.owner, me) &&
     it.status === "OPEN" &&
     (materials.length === 0 ||
       materials.some((material) => material.class === it.class && material.unit === it.unit)) &&
     (it.bestBefore === undefined || it.bestBefore > client.now());
-  return await findMine(client, lots, isUsable);
+  const stock: StockLot[] = [];
+  for (const it of await findMine(client, lots, isUsable))
+    stock.push({ ...it, isRecalled: (await recallsOfLots(client, [{ lot: it.id }])).length > 0 });
+  return stock;
+}
+
+/** The lots that may be chosen automatically. */
+export async function usableLots(client: TaskClient, materials: Version["materials"]): Promise<readonly StockLot[]> {
+  return (await stockLots(client, materials)).filter((it) => !it.isRecalled);
 }
 
 async function reserveMaterial(client: TaskClient, input: JobOptions, { materials }: Version, qty: number) {
@@ -221,6 +236,7 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
     purpose: { kind: "order", order: id },
     machine: await chooseMachine(client, input.machine ?? licence?.machine, version, kit?.machineModel),
     lots: reserved,
+    acknowledged: await acknowledgeLots(client, reserved, input.acknowledgeRecall),
     qty,
     settingsDigest: input.settings ?? kit?.settingsDigest ?? unpublishedSettings(),
     dueBy: input.due === undefined ? defaultDue : client.after(input.due),
@@ -270,6 +286,7 @@ async function planWithoutOrder(
       "LICENCE_GRANT_REQUIRED",
     );
   const reserved = await reserveMaterial(client, input, version, qty);
+  const acknowledged = await acknowledgeLots(client, reserved, input.acknowledgeRecall);
   const lines =
     kind === "test" ? [] : await dueLines(client, { ...version, fee: kit?.fee ?? Amount.of(0) }, qty);
   const notes = ["The money is held now and paid as units are made. The rest is returned when the job ends."];
@@ -280,7 +297,7 @@ async function planWithoutOrder(
     kind === "test"
       ? { kind, version: id, licence }
       : { kind, version: id, licence, kit: kit?.id, maxPerUnit };
-  return { purpose, machine, lots: reserved, qty, settingsDigest, dueBy: client.after(due), takesLicence };
+  return { purpose, machine, lots: reserved, acknowledged, qty, settingsDigest, dueBy: client.after(due), takesLicence };
 }
 
 /** Checks the request, and asks for confirmation if the job holds money. */

@@ -13,6 +13,7 @@ import { digestField } from "./digest-field.ts";
 import { jobField, requireJob, startTargetField, targetField, UNFINISHED } from "./job-fields.ts";
 import { JOB_OPTIONS, type JobOptions, type JobTarget, planJob } from "./job-plans.ts";
 import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
+import { acknowledgeLots } from "./lot-recalls.ts";
 
 /** D-12: an unlisted part has a salted digest on record, and a job must not publish that of its file. */
 async function isPartContent(client: TaskClient, version: Id<"vers">, content: Digest): Promise<boolean> {
@@ -135,6 +136,22 @@ export const startJob = task({
     );
   },
   report: ({ client, result }) => reportJob(client, result.job, "Started", "production.job.finish"),
+});
+
+export const acknowledgeJobRecalls = task({
+  name: "production.job.acknowledge-recall",
+  title: "Acknowledge the recall",
+  summary: "Continue a job whose material has been recalled",
+  details: "The job's units are recalled too. To stop instead, cancel the job.",
+  examples: ['"Wheel hub" --as mia'],
+  input: { job: jobField(UNFINISHED) },
+  execute: (client, { job }, run) =>
+    run.submitOnly(async () => {
+      const recalls = await acknowledgeLots(client, (await requireJob(client, job, UNFINISHED)).lots, true);
+      if (recalls === undefined) throw new InputError("no lot of the job is recalled", "", "NOT_RECALLED");
+      return op("job.acknowledgeRecalls", { job, recalls });
+    }),
+  report: "Acknowledged the recall. The job can continue.",
 });
 
 const END_DETAILS = "Unused material and money are released. Units that were made remain, except test units.";

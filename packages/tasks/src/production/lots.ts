@@ -17,6 +17,8 @@ import type { TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { warningLines } from "../records/warnings.ts";
+import { waitForSpread } from "../records/recall-spread.ts";
 
 const LOT_FIELDS = {
   material: field.text("Material", "For example PLA").positional(),
@@ -289,6 +291,7 @@ export const acceptLot = task({
   execute: (client, { lot }, run) =>
     run.submitOnly(async () => {
       const { offer, owner, left, unit, class: material } = await client.require(lots, lot);
+      for (const it of await warningLines(client.api, [idToText("lot", lot)])) client.warn(it);
       await confirmPurchase(client, `${formatMeasurement(left, unit)} of ${material}`, owner, offer?.price);
       return op("lot.accept", { lot, quantity: left, price: offer?.price });
     }),
@@ -357,8 +360,8 @@ export const blockLot = task({
   details: "The lot cannot be used or transferred, and units made from it are no longer reported as genuine.",
   examples: ['lot1k3v9x2mq --reason "Contaminated" --as certifier'],
   input: { lot: certifiedLotField(false), reason: field.text("Reason", "Anyone can read it") },
-  execute: (client, { lot, reason: text }, run) =>
-    submitWithDocument(client, run, textDocument(text), async (reason) => {
+  async execute(client, { lot, reason: text }, run) {
+    const { receipt, file } = await submitWithDocument(client, run, textDocument(text), async (reason) => {
       const record = await getIfReadable(client, lots, lot);
       if (record !== undefined && record.programme === undefined)
         throw new InputError(
@@ -375,11 +378,15 @@ export const blockLot = task({
         );
       if ((await client.require(namedLots, lot)).isBlocked) throw new InputError("the lot is already blocked", "", "WRONG_STATUS");
       return { readers: "public", ops: op("lot.block", { lot, reason }) };
-    }),
-  report: ({ input, result }) => ({
+    });
+    const { recall } = receipt.event("recall.opened");
+    await waitForSpread(client, recall);
+    return { recall, file };
+  },
+  report: ({ result }) => ({
     message: "Blocked the lot.",
     fields: fileOutput(result),
-    next: [suggest("production.lot.trace", idToText("lot", input.lot))],
+    next: [suggest("service.recall.show", idToText("rcll", result.recall))],
   }),
 });
 

@@ -1,2 +1,3 @@
 export * from "./recall-remedies.ts";
 export * from "./recalls.ts";
+export { STILL_SPREADING } from "../records/recall-spread.ts";

@@ -4,18 +4,7 @@ import { InputError, op, type Suggestion } from "@touchmark/client";
 import { isUnrepaired, type UnitRecall, verifyAuthenticity } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  isAffected,
-  isRefundable,
-  jobPeriods,
-  markCountOf,
-  publicUnits,
-  type Remedy,
-  recallFunds,
-  recalls,
-  remedyOffers,
-  units,
-} from "@touchmark/state";
+import { isAffected, markCountOf, publicUnits, type Remedy, recallFunds, recalls, remedyOffers, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField, unitFields } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";
@@ -125,17 +114,17 @@ export const offerRemedy = task({
 /** The remedies that the unit's owner can accept now. An offered one comes first. */
 export async function availableRemedies(
   client: TaskClient,
-  { id: recall, record, unit, isRecorded, remedy }: UnitRecall,
+  { id: recall, unit, isInPart, remedy }: UnitRecall,
 ): Promise<readonly Remedy[]> {
-  if (!isRecorded || remedy !== undefined) return [];
+  if (isInPart || remedy !== undefined) return [];
   const [offer, refund, full] = await Promise.all([
     client.get(remedyOffers, { recall, unit }),
     refundOf(client, recall),
     client.require(units, unit),
   ]);
   const offered = offer !== undefined && offer.until > client.now() ? offer.remedy : undefined;
-  const isDue =
-    offered?.kind === "refund" || isRefundable(unit, full, await client.get(jobPeriods, full.job), record);
+  // RC-9 also depends on the job and on the recall's source, which an owner may not read. The ledger checks those.
+  const isDue = offered?.kind === "refund" || full.royalty === "PAID";
   return [
     ...(offered === undefined || offered.kind === "refund" ? [] : [offered]),
     ...(refund !== undefined && isDue ? [refund] : []),
@@ -171,18 +160,11 @@ async function noRemedyError(
       "Each recall gives one.",
       "ALREADY_REMEDIED",
     );
-  const unavailable = (reason: string, advice: string, fix?: Suggestion) =>
+  const unavailable = (reason: string, advice: string) =>
     new InputError(
       `no ${kind ?? "remedy"} is available for ${serial}: ${reason}`,
       advice,
       "REMEDY_NOT_OFFERED",
-      { fix },
-    );
-  if (!waiting.isRecorded)
-    return unavailable(
-      "the recall has not reached it yet",
-      "Anyone can extend the recall.",
-      suggest("service.recall.extend", idToText("rcll", waiting.id)),
     );
   const issuer = await participantName(client, waiting.record.issuer);
   if (kind !== undefined && kind !== "refund")
@@ -205,7 +187,7 @@ async function chooseRemedy(
   serial: string,
 ) {
   const { recalls: found } = await verifyAuthenticity(client.light, { unit });
-  const own = found.filter((it) => equalBytes(it.unit, unit) && equalBytes(it.id, recall ?? it.id));
+  const own = found.filter((it) => !it.isInPart && equalBytes(it.id, recall ?? it.id));
   const choices: { readonly recall: Id<"rcll">; readonly remedy: Remedy }[] = [];
   for (const it of own)
     for (const remedy of await availableRemedies(client, it))
@@ -232,7 +214,6 @@ export const acceptRemedy = task({
   details: "A unit gets one remedy per recall. Only a repair removes the warning from its passport.",
   examples: ["HOSE-CLAMP-1 --as cy"],
   input: CHOICE_FIELDS,
-  inbox: ["unit.recalled"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const { serial } = await client.require(units, input.unit);

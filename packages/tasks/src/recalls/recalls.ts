@@ -1,23 +1,10 @@
-/** Creating, extending, funding and cancelling recalls. */
+/** Creating, funding and cancelling recalls. */
 
-import { getRecallProgress, getRecallSteps, type RecallProgress, type RecallSteps } from "@touchmark/api";
-import { allItems, InputError, op, withinRateLimit } from "@touchmark/client";
+import { getRecallProgress, type RecallProgress } from "@touchmark/api";
+import { allItems, InputError, op } from "@touchmark/client";
 import { shortId, timeFromText, timeToText } from "@touchmark/client/text";
 import { type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
-import {
-  certificates,
-  jobs,
-  lots,
-  type Op,
-  publicLots,
-  publicMachines,
-  publicUnits,
-  RECALL_REASON_BYTES_MAX,
-  RECALL_UNITS_MAX,
-  type RecallSource,
-  recallFunds,
-  recalls,
-} from "@touchmark/state";
+import { certificates, jobs, lots, publicLots, publicMachines, publicUnits, RECALL_REASON_BYTES_MAX, RECALL_UNITS_MAX, type RecallSource, recallFunds, recalls, type Recall, recallSources } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
@@ -26,18 +13,18 @@ import { documentDigest } from "../files/documents.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
-import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { type Run, storageName } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { waitForSpread } from "../records/recall-spread.ts";
+import { unlessUnreadable } from "../runtime/refusals.ts";
 
 export async function resolveRecall(client: TaskClient, text: string): Promise<Id<"rcll">> {
   return (await resolve(client, recalls, text)).id;
 }
 
 /** For example "lot lot1k3v9x2mq (PLA)". */
-export async function describeRecallSource(client: TaskClient, source: RecallSource): Promise<string> {
+async function describeRecallSource(client: TaskClient, source: RecallSource): Promise<string> {
   switch (source.kind) {
     case "version":
       return `every unit of ${await versionTitle(client, source.id)}`;
@@ -57,11 +44,11 @@ export async function describeRecallSource(client: TaskClient, source: RecallSou
   }
 }
 
-export interface Extension {
-  /** The lots and jobs that this call submitted links to. */
-  readonly links: number;
-  /** The installed parts whose assemblies it updated. */
-  readonly parts: number;
+/** Only the issuer may read the source. The notice names a listed design, if the recall has one. */
+export async function describeRecalled(client: TaskClient, id: Id<"rcll">, { version }: Recall): Promise<string | undefined> {
+  const source = await unlessUnreadable(client.get(recallSources, id));
+  if (source !== undefined) return await describeRecallSource(client, source);
+  return version && `units of ${await versionTitle(client, version)}`;
 }
 
 const EXAMPLE = '"May crack in frost"';
@@ -137,7 +124,7 @@ export const createRecall = task({
   title: "Open a recall",
   summary: "Recall what you made or certified, and everything that was made from it",
   details:
-    "The recall is extended through splits, merges, jobs and assemblies. If that is interrupted, repeat the request.",
+    "The ledger spreads the recall through splits, merges, jobs and assemblies, to every holder's inbox.",
   examples: [
     `--lot PVDF --reason ${EXAMPLE} --as sue`,
     '--design "Wheel hub" --reason "Spokes fail" --as ada',
@@ -176,89 +163,17 @@ export const createRecall = task({
       return op("recall.open", { source, reason, notice, certificates: own });
     });
     const { recall } = receipt.event("recall.opened");
-    return { recall, ...(await extendInRun(client, run, recall)) };
+    return { recall, isSpreading: await waitForSpread(client, recall) };
   },
   async report({ client, input, result }) {
     const recall = idToText("rcll", result.recall);
     return {
       message: `Recalled ${await describeRecallSource(client, sourceOf(input))}.`,
-      fields: { ...result, recall },
-      next: [suggest("service.recall.units", recall), suggest("service.recall.fund", recall)],
+      fields: { recall },
+      next: [suggest("service.recall.show", recall), suggest("service.recall.fund", recall)],
     };
   },
 });
-
-export const extendRecall = task({
-  name: "service.recall.extend",
-  title: "Extend the recall",
-  summary: "Extend a recall to the lots, jobs and assemblies that it has not reached",
-  details: "Anyone can do this, any number of times. After a recall is cancelled, it clears the assemblies.",
-  examples: [`${EXAMPLE} --as cy`],
-  input: { recall: field.record(recalls).positional() },
-  inbox: ["recall.extend"],
-  execute: (client, { recall }, run) => extendInRun(client, run, recall),
-  report: ({ result }) => ({
-    message:
-      result.links + result.parts === 0
-        ? "The node's index found nothing to extend."
-        : "Extended the recall.",
-    fields: { ...result },
-  }),
-});
-
-async function extendInRun(client: TaskClient, run: Run, recall: Id<"rcll">): Promise<Extension> {
-  await client.require(recalls, recall);
-  // The ledger records the progress, and ignores a repeated step. A new attempt therefore needs no earlier outcome.
-  const attempt = client.now();
-  let done = 0;
-  return await followRecallSteps(
-    recall,
-    (after) =>
-      withinRateLimit(() => client.api.call(getRecallSteps, { id: recall, after, signal: client.signal })),
-    async (ops) => {
-      client.progress({ message: `Extending the recall (${done} steps done)` });
-      await run.submit(`extend ${attempt} ${done}`, () => ops);
-      done += ops.length;
-    },
-  );
-}
-
-/** Asks for steps and submits them until none are left. `submit` must execute one transaction. */
-export async function followRecallSteps(
-  recall: Id<"rcll">,
-  nextSteps: (after: string | undefined) => Promise<RecallSteps>,
-  submit: (ops: readonly Op[]) => Promise<void>,
-): Promise<Extension> {
-  const total = { links: 0, parts: 0 };
-  const seen = new Set<string>();
-  let earlierLinks = 0;
-  for (let after: string | undefined; ; ) {
-    const steps = await nextSteps(after);
-    const { links, parts, next } = steps;
-    // A page without links can recur in the next search.
-    const page = `${storageName(steps)} ${links.length === 0 ? earlierLinks : ""}`;
-    if (seen.has(page))
-      throw new InputError(
-        "the node keeps listing steps that have been submitted",
-        "Extend the recall through another node.",
-        undefined,
-        { fix: suggest("service.recall.extend", idToText("rcll", recall)) },
-      );
-    seen.add(page);
-    const ops = [
-      ...links.map((link) => op("recall.extend", { recall, link })),
-      ...parts.map((part) => op("recall.updateAssemblies", { part })),
-    ];
-    for (const batch of batchesOf(ops)) await submit(batch);
-    total.links += links.length;
-    total.parts += parts.length;
-    after = next;
-    if (next !== undefined) continue;
-    // New links can lead to further ones, so the search repeats until it finds none.
-    if (total.links === earlierLinks) return total;
-    earlierLinks = total.links;
-  }
-}
 
 /** Adds up the pages of a recall's progress. */
 export async function readRecallProgress(
@@ -277,13 +192,12 @@ export async function readRecallProgress(
     replaced: sum("replaced"),
     refunded: sum("refunded"),
     outOfService: sum("outOfService"),
-    pendingLinks: sum("pendingLinks"),
     next: undefined,
   };
 }
 
 export const OWN_RECALL = field
-  .record(recalls, { where: (it, { isMe }) => it.status === "OPEN" && isMe(it.issuer) })
+  .record(recalls, { where: (it, { isMe }) => it.status === "OPEN" && !it.isBlock && isMe(it.issuer) })
   .positional();
 
 export const fundRecall = task({
@@ -326,8 +240,8 @@ export const cancelRecall = task({
   input: { recall: OWN_RECALL },
   async execute(client, { recall }, run) {
     await run.submit("cancel", async () => {
-      const { source } = await client.require(recalls, recall);
-      const title = `Cancel the recall of ${await describeRecallSource(client, source)}`;
+      const { reason } = await client.require(recalls, recall);
+      const title = `Cancel the recall ${JSON.stringify(reason)}`;
       await client.confirm({
         title,
         lines: [],
@@ -335,7 +249,7 @@ export const cancelRecall = task({
       });
       return op("recall.withdraw", { recall });
     });
-    return await extendInRun(client, run, recall);
+    await waitForSpread(client, recall);
   },
-  report: ({ result }) => ({ message: "Cancelled the recall.", fields: { ...result } }),
+  report: "Cancelled the recall.",
 });

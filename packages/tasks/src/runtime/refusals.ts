@@ -47,8 +47,6 @@ const FIXES: ReadonlyMap<string, string> = new Map([
   ["IN_DEFAULT", "finance.invoice.pay"],
   ["MACHINE_STORAGE_QUOTA", "file.list"],
   ["RECALL_UNACKNOWLEDGED", "unit.verify"],
-  ["RECALL_LINK_INVALID", "service.recall.extend"],
-  ["NOT_RECALLED", "service.recall.extend"],
   ["CODE_USED", "unit.code.check"],
 ]);
 

@@ -45,6 +45,8 @@ import {
   type PurchaseOrder,
   readOrderedPart,
 } from "./price-check.ts";
+import { declaredMaterial, MATERIAL_FIELDS } from "./declared-material.ts";
+import { acknowledgeLots } from "../production/lot-recalls.ts";
 
 const MAKE: OrderAction = { by: ["maker"], in: ["ACCEPTED", "MAKING"] };
 const UPDATE_TRACKING: OrderAction = { by: ["maker"], in: ["READY", "SHIPPED"] };
@@ -233,15 +235,15 @@ export const markPurchaseMade = task({
   title: "Mark as made",
   summary: "Declare that you have made the units of an order on your rate card",
   details:
-    "Each unit gets a serial number and a passport, which says that no machine reported it. To record the machine and the material, run a job instead.",
+    "Each unit gets a serial number and a passport, which says that no machine reported it. The lot is recorded, so that its recall reaches the buyer. To record the machine too, run a job instead.",
   examples: ['"Wheel hub" --as mia'],
   inbox: ["shop.make"],
-  input: { order: purchaseField(MAKE) },
+  input: { order: purchaseField(MAKE), ...MATERIAL_FIELDS },
   fixes: { JOB_REQUIRED: "production.job.start" },
   hasTable: true,
-  async execute(client, { order: id }, run) {
+  async execute(client, { order: id, ...material }, run) {
     const receipt = await run.submit("declare", async () => {
-      await requirePurchase(client, id, MAKE);
+      const record = await requirePurchase(client, id, MAKE);
       await licenseOrder(client, run, id);
       const order = await client.require(orders, id);
       const reason = await whyJobIsRequired(client, order);
@@ -260,12 +262,14 @@ export const markPurchaseMade = task({
       const isUsed = async (serial: string) =>
         (await client.get(unitSerials, { maker, serial })) !== undefined;
       const serials = await nextSerials(serialPrefixOf(await versionTitle(client, version)), count, isUsed);
+      const { consumed, text } = await declaredMaterial(client, { id, record }, material, count);
+      const acknowledged = await acknowledgeLots(client, consumed, material.acknowledgeRecall);
       await client.confirm({
         title: `Mark ${await describeGoods(client, { version, qty: count })} as made`,
-        lines: [],
+        lines: [{ label: "Material", value: text }],
         notes: ["Each one gets a serial number and a passport, which says that you declared it as made."],
       });
-      return op("job.declare", { order: id, serials });
+      return op("job.declare", { order: id, serials, consumed, acknowledged });
     });
     return { units: receipt.eventsOf("unit.made").map(({ unit, serial }) => ({ unit, serial })) };
   },

@@ -16,6 +16,7 @@ import { readMetadata } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import type { MarketPart } from "./market.ts";
+import { warningLines } from "../records/warnings.ts";
 
 export interface Goods {
   /** A design's title, or a file's name. */
@@ -50,6 +51,7 @@ export async function designGoods(client: TaskClient, id: Id<"vers">): Promise<G
     readMetadata(client, id),
   ]);
   const [title, part] = [metadata?.title ?? shortId("vers", id), designPart(version, metadata)];
+  for (const it of await warningLines(client.api, [idToText("vers", id)])) client.warn(it);
   if (typeof part !== "string") return { title, part };
   const fix = version.status === "RETIRED" ? undefined : suggest("trade.rfq.create", idToText("vers", id));
   throw new InputError(`${title} has no price in the shop, because ${part}`, "", "NO_QUOTE", { fix });

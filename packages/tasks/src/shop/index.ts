@@ -16,3 +16,4 @@ export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
 export * from "./reviews.ts";
 export { findTown, type Position, type Town, townsOf } from "./towns.ts";
+export { lotsForPurchase } from "./declared-material.ts";

@@ -43,9 +43,8 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
   "job.finish": ["Finish a job"],
   "unit.accept": ["Accept a unit"],
   "unit.replace": ["Scrap a unit that failed inspection, to make another"],
-  "unit.recalled": ["Read the recall of a unit that you own or hold", "unit.verify"],
-  "unit.partRecalled": ["Find the recalled part in an assembly", "unit.verify"],
-  "recall.extend": ["Extend your recall to newer lots and jobs"],
+  "recall.read": ["Stop using recalled lots or units that you hold", "service.recall.show"],
+  "recall.readBlock": ["Stop using blocked material in lots or units that you hold", "service.recall.show"],
   "unit.service": ["Have a unit serviced", "service.due"],
   "unit.lifeLimit": [
     "Replace a unit that is near or past its life limit",

@@ -15,6 +15,7 @@ import { LoadingText } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { PolicyBadge } from "./policies.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import "./designs.css";
 
 /** It fills whole rows of two, three or four cards. */
@@ -72,6 +73,7 @@ function DesignCard({ design, market }: DesignCardProps) {
         </p>
         <p class="small">
           <FromPrice design={design} market={market} />
+<WarningBadges of={id} />
         </p>
       </div>
     </li>

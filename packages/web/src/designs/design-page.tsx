@@ -44,6 +44,7 @@ import { Offers, OrderCard, OtherWaysToOrder, RoyaltyCard, useOffers } from "./d
 import type { DesignView } from "./design-view.ts";
 import { Gallery } from "./gallery.tsx";
 import { PolicyBadge } from "./policies.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
 
 const BACK = { href: "/", label: "Shop" };
 /** The notices about authorship have the buttons of the other two. */
@@ -131,6 +132,7 @@ function ShopSections({
 function Layout({ view, buying, makers, other }: LayoutProps) {
   return (
     <>
+<WarningNotices of={view.idText} />
       <StatusNotices {...view} />
       <div class="design-layout">
         <div class="design-column">

@@ -24,6 +24,7 @@ import { capitalize } from "../ui/text.ts";
 import { LookupStatus } from "./lookup-failure.tsx";
 import { recordKindOf } from "./record-kind.ts";
 import { ProofBadge } from "./status-badge.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
 
 /** The kinds that have a page of their own elsewhere in the app. */
 const APP_PAGES: Readonly<Record<string, readonly [path: string, label: string]>> = {
@@ -69,6 +70,7 @@ function ProofCard({ id, record }: { readonly id: string; readonly record: Recor
 function RecordCards({ id, record }: { readonly id: string; readonly record: RecordDetails }) {
   return (
     <>
+<WarningNotices of={id} />
       {record.isPublicPart && (
         <Notice title="This is the public part of the record">
           Only its parties can read the other fields.

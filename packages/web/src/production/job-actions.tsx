@@ -3,17 +3,10 @@
 import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, type Version } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import {
-  cancelJob,
-  closeJob,
-  finishJob,
-  machineOfJob,
-  materialKindsOf,
-  startJob,
-} from "@touchmark/tasks/production";
+import { cancelJob, closeJob, finishJob, machineOfJob, materialKindsOf, startJob, acknowledgeJobRecalls, unacknowledgedRecalls } from "@touchmark/tasks/production";
 import { hasMachineKey } from "../account/machine-keys.ts";
-import { Read } from "../account/reads.tsx";
-import { useLoad } from "../network/use-load.ts";
+import { Read, useLiveRead } from "../account/reads.tsx";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Button } from "../ui/button.tsx";
@@ -21,6 +14,7 @@ import { Loaded } from "../ui/states.tsx";
 import { familiarUnit, quantityText } from "../units/labels.tsx";
 import { type Quantity, useQuantities } from "../units/quantities.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 
 interface JobProps {
   readonly job: Found<"job", Job>;
@@ -40,8 +34,11 @@ type JobContext = Awaited<ReturnType<typeof readContext>>;
 
 export function JobActions({ job, small = false }: JobProps) {
   const fixed = { job: idToText("job", job.id) };
+  const recalls = useLiveRead((client) => unacknowledgedRecalls(client, job.id, job.record), [fixed.job]);
   return (
     <div class="row">
+      <WarningBadges of={job.record.lots.map((it) => idToText("lot", it.lot))} />
+      {valueOfLoad(recalls)?.some((it) => !it.record.isBlock) && <TaskButton small={small} task={acknowledgeJobRecalls} fixed={fixed} />}
       <Read read={(client) => readContext(client, job.record)} inputs={[idToText("job", job.id)]} inline>
         {(it) => <NextJobAction job={job} small={small} {...it} />}
       </Read>

@@ -1,7 +1,7 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Lot, lots } from "@touchmark/state";
-import type { Found } from "@touchmark/tasks";
+import { type Found } from "@touchmark/tasks";
 import {
   acceptLot,
   cancelLotTransfer,
@@ -25,6 +25,7 @@ import { dateOf } from "../ui/time.tsx";
 import { OfferPrice, quantityText } from "../units/labels.tsx";
 import { RowTasks } from "./row-tasks.tsx";
 import { Workshop } from "./workshop.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 
 type Row = Found<"lot", Lot>;
 
@@ -49,7 +50,7 @@ const STOCK_COLUMNS: readonly Column<Row>[] = [
     wideOnly: true,
     cell: ({ record }) => (record.programme === undefined ? "No programme" : "Certified programme"),
   },
-  { header: "Status", cell: ({ record }) => <LotStatus lot={record} /> },
+  { header: "Status", cell: (row) => <LotStatus {...row} /> },
   {
     header: "Actions",
     number: true,
@@ -68,6 +69,7 @@ const OFFERED_COLUMNS: readonly Column<Row>[] = [
       />
     ),
   },
+  { header: "Warnings", cell: ({ id }) => <WarningBadges of={idToText("lot", id)}>None</WarningBadges> },
   actionsColumn((row) => <RecordTasks {...row} small entity={lots} tasks={[acceptLot, rejectLot]} />),
 ];
 
@@ -123,16 +125,13 @@ function Materials({ me }: { readonly me: Me }) {
   );
 }
 
-function LotStatus({ lot: { isBlocked, offer, bestBefore, reserved, unit } }: { readonly lot: Lot }) {
-  if (isBlocked) return <Badge tone="danger">Blocked</Badge>;
-  if (offer !== undefined)
-    return <TwoLines first={<Badge tone="info">Offered</Badge>} second={<ParticipantLink id={offer.to} />} />;
-  if (bestBefore !== undefined && dateOf(bestBefore) <= new Date())
-    return <Badge tone="warning">Expired</Badge>;
+function LotStatus({ id, record: { offer, bestBefore, reserved, unit } }: Row) {
+  const isExpired = bestBefore !== undefined && dateOf(bestBefore) <= new Date();
+  const stock = isExpired ? <Badge tone="warning">Expired</Badge> : <Badge tone="success">In stock</Badge>;
   return (
     <TwoLines
-      first={<Badge tone="success">In stock</Badge>}
-      second={reserved > 0 && `${quantityText(reserved, unit)} reserved`}
+      first={<WarningBadges of={idToText("lot", id)}>{offer ? <Badge tone="info">Offered</Badge> : stock}</WarningBadges>}
+      second={offer ? <ParticipantLink id={offer.to} /> : reserved > 0 && `${quantityText(reserved, unit)} reserved`}
     />
   );
 }

@@ -10,7 +10,7 @@ import {
   materialKindsOf,
   type OrderProduction,
   startJob,
-  usableLots,
+  stockLots,
 } from "@touchmark/tasks/production";
 import { ownFabricators } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
@@ -31,7 +31,7 @@ interface StartJobProps {
 async function readResources(client: TaskClient, { order, version }: OrderProduction) {
   const [owned, lots, kit] = await Promise.all([
     ownFabricators(client),
-    usableLots(client, version.materials),
+    stockLots(client, version.materials),
     order.terms.kit && client.require(kits, order.terms.kit),
   ]);
   const fitting = owned.filter(({ record }) => kit === undefined || record.model === kit.machineModel);
@@ -91,7 +91,7 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
   const machine = machines.find((it) => idToText("mach", it.id) === machineId) ?? first;
   const isChosen = (lot: Found<"lot", Lot>) =>
     ticks[idToText("lot", lot.id)] ??
-    (materials.length > 0 && lots.find((it) => it.record.class === lot.record.class) === lot);
+    (materials.length > 0 && lots.find((it) => !it.isRecalled && it.record.class === lot.record.class) === lot);
   const unchosen = materials.find(
     (it) => it.min > 0 && !lots.some((lot) => isChosen(lot) && lot.record.class === it.class),
   );
@@ -106,6 +106,7 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
     type: "",
     machine: idToText("mach", machine.id),
     lots: lots.filter(isChosen).map((it) => idToText("lot", it.id)),
+    ...(!lots.some((it) => it.isRecalled && isChosen(it)) && { acknowledgeRecall: [] }),
   };
   const controls = (
     <>
@@ -163,7 +164,7 @@ function LotChoice({ material: { class: name, unit, min, max }, lots, isChosen, 
         .filter((it) => it.record.class === name)
         .map((lot) => (
           <Checkbox
-            label={`${quantityText(freeIn(lot), unit)} in stock`}
+            label={`${quantityText(freeIn(lot), unit)} ${lot.isRecalled ? "recalled or blocked" : "in stock"}`}
             hint={shortId("lot", lot.id)}
             value={isChosen(lot)}
             onChange={(value) => onChange(lot.id, value)}

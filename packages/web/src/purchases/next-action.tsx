@@ -20,6 +20,7 @@ import type { ButtonStyle } from "../ui/button.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
 import type { Delivery, PurchaseView } from "./purchase-view.ts";
+import { MarkMade } from "./mark-made.tsx";
 
 interface ActionProps {
   readonly view: PurchaseView;
@@ -209,7 +210,7 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
   const mayLeave = shop.mayLeavePurchase(order, useClient());
   const actions = (
     <>
-      {!usesJob && <OrderTask view={view} task={shop.markPurchaseMade} variant="primary" />}
+      {!usesJob && <MarkMade view={view} />}
       <ActionButton icon={Download} title="Download the file" success="Downloaded the file." run={download}>
         Download the file
       </ActionButton>

@@ -26,6 +26,8 @@ import { Time } from "../ui/time.tsx";
 import { usePolling } from "../ui/use-polling.ts";
 import { NextAction } from "./next-action.tsx";
 import { type Delivery, type PurchaseView, readDelivery } from "./purchase-view.ts";
+import { WarningNotices } from "../records/warnings.tsx";
+import { goodsOfOrder } from "@touchmark/tasks";
 import "./purchases.css";
 
 interface ViewProps {
@@ -193,6 +195,7 @@ export function PurchasePage({ view, back, details }: PurchasePageProps) {
   );
   return (
     <Page title={title} badge={<OrderStatus order={order} />} description={description} back={back}>
+<WarningNotices of={goodsOfOrder(order)} />
       <div class="purchase">
         <div class="stack">
           <Card>

@@ -1,10 +1,9 @@
-import { completionOf, listRecalledUnits, type RecalledUnit, SEARCH_PAGE_MAX } from "@touchmark/api";
-import { allItems } from "@touchmark/client";
+import { completionOf, listRecalledUnits, type RecalledUnit, SEARCH_PAGE_MAX, listRecalledLots, type TracedLot } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
-import { recallFunds, recalls } from "@touchmark/state";
-import { type TaskClient, tasksIn } from "@touchmark/tasks";
+import { recallFunds, recalls, type Recall } from "@touchmark/state";
+import { type TaskClient, tasksIn, type Found } from "@touchmark/tasks";
 import * as recallTasks from "@touchmark/tasks/recalls";
-import { describeRecallSource, extendRecall, readRecallProgress } from "@touchmark/tasks/recalls";
+import { readRecallProgress, describeRecalled, STILL_SPREADING } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { useLiveRead, useRead } from "../account/reads.tsx";
@@ -23,16 +22,17 @@ import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-import { PassportLink } from "../units/labels.tsx";
+import { PassportLink, quantityText } from "../units/labels.tsx";
 import { RecallStatus } from "./recall-status.tsx";
+import { shortId } from "@touchmark/client/text";
+import { INCOMPLETE, isMe } from "../records/own-records.tsx";
 
-/** The list of affected units has the button that extends the recall. */
-const TASKS = tasksIn(recallTasks).filter((it) => it !== extendRecall);
+const TASKS = tasksIn(recallTasks);
 
 async function readRecall(client: TaskClient, text: string | undefined) {
   const id = parseId("rcll", text);
   const [record, fund] = await Promise.all([client.require(recalls, id), client.get(recallFunds, id)]);
-  return { id, record, fund, source: await describeRecallSource(client, record.source) };
+  return { id, record, fund, source: await describeRecalled(client, id, record) };
 }
 
 export function RecallPage() {
@@ -42,9 +42,9 @@ export function RecallPage() {
   const recall = valueOfLoad(load);
   return (
     <Page
-      title="Recall"
+      title={recall?.record.isBlock ? "Blocked material" : "Recall"}
       back={{ href: "/recalls", label: "Recalls" }}
-      badge={recall && <RecallStatus status={recall.record.status} />}
+      badge={recall && <RecallStatus {...recall.record} />}
       actions={
         recall && (
           <RecordTasks
@@ -63,14 +63,15 @@ export function RecallPage() {
             <Card
               details={[
                 ["Reason", <bdi>{record.reason}</bdi>],
-                ["Recalls", <bdi>{source}</bdi>],
+                ["Recalls", source && <bdi>{source}</bdi>],
                 [record.as === "certifier" ? "Certifier" : "Issuer", <ParticipantLink id={record.issuer} />],
                 ["Opened", <Time value={record.openedAt} />],
                 ["Refund per unit", fund && <Money amount={fund.perUnit} currency={fund.currency} />],
                 ["Claim by", fund && <Time value={fund.until} />],
               ]}
             />
-            {me && <Reach recall={id} isOpen={record.status === "OPEN"} />}
+            {record.isSpreading && <Notice title="Still spreading">{STILL_SPREADING}</Notice>}
+            {me && record.status === "OPEN" && <Reach id={id} record={record} />}
           </>
         )}
       </Loaded>
@@ -93,58 +94,57 @@ const COLUMNS: readonly Column<RecalledUnit>[] = [
     wideOnly: true,
     cell: ({ custodian }) => custodian && <ParticipantLink id={custodian} />,
   },
-  {
-    header: "Remedy",
-    cell: ({ remedy }) =>
-      remedy ? <Badge tone="success">{humanize(remedy)}</Badge> : <Badge>None yet</Badge>,
-  },
+  { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },
 ];
 
-/** These queries are costly for a large recall, so they do not run again with each block. */
-function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpen: boolean }) {
-  const read = (client: TaskClient) =>
-    Promise.all([
-      readRecallProgress(client, recall),
-      allItems(
-        (after) => client.api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }),
-        SEARCH_PAGE_MAX,
-      ),
-    ]);
-  const load = useRead(read, [idToText("rcll", recall)]);
-  const extend = (
-    <TaskButton small task={extendRecall} fixed={{ recall: idToText("rcll", recall) }} onDone={load.reload}>
-      {isOpen ? "Extend the recall" : "Clear the assemblies"}
-    </TaskButton>
-  );
+const LOT_COLUMNS: readonly Column<TracedLot>[] = [
+  { header: "Lot", cell: ({ id }) => <a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a> },
+  { header: "Material", cell: (it) => <bdi>{it.material}</bdi> },
+  { header: "Left", cell: ({ left, unit }) => left !== undefined && quantityText(left, unit) },
+  { header: "Supplier", cell: ({ supplier }) => supplier && <ParticipantLink id={supplier} /> },
+  { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },
+];
+
+function readReach(client: TaskClient, id: Id<"rcll">) {
+  const query = { id, limit: SEARCH_PAGE_MAX };
+  return Promise.all([readRecallProgress(client, id), client.api.call(listRecalledLots, query), client.api.call(listRecalledUnits, query)]);
+}
+
+/** These queries are costly for a large recall, so they run again with each block only while it spreads. */
+function Reach({ id, record: { isSpreading, isBlock } }: Found<"rcll", Recall>) {
+  const [me, recall] = [useMe(), idToText("rcll", id)];
+  const load = useRead((client) => readReach(client, id), [recall], isSpreading);
+  const remedyCell = ({ id: unit, remedy, isInPart, owner }: RecalledUnit) => {
+    if (remedy !== undefined) return <Badge tone="success">{humanize(remedy)}</Badge>;
+    if (isInPart) return <span class="muted">See its part</span>;
+    if (isBlock || !isMe(me, owner)) return <Badge>None yet</Badge>;
+    const fixed = { recall, unit: idToText("unit", unit) };
+    return <TaskButton small task={recallTasks.acceptRemedy} fixed={fixed} onDone={load.reload} />;
+  };
   return (
-    <Card title="Affected units" description="From the node's index, without proofs." actions={extend}>
-      <Loaded load={load}>
-        {([progress, items]) => (
-          <>
-            {progress.pendingLinks > 0 && (
-              <Notice tone="warning" title="The recall has not reached every lot and job">
-                Extend it, so that the ledger asks buyers of those units for an acknowledgement.
-              </Notice>
-            )}
-            <p>
-              <strong>{completionOf(progress)}% complete.</strong> Of {progress.units} affected,{" "}
-              {progress.repaired} repaired, {progress.replaced} replaced, {progress.refunded} refunded and{" "}
-              {progress.outOfService} out of service.
-            </p>
-            <PagedTable
-              label="Affected units"
-              columns={COLUMNS}
-              rows={items}
-              keyOf={(it) => idToText("unit", it.id)}
-            />
-            {items.length === SEARCH_PAGE_MAX && (
-              <p class="muted small">
-                Run <code>touchmark service recall units</code> for the full list.
+    <Loaded load={load}>
+      {([progress, lots, units]) => (
+        <>
+          {lots.items.length > 0 && (
+            <Card title="Affected lots">
+              <PagedTable label="Affected lots" columns={LOT_COLUMNS} rows={lots.items} keyOf={(it) => idToText("lot", it.id)} />
+            </Card>
+          )}
+          {units.items.length > 0 && (
+            <Card title="Affected units">
+              <p>
+                <strong>{completionOf(progress)}% complete.</strong> Of {progress.units} affected,{" "}
+                {progress.repaired} repaired, {progress.replaced} replaced, {progress.refunded} refunded and{" "}
+                {progress.outOfService} out of service.
               </p>
-            )}
-          </>
-        )}
-      </Loaded>
-    </Card>
+              <PagedTable label="Affected units" columns={[...COLUMNS, { header: "Remedy", cell: remedyCell }]} rows={units.items} keyOf={(it) => idToText("unit", it.id)} />
+            </Card>
+          )}
+          <p class="muted small">
+            This page lists the affected lots and units that you may see, without proofs. Every other holder has the recall in its own inbox. {(lots.next ?? units.next) && INCOMPLETE}
+          </p>
+        </>
+      )}
+    </Loaded>
   );
 }

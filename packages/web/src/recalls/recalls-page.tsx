@@ -23,7 +23,7 @@ const COLUMNS: readonly Column<Found<"rcll", Recall>>[] = [
   },
   { header: "Issuer", cell: ({ record }) => <ParticipantLink id={record.issuer} /> },
   { header: "Opened", wideOnly: true, cell: ({ record }) => <Time value={record.openedAt} /> },
-  { header: "Status", cell: ({ record }) => <RecallStatus status={record.status} /> },
+  { header: "Status", cell: ({ record }) => <RecallStatus {...record} /> },
 ];
 
 export function RecallsPage() {

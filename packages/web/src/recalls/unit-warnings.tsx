@@ -48,13 +48,13 @@ export function UnitWarnings({
 }
 
 function RecallNotice({ recall, isOwner, onRemedied }: WarningProps & { readonly recall: UnitRecall }) {
-  const { id, unit, serial, record, remedy } = recall;
+  const { id, unit, serial, record, remedy, isInPart } = recall;
   const remedies = useRead(
     async (client) => (isOwner ? await availableRemedies(client, recall) : []),
     [recall, isOwner],
   );
   return (
-    <Notice tone="danger" title={`${serial} is recalled`}>
+    <Notice tone="danger" title={`${serial} ${isInPart ? "contains a recalled part" : "is recalled"}`}>
       <div class="stack-tight">
         <p>
           <bdi>{record.reason}</bdi> <a href={`/recalls/${idToText("rcll", id)}`}>See the recall</a>

@@ -8,6 +8,7 @@ import { statusBadge } from "../ui/badge.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { LoadingText } from "../ui/states.tsx";
 import { useCached } from "./cache.ts";
+import { WarningBadges } from "./warnings.tsx";
 
 /** `bdi` stops a name in a right-to-left script from reordering the text around it. */
 export function Name({ load, fallback }: { readonly load: Load<string>; readonly fallback: string }) {
@@ -35,9 +36,9 @@ export function DesignTitle({ version }: { readonly version: Id<"vers"> }) {
 
 export function DesignLink({ version }: { readonly version: Id<"vers"> }) {
   return (
-    <a href={`/designs/${idToText("vers", version)}`}>
+    <span><a href={`/designs/${idToText("vers", version)}`}>
       <DesignTitle version={version} />
-    </a>
+    </a><WarningBadges of={idToText("vers", version)} /></span>
   );
 }
 

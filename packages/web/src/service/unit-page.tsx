@@ -40,6 +40,7 @@ import { capitalize, formatCount } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { DueTable, UnitLink } from "./due-table.tsx";
 import { SERVICE_TASKS } from "./frame.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
 
 const SERVICES_SHOWN = 25;
 const CHART_STEPS = 60;
@@ -67,6 +68,7 @@ export function UnitMaintenancePage() {
       description={view && <DesignTitle version={view.unit.version} />}
       actions={view && <Actions view={view} />}
     >
+{view && <WarningNotices of={idToText("unit", view.id)} />}
       <Loaded load={load}>{(it) => <Sections view={it} />}</Loaded>
     </Page>
   );

@@ -8,6 +8,8 @@ import { Details } from "../ui/details.tsx";
 import { capitalize } from "../ui/text.ts";
 import { geometryDetails } from "../viewer/geometry-details.ts";
 import { DeliveryDate } from "./delivery-date.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
+import { idToText } from "@touchmark/core";
 import "./shop.css";
 
 export function CheckoutGoods({ checkout }: { readonly checkout: Checkout }) {
@@ -31,6 +33,7 @@ export function CheckoutGoods({ checkout }: { readonly checkout: Checkout }) {
           </p>
         </div>
       </div>
+{goods.kind === "design" && <WarningNotices of={idToText("vers", goods.version)} />}
       {goods.kind === "file" && <Details items={geometryDetails(goods.size)} />}
     </>
   );

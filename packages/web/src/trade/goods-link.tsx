@@ -1,6 +1,7 @@
-import type { Id } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle } from "../records/links.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import "../records/trade.css";
 
 interface GoodsLinkProps {
@@ -14,6 +15,7 @@ export function GoodsLink({ href, goods }: GoodsLinkProps) {
       <DesignImage version={goods.version} />
       <span>
         {goods.qty} × <DesignTitle version={goods.version} />
+<WarningBadges of={idToText("vers", goods.version)} />
       </span>
     </a>
   );

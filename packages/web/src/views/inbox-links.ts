@@ -23,8 +23,6 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
   "warranty.answer": "/warranties",
   "warranty.review": "/warranties",
   "warranty.rule": "/warranties",
-  "unit.recalled": "/units",
-  "unit.partRecalled": "/units",
   "file.rekey": "/files",
   "staff.accept": "/account/staff",
   "approval.decide": "/account/staff",

@@ -3,16 +3,7 @@ import { getInbox } from "@touchmark/api";
 import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
-import {
-  Bell,
-  CircleCheck,
-  ClipboardList,
-  Factory,
-  Landmark,
-  type LucideIcon,
-  MessageSquareQuote,
-  Package,
-} from "lucide-preact";
+import { Bell, CircleCheck, ClipboardList, Factory, Landmark, type LucideIcon, MessageSquareQuote, Package, TriangleAlert } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { recordHref } from "../records/ids.ts";
@@ -37,6 +28,7 @@ const ICONS: Readonly<Record<string, LucideIcon>> = {
   lot: Package,
   unit: Package,
   proposal: Landmark,
+  recall: TriangleAlert,
 };
 
 type LinkedItem = InboxItem & {

@@ -2,7 +2,7 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
+import { type TaskClient } from "@touchmark/tasks";
 import { type Found, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import type { Me } from "../account/account.ts";
@@ -21,6 +21,7 @@ import { HandOverChip } from "../units/chip-controls.tsx";
 import { InspectionResult } from "../units/inspection-result.tsx";
 import { OfferPrice, SealBadge } from "../units/labels.tsx";
 import { UnitActions } from "../units/unit-actions.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 
 interface UnitProps {
   readonly unit: Found<"unit", Unit>;
@@ -66,6 +67,7 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
           </p>
           {isDelivery && <Badge tone="info">Shipped</Badge>}
           {flag !== "none" && <Badge tone="danger">Reported {flag}</Badge>}
+<WarningBadges of={idToText("unit", id)} />
         </div>
       </div>
       <UnitWarnings authenticity={authenticity} isOwner={isMe(me, owner)} onRemedied={check.reload} />

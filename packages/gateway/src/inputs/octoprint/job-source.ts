@@ -6,7 +6,7 @@ import { bytesToHex, type Digest, equalBytes, type Id } from "@touchmark/core";
 import { attachments, files } from "@touchmark/state";
 import { memoryStore, TaskClient } from "@touchmark/tasks";
 import { fetchFile } from "@touchmark/tasks/files";
-import { startJob } from "@touchmark/tasks/production";
+import { startJob, requireUsableMaterial } from "@touchmark/tasks/production";
 import type { Ledger, MachineJob } from "../../machine-data/input.ts";
 
 export interface GcodeFile {
@@ -16,6 +16,7 @@ export interface GcodeFile {
 
 export interface JobSource {
   jobs(): Promise<readonly MachineJob[]>;
+  /** Throws if the job must not be printed, for example because its material is recalled. */
   findGcode(job: MachineJob): Promise<GcodeFile>;
   /** Throws an `InputError` with the code FILE_MISMATCH unless the content has the digest. */
   fetch(file: GcodeFile): Promise<Blob>;
@@ -77,7 +78,10 @@ export function ledgerJobSource(ledger: Ledger, machineKeys: readonly Encryption
   const inMemory = new TaskClient({ ...ledger.client.options, store: memoryStore(), spool: undefined });
   return {
     jobs: () => ledger.jobs(),
-    findGcode: (job) => findGcode(ledger.client, job),
+    async findGcode(job) {
+      await requireUsableMaterial(ledger.client, job.id, job);
+      return await findGcode(ledger.client, job);
+    },
     fetch: (file) => fetchGcode(inMemory, file, machineKeys),
     start: async (job, file) =>
       void (await startJob(ledger.client, { target: { job: job.id }, content: file.digest })),

@@ -1,26 +1,26 @@
 import { traceLot } from "@touchmark/api";
-import type { Id } from "@touchmark/core";
-import { jobs, lots, publicUnits, units } from "@touchmark/state";
-import { derivedLots, unitsOfLot } from "../../indexer/production/lot-trace.ts";
+import { jobs, lots, units } from "@touchmark/state";
+import { unitsOfLot, relatedLots } from "../../indexer/production/lot-trace.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
+import { describeLots, scopeOf, withCustomers } from "../../indexer/production/trading-partners.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
   route(traceLot, async (service, { path: { id }, query, viewer }) => {
     const sql = await currentIndex(service);
-    const { view } = service.chain;
-    const isVisibleLot = (lot: Id<"lot">) => viewer.canSeeEntry(lots, lot, view.get(lots, lot));
-    const { items, next } = await unitsOfLot(sql, id, query, (unit) => {
-      const record = view.get(publicUnits, unit);
-      if (record === undefined) return undefined;
+    const state = service.chain.view;
+    const [reader, trace] = [{ sql, state, viewer }, { lot: id, scope: scopeOf(viewer, lots) }];
+    const page = await unitsOfLot(sql, trace, query, (unit) => {
+      const record = state.get(units, unit);
       // A maker loses access to a unit with the sale, but must still be able to recall it.
-      const isVisible =
-        viewer.seesEverything ||
-        viewer.canSeeEntry(jobs, record.job, view.get(jobs, record.job)) ||
-        viewer.canSeeEntry(units, unit, view.get(units, unit));
+      const isVisible = record && viewer.canSeeEntry(jobs, record.job, state.get(jobs, record.job));
       return isVisible ? { id: unit, record } : undefined;
     });
-    const derived = query.after === undefined ? await derivedLots(sql, id, isVisibleLot) : [];
-    return { lots: derived, items, next };
+    const items = (await withCustomers(reader, page.items)).map(({ record, ...unit }) => {
+      const { serial, maker, job, status, quality } = record;
+      return { ...unit, serial, maker, job, status, quality };
+    });
+    const related = query.after === undefined ? await relatedLots(sql, trace) : [];
+    return { lots: await describeLots(reader, related), items, next: page.next };
   }),
 ];

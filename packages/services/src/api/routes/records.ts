@@ -60,8 +60,10 @@ export const RECORD_ROUTES: readonly Route[] = [
     const inbox = await collectInbox(await currentIndex(service), presentOf(service), participant);
     const rights = viewer.seesEverything ? undefined : viewer.rightsIn(participant);
     if (rights === undefined) return inbox;
+    // A recall is public, and its item concerns the roles that handle goods.
+    const kindOf = (id: string) => (id.startsWith("rcll1") ? "unit" : id.slice(0, id.indexOf("1")));
     const isInRole = ({ record }: InboxItem) =>
-      rights.reads.includes(indexedEntities().get(record.slice(0, record.indexOf("1")))?.name ?? "");
+      rights.reads.includes(indexedEntities().get(kindOf(record))?.name ?? "");
     return { ...inbox, items: inbox.items.filter(isInRole) };
   }),
   route(getInboxNotices, async (service, { query: { participant, registrar }, viewer }) => {

@@ -10,7 +10,6 @@ import {
   licences,
   subjectOwner,
 } from "@touchmark/state";
-import { markRows } from "../recalls/rows.ts";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule } from "../row-rule.ts";
 
@@ -22,8 +21,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
   rowRule("vers", designVersions, ({ design, seq, metaDigest, status, policy }, { state, id, text }) => {
     const related = [{ kind: "dsgn", id: design }] as const;
     // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
-    if (status === "UNLISTED")
-      return { version: id, details: markRows(state, { kind: "version", id }, text), related };
+    if (status === "UNLISTED") return { version: id, related };
     const contest = state.get(contests, id);
     const isAvailable = status === "LIVE" || contest?.wasLive === true;
     const row = { id: text, design: idToText("dsgn", design), seq, meta_digest: bytesToHex(metaDigest) };
@@ -37,7 +35,6 @@ export const DESIGN_ROWS: readonly RowRule[] = [
       held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
       details: {
         versions: [{ ...row, is_available: Number(isAvailable), is_listed: Number(isListed({ policy })) }],
-        ...markRows(state, { kind: "version", id }, text),
         bill_lines: (state.get(bills, id)?.lines ?? []).map(({ version, qty }) => ({
           assembly: text,
           part: idToText("vers", version),

@@ -1,23 +1,8 @@
-import { type Id, idToText } from "@touchmark/core";
-import { jobPeriods, jobs, lots, machines, participants, type StateView, units } from "@touchmark/state";
+import { idToText } from "@touchmark/core";
+import { jobs, lots, machines, participants } from "@touchmark/state";
 import { accountText } from "../ids.ts";
-import { markRows } from "../recalls/rows.ts";
-import { orderParties, type RowRule, rowRule, toMilliseconds } from "../row-rule.ts";
-
-function workOf(state: StateView, job: Id<"job">, maker: Id<"acct">) {
-  const period = state.get(jobPeriods, job);
-  const [from, until] = period === undefined ? [] : [period.from, period.to].map(toMilliseconds);
-  return { maker: accountText(maker), worked_from: from, worked_until: until };
-}
-
-function recycledUnit(state: StateView, id: Id<"unit">) {
-  const unit = state.get(units, id);
-  return {
-    unit: idToText("unit", id),
-    job: unit && idToText("job", unit.job),
-    version: unit && idToText("vers", unit.version),
-  };
-}
+import { orderParties, type RowRule, rowRule } from "../row-rule.ts";
+import { lotMarkRows } from "../mark-rows.ts";
 
 export const PRODUCTION_ROWS: readonly RowRule[] = [
   rowRule(
@@ -35,28 +20,17 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
       };
     },
   ),
-  rowRule("lot", lots, ({ class: name, parents, recycledFrom }, { state, id, text }) => ({
-    name,
+  rowRule("lot", lots, (lot, { state, id, text }) => ({
+    name: lot.class,
     details: {
-      lot_parents: parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
-      ...(recycledFrom && { recycled_lots: [{ lot: text, ...recycledUnit(state, recycledFrom) }] }),
-      ...markRows(state, { kind: "lot", id }, text),
+      lot_parents: lot.parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
+      ...lotMarkRows(state, id, lot),
     },
   })),
-  rowRule(
-    "job",
-    jobs,
-    ({ version, order, lots: used, royaltyHold, machine, maker }, { state, id, text }) => ({
-      version,
-      held: { jobRoyalties: royaltyHold },
-      parties: orderParties(state, order),
-      details: {
-        job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })),
-        ...(machine && {
-          job_machines: [{ job: text, machine: idToText("mach", machine), ...workOf(state, id, maker) }],
-        }),
-        ...markRows(state, { kind: "job", id }, text),
-      },
-    }),
-  ),
+  rowRule("job", jobs, ({ version, order, lots: used, royaltyHold }, { state, text }) => ({
+    version,
+    held: { jobRoyalties: royaltyHold },
+    parties: orderParties(state, order),
+    details: { job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })) },
+  })),
 ];

@@ -1,21 +1,13 @@
-/** The units that a recall has reached, its completion, and the diversion report. */
-import {
-  type Diversion,
-  LOCATION_SOURCES,
-  type Page,
-  RECALL_STEPS_MAX,
-  type RecalledUnit,
-  type RecallProgress,
-} from "@touchmark/api";
-import { type Id, MILLISECOND, must, Nanos } from "@touchmark/core";
-import { holdersOf, remedies, type StateView, type Unit, units } from "@touchmark/state";
-import type { Viewer } from "../../access/viewer.ts";
-import { numberIn, type Sql, textIn } from "../database.ts";
+/** The viewer's lots and units that a recall has reached, its completion, and the diversion report. */
+import { type Diversion, LOCATION_SOURCES, type Page, type RecalledUnit, type RecallProgress, type TracedLot } from "@touchmark/api";
+import { type Id, MILLISECOND, must, Nanos, idToText } from "@touchmark/core";
+import { holdersOf, remedies, type StateView, type Unit, units, lots } from "@touchmark/state";
+import { numberIn, type Sql, textIn, type Condition, type Row, unionOf } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { countriesOf } from "../trade/makers.ts";
-import { type UnitRange, unitPage } from "../unit-pages.ts";
-import { findLinks, type IndexedRecall, unitCursor } from "./links.ts";
-import { reachedUnits } from "./steps.ts";
+import { type UnitRange } from "../unit-pages.ts";
+import { EVERY_PARTY, IN_PART } from "../mark-rows.ts";
+import { describeLots, type Reader, scopeOf, withCustomers } from "../production/trading-partners.ts";
 
 /** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 1_000;
@@ -24,53 +16,64 @@ const LOCATIONS_EXAMINED_MAX = 50_000;
 /** The units that one page of a recall's progress counts. */
 const COUNTED_MAX = 10_000;
 
-function assembliesOf(state: StateView, { parent }: Unit): RecalledUnit["assemblies"] {
-  const assembly = parent && state.get(units, parent);
-  return parent && assembly
-    ? [{ id: parent, serial: assembly.serial }, ...assembliesOf(state, assembly)]
+const MARKED = `SELECT subject, outcome FROM recall_marks
+  WHERE party = ? AND recall = ? AND subject > ? AND subject < ? ORDER BY subject LIMIT ?`;
+
+const SOLD = `SELECT DISTINCT t.record AS subject, m.outcome FROM transfers t CROSS JOIN recall_marks m
+  WHERE t.seller = ? AND m.subject = t.record AND m.recall = ? AND m.party = '${EVERY_PARTY}'
+  AND t.record > ? AND t.record < ? ORDER BY t.record LIMIT ?`;
+
+/** The records of one kind that the viewer made or holds, and the lots that it has sold. */
+async function markedPage({ sql, viewer }: Reader, recall: Id<"rcll">, kind: "lot" | "unit", { after, limit }: UnitRange): Promise<Page<Row>> {
+  const parties = scopeOf(viewer, kind === "lot" ? lots : units) ?? [EVERY_PARTY];
+  if (parties.length === 0) return { items: [], next: undefined };
+  const range = [idToText("rcll", recall), after?.startsWith(kind) ? after : kind, `${kind}2`, limit + 1];
+  const selects = kind === "lot" ? [MARKED, SOLD] : [MARKED];
+  const [union, ...parameters] = unionOf(parties.flatMap((party) => selects.map((it): Condition => [it, party, ...range])));
+  const rows = await sql.query(`${union} ORDER BY subject LIMIT ?`, [...parameters, limit + 1]);
+  const last = rows.length > limit ? rows[limit - 1] : undefined;
+  return { items: rows.slice(0, limit), next: last && textIn(last, "subject") };
+}
+
+export async function findRecalledLots(reader: Reader, recall: Id<"rcll">, range: UnitRange): Promise<Page<TracedLot>> {
+  const { items, next } = await markedPage(reader, recall, "lot", range);
+  const ids = items.map((it) => textIn(it, "subject"));
+  return { items: await describeLots(reader, ids), next };
+}
+
+function assembliesOf(reader: Reader, { parent }: Unit): RecalledUnit["assemblies"] {
+  const assembly = parent && reader.state.get(units, parent);
+  return parent && assembly && reader.viewer.canSeeEntry(units, parent, assembly)
+    ? [{ id: parent, serial: assembly.serial }, ...assembliesOf(reader, assembly)]
     : [];
 }
 
-/** The issuer sees every unit, and others see those that they may read. Opening a recall reveals no holder. */
-export function findRecalledUnits(
-  sql: Sql,
-  state: StateView,
-  viewer: Viewer,
-  { id: recall, record }: IndexedRecall,
-  range: UnitRange,
-): Promise<Page<RecalledUnit>> {
-  return unitPage(reachedUnits(sql, recall), range, (id) => {
-    const unit = must(state.get(units, id), "an indexed unit");
-    const isReadable = viewer.canSeeEntry(units, id, unit);
-    if (!isReadable && !viewer.is(record.issuer)) return undefined;
-    const holders = isReadable ? holdersOf(state, unit) : { owner: undefined, custodian: undefined };
-    const remedy = state.get(remedies, { recall, unit: id })?.kind;
-    const { serial, status } = unit;
-    return { id, serial, status, assemblies: assembliesOf(state, unit), ...holders, remedy };
+export async function findRecalledUnits(reader: Reader, recall: Id<"rcll">, range: UnitRange): Promise<Page<RecalledUnit>> {
+  const { state, viewer } = reader;
+  const page = await markedPage(reader, recall, "unit", range);
+  const found = page.items.map((row) => {
+    const id = storedId("unit", textIn(row, "subject"));
+    return { id, record: must(state.get(units, id), "an indexed unit"), isInPart: row["outcome"] === IN_PART };
   });
+  const items = (await withCustomers(reader, found)).map(({ record, ...unit }) => {
+    const isReadable = viewer.canSeeEntry(units, unit.id, record);
+    const holders = isReadable ? holdersOf(state, record) : { owner: undefined, custodian: undefined };
+    const remedy = state.get(remedies, { recall, unit: unit.id })?.kind;
+    const { serial, status } = record;
+    return { ...unit, serial, status, assemblies: assembliesOf(reader, record), ...holders, remedy };
+  });
+  return { items, next: page.next };
 }
 
-export async function findProgress(
-  sql: Sql,
-  state: StateView,
-  recall: IndexedRecall,
-  after: string | undefined,
-): Promise<RecallProgress> {
-  const { links, next: moreLinks } = await findLinks(sql, state, recall, { after, limit: RECALL_STEPS_MAX });
-  const range = { after: unitCursor(after), limit: COUNTED_MAX, workMax: COUNTED_MAX };
-  // Two pages can have links to the same record, so only the first page with links counts.
-  const { items, next }: Page<string> =
-    links.length === 0 && moreLinks !== undefined
-      ? { items: [], next: moreLinks }
-      : await unitPage(reachedUnits(sql, recall.id), range, (_, row) => textIn(row, "outcome"));
-  const sum = (...outcomes: readonly string[]) => items.filter((it) => outcomes.includes(it)).length;
+export async function findProgress(reader: Reader, recall: Id<"rcll">, after: string | undefined): Promise<RecallProgress> {
+  const { items, next } = await markedPage(reader, recall, "unit", { after, limit: COUNTED_MAX });
+  const sum = (...outcomes: readonly string[]) => items.filter((it) => outcomes.includes(textIn(it, "outcome"))).length;
   return {
-    units: items.length,
+    units: items.length - sum(IN_PART),
     repaired: sum("repair"),
     replaced: sum("replacement"),
     refunded: sum("refund"),
     outOfService: sum("SCRAPPED", "RETIRED"),
-    pendingLinks: links.length,
     next,
   };
 }

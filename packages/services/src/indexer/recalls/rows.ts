@@ -1,59 +1,9 @@
 /** The rows from which the index answers questions about recalls and diversion. */
 
-import { equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  type EventOf,
-  isEvent,
-  type Named,
-  participants,
-  type RecallSubject,
-  recallCounts,
-  recalledParts,
-  recallFunds,
-  recallMarks,
-  recalls,
-  remedies,
-  type StateView,
-  subjectsOfUnit,
-  type Unit,
-  units,
-} from "@touchmark/state";
+import { equalBytes, idToText } from "@touchmark/core";
+import { type EventOf, isEvent, type Named, participants, recallFunds, recalls, type StateView, units } from "@touchmark/state";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule } from "../row-rule.ts";
-
-/** Every recall that has marked the subject, including withdrawn ones. */
-export function recallsOn(state: StateView, subject: RecallSubject): readonly Id<"rcll">[] {
-  const length = state.get(recallCounts, subject) ?? 0;
-  return Array.from({ length }, (_, index) => state.get(recallMarks, { subject, index }) ?? []).flat();
-}
-
-/** Marks are never removed, so a record without any has no rows to delete. */
-export function markRows(state: StateView, subject: RecallSubject, text: string) {
-  const rows = recallsOn(state, subject).map((it) => ({ subject: text, recall: idToText("rcll", it) }));
-  return rows.length === 0 ? {} : { recall_marks: rows };
-}
-
-export function unitRecallRows(state: StateView, id: Id<"unit">, unit: Unit, text: string) {
-  const accepted = subjectsOfUnit(id, unit)
-    .flatMap((it) => recallsOn(state, it))
-    .flatMap((recall) => {
-      const kind = state.get(remedies, { recall, unit: id })?.kind;
-      return kind === undefined ? [] : [{ unit: text, recall: idToText("rcll", recall), kind }];
-    });
-  return {
-    ...markRows(state, { kind: "unit", id }, text),
-    ...(accepted.length > 0 && { remedies: accepted }),
-  };
-}
-
-export function unitRecallColumns(state: StateView, id: Id<"unit">, { version, parent, market }: Unit) {
-  return {
-    version: idToText("vers", version),
-    parent: parent && idToText("unit", parent),
-    market: market || undefined,
-    recalled_parts: state.get(recalledParts, id)?.count ?? 0,
-  };
-}
 
 export type LocatingEvent = EventOf<"unit.accepted" | "seal.proven" | "unit.codeUsed">;
 

@@ -1,15 +1,16 @@
 import { bytesToHex, idToText } from "@touchmark/core";
 import { sealCases, seals, units, unitUsage } from "@touchmark/state";
 import { accountText } from "../ids.ts";
-import { unitRecallColumns, unitRecallRows } from "../recalls/rows.ts";
 import type { RowRule } from "../row-rule.ts";
 import { orderParties, rowRule } from "../row-rule.ts";
 import { laterLifeRows } from "../service/rows.ts";
+import { unitMarkRows } from "../mark-rows.ts";
 
 export const UNIT_ROWS: readonly RowRule[] = [
   rowRule("unit", units, (unit, { state, id, text }) => {
-    const { serial, job, maker, order, owner, children } = unit;
-    const row = { id: text, job: idToText("job", job), maker: accountText(maker), serial };
+    const { serial, job, maker, order, owner, children, version, parent, market } = unit;
+    const row = { id: text, job: idToText("job", job), maker: accountText(maker), serial, version: idToText("vers", version), parent: parent && idToText("unit", parent), market: market || undefined };
+    const marks = unitMarkRows(state, id, unit);
     return {
       name: serial,
       parties: {
@@ -18,10 +19,12 @@ export const UNIT_ROWS: readonly RowRule[] = [
         maintainer: children.length > 0 || state.get(unitUsage, id) !== undefined ? owner : undefined,
       },
       details: {
-        units: [{ ...row, ...unitRecallColumns(state, id, unit) }],
-        ...unitRecallRows(state, id, unit, text),
+        units: [row],
+        ...marks,
         ...laterLifeRows(state, id, text),
       },
+      // Recalled parts change hands with their assembly, without an event of their own.
+      related: marks === undefined ? [] : children.map((it) => ({ kind: "unit", id: it.unit })),
     };
   }),
   rowRule("seal", seals, ({ uid }, { state, id }) => ({

@@ -588,17 +588,37 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
   return unit;
 }
 
+/** J-7: the design's bounds apply only to the materials that the maker records. */
+function consumeDeclared(ctx: Context, version: Version, consumed: LotQuantities, pieces: number): void {
+  reserveLots(ctx, version, consumed);
+  const recorded = consumed.map((it) => ctx.require(lotSpace, it.lot).class);
+  const materials = version.materials.filter((it) => recorded.includes(it.class));
+  checkMass(ctx, { ...version, materials }, consumed, pieces);
+  for (const it of consumed) consumeLot(ctx, it);
+}
+
 const declare = operation({
   name: "job.declare",
   number: 2400,
-  fields: { order: idSchema("ordr"), serials: list(serialText, 1, JOB_UNITS_MAX), passport: trailing(passportKind) },
+  fields: {
+    order: idSchema("ordr"),
+    serials: list(serialText, 1, JOB_UNITS_MAX),
+    passport: trailing(passportKind),
+    consumed: trailing(lotQuantities),
+    acknowledged: acknowledgedRecalls,
+  },
   who: "The maker of a rate-card order",
   description:
-    "Create units for a rate-card order on your own word, without a machine or lots. They use licence quota and owe royalties like any other unit, and their job is completed at once. Refused if the design, the licence or the order requires the records of a machine or of lots.",
-  codes: [...new Set([...RESERVE_QUOTA_CODES, ...USE_QUOTA_CODES]), "QUANTITY_EXCEEDED", "JOB_REQUIRED"],
-  events: [declared, unitMade, markAdded, ...ORDER_HOOK_EVENTS],
-  objects: (fields) => [fields.order],
-  run(ctx, { order, serials, passport }) {
+    "Create units for a rate-card order on your own word, without a machine. `consumed` names the lots that you used, so that their recalls reach the units. The units use licence quota and owe royalties like any other unit, and their job is completed at once. Refused if the design, the licence or the order requires the records of a machine or of lots.",
+  codes: [
+    ...new Set([...RESERVE_QUOTA_CODES, ...USE_QUOTA_CODES, ...STOCK_CODES]),
+    "JOB_REQUIRED",
+    "MATERIAL_MISMATCH",
+    "MASS_OUT_OF_BOUNDS",
+  ],
+  events: [declared, unitMade, markAdded, lotReserved, lotOfferLapsed, lotConsumed, ...ORDER_HOOK_EVENTS],
+  objects: ({ order, consumed = [] }) => [order, ...consumed.map((it) => it.lot)],
+  run(ctx, { order, serials, passport, consumed = [], acknowledged }) {
     const [maker, qty, id] = [ctx.acting, serials.length, ctx.newId("job")];
     const ordered = ctx.require(orders, order);
     // L-38: this comes first, so that only the maker learns anything about the order.
@@ -609,13 +629,14 @@ const declare = operation({
     const { version, licence } = plan;
     reserveLicence(ctx, plan, { maker, version, order, test: false }, id, qty);
     if (licence !== undefined) useQuota(ctx, licence, { made: qty, scrapped: 0, test: false });
+    consumeDeclared(ctx, ctx.require(designVersions, version), consumed, qty);
     const job: Job = {
       ...NEW_JOB,
       ...plan,
       maker,
       type: "order",
       machine: undefined,
-      lots: [],
+      lots: consumed.map(({ lot }) => ({ lot, reserved: Quantity.of(0) })),
       qty,
       made: qty,
       royaltyHold: undefined,
@@ -628,7 +649,7 @@ const declare = operation({
     ctx.put(jobs, id, job);
     recordJobStart(ctx, id);
     emitJobEvent(ctx, declared, { job: id, maker, order, version, units: qty });
-    linkJob(ctx, id, undefined);
+    linkJob(ctx, id, acknowledged);
     const ids = serials.map((serial) =>
       createUnit(ctx, id, job, { serial, fingerprints: [], bestBefore: undefined }),
     );

@@ -6,6 +6,7 @@ import { licences } from "../../../src/records/licences.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, quantity } from "../certification/world.ts";
 import { FabricationFixture } from "./fabrication-fixture.ts";
+import { lots } from "../../../src/records/materials.ts";
 
 function declare(it: FabricationFixture, order: Id<"ordr">, count = 2): Id<"job"> {
   return idIn(it.mustSend("Mia", it.declareOp(order, count)), "job.declared", "job", "job");
@@ -49,6 +50,16 @@ describe("declared units", () => {
     expect(it.trySend("Mia", { ...it.declareOp(order), serials: ["A", "A"] })).toBe("DUPLICATE");
     declare(it, order);
     expect(it.order(order).status).toBe("MAKING");
+    it.expectInvariants();
+  });
+
+  test("J-7 a declaration consumes the lots that it names, which must be the maker's own", () => {
+    const it = new FabricationFixture();
+    const lot = it.giveLot("Mia", 100);
+    const job = idIn(it.mustSend("Mia", it.declareFromOp(lot, 10)), "job.declared", "job", "job");
+    expect(it.view.get(publicJobs, job)?.lots).toEqual([lot]);
+    expect(it.view.get(lots, lot)).toMatchObject({ left: 90, consumed: 10, reserved: 0 });
+    expect(it.trySend("Mia", it.declareFromOp(it.giveLot("Max", 100), 10))).toBe("NOT_YOURS");
     it.expectInvariants();
   });
 

@@ -312,6 +312,11 @@ export class FabricationFixture extends CertificationWorld {
     );
   }
 
+  /** Declares the two units of a new rate-card order. */
+  declareFromOp(lot: Id<"lot">, used: number): Named {
+    return { ...this.declareOp(this.plantPurchase()), consumed: [{ lot, quantity: quantity(used) }] };
+  }
+
   declareOp(order: Id<"ordr">, count = 2): Named {
     return { kind: "job.declare", order, serials: Array.from({ length: count }, () => this.serial()) };
   }

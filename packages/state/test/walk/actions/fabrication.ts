@@ -354,7 +354,9 @@ export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["o
         { length: terms.qty - made.length },
         () => `D-${world.prng.below(1_000_000)}`,
       );
-      return world.by(terms.maker, { kind: "job.declare", order, serials });
+      const version = world.find(designVersions, terms.version);
+      const consumed = version && reservations(world, terms.maker, version, serials.length);
+      return world.by(terms.maker, { kind: "job.declare", order, serials, consumed });
     },
   ],
   "job.inspect": [10, inspect],

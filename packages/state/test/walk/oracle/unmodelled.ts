@@ -70,7 +70,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
     "QUANTITY_EXCEEDED",
   ],
   "job.produce": [...JOB, "STEPS_MISSING", "NOT_YOURS"],
-  "job.declare": [...JOB, "NOT_YOURS", "JOB_REQUIRED", "QUANTITY_EXCEEDED"],
+  "job.declare": [...JOB, "NOT_YOURS", "JOB_REQUIRED", "QUANTITY_EXCEEDED", "QUANTITY_ZERO", "MASS_OUT_OF_BOUNDS"],
   "job.close": ["WRONG_STATUS"],
   "job.abort": ["WRONG_STATUS"],
   "unit.regularise": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],

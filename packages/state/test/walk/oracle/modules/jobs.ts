@@ -202,6 +202,18 @@ function checkMass(
   }
 }
 
+function consume(ctx: OracleContext, consumed: readonly LotQuantity[]): void {
+  const { model } = ctx;
+  for (const { lot: name, quantity } of consumed) {
+    const lot = model.lots.get(name);
+    if (lot === undefined) continue;
+    const [rest, reserved, used] = [lot.left - quantity, lot.reserved - quantity, lot.consumed + quantity];
+    const status = rest === 0n ? "EXHAUSTED" : lot.status;
+    model.lots.set(name, { ...lot, left: rest, reserved, consumed: used, status });
+    ctx.emit("lot.consumed", { lot: name, owner: lot.owner, quantity });
+  }
+}
+
 function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
   const { model } = ctx;
   const id = show(op.job);
@@ -226,14 +238,7 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
     "DUPLICATE",
   );
   return () => {
-    for (const { lot: name, quantity } of consumed) {
-      const lot = model.lots.get(name);
-      if (lot === undefined) continue;
-      const [rest, reserved, used] = [lot.left - quantity, lot.reserved - quantity, lot.consumed + quantity];
-      const status = rest === 0n ? "EXHAUSTED" : lot.status;
-      model.lots.set(name, { ...lot, left: rest, reserved, consumed: used, status });
-      ctx.emit("lot.consumed", { lot: name, owner: lot.owner, quantity });
-    }
+    consume(ctx, consumed);
     model.jobs.set(id, {
       ...job,
       lots: left,
@@ -254,7 +259,7 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
   };
 }
 
-/** J-7: a declared job is complete at once, and holds neither material nor money. */
+/** J-7: a declared job is complete at once, and consumes its material without holding it. */
 function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect {
   const { model, acting: maker = "" } = ctx;
   const serials = op.serials.map((it) => `${maker} ${it}`);
@@ -264,8 +269,12 @@ function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect {
   );
   const charges = model.orderCharges.get(show(op.order));
   if (charges === undefined) return undefined;
+  const consumed = lotQuantities(op.consumed ?? []);
+  checkMaterials(ctx, charges.version, consumed);
   return () => {
     const [id, qty] = [ctx.newId("job"), BigInt(serials.length)];
+    for (const it of consumed) reserve(ctx, it);
+    consume(ctx, consumed);
     const output = { qty, made: qty, startedAt: ctx.now, lastOutputAt: ctx.now };
     model.jobs.set(id, {
       ...charges,
@@ -273,7 +282,7 @@ function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect {
       maker,
       machine: "",
       type: "order",
-      lots: new Map(),
+      lots: new Map(consumed.map(({ lot }) => [lot, 0n])),
       hold: undefined,
     });
     for (const serial of serials) {

@@ -1,0 +1,78 @@
+/** The warnings of designs, lots and units. They come from entries that the record's id opens, and need no index. */
+import { RECORD_WARNINGS_MAX, type Warning } from "@touchmark/api";
+import { equalBytes, type Id, idFromText, idToText, isRejection, must, toId } from "@touchmark/core";
+import type { ChainReader } from "@touchmark/node/execution/chain-reader";
+import { LINK_AUDIENCES } from "@touchmark/node/execution/tables";
+import { type Certificate, certificates, marksOf, publicLots, publicUnits, type RecallSubject, recalls, remedies, type StateView, standards, subjectsOfUnit, designVersions } from "@touchmark/state";
+import { inTurn } from "../scheduling/scheduler.ts";
+
+/** The certificates of one version that are examined. Lots and units hold bounded lists of theirs. */
+const VERSION_CERTIFICATES_MAX = 64;
+
+type Finding = Omit<Warning, "record">;
+
+function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"unit">): readonly Finding[] {
+  return marksOf(state, subject).flatMap(({ recall, isInPart }) => {
+    const { isBlock, reason } = must(state.get(recalls, recall), "the recall of a mark");
+    const isRepaired = unit && !isInPart && state.get(remedies, { recall, unit })?.kind === "repair";
+    if (isRepaired) return [];
+    const kind = isBlock ? "blocked" : subject.kind === "product" ? "unitsRecalled" : "recalled";
+    return [{ kind, source: idToText("rcll", recall), detail: reason }];
+  });
+}
+
+/** A failure counts until it is revoked, and a revoked pass until a later pass under the same standard. */
+function certificateFindings(state: StateView, ids: readonly Id<"cert">[]): readonly Finding[] {
+  const all = ids.map((id) => ({ id, ...must(state.get(certificates, id), "a listed certificate") }));
+  const passes = all.filter((it) => it.verdict === "PASS" && it.revokedBy === undefined);
+  const isReplaced = ({ standard, issuedAt }: Certificate) =>
+    passes.some((it) => equalBytes(it.standard, standard) && it.issuedAt >= issuedAt);
+  return all
+    .filter((it) => (it.revokedBy === undefined ? it.verdict === "FAIL" : it.verdict === "PASS" && !isReplaced(it)))
+    .map(({ id, verdict, standard }) => ({
+      kind: verdict === "FAIL" ? "certificateFailed" : "certificateRevoked",
+      source: idToText("cert", id),
+      detail: must(state.get(standards, standard), "a certificate's standard").code,
+    }));
+}
+
+async function versionCertificates(chain: ChainReader, of: Id<"vers">): Promise<readonly Id<"cert">[]> {
+  // Links do not record the kind of an id, so an account's id could otherwise pose as a version's.
+  if (chain.view.get(designVersions, of) === undefined) return [];
+  const links = { of, audiences: LINK_AUDIENCES, kind: certificates.linkIndex };
+  const found = await inTurn("storage", () => chain.linked(links, { after: undefined, limit: VERSION_CERTIFICATES_MAX }));
+  return found.map((it) => toId("cert", it)).filter((it) => chain.view.get(certificates, it)?.subject.kind === "version");
+}
+
+async function findingsOf(chain: ChainReader, text: string): Promise<readonly Finding[]> {
+  const { view: state } = chain;
+  const [version, lot, unit] = [idFromText("vers", text), idFromText("lot", text), idFromText("unit", text)];
+  if (!isRejection(version))
+    return [
+      ...recallFindings(state, { kind: "version", id: version }),
+      ...certificateFindings(state, await versionCertificates(chain, version)),
+      ...recallFindings(state, { kind: "product", id: version }),
+    ];
+  if (!isRejection(lot)) {
+    const { findings = [], certificates: passes = [] } = state.get(publicLots, lot) ?? {};
+    return [...recallFindings(state, { kind: "lot", id: lot }), ...certificateFindings(state, [...findings, ...passes])];
+  }
+  if (isRejection(unit)) return [];
+  const record = state.get(publicUnits, unit);
+  if (record === undefined) return [];
+  return [
+    ...subjectsOfUnit(unit, record).flatMap((it) => recallFindings(state, it, unit)),
+    ...certificateFindings(state, [...record.findings, ...record.certificates]),
+    ...certificateFindings(state, await versionCertificates(chain, record.version)),
+  ];
+}
+
+export async function findWarnings(chain: ChainReader, records: readonly string[]): Promise<readonly Warning[]> {
+  const warnings: Warning[] = [];
+  for (const record of new Set(records)) {
+    const found = await findingsOf(chain, record);
+    const distinct = found.filter(({ source }, at) => found.findIndex((it) => it.source === source) === at);
+    warnings.push(...distinct.slice(0, RECORD_WARNINGS_MAX).map((it) => ({ record, ...it })));
+  }
+  return warnings;
+}

@@ -1,0 +1,47 @@
+/** What every page and command shows beside a design, lot or unit that is recalled or has lost a certificate. */
+import { listWarnings, WARNING_RECORDS_MAX, type Warning } from "@touchmark/api";
+import { type Api, withinRateLimit } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import type { Order } from "@touchmark/state";
+
+export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
+  recalled: "Recalled",
+  blocked: "Blocked material",
+  unitsRecalled: "Some units recalled",
+  certificateFailed: "Failed certification",
+  certificateRevoked: "Certificate revoked",
+};
+
+function canHaveWarnings(id: string): boolean {
+  return /^(?:vers|lot|unit)1/.test(id);
+}
+
+/** Ignores ids of other kinds. The warnings are the node's word, so they only inform. */
+export async function readWarnings(api: Api, ids: readonly string[]): Promise<readonly Warning[]> {
+  const wanted = [...new Set(ids.filter(canHaveWarnings))];
+  const warnings: Warning[] = [];
+  for (let at = 0; at < wanted.length; at += WARNING_RECORDS_MAX) {
+    const records = wanted.slice(at, at + WARNING_RECORDS_MAX).join(",");
+    warnings.push(...(await withinRateLimit(() => api.call(listWarnings, { records }))).items);
+  }
+  return warnings;
+}
+
+/** One warning for each recall or certificate that applies to any of these records. */
+export function warningsOf(warnings: readonly Warning[], ids: readonly string[]): readonly Warning[] {
+  return [...new Map(warnings.filter((it) => ids.includes(it.record)).map((it) => [it.source, it])).values()];
+}
+
+/** For example "Recalled: May crack in frost". */
+export function describeWarning({ kind, detail }: Warning): string {
+  return `${WARNING_LABELS[kind]}: ${detail}`;
+}
+
+export async function warningLines(api: Api, ids: readonly string[]): Promise<readonly string[]> {
+  return warningsOf(await readWarnings(api, ids), ids).map(describeWarning);
+}
+
+/** The records whose warnings an order shows. Its units have those of their version too. */
+export function goodsOfOrder({ units, terms }: Order): readonly string[] {
+  return units.length === 0 ? [idToText("vers", terms.version)] : units.map((it) => idToText("unit", it));
+}
