@@ -1,14 +1,18 @@
 import { PAGE_MAX } from "@touchmark/api";
 import { Api, readEvents } from "@touchmark/client";
-import { bytesToHex, encode, type IdKind, idToText, must, toId } from "@touchmark/core";
+import { addNanos, bytesToHex, encode, HOUR, type IdKind, idToText, must, toId } from "@touchmark/core";
 import {
   balances,
+  delegations,
+  employers,
   KEYSPACE_DEFINITIONS,
+  listAudienceOf,
   MANIFESTS,
   numberOfKey,
   orders,
   participants,
   publicUnits,
+  registry,
   storeKey,
 } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
@@ -25,6 +29,7 @@ import {
 import { hexTxid, payment, startNode, txidOf } from "../../packages/services/test/api/node.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
+import { memberViewer } from "../../packages/services/test/api/member-viewer.ts";
 
 interface Page {
   readonly items: readonly { readonly id: string }[];
@@ -83,7 +88,7 @@ describe("records and lists", () => {
     for (const name of ["Cy", "Mia", "Ivo", "Arb", "Backup"])
       expect(await ids(as(name), "orders", text("acct", name)), name).toEqual([text("ordr", "three")]);
     const [max, rfq] = [text("acct", "Max"), text("rfq", "brackets3")];
-    // Moe can read the RFQ, and anyone can read the version. Only their links to a rival are private.
+    // Moe can read the RFQ. Only its links to a rival are private.
     expect(await ids(as("Moe"), "rfqs")).toEqual([rfq]);
     const probes = [
       ["rfqs", max],
@@ -99,10 +104,72 @@ describe("records and lists", () => {
     expect(await ids(as("Moe"), "bids", rfq)).toEqual([text("bid", "moes")]);
     expect(await ids(as("Cy"), "bids", rfq)).toHaveLength(3);
     expect(await ids(as("Cy"), "orders", text("acct", "Mia"))).toHaveLength(1);
-    expect(await ids(ANONYMOUS, "versions", text("acct", "Ben"))).toEqual([text("vers", "d2")]);
+    expect(await ids(ANONYMOUS, "versions", text("acct", "Ada"))).toEqual([text("vers", "d1")]);
   });
 
-  test("N-174 among thousands of hidden orders, pages are bounded and complete, and no cursor is a hidden id", async () => {
+  test("D-13 no list or event gives an outsider a private version, its kit or the certificate of a lot", async () => {
+    const { node, ledger, as, id, text, ids } = await serveStory("bracket-designed.story");
+    const hidden = [
+      ["versions", text("vers", "d2"), "Mia"],
+      ["designs", text("dsgn", "strong"), "Ben"],
+      ["kits", text("kit", "quick"), "Mia"],
+    ] as const;
+    const filters = [undefined, text("acct", "Ben"), text("acct", "Otto"), text("vers", "d1"), text("vers", "d2")];
+    for (const [path, record, party] of hidden) {
+      expect(await ids(as(party), path)).toContain(record);
+      expect(await get(node, ANONYMOUS, `/v1/${path}/{id}`, record)).toHaveProperty("record");
+      for (const caller of [ANONYMOUS, as("Max"), as("Ada")])
+        for (const of of filters) expect(await ids(caller, path, of), `${path} of ${of}`).not.toContain(record);
+    }
+    expect(await ids(as("Ben"), "versions", text("dsgn", "strong"))).toEqual([text("vers", "d2")]);
+    for (const path of ["certificates", "audits"]) {
+      expect(await ids(as("Cert"), path), path).toHaveLength(1);
+      expect(await ids(as("Max"), path), path).toEqual([]);
+    }
+    const events = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.events);
+    const naming = (name: string) => {
+      const viewer = memberViewer(ledger.view, ledger.id(name), ledger.now);
+      const shown = events.filter((it) => viewer.canSeeEvent(it));
+      return shown.filter((it) => Buffer.from(encode(registry.eventSchema, it)).includes(Buffer.from(id("vers", "d2"))));
+    };
+    expect(naming("Max")).toEqual([]);
+    expect(naming("Mia").map((it) => it.kind)).toContain("design.registered");
+  });
+
+  test.each(["ADMITTED", "UNVERIFIED"] as const)("L-37 a new %s account reads exactly what a visitor reads, until a business employs it", (status) => {
+    const { ledger } = playStory(load("bracket-tendered.story"), load);
+    const [{ view, now }, id, company] = [ledger, toId("acct", new Uint8Array(20)), ledger.id("Max")];
+    ledger.plant(participants, id, { ...must(view.get(participants, company), "Max"), roles: [], status });
+    const entries = KEYSPACE_DEFINITIONS.flatMap(({ name, number }) => [...ledger.store.entries(number)].map((it) => ({ name, ...it })));
+    const events = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.events);
+    const readBy = (viewer: ReturnType<typeof memberViewer>) => [
+      ...entries.filter((it) => viewer.canSeeStored(it.key, it.value)).map((it) => it.name),
+      ...events.filter((it) => viewer.canSeeEvent(it)).map((it) => it.kind),
+    ];
+    const visitor = readBy(memberViewer(ledger.view, undefined, now));
+    expect(readBy(memberViewer(ledger.view, id, now))).toEqual(visitor);
+    expect(visitor).not.toContain("machines");
+    const staff = { role: "finance", limit: undefined, period: HOUR, spent: [] } as const;
+    const scope = { ops: [], objects: undefined, limits: [], until: now };
+    ledger.plant(delegations, { from: company, to: id }, { id: toId("dlgt", id), accepted: true, ...scope, staff });
+    ledger.plant(employers, id, [company]);
+    expect(readBy(memberViewer(ledger.view, id, now))).toContain("machines");
+    expect(readBy(memberViewer(ledger.view, id, addNanos(now, HOUR)))).toEqual(visitor);
+  });
+
+  test.each(["bracket-tendered.story", "offers.story"])("L-38 in %s, orders, jobs and lots change no record that a rival lists, other than reputation", (file) => {
+    const { ledger } = playStory(load(file), load);
+    const hasEvent = (block: (typeof ledger.blocks)[number], pattern: RegExp) =>
+      block.receipts.some(({ events }) => events.some((it) => pattern.test(it.kind)));
+    const blocks = ledger.blocks.filter(
+      (it) => hasEvent(it, /^(?:order|job|lot)\./) && !hasEvent(it, /^(?:offer|machine|programme|certificate)\./),
+    );
+    const numbers = new Set(blocks.flatMap((it) => it.writes).map((it) => numberOfKey(it.key)));
+    const shared = KEYSPACE_DEFINITIONS.filter((it) => numbers.has(it.number) && listAudienceOf(it.visibility));
+    expect(shared.map((it) => it.name).filter((it) => it !== "reputation")).toEqual(["blocks", "ledgerHead"]);
+  });
+
+  test("N-174 among thousands of hidden orders, pages are bounded and complete, and cursors can be neither read nor chosen", async () => {
     const { node, ledger, as, id, text, list } = await serveStory("bracket-tendered.story");
     const order = must(ledger.view.get(orders, id("ordr", "three")), "the order");
     const own = encode(orders.value, { ...order, terms: { ...order.terms, maker: ledger.id("Max") } });
@@ -121,7 +188,10 @@ describe("records and lists", () => {
     expect(pages.length).toBe(3);
     const expected = planted.filter((_, at) => isOwn(at)).map((it) => idToText("ordr", it));
     expect(pages.flatMap((it) => it.items.map((item) => item.id)).sort()).toEqual(expected.sort());
-    for (const { next } of pages.slice(0, -1)) expect(next).toMatch(/^c414[0-9a-f]{2}0{38}$/);
+    const cursors = pages.map((it) => it.next).join();
+    expect(planted.filter((it) => cursors.includes(bytesToHex(it.subarray(0, 6))))).toEqual([]);
+    for (const after of [bytesToHex(encode(orders.key, id("ordr", "three"))), "00".repeat(32)])
+      expect(await get(node, as("Max"), "/v1/orders", "", { after })).toMatchObject({ code: "PARAMETER_INVALID" });
     const byIndex = await list(as("Cy"), "orders", { of: text("acct", "Cy") });
     expect(byIndex).toEqual({ items: [expect.objectContaining({ id: text("ordr", "three") })] });
   });
@@ -160,7 +230,7 @@ describe("records and lists", () => {
     const written = KEYSPACE_DEFINITIONS.filter(({ number }) =>
       writes.some(({ key }) => numberOfKey(key) === number),
     );
-    const shared = written.filter(({ visibility }) => visibility === "public" || visibility === "members");
+    const shared = written.filter(({ visibility }) => listAudienceOf(visibility));
     expect(written.map((it) => it.name)).toContain("bids");
     expect(shared.map((it) => it.name)).toEqual(["blocks", "ledgerHead"]);
   });

@@ -216,7 +216,6 @@ export { CUSTOM_EVENT_BYTES_MAX, isCustomNumber, routeOf } from "./records/custo
 export * from "./records/fields.ts";
 export * from "./records/manifest.ts";
 export * from "./records/parameters.ts";
-export { levelAt } from "./records/rate-usage.ts";
 export { Snapshot } from "./snapshot/export.ts";
 export {
   ENTRY_KEY_BYTES_MAX,

@@ -2,7 +2,7 @@ import { Amount, must, type Shape } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { KEYSPACE_DEFINITIONS, registry } from "../src/modules/all.ts";
 import { KEYSPACE_NUMBERS } from "../src/records/all.ts";
-import { allows } from "../src/store/visibility.ts";
+import { allows, listAudienceOf } from "../src/store/visibility.ts";
 import { Ledger } from "./support/ledger.ts";
 import { SAMPLES } from "./wire/samples/all.ts";
 
@@ -15,6 +15,11 @@ function childrenOf(shape: Shape): readonly Shape[] {
 function hasAmount(shape: Shape): boolean {
   return shape === Amount.schema.shape || childrenOf(shape).some(hasAmount);
 }
+
+  const subjects = [
+    ...KEYSPACE_DEFINITIONS.map(({ name, visibility, value }) => ({ name, visibility, shape: value.shape })),
+    ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema.shape })),
+  ];
 
 test("L-37 every keyspace number has a definition with a visibility", () => {
   expect(KEYSPACE_DEFINITIONS.map((it) => it.number).sort((a, b) => a - b)).toEqual(KEYSPACE_NUMBERS);
@@ -33,13 +38,9 @@ test("L-37 a participant that an event does not concern cannot read it, even if 
 });
 
 test("L-38 outside its parties, an amount appears only in list prices, currency totals, recall funds, reward budgets, warranty fees, contest bonds and governance", () => {
-  const subjects = [
-    ...KEYSPACE_DEFINITIONS.map(({ name, visibility, value }) => ({ name, visibility, shape: value.shape })),
-    ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema.shape })),
-  ];
   const withAmounts = (level: string) =>
     subjects
-      .filter((it) => it.visibility === level && hasAmount(it.shape))
+      .filter((it) => listAudienceOf(it.visibility) === level && hasAmount(it.shape))
       .map((it) => it.name)
       .sort();
   expect(withAmounts("public")).toEqual([
@@ -70,4 +71,24 @@ test("L-38 outside its parties, an amount appears only in list prices, currency 
     "reward.opened",
     "rewards",
   ]);
+});
+
+function hasId(shape: Shape, kinds: readonly string[]): boolean {
+  return shape.kind === "id" ? kinds.includes(shape.of) : childrenOf(shape).some((it) => hasId(it, kinds));
+}
+
+test("L-38 a record or event that is always shared holds no id that opens an item or a private design", () => {
+  const kinds = ["unit", "seal", "lot", "job", "ordr", "vers", "dsgn", "kit", "cert"];
+  const found = subjects.filter(({ visibility: it, shape }) => (it === "public" || it === "members") && hasId(shape, kinds));
+  // The key of a seal in `keys` is on its chip. The others name only listed versions.
+  expect(found.map((it) => it.name).sort()).toEqual(["gtinProducts", "keys", "recall.opened", "recalls"]);
+});
+
+test("L-38 no shared event attributes an operation that also has hidden events about orders or production", () => {
+  const isProduction = (name: string) => /^(?:order|rfq|job|lot|unit|seal)\./.test(name);
+  const mixed = [...registry.operations, ...registry.timers].filter(
+    ({ events }) => events.some((it) => isProduction(it.name)) && events.some((it) => listAudienceOf(it.visibility)),
+  );
+  // The certificate of a unit is never shared. A recall notice is meant to name its issuer.
+  expect(mixed.map((it) => it.name).sort()).toEqual(["certificate.issue", "recall.open"]);
 });

@@ -118,6 +118,19 @@ export function catalogueSuite(database: NewDatabase): void {
     expect(await named(node, "acct", "nul\0")).toHaveLength(1);
   });
 
+  test("D-13 a private design is not in the catalogue, and its name or id prefix finds it only for a party", async () => {
+    const hidden = { key: "hidden", title: "Vane", policy: "private" } as const;
+    const node = await catalogueNode(database, [hidden, { ...hidden, seq: 2 }, { key: "old", title: "Vane", status: "RETIRED" }]);
+    const found = async (name: string, q: string) => {
+      const as = { kind: "member", participant: plantedId("acct", name) } as const;
+      return (await node.get("/v1/names", { query: { kind: "vers", q }, as })).items.map((it) => it["id"]);
+    };
+    for (const query of [{}, { q: "vane" }, { sort: "price" }]) expect(await titles(node, query)).toEqual([]);
+    expect(await found("Ada", "Vane")).toEqual([versionId("hidden", 2)]);
+    expect(await found("Zoë Müller", "Vane")).toEqual([versionId("old")]);
+    expect(await found("Zoë Müller", versionId("hidden").slice(0, 12))).toEqual([]);
+  });
+
   test("late metadata is indexed, and invalid or unattached metadata never is", async () => {
     const [files, late] = [new Map<string, Uint8Array>(), new Map<string, Uint8Array>()];
     const designs = [

@@ -215,7 +215,7 @@ export class Viewer {
     return this.companies().some((company) => {
       const rights = this.rightsIn(company);
       const isCovered = rights !== undefined && isInRole?.(rights) === true;
-      return isCovered && allowsListing(visibility, { id: company, state, now }, subject);
+      return isCovered && allowsListing(visibility, { ...member, id: company }, subject);
     });
   }
 }

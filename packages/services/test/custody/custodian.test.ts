@@ -58,8 +58,7 @@ async function custodianNode() {
       mediaType: "model/stl",
       plainDigest: ZERO_DIGEST,
     },
-    ...{ attachedTo: undefined, restriction: undefined, fee: undefined, pending: 0, registeredAt: at },
-    challenged: 0,
+    ...{ attachedTo: undefined, restriction: undefined, fee: undefined, registeredAt: at },
     status: "LIVE",
   };
   const request: FileRequest = {

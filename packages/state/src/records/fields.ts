@@ -1,5 +1,19 @@
 /** Field schemas that several modules use. */
-import { assert, binary, byteAt, bytesToHex, integer, must, type Schema, text, where } from "@touchmark/core";
+import {
+  assert,
+  binary,
+  byteAt,
+  bytesToHex,
+  Duration,
+  integer,
+  must,
+  Nanos,
+  type Schema,
+  text,
+  tuple,
+  type ValueOf,
+  where,
+} from "@touchmark/core";
 
 /**
  * An enum, encoded as the 1-based position of the name. Positions are part of the wire format: append new
@@ -66,4 +80,32 @@ const SMALL_ORDER_KEYS: readonly string[] = [
 /** F-4: false for a key whose shared secret is always zero. Encryption libraries reject such keys. */
 export function isUsableEncryptionKey(key: Uint8Array): boolean {
   return !SMALL_ORDER_KEYS.includes(bytesToHex(key.with(31, byteAt(key, 31) & 0x7f)));
+}
+
+// L-55, I-16: a leaky bucket whose level is measured in time. A charge adds the time that the rate needs to earn
+// it, and the level then falls by one second per second.
+
+/** The level just after the latest charge, with the time and the rate of that charge. */
+export const rateUsage = tuple({ level: Duration.schema, at: Nanos.schema, rate: countSchema });
+export type RateUsage = ValueOf<typeof rateUsage>;
+
+/**
+ * A raised rate earns the earlier charges sooner, so it lowers the level at once. A lowered rate does not raise
+ * the level, because that would block a participant for charges that were within its limit.
+ */
+export function levelAt(usage: RateUsage | undefined, rate: number, now: bigint): bigint {
+  if (usage === undefined) return 0n;
+  const charged = rate > usage.rate ? (usage.level * BigInt(usage.rate)) / BigInt(rate) : usage.level;
+  const elapsed = now > usage.at ? now - usage.at : 0n;
+  return charged > elapsed ? charged - elapsed : 0n;
+}
+
+export function withCharge(
+  usage: RateUsage | undefined,
+  rate: number,
+  charge: bigint,
+  now: Nanos,
+): RateUsage {
+  const level = levelAt(usage, rate, now) + charge;
+  return { level: level < Duration.max ? Duration.of(level) : Duration.max, at: now, rate };
 }

@@ -22,9 +22,8 @@ import {
 import { keyspace, SINGLETON_SCHEMA, type StateView, withProjection } from "../store/keyspace.ts";
 import { STAFF_ROLES } from "../store/staff-roles.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
-import { choice, countSchema, currencyCode } from "./fields.ts";
+import { choice, countSchema, currencyCode, rateUsage } from "./fields.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { rateUsage } from "./rate-usage.ts";
 
 export const acct = idSchema("acct");
 export const publicKey = binary(32);

@@ -13,10 +13,9 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";
-import { countSchema } from "../../records/fields.ts";
+import { countSchema, levelAt, rateUsage, withCharge } from "../../records/fields.ts";
 import { acct, limitFor, type Participant, participants } from "../../records/identity.ts";
 import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../../records/parameters.ts";
-import { levelAt, rateUsage, withCharge } from "../../records/rate-usage.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties, membersAnd } from "../../store/visibility.ts";
 import { TRANSACTION_BYTES_MAX } from "../transaction.ts";

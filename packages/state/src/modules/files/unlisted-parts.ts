@@ -1,6 +1,6 @@
 /**
  * D-12: an unlisted part is a buyer's own encrypted file, registered as a version so that orders, jobs and units
- * can name it. Its records are public, because passports prove them, so they say nothing about the file or its
+ * can name it. Passports prove its records to anyone with a label, so they say nothing about the file or its
  * owner. The community fund stands in as owner and author, which leaves nobody who could revise, sell or license it.
  */
 import { Amount, concatBytes, equalBytes, type Id, must, ZERO_DIGEST } from "@touchmark/core";

@@ -3,9 +3,8 @@
 import { digestSchema, HOUR, trailing } from "@touchmark/core";
 import { type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { countryCode } from "../../records/fields.ts";
+import { countryCode, withCharge } from "../../records/fields.ts";
 import { admissionUsage, newParticipant, participants, publicKey } from "../../records/identity.ts";
-import { withCharge } from "../../records/rate-usage.ts";
 import { requireRole } from "./guards.ts";
 import { claimKey, firstKeyBinding, proofSchema } from "./key-registry.ts";
 import { participantRegistered } from "./participants.ts";

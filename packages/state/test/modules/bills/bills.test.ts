@@ -61,6 +61,33 @@ describe("registration", () => {
   });
 });
 
+describe("readers", () => {
+  function readersOfBill({ ledger }: BillFixture, key: Id<"vers">): readonly string[] {
+    const { view: state, now } = ledger;
+    return ["Ada", "Ben", "Cy", "Mia", "Max", "Arb"].filter((name) =>
+      allows(bills.visibility, { id: ledger.id(name), state, now, isBusiness: true }, { key, value: state.get(bills, key) }),
+    );
+  }
+
+  test("D-13 a listed version's bill is for its owner and makers, and then for the parties to an order", () => {
+    const it = new BillFixture();
+    expect(readersOfBill(it, it.wheel)).toEqual(["Ada", "Mia", "Max"]);
+    it.accepted();
+    expect(readersOfBill(it, it.wheel)).toEqual(["Ada", "Cy", "Mia", "Max", "Arb"]);
+  });
+
+  test("D-13 attack: ordering a private version opens its bill only if the buyer is a party", () => {
+    const it = new BillFixture();
+    const id = it.register("Ada", { policy: "private", bill: [one(it.hub)] });
+    it.send("Cy", it.placeOp("Max", it.agreement(id, 1)));
+    expect(readersOfBill(it, id)).toEqual(["Ada"]);
+    const limits = { machine: undefined, order: undefined, quota: 1, scrap: 0, tests: 0, until: it.after(DAY) };
+    it.send("Ada", { kind: "licence.grant", subject: { kind: "version", id }, grantee: it.ledger.id("Cy"), ...limits });
+    it.send("Cy", it.placeOp("Mia", it.agreement(id, 1)));
+    expect(readersOfBill(it, id)).toEqual(["Ada", "Cy", "Mia", "Arb"]);
+  });
+});
+
 describe("shipping", () => {
   test.each([
     ["no parts", []],

@@ -122,7 +122,7 @@ test("F-5 L-37 documents, grants and the access log are visible only to their pa
   const readers = <K, V>(space: Keyspace<K, V>, key: K) =>
     ["Ada", "Mia", "Max", "Cy", "Arb", "Backup"].filter((name) => {
       const entry = { key, value: must(ledger.view.get(space, key), space.name) };
-      return allows(space.visibility, { id: ledger.id(name), state: ledger.view, now: ledger.now }, entry);
+      return allows(space.visibility, { id: ledger.id(name), state: ledger.view, now: ledger.now, isBusiness: true }, entry);
     });
   const [file, grantee] = [fixture.store("Ada", digest), ledger.id("Cy")];
   ledger.send("Ada", { kind: "file.grant", file, grantee });
