@@ -98,7 +98,7 @@ async function makeAndShip(page: Page): Promise<void> {
   await press(page, "Accept the order");
   await delivery.getByText(STREET).waitFor();
   await screenshot(page, "maker-accepted");
-  await submitForm(page, "Mark as made", {});
+  await submitForm(page, "Mark as made");
   await submitForm(page, "Mark as shipped", { Carrier: "DHL", "Tracking number": TRACKING_NUMBER });
 }
 

@@ -67,5 +67,5 @@ export function UnitSerial({ id }: { readonly id: Id<"unit"> }) {
     `serial ${idToText("unit", id)}`,
     async (client) => (await client.get(publicUnits, id))?.serial ?? shortId("unit", id),
   );
-  return <Name load={load} fallback={shortId("unit", id)} />;
+  return <><Name load={load} fallback={shortId("unit", id)} /><WarningBadges of={idToText("unit", id)} /></>;
 }
