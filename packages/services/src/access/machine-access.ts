@@ -7,9 +7,9 @@ import { listShares, recordPathOf } from "@touchmark/api";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
   budgetUsage,
-  type FileRecord,
   fileCustody,
   fileDigests,
+  type FileRecord,
   fileRequests,
   files,
   firstRequests,
@@ -20,14 +20,16 @@ import {
   licences,
   lots,
   machineConditions,
-  machineStorageUsage,
   machines,
+  machineStorageUsage,
   type Named,
   routeOf,
-  type StateView,
   stateUsage,
+  type StateView,
   storageLimits,
   storageUsage,
+  unitDetails,
+  unitSerials,
 } from "@touchmark/state";
 
 export interface MachineReader {
@@ -81,6 +83,10 @@ const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
   rule(jobAcknowledgements, (it, job) => canReadExisting(it, jobs, job)),
   // `job.produce` needs the lots of a job, and no index leads from a lot to its jobs.
   rule(lots, ({ owner }, _, lot) => lot !== undefined && isSame(lot.owner, owner) && lot.reserved > 0),
+  rule(
+    unitSerials,
+    (it, { maker }, unit) => isSame(maker, it.owner) || (unit !== undefined && canReadExisting(it, unitDetails, unit)),
+  ),
   rule(licences, (it, _, licence) => isOwn(it, licence?.machine ?? it.id, licence?.grantee)),
   rule(files, (it, _, file) => file?.attachedTo !== undefined || isOwnFile(it, file)),
   rule(fileCustody, (it, file) => canReadExisting(it, files, file)),

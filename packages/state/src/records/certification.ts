@@ -136,10 +136,10 @@ const programmeParties: Parties<{ readonly key: Id<"prog"> }> = {
 };
 
 /** The total quantity of the lots registered against a programme, once there is one. Never above its capacity. */
-export const usedCapacity = keyspace("usedCapacity", 772, programmeId, Quantity.schema, programmeParties);
+export const usedCapacity = keyspace("usedCapacity", 772, programmeId, Quantity.schema, programmeParties, "blinded");
 
 /** The time of a programme's last failed audit. */
-export const failedAudits = keyspace("failedAudits", 773, programmeId, Nanos.schema, programmeParties);
+export const failedAudits = keyspace("failedAudits", 773, programmeId, Nanos.schema, programmeParties, "blinded");
 
 export const verdict = choice(["PASS", "FAIL"]);
 

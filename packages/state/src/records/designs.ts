@@ -66,6 +66,7 @@ export const claims = keyspace(
   tuple({ by: acct, claim: digestSchema }),
   claim,
   keyParties("The claimant", ({ by }) => [by]),
+  "blinded",
 );
 
 /** D-13: shows a subject to everyone if its version is listed. Otherwise, others read it only by its id. */
@@ -110,6 +111,7 @@ export const designOffers = keyspace(
     who: "The design's owner and the recipient",
     includes: (member, { key, value }) => isAmong(member, [member.state.get(designs, key)?.owner, value?.to]),
   },
+  "blinded",
 );
 
 /** The current owner of the design that an event names. */
@@ -240,6 +242,7 @@ export const versionReaders = keyspace(
     who: "The reader and the design's owner",
     includes: (member, { key }) => isAmong(member, [key.reader, ownerOfVersion(member.state, key.version)]),
   },
+  "blinded",
 );
 
 export function ownerOfVersion(state: StateView, id: Id<"vers">): Id<"acct"> | undefined {
@@ -325,6 +328,7 @@ export const lapsedContests = keyspace(
   tuple({ version: versionId, contester: acct }),
   countSchema,
   keyParties("The contester", ({ contester }) => [contester]),
+  "blinded",
 );
 
 /** Designers who may derive from a version whose `remix` is `approval`. */
@@ -337,6 +341,7 @@ export const remixApprovals = keyspace(
     who: "The designer and the design's owner",
     includes: (member, { key }) => isAmong(member, [key.designer, ownerOfVersion(member.state, key.version)]),
   },
+  "blinded",
 );
 
 export const designsManifest = {

@@ -169,6 +169,7 @@ export const partReaders = keyspace(
   tuple({ file: fileId, reader: acct }),
   boolean,
   keyParties("The reader", ({ reader }) => [reader]),
+  "blinded",
 );
 
 function ownsFile(member: Member, id: Id<"file">): boolean {
@@ -187,7 +188,7 @@ const requestCounts = tuple({
 export const fileRequestCounts = keyspace("fileRequestCounts", 774, fileId, requestCounts, {
   who: "The file's owner",
   includes: (member, { key }) => ownsFile(member, key),
-});
+}, "blinded");
 
 function canReadById(member: Member, key: Id<"file"> | undefined): boolean {
   return key !== undefined && allows(files.visibility, member, { key, value: member.state.get(files, key) });
@@ -253,7 +254,7 @@ const registrantDigest = tuple({ registrant: acct, digest: digestSchema });
 export const fileDigests = keyspace("fileDigests", 173, registrantDigest, fileId, {
   who: "The registrant and readers of the file",
   includes: (member, { key, value }) => isAmong(member, [key.registrant]) || canReadById(member, value),
-});
+}, "blinded");
 
 /** F-4: shares are bound to a registrant and a ciphertext digest, so only one live file may have that pair. */
 export const ciphertexts = keyspace(
@@ -262,6 +263,7 @@ export const ciphertexts = keyspace(
   registrantDigest,
   fileId,
   keyParties("The registrant", ({ registrant }) => [registrant]),
+  "blinded",
 );
 
 /** The number of live files with these stored bytes. A node deletes the bytes once the entry is gone. */
@@ -271,6 +273,7 @@ export const storedFiles = keyspace(
   tuple({ digest: digestSchema, size: fileSize }),
   integer(1, Number.MAX_SAFE_INTEGER),
   "operator",
+  "blinded",
 );
 
 /** F-12: the validator keys that have reported a live file as never uploaded. */
@@ -280,6 +283,7 @@ export const missingReports = keyspace(
   fileId,
   list(publicKey, 1, VALIDATORS_MAX),
   "operator",
+  "blinded",
 );
 
 /** The bytes of storage quota that a participant uses. Absent if zero. */
@@ -289,6 +293,7 @@ export const storageUsage = keyspace(
   acct,
   integer(1, Number.MAX_SAFE_INTEGER),
   keyParties("The participant", (id) => [id]),
+  "blinded",
 );
 
 /** F-9: the part of `storageUsage` that one machine has registered. Absent if zero. */
@@ -298,6 +303,7 @@ export const machineStorageUsage = keyspace(
   tuple({ machine: idSchema("mach"), owner: acct }),
   integer(1, Number.MAX_SAFE_INTEGER),
   keyParties("The owner", ({ owner }) => [owner]),
+  "blinded",
 );
 
 /** `settings` and `report` belong to a kit, and the others to a version. */
@@ -337,6 +343,7 @@ export const disputedOrderCounts = keyspace(
       isAmong(member, [subjectOwner(member.state, key)]) ||
       member.state.get(attachments, key)?.some((it) => ownsFile(member, it.file)) === true,
   },
+  "blinded",
 );
 
 const fileGrant = tuple({ by: acct, copy: trailing(grantedKey) });
@@ -347,13 +354,13 @@ export const fileGrants: Keyspace<
 > = keyspace("fileGrants", 178, tuple({ file: fileId, grantee: acct }), fileGrant, {
   who: "The file's owner and the grantee",
   includes: (member, { key }) => isAmong(member, [key.grantee]) || ownsFile(member, key.file),
-});
+}, "blinded");
 
 /** The participants with an entry in `fileGrants`. It is separate so that grantees cannot see each other. */
 export const fileGrantees = keyspace("fileGrantees", 179, fileId, list(acct, 1, FILE_GRANTS_MAX), {
   who: "The file's owner",
   includes: (member, { key }) => ownsFile(member, key),
-});
+}, "blinded");
 
 /** F-6: why the requester may read the file. */
 export const accessReason = variant({
@@ -423,6 +430,7 @@ export const firstRequests = keyspace(
     who: "The requester and the file's owner",
     includes: (member, { key }) => isAmong(member, [key.requester]) || ownsFile(member, key.file),
   },
+  "blinded",
 );
 
 export const filesManifest = {

@@ -324,6 +324,7 @@ export const arbiterDraws = keyspace(
   arbitrationCase,
   arbiterDraw,
   recordParties("The two sides", (member, it) => isAmong(member, [it.filer, it.respondent])),
+  "blinded",
 );
 
 export const arbitrationManifest = {

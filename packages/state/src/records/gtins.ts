@@ -1,11 +1,11 @@
 /** GS1 identifiers: company prefixes, and the GTINs that units and lots carry under them. */
 import { equalBytes, integer, list, text, tuple, type ValueOf, where } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { canRead, isAmong, keyParties } from "../store/visibility.ts";
+import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
 import { lotId, lots } from "./materials.ts";
-import { namingConsents, unitId } from "./units.ts";
+import { isUnitParty, namingConsents, unitId } from "./units.ts";
 
 const GTIN_DIGITS = 14;
 export const PREFIX_DIGITS_MIN = 4;
@@ -82,6 +82,7 @@ export const gtinAuthorizations = keyspace(
   tuple({ brand: acct, gtin: gtinSchema, manufacturer: acct }),
   tuple({ prefix: prefixSchema }),
   keyParties("The brand and the manufacturer", ({ brand, manufacturer }) => [brand, manufacturer]),
+  "blinded",
 );
 
 /** The company prefix of an assignment's GTIN, and its holder at the time of the assignment. */
@@ -93,7 +94,10 @@ export const serialFields = { gtin: gtinSchema, serial: gs1Text } as const;
 const unitGtin = tuple({ ...serialFields, ...originFields });
 export type UnitGtin = ValueOf<typeof unitGtin>;
 export const unitGtins = keyspace("unitGtins", 503, unitId, unitGtin, "label");
-export const gtinUnits = keyspace("gtinUnits", 504, tuple(serialFields), unitId, "public");
+export const gtinUnits = keyspace("gtinUnits", 504, tuple(serialFields), unitId, recordParties(
+    "The brand, and the parties to the unit",
+    (member, unit) => isAmong(member, [member.state.get(unitGtins, unit)?.brand]) || isUnitParty(member, unit),
+  ), "blinded");
 
 export const batchFields = { gtin: gtinSchema, batch: gs1Text } as const;
 const lotGtin = tuple({ ...batchFields, ...originFields });
@@ -109,7 +113,7 @@ export const lotGtins = keyspace("lotGtins", 505, lotId, lotGtin, {
       value === undefined || state.get(namingConsents, value.brand) === true ? "label" : undefined,
   },
 });
-export const gtinLots = keyspace("gtinLots", 506, tuple(batchFields), lotId, "public");
+export const gtinLots = keyspace("gtinLots", 506, tuple(batchFields), lotId, recordParties("The brand, and the producers and readers of the lot", (member, lot) => canRead(member, lotGtins, lot)), "blinded");
 
 /**
  * GT-6: whether an assignment counts, given the current entry of its prefix. Revoking a prefix cannot delete an

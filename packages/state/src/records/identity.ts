@@ -164,6 +164,7 @@ export const admissionUsage = keyspace(
   acct,
   rateUsage,
   keyParties("The registrar", (id) => [id]),
+  "blinded",
 );
 
 /** I-26: the customers for which an issuer has minted, or whose order a maker has accepted. */
@@ -173,6 +174,7 @@ export const payingCustomers = keyspace(
   acct,
   boolean,
   keyParties("The participant", (id) => [id]),
+  "blinded",
 );
 
 /** I-27: for each registrar, the part of `storageUsage` that belongs to its admitted customers. Absent if zero. */
@@ -182,6 +184,7 @@ export const customerStorageUsage = keyspace(
   acct,
   countSchema,
   keyParties("The registrar", (id) => [id]),
+  "blinded",
 );
 
 const accountUsageSchema = tuple({
@@ -204,6 +207,7 @@ export const accountUsage = keyspace(
   acct,
   accountUsageSchema,
   keyParties("The participant", (id) => [id]),
+  "blinded",
 );
 
 export const NO_USAGE: AccountUsage = { openObjects: 0, balances: 0, dependents: 0 };
@@ -272,7 +276,7 @@ export const openJobCounts = keyspace("openJobCounts", 771, machineId, integer(1
     const machine = member.state.get(machines, key);
     return isAmong(member, [machine?.owner, machine?.offer]);
   },
-});
+}, "blinded");
 
 /** Maps the registering participant, model and serial number to one machine, permanently. */
 export const machineSerials = keyspace(
@@ -281,6 +285,7 @@ export const machineSerials = keyspace(
   tuple({ registrant: acct, model: text(1, 64), serial: text(1, 64) }),
   idSchema("mach"),
   "members",
+  "blinded",
 );
 
 /** The state keeps this many reports per machine. The events have them all. */
@@ -305,6 +310,7 @@ export const machineConditions = keyspace(
   tuple({ machine: machineId, owner: acct }),
   list(machineCondition, 1, MACHINE_CONDITIONS_MAX),
   keyParties("The owner", ({ owner }) => [owner]),
+  "blinded",
 );
 
 /** Enough to list every operation. */
@@ -384,6 +390,7 @@ export const delegations = keyspace(
   tuple({ from: acct, to: acct }),
   delegationSchema,
   keyParties("The delegator and the delegate", ({ from, to }) => [from, to]),
+  "blinded",
 );
 
 /** I-24: the registrar that may see the kind and deadline of a participant's inbox items. */
@@ -393,6 +400,7 @@ export const notifiers = keyspace(
   acct,
   acct,
   keyParties("The participant", (id) => [id]),
+  "blinded",
 );
 
 /** A statement by one participant about another. It expires after `until`, though `status` stays VALID. */

@@ -43,7 +43,7 @@ export const kitSettings = keyspace(
 );
 
 /** D-9: the maker that first used a settings digest in a job, for any version. Only it can publish a kit. */
-export const settingsAuthors = keyspace("settingsAuthors", 89, digestSchema, acct, "operator");
+export const settingsAuthors = keyspace("settingsAuthors", 89, digestSchema, acct, "operator", "blinded");
 
 export const kitsManifest = {
   name: "kits",

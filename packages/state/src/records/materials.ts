@@ -97,6 +97,7 @@ const lotSpace = keyspace(
   recordParties("The owner, and the recipient of a pending offer", (member, it) =>
     isAmong(member, [it.owner, it.offer?.to]),
   ),
+  "blinded",
 );
 export const lots = entity(withProjection(lotSpace, publicLots, (it) => it), {
   noun: "lot",

@@ -367,7 +367,7 @@ export const offers = entity(offerSpace, {
 export const offerSales = keyspace("offerSales", 775, offerId, countSchema, {
   who: "The maker",
   includes: (member, { key }) => isAmong(member, [member.state.get(offers, key)?.maker]),
-});
+}, "blinded");
 
 export const ordersManifest = {
   name: "orders",

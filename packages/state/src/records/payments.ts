@@ -85,6 +85,7 @@ export const openRedemptions = keyspace(
   balanceKey,
   countSchema,
   keyParties("The account's holder", ({ account }) => [account]),
+  "blinded",
 );
 
 /** The start of a public key. 128 bits are too many to search for another key that starts the same way. */
@@ -107,7 +108,7 @@ const payment = tuple({ to: acct, amount: Amount.schema });
 export const bankCredits = keyspace("bankCredits", 740, bankCreditKey, payment, issuerInKey);
 
 /** BK-10: the bank credits that the attestor has approved, until they are minted. */
-export const creditApprovals = keyspace("creditApprovals", 746, bankCreditKey, payment, issuerInKey);
+export const creditApprovals = keyspace("creditApprovals", 746, bankCreditKey, payment, issuerInKey, "blinded");
 
 const dailyTotal = tuple({ at: Nanos.schema, amount: Amount.schema });
 /** BK-10: the time of the latest bank credit without an approval, and the total of such credits on that day. */
@@ -117,6 +118,7 @@ export const dailyCredits = keyspace(
   tuple({ currency: currencyCode }),
   dailyTotal,
   issuerInKey,
+  "blinded",
 );
 
 export function creditedToday(total: ValueOf<typeof dailyTotal> | undefined, now: Nanos): number {
@@ -130,6 +132,7 @@ export const payerAccounts = keyspace(
   balanceKey,
   tuple({ payer: digestSchema, amount: Amount.schema }),
   keyParties("The participant", ({ account }) => [account]),
+  "blinded",
 );
 
 /** I-28: the bank account that first paid for a customer, its total, and the last key that it has named. */
@@ -146,6 +149,7 @@ export const knownPayers = keyspace(
     recovers: optional(keyFingerprint),
   }),
   keyParties("The participant", (id) => [id]),
+  "blinded",
 );
 
 /** BK-4: a random value, by which the issuer's server recognises its own lock. */

@@ -228,6 +228,7 @@ export const remedyOffers = keyspace(
     includes: (member, { key }) =>
       isAmong(member, [member.state.get(recalls, key.recall)?.issuer]) || canRead(member, units, key.unit),
   },
+  "blinded",
 );
 
 const acceptedRemedy = tuple({ kind: remedyKind, at: Nanos.schema });

@@ -51,6 +51,7 @@ export const reputationPairs = keyspace(
   tuple({ who: acct, side: sideSchema, other: digestSchema }),
   pair,
   "operator",
+  "blinded",
 );
 
 export const reputationManifest = {
@@ -111,6 +112,7 @@ export const reviewSources = keyspace(
   tuple({ maker: acct, source: digestSchema }),
   countSchema,
   "operator",
+  "blinded",
 );
 
 /** The files that a review or a reply has published. Nodes serve their bytes without sign-in. */

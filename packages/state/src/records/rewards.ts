@@ -158,6 +158,7 @@ export const claimedWork = keyspace(
     includes: (member, { key, value }) =>
       runsReward(member, key.reward) || canRead(member, rewardClaims, value),
   },
+  "blinded",
 );
 
 /** RW-5: the total of a legal entity's pending and paid claims. A total of zero is not stored. */
@@ -174,6 +175,7 @@ export const rewardTotals = keyspace(
       return isOwn || runsReward(member, key.reward);
     },
   },
+  "blinded",
 );
 
 /** RW-3: the first kit for each design version and machine model. */

@@ -6,6 +6,7 @@ import {
   binary,
   digestSchema,
   Height,
+  type Id,
   idSchema,
   integer,
   list,
@@ -21,7 +22,7 @@ import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { slotName, UNIT_SEALS_MAX, unitId, units } from "./units.ts";
+import { isUnitParty, slotName, UNIT_SEALS_MAX, unitId, units } from "./units.ts";
 
 export const sealId = idSchema("seal");
 const VERIFIERS_MAX = 16;
@@ -140,8 +141,13 @@ function canReadSeal(member: Member, { unit, chip, issuer }: Seal): boolean {
   return isAmong(member, verifiers) || canRead(member, units, unit);
 }
 
-/** Every UID ever provisioned. */
-export const sealUids = keyspace("sealUids", 141, uidSchema, sealId, "public");
+function canFindSeal(member: Member, id: Id<"seal">): boolean {
+  const unit = member.state.get(seals, id)?.unit;
+  return canRead(member, seals, id) || (unit !== undefined && isUnitParty(member, unit));
+}
+
+/** Every UID ever provisioned. Factories assign them in sequence, so a UID is not a label. */
+export const sealUids = keyspace("sealUids", 141, uidSchema, sealId, recordParties("The parties to the seal and to its unit", canFindSeal), "blinded");
 
 /** The seals bound to a unit, one per slot. */
 const slots = list(tuple({ slot: slotName, seal: sealId }), 1, UNIT_SEALS_MAX);
@@ -155,6 +161,7 @@ export const attestations = keyspace(
   tuple({ seal: sealId, statement: digestSchema }),
   tuple({ verifiers: list(acct, 1, VERIFIERS_MAX), until: Nanos.schema }),
   "operator",
+  "blinded",
 );
 
 /** An open report against a seal, backed by the reporter's bond. */

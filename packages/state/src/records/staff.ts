@@ -30,6 +30,7 @@ export const employers = keyspace(
   acct,
   list(acct, 1, EMPLOYERS_MAX),
   keyParties("The staff member", (id) => [id]),
+  "blinded",
 );
 
 /** I-19: the role and limit with which `member` can act and read for `company` at `now`, if any. */
@@ -118,6 +119,7 @@ export const staffActions = keyspace(
   tuple({ company: acct, record: binary(ID_BYTES) }),
   list(staffAction, 1, STAFF_ACTIONS_MAX),
   keyParties("The company", ({ company }) => [company]),
+  "blinded",
 );
 
 /** I-23: the latest transactions of a company's staff, oldest first, each under its last operation. */
@@ -127,6 +129,7 @@ export const staffLog = keyspace(
   acct,
   list(tuple({ ...actionFields, cost: optional(outflowSchema), txid: digestSchema }), 1, STAFF_LOG_MAX),
   keyParties("The company", (company) => [company]),
+  "blinded",
 );
 
 export const auditTermsFields = {
@@ -143,6 +146,7 @@ export const auditorGrants = keyspace(
   tuple({ company: acct, auditor: acct }),
   auditorGrant,
   keyParties("The company and the auditor", ({ company, auditor }) => [company, auditor]),
+  "blinded",
 );
 
 export function auditorGrantOf(

@@ -233,7 +233,12 @@ export const unitSerials = keyspace(
   122,
   tuple({ maker: acct, serial: serialText }),
   unitId,
-  "public",
+  {
+    who: "The maker, and the parties to the unit",
+    includes: (member, { key, value }) =>
+      isAmong(member, [key.maker]) || (value !== undefined && isUnitParty(member, value)),
+  },
+  "blinded",
 );
 
 const UNIT_EVENT_BYTES_MAX = 8_192;
@@ -257,6 +262,7 @@ export const unitEvents = keyspace(
   tuple({ unit: unitId, seq: countSchema }),
   unitEvent,
   "operator",
+  "blinded",
 );
 
 export const unitsManifest = {

@@ -134,6 +134,7 @@ export const openWarrantyClaims = keyspace(
   tuple({ unit: unitId, claimant: acct }),
   warrantyClaimId,
   keyParties("The claimant", ({ claimant }) => [claimant]),
+  "blinded",
 );
 
 /** RM-15: the number of a participant's warranties with an unhonoured claim. Absent if zero. */

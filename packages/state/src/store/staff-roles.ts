@@ -40,6 +40,7 @@ const GOODS: Area = {
   reads: [
     ...["units", "seals", "sealCases", "unitMaterials", "jobs", "licences", "claims"],
     ...["unitDetails", "unitUsage", "unitConditions", "unitWarranties", "recycledContent", "services"],
+    ...["unitSerials", "gtinUnits", "sealUids"],
     ...["warrantyClaims", "openWarrantyClaims", "remedyOffers", "coreDeposits"],
     ...["recallSources", "jobPeriods", "jobAcknowledgements"],
     ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],
@@ -50,7 +51,7 @@ const GOODS: Area = {
 };
 
 const WORKSHOP: Area = {
-  reads: ["lots", "machineConditions", "fileRequests", "firstRequests", "gtinAuthorizations", "lotGtins"],
+  reads: ["lots", "machineConditions", "fileRequests", "firstRequests", "gtinAuthorizations", "lotGtins", "gtinLots"],
   events: ["lot", "machine", "kit", "gtin", "service", "meter"],
 };
 

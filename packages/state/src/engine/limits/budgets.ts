@@ -67,6 +67,7 @@ export const budgetUsage = keyspace(
   budgetId,
   rateUsage,
   keyParties("the participant", ({ payer }) => [payer?.account]),
+  "blinded",
 );
 
 /** L-56: the bytes of state that a participant has added. Unregistered keys share one entry. */
@@ -76,6 +77,7 @@ export const stateUsage = keyspace(
   tuple({ account: optional(acct) }),
   countSchema,
   keyParties("the participant", ({ account }) => [account]),
+  "blinded",
 );
 
 /** I-26: what each kind of a customer's key may add without the shared budgets. These bytes do not refill with time. */
@@ -92,6 +94,7 @@ export const allowanceUsage = keyspace(
   payerSchema,
   countSchema,
   keyParties("the participant", ({ account }) => [account]),
+  "blinded",
 );
 
 /** The transactions for which the rest of an allowance pays. */

@@ -1,0 +1,197 @@
+/** What an outsider can learn from keys that it guesses. */
+import { describeEntry } from "@touchmark/client";
+import {
+  concatBytes,
+  deriveId,
+  type Digest,
+  idSeed,
+  isRejection,
+  must,
+  Prng,
+  type Shape,
+  SIGNATURE_BYTES,
+  toDigest,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import { nativeHasher as hasher } from "@touchmark/core/native";
+import {
+  balances,
+  gtinLots,
+  gtinUnits,
+  keyHashOf,
+  type Keyspace,
+  KEYSPACE_DEFINITIONS,
+  orders,
+  participants,
+  reputationPairs,
+  seals,
+  sealUids,
+  type StateProof,
+  storeKey,
+  toStateRoot,
+  units,
+  unitSerials,
+  verifyProof,
+} from "@touchmark/state";
+import { expect, test } from "vitest";
+import { allEntries } from "../../packages/state/src/engine/all-entries.ts";
+import { TreeCommitment } from "../../packages/state/src/store/commitment.ts";
+import { allows } from "../../packages/state/src/store/visibility.ts";
+import { GTIN, GtinFixture } from "../../packages/state/test/modules/gtins/gtin-fixture.ts";
+import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
+import { LATER_SECRETS, SECRET } from "../../packages/state/test/support/genesis.ts";
+import { leafOf } from "../support/mined-neighbour.ts";
+import { type Ledger } from "../../packages/state/test/support/ledger.ts";
+import { load } from "../../packages/state/test/stories/files.ts";
+import { playStory } from "../../packages/state/test/stories/run.ts";
+
+/** Only the parties to a record know its id. */
+const PRIVATE_IDS = [
+  ...["ordr", "bid", "hold", "licn", "ctrt", "inv", "rcv", "advn", "core", "wclm", "rwcl"],
+  ...["sess", "cred", "aprq", "freq", "audt"],
+];
+/** A label leads to these ids. Paired with an account or a number, they would show its holder a party or a count. */
+const LABEL_IDS = ["unit", "seal", "job", "srvc"];
+
+/** The plain keyspaces whose class does not follow from their declaration, by the reason. */
+const REVIEWED: Readonly<Record<string, readonly string[]>> = {
+  "money depends on proven absence": [
+    ...["balances", "freezes", "bankCredits", "creditRecords", "reputation", "ordersLeft"],
+    ...["channelPools", "channelInflows", "channelOutboxes", "payoutProposals"],
+    ...["sentTransfers", "receivedTransfers"],
+  ],
+  "it concerns the whole chain or its governance": [
+    ...["recent", "timerQueues", "timerPages", "parkedTimers", "spreadTurns"],
+    ...["openProposals", "memberVotes", "evidence", "storageLimits"],
+  ],
+  "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters", "contentDigests"],
+  "its existence and its changes follow from a shared record": [
+    ...["bills", "fileCustody", "firstKits", "recallSources", "rfqs"],
+  ],
+};
+
+/** Whether every key of this shape has such an id. */
+function hasId(shape: Shape, accepts: (kind: string) => boolean): boolean {
+  const inFields = (fields: Readonly<Record<string, Shape>>) =>
+    Object.values(fields).some((it) => hasId(it, accepts));
+  if (shape.kind === "variant") return Object.values(shape.kinds).every(inFields);
+  return shape.kind === "tuple" ? inFields(shape.fields) : shape.kind === "id" && accepts(shape.of);
+}
+
+function isClassified({ key: { shape }, visibility, position }: Keyspace<unknown, unknown>): boolean {
+  // Passports prove the absence of these entries.
+  if (visibility === "public") return position === "plain";
+  if (visibility === "label") return position === "plain" && hasId(shape, (it) => it !== "acct");
+  if (position === "blinded" || hasId(shape, (it) => PRIVATE_IDS.includes(it))) return true;
+  if (shape.kind !== "id" || shape.of === "acct") return false;
+  const isShared = typeof visibility === "string" ? visibility === "members" : visibility.shared !== undefined;
+  return isShared || LABEL_IDS.includes(shape.of);
+}
+
+test("T-14 every keyspace is public, blinded, keyed by an unguessable id, or a reviewed exception", () => {
+  const others = KEYSPACE_DEFINITIONS.filter((it) => !isClassified(it)).map((it) => it.name);
+  expect(others.sort()).toEqual(Object.values(REVIEWED).flat().sort());
+});
+
+/** The state after Cy has bought from Mia. */
+function afterPurchase() {
+  const fixture = new OrderFixture();
+  const { ledger } = fixture;
+  fixture.mustSend("Cy", { kind: "order.confirm", order: fixture.delivered() });
+  const tree = new TreeCommitment({ hasher, secret: SECRET });
+  tree.update([...allEntries(ledger.store)]);
+  const pairKey = (buyer: string, space = reputationPairs) => {
+    const other = must(ledger.view.get(participants, ledger.id(buyer)), buyer).legalDigest;
+    return storeKey(space, { who: ledger.id("Mia"), side: "maker", other });
+  };
+  const prove = (key: Uint8Array) => tree.prove(key, ledger.store.get(key));
+  const verify = (key: Uint8Array, value: Uint8Array | undefined, proof: StateProof) => {
+    const result = verifyProof(hasher, toStateRoot(tree.root), { key, value }, proof);
+    return isRejection(result) ? result.code : "ok";
+  };
+  const value = must(ledger.store.get(pairKey("Cy")), "the pair of Mia and Cy");
+  return { ledger, tree, pairKey, prove, verify, value };
+}
+
+const PLAIN_PAIRS = { ...reputationPairs, position: "plain" } as const;
+
+test("T-14 T-19 mined neighbours reveal a maker's customers under plain keys, but not under blinded keys", async () => {
+  const { tree, pairKey, prove, value } = afterPurchase();
+  const found = (space = reputationPairs) =>
+    Promise.all(["Cy", "Ada"].map(async (it) => (await leafOf(prove, pairKey(it, space))) !== undefined));
+  expect(await found()).toEqual([false, false]);
+  expect(await found(PLAIN_PAIRS)).toEqual([false, false]);
+  tree.update([{ key: pairKey("Cy", PLAIN_PAIRS), value }]);
+  expect(await found(PLAIN_PAIRS)).toEqual([true, false]);
+});
+
+test("T-19 a blinded entry is proven for its own key and value only, and moves when the secret changes", () => {
+  const { ledger, tree, pairKey, prove, verify, value } = afterPurchase();
+  const [key, before] = [pairKey("Cy"), prove(pairKey("Cy"))];
+  expect(verify(key, value, before)).toBe("ok");
+  expect(verify(key, value.subarray(1), before)).toBe("PROOF_ROOT");
+  expect(verify(pairKey("Ada"), value, before)).toBe("PROOF_ROOT");
+  tree.resalt({ hasher, secret: must(LATER_SECRETS[0], "a secret") }, ledger.store);
+  expect(verify(key, value, prove(key))).toBe("ok");
+  const blindings = [before, prove(key)].map((it) => it.kind === "blinded" && it.blinding);
+  expect(blindings[0]).not.toEqual(blindings[1]);
+});
+
+test("T-19 a node cannot prove that a blinded entry is absent, nor leave a plain one unproven", () => {
+  const { ledger, tree, pairKey, prove, verify } = afterPurchase();
+  const key = pairKey("Cy");
+  expect(prove(pairKey("Ada"))).toEqual({ kind: "unproven" });
+  expect(verify(key, undefined, tree.tree.prove(keyHashOf(hasher, key), ZERO_DIGEST))).toBe("PROOF_BLINDED");
+  // A proof file for the key without its marker verifies, so it must not be described as this entry.
+  expect(describeEntry(pairKey("Cy", PLAIN_PAIRS), undefined).space).toBe(`${reputationPairs.number}`);
+  const balance = storeKey(balances, { account: ledger.id("Cy"), currency: "EUR" });
+  expect(verify(balance, undefined, { kind: "unproven" })).toBe("PROOF_OTHER_KIND");
+});
+
+test("T-19 no blinding leads to the leaf of a plain key that ends with the blinded key", () => {
+  const { tree, pairKey, verify, value } = afterPurchase();
+  const [key, blinding] = [pairKey("Ada"), toDigest(new Uint8Array(32).fill(1))];
+  const decoy = concatBytes(blinding, key);
+  tree.update([{ key: decoy, value }]);
+  const proof = tree.prove(decoy, value);
+  if (proof.kind !== "present") throw new Error("expected a presence proof");
+  expect(verify(key, value, { ...proof, kind: "blinded", blinding })).toBe("PROOF_ROOT");
+});
+
+test("W-10 an id follows from the signed transaction, and not from its txid", () => {
+  const fixture = new OrderFixture();
+  const { ledger } = fixture;
+  const signature = new Prng(1).bytes(SIGNATURE_BYTES);
+  const unsigned = ledger.transaction.bind(ledger);
+  ledger.transaction = (sent) => ({ ...unsigned(sent), signature });
+  const receipt = fixture.mustSend("Cy", fixture.placeOp());
+  if (receipt.kind !== "transaction") throw new Error("expected the receipt of a transaction");
+  const exists = (seed: Digest) => ledger.view.get(orders, deriveId(hasher, "ordr", seed, 0, 0)) !== undefined;
+  expect([receipt.txid, idSeed(receipt.txid, signature)].map(exists)).toEqual([false, true]);
+});
+
+function readersOf<K, V>(ledger: Ledger, space: Keyspace<K, V>, key: K): readonly string[] {
+  const { view: state, now } = ledger;
+  const entry = { key, value: state.get(space, key) };
+  return ["Cy", "Mia", "Max", "Sue"].filter((it) =>
+    allows(space.visibility, { id: ledger.id(it), isBusiness: true, state, now }, entry),
+  );
+}
+
+test("N-830 only an item's parties and its brand find it by a serial number or a GTIN", () => {
+  const fixture = new GtinFixture();
+  const { ledger } = fixture;
+  const { maker, serial } = must(ledger.view.get(units, fixture.labelledUnit()), "the unit");
+  fixture.labelledLot();
+  expect(readersOf(ledger, unitSerials, { maker, serial })).toEqual(["Mia"]);
+  expect(readersOf(ledger, unitSerials, { maker, serial: "unused" })).toEqual(["Mia"]);
+  expect(readersOf(ledger, gtinUnits, { gtin: GTIN, serial: "1" })).toEqual(["Cy", "Mia"]);
+  expect(readersOf(ledger, gtinUnits, { gtin: GTIN, serial: "2" })).toEqual([]);
+  expect(readersOf(ledger, gtinLots, { gtin: GTIN, batch: "1" })).toEqual(["Cy", "Sue"]);
+});
+
+test("N-830 a chip's UID leads only the owner and the maker of its unit to the seal", () => {
+  const { ledger } = playStory(load("bracket-tendered.story"), load);
+  const [, { uid }] = must(ledger.store.all(seals).find(([, it]) => it.status === "ACTIVE"), "a seal");
+  expect(readersOf(ledger, sealUids, uid)).toEqual(["Cy", "Mia"]);
+});
