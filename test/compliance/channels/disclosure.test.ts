@@ -32,7 +32,6 @@ import {
   KEYSPACE_DEFINITIONS,
   numberOfKey,
   participants,
-  publicLots,
   publicUnits,
   recallCounts,
   SINGLETON_KEY,
@@ -43,9 +42,9 @@ import { describe, expect, test } from "vitest";
 import { idIn, REASON } from "../../../packages/state/test/modules/certification/world.ts";
 import { DisclosureFixture, validatorsNamed } from "../../support/disclosure-fixture.ts";
 import { NATIVE_CRYPTO } from "../../support/memory-chain.ts";
+import { finishSpreading } from "../../support/passport-fixture.ts";
 
 const PRICE = 7_319;
-const LOTS_WARNING = expect.stringContaining("does not cover the source lots");
 const shared = new DisclosureFixture();
 
 function unitSubject(id: Id<"unit">) {
@@ -69,13 +68,8 @@ async function published(fixture: DisclosureFixture, unit: Id<"unit">): Promise<
 
 function recall({ channel }: DisclosureFixture, ...ids: readonly Id<"unit">[]) {
   const source = { kind: "units", ids };
-  return channel.mustSend("Mia", {
-    kind: "recall.open",
-    source,
-    reason: "Cracks",
-    notice: undefined,
-    certificates: [],
-  });
+  channel.mustSend("Mia", { kind: "recall.open", source, reason: "Cracks", notice: undefined, certificates: [] });
+  finishSpreading(channel);
 }
 
 function certify({ channel }: DisclosureFixture, id: Id<"unit">, verdict: "PASS" | "FAIL"): Id<"cert"> {
@@ -123,6 +117,10 @@ describe("what a disclosure reveals", () => {
     );
   }
 
+  async function resultOf(id: Id<"unit">) {
+    return reportOf((await shared.prepare({ subject: unitSubject(id) })).verified).result;
+  }
+
   test("N-481 the bytes have no order, price, buyer, designer or other unit, although the node shows them", async () => {
     const { api } = shared.channelNode();
     const threads = await Promise.all([unit, assembly].map((it) => api.thread(it)));
@@ -146,7 +144,7 @@ describe("what a disclosure reveals", () => {
       .map((it) => numberOfKey(it.key));
     const names = KEYSPACE_DEFINITIONS.filter((it) => numbers.includes(it.number)).map((it) => it.name);
     expect(names.sort().join(" ")).toBe(
-      "accreditations certificates channelLink ledgerHead participants publicJobs publicSeals publicUnits sealSlots standards",
+      "accreditations certificates channelLink ledgerHead participants publicSeals publicUnits sealSlots standards unitDetails",
     );
   });
 
@@ -168,7 +166,7 @@ describe("what a disclosure reveals", () => {
       {
         "Title (not verified)": "Winch",
         Maker: "acme",
-        "Open recalls": "None in the disclosed records",
+        "Open recalls": "None",
         Made: expect.any(BigInt),
       },
     ]);
@@ -178,23 +176,24 @@ describe("what a disclosure reveals", () => {
     ]);
   });
 
-  test("N-481 a recall that lists other units is disclosed only on request", async () => {
-    const [{ unit: first }, second] = [channel.sealed(), channel.liveUnit()];
-    recall(shared, first, second);
-    const subject = unitSubject(first);
-    await expect(shared.prepare({ subject })).rejects.toThrow("lists the ids of other units");
-    expect(reportOf((await shared.prepare({ subject, include: ["units"] })).verified).result).toBe(
-      "recalled",
-    );
+  test("N-481 a recall reveals no other unit that it lists", async () => {
+    const { unit: first } = channel.sealed();
+    recall(shared, first, must(sibling, "a unit"));
+    expect(await resultOf(first)).toBe("recalled");
+    expect(await leaksOf(first, "units")).toEqual([]);
   });
 
-  test("N-481 the confirmation lists a withdrawn recall, because the evidence has its record", async () => {
-    const { unit: cleared } = channel.sealed();
-    const opened = idIn(recall(shared, cleared), "recall.opened", "rcll", "recall");
-    channel.mustSend("Mia", { kind: "recall.withdraw", recall: opened });
-    const prepared = await shared.prepare({ subject: unitSubject(cleared) });
-    expect(reportOf(prepared.verified).result).toBe("vouched");
-    expect(disclosureSummary(prepared, "everyone").notes).toContainEqual(expect.stringContaining("Cracks"));
+  test("N-481 a restricted passport discloses its verdict and certificates, but no job or event", async () => {
+    const subject = unitSubject(channel.restricted());
+    channel.mustSend("Mia", channel.inspectOp(subject.id));
+    certify(shared, subject.id, "FAIL");
+    const file = await shared.proofFile({ subject });
+    expect(JSON.stringify(file)).not.toContain(bytesToHex(channel.unit(subject.id).job));
+    expect(parseDisclosureProof(file).evidence.thread).toEqual([]);
+    const verified = await verify(shared, file);
+    expect(rowsOf(verified, "Unit")).toMatchObject([{ Maker: "acme", Inspection: "Passed" }]);
+    expect(rowsOf(verified, "Certificate")).toMatchObject([{ Verdict: "FAIL" }]);
+    await expect(shared.prepare({ subject, include: ["materials"] })).rejects.toThrow("open passport");
   });
 
   test("N-480 the confirmation says why an unsealed unit will not be vouched for", async () => {
@@ -219,36 +218,32 @@ describe("what a disclosure reveals", () => {
       expect((await edited(id, [extra], [])).notChecked.join()).toContain(text);
       expect((await edited(id, [extra], [extra])).notChecked.join()).not.toContain(text);
     }
-    expect((await edited(unit, ["materials"], [])).warnings).toEqual([LOTS_WARNING]);
-    expect((await edited(unit, ["materials"], ["materials"])).warnings).toEqual([]);
     const uninspected = must(sibling, "a unit");
     expect(await edited(uninspected, [], ["inspections", "units"])).toEqual(
       await edited(uninspected, [], []),
     );
   });
 
-  test("N-481 a disclosure that would hide a blocked lot is refused, and a recalled part shows without its record", async () => {
+  test("N-481 the recall of a lot or a part shows without its record, and a backlog gives a warning", async () => {
     const { unit: made } = channel.sealed();
-    const lot = must(channel.job(channel.unit(made).job).lots[0], "a lot").lot;
-    channel.ledger.plant(publicLots, lot, {
-      ...must(channel.view.get(publicLots, lot), "a lot"),
-      isBlocked: true,
-    });
-    await expect(shared.prepare({ subject: unitSubject(made) })).rejects.toThrow('"blocked material"');
-    const { verified } = await shared.prepare({ subject: unitSubject(made), include: ["materials"] });
-    expect(reportOf(verified).result).toBe("blocked material");
+    const source = { kind: "lot", id: must(channel.job(channel.unit(made).job).lots[0], "a lot").lot } as const;
+    channel.mustSend("Sue", { kind: "recall.open", source, reason: "Damp", notice: undefined, certificates: [] });
+    const early = reportOf((await shared.prepare({ subject: source })).verified);
+    expect(early).toMatchObject({ result: "recalled", warnings: [expect.stringContaining("still spreading")] });
+    finishSpreading(channel);
+    expect(await resultOf(made)).toBe("recalled");
+    expect(JSON.stringify(await shared.proofFile({ subject: unitSubject(made) }))).not.toContain(bytesToHex(source.id));
 
     const [{ unit: outer }, inner] = [channel.sealed(), channel.liveUnit()];
     channel.install(inner, outer);
     recall(shared, inner);
-    await expect(shared.prepare({ subject: unitSubject(outer) })).rejects.toThrow('"recalled"');
-    channel.mustSend("Mia", { kind: "recall.updateAssemblies", part: inner });
-    const withPart = (await shared.prepare({ subject: unitSubject(outer) })).verified;
-    expect(reportOf(withPart).result).toBe("recalled");
-    expect(rowsOf(withPart, "Related unit")).toEqual([]);
+    expect(await resultOf(outer)).toBe("recalled");
   });
 
-  test("N-483 a lot and a certificate have their own results", async () => {
+  test("N-483 a lot and a certificate have their own results, and a supplier is named only with consent", async () => {
+    const { verified } = await shared.prepare({ subject: unitSubject(unit), include: ["materials"] });
+    expect(rowsOf(verified, "Source lot").map((it) => it["Supplier"])).toEqual([undefined]);
+    channel.mustSend("Sue", { kind: "passport.consent", isGiven: true });
     const lot = channel.register(987_654);
     const certificate = channel.issue(lot);
     const file = await shared.proofFile({ subject: { kind: "lot", id: lot } });
@@ -313,7 +308,7 @@ describe("a dishonest member", () => {
     const honest = await shared.read(await published(shared, unit));
     expect(reportOf(honest)).toMatchObject({
       result: "recalled",
-      warnings: [expect.stringContaining("FAIL"), LOTS_WARNING],
+      warnings: [expect.stringContaining("FAIL")],
     });
     expect(rowsOf(honest, "Certificate")).toMatchObject([{ Verdict: "FAIL" }]);
   });
@@ -345,7 +340,7 @@ describe("a dishonest member", () => {
     const current = await withCurrentStatus(shared.mainSource(), await verify(shared, file));
     expect(reportOf(current)).toMatchObject({
       result: "vouched",
-      warnings: [expect.stringContaining("a later state"), LOTS_WARNING],
+      warnings: [expect.stringContaining("a later state")],
     });
   });
 

@@ -1,6 +1,6 @@
 /** UNTP credentials and AAS nameplates, from real ledger records with real Merkle proofs. */
 import { exportPassport, PassportProof } from "@touchmark/client/light";
-import { type Id, idToText, MILLISECOND, must, utf8ToBytes } from "@touchmark/core";
+import { bytesToHex, type Id, idToText, MILLISECOND, must, utf8ToBytes } from "@touchmark/core";
 import {
   didDocument,
   issueCredential,
@@ -13,6 +13,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { keyOf, signerOf } from "../../../packages/state/test/support/parties.ts";
 import { DisclosureFixture, validatorsNamed } from "../../support/disclosure-fixture.ts";
 import { NATIVE_CRYPTO as crypto } from "../../support/memory-chain.ts";
+import { finishSpreading } from "../../support/passport-fixture.ts";
 import { aasErrors, hasPassportSchemas, readOutside, schemaErrors } from "../../support/passport-schemas.ts";
 
 const [DID, BASE_URL, GTIN] = ["did:web:mia.example", "https://id.mia.example", "09521234000013"];
@@ -40,6 +41,7 @@ function makeUnits() {
   world.mustSend("Mia", { kind: "recall.open", source: { kind: "units", ids: [units.recalled] }, ...recall });
   world.mustSend("Mia", { kind: "unit.flag", unit: units.stolen, flag: "stolen" });
   world.mustSend("Mia", world.inspectOp(units.failed, 106));
+  finishSpreading(world);
   return units;
 }
 
@@ -88,7 +90,7 @@ describe("a credential", () => {
   test("N-601 states the proven GTIN, maker and inspection, and nothing that the ledger lacks", () => {
     const { product, conformityClaim, materialsProvenance } = payloadOf(sound).credentialSubject;
     expect(product).toMatchObject({
-      id: `${BASE_URL}/01/${GTIN}/21/A%2F1`,
+      id: `${BASE_URL}/01/${GTIN}/21/A%2F1?token=${idToText("unit", units.sound)}`,
       registeredId: GTIN,
       serialNumber: "A/1",
       producedByParty: { name: "Mia" },
@@ -103,6 +105,21 @@ describe("a credential", () => {
     const sale = (await api.thread(units.sound)).items.find((it) => it.kind === "unit.accepted");
     expect(sale?.disclosed).toBeDefined();
     expect(JSON.stringify(payloadOf(sound))).not.toContain(idToText("acct", world.ledger.id("Cy")));
+  });
+
+  test("N-603 of a restricted passport has no job, lot or measurement, although the node shows them", async () => {
+    const unit = world.restricted();
+    world.mustSend("Mia", world.inspectOp(unit, 106));
+    const jwt = await issue(unit);
+    const { credentialSubject, evidence } = payloadOf(jwt);
+    expect(credentialSubject).toMatchObject({
+      product: { characteristics: { passport: "restricted", inspectionResult: "FAIL" } },
+      conformityClaim: [{ conformance: false }],
+      materialsProvenance: [],
+    });
+    expect(evidence[0].ledgerProof.thread).toEqual([]);
+    expect(JSON.stringify(evidence)).not.toContain(bytesToHex(world.unit(unit).job));
+    expect(await verify(jwt)).toMatchObject({ role: "maker" });
   });
 
   test.runIf(hasSchemas)("N-601 N-603 validates against the UNTP 0.6.0 and W3C schemas", async () => {

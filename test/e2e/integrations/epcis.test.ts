@@ -3,6 +3,7 @@ import { hash } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { idToText } from "@touchmark/core";
 import { EPCIS_CONTEXT, epcisEventHash, type JsonObject } from "@touchmark/standards";
 import { FILE_CHARGE_BYTES_MIN } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -48,12 +49,11 @@ test("on a members-only node, a server has no private event of other participant
   const sue = await Caller.create(await serve("sue"), "erp", "read", "capture");
   await sue.catchUp();
   const [ofMia, ofSue] = [await erp.events(), await sue.events()];
-  for (const kind of ["order.placed", "order.statusChanged", "job.produced", "unit.offered", "unit.accepted"])
+  for (const kind of ["order.placed", "order.statusChanged", "job.produced", "unit.made", "job.inspected", "unit.offered", "unit.accepted"])
     expect([kindsOf(ofMia).has(kind), kindsOf(ofSue).has(kind)], kind).toEqual([true, false]);
   expect([kindsOf(ofMia).has("lot.registered"), kindsOf(ofSue).has("lot.registered")]).toEqual([false, true]);
-  const madeIds = (events: readonly JsonObject[]) =>
-    events.filter((it) => it["touchmark:event"] === "unit.made").map((it) => it["eventID"]);
-  expect(madeIds(ofSue)).toEqual(madeIds(ofMia));
+  expect([...kindsOf(ofSue)].filter((it) => /^(?:unit|job|seal|order|machine)\./.test(`${it}`))).toEqual([]);
+  expect(JSON.stringify(ofSue)).not.toContain(idToText("acct", devnet.actors.account("cy")));
 });
 
 test("a capture survives an outage of the node and a restart after its 202, and repeating it adds no file and no event", async () => {

@@ -6,8 +6,8 @@ import { newChipRecord } from "@touchmark/client";
 import { exportPassport } from "@touchmark/client/light";
 import { bytesToHex, idToText, must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
-import { gtinUnits, publicSeals, storeKey } from "@touchmark/state";
-import { checkSeal } from "@touchmark/tasks";
+import { publicSeals, storeKey } from "@touchmark/state";
+import { checkSeal, resolveUnit } from "@touchmark/tasks";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
@@ -207,14 +207,15 @@ test("N-157 a node's page rejects a proof file from retired validators on the fi
   await page.getByText("signed by former validators").waitFor();
 });
 
-test("a Digital Link opens its unit's passport, and a node cannot substitute another unit", async () => {
+test("a Digital Link opens its unit's passport, and with another unit's token only the product", async () => {
+  const hinge = await resolveUnit(await clientOf("mia"), `https://id.mia.example${HINGE_LINK}`);
   const page = await openTab("/p/");
-  await page.getByLabel("Unit or seal id").fill(`https://id.mia.example${HINGE_LINK}?17=270101`);
+  await page.getByLabel("Unit or seal id").fill(`https://id.mia.example${HINGE_LINK}?17=270101&token=${idToText("unit", hinge.id)}`);
   await button(page, "Open the passport").click();
   await page.getByText(HINGE.gtin, { exact: true }).waitFor();
   expect(new URL(page.url()).pathname).toBe(HINGE_LINK);
 
-  const substitute = (body: string) => JSON.stringify({ ...JSON.parse(body), value: bytesToHex(gear.id) });
-  await loadAltered(page, HINGE_LINK, `**/${bytesToHex(storeKey(gtinUnits, HINGE))}*`, substitute);
+  await page.goto(`${HINGE_LINK}?token=${gear.unit}`);
+  await page.getByText("This GTIN belongs to mia").waitFor();
   expect(await resultOf(page)).toBe("Not verified");
 });

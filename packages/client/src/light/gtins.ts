@@ -1,10 +1,12 @@
 /** Proven GTIN lookups. An assignment that its company prefix no longer supports is treated as absent. */
-import type { Id } from "@touchmark/core";
+import { bytesToKey, type Id, idFromText, isRejection } from "@touchmark/core";
 import {
   type CompanyPrefix,
   companyPrefixes,
   type GtinOrigin,
   gtinLots,
+  gtinProducts,
+  type ChainHasher,
   gtinUnits,
   isGs1Text,
   isGtinValid,
@@ -16,7 +18,10 @@ import {
   type UnitGtin,
   unitGtins,
 } from "@touchmark/state";
-import { ignoreDenial } from "../errors.ts";
+import { InputError, ignoreDenial } from "../errors.ts";
+import type { DigitalLink } from "../text/digital-link.ts";
+import { provenName } from "./participant-names.ts";
+import { openRecallsOn } from "./recalls.ts";
 
 /** Proven reads, such as those of a `TaskClient`. */
 export interface GtinSource {
@@ -38,17 +43,18 @@ export async function lotGtin(source: GtinSource, lot: Id<"lot">): Promise<LotGt
 
 /**
  * `gtin` may have 8, 12, 13 or 14 digits. A malformed GTIN or serial number matches no unit.
- * N-830: in members mode, only a unit's parties find it.
+ * N-830: in members mode, only a unit's parties find it without its token.
  */
 export async function findUnitByGtin(
   source: GtinSource,
-  { gtin: digits, serial }: { readonly gtin: string; readonly serial: string },
+  { gtin: digits, serial = "", token }: DigitalLink,
 ): Promise<Id<"unit"> | undefined> {
   const gtin = normalizeGtin(digits);
   if (gtin === undefined || !isGs1Text(serial)) return undefined;
-  const unit = await source.get(gtinUnits, { gtin, serial }).catch(ignoreDenial);
+  const unit = token === undefined ? await source.get(gtinUnits, { gtin, serial }).catch(ignoreDenial) : idFromText("unit", token);
+  if (isRejection(unit)) return undefined;
   const assignment = unit && (await unitGtin(source, unit));
-  // The reads can be of different blocks, and the unit can have another GTIN in the later one.
+  // The token can be another unit's, and the unit can have got another GTIN between the two reads.
   return assignment?.gtin === gtin && assignment.serial === serial ? unit : undefined;
 }
 
@@ -74,4 +80,47 @@ export async function findCompanyPrefix(
     if (record !== undefined) return { prefix, ...record };
   }
   return undefined;
+}
+
+export interface GtinProduct {
+  readonly gtin: string;
+  readonly brand: string;
+  readonly versions: readonly Id<"vers">[];
+  readonly recalls: readonly { readonly issuer: string; readonly reason: string }[];
+}
+
+/** N-871: what anyone may know about a GTIN-14. Undefined if it has no brand. */
+async function readGtinProduct(chain: ChainHasher, source: GtinSource, gtin: string): Promise<GtinProduct | undefined> {
+  const get: GtinSource["get"] = (space, key) => source.get(space, key);
+  const prefix = await findCompanyPrefix(source, gtin);
+  if (prefix === undefined) return undefined;
+  const brands = [prefix.holder, ...prefix.predecessors];
+  const lists = await Promise.all(brands.map(async (brand) => (await get(gtinProducts, { brand, gtin })) ?? []));
+  const versions = [...new Map(lists.flat().map((it) => [bytesToKey(it), it])).values()];
+  const recalls = [];
+  for (const id of versions)
+    for await (const { record } of openRecallsOn(get, { kind: "product", id }))
+      recalls.push({ issuer: await provenName(chain, get, record.issuer), reason: record.reason });
+  return { gtin, brand: await provenName(chain, get, prefix.holder), versions, recalls };
+}
+
+/** N-871: a Digital Link that opens no unit. It says the same whether or not the serial number exists. */
+export class UnitNotLinked extends InputError {
+  readonly product: GtinProduct | undefined;
+
+  constructor(product: GtinProduct | undefined) {
+    super(
+      "this link does not identify an item",
+      "Scan the QR code on the item's label. If you did, do not accept the item as genuine.",
+      "NOT_FOUND",
+    );
+    this.product = product;
+  }
+}
+
+/** The unit that a Digital Link names. Throws `UnitNotLinked` if there is none. */
+export async function followDigitalLink(chain: ChainHasher, source: GtinSource, link: DigitalLink): Promise<Id<"unit">> {
+  const unit = await findUnitByGtin(source, link);
+  if (unit === undefined) throw new UnitNotLinked(await readGtinProduct(chain, source, link.gtin));
+  return unit;
 }

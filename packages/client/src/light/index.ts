@@ -59,6 +59,9 @@ export {
   findCompanyPrefix,
   findLotByGtin,
   findUnitByGtin,
+  followDigitalLink,
+  type GtinProduct,
+  UnitNotLinked,
   type GtinSource,
   lotGtin,
   unitGtin,
@@ -92,7 +95,6 @@ export {
 } from "./outcomes.ts";
 export { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 export {
-  findPassportUnit,
   type Passport,
   type PassportOptions,
   readPassport,

@@ -6,7 +6,6 @@ import {
   publicSeals,
   publicUnits,
   sealSlots,
-  type UnitGtin,
 } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import {
@@ -18,7 +17,6 @@ import {
   verifyAuthenticity,
   withUnprovenRecord,
 } from "./authenticity.ts";
-import { findUnitByGtin } from "./gtins.ts";
 import type { ReadOptions } from "./light-client.ts";
 import { type Product, readProduct } from "./passport-product.ts";
 import type { PassportSource } from "./passport-source.ts";
@@ -74,14 +72,6 @@ export async function readPassport(
   if (failure === undefined) return { authenticity, product, failure };
   const id = subjectToText(subject);
   return { authenticity: withUnprovenRecord(authenticity, id, failure), product: undefined, failure };
-}
-
-/** The unit that has a GTIN and serial number. Undefined if it is proven that none has. */
-export async function findPassportUnit(
-  source: PassportSource,
-  gtin: Pick<UnitGtin, "gtin" | "serial">,
-): Promise<Id<"unit"> | undefined> {
-  return await findUnitByGtin({ get: async (space, key) => (await source.read(space, key)).value }, gtin);
 }
 
 /** N-162: a seal's entry from before the challenge would hide the clone that the challenge revealed. */

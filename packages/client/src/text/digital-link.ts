@@ -8,15 +8,17 @@ export interface DigitalLink {
   readonly gtin: string;
   readonly batch?: string | undefined;
   readonly serial?: string | undefined;
+  /** N-871: the unit's id, which only its label has. */
+  readonly token?: string | undefined;
 }
 
-export type SerialisedGtin = Readonly<Record<"gtin" | "serial", string>>;
+export type SerialisedGtin = DigitalLink & { readonly serial: string };
 
 export const URI_CHARACTERS_MAX = 2_048;
 /** The optional qualifiers are the variant (22), the batch (10) and the serial number (21), in this order. */
 const PATH = /^\/01\/([^/]+)(?:\/22\/([^/]+))?(?:\/10\/([^/]+))?(?:\/21\/([^/]+))?\/?$/;
 /** A Digital Link may have any host and path before the GTIN. */
-const PATH_IN_URI = /\/01\/\d{8,14}\/[^?#]*/;
+const PATH_IN_URI = /\/01\/\d{8,14}(?:[/?][^#]*|$)/;
 
 function invalid(message: string): InputError {
   return new InputError(
@@ -34,8 +36,9 @@ function decodeQualifier(name: string, segment: string | undefined): string | un
   throw invalid(`the ${name} must be 1 to 20 characters of the GS1 character set`);
 }
 
-/** Parses a path without its query. Throws an `InputError` if it is invalid. */
-export function parseDigitalLinkPath(path: string): DigitalLink {
+/** Parses a path and its query. Throws an `InputError` if it is invalid. */
+export function parseDigitalLinkPath(url: string): DigitalLink {
+  const [path = "", query] = url.split("?");
   const [, digits, variant, batch, serial] = (path.length <= URI_CHARACTERS_MAX && PATH.exec(path)) || [];
   if (digits === undefined) throw invalid("the path is not a supported GS1 Digital Link");
   const gtin = normalizeGtin(digits);
@@ -47,16 +50,16 @@ export function parseDigitalLinkPath(path: string): DigitalLink {
     gtin,
     batch: decodeQualifier("batch number", batch),
     serial: decodeQualifier("serial number", serial),
+    token: new URLSearchParams(query).get("token") ?? undefined,
   };
 }
 
-/** The GTIN and serial number in a scanned or pasted Digital Link. Undefined for any other text. */
-export function serialisedGtinIn(text: string): SerialisedGtin | undefined {
+/** The contents of a scanned or pasted Digital Link. Undefined for any other text. */
+export function digitalLinkIn(text: string): DigitalLink | undefined {
   const [path] = PATH_IN_URI.exec(text.trim()) ?? [];
   if (path === undefined) return undefined;
   try {
-    const { gtin, serial } = parseDigitalLinkPath(path);
-    return serial === undefined ? undefined : { gtin, serial };
+    return parseDigitalLinkPath(path);
   } catch (error) {
     if (error instanceof InputError) return undefined;
     throw error;

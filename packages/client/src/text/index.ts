@@ -6,7 +6,7 @@ export {
   type DigitalLink,
   parseDigitalLinkPath,
   type SerialisedGtin,
-  serialisedGtinIn,
+  digitalLinkIn,
   URI_CHARACTERS_MAX,
 } from "./digital-link.ts";
 export { extensionOf, formatSize, mediaTypeOf, SIZE_FORMAT, sizeFromText } from "./file-text.ts";

@@ -67,6 +67,7 @@ export async function indexLedger(
     await events.waitAfter(seq, signal);
     const batch = events.read(seq, BATCH_SIZE);
     for (const lot of batch.flatMap(measuredLotsOf)) await repository.facts.loadLotUnit(client, lot);
+    for (const { event } of batch) await repository.facts.loadReceivedGtin(client, event);
     db.transaction(() => {
       for (const entry of batch) indexEvent(repository, { organisation, chainId: client.chainId }, entry);
       db.run("UPDATE epcis_indexer SET seq = ?", [batch.at(-1)?.seq ?? seq]);

@@ -1,18 +1,19 @@
-/** The public facts that the EPCIS mapping needs, as of the last indexed ledger event. */
+/** The facts that the EPCIS mapping needs, as of the last indexed ledger event. */
+import { ignoreDenial } from "@touchmark/client";
+import { type GtinSource, lotGtin, unitGtin } from "@touchmark/client/light";
 import { bytesToHex, type Id } from "@touchmark/core";
 import { gtinIdentifier, type LedgerFacts, recordUri } from "@touchmark/standards";
-import { isEvent, type Named, programmes, publicLots } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
+import { isEvent, type Named, publicLots } from "@touchmark/state";
 import type { Database } from "../server/database.ts";
 
 const TABLES = `
   CREATE TABLE IF NOT EXISTS epcis_prefixes (
     prefix TEXT NOT NULL, brand BLOB NOT NULL, PRIMARY KEY (prefix, brand)) WITHOUT ROWID;
   CREATE TABLE IF NOT EXISTS epcis_gtins (
-    record TEXT PRIMARY KEY, identifier TEXT NOT NULL, prefix TEXT, brand BLOB NOT NULL);
+    record TEXT PRIMARY KEY, identifier TEXT NOT NULL, prefix TEXT, brand BLOB NOT NULL, is_from_event INTEGER NOT NULL);
   CREATE INDEX IF NOT EXISTS epcis_gtins_identifier ON epcis_gtins (identifier);
   CREATE VIEW IF NOT EXISTS epcis_valid_gtins AS
-    SELECT record, identifier FROM epcis_gtins CROSS JOIN epcis_prefixes USING (prefix, brand);
+    SELECT record, identifier, is_from_event FROM epcis_gtins CROSS JOIN epcis_prefixes USING (prefix, brand);
   CREATE TABLE IF NOT EXISTS epcis_order_units (unit TEXT PRIMARY KEY, order_id BLOB NOT NULL);
   CREATE INDEX IF NOT EXISTS epcis_order_units_order ON epcis_order_units (order_id);
   CREATE TABLE IF NOT EXISTS epcis_lot_units (lot TEXT PRIMARY KEY, unit TEXT)`;
@@ -31,7 +32,7 @@ export class StoredFacts implements LedgerFacts {
   }
 
   gs1Identifier(record: string): string | undefined {
-    return this.text("SELECT identifier AS value FROM epcis_valid_gtins WHERE record = ?", record);
+    return this.text("SELECT identifier AS value FROM epcis_valid_gtins WHERE record = ? AND is_from_event", record);
   }
 
   /** The reverse of `gs1Identifier`. */
@@ -49,14 +50,28 @@ export class StoredFacts implements LedgerFacts {
     return this.text("SELECT unit AS value FROM epcis_lot_units WHERE lot = ?", bytesToHex(lot));
   }
 
-  /** A lot's programme and its unit never change, so the latest state is right for any event. */
-  async loadLotUnit(client: Pick<TaskClient, "get">, lot: Id<"lot">): Promise<void> {
+  /** A lot's unit never changes, so the latest state is right for any event. */
+  async loadLotUnit(client: GtinSource, lot: Id<"lot">): Promise<void> {
     const key = bytesToHex(lot);
     if (this.db.get("SELECT 1 FROM epcis_lot_units WHERE lot = ?", [key]) !== undefined) return;
     const record = await client.get(publicLots, lot);
     if (record === undefined) throw new Error(`the node does not have ${recordUri("lot", lot)} yet`);
-    const programme = record.programme && (await client.get(programmes, record.programme));
-    this.db.run("INSERT INTO epcis_lot_units VALUES (?, ?)", [key, programme?.unit ?? null]);
+    this.db.run("INSERT INTO epcis_lot_units VALUES (?, ?)", [key, record.unit]);
+  }
+
+  /**
+   * A recipient could not read the event that assigned an item's GTIN. The GTIN from the latest state serves only
+   * queries, because an event's id must not depend on when it was indexed.
+   */
+  async loadReceivedGtin(client: GtinSource, event: Named): Promise<void> {
+    const insert = "INSERT OR IGNORE INTO epcis_gtins VALUES (?, ?, ?, ?, 0)";
+    if (isEvent(event, "unit.accepted")) {
+      const it = await unitGtin(client, event.unit);
+      if (it) this.db.run(insert, [recordUri("unit", event.unit), gtinIdentifier(it.gtin, "21", it.serial), it.prefix, it.brand]);
+    } else if (isEvent(event, "lot.accepted")) {
+      const it = await lotGtin(client, event.lot).catch(ignoreDenial);
+      if (it) this.db.run(insert, [recordUri("lot", event.lot), gtinIdentifier(it.gtin, "10", it.batch), it.prefix, it.brand]);
+    }
   }
 
   apply(event: Named): void {
@@ -89,7 +104,7 @@ export class StoredFacts implements LedgerFacts {
       "SELECT max(prefix) AS value FROM epcis_prefixes WHERE prefix <= ?",
       gtin.slice(1),
     );
-    this.db.run("REPLACE INTO epcis_gtins VALUES (?, ?, ?, ?)", [record, identifier, prefix ?? null, brand]);
+    this.db.run("REPLACE INTO epcis_gtins VALUES (?, ?, ?, ?, 1)", [record, identifier, prefix ?? null, brand]);
   }
 
   private text(statement: string, parameter: string): string | undefined {

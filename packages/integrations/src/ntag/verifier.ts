@@ -14,7 +14,6 @@ import {
 import { equalBytes, type Height, type Id, idToText } from "@touchmark/core";
 import { type SunKeys, type TagReading, verifyTapUrl } from "@touchmark/standards";
 import { isCustomer, participants, seals, sealUids } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
 import type { ServerContext } from "../server/integration.ts";
 
@@ -54,8 +53,11 @@ export class TapVerifier {
     this.submitter = new Submitter({ apis, trusted, light: crypto ?? {} });
   }
 
-  /** Changes nothing. A forged URL is rejected before any request to the node. */
-  async identify(client: TaskClient, url: string): Promise<Tap> {
+  /**
+   * Changes nothing. Only a seal's parties may look up its UID, so this reads as the organisation. A URL with the
+   * tag's MAC is the item's label, and any other is rejected before that read.
+   */
+  async identify(url: string): Promise<Tap> {
     const reading = verifyTapUrl(url, this.settings.keys);
     if (reading === undefined)
       throw new HttpError(
@@ -63,7 +65,7 @@ export class TapVerifier {
         "TAP_INVALID",
         "This link does not come from a tag that this verifier knows. Do not accept the item as genuine.",
       );
-    const seal = await client.get(sealUids, reading.uid).catch(ignoreDenial);
+    const seal = await this.server.client.get(sealUids, reading.uid).catch(ignoreDenial);
     if (seal !== undefined) return { ...reading, seal };
     throw new HttpError(
       404,
@@ -75,7 +77,7 @@ export class TapVerifier {
   /** Chooses the challenge, and attests after enough peers have, so that its own transaction completes the proof. */
   async attest(request: TapRequest): Promise<TapResponse> {
     const { client, organisation } = this.server;
-    const tap = await this.identify(client, request.url);
+    const tap = await this.identify(request.url);
     const { height } = (await client.light.readHead()).header;
     const challenge = { tap: request, height, by: request.requester?.participant ?? organisation };
     const admitted = await this.admit(tap, challenge);
@@ -86,7 +88,7 @@ export class TapVerifier {
 
   /** N-615: repeats every check, so that the asking verifier is not trusted. */
   async attestForPeer(challenge: PeerTapRequest): Promise<TapResponse> {
-    const tap = await this.identify(this.server.client, challenge.tap.url);
+    const tap = await this.identify(challenge.tap.url);
     await this.awaitHeight(challenge.height);
     const admitted = await this.admit(tap, challenge);
     return "kind" in admitted ? admitted : await this.submit(tap, challenge);

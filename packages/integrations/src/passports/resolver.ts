@@ -1,5 +1,6 @@
 /** Resolves GS1 Digital Links with proven, anonymous reads. */
 import {
+  findCompanyPrefix,
   findLotByGtin,
   findUnitByGtin,
   parseDisclosureId,
@@ -27,11 +28,11 @@ import { addPublicRoute } from "./public-route.ts";
 const LINKSET_CONTEXT = "https://ref.gs1.org/standards/resolver/linkset-context";
 const JSON_LD_LINK = `<${LINKSET_CONTEXT}>; rel="http://www.w3.org/ns/json-ld#context"; type="application/ld+json"`;
 
-/** The standard requires a redirect to pass on the request's query. */
+/** The standard requires a redirect to pass on the request's query. The token is left out, because the target can be another company's site. */
 function redirect({ request, reply }: Call, href: string): undefined {
   const target = new URL(href);
   const query = /\?(.*)/.exec(request.url)?.[1] ?? "";
-  target.search = [target.search.slice(1), query].filter((it) => it !== "").join("&");
+  target.search = [target.search.slice(1), ...query.split("&").filter((it) => !it.startsWith("token="))].filter((it) => it !== "").join("&");
   reply.code(307).header("location", target.href);
 }
 
@@ -74,14 +75,14 @@ export class Resolver {
   private async resolve(call: Call): Promise<unknown> {
     const { request, reply, query, client } = call;
     // Fastify's decoded path cannot tell an encoded slash in a serial number from a separator.
-    const link = parseDigitalLinkPath(request.url.replace(/\?.*/, ""));
+    const link = parseDigitalLinkPath(request.url);
     const contexts = await this.contextsOf(client, link);
     const wanted = {
       linkType: query.get("linkType") ?? undefined,
       accept: request.headers.accept,
       acceptLanguage: request.headers["accept-language"],
     };
-    const linksetLink = `<${this.uriOf(link)}?linkType=linkset>; rel="linkset"; type="${LINKSET_MEDIA_TYPE}"`;
+    const linksetLink = `<${this.uriOf(link)}${link.token === undefined ? "?" : "&"}linkType=linkset>; rel="linkset"; type="${LINKSET_MEDIA_TYPE}"`;
     reply.headers({ link: linksetLink, vary: "accept, accept-language" });
     if (wantsLinkset(wanted)) {
       reply.type(LINKSET_MEDIA_TYPE).header("link", `${linksetLink}, ${JSON_LD_LINK}`);
@@ -94,22 +95,18 @@ export class Resolver {
 
   /** Most specific first. */
   private async contextsOf(client: TaskClient, link: DigitalLink): Promise<readonly LinkContext[]> {
-    const { gtin, batch, serial } = link;
-    const [unit, lot] = await Promise.all([
-      serial === undefined ? undefined : this.unitContext(client, gtin, serial),
-      batch === undefined ? undefined : this.lotContext(client, gtin, batch),
-    ]);
-    // A fake with an invented serial number must not reach the genuine product's page.
-    if (serial !== undefined && unit === undefined)
-      throw new HttpError(404, "NOT_FOUND", "No unit on the ledger has this GTIN and serial number.");
-    const contexts = [unit, lot, this.productContext(gtin)].filter((it) => it !== undefined);
-    if (contexts.length > 0) return contexts;
-    const subject = batch === undefined ? "GTIN without a serial or batch number" : "GTIN and batch number";
-    throw new HttpError(404, "NOT_FOUND", `There are no links for this ${subject}.`);
+    const { gtin, batch } = link;
+    const unit = await this.unitContext(client, link);
+    const isUnverified = link.serial !== undefined && unit === undefined;
+    const lot = batch === undefined || isUnverified ? undefined : await this.lotContext(client, gtin, batch);
+    const found = [unit, lot, await this.productContext(client, gtin, isUnverified)].filter((it) => it !== undefined);
+    if (found.length > 0) return found;
+    throw new HttpError(404, "NOT_FOUND", "There are no links for this GTIN.");
   }
 
-  private async unitContext(client: TaskClient, gtin: string, serial: string) {
-    const unit = await findUnitByGtin(client, { gtin, serial });
+  private async unitContext(client: TaskClient, link: DigitalLink) {
+    const { gtin, serial } = link;
+    const unit = await findUnitByGtin(client, link);
     if (unit === undefined) return undefined;
     const href = passportUrl(this.server.settings.nodeUrl, unit);
     return {
@@ -135,8 +132,14 @@ export class Resolver {
     } satisfies LinkContext;
   }
 
-  private productContext(gtin: string): LinkContext | undefined {
-    const [first, ...others] = this.config.productLinks.get(gtin) ?? [];
+  /** N-871: does not depend on whether the serial number exists. */
+  private async productContext(client: TaskClient, gtin: string, isUnverified: boolean): Promise<LinkContext | undefined> {
+    const href = this.server.settings.nodeUrl + digitalLinkPath({ gtin });
+    const page = { linkType: "recallStatus", href, title: "Recall notices", mediaType: "text/html", language: "en" };
+    const configured = this.config.productLinks.get(gtin) ?? [];
+    if (configured.length === 0 && (await findCompanyPrefix(client, gtin)) === undefined) return undefined;
+    // The first link is the default. The label of a fake must lead to the page that says it is not verified.
+    const [first, ...others] = isUnverified ? [page, ...configured] : [...configured, page];
     return first && { anchor: this.uriOf({ gtin }), description: `GTIN ${gtin}`, links: [first, ...others] };
   }
 

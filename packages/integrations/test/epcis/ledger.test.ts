@@ -60,6 +60,16 @@ test("a GTIN that is assigned later finds the whole history, and changes no even
   expect(listValues(repository.db, EPC_FIELDS, "", 10)).toEqual([LINK, recordUri("unit", other)]);
 });
 
+test("the GTIN of a received unit finds its events, although its assignment was private", async () => {
+  const repository = new TestRepository();
+  const accepted = { kind: "unit.accepted", unit, what: "both", from: mia, to: bob };
+  // One value serves as the assignment and as its prefix.
+  const get = () => Promise.resolve({ ...confirmed, ...assigned } as never);
+  await repository.facts.loadReceivedGtin({ get }, accepted);
+  repository.emit(confirmed, accepted);
+  expect(repository.values("epcList", `MATCH_anyEPC=${LINK}`)).toEqual([[recordUri("unit", unit)]]);
+});
+
 test.each([
   { kind: "gtin.prefixRevoked", ...prefix },
   { ...confirmed, holder: bob },
@@ -114,26 +124,22 @@ test("the ledger events that no demo emits also become valid EPCIS events", () =
       "seal.suspected",
       "seal.cleared",
       "seal.retired",
+      "recall.opened",
       "recall.withdrawn",
       "unit.recalled",
     ],
   ];
   const lots = { lot, part: id("lot", 2), into: id("lot", 3), quantity: 5, gtin: GTIN, batch: "B/1" };
   const fields = { ...lots, unit, seal: id("seal", 1), recall, how: "destroyed", reason: "Cracks" };
-  const sources = [
-    ...[
-      { kind: "version", id: version },
-      { kind: "lot", id: lot },
-      { kind: "job", id: job },
-    ],
-    { kind: "machine", id: machine, from: time, to: time },
-  ];
+  const marks = ["recall.marked", "recall.cleared"].flatMap((kind) => [
+{ kind, recall, subject: { kind: "lot", id: lot } },
+{ kind, recall, subject: { kind: "unit", id: unit } }]);
   repository.emit(
     ...kinds.map((kind) => ({ kind, ...fields })),
-    ...sources.map((source) => ({ kind: "recall.opened", ...fields, source })),
+    ...marks,
     { kind: "order.statusChanged", order, buyer: bob, maker: mia, status: "CANCELLED" },
   );
-  expect(repository.find()).toHaveLength(kinds.length + sources.length + 1);
+  expect(repository.find()).toHaveLength(kinds.length + marks.length + 1);
   expect(validateEpcisDocument(JSON.parse(documentOf(repository.find())))).toEqual([]);
 });
 

@@ -35,6 +35,18 @@ export function member(participant: Id<"acct">): Caller {
   return { kind: "member", participant };
 }
 
+export function clientOf(caller: Caller) {
+  return {
+    address: "",
+    host: "",
+    caller,
+    authorization: undefined,
+    payer: { group: "local", id: "" } as const,
+    lastEventId: undefined,
+    range: undefined,
+  };
+}
+
 /** The JSON of a response, or the problem's code and detail. `value` fills the route's path parameter. */
 export async function get(
   { server }: TestNode,
@@ -48,15 +60,7 @@ export async function get(
     template,
   );
   const path = new Map(Object.keys(route.parameters).map((name) => [name, value]));
-  const client = {
-    address: "",
-    host: "",
-    caller,
-    authorization: undefined,
-    payer: { group: "local", id: "" } as const,
-    lastEventId: undefined,
-    range: undefined,
-  };
+  const client = clientOf(caller);
   try {
     const call = { path, query: new Map(Object.entries(query)), body: undefined, client };
     const reply = await route.run(server.service, call);

@@ -1,7 +1,7 @@
 /** Writes GS1 Digital Link URIs whose primary key is a GTIN. */
 import { passportUrl } from "@touchmark/client/light";
 import { type DigitalLink, type SerialisedGtin, URI_CHARACTERS_MAX } from "@touchmark/client/text";
-import type { Id } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 
 /** URL parsers remove these path segments, even if they are percent-encoded. */
 const DOT_SEGMENT = /^\.\.?$/;
@@ -14,8 +14,9 @@ function qualifier(identifier: string, value: string | undefined): string {
   return `/${identifier}/${encodeURIComponent(value).replace(/[!'()*]/g, hex)}`;
 }
 
-export function digitalLinkPath({ gtin, batch, serial }: DigitalLink): string {
-  return `/01/${gtin}${qualifier("10", batch)}${qualifier("21", serial)}`;
+export function digitalLinkPath({ gtin, batch, serial, token }: DigitalLink): string {
+  const query = token === undefined ? "" : `?token=${encodeURIComponent(token)}`;
+  return `/01/${gtin}${qualifier("10", batch)}${qualifier("21", serial)}${query}`;
 }
 
 /**
@@ -28,7 +29,7 @@ export function unitUrl(
 ): string {
   if (gtin === undefined || base.endsWith(".html") || DOT_SEGMENT.test(gtin.serial))
     return passportUrl(base, id);
-  return base.replace(/\/$/, "") + digitalLinkPath(gtin);
+  return base.replace(/\/$/, "") + digitalLinkPath({ ...gtin, token: idToText("unit", id) });
 }
 
 /** The `base` of an address from `unitUrl`. */

@@ -29,7 +29,7 @@ function measuredLotEvent(facts: LedgerFacts, amount: LotAmount, fields: JsonObj
 }
 
 function repackaging(facts: LedgerFacts, from: Id<"lot">, to: Id<"lot">, quantity: number): EventBody {
-  // Both lots have the same programme, and so the same unit.
+  // Both lots have the same unit.
   const unit = facts.lotUnit(from) ?? "";
   return {
     type: "TransformationEvent",
@@ -78,7 +78,7 @@ function transactionEvent(action: string, fields: JsonObject): EventBody {
   return { type: "TransactionEvent", action, ...fields };
 }
 
-/** The inputs of a job are private and its outputs are public, so they are separate events with one id. */
+/** The inputs of a job and its outputs have different readers, so they are separate events with one id. */
 function transformation(job: Id<"job">, fields: JsonObject): EventBody {
   return { type: "TransformationEvent", transformationID: recordUri("job", job), ...fields };
 }

@@ -162,38 +162,29 @@ function recallFields(recall: Id<"rcll">): JsonObject {
   return { "touchmark:recall": recordUri("rcll", recall) };
 }
 
-/** A recall of a version, lot, job or machine is one event about that class of units. */
-function recallOpened({ recall, source, reason }: EventOf<"recall.opened">, facts: LedgerFacts) {
-  const fields = { ...step("holding", "recalled"), ...recallFields(recall), "touchmark:reason": reason };
-  const ofClass = (epcClass: string, more: JsonObject = {}): EventBody =>
-    lotEvent({ epcClass }, { ...fields, ...more });
-  switch (source.kind) {
-    case "version":
-      return ofClass(recordUri("vers", source.id));
-    case "lot":
-      return ofClass(epc(facts, "lot", source.id));
-    case "job":
-      return ofClass(recordUri("job", source.id));
-    case "machine":
-      return ofClass(recordUri("mach", source.id), {
-        "touchmark:startTime": timestampOf(source.from),
-        "touchmark:endTime": timestampOf(source.to),
-      });
-    // Each of the units gets `unit.recalled`.
-    case "units":
-      return undefined;
-  }
+function noticeEvent(fields: JsonObject): EventBody {
+  return { type: "ObjectEvent", action: "OBSERVE", epcList: [], ...fields };
+}
+
+/** Only a record's holders get these events. A job is not a physical object. */
+function markEvent(facts: LedgerFacts, { recall, subject }: EventOf<"recall.marked" | "recall.cleared">, fields: JsonObject) {
+  const all = { ...fields, ...recallFields(recall) };
+  if (subject.kind === "unit") return unitEvent(facts, subject.id, all);
+  return subject.kind === "lot" ? lotEvent(wholeLot(facts, subject.id), all) : undefined;
 }
 
 export const RECALL_MAPPINGS: Mappings = {
-  "recall.opened": recallOpened,
-  "recall.withdrawn": (it) => ({
-    type: "ObjectEvent",
-    action: "OBSERVE",
-    epcList: [],
-    ...step("other"),
-    ...recallFields(it.recall),
-  }),
+  "recall.opened": ({ recall, reason, version }) =>
+    noticeEvent({
+      ...step("holding", "recalled"),
+      ...recallFields(recall),
+      "touchmark:reason": reason,
+      ...(version && { "touchmark:version": recordUri("vers", version) }),
+    }),
+  "recall.withdrawn": (it) => noticeEvent({ ...step("other"), ...recallFields(it.recall) }),
+  "recall.marked": (it, facts) => markEvent(facts, it, step("holding", "recalled")),
+  // The record can have other marks, so this sets no disposition.
+  "recall.cleared": (it, facts) => markEvent(facts, it, step("other")),
   "unit.recalled": (it, facts) =>
     unitEvent(facts, it.unit, { ...step("holding", "recalled"), ...recallFields(it.recall) }),
   "unit.remedied": (it, facts) =>

@@ -74,6 +74,7 @@ function characteristics(passport: ProvenPassport) {
   const { unit, design, laterLife, parts } = passport.product;
   return {
     type: ["Characteristics"],
+    passport: unit.passport,
     authenticity: passport.authenticity.result,
     warnings: warningCodes(passport),
     unitStatus: unit.status,
@@ -100,13 +101,12 @@ function statusClaim(passport: ProvenPassport) {
 }
 
 function recallClaim(recall: PassportRecall) {
-  const { id, unit, serial, record, issuer } = recall;
+  const { id, unit, serial, record, issuer, isInPart } = recall;
   const isOpen = isUnrepaired(recall);
   return {
     type: CLAIM_TYPE,
-    // One recall can affect several parts of the unit.
     id: `${recordUri("rcll", id)}#${idToText("unit", unit)}`,
-    description: `${serial} was recalled by ${issuer.name}${isOpen ? "" : " and repaired"}: ${record.reason}`,
+    description: `${isInPart ? "A part of " : ""}${serial} was recalled by ${issuer.name}${isOpen ? "" : " and repaired"}: ${record.reason}`,
     conformance: !isOpen,
     conformityTopic: "social.safety",
   };

@@ -1,4 +1,4 @@
-import { parseDigitalLinkPath, serialisedGtinIn } from "@touchmark/client/text";
+import { parseDigitalLinkPath, digitalLinkIn } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { baseUrlOf } from "../../src/digital-link/uri.ts";
@@ -38,11 +38,12 @@ test("every GS1 punctuation character in a serial number survives a URL parser",
   expect(parseDigitalLinkPath(pathname).serial).toBe(serial);
 });
 
-test("a scanned link may have any host, path prefix and query, but needs a serial number", () => {
-  const scanned = ` https://brand.example/2027/01/shop/01/${GTIN}/21/A-1?17=270101#top\n`;
-  expect(serialisedGtinIn(scanned)).toEqual({ gtin: GTIN, serial: "A-1" });
-  for (const text of [`https://a.example/01/${GTIN}/10/B1`, "/01/09521234000014/21/A", "HUB-1"])
-    expect(serialisedGtinIn(text)).toBeUndefined();
+test("a scanned link may have any host, path prefix and query", () => {
+  const scanned = ` https://brand.example/2027/01/shop/01/${GTIN}/21/A-1?17=270101&token=unit1a#top\n`;
+  expect(digitalLinkIn(scanned)).toEqual({ gtin: GTIN, serial: "A-1", token: "unit1a" });
+  expect(digitalLinkIn(`https://a.example/01/${GTIN}`)).toEqual({ gtin: GTIN });
+  for (const text of ["/01/09521234000014/21/A", "HUB-1"])
+    expect(digitalLinkIn(text)).toBeUndefined();
 });
 
 test("a unit's address is a Digital Link only if it has a GTIN and the host can serve that path", () => {
@@ -54,7 +55,7 @@ test("a unit's address is a Digital Link only if it has a GTIN and the host can 
     unitUrl(page, { id, gtin: { gtin: GTIN, serial: "A" } }),
   ];
   const byId = `${base}/p/${unit}`;
-  expect(urls).toEqual([`${base}/01/${GTIN}/21/A%2F1`, byId, byId, `${page}#${unit}`]);
+  expect(urls).toEqual([`${base}/01/${GTIN}/21/A%2F1?token=${unit}`, byId, byId, `${page}#${unit}`]);
   expect(urls.map(baseUrlOf)).toEqual([base, base, base, page]);
   expect(baseUrlOf(`javascript:alert(1)#${unit}`)).toBeUndefined();
 });

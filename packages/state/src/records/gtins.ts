@@ -2,6 +2,7 @@
 import { equalBytes, integer, list, text, tuple, type ValueOf, where } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
+import { versionId } from "./designs.ts";
 import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
 import { lotId, lots } from "./materials.ts";
@@ -99,6 +100,16 @@ export const gtinUnits = keyspace("gtinUnits", 504, tuple(serialFields), unitId,
     (member, unit) => isAmong(member, [member.state.get(unitGtins, unit)?.brand]) || isUnitParty(member, unit),
   ), "blinded");
 
+export const PRODUCT_VERSIONS_MAX = 16;
+/** GT-8: the listed versions whose units have carried a GTIN, newest first. */
+export const gtinProducts = keyspace(
+  "gtinProducts",
+  800,
+  tuple({ brand: acct, gtin: gtinSchema }),
+  list(versionId, 1, PRODUCT_VERSIONS_MAX),
+  "public",
+);
+
 export const batchFields = { gtin: gtinSchema, batch: gs1Text } as const;
 const lotGtin = tuple({ ...batchFields, ...originFields });
 export type LotGtin = ValueOf<typeof lotGtin>;
@@ -125,7 +136,7 @@ export function isGtinValid({ brand }: GtinOrigin, prefix: CompanyPrefix | undef
 
 export const gtinsManifest = {
   name: "gtins",
-  keyspaces: [companyPrefixes, longerPrefixes, gtinAuthorizations, unitGtins, gtinUnits, lotGtins, gtinLots],
+  keyspaces: [companyPrefixes, longerPrefixes, gtinAuthorizations, unitGtins, gtinUnits, lotGtins, gtinLots, gtinProducts],
   commands: { gtin: "Give units and lots GS1 identifiers (GTINs)" },
   refusals: {
     PREFIX_OVERLAP: [

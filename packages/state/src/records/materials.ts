@@ -79,6 +79,7 @@ export type Lot = ValueOf<typeof lot>;
 const publicLot = tuple({
   suppliers: list(acct, 0, PRODUCERS_MAX),
   class: className,
+  unit: unitName,
   certificates: list(certificateId, 0, CERTIFICATES_MAX),
   findings: list(certificateId, 0, CERTIFICATES_MAX),
   producedAt: Nanos.schema,

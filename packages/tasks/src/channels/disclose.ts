@@ -87,7 +87,6 @@ export function disclosureSummary({ evidence, verified }: PreparedDisclosure, au
   const otherRecalls = revealedRecalls(evidence.excerpt).filter(
     ({ reason }) => verified.contents.recalls?.some((it) => it.record.reason === reason) !== true,
   );
-  const hasOtherUnits = (verified.contents.units ?? []).length > 0;
   return {
     title: `Disclose to ${audience}: ${name}`,
     lines: [
@@ -99,8 +98,7 @@ export function disclosureSummary({ evidence, verified }: PreparedDisclosure, au
       ...resultNotes(report),
       "This is revealed:",
       ...sections.map(({ title, rows }) => `- ${title}. ${rows.map(rowText).join(". ")}.`),
-      ...otherRecalls.map((it) => `- A recall that is withdrawn or does not apply. Reason: ${it.reason}.`),
-      ...(hasOtherUnits ? ["- The seals of the related units, with their chip UIDs."] : []),
+      ...otherRecalls.map((it) => `- A block, or a recall that is being withdrawn. Reason: ${it.reason}.`),
       ...(kinds.length === 0 ? [] : [`- The kind and time of each event: ${kinds.join(", ")}.`]),
       "- The ids that these records refer to, such as a job, a machine, a design, lots and parts.",
       "- The channel's member list, and the participant records of certifiers and of named non-members.",
@@ -194,7 +192,7 @@ export const disclose = task({
     include: field
       .choice(
         "Also reveal",
-        "A unit's inspections, its material lots, or the other units that it refers to",
+        "The inspections, material lots or parts of a unit with an open passport",
         DISCLOSURE_EXTRAS,
       )
       .list()

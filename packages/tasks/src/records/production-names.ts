@@ -1,8 +1,8 @@
 /** Finds standards, units, lots and seals by their public records. */
 
 import { ignoreDenial, InputError } from "@touchmark/client";
-import { findUnitByGtin } from "@touchmark/client/light";
-import { serialisedGtinIn } from "@touchmark/client/text";
+import { followDigitalLink, UnitNotLinked } from "@touchmark/client/light";
+import { digitalLinkIn } from "@touchmark/client/text";
 import { type Id, idToText, utf8Length } from "@touchmark/core";
 import {
   type Entity,
@@ -50,16 +50,16 @@ export const namedUnits: Entity<Id<"unit">, PublicUnit> = {
 export const detailedUnits: Entity<Id<"unit">, UnitDetails> = { ...unitDetails, noun: "unit", path: "units", idKind: "unit" };
 
 /** Replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
-async function followDigitalLink(client: TaskClient, text: string): Promise<string> {
-  const link = /^https?:\/\//.test(text) && serialisedGtinIn(text);
+async function replaceDigitalLink(client: TaskClient, text: string): Promise<string> {
+  const link = /^https?:\/\//.test(text) && digitalLinkIn(text);
   if (!link) return text;
-  const unit = await findUnitByGtin(client, link);
-  if (unit !== undefined) return idToText("unit", unit);
-  throw new InputError(
-    `no unit has the GTIN ${link.gtin} and the serial number ${link.serial}`,
-    "Check that you are using the right network. If the node restricts reading, use the unit's id from its label. Otherwise, do not accept the item as genuine.",
-    "NOT_FOUND",
-  );
+  try {
+    return idToText("unit", await followDigitalLink(client.light.chain, client, link));
+  } catch (error) {
+    if (!(error instanceof UnitNotLinked)) throw error;
+    const notices = error.product?.recalls.map((it) => `${it.issuer} has recalled some units of this design (${it.reason}).`);
+    throw new InputError(error.message, [error.advice, ...(notices ?? [])].join(" "), error.code);
+  }
 }
 
 /** Finds a unit by id, id prefix, serial number or GTIN. It reads only public records, so it needs no key. */
@@ -69,7 +69,7 @@ export async function resolveUnit(
   { maker, ...preference }: UnitPreference = {},
 ): Promise<Found<"unit", PublicUnit>> {
   if (maker === undefined)
-    return await resolve(client, namedUnits, await followDigitalLink(client, text), preference);
+    return await resolve(client, namedUnits, await replaceDigitalLink(client, text), preference);
   const isSerial = text !== "" && utf8Length(text) <= SERIAL_BYTES_MAX;
   const id = isSerial ? await client.get(unitSerials, { maker, serial: text }).catch(ignoreDenial) : undefined;
   if (id !== undefined) return { id, record: await client.require(namedUnits, id) };

@@ -1,5 +1,5 @@
 import { findUnitByGtin } from "@touchmark/client/light";
-import { entityOfId, serialisedGtinIn } from "@touchmark/client/text";
+import { entityOfId, digitalLinkIn } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { type LookupResult, lookUp } from "@touchmark/tasks/views";
@@ -43,7 +43,7 @@ const COLUMNS: readonly Column<LookupResult>[] = [
 ];
 
 async function search(client: TaskClient, text: string): Promise<readonly LookupResult[]> {
-  const gtin = serialisedGtinIn(text);
+  const gtin = digitalLinkIn(text);
   if (gtin === undefined) return await lookUp(client, text);
   const unit = await findUnitByGtin(client, gtin);
   return unit === undefined ? [] : [{ kind: "record", id: idToText("unit", unit) }];

@@ -1,5 +1,5 @@
 import { parseDisclosureId, parseSubject } from "@touchmark/client/light";
-import { serialisedGtinIn } from "@touchmark/client/text";
+import { digitalLinkIn } from "@touchmark/client/text";
 import { digitalLinkPath } from "@touchmark/standards";
 import { useState } from "preact/hooks";
 import { Card } from "../ui/card.tsx";
@@ -20,7 +20,7 @@ export function IdLookup({
   const [error, setError] = useState<string>();
   const submit = (): void => {
     const id = text.trim().split(/[/#]/).at(-1) ?? "";
-    const gtin = serialisedGtinIn(text);
+    const gtin = digitalLinkIn(text);
     if (gtin !== undefined) onOpen(digitalLinkPath(gtin));
     else if (parseSubject(id) !== undefined || parseDisclosureId(id) !== undefined) onOpen(id);
     else setError("This is not the id of a unit, a seal or a disclosure. Check it for typing errors.");

@@ -1,6 +1,6 @@
 /** The passport that a node serves at /p/{id of a unit, seal or disclosure}, and at /01/{GTIN}/21/{serial}. */
 
-import { serialisedGtinIn } from "@touchmark/client/text";
+import { digitalLinkIn } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
@@ -53,7 +53,7 @@ function NodePassport(props: NodePassportProps) {
 async function content() {
   await loadNetwork();
   const text = location.pathname.split("/")[2] ?? "";
-  const subject = (await withOwnTap(subjectWithOwnScan(text))) ?? serialisedGtinIn(location.pathname);
+  const subject = (await withOwnTap(subjectWithOwnScan(text))) ?? digitalLinkIn(location.pathname + location.search);
   const site: Site = {
     kind: "node",
     trusted: network().trusted,

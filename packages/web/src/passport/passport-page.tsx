@@ -1,3 +1,4 @@
+import { UnitNotLinked } from "@touchmark/client/light";
 import { idToText } from "@touchmark/core";
 import { useEffect } from "preact/hooks";
 import { Card } from "../ui/card.tsx";
@@ -10,6 +11,7 @@ import { Inspections } from "./inspections.tsx";
 import { Condition } from "./later-life.tsx";
 import { Materials } from "./materials.tsx";
 import { Origin, Parts, ProductCard, Seals } from "./product.tsx";
+import { ProductNotices } from "./product-notices.tsx";
 import { Recalls, ScratchCode } from "./recalls.tsx";
 import { Checking, Result, UnreadableResult, WARNINGS } from "./result.tsx";
 import type { Site } from "./site.ts";
@@ -60,6 +62,7 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
           </Result>
         )}
       </div>
+      {state.status === "failed" && state.error instanceof UnitNotLinked && state.error.product && <ProductNotices site={site} product={state.error.product} />}
       {isAlarm && heading}
       {passport && product && <ProductSections site={site} passport={passport} product={product} />}
       {passport && <Trust site={site} passport={passport} />}

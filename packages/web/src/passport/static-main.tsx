@@ -5,7 +5,7 @@ import {
   type StaticPassportConfig,
   staticPassportConfig,
 } from "@touchmark/client/light";
-import { serialisedGtinIn } from "@touchmark/client/text";
+import { digitalLinkIn } from "@touchmark/client/text";
 import { fromJson, idToText, isRejection } from "@touchmark/core";
 import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
@@ -40,7 +40,7 @@ function StaticPassport({ config }: { readonly config: StaticPassportConfig }) {
     addEventListener("hashchange", follow);
     return () => removeEventListener("hashchange", follow);
   }, []);
-  const subject = useMemo(() => parseSubject(id) ?? serialisedGtinIn(id), [id]);
+  const subject = useMemo(() => parseSubject(id) ?? digitalLinkIn(id), [id]);
   const chooseNode = (url: string): void => {
     setNodes([url]);
     setFile(undefined);

@@ -2,7 +2,7 @@ import { ApiError, ClientError, InputError, LightApi } from "@touchmark/client";
 import {
   type Authenticity,
   type AuthenticitySubject,
-  findPassportUnit,
+  followDigitalLink,
   LightClient,
   NodePassportSource,
   type Passport,
@@ -12,11 +12,11 @@ import {
   subjectToText,
   type TrustPoint,
 } from "@touchmark/client/light";
-import type { SerialisedGtin } from "@touchmark/client/text";
+import type { DigitalLink } from "@touchmark/client/text";
 import { useEffect, useState } from "preact/hooks";
 
 /** What the page's address names. */
-export type PassportTarget = AuthenticitySubject | SerialisedGtin;
+export type PassportTarget = AuthenticitySubject | DigitalLink;
 
 export type PassportRequest =
   /** The nodes are tried in order until one proves the passport. */
@@ -56,12 +56,7 @@ function isTarget(expected: PassportTarget, subject: AuthenticitySubject, { prod
 /** The ledger proves which unit a Digital Link names, so a node cannot show another unit's passport. */
 async function subjectOf(source: PassportSource, target: PassportTarget): Promise<AuthenticitySubject> {
   if (!("gtin" in target)) return target;
-  const unit = await findPassportUnit(source, target);
-  if (unit !== undefined) return { unit };
-  throw new InputError(
-    `no unit on the ledger has the GTIN ${target.gtin} and the serial number ${target.serial}`,
-    "Do not accept the item as genuine. Ask its maker.",
-  );
+  return { unit: await followDigitalLink(source.chain, { get: async (space, key) => (await source.read(space, key)).value }, target) };
 }
 
 async function openFile(trusted: TrustPoint, file: File, expected: PassportTarget | undefined) {

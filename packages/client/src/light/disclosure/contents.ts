@@ -9,9 +9,7 @@ import {
   bytesToKey,
   equalBytes,
   type Id,
-  isRejection,
   type Nanos,
-  validate,
 } from "@touchmark/core";
 import {
   accreditations,
@@ -31,7 +29,11 @@ import {
   publicLots,
   publicSeals,
   publicUnits,
+  recallBacklog,
   SINGLETON_KEY,
+  type UnitDetails,
+  unitCertificates,
+  unitDetails,
   sealSlots,
   standards,
   type ThreadEventName,
@@ -40,7 +42,7 @@ import { shortId } from "../../text/short-id.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
 import { threadEvents, verifyThread } from "../digital-thread.ts";
 import type { LightClient } from "../light-client.ts";
-import { type OpenRecall, RecallFinder } from "../recalls.ts";
+import { type OpenRecall, openRecallsOn } from "../recalls.ts";
 import { unproven } from "./excerpts.ts";
 import { certificateFindings, type Finding, lotFindings, unitFindings } from "./findings.ts";
 import type { DisclosureExtra } from "./formats.ts";
@@ -54,6 +56,7 @@ export interface DisclosedCertificate {
 
 interface DisclosedLot {
   readonly record: PublicLot;
+  /** U-25: those that consented to be named. */
   readonly supplier: string | undefined;
 }
 
@@ -81,12 +84,13 @@ export interface DisclosedContents {
   readonly seals?: readonly PublicSeal[];
   readonly recalls?: readonly OpenRecall[];
   readonly inspections?: readonly DisclosedInspection[];
-  /** The lots that the unit's job used, whether or not their records are revealed. */
-  readonly jobLots?: readonly Id<"lot">[];
-  /** The lots that the subject was made from, nearest first. */
-  readonly materials?: readonly DisclosedLot[];
-  /** Every other unit whose record is revealed. */
+  /** RC-12: whether a recall in the channel had yet to reach some records. */
+  readonly isSpreading?: boolean;
+  /** The lots of the unit's job. Undefined unless they are revealed. */
+  readonly materials?: readonly DisclosedLot[] | undefined;
+  /** The installed parts that the unit's passport shows. */
   readonly units?: readonly PublicUnit[];
+  readonly partCount?: number;
   /** Oldest first. */
   readonly thread?: readonly ThreadEntry[];
 }
@@ -140,51 +144,34 @@ class ContentsReader {
 
   async unit(id: Id<"unit">): Promise<DisclosedContents> {
     const value = await this.require(publicUnits, id);
-    const thread = await this.thread(id, value);
-    const { authenticity, units } = await this.checkUnit(id);
-    const { lots: jobLots } = await this.require(publicJobs, value.job);
-    const materials = await this.withOrigins(this.include.includes("materials") ? jobLots : []);
+    const authenticity = await this.checkUnit(id);
     const slots = (await this.get(sealSlots, id)) ?? [];
-    const inspections = threadEvents(thread, "job.inspected").map(async ({ kind: _, ...it }) => ({
-      ...it,
-      inspector: await this.nameOf(it.inspector),
-    }));
+    const shown =
+      value.passport === "open"
+        ? await this.openPassport(id)
+        : { certificates: await this.certificates([...value.findings, ...((await this.get(unitCertificates, id)) ?? [])], []) };
     return {
       record: { kind: "unit", value },
       findings: unitFindings(authenticity),
-      inspections: await Promise.all(inspections),
       producer: await this.nameOf(value.maker),
-      certificates: await this.certificates(
-        threadEvents(thread, "unit.certified").map((it) => it.certificate),
-        materials,
-      ),
       seals: await Promise.all(slots.map((it) => this.require(publicSeals, it.seal))),
       recalls: authenticity.recalls,
-      jobLots,
-      materials,
-      units,
-      thread,
+      isSpreading: await this.isSpreading(),
+      ...shown,
     };
   }
 
   async lot(id: Id<"lot">): Promise<DisclosedContents> {
     const lot = await this.describeLot(id);
-    const materials = await this.withOrigins(this.include.includes("materials") ? lot.record.parents : []);
-    const get = <K, V>(space: Keyspace<K, V>, key: K) => this.get(space, key);
-    const finder = new RecallFinder(get, get);
-    const lots = [lot, ...materials];
-    const marked = await Promise.all(lots.map((it) => finder.on({ kind: "lot", id: it.id })));
-    const recalls = [...new Map(marked.flat().map((it) => [bytesToKey(it.id), it])).values()];
+    const recalls: OpenRecall[] = [];
+    for await (const it of openRecallsOn((space, key) => this.get(space, key), { kind: "lot", id })) recalls.push(it);
     return {
       record: { kind: "lot", value: lot.record },
-      findings: lotFindings(
-        lots.map((it) => it.record),
-        recalls,
-      ),
+      findings: lotFindings(lot.record, recalls),
       producer: lot.supplier,
-      certificates: await this.certificates([], lots),
-      recalls,
-      materials,
+      certificates: await this.certificates([], [lot]),
+      recalls: recalls.filter((it) => !it.record.isBlock),
+      isSpreading: await this.isSpreading(),
     };
   }
 
@@ -195,7 +182,32 @@ class ContentsReader {
     return { record: { kind: "certificate", value }, findings, certificates: [certificate] };
   }
 
-  private async thread(id: Id<"unit">, unit: PublicUnit): Promise<readonly ThreadEntry[]> {
+  private async openPassport(id: Id<"unit">) {
+    const details = await this.require(unitDetails, id);
+    const thread = await this.thread(id, details);
+    const job = this.include.includes("materials") ? await this.require(publicJobs, details.job) : undefined;
+    const materials = job && (await Promise.all(job.lots.map((it) => this.describeLot(it))));
+    const parts = this.include.includes("units") ? details.parts.flatMap((it) => it.unit ?? []) : [];
+    const inspections = threadEvents(thread, "job.inspected").map(async ({ kind: _, ...it }) => ({
+      ...it,
+      inspector: await this.nameOf(it.inspector),
+    }));
+    const own = threadEvents(thread, "unit.certified").map((it) => it.certificate);
+    return {
+      inspections: await Promise.all(inspections),
+      certificates: await this.certificates(own, materials ?? []),
+      units: await Promise.all(parts.map((it) => this.require(publicUnits, it))),
+      partCount: details.parts.length,
+      materials,
+      thread,
+    };
+  }
+
+  private async isSpreading(): Promise<boolean> {
+    return (await this.get(recallBacklog, SINGLETON_KEY)) !== undefined;
+  }
+
+  private async thread(id: Id<"unit">, unit: UnitDetails): Promise<readonly ThreadEntry[]> {
     const hasInspections = this.include.includes("inspections");
     const isRevealed = (kind: string) =>
       REVEALED_EVENTS.has(kind) || (hasInspections && isEventName(kind, "job.inspected"));
@@ -207,41 +219,23 @@ class ContentsReader {
     return thread;
   }
 
-  /** Also returns the other units that the check read. */
   private async checkUnit(id: Id<"unit">) {
-    const others = new Map<string, Id<"unit">>();
     let failure: unknown;
-    const read: ProvenReader["read"] = (space, key) => {
-      const unit = space.number === publicUnits.number ? validate(publicUnits.key, key) : id;
-      if (!isRejection(unit) && !equalBytes(unit, id)) others.set(bytesToKey(unit), unit);
-      return this.source.read(space, key).catch((error: unknown) => {
+    const read: ProvenReader["read"] = (space, key) =>
+      this.source.read(space, key).catch((error: unknown) => {
         failure = error;
         throw error;
       });
-    };
-    const without = (["materials", "units"] as const).filter((it) => !this.include.includes(it));
-    const authenticity = await verifyAuthenticity({ read }, { unit: id }, { without });
+    const authenticity = await verifyAuthenticity({ read }, { unit: id });
     const missing = authenticity.reasons.find((it) => it.code === "NOT_PROVEN");
     if (missing !== undefined) throw failure ?? unproven(missing.message);
-    const units = await Promise.all([...others.values()].map((it) => this.require(publicUnits, it)));
-    return { authenticity, units };
+    return authenticity;
   }
 
-  private async withOrigins(ids: readonly Id<"lot">[]) {
-    const found = new Map(ids.map((it) => [bytesToKey(it), it]));
-    const lots: (DisclosedLot & { readonly id: Id<"lot"> })[] = [];
-    // The iteration also visits the lots that it adds.
-    for (const id of found.values()) {
-      const lot = await this.describeLot(id);
-      lots.push(lot);
-      for (const parent of lot.record.parents) found.set(bytesToKey(parent), parent);
-    }
-    return lots;
-  }
-
-  private async describeLot(id: Id<"lot">) {
+  private async describeLot(id: Id<"lot">): Promise<DisclosedLot> {
     const record = await this.require(publicLots, id);
-    return { id, record, supplier: record.supplier && (await this.nameOf(record.supplier)) };
+    const names = await Promise.all(record.suppliers.map((it) => this.nameOf(it)));
+    return { record, supplier: names.join(", ") || undefined };
   }
 
   private certificates(own: readonly Id<"cert">[], lots: readonly DisclosedLot[]) {

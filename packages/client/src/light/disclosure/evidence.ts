@@ -9,7 +9,9 @@ import {
   channelLink,
   channels,
   type DisclosureSubject,
-  jobPeriods,
+  assemblyFlags,
+  unitCertificates,
+  unitDetails,
   ledgerHead,
   numberOfKey,
   participants,
@@ -19,7 +21,7 @@ import {
   publicUnits,
   type Recall,
   recallCounts,
-  recalledParts,
+  recallBacklog,
   recallMarks,
   recalls,
   remedies,
@@ -29,14 +31,13 @@ import {
   versions,
 } from "@touchmark/state";
 import { InputError } from "../../errors.ts";
-import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
+import type { ProvenReader } from "../authenticity.ts";
 import { PORTABLE_CRYPTO } from "../light-client.ts";
 import { NodePassportSource } from "../passport-source.ts";
 import { fetchSetChanges } from "../set-changes.ts";
 import type { LightCrypto } from "../trusted-set.ts";
-import { readContents } from "./contents.ts";
+import { type DisclosedContents, readContents } from "./contents.ts";
 import { decodeEntry, type ExcerptNode, proveReads } from "./excerpts.ts";
-import { type Finding, resultOf, unitFindings } from "./findings.ts";
 import {
   DISCLOSED_EVENTS_MAX,
   DISCLOSED_TITLE_BYTES_MAX,
@@ -66,57 +67,34 @@ export interface PreparedDisclosure {
 const DISCLOSABLE: ReadonlySet<number | undefined> = new Set(
   [
     ...[ledgerHead, versions, channelLink, participants],
-    ...[publicUnits, publicJobs, publicLots, publicSeals, sealSlots],
-    ...[certificates, standards, accreditations],
-    ...[recalls, recallCounts, recallMarks, recalledParts, remedies, jobPeriods],
+    ...[publicUnits, unitDetails, assemblyFlags, publicJobs, publicLots, publicSeals, sealSlots],
+    ...[certificates, unitCertificates, standards, accreditations],
+    ...[recalls, recallCounts, recallMarks, recallBacklog, remedies],
   ].map((it) => it.number),
 );
 
-/** Includes the recalls that are withdrawn or do not cover the subject. Only their records can prove that. */
+/** Includes a withdrawn recall whose mark has not been removed yet. */
 export function revealedRecalls({ entries }: StateExcerpt): readonly Recall[] {
   return entries.flatMap(({ key, value }) =>
     numberOfKey(key) === recalls.number && value !== undefined ? [decodeEntry(recalls, value)] : [],
   );
 }
 
-function listsOtherUnits({ source }: Recall, subject: DisclosureSubject): boolean {
-  return source.kind === "units" && source.ids.some((it) => !equalBytes(it, subject.id));
-}
-
-function requireDisclosable({ excerpt, thread, include }: Evidence, subject: DisclosureSubject): void {
+function requireDisclosable({ excerpt, thread, include }: Evidence, { record }: DisclosedContents): void {
   assert(
     excerpt.entries.every((it) => DISCLOSABLE.has(numberOfKey(it.key))),
     "a disclosure has only entries of the listed keyspaces",
   );
-  if (!include.includes("units") && revealedRecalls(excerpt).some((it) => listsOtherUnits(it, subject)))
+  if (include.length > 0 && (record.kind !== "unit" || record.value.passport !== "open"))
     throw new InputError(
-      `a recall of this ${subject.kind} lists the ids of other units`,
-      "A disclosure cannot leave out a recall. Include units to reveal those ids.",
+      `only a unit with an open passport can reveal its ${include.join(" and ")}`,
+      "Disclose the record without them.",
     );
   if (thread.length > DISCLOSED_EVENTS_MAX)
     throw new InputError(
       `the unit has ${thread.length} events, and a disclosure holds at most ${DISCLOSED_EVENTS_MAX}`,
       "Disclose its certificates instead.",
     );
-}
-
-/** A report lists the omitted records, but its reader would still be misled by a good result. */
-async function requireNoHiddenDefect(
-  channel: NodePassportSource,
-  subject: DisclosureSubject,
-  shown: readonly Finding[],
-): Promise<void> {
-  const isSound = (findings: readonly Finding[]) => ["vouched", "unverified"].includes(resultOf(findings));
-  if (!isSound(shown)) return;
-  const all =
-    subject.kind === "unit"
-      ? unitFindings(await verifyAuthenticity(channel, { unit: subject.id }))
-      : (await readInChannel(channel, channel, subject, ["materials"])).findings;
-  if (isSound(all)) return;
-  throw new InputError(
-    `the disclosure would hide that the ${subject.kind}'s result is "${resultOf(all)}"`,
-    "The cause is a lot or another unit. Include materials or units to reveal it.",
-  );
 }
 
 function readInChannel(
@@ -169,8 +147,7 @@ export async function prepareDisclosure(
     readInChannel(source, state, subject, include),
   );
   const evidence = { include, title, excerpt, thread: contents.thread ?? [] };
-  requireDisclosable(evidence, subject);
-  await requireNoHiddenDefect(source, subject, contents.findings);
+  requireDisclosable(evidence, contents);
   const { chain } = main.light;
   const proven = await proveReads(main, (state) =>
     verifyEvidence({ chain, read: state.read }, { channel: id, subject }, evidence, crypto),

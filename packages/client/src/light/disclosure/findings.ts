@@ -20,16 +20,16 @@ export function unitFindings({ reasons }: Authenticity): readonly Finding[] {
   return reasons.filter((it) => it.code !== "NOT_PROVEN").map(({ result, message }) => ({ result, message }));
 }
 
-export function lotFindings(lots: readonly PublicLot[], recalls: readonly OpenRecall[]): readonly Finding[] {
+export function lotFindings(lot: PublicLot, marks: readonly OpenRecall[]): readonly Finding[] {
   const blocked: Finding = {
     result: "blocked material",
     message: "The certifier blocked this lot, or a lot that it came from.",
   };
   return [
-    ...recalls.map(
+    ...marks.filter((it) => !it.record.isBlock).map(
       ({ record }): Finding => ({ result: "recalled", message: `The lot is recalled. (${record.reason})` }),
     ),
-    ...(lots.some((it) => it.isBlocked) ? [blocked] : []),
+    ...(lot.isBlocked || marks.some((it) => it.record.isBlock) ? [blocked] : []),
   ];
 }
 

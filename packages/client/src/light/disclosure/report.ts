@@ -1,17 +1,11 @@
 /** N-483: a disclosure in words. Its author's confirmation, the CLI and the passport page all show this report. */
 import { bytesToHex, idToText, type Nanos, toBech32m } from "@touchmark/core";
-import type {
-  Certificate,
-  CertificateSubject,
-  DisclosureSubject,
-  PublicLot,
-  PublicUnit,
-} from "@touchmark/state";
+import { type Certificate, type CertificateSubject, type DisclosureSubject, isEventName, type PublicLot, type PublicUnit } from "@touchmark/state";
 import { formatMeasurement } from "../../text/measurements.ts";
+import { timeToText } from "../../text/time-text.ts";
 import { shortId, shortIdText } from "../../text/short-id.ts";
 import type { DisclosedCertificate, DisclosedContents } from "./contents.ts";
 import { type DisclosureResult, type Finding, resultOf } from "./findings.ts";
-import { omissionsOf } from "./omissions.ts";
 import type { Organisation, VerifiedDisclosure } from "./verification.ts";
 
 export type ReportRow = readonly [label: string, value: string | Nanos];
@@ -75,15 +69,13 @@ function unitRows(
   return [
     ["Serial number", unit.serial],
     ["Maker", producer],
-    ["Made", thread?.[0]?.time],
+    ["Made", thread?.[0]?.time ?? timeToText(unit.madeOn).slice(0, "YYYY-MM-DD".length)],
     ["Inspection", QUALITY[unit.quality]],
     ["Latest verdict", unit.isVerdictStated ? "The inspector's statement" : undefined],
     ["Status", unit.status],
     ["Reported", unit.flag === "none" ? undefined : unit.flag],
     ["Best before", unit.bestBefore],
-    ["Installed in the slot", unit.slot],
-    ["Slots with parts", unit.children.map((it) => it.slot).join(", ") || undefined],
-    ["Fingerprints", countOf(unit.fingerprints)],
+    ["Passport", unit.passport],
   ];
 }
 
@@ -93,9 +85,7 @@ function lotRows(lot: PublicLot, supplier: string | undefined): readonly Optiona
     ["Supplier", supplier],
     ["Produced", lot.producedAt],
     ["Best before", lot.bestBefore],
-    ["Certified programme", lot.programme && "Yes"],
     ["Recycled content", lot.recycledBps === undefined ? undefined : `${lot.recycledBps / 100}%`],
-    ["Source lots", countOf(lot.parents)],
     ["Failed certificates", countOf(lot.findings)],
     ["Blocked", lot.isBlocked ? "Yes" : undefined],
   ];
@@ -127,9 +117,7 @@ function subjectSection(disclosure: VerifiedDisclosure): ReportSection {
   const { contents, choices } = disclosure;
   const { record, recalls } = contents;
   const title: OptionalRow = ["Title (not verified)", choices?.title];
-  const { lots, units, recycledUnits } = omissionsOf(contents);
-  const none = lots || units || recycledUnits ? "None in the disclosed records" : "None";
-  const recalled: OptionalRow = ["Open recalls", recalls && (countOf(recalls) ?? none)];
+  const recalled: OptionalRow = ["Open recalls", recalls && (countOf(recalls) ?? "None")];
   const id: OptionalRow = ["Id in the channel", idTextOf(disclosure.subject)];
   if (record.kind === "unit")
     return section("Unit", title, ...unitRows(record.value, contents), recalled, id);
@@ -158,7 +146,7 @@ function relatedSections(contents: DisclosedContents): readonly ReportSection[] 
     ),
     ...certificates.map((it) => section("Certificate", ...certificateRows(it.record, it))),
     ...materials.map((it) => section("Source lot", ...lotRows(it.record, it.supplier))),
-    ...units.map((it) => section("Related unit", ...unitRows(it, {}))),
+    ...units.map((it) => section("Part", ...unitRows(it, {}))),
   ];
 }
 
@@ -187,14 +175,14 @@ function warningsOf({ channel: { closure }, isSuperseded, contents }: VerifiedDi
     isSuperseded === true && "The channel has since published a later state of this record.",
     record.kind === "unit" && record.value.quality === "FAIL" && "This unit failed its inspection.",
     record.kind !== "certificate" && hasFailed && "A certificate has the verdict FAIL.",
-    omissionsOf(contents).lots &&
-      "The result does not cover the source lots. They are not disclosed, and could be blocked or recalled.",
+    contents.isSpreading === true && "A recall was still spreading in the channel, and may have reached this record since.",
   ].filter((it) => it !== false);
 }
 
 function notChecked({ contents, choices, vouchers, isSuperseded }: VerifiedDisclosure): readonly string[] {
-  const { record, producer } = contents;
-  const omitted = omissionsOf(contents);
+  const { record, producer, thread, materials, units = [], partCount } = contents;
+  // Nobody signs the author's choices, so the proven records decide what counts as left out.
+  const hasAllInspections = thread?.every((it) => !isEventName(it.kind, "job.inspected") || it.disclosed !== undefined);
   const isUnit = record.kind === "unit";
   return [
     "Anything that happened in the channel later, such as a recall or a theft report",
@@ -205,11 +193,9 @@ function notChecked({ contents, choices, vouchers, isSuperseded }: VerifiedDiscl
       `Whether the named ${isUnit ? "maker" : "supplier"} agrees, because it is not one of the signers`,
     isUnit && "Presence: anyone can copy a link or a file for a fake item",
     isUnit && "The design, which is private",
-    omitted.inspections && "Earlier inspection results and all measurements, which are not disclosed",
-    omitted.lots &&
-      "The lots that it was made from, which are not disclosed and could be blocked or recalled",
-    omitted.units && "Its parts and its assembly, which are not disclosed and could be stolen or recalled",
-    omitted.recycledUnits && "The units that its material was recycled from, which could be recalled",
+    isUnit && hasAllInspections !== true && "Earlier inspection results and all measurements, which are not disclosed",
+    isUnit && materials === undefined && "The lots that it was made from, apart from their recalls and blocks",
+    isUnit && units.length !== partCount && "Its parts, apart from their recalls, seals and theft reports",
   ].filter((it) => it !== false);
 }
 

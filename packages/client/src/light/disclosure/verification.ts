@@ -240,7 +240,7 @@ const NO_EVIDENCE: Finding = {
 async function contentsOfRecord({ subject, value, height, at }: Disclosure): Promise<DisclosedContents> {
   if (subject.kind === "lot") {
     const lot = decodeEntry(publicLots, value);
-    return { record: { kind: "lot", value: lot }, findings: [...lotFindings([lot], []), NO_EVIDENCE] };
+    return { record: { kind: "lot", value: lot }, findings: [...lotFindings(lot, []), NO_EVIDENCE] };
   }
   if (subject.kind === "certificate") {
     const certificate = decodeEntry(certificates, value);

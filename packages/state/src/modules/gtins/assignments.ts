@@ -1,9 +1,10 @@
 /** Assigning GTINs to units and lots (GT-5), and removing wrong assignments (GT-7). */
 import { type Id, list, tuple } from "@touchmark/core";
-import { requireActing } from "../../engine/checks.ts";
+import { includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
+import { isListedId } from "../../records/designs.ts";
 import { JOB_UNITS_MAX } from "../../records/fabrication.ts";
 import {
   batchFields,
@@ -11,7 +12,9 @@ import {
   type GtinOrigin,
   gs1Text,
   gtinLots,
+  gtinProducts,
   gtinSchema,
+  PRODUCT_VERSIONS_MAX,
   gtinUnits,
   isGtinValid,
   lotGtins,
@@ -71,6 +74,13 @@ function clearInvalidLotGtin(ctx: Context, lot: Id<"lot"> | undefined, code: Ref
   removeLotGtin(ctx, lot);
 }
 
+/** GT-8: only a version's first unit changes the entry, so it counts nothing. */
+function addToProduct(ctx: Context, key: { brand: Id<"acct">; gtin: string }, version: Id<"vers">): void {
+  const versions = ctx.get(gtinProducts, key) ?? [];
+  if (!includesId(versions, version) && isListedId(ctx, version))
+    ctx.put(gtinProducts, key, [version, ...versions].slice(0, PRODUCT_VERSIONS_MAX));
+}
+
 export const assignUnits = operation({
   name: "gtin.assignUnits",
   number: 2110,
@@ -91,6 +101,7 @@ export const assignUnits = operation({
       clearInvalidUnitGtin(ctx, ctx.get(gtinUnits, { gtin, serial }), "GTIN_TAKEN");
       ctx.put(unitGtins, unit, { gtin, serial, ...origin });
       ctx.put(gtinUnits, { gtin, serial }, unit);
+      addToProduct(ctx, { brand: origin.brand, gtin }, record.version);
       emitUnitEvent(ctx, gtinAssigned, { unit, gtin, serial, brand: origin.brand });
     }
   },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { gtinLots, isGs1Text, normalizeGtin, unitGtins } from "../../../src/records/gtins.ts";
+import { gtinLots, gtinProducts, isGs1Text, normalizeGtin, unitGtins } from "../../../src/records/gtins.ts";
 import { gtinViolations } from "../../invariants/gtins.ts";
 import { dropRoles } from "../../refusals/cases.ts";
 import { eventsOf } from "../../support/ledger.ts";
@@ -138,4 +138,14 @@ test("GT-7 only the brand can remove a GTIN, which frees the serial number", () 
   it.mustSend("Cy", op);
   expect(it.scan()).toBeUndefined();
   expect(it.labelledUnit()).toEqual(it.scan());
+});
+
+test.each(["open", "private"] as const)("GT-8 a GTIN's product names a version once, unless it is private: %s", (policy) => {
+  const it = new GtinFixture();
+  const made = it.made(2);
+  it.plantVersion({ policy });
+  it.mustSend("Cy", it.authorizeOp("Mia"));
+  it.mustSend("Mia", ...made.map((unit, at) => it.assignOp(unit, `${at}`)));
+  const product = it.view.get(gtinProducts, { brand: it.ledger.id("Cy"), gtin: GTIN });
+  expect(product).toEqual(policy === "open" ? [it.version] : undefined);
 });

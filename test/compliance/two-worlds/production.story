@@ -1,0 +1,107 @@
+Mia's production in two worlds. The first has a where the text has <a~b>, and the second has b
+
+when | who     | action | result
+# The same in both worlds. Nova is a customer, and Max is a rival.
++1 s | Reg     | participant.admit key=key(Nova) digest=digest(Nova) country=DE
+                 ... proof=possession(participant, Nova, digest(Nova), profile(none, DE), Reg) -> acct Nova
+=    | Reg     | participant.grant participant=Mia role=designer
+     | and     | participant.grant participant=Moe role=supplier
+     | and     | gtin.confirmPrefix prefix="9521234" holder=Mia predecessors=[]
+=    | Std     | standard.publish code="ISO 9001" version=2015 digest=digest(text) auditMaxAge=180 d -> stnd iso
+=    | Ada     | pay.transfer to=Mia currency=EUR amount=50000
+     | and     | design.claim claim=claim(Ada, bracket, salt)
+=    | Mia     | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(printer)
+                 ... proof=possession(machine, printer, Mia) -> mach printer
+     | and     | machine.register type=instrument model=CMM serial=A2 site="" region="" tags=[] key=key(gauge)
+                 ... proof=possession(machine, gauge, Mia) -> mach gauge
+     | and     | design.claim claim=claim(Mia, <valve~pump>, secret salt)
++1 s | clock   | waits | nothing
++1 s | Std     | accreditation.grant standard=iso holder=Aud office=auditor until=@900 d
+     | and     | accreditation.grant standard=iso holder=Otto office=lab until=@900 d
+=    | Aud     | machine.calibrate machine=gauge standard=iso until=@365 d digest=digest(report)
+=    | Ada     | design.register contentDigest=digest(bracket) salt=digest(salt) mediaType=model/3mf metaDigest=digest(meta)
+                 ... requiredSteps=[] policy=open termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ada bps=10000}]
+                 ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100 materials=[{class=PA12 unit=mg min=1 max=90}]
+                 ... characteristics=[{code=D1 nominal=100 lower=95 upper=105 unit=um}] -> dsgn brackets, vers bracket
+
+# A private design, and an offer that only businesses may read.
++1 s | Mia     | design.register contentDigest=digest(<valve~pump>) salt=digest(secret salt) mediaType=model/3mf
+                 ... metaDigest=digest(<valve~pump>) requiredSteps=[] policy=private termsCode=TM-1 termsDigest=digest(terms)
+                 ... authors=[{payee=Mia bps=10000}] parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=<71~72>
+                 ... materials=[] characteristics=[{code=D1 nominal=<500~501> lower=490 upper=510 unit=um}] -> dsgn secrets, vers secret
+=    | Mia     | offer.publish unitPrice=<901~902> leadTime=30 d qty=9 firm=no until=@20 d machineModel=P400 region=""
+                 ... agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
+                 ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
+                 ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
+                 ... jurisdiction=DE market=EU} -> offr offer
+
+# Suppliers. Mia holds Sue's faulty lot only in the first world.
++1 s | <Sue~Moe> | lot.register class=PA12 unit=mg quantity=<1000~2000> producedAt=@0 s digest=digest(sheet) -> lot powder
+=    | Sue     | lot.register class=PA12 unit=mg quantity=500 producedAt=@0 s digest=digest(sheet) -> lot faulty
++1 s | <Sue~Moe> | lot.offer lot=powder to=Mia price={currency=EUR amount=<310~320>} until=@9 d
+=    | Sue     | lot.offer lot=faulty to=<Mia~Moe> until=@9 d
+=    | Mia     | lot.accept lot=powder quantity=<1000~2000> price={currency=EUR amount=<310~320>}
+=    | <Mia~Moe> | lot.accept lot=faulty quantity=500
+=    | Mia     | lot.split lot=powder quantities=[<100~150>] -> lot spare
++1 s | Mia     | gtin.assignLot lot=spare gtin="09521234000020" batch=<B-1~B-2>
+=    | Otto    | certificate.issue subject={lot id=spare} standard=iso verdict=<PASS~FAIL> values=[] digest=digest(report)
+
+# Stock. The labels of the units "open" and "restricted" reach the customer and the rival.
++1 s | Mia     | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=<50~60>}] qty=<2~3>
+                 ... settingsDigest=digest(settings) dueBy=@30 d -> job openJob
+=    | Mia     | job.open purpose={stock version=bracket} machine=printer lots=[{lot=<powder~spare> quantity=50}] qty=<2~4>
+                 ... settingsDigest=digest(<fine~coarse>) dueBy=@30 d passport=restricted -> job restrictedJob
+=    | Mia     | job.open purpose={stock version=secret} machine=printer lots=[] qty=<1~7>
+                 ... settingsDigest=digest(settings) dueBy=@30 d -> job secretJob
++1 s | printer | job.start job=openJob content=digest(bracket)
+     | and     | job.start job=restrictedJob content=digest(bracket)
+     | and     | job.start job=secretJob content=digest(<valve~pump>)
+=    | printer | job.produce job=openJob units=[{serial=B-1 fingerprints=[]}, {serial=B-2 fingerprints=[]}<~, {serial=B-3 fingerprints=[]}>]
+                 ... scrap=<0~1> consumed=[{lot=powder quantity=<20~40>}] -> unit open, unit sibling
+=    | printer | job.produce job=restrictedJob units=[{serial=R-1 fingerprints=[]}] scrap=<1~0>
+                 ... consumed=[{lot=<powder~spare> quantity=10}] -> unit restricted
+=    | printer | job.produce job=secretJob units=[{serial=<S-1~S-2> fingerprints=[]}] scrap=0 consumed=[] -> unit part
++1 s | Mia     | job.inspect unit=open instrument=gauge values=[{code=D1 value=100}] digest=digest(sheet)
+     | and     | job.inspect unit=sibling instrument=gauge values=[{code=D1 value=<99~120>}] digest=digest(sheet) <~defect=Cracked>
+     | and     | job.inspect unit=restricted instrument=gauge values=[{code=D1 value=<96~104>}] digest=digest(sheet)
+     | and     | gtin.assignUnits gtin="09521234000013" units=[{unit=open serial=B-1}, {unit=sibling serial=<B-2~B-3>}]
+     | and     | unit.install unit=part into=restricted slot=<valve~pump>
+     | and     | job.close job=openJob
+=    | Mia     | <job.close job=secretJob~lot.split lot=powder quantities=[1]>
+=    | SealIss | seal.provision uid=uid(lid) chip=chip(lid) response=attestation(lid, SealIss) -> seal lid
++1 s | Mia     | seal.bind seal=lid unit=sibling slot=<lid~base> response=binding(lid, lid, sibling, <lid~base>)
+
+# Customers.
+=    | Mia     | unit.offer unit=open what=both to=Nova until=@9 d
+     | and     | gtin.authorize gtin="09521234000013" manufacturer=<Moe~Otto>
+     | and     | licence.grant subject={version id=secret} grantee=<Moe~Otto> quota=<5~6> scrap=0 tests=0 until=@300 d
+=    | Nova    | unit.accept unit=open what=both
+=    | <Cy~Ben> | order.place maker=Mia unitPrice=<4100~4200> acceptBy=@9 d dueAt=@30 d
+                 ... agreement={version=bracket currency=EUR qty=1 inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
+                 ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
+                 ... activation=maker bond=500 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
+                 ... jurisdiction=DE market=EU} -> ordr order
++1 s | Mia     | order.accept order=order
+     | and     | job.open purpose={order order=order} machine=printer lots=[{lot=<faulty~powder> quantity=10}] qty=1
+                 ... settingsDigest=digest(settings) dueBy=@30 d -> job orderJob
++1 s | printer | job.start job=orderJob content=digest(bracket)
+     | and     | job.produce job=orderJob units=[{serial=O-1 fingerprints=[]}] scrap=0
+                 ... consumed=[{lot=<faulty~powder> quantity=10}] -> unit ordered
++1 s | Mia     | order.ship order=order
+=    | <Cy~Ben> | unit.accept unit=ordered what=custody
+=    | <Cy~Ben> | order.confirm order=order
+
+# The notices are the same, but the recalls reach different companies and quantities.
++1 s | Sue     | recall.open source={lot id=faulty} reason="Damp powder" certificates=[] -> rcll damp
+=    | Mia     | recall.open source={job id=openJob} reason="Weak layers" certificates=[] -> rcll weak
++1 s | clock   | waits | nothing
++1 s | clock   | waits | nothing
++1 s | clock   | waits | nothing
+
+# The rival probes with transactions, and reads their results later.
++1 s | Max     | gtin.assignUnits gtin="09521234000013" units=[{unit=open serial=B-2}] | REFUSED
+=    | Max     | unit.accept unit=restricted what=both | REFUSED
+=    | Max     | lot.accept lot=powder quantity=1000 | REFUSED
+=    | Max     | job.close job=openJob | REFUSED
+=    | Max     | offer.take offer=offer qty=10 | REFUSED
++1 s | Ada     | pay.transfer to=Max currency=EUR amount=1
