@@ -28,7 +28,6 @@ import {
   type StateView,
   storageLimits,
   storageUsage,
-  unitDetails,
   unitSerials,
 } from "@touchmark/state";
 
@@ -83,10 +82,7 @@ const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
   rule(jobAcknowledgements, (it, job) => canReadExisting(it, jobs, job)),
   // `job.produce` needs the lots of a job, and no index leads from a lot to its jobs.
   rule(lots, ({ owner }, _, lot) => lot !== undefined && isSame(lot.owner, owner) && lot.reserved > 0),
-  rule(
-    unitSerials,
-    (it, { maker }, unit) => isSame(maker, it.owner) || (unit !== undefined && canReadExisting(it, unitDetails, unit)),
-  ),
+  rule(unitSerials, ({ owner }, key) => isSame(key.maker, owner)),
   rule(licences, (it, _, licence) => isOwn(it, licence?.machine ?? it.id, licence?.grantee)),
   rule(files, (it, _, file) => file?.attachedTo !== undefined || isOwnFile(it, file)),
   rule(fileCustody, (it, file) => canReadExisting(it, files, file)),

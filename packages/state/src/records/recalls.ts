@@ -73,13 +73,13 @@ export const recalls = entity(keyspace("recalls", 220, recallId, recall, "public
   linkIndex: 26,
 });
 
-export const recallSources = keyspace("recallSources", 700, recallId, recallSource, {
+export const recallSources = keyspace("recallSources", 710, recallId, recallSource, {
   who: "The recall's issuer",
   includes: (member, { key }) => isAmong(member, [member.state.get(recalls, key)?.issuer]),
 });
 
 /** RC-15: the recall that spreads the block of each blocked lot. */
-export const lotBlocks = keyspace("lotBlocks", 701, lotId, recallId, "label");
+export const lotBlocks = keyspace("lotBlocks", 711, lotId, recallId, "label");
 
 export const recallSubject = variant({
   version: [1, { id: versionId }],
@@ -132,7 +132,7 @@ export const recallMarkIndexes = keyspace(
 /** RC-12: present while any marks have yet to be added or removed. It has no size, which would count production. */
 export const recallBacklog = keyspace(
   "recallBacklog",
-  702,
+  712,
   SINGLETON_SCHEMA,
   tuple({ since: Nanos.schema }),
   "public",

@@ -124,7 +124,7 @@ const details = tuple({
   parts: list(tuple({ unit: optional(unitId), slot: slotName }), 0, CHILDREN_MAX),
 });
 export type UnitDetails = ValueOf<typeof details>;
-export const unitDetails = keyspace("unitDetails", 730, unitId, details, passportReaders);
+export const unitDetails = keyspace("unitDetails", 734, unitId, details, passportReaders);
 
 const unit = tuple({
   ...detailFields,
