@@ -58,6 +58,7 @@ const PARTIES = {
   jobs: "mia",
   units: "cy",
   seals: "cy",
+  services: "mia",
   contracts: "cy",
 };
 const PUBLIC_LISTS = [
@@ -70,7 +71,6 @@ const PUBLIC_LISTS = [
   "versions",
   "kits",
   "rate-cards",
-  "services",
   "recalls",
   "channels",
 ];

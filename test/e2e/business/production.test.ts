@@ -79,7 +79,7 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
   await run("unit seal activate --order Hub --as ivo");
   await run("order ship Hub --as mia");
   await run("order receive Hub --as cy");
-  expect(await run("unit verify HUB-2")).toMatch(/^RECORDS VERIFIED.*design +Hub\nmaker +mia\n/s);
+  expect(await run("unit verify HUB-2 --as mia")).toMatch(/^RECORDS VERIFIED.*design +Hub\nmaker +mia\n/s);
   expect(await run("unit show HUB-2 --as cy")).toMatch(/^owner +cy$/m);
 });
 
@@ -94,8 +94,8 @@ test("a job whose result was never printed is not opened twice", async () => {
 test("a serial number that two makers use needs --maker", async () => {
   await run("production job start Pin --stock --as mia");
   await run("production job finish Pin --as mia");
-  expect(await errorOf("unit verify PIN-1")).toMatch(/AMBIGUOUS.*maker mia.*maker max/s);
-  expect(await errorOf("unit verify PIN-1 --maker max")).toMatch(/^NO SEAL.*^maker +max$/ms);
+  expect(await errorOf("unit verify PIN-1 --as cy")).toContain("NOT_FOUND");
+  expect(await errorOf("unit verify PIN-1 --maker max --as max")).toMatch(/^NO SEAL.*^maker +max$/ms);
 });
 
 test("a scan that the ledger refuses for the sender is not a result about the item", async () => {

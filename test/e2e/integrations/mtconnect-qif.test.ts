@@ -102,7 +102,7 @@ if (hasData)
       "production job finish Cover --as mia",
       inspect,
       inspect,
-      "unit show COVER-20",
+      "unit show COVER-20 --as mia",
     );
     expect(output).toMatch(/Recorded 20 inspections: 19 passed and 1 failed.*already recorded/s);
     expect(output).toMatch(/failed because +Flatness 1 0.078mm \(0mm to 0.05mm\)/);
@@ -183,7 +183,7 @@ test("a data item feeds a meter, and a malformed line is kept without losing the
     { file: "hours.txt", meters: [{ unit, key: "spindle-meter", values }] },
   ]);
   await touchmark(`production gateway ${flags} --until-done`);
-  expect(await touchmark("service meter show SPINDLE-1")).toMatch(/hours.*\b7\b/);
+  expect(await touchmark("service meter show SPINDLE-1 --as mia")).toMatch(/hours.*\b7\b/);
   expect(await touchmark("production gateway status --config hours.yaml")).toMatch(
     /hours.txt:1: expected a timestamp.*\n +yesterday\|Spindle_Time\|1/,
   );

@@ -3,7 +3,6 @@
 import {
   type AuthenticitySubject,
   parseSubject,
-  unlessDenied,
   unlessRestricted,
   verifyAuthenticity,
 } from "@touchmark/client/light";
@@ -40,6 +39,7 @@ import {
 } from "./authenticity-output.ts";
 import { confidentialValues } from "../files/confidential.ts";
 import { ThreadFormatter } from "./thread-formatter.ts";
+import { ignoreDenial } from "@touchmark/client";
 
 async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
   if (text.startsWith("seal1")) return { seal: (await resolveSeal(cli.client, text)).id };
@@ -100,7 +100,7 @@ const showCommand = command("unit show <unit>", {
   flags: [makerOption()],
 }).onRead(async (cli, text: string, flags: UnitFlags) => {
   const { id, record } = await findUnit(cli, text, flags);
-  const full = await unlessDenied(cli.client.get(units, id));
+  const full = await cli.client.get(units, id).catch(ignoreDenial);
   const details = full ? undefined : await unlessRestricted(record, cli.client.get(unitDetails, id));
   const authenticity = await verifyAuthenticity(cli.client.light, { unit: id });
   const { height } = authenticity;
@@ -125,7 +125,7 @@ const showCommand = command("unit show <unit>", {
 const verifyCommand = command("unit verify <unit>", {
   summary: "Verify a unit's records",
   details:
-    "Checks its seals, flags, parts and material against a genesis (see --trust). Takes a serial number, a unit id or a seal id, and needs no key. It does not check the item itself, as `unit seal scan` does. Exits with code 11 unless the records are sound and the unit has an active seal. For a channel's unit, pass the id or the .json proof file of its disclosure.",
+    "Checks its seals, flags, parts and material against a genesis (see --trust). A unit id or a seal id needs no key. The unit's parties can also give its serial number. It does not check the item itself, as `unit seal scan` does. Exits with code 11 unless the records are sound and the unit has an active seal. For a channel's unit, pass the id or the .json proof file of its disclosure.",
   examples: ["unit verify WHEEL-HUB-1", "unit verify WHEEL-HUB-1 --maker mia --trust genesis.json"],
   flags: [makerOption()],
 }).onSession(async (session, text: string, flags: UnitFlags) => {

@@ -172,4 +172,4 @@ export {
 } from "./usage.ts";
 export { readVerifiedEvents, type VerifiedFeedOptions } from "./verified-events.ts";
 export { WEB_CONFIG_PATH, type WebConfig, webConfig } from "./web-config.ts";
-export { readUnitLinks, unlessDenied, unlessRestricted } from "./unit-access.ts";
+export { readUnitLinks, unlessRestricted } from "./unit-access.ts";

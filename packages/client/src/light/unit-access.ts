@@ -1,19 +1,11 @@
 /** U-23: reads of a unit that only some callers may make. */
 import type { Id } from "@touchmark/core";
 import { type Keyspace, type PublicUnit, type UnitDetails, units } from "@touchmark/state";
-
-/** Undefined if the node denies the read. A denial is only the node's word. */
-export function unlessDenied<T>(read: Promise<T>): Promise<T | undefined> {
-  return read.catch((error: unknown) => {
-    const code = error instanceof Error && "code" in error ? error.code : undefined;
-    if (code === "SIGN_IN_REQUIRED" || code === "ACCESS_DENIED") return undefined;
-    throw error;
-  });
-}
+import { ignoreDenial } from "../errors.ts";
 
 /** Accepts a denial only if the proven record says that the passport is restricted. */
 export function unlessRestricted<T>({ passport }: PublicUnit, read: Promise<T>): Promise<T | undefined> {
-  return passport === "restricted" ? unlessDenied(read) : read;
+  return passport === "restricted" ? read.catch(ignoreDenial) : read;
 }
 
 /** A unit's holders get its assembly and every part. Other callers get the parts that its details show. */
@@ -22,7 +14,7 @@ export async function readUnitLinks(
   id: Id<"unit">,
   details: Pick<UnitDetails, "parts">,
 ) {
-  const full = await unlessDenied(source.get(units, id));
+  const full = await source.get(units, id).catch(ignoreDenial);
   return { parent: full?.parent, parts: shownParts(full?.children ?? details.parts) };
 }
 

@@ -1,9 +1,9 @@
 /** Finds the records that a name or an id prefix refers to. */
 
 import { NAMES_MAX, type NamesResponse } from "@touchmark/api";
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, toId } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import { listAudienceOf, lots, programmes, routeOf, type StateView } from "@touchmark/state";
+import { listAudienceOf, lots, programmes, routeOf, type StateView, unitDetails } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
@@ -86,8 +86,7 @@ export async function findNames(
 ): Promise<NamesResponse> {
   const kind = entity.idKind;
   const isPrefix = new RegExp(`^${kind}1[02-9ac-hj-np-z]+$`).test(text);
-  // U-21: anyone may look up a unit by its serial number, but not list units by prefix.
-  const seesAll = viewer.canSeeAll(entity.visibility) || (kind === "unit" && !isPrefix);
+  const seesAll = viewer.canSeeAll(entity.visibility);
   if (!seesAll && listAudienceOf(entity.visibility) !== "public" && viewer.participant === undefined && !viewer.isMachineOn(routeOf(entity)))
     throw viewer.denial();
   const { ranges, test } = matching(kind, text, isPrefix);
@@ -111,6 +110,8 @@ export async function findNames(
   );
   const isVisible = (row: Row) => {
     const id = storedId(kind, textIn(row, "id"));
+    // U-23: a serial number is guessable, so only a party may exchange it for the id on the label.
+    if (kind === "unit" && viewer.isPartyTo(unitDetails, toId("unit", id), undefined)) return true;
     return seesAll || viewer.canList(entity, id, state.get(entity, id));
   };
   const by = (column: string, a: Row, b: Row) => numberIn(b, column) - numberIn(a, column);

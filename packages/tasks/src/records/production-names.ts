@@ -62,7 +62,7 @@ async function replaceDigitalLink(client: TaskClient, text: string): Promise<str
   }
 }
 
-/** Finds a unit by id, id prefix, serial number or GTIN. It reads only public records, so it needs no key. */
+/** Finds a unit by id, id prefix, serial number or GTIN. In members mode, only a party can do without the full id. */
 export async function resolveUnit(
   client: TaskClient,
   text: string,

@@ -1,8 +1,8 @@
 /** Meter devices and their readings. See docs/guide/how-to/maintenance.md. */
 
-import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { type FieldsOf, InputError, ignoreDenial, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { FAULT_TEXT, type Usage, unlessDenied, unlessRestricted } from "@touchmark/client/light";
+import { FAULT_TEXT, type Usage, unlessRestricted } from "@touchmark/client/light";
 import { formatTotals, timeToText } from "@touchmark/client/text";
 import { fromJson, hexToBytes, type Id, idToText, isRejection, portableHasher, tuple } from "@touchmark/core";
 import {
@@ -188,7 +188,7 @@ export async function signReadingNow(
 export async function checkedReading(client: TaskClient, reading: SignedReading): Promise<Op> {
   const { unit, at, values } = reading;
   // Anyone may relay a reading, even without access to the unit's usage.
-  const device = await unlessDenied(requireDevice(client, unit));
+  const device = await requireDevice(client, unit).catch(ignoreDenial);
   if (device === undefined) return op("meter.submit", reading);
   const isLower = device.meters.some((last) =>
     values.some((it) => it.meter === last.meter && it.value < last.value),
@@ -241,7 +241,7 @@ export const relayReadings = task({
     for (const [done, reading] of readings.toSorted((a, b) => Number(a.at - b.at)).entries()) {
       client.progress({ message: "Submitting readings", done, total: readings.length });
       const step = `${idToText("unit", reading.unit)} ${reading.at}`;
-      const last = (await unlessDenied(client.get(unitUsage, reading.unit)))?.device?.at;
+      const last = (await client.get(unitUsage, reading.unit).catch(ignoreDenial))?.device?.at;
       const isOld = last !== undefined && reading.at <= last;
       if (submitted.has(step) || (isOld && !(await run.isSigned(step)))) continue;
       await run.submit(step, () => checkedReading(client, reading));

@@ -1,6 +1,6 @@
 /** Service plans, authorisations, service records and damage reports. */
 
-import { InputError, op } from "@touchmark/client";
+import { InputError, ignoreDenial, op } from "@touchmark/client";
 import { parseTolerances } from "@touchmark/client/files";
 import { durationInWords, formatMeasurement } from "@touchmark/client/text";
 import { durationFromText, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
@@ -40,7 +40,7 @@ import {
   type SignedReading,
   signReadingNow,
 } from "./meters.ts";
-import { NodePassportSource, threadEvents, unlessDenied } from "@touchmark/client/light";
+import { NodePassportSource, threadEvents } from "@touchmark/client/light";
 
 /** Parses `temperature=2C..8C`. */
 function parseCondition(text: string): ServicePlan["conditions"][number] {
@@ -364,6 +364,6 @@ export async function readServiceHistory(client: TaskClient, unit: Id<"unit">, l
   const items: Found<"srvc", Omit<Service, "previous">>[] = [];
   // U-25: only the record, which is for the parties, lists the hidden parts.
   for (const { service: id, time: at, ...event } of events.slice(0, limit))
-    items.push({ id, record: (await unlessDenied(client.get(services, id))) ?? { ...event, at } });
+    items.push({ id, record: (await client.get(services, id).catch(ignoreDenial)) ?? { ...event, at } });
   return { items, isComplete: events.length <= limit };
 }

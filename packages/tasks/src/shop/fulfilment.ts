@@ -47,6 +47,7 @@ import {
 } from "./price-check.ts";
 import { declaredMaterial, MATERIAL_FIELDS } from "./declared-material.ts";
 import { acknowledgeLots } from "../production/lot-recalls.ts";
+import { JOB_OPTIONS } from "../production/job-plans.ts";
 
 const MAKE: OrderAction = { by: ["maker"], in: ["ACCEPTED", "MAKING"] };
 const UPDATE_TRACKING: OrderAction = { by: ["maker"], in: ["READY", "SHIPPED"] };
@@ -238,10 +239,10 @@ export const markPurchaseMade = task({
     "Each unit gets a serial number and a passport, which says that no machine reported it. The lot is recorded, so that its recall reaches the buyer. To record the machine too, run a job instead.",
   examples: ['"Wheel hub" --as mia'],
   inbox: ["shop.make"],
-  input: { order: purchaseField(MAKE), ...MATERIAL_FIELDS },
+  input: { order: purchaseField(MAKE), ...MATERIAL_FIELDS, passport: JOB_OPTIONS.passport },
   fixes: { JOB_REQUIRED: "production.job.start" },
   hasTable: true,
-  async execute(client, { order: id, ...material }, run) {
+  async execute(client, { order: id, passport, ...material }, run) {
     const receipt = await run.submit("declare", async () => {
       const record = await requirePurchase(client, id, MAKE);
       await licenseOrder(client, run, id);
@@ -269,7 +270,7 @@ export const markPurchaseMade = task({
         lines: [{ label: "Material", value: text }],
         notes: ["Each one gets a serial number and a passport, which says that you declared it as made."],
       });
-      return op("job.declare", { order: id, serials, consumed, acknowledged });
+      return op("job.declare", { order: id, serials, consumed, acknowledged, passport });
     });
     return { units: receipt.eventsOf("unit.made").map(({ unit, serial }) => ({ unit, serial })) };
   },

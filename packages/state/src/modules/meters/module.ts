@@ -4,7 +4,7 @@ import { isSameId, requireActing, requireDistinct, requireWithin } from "../../e
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { standards } from "../../records/certification.ts";
-import { designs, designVersions, versionId } from "../../records/designs.ts";
+import { designVersions, designs, versionId, versionParties } from "../../records/designs.ts";
 import { contentDigestOf, files } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
 import {
@@ -39,7 +39,7 @@ import {
 import { bind, certify, submit } from "./devices.ts";
 import { showsPart } from "../unit-lifecycle/passports.ts";
 
-const planned = event("service.planned", 1200, { version: versionId, by: acct }, "public");
+const planned = event("service.planned", 1200, { version: versionId, by: acct }, versionParties("public"));
 
 const plan = operation({
   name: "service.plan",
