@@ -109,6 +109,11 @@ export class TestDevnet {
     return JSON.parse(out.trim().split("\n").at(-1) ?? "");
   }
 
+  /** The id on a unit's label, which anyone but a party needs in place of its serial number. */
+  async labelOf(serial: string, maker = "mia"): Promise<string> {
+    return (await this.json<{ id: string }>(`unit show ${serial} --as ${maker}`)).id;
+  }
+
   private async succeed(line: string, options?: RunOptions): Promise<RunResult> {
     const result = await this.attempt(line, options);
     if (result.code === 0) return result;

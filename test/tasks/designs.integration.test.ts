@@ -51,7 +51,7 @@ taskStories("designs", {
     await story.run('design licence grant "Wheel hub" --to mia --tests 1 --as ada');
     await story.run('production job start "Wheel hub" --test --settings hub.ini --as mia');
     await story.run('production job finish "Wheel hub" --as mia');
-    await story.run("unit inspect WHEEL-HUB-1 --measure bore=8mm --as ivo");
+    await story.run(`unit inspect ${await story.labelOf("WHEEL-HUB-1")} --measure bore=8mm --as ivo`);
     await story.run('production job close "Wheel hub" --as mia');
     await story.example(designs.createKit);
     await story.example(designs.grantKitLicence);

@@ -28,7 +28,7 @@ taskStories("recalls", {
     await story.example(recalls.fundRecall);
     await story.example(recalls.acceptRemedy);
     expect(await changes()).toEqual({ sue: -9_000, cy: 450 });
-    await story.example(recalls.offerRemedy);
+    await story.example(recalls.offerRemedy, { "HOSE-CLAMP-2": await story.labelOf("HOSE-CLAMP-2") });
     await story.run("service recall accept HOSE-CLAMP-2 --remedy repair --as mia");
 
     story.advance("181d");

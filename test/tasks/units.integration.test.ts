@@ -133,7 +133,7 @@ taskStories("units", {
     await fail();
     await story.example(units.reworkUnit);
     await fail();
-    await story.example(units.concedeUnit);
+    await story.example(units.concedeUnit, { "WHEEL-HUB-1": await story.labelOf("WHEEL-HUB-1") });
     await story.example(units.scrapUnit);
     expect(await story.run("unit show WHEEL-HUB-1 --as mia")).toMatch(/status +SCRAPPED/);
   },

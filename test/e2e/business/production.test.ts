@@ -100,7 +100,7 @@ test("a serial number that two makers use needs --maker", async () => {
 
 test("a scan that the ledger refuses for the sender is not a result about the item", async () => {
   await run("key create unregistered --insecure-plain-keys");
-  const output = await errorOf("unit seal scan HUB-1 --as unregistered");
+  const output = await errorOf(`unit seal scan ${await devnet.labelOf("HUB-1")} --as unregistered`);
   expect(output).toContain("UNKNOWN_SENDER");
   expect(output).not.toMatch(/NO SEAL|UNVERIFIED|again|pay/i);
 });
@@ -111,10 +111,11 @@ test("activating a cloned chip fails, although the ledger records its response",
   mkdirSync(path("clone"));
   copyFileSync(chip, path("clone/chip.json"));
   await run(`unit seal attach PIN-2 --chip ${chip} --as max`);
-  expect(await errorOf(`unit seal activate PIN-2 --chip ${path("clone/chip.json")} --as ivo`)).toContain(
+  const unit = await devnet.labelOf("PIN-2", "max");
+  expect(await errorOf(`unit seal activate ${unit} --chip ${path("clone/chip.json")} --as ivo`)).toContain(
     "suspected clone",
   );
-  await run("unit seal rule PIN-2 --finding genuine --as arbiter");
+  await run(`unit seal rule ${unit} --finding genuine --as arbiter`);
   expect(await run(`unit seal scan --chip ${chip} --as cy`)).toMatch(/^GENUINE/);
 });
 

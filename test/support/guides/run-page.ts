@@ -48,7 +48,9 @@ export async function runMarkdown(shell: Shell, markdown: string, name = "page")
     for (const { commands, expected } of blocks) {
       let output = "";
       for (const command of commands) {
-        const { code, shown } = await runCommand(page, command);
+        const label = transcript.match(/unit1\w{30,}/g)?.at(-1) ?? "";
+        const words = command.words.map((it) => (it === "UNIT_ID" ? label : it));
+        const { code, shown } = await runCommand(page, { ...command, words });
         output += shown;
         transcript += `$ ${command.source}\n${shown}`;
         if ((code !== 0) !== command.mustFail)

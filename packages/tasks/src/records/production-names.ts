@@ -49,6 +49,14 @@ export const namedUnits: Entity<Id<"unit">, PublicUnit> = {
 /** Like `namedUnits`, for a caller that is a party to the unit. */
 export const detailedUnits: Entity<Id<"unit">, UnitDetails> = { ...unitDetails, noun: "unit", path: "units", idKind: "unit" };
 
+function needsFullId(noun: string) {
+  return (error: unknown): never => {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+    const advice = `${error.advice}\nIf the node restricts reading, another participant's ${noun} needs its full id.`;
+    throw new InputError(error.message, advice, error.code, { fix: error.fix });
+  };
+}
+
 /** Replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
 async function replaceDigitalLink(client: TaskClient, text: string): Promise<string> {
   const link = /^https?:\/\//.test(text) && digitalLinkIn(text);
@@ -69,7 +77,7 @@ export async function resolveUnit(
   { maker, ...preference }: UnitPreference = {},
 ): Promise<Found<"unit", PublicUnit>> {
   if (maker === undefined)
-    return await resolve(client, namedUnits, await replaceDigitalLink(client, text), preference);
+    return await resolve(client, namedUnits, await replaceDigitalLink(client, text), preference).catch(needsFullId("unit"));
   const isSerial = text !== "" && utf8Length(text) <= SERIAL_BYTES_MAX;
   const id = isSerial ? await client.get(unitSerials, { maker, serial: text }).catch(ignoreDenial) : undefined;
   if (id !== undefined) return { id, record: await client.require(namedUnits, id) };
@@ -94,11 +102,7 @@ export async function resolveAnyLot(
   text: string,
   preference?: Preference<"lot", PublicLot>,
 ): Promise<Found<"lot", PublicLot>> {
-  return await resolve(client, namedLots, text, preference).catch((error: unknown) => {
-    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
-    const advice = `${error.advice}\nIf the node restricts reading, another participant's lot needs its full id.`;
-    throw new InputError(error.message, advice, error.code);
-  });
+  return await resolve(client, namedLots, text, preference).catch(needsFullId("lot"));
 }
 
 /** The public records of seals, with the noun that messages use. */
