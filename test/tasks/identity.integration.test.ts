@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { getInbox, getInboxNotices, listMovements } from "@touchmark/api";
 import { buildTransaction, ignoreDenial, op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
-import { Amount, bytesToHex, must } from "@touchmark/core";
-import { balances, delegations, sessions } from "@touchmark/state";
+import { Amount, bytesToHex, hexToBytes, idToText, must, toTxid } from "@touchmark/core";
+import { auditorGrants, balances, delegations, lots, sessions } from "@touchmark/state";
 import { listServers, TaskClient } from "@touchmark/tasks";
 import * as identity from "@touchmark/tasks/identity";
 import { expect } from "vitest";
@@ -47,6 +47,10 @@ async function readableBy(story: Story, name: string): Promise<readonly string[]
       return await client.get(delegations, { from: account, to: await colleague.me() });
     },
   };
+  return await succeeding(reads);
+}
+
+async function succeeding(reads: Readonly<Record<string, () => Promise<unknown>>>): Promise<readonly string[]> {
   const found = Object.entries(reads).map(async ([kind, read]) =>
     (await read().catch(ignoreDenial)) === undefined ? [] : [kind],
   );
@@ -204,6 +208,35 @@ taskStories("identity", {
     expect(await readableBy(story, "ada")).toEqual([]);
     await story.run("participant staff remove ben --as cy");
     expect(await readableBy(story, "ben")).toEqual([]);
+  },
+
+  async "I-29 an auditor reads the chosen lists, traces and events, from its acceptance until the grant ends"(story) {
+    const [sue, ben, rival] = [await story.as("sue"), await story.as("ben"), await story.as("max")];
+    const pair = { company: await sue.me(), auditor: await ben.me() };
+    const { lot = "", txid = "" } = await story.json("production lot create PLA 1kg --as sue");
+    const reads = {
+      list: async () => (await ben.api.list(lots, { of: idToText("acct", pair.company) })).items[0],
+      event: async () => (await ben.api.transaction(toTxid(must(hexToBytes(txid), "a txid")))).events[0],
+      balance: () => ben.get(balances, { account: pair.company, currency: "EUR" }),
+    };
+    await story.example(identity.grantAuditorAccess);
+    expect(await succeeding(reads)).toEqual([]);
+    await story.example(identity.acceptAuditorAccess);
+    expect(await succeeding(reads)).toEqual(["list", "event"]);
+    const trace = `production lot trace ${lot}`;
+    expect(await story.json(`${trace} --as ben`)).toEqual(await story.json(`${trace} --as sue`));
+    expect(await story.run("production lot list --of sue --as ben")).toContain("PLA");
+    expect(await story.run("participant auditor list --as ben")).toMatch(/sue +ben +production +ACTIVE/);
+    expect(await rival.get(auditorGrants, pair).catch(ignoreDenial)).toBeUndefined();
+
+    await identity.grantAuditorAccess(sue, { auditor: pair.auditor, areas: ["accounts"] });
+    expect(await succeeding(reads)).toEqual(["balance"]);
+    await story.failure(`${trace} --as ben`);
+    await story.example(identity.revokeAuditorAccess);
+    expect(await succeeding(reads)).toEqual([]);
+    await identity.grantAuditorAccess(sue, { auditor: pair.auditor, areas: ["orders"] });
+    await story.example(identity.leaveAudit);
+    expect(await identity.listAuditorAccess(sue)).toEqual([]);
   },
 
   async "I-24 the grant shows a registrar the kind and deadline of inbox items and nothing else, until it ends"(

@@ -28,7 +28,7 @@ export function outsiderResult({ store, registry, chain }: Ledger, { ops, time: 
     [bytesToKey(storeKey(participants, id)), encode(participants.value, { ...model, ...own, status: "VERIFIED" })],
   ]);
   const read = (key: Uint8Array) => added.get(bytesToKey(key)) ?? store.get(key);
-  const member = { id, state: viewOf({ get: read }), now };
+  const member = { id, state: viewOf({ get: read }), now, isBusiness: true };
   let hasReadHidden = false;
   const get = (key: Uint8Array) => {
     const [space, bytes] = [PRIVATE.get(numberOfKey(key)), read(key)];

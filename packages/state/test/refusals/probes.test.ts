@@ -8,6 +8,9 @@ import { acct } from "../../src/records/identity.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import { Ledger } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
+import { must } from "@touchmark/core";
+import { lots } from "../../src/records/materials.ts";
+import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 
 function pay({ ledger }: OrderFixture, to: string, value: number) {
   return { kind: "pay.transfer", to: ledger.id(to), currency: "EUR", amount: amount(value) } as const;
@@ -60,4 +63,14 @@ test("L-94 an operation that debits another participant is a fault, before it re
   const ledger = new Ledger({ registry });
   const ops = [{ kind: "toy.collect", from: ledger.id("Mia") }];
   expect(() => ledger.sendAny({ by: "Cy", ops })).toThrow("must debit only its sender");
+});
+
+test("L-95 attack: a maker's own job shows nothing about another company's lot", () => {
+  const it = new FabricationFixture();
+  const lot = it.giveLot("Max", 20);
+  const job = it.open();
+  it.mustSend("printer", it.startOp(job));
+  it.ledger.plant(lots, lot, { ...must(it.view.get(lots, lot), "a lot"), class: "secret alloy" });
+  expect(it.trySend("Mia", it.openOp(it.stock(), { lot }))).toBe("NOT_YOURS");
+  expect(it.trySend("Mia", { ...it.produceOp(job, 1), consumed: [{ lot, quantity: 5 }] })).toBe("NOT_YOURS");
 });

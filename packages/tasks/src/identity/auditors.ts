@@ -42,7 +42,7 @@ export const grantAuditorAccess = task({
   title: "Give an auditor access",
   summary: "Let an auditor read some of your records for a limited time",
   details: "The auditor cannot act for you, and stays independent. This replaces its earlier access.",
-  examples: ["ben --records production --expires 14d --as mia"],
+  examples: ["ben --records production --expires 14d --as sue"],
   input: {
     auditor: auditorField,
     areas: field.choice("Records", "What the auditor may read", AUDIT_AREAS).list().flag("records"),
@@ -68,7 +68,7 @@ export const acceptAuditorAccess = task({
   name: "participant.auditor.accept",
   title: "Accept access as an auditor",
   summary: "Accept the read access that a company has given you",
-  examples: ["mia --as ben"],
+  examples: ["sue --as ben"],
   input: { company: companyField },
   execute: (_, input, run) => run.submitOnly(() => op("auditor.accept", input)),
   report: ({ shown }) => `You can now read the records that ${shown.company} has chosen.`,
@@ -78,7 +78,7 @@ export const revokeAuditorAccess = task({
   name: "participant.auditor.revoke",
   title: "Revoke the auditor's access",
   summary: "End an auditor's access to your records",
-  examples: ["ben --as mia"],
+  examples: ["ben --as sue"],
   input: { auditor: auditorField },
   execute: (client, { auditor }, run) =>
     run.submitOnly(async () => op("auditor.revoke", { company: await client.me(), auditor })),
@@ -89,7 +89,7 @@ export const leaveAudit = task({
   name: "participant.auditor.leave",
   title: "Give up your access",
   summary: "End your own access to the records of a company that you audit",
-  examples: ["mia --as ben"],
+  examples: ["sue --as ben"],
   input: { company: companyField },
   execute: (client, { company }, run) =>
     run.submitOnly(async () => op("auditor.revoke", { company, auditor: await client.me() })),

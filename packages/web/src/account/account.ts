@@ -38,7 +38,7 @@ const WORKING_FOR = "touchmark.company";
 
 interface Workplace {
   readonly company: Holder;
-  readonly role: StaffRole;
+  readonly role: StaffRole | "auditor";
   /** The staff member who chose it. */
   readonly member: Id<"acct">;
 }
@@ -128,12 +128,11 @@ async function refreshRecord(): Promise<void> {
   if (latest !== current.role && workplace.peek() === current) stopWorking();
 }
 
-async function roleAt({ client, id }: Connection, company: Id<"acct">): Promise<StaffRole | undefined> {
+async function roleAt({ client, id }: Connection, company: Id<"acct">): Promise<Workplace["role"] | undefined> {
   const delegation = await client.get(delegations, { from: company, to: id });
   if (delegation?.accepted === true && delegation.staff !== undefined) return delegation.staff.role;
-  // I-29: an auditor uses the pages as a viewer does.
   const grant = await client.get(auditorGrants, { company, auditor: id });
-  return grant?.accepted === true && client.now() <= grant.until ? "viewer" : undefined;
+  return grant?.accepted === true && client.now() <= grant.until ? "auditor" : undefined;
 }
 
 /** Makes the tab act for a company, if the participant is on its staff or audits it. */
