@@ -104,6 +104,7 @@ const RECALLS = casesOf(setUp, {
   },
   "job.open": markedLotCases((it, lot) => it.openOp(it.stock(), { lot })),
   "job.produce": markedLotCases((it, lot) => it.produceOp(it.running(it.stock(), { lot }), 1)),
+  "job.declare": markedLotCases((it, lot) => ({ ...it.declareOp(it.plantPurchase()), consumed: [{ lot, quantity: 10 }] })),
   "job.acknowledgeRecalls": {
     ok: (it) => it.trySend("Mia", it.acknowledgeOp(it.open(), NO_RECALL)),
     NOT_YOURS: (it) => it.trySend("Max", it.acknowledgeOp(it.open(), NO_RECALL)),

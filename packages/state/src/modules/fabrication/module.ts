@@ -612,6 +612,7 @@ const declare = operation({
     "Create units for a rate-card order on your own word, without a machine. `consumed` names the lots that you used, so that their recalls reach the units. The units use licence quota and owe royalties like any other unit, and their job is completed at once. Refused if the design, the licence or the order requires the records of a machine or of lots.",
   codes: [
     ...new Set([...RESERVE_QUOTA_CODES, ...USE_QUOTA_CODES, ...STOCK_CODES]),
+    ...MARKED_LOT_CODES,
     "JOB_REQUIRED",
     "MATERIAL_MISMATCH",
     "MASS_OUT_OF_BOUNDS",
