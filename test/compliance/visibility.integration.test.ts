@@ -136,6 +136,19 @@ describe("records and lists", () => {
     expect(naming("Mia").map((it) => it.kind)).toContain("design.registered");
   });
 
+  test("N-173 a customer is denied the routes for businesses, and reads its own records", async () => {
+    const { node, ledger, as, text, ids } = await serveStory("offers.story");
+    const routes = ["machines", "programmes", "proposals", "participants/{id}/reputation"];
+    const codes = () => Promise.all(routes.map(async (it) => (await get(node, as("Cy"), `/v1/${it}`, text("acct", "Mia")))["code"]));
+    expect(await codes()).toEqual(routes.map(() => undefined));
+    expect(await ids(as("Cy"), "offers")).not.toEqual([]);
+    const record = { ...must(ledger.view.get(participants, ledger.id("Cy")), "Cy"), status: "ADMITTED" } as const;
+    await plant(node, [{ key: storeKey(participants, ledger.id("Cy")), value: encode(participants.value, record) }]);
+    expect(await codes()).toEqual(routes.map(() => "ACCESS_DENIED"));
+    expect(await ids(as("Cy"), "offers")).toEqual([]);
+    expect(await ids(as("Cy"), "orders")).not.toEqual([]);
+  });
+
   test.each(["ADMITTED", "UNVERIFIED"] as const)("L-37 a new %s account reads exactly what a visitor reads, until a business employs it", (status) => {
     const { ledger } = playStory(load("bracket-tendered.story"), load);
     const [{ view, now }, id, company] = [ledger, toId("acct", new Uint8Array(20)), ledger.id("Max")];

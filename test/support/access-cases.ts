@@ -43,6 +43,7 @@ export interface Case {
 /** The party whose record the matrix reads, for each list of private records. */
 const PARTIES = {
   lots: "mia",
+  services: "cy",
   licences: "mia",
   "core-deposits": "carol",
   "warranty-claims": "carol",
@@ -66,7 +67,6 @@ const PUBLIC_LISTS = [
   "currencies",
   "standards",
   "accreditations",
-  "certificates",
   "designs",
   "versions",
   "kits",
@@ -74,7 +74,7 @@ const PUBLIC_LISTS = [
   "recalls",
   "channels",
 ];
-const MEMBER_LISTS = ["proposals", "machines", "programmes", "audits", "offers", "rewards"];
+const MEMBER_LISTS = ["proposals", "machines", "programmes", "offers", "rewards"];
 const WITHOUT_FILTERS = ["participants", "currencies", "proposals"];
 
 function caseOf(expected: Row, path: string, rest: Partial<Case> = {}): Case {
@@ -136,7 +136,9 @@ async function entityCases(world: World): Promise<readonly (readonly [string, Ca
     ...PUBLIC_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [ANYONE, ANYONE])),
     ...MEMBER_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [MEMBERS, MEMBERS])),
     ...(await Promise.all(restricted)).flat(),
-    ...bothRoutes("files", world.encrypted.file, "cy", [PARTY_LIST, PARTY_RECORD]),
+    ...bothRoutes("certificates", firstOf(world, "certificates"), "lab", [FILTERED, ANYONE]),
+    ...bothRoutes("audits", firstOf(world, "audits"), "sue", [PARTY_LIST, PARTY_RECORD]),
+    ...bothRoutes("files", world.encrypted.file, "cy", [FILTERED, PARTY_RECORD]),
     ...bothRoutes("requests", world.encrypted.request, "cy", [PARTY_LIST, PARTY_RECORD]),
   ];
 }
@@ -334,10 +336,10 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       "GET /v1/rfqs/{id}/best-price",
       caseOf(PARTY_RECORD, `/v1/rfqs/${firstOf(world, "rfqs")}/best-price`, { party: "max" }),
     ],
-    ["GET /v1/versions/{id}/bill", caseOf(ANYONE, `/v1/versions/${firstOf(world, "versions")}/bill`)],
+    ["GET /v1/versions/{id}/bill", caseOf(MEMBERS, `/v1/versions/${firstOf(world, "versions")}/bill`)],
     [
       "GET /v1/versions/{id}/assemblies",
-      caseOf(ANYONE, `/v1/versions/${firstOf(world, "versions")}/assemblies`),
+      caseOf(MEMBERS, `/v1/versions/${firstOf(world, "versions")}/assemblies`),
     ],
     [
       "GET /v1/orders/{id}/sub-orders",
