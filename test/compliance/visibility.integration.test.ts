@@ -4,6 +4,7 @@ import { addNanos, bytesToHex, encode, HOUR, type IdKind, idToText, must, toId }
 import {
   balances,
   delegations,
+  designVersions,
   employers,
   KEYSPACE_DEFINITIONS,
   listAudienceOf,
@@ -107,7 +108,7 @@ describe("records and lists", () => {
     expect(await ids(ANONYMOUS, "versions", text("acct", "Ada"))).toEqual([text("vers", "d1")]);
   });
 
-  test("D-13 no list or event gives an outsider a private version, its kit or the certificate of a lot", async () => {
+  test("D-13 no list or event gives an outsider a private version or its kit", async () => {
     const { node, ledger, as, id, text, ids } = await serveStory("bracket-designed.story");
     const hidden = [
       ["versions", text("vers", "d2"), "Mia"],
@@ -122,10 +123,6 @@ describe("records and lists", () => {
         for (const of of filters) expect(await ids(caller, path, of), `${path} of ${of}`).not.toContain(record);
     }
     expect(await ids(as("Ben"), "versions", text("dsgn", "strong"))).toEqual([text("vers", "d2")]);
-    for (const path of ["certificates", "audits"]) {
-      expect(await ids(as("Cert"), path), path).toHaveLength(1);
-      expect(await ids(as("Max"), path), path).toEqual([]);
-    }
     const events = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.events);
     const naming = (name: string) => {
       const viewer = memberViewer(ledger.view, ledger.id(name), ledger.now);
@@ -134,6 +131,19 @@ describe("records and lists", () => {
     };
     expect(naming("Max")).toEqual([]);
     expect(naming("Mia").map((it) => it.kind)).toContain("design.registered");
+  });
+
+  test("N-174 the pages of a company's versions do not count its private ones", async () => {
+    const { node, ledger, as, id, list } = await serveStory("bracket-designed.story");
+    const value = encode(designVersions.value, must(ledger.view.get(designVersions, id("vers", "d2")), "d2"));
+    const receipt = must(ledger.blocks.flatMap((it) => it.receipts).findLast((it) => it.events[0]?.kind === "design.registered"), "d2");
+    const planted = Array.from({ length: PAGE_MAX + 1 }, (_, at) => toId("vers", digestOf(`${at}`).slice(0, 20)));
+    const events = planted.flatMap((version) => receipt.events.map((it) => ({ ...it, version })));
+    await plant(node, planted.map((it) => ({ key: storeKey(designVersions, it), value })), [{ ...receipt, events }]);
+    for (const kind of ["acct", "dsgn"] as const) {
+      const pageOf = (name: string) => list(as("Max"), "versions", { of: idToText(kind, toId(kind, ledger.id(name))) });
+      expect(await pageOf("Ben")).toEqual(await pageOf("Sue"));
+    }
   });
 
   test("N-173 a customer is denied the routes for businesses, and reads its own records", async () => {

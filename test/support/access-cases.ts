@@ -126,6 +126,8 @@ async function entityCases(world: World): Promise<readonly (readonly [string, Ca
       ],
     ] as const;
   };
+  const certified = await world.get(OPERATOR, `/v1/certificates?of=${(await world.list("units", "cy"))[0]}`);
+  const certificate = (certified.json as { items: { id: string }[] }).items[0]?.id;
   const restricted = Object.entries(PARTIES).map(async ([name, party]) =>
     bothRoutes(name, must((await world.list(name, party))[0], `${name} of ${party}`), party, [
       PARTY_LIST,
@@ -136,7 +138,7 @@ async function entityCases(world: World): Promise<readonly (readonly [string, Ca
     ...PUBLIC_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [ANYONE, ANYONE])),
     ...MEMBER_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [MEMBERS, MEMBERS])),
     ...(await Promise.all(restricted)).flat(),
-    ...bothRoutes("certificates", firstOf(world, "certificates"), "lab", [FILTERED, ANYONE]),
+    ...bothRoutes("certificates", must(certificate, "a certificate"), "cy", [FILTERED, ANYONE]),
     ...bothRoutes("audits", firstOf(world, "audits"), "sue", [PARTY_LIST, PARTY_RECORD]),
     ...bothRoutes("files", world.encrypted.file, "cy", [FILTERED, PARTY_RECORD]),
     ...bothRoutes("requests", world.encrypted.request, "cy", [PARTY_LIST, PARTY_RECORD]),

@@ -55,7 +55,7 @@ export function idOf<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {
   return id;
 }
 
-const MEMBERS = "dave max cy mia moe ivo ben sue lab financier alice bob carol registrar operator-0".split(" ");
+const MEMBERS = "dave max cy mia moe ivo ben sue financier alice bob carol registrar operator-0".split(" ");
 
 /** Benchmarks run outside Vitest, so they cannot use a whole `TestDevnet`. */
 export interface WorldDevnet extends Pick<TestDevnet, "home" | "url" | "actors"> {

@@ -21,6 +21,7 @@ import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { LINK_AUDIENCES, type LinkAudience } from "@touchmark/node/execution/tables";
 import {
   ENTITIES,
+  fileRequestCounts,
   isLinked,
   type Keyspace,
   type LinkedEntity,
@@ -58,13 +59,12 @@ interface Source {
   readonly mentions: Uint8Array | undefined;
 }
 
-function isPartyTo(chain: ChainReader, viewer: Viewer, list: LinkedEntity, bytes: Uint8Array, prefix: string) {
-  const entity = ENTITIES.filter(isLinked).find((it) => it.idKind === prefix);
-  if (entity === undefined) return false;
-  const id = toId(entity.idKind, bytes);
-  // The pages of a design's orders would let one of its makers count those of the others.
-  if (listAudienceOf(entity.visibility) !== undefined && listAudienceOf(list.visibility) === undefined) return false;
-  return viewer.isPartyTo(entity, id, chain.view.get(entity, id));
+/** Whether the viewer may follow the private links from one record to the entities of a list. */
+function mayFollowAll(viewer: Viewer, list: LinkedEntity, from: LinkedEntity, id: EntityId, record: unknown) {
+  if (listAudienceOf(from.visibility) === undefined || listAudienceOf(list.visibility) !== undefined)
+    return viewer.isPartyTo(from, id, record);
+  // The pages of a design's orders, or of a file's requests, would let one maker count those of the others.
+  return from.idKind === "file" && viewer.canSeeEntry(fileRequestCounts, toId("file", id), undefined);
 }
 
 /**
@@ -91,11 +91,14 @@ function sourceOf(
   const isInRole = viewer.rightsIn(toId("acct", of))?.reads.includes(entity.name) === true;
   // N-557: the private links of designs would show a machine what its owner has ordered.
   const isOwnWork = viewer.isMachineOf(of) && viewer.isMachineOn(routeOf(entity));
-  if (isInRole || isOwnWork || isPartyTo(chain, viewer, entity, of, parsed.prefix))
-    return { links: everyLink, mentions: undefined };
-  // A company's shared links also lead to its private designs, which their pages would count.
-  const isShared = listAudienceOf(entity.visibility) !== undefined && parsed.prefix !== "acct";
-  return isShared ? sharedLinks : { links: undefined, mentions: of };
+  if (isInRole || isOwnWork) return { links: everyLink, mentions: undefined };
+  const scan = { links: undefined, mentions: of };
+  const from = ENTITIES.filter(isLinked).find((it) => it.idKind === parsed.prefix);
+  const record = from && chain.view.get(from, toId(from.idKind, of));
+  // An account's shared links also lead to its private designs, which their pages would count.
+  if (from === undefined || record === undefined) return scan;
+  if (mayFollowAll(viewer, entity, from, toId(from.idKind, of), record)) return { links: everyLink, mentions: undefined };
+  return listAudienceOf(entity.visibility) === undefined ? scan : sharedLinks;
 }
 
 function statusOf(record: unknown): unknown {

@@ -45,7 +45,7 @@ const GOODS: Area = {
     ...["recallSources", "jobPeriods", "jobAcknowledgements"],
     ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],
     ...["designs", "designVersions", "bills", "kits", "certificates", "offers", "offerSales"],
-    ...["openJobCounts", "usedCapacity", "audits"],
+    ...["fileRequestCounts", "openJobCounts", "usedCapacity", "audits"],
   ],
   events: ["unit", "seal", "job", "licence", "warranty", "recall", "core", "design", "file", "offer", "certificate"],
 };
