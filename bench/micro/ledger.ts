@@ -81,7 +81,7 @@ export function unitOf({ id }: Account): Unit {
     owner: id,
     custodian: id,
     royalty: "PAID",
-    quality: "PASS",
+    quality: "PASS", isVerdictStated: false,
     concession: undefined,
     parent: undefined,
     slot: undefined,

@@ -24,7 +24,7 @@ function entryOf(items: readonly Item[]): UnitDetails {
   const id = <Kind extends "job" | "vers">(kind: Kind) => toId(kind, digestOf(kind).slice(0, 20));
   return {
     ...{ job: id("job"), version: id("vers"), kit: undefined, maker: by, serial: "1", fingerprints: [] },
-    ...{ quality: "PASS", parts: [], bestBefore: undefined },
+    ...{ quality: "PASS", isVerdictStated: false, parts: [], bestBefore: undefined },
     ...{ flag: "none", compromisedSeal: undefined, unsealedSlots: [],
     ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
     ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined }, ...threadOf(items), status: "LIVE" },

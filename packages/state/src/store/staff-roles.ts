@@ -51,7 +51,7 @@ const GOODS: Area = {
 };
 
 const WORKSHOP: Area = {
-  reads: ["lots", "machineConditions", "fileRequests", "firstRequests", "gtinAuthorizations", "lotGtins", "gtinLots"],
+  reads: ["lots", "machineConditions", "fileGrants", "fileRequests", "firstRequests", "gtinAuthorizations", "lotGtins", "gtinLots"],
   events: ["lot", "machine", "kit", "gtin", "service", "meter"],
 };
 

@@ -11,6 +11,7 @@ import {
   orderOutcomes,
   orderProposals,
   orders,
+  type PublicUnit,
   publicUnits,
   type StateView,
 } from "@touchmark/state";
@@ -31,7 +32,7 @@ import { actualPayouts, type OrderPayout, plannedPayouts, settlementPayouts } fr
 
 export interface OrderPage {
   readonly order: Order;
-  readonly units: readonly { readonly id: Id<"unit">; readonly serial: string; readonly quality: string }[];
+  readonly units: readonly ({ readonly id: Id<"unit"> } & Pick<PublicUnit, "serial" | "quality" | "isVerdictStated">)[];
   /** The lines of the bill of materials, with their sub-orders. */
   readonly parts: readonly OrderPart[];
   /** Present once the order has ended. */
@@ -126,8 +127,8 @@ function expectedPayouts(state: StateView, order: Order, now: Nanos): readonly O
 async function unitsOf(client: TaskClient, order: Order): Promise<OrderPage["units"]> {
   const units: OrderPage["units"][number][] = [];
   for (const id of order.units) {
-    const { serial = "", quality = "NONE" } = (await client.get(publicUnits, id)) ?? {};
-    units.push({ id, serial, quality });
+    const { serial = "", quality = "NONE", isVerdictStated = false } = (await client.get(publicUnits, id)) ?? {};
+    units.push({ id, serial, quality, isVerdictStated });
   }
   return units;
 }
