@@ -474,7 +474,7 @@ export const filesManifest = {
       "Threshold does not fit the number of custodians",
       "Use a threshold from 2 to the number of custodians, or 1 with a single custodian. Without custodians, use 0.",
     ],
-    CUSTODY_MISMATCH: [
+    CUSTODIANS_FIXED: [
       3060,
       "File cannot gain or lose its custodians in this way",
       "A file without custodians never gets any, and an unlisted part needs them. To take a file from its custodians, encrypt it again.",

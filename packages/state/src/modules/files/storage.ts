@@ -275,14 +275,14 @@ export const rekey = operation({
   who: "The file's owner",
   description:
     "Replace the key shares and the owner's copy of the key of an encrypted file, for example after the validators changed. The key and the stored bytes stay the same. The file's design must not be on offer.",
-  codes: ["NOT_ENCRYPTED", "CUSTODY_MISMATCH", ...CUSTODY_CODES],
+  codes: ["NOT_ENCRYPTED", "CUSTODIANS_FIXED", ...CUSTODY_CODES],
   events: [rekeyed],
   objects: (fields) => [fields.file],
   run(ctx, { file: id, ...custody }) {
     const { attachedTo, isDirect = false } = requireOwnEncryptedFile(ctx, id);
     requireNotOnOffer(ctx, attachedTo);
     // F-13: dropping the shares would not take the key from the custodians that have had them.
-    check(isDirect === (custody.shares.length === 0), "CUSTODY_MISMATCH");
+    check(isDirect === (custody.shares.length === 0), "CUSTODIANS_FIXED");
     putCustody(ctx, id, custody);
     ctx.emit(rekeyed, { file: id, by: ctx.acting });
   },
@@ -301,14 +301,14 @@ export const replace = operation({
   who: "The owner of both files",
   description:
     "Give an encrypted file the bytes and the key of `replacement`, which has the same contents under another key. The file keeps its id, grants, fee and access log. `replacement` is removed, and nodes delete the old bytes. The file must not be challenged, contested, on offer or part of a disputed order.",
-  codes: ["NOT_ENCRYPTED", "REPLACEMENT_MISMATCH", "CUSTODY_MISMATCH"],
+  codes: ["NOT_ENCRYPTED", "REPLACEMENT_MISMATCH", "CUSTODIANS_FIXED"],
   events: [replaced, removed],
   objects: ({ file, replacement }) => [file, replacement],
   run(ctx, { file: id, replacement }) {
     const [old, fresh] = [requireOwnEncryptedFile(ctx, id), requireOwnEncryptedFile(ctx, replacement)];
     const isCopy = !equalBytes(id, replacement) && isSameId(old.plainDigest, fresh.plainDigest);
     check(isCopy && fresh.attachedTo === undefined, "REPLACEMENT_MISMATCH");
-    check(fresh.isDirect ? !isPartFile(ctx, old) : !old.isDirect, "CUSTODY_MISMATCH");
+    check(fresh.isDirect ? !isPartFile(ctx, old) : !old.isDirect, "CUSTODIANS_FIXED");
     requireUndisputedOwnership(ctx, old.attachedTo);
     requireNoDisputedOrder(ctx, old.attachedTo);
     check(!ctx.get(fileRequestCounts, id)?.challenged, "WRONG_STATUS", { reason: "the file is challenged" });

@@ -63,7 +63,7 @@ export const registerPart = operation({
   who: "A verified participant or an admitted customer that owns the file",
   description:
     "Register an encrypted file as an unlisted part, which only you can order with `order.buy`. It earns no royalty, claims no authorship and is in no list. The file loses its access fee and restriction. Remove the file to end the part.",
-  codes: ["NOT_ENCRYPTED", "CUSTODY_MISMATCH"],
+  codes: ["NOT_ENCRYPTED", "CUSTODIANS_FIXED"],
   events: [registered],
   objects: (fields) => [fields.file],
   run(ctx, { file: id, currency }) {
@@ -72,7 +72,7 @@ export const registerPart = operation({
     requireUploaderIfStaff(ctx, id);
     check(file.attachedTo === undefined, "WRONG_STATUS", { reason: "the file is already attached" });
     // F-13: the maker must check the file at once, and cannot challenge a wrong key.
-    check(!file.isDirect, "CUSTODY_MISMATCH");
+    check(!file.isDirect, "CUSTODIANS_FIXED");
     ctx.require(currencies, currency);
     const [version, design, fund] = [ctx.newId("vers"), ctx.newId("dsgn"), fundAccount(ctx)];
     // The digest of the ciphertext is a secret salt, so holding the same file does not help to guess this.

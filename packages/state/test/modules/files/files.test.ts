@@ -235,9 +235,9 @@ test("F-13 a rekey neither gives a direct file custodians, nor pretends that a s
   const fixture = new FileFixture();
   const rekeys = () =>
     [fixture.custody(), fixture.custody(0, [])].map((it) => fixture.code("Ada", { kind: "file.rekey", file: fixture.file, ...it }));
-  expect(rekeys()).toEqual(["ok", "CUSTODY_MISMATCH"]);
+  expect(rekeys()).toEqual(["ok", "CUSTODIANS_FIXED"]);
   fixture.makeDirect();
-  expect(rekeys()).toEqual(["CUSTODY_MISMATCH", "ok"]);
+  expect(rekeys()).toEqual(["CUSTODIANS_FIXED", "ok"]);
 });
 
 test("F-14 the challenge period starts at the release, which cannot be changed, and later requests are free", () => {
