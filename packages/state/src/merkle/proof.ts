@@ -161,7 +161,7 @@ function terminalDigest(
   proof: PathProof,
   depth: number,
 ): Result<Digest, ProofCode> {
-  if ((value !== undefined) !== ("salt" in proof)) {
+  if ((value !== undefined) !== (proof.kind === "present" || proof.kind === "blinded")) {
     return reject("PROOF_OTHER_KIND", { kind: proof.kind });
   }
   switch (proof.kind) {

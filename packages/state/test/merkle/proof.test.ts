@@ -76,7 +76,7 @@ describe("proofs", () => {
 
   test("T-1 the verifier hashes keys and values itself, including with the portable hasher", () => {
     const list = new ChangeList();
-    const key = (i: number): Uint8Array => Uint8Array.of(0, 7, i);
+    const key = (i: number): Uint8Array => Uint8Array.of(0, 7, 0xcc, i);
     for (let i = 0; i < 100; i++) {
       list.put(keyHashOf(nativeHasher, key(i)), saltedHashOf(value(`value ${i}`)));
     }

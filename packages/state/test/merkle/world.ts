@@ -62,11 +62,12 @@ export function drawKey(prng: Prng, known: readonly string[]): string {
   return prng.chance(0.5) ? key : drawHash(prng, key.slice(0, (depth >> 2) + 1));
 }
 
+/** Fills the first three bytes, so that no hash puts the marker of a blinded key there. */
 const KEY_MARK = 0xee;
 
 /** A key that `chosenHasher` hashes to `hash`. */
 export function keyWithHash(hash: string): Uint8Array {
-  return Uint8Array.of(KEY_MARK, ...bytesOf(hash));
+  return Uint8Array.of(KEY_MARK, KEY_MARK, KEY_MARK, ...bytesOf(hash));
 }
 
 /**
@@ -75,8 +76,8 @@ export function keyWithHash(hash: string): Uint8Array {
  */
 export const chosenHasher: Hasher = {
   sha256(bytes): Digest {
-    const isMarked = bytes.length === 33 && bytes[0] === KEY_MARK;
-    return isMarked ? toDigest(bytes.slice(1)) : nativeHasher.sha256(bytes);
+    const isMarked = bytes.length === 35 && bytes[0] === KEY_MARK;
+    return isMarked ? toDigest(bytes.slice(3)) : nativeHasher.sha256(bytes);
   },
   sha256Pairs: (level, digests) => nativeHasher.sha256Pairs(level, digests),
 };
