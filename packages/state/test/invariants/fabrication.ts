@@ -10,7 +10,6 @@ import { offers, offerSales, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
-import { viewOf } from "../../src/store/store.ts";
 
 class Sums {
   private readonly sums = new Map<string, bigint>();

@@ -5,7 +5,6 @@ import { participants } from "../../src/records/identity.ts";
 import { type Lot, lots } from "../../src/records/materials.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 import { certificates } from "../../src/records/certificates.ts";
-import { viewOf } from "../../src/store/store.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;

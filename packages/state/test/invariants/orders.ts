@@ -17,7 +17,6 @@ import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
-import { viewOf } from "../../src/store/store.ts";
 
 export function orderViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);
