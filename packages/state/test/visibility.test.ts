@@ -37,7 +37,7 @@ test("L-37 a participant that an event does not concern cannot read it, even if 
   }
 });
 
-test("L-38 outside its parties, an amount appears only in list prices, currency totals, recall funds, reward budgets, warranty fees, contest bonds and governance", () => {
+test("L-38 outside its parties, an amount appears only in list prices, currency totals, recall funds, reward budgets, access fees, contest bonds and governance", () => {
   const withAmounts = (level: string) =>
     subjects
       .filter((it) => listAudienceOf(it.visibility) === level && hasAmount(it.shape))
@@ -50,13 +50,13 @@ test("L-38 outside its parties, an amount appears only in list prices, currency 
     "design.registered",
     "design.repriced",
     "designVersions",
+    "file.feeSet",
+    "files",
     "kit.published",
     "kit.repriced",
     "kits",
     "rateCards",
     "recallFunds",
-    "unitWarranties",
-    "warranty.started",
   ]);
   expect(withAmounts("members")).toEqual([
     "design.contestDismissed",
@@ -80,8 +80,9 @@ function hasId(shape: Shape, kinds: readonly string[]): boolean {
 test("L-38 a record or event that is always shared holds no id that opens an item or a private design", () => {
   const kinds = ["unit", "seal", "lot", "job", "ordr", "vers", "dsgn", "kit", "cert"];
   const found = subjects.filter(({ visibility: it, shape }) => (it === "public" || it === "members") && hasId(shape, kinds));
+  // A disclosure is published on purpose.
   // The key of a seal in `keys` is on its chip. The others name only listed versions.
-  expect(found.map((it) => it.name).sort()).toEqual(["gtinProducts", "keys", "recall.opened", "recalls"]);
+  expect(found.map((it) => it.name).sort()).toEqual(["disclosures", "gtinProducts", "keys", "recall.opened", "recalls"]);
 });
 
 test("L-38 no shared event attributes an operation that also has hidden events about orders or production", () => {
@@ -89,6 +90,6 @@ test("L-38 no shared event attributes an operation that also has hidden events a
   const mixed = [...registry.operations, ...registry.timers].filter(
     ({ events }) => events.some((it) => isProduction(it.name)) && events.some((it) => listAudienceOf(it.visibility)),
   );
-  // The certificate of a unit is never shared. A recall notice is meant to name its issuer.
-  expect(mixed.map((it) => it.name).sort()).toEqual(["certificate.issue", "recall.open"]);
+  // The certificate of a unit is never shared. The notice of a recall or block is meant to name its issuer.
+  expect(mixed.map((it) => it.name).sort()).toEqual(["certificate.issue", "lot.block", "lot.unblock", "recall.open"]);
 });
