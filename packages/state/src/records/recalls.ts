@@ -6,7 +6,6 @@ import {
   digestSchema,
   type Id,
   idSchema,
-  integer,
   list,
   Nanos,
   optional,
