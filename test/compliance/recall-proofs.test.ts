@@ -20,7 +20,6 @@ import { nativeHasher } from "@touchmark/core/native";
 import {
   chainDigest,
   KEYSPACE_DEFINITIONS,
-  lots,
   numberOfKey,
   recallCounts,
   recallMarks,
