@@ -1,5 +1,5 @@
 /** What an outsider can learn from keys that it guesses. */
-import { describeEntry } from "@touchmark/client";
+import { describeEntry } from "@touchmark/client/text";
 import {
   concatBytes,
   deriveId,

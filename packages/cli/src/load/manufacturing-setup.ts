@@ -9,7 +9,7 @@ import {
   systemTimer,
 } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
-import { NATIVE_CRYPTO, nativeSigner } from "@touchmark/client/native";
+import { nativeSigner } from "@touchmark/client/native";
 import {
   Amount,
   DAY,

@@ -1,8 +1,9 @@
-import { concatBytes, decode, encode, isRejection, Prng, toDigest } from "@touchmark/core";
+import { concatBytes, decode, encode, type Hasher, isRejection, Prng, toDigest } from "@touchmark/core";
 import {
   type Claim,
-  type StateTree,
   stateProof,
+  type StateRoot,
+  type StateTree,
   toKeyHash,
   toValueHash,
   verifyProof,
@@ -210,7 +211,7 @@ function damageBytes(prng: Prng, valid: Forgery): Forgery | undefined {
   if (prng.chance(0.1)) bytes = bytes.slice(0, prng.below(bytes.length));
   if (prng.chance(0.1)) bytes = concatBytes(bytes, prng.bytes(prng.between(1, 40)));
   const proof = decode(stateProof, bytes);
-  return isRejection(proof) ? undefined : { ...valid, proof };
+  return isRejection(proof) || proof.kind === "unproven" ? undefined : { ...valid, proof };
 }
 
 /** The parts of a claim and its proof, as strings. */
@@ -249,7 +250,7 @@ function isGenuine({ tree, values }: World, { key, value, proof }: Forgery): boo
   return isTrue && toHex(own) === toHex(encode(stateProof, proof));
 }
 
-export type Verify = typeof verifyProof;
+export type Verify = (hasher: Hasher, root: StateRoot, claim: Claim, proof: PathProof) => ReturnType<typeof verifyProof>;
 
 function addTo(counts: Map<string, number>, name: string): void {
   counts.set(name, (counts.get(name) ?? 0) + 1);
