@@ -2,8 +2,8 @@
 import { describeEntry } from "@touchmark/client/text";
 import {
   concatBytes,
-  deriveId,
   type Digest,
+  deriveId,
   idSeed,
   isRejection,
   must,
@@ -18,19 +18,19 @@ import {
   balances,
   gtinLots,
   gtinUnits,
-  keyHashOf,
-  type Keyspace,
   KEYSPACE_DEFINITIONS,
+  type Keyspace,
+  keyHashOf,
   orders,
   participants,
   reputationPairs,
+  type StateProof,
   seals,
   sealUids,
-  type StateProof,
   storeKey,
   toStateRoot,
-  units,
   unitSerials,
+  units,
   verifyProof,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
@@ -39,16 +39,16 @@ import { TreeCommitment } from "../../packages/state/src/store/commitment.ts";
 import { allows } from "../../packages/state/src/store/visibility.ts";
 import { GTIN, GtinFixture } from "../../packages/state/test/modules/gtins/gtin-fixture.ts";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
-import { LATER_SECRETS, SECRET } from "../../packages/state/test/support/genesis.ts";
-import { leafOf } from "../support/mined-neighbour.ts";
-import { type Ledger } from "../../packages/state/test/support/ledger.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
+import { LATER_SECRETS, SECRET } from "../../packages/state/test/support/genesis.ts";
+import type { Ledger } from "../../packages/state/test/support/ledger.ts";
+import { leafOf } from "../support/mined-neighbour.ts";
 
 /** Only the parties to a record know its id. */
 const PRIVATE_IDS = [
   ...["ordr", "bid", "hold", "licn", "ctrt", "inv", "rcv", "advn", "core", "wclm", "rwcl"],
-  ...["sess", "cred", "aprq", "freq", "audt"],
+  ...["sess", "cred", "aprq", "freq", "audt", "rfq"],
 ];
 /** A label leads to these ids. Paired with an account or a number, they would show its holder a party or a count. */
 const LABEL_IDS = ["unit", "seal", "job", "srvc"];
@@ -66,7 +66,10 @@ const REVIEWED: Readonly<Record<string, readonly string[]>> = {
   ],
   "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters", "contentDigests"],
   "its existence and its changes follow from a shared record": [
-    ...["bills", "fileCustody", "firstKits", "recallSources", "rfqs"],
+    "bills",
+    "fileCustody",
+    "firstKits",
+    "recallSources",
   ],
 };
 
@@ -84,7 +87,8 @@ function isClassified({ key: { shape }, visibility, position }: Keyspace<unknown
   if (visibility === "label") return position === "plain" && hasId(shape, (it) => it !== "acct");
   if (position === "blinded" || hasId(shape, (it) => PRIVATE_IDS.includes(it))) return true;
   if (shape.kind !== "id" || shape.of === "acct") return false;
-  const isShared = typeof visibility === "string" ? visibility === "members" : visibility.shared !== undefined;
+  const isShared =
+    typeof visibility === "string" ? visibility === "members" : visibility.shared !== undefined;
   return isShared || LABEL_IDS.includes(shape.of);
 }
 
@@ -166,7 +170,8 @@ test("W-10 an id follows from the signed transaction, and not from its txid", ()
   ledger.transaction = (sent) => ({ ...unsigned(sent), signature });
   const receipt = fixture.mustSend("Cy", fixture.placeOp());
   if (receipt.kind !== "transaction") throw new Error("expected the receipt of a transaction");
-  const exists = (seed: Digest) => ledger.view.get(orders, deriveId(hasher, "ordr", seed, 0, 0)) !== undefined;
+  const exists = (seed: Digest) =>
+    ledger.view.get(orders, deriveId(hasher, "ordr", seed, 0, 0)) !== undefined;
   expect([receipt.txid, idSeed(receipt.txid, signature)].map(exists)).toEqual([false, true]);
 });
 
@@ -192,6 +197,9 @@ test("N-830 only an item's parties and its brand find it by a serial number or a
 
 test("N-830 a chip's UID leads only the owner and the maker of its unit to the seal", () => {
   const { ledger } = playStory(load("bracket-tendered.story"), load);
-  const [, { uid }] = must(ledger.store.all(seals).find(([, it]) => it.status === "ACTIVE"), "a seal");
+  const [, { uid }] = must(
+    ledger.store.all(seals).find(([, it]) => it.status === "ACTIVE"),
+    "a seal",
+  );
   expect(readersOf(ledger, sealUids, uid)).toEqual(["Cy", "Mia"]);
 });

@@ -1,13 +1,14 @@
 import { concatBytes, decode, encode, type Hasher, isRejection, Prng, toDigest } from "@touchmark/core";
 import {
   type Claim,
-  stateProof,
   type StateRoot,
   type StateTree,
+  stateProof,
   toKeyHash,
   toValueHash,
   verifyProof,
 } from "@touchmark/state";
+import type { PathProof } from "../../src/merkle/proof.ts";
 import {
   bytesOf,
   type Change,
@@ -21,7 +22,6 @@ import {
   toHex,
   treeOf,
 } from "./world.ts";
-import { type PathProof } from "../../src/merkle/proof.ts";
 
 /**
  * A fuzzer that mutates valid proofs. If a mutated proof verifies, its claim must be true and its bytes must
@@ -250,7 +250,12 @@ function isGenuine({ tree, values }: World, { key, value, proof }: Forgery): boo
   return isTrue && toHex(own) === toHex(encode(stateProof, proof));
 }
 
-export type Verify = (hasher: Hasher, root: StateRoot, claim: Claim, proof: PathProof) => ReturnType<typeof verifyProof>;
+export type Verify = (
+  hasher: Hasher,
+  root: StateRoot,
+  claim: Claim,
+  proof: PathProof,
+) => ReturnType<typeof verifyProof>;
 
 function addTo(counts: Map<string, number>, name: string): void {
   counts.set(name, (counts.get(name) ?? 0) + 1);
