@@ -103,8 +103,8 @@ export function isOrderTopic(kind: Topic["kind"]): boolean {
   return kind === "order" || kind === "address";
 }
 
-export function staffHandlesOrders(role: StaffRole): boolean {
-  return roleCovers(role, "order.note");
+export function staffHandlesOrders(role: StaffRole | "auditor"): boolean {
+  return role !== "auditor" && roleCovers(role, "order.note");
 }
 
 /** MS-12: whether the delegation opens the delegator's order conversations. */

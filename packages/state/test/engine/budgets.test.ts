@@ -3,7 +3,9 @@ import { describe, expect, test } from "vitest";
 import { budgetUsage, stateUsage, storageLimits } from "../../src/engine/limits/budgets.ts";
 import { BASIC_OPERATIONS, ESSENTIAL_OPERATIONS } from "../../src/engine/limits/essential-operations.ts";
 import { type Op, registry } from "../../src/modules/all.ts";
+import { accountUsage } from "../../src/records/identity.ts";
 import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
+import { numberOfKey } from "../../src/store/keyspace.ts";
 import { enact } from "../modules/governance/support.ts";
 import {
   code,
@@ -168,7 +170,7 @@ describe("the state quota", () => {
     sendOk(ledger, "Cy", machineRegistration(ledger, "Cy", "printer"));
     const engineKeyspaceMax = storageLimits.number;
     const added = must(ledger.blocks.at(-1), "a block").writes.filter(
-      ({ key }) => key[0] !== 0 || (key[1] ?? 0) > engineKeyspaceMax,
+      ({ key }) => numberOfKey(key) > engineKeyspaceMax && numberOfKey(key) !== accountUsage.number,
     );
     expect(added.length).toBeGreaterThan(1);
     expect(usageOf(ledger)).toBe(

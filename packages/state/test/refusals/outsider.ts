@@ -3,7 +3,7 @@ import { bytesToKey, Duration, encode, must, toId } from "@touchmark/core";
 import { previewOperations } from "../../src/engine/preview.ts";
 import { KEYSPACE_DEFINITIONS } from "../../src/index.ts";
 import { keys, participants } from "../../src/records/identity.ts";
-import { decodeStored, keyOf as decodeKey, numberOfKey, storeKey } from "../../src/store/keyspace.ts";
+import { keyOf as decodeKey, decodeStored, numberOfKey, storeKey } from "../../src/store/keyspace.ts";
 import { viewOf } from "../../src/store/store.ts";
 import { allows } from "../../src/store/visibility.ts";
 import type { Ledger, Sent } from "../support/ledger.ts";
@@ -11,21 +11,33 @@ import { digestOf, keyOf } from "../support/parties.ts";
 
 const sender = keyOf("outsider");
 const id = toId("acct", sender.slice(0, 20));
-const roles = (["designer", "maker", "supplier", "financier"] as const).map((role) => ({ role, until: undefined }));
+const roles = (["designer", "maker", "supplier", "financier"] as const).map((role) => ({
+  role,
+  by: undefined,
+  until: undefined,
+}));
 
 /** Many operations update these for other participants. L-94 covers them. */
 const COUNTERS = ["balances", "accountUsage"];
 const PRIVATE = new Map(
-  KEYSPACE_DEFINITIONS.filter((it) => typeof it.visibility !== "string" && !COUNTERS.includes(it.name)).map((it) => [it.number, it]),
+  KEYSPACE_DEFINITIONS.filter((it) => typeof it.visibility !== "string" && !COUNTERS.includes(it.name)).map(
+    (it) => [it.number, it],
+  ),
 );
 
 /** The result, with its details, if the handler has read a record that is hidden from the outsider. */
-export function outsiderResult({ store, registry, chain }: Ledger, { ops, time: now }: Sent): string | undefined {
+export function outsiderResult(
+  { store, registry, chain }: Ledger,
+  { ops, time: now }: Sent,
+): string | undefined {
   const [, model] = must(store.all(participants)[0], "a participant");
   const own = { key: sender, legalDigest: digestOf("outsider"), roles, affiliates: [], delegates: [] };
   const added = new Map([
     [bytesToKey(storeKey(keys, sender)), encode(keys.value, { kind: "participant", id })],
-    [bytesToKey(storeKey(participants, id)), encode(participants.value, { ...model, ...own, status: "VERIFIED" })],
+    [
+      bytesToKey(storeKey(participants, id)),
+      encode(participants.value, { ...model, ...own, status: "VERIFIED" }),
+    ],
   ]);
   const read = (key: Uint8Array) => added.get(bytesToKey(key)) ?? store.get(key);
   const member = { id, state: viewOf({ get: read }), now, isBusiness: true };
@@ -38,7 +50,12 @@ export function outsiderResult({ store, registry, chain }: Ledger, { ops, time: 
     }
     return bytes;
   };
-  const result = previewOperations({ get }, { registry, chain, sender, for: undefined, ops, now, validFor: Duration.of(0n) });
+  const result = previewOperations(
+    { get },
+    { registry, chain, sender, for: undefined, ops, now, validFor: Duration.of(0n) },
+  );
   if (!hasReadHidden || result.kind === "unknown") return undefined;
-  return result.kind === "ok" ? "ok" : [result.refusal.code, ...result.refusal.data.map((it) => it.name)].join(" ");
+  return result.kind === "ok"
+    ? "ok"
+    : [result.refusal.code, ...result.refusal.data.map((it) => it.name)].join(" ");
 }

@@ -1,16 +1,15 @@
 /** Each attack runs on ledgers that differ only in a quantity that the attacker may not read. */
+
+import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { stateUsage } from "../../src/engine/limits/budgets.ts";
-import { operation } from "../../src/engine/module.ts";
-import { createRegistry } from "../../src/engine/registry.ts";
 import { DEBIT_CODES, debit } from "../../src/modules/payments/money.ts";
-import { acct } from "../../src/records/identity.ts";
+import { lots } from "../../src/records/materials.ts";
+import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
 import { OrderFixture } from "../modules/orders/order-fixture.ts";
 import { Ledger } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
-import { must } from "@touchmark/core";
-import { lots } from "../../src/records/materials.ts";
-import { FabricationFixture } from "../modules/fabrication/fabrication-fixture.ts";
+import { probeRegistry, probe as runAs } from "../support/probe.ts";
 
 function pay({ ledger }: OrderFixture, to: string, value: number) {
   return { kind: "pay.transfer", to: ledger.id(to), currency: "EUR", amount: amount(value) } as const;
@@ -50,19 +49,9 @@ test("L-94 attack: the payer's state usage does not show when the payee's balanc
 });
 
 test("L-94 an operation that debits another participant is a fault, before it reads the balance", () => {
-  const collect = operation({
-    name: "toy.collect",
-    number: 1,
-    fields: { from: acct },
-    who: "anyone",
-    description: "debits another participant",
-    codes: DEBIT_CODES,
-    run: (ctx, { from }) => debit(ctx, from, "EUR", amount(1)),
-  });
-  const registry = createRegistry([{ name: "toy", operations: { "toy.collect": collect }, timers: [] }]);
-  const ledger = new Ledger({ registry });
-  const ops = [{ kind: "toy.collect", from: ledger.id("Mia") }];
-  expect(() => ledger.sendAny({ by: "Cy", ops })).toThrow("must debit only its sender");
+  const ledger = new Ledger({ registry: probeRegistry(DEBIT_CODES, []) });
+  const collect = () => runAs(ledger, "Cy", (ctx) => debit(ctx, ledger.id("Mia"), "EUR", amount(1)));
+  expect(collect).toThrow("must debit only its sender");
 });
 
 test("L-95 attack: a maker's own job shows nothing about another company's lot", () => {

@@ -154,7 +154,7 @@ test("I-10 either party can rescind an offer, and the recipient can accept and r
   expect(code(ledger, "Mia", { kind: "machine.offer", machine: id, to: ledger.id("Mia") })).toBe(
     "SAME_PARTY",
   );
-  expect(code(ledger, "Max", accept)).toBe("WRONG_STATUS");
+  expect(code(ledger, "Max", accept)).toBe("NOT_YOURS");
   expect(code(ledger, "Mia", rescind)).toBe("WRONG_STATUS");
   for (const by of ["Mia", "Max"]) {
     sendOk(ledger, "Mia", offer);

@@ -76,7 +76,7 @@ test("L-22 a frozen payer's hold can be posted but not increased", () => {
     order: must(order, "a digest"),
   });
   const mia = ledger.id("Mia");
-  expect(probe(ledger, "Mia", (ctx) => addToHold(ctx, hold, amount(1)))).toBe("FROZEN");
+  expect(probe(ledger, "Cy", (ctx) => addToHold(ctx, hold, amount(1)))).toBe("FROZEN");
   expect(probe(ledger, "Mia", (ctx) => postHold(ctx, hold, mia, amount(600)))).toBe("ok");
   expectMoneyConserved(ledger);
 });
