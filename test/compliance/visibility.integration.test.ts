@@ -185,7 +185,7 @@ describe("records and lists", () => {
     const hasEvent = (block: (typeof ledger.blocks)[number], pattern: RegExp) =>
       block.receipts.some(({ events }) => events.some((it) => pattern.test(it.kind)));
     const blocks = ledger.blocks.filter(
-      (it) => hasEvent(it, /^(?:order|job|lot)\./) && !hasEvent(it, /^(?:offer|machine|programme|certificate)\./),
+      (it) => hasEvent(it, /^(?:order|job|lot)\./) && !hasEvent(it, /^(?:offer|machine|programme|certificate)\.|^seal\.provisioned/),
     );
     const numbers = new Set(blocks.flatMap((it) => it.writes).map((it) => numberOfKey(it.key)));
     const shared = KEYSPACE_DEFINITIONS.filter((it) => numbers.has(it.number) && listAudienceOf(it.visibility));
@@ -258,12 +258,11 @@ describe("records and lists", () => {
     expect(shared.map((it) => it.name)).toEqual(["blocks", "ledgerHead"]);
   });
 
-  test("L-38 a refusal does not show a buyer the maker's balance or remaining licence quota", () => {
+  test("L-38 a refusal does not show a buyer how much of an offer is left, and shows a balance to its holder", () => {
     const { ledger } = playStory(load("private-details.story"), load);
     const refusals = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.refusal ?? []);
-    expect(refusals.slice(-3).map(({ data }) => data.map((it) => it.name))).toEqual([
-      ["units"],
-      ["account", "amount", "currency"],
+    expect(refusals.slice(-2).map(({ data }) => data.map((it) => it.name))).toEqual([
+      [],
       ["free", "amount", "currency"],
     ]);
   });

@@ -43,7 +43,6 @@ export interface Case {
 /** The party whose record the matrix reads, for each list of private records. */
 const PARTIES = {
   lots: "mia",
-  services: "cy",
   licences: "mia",
   "core-deposits": "carol",
   "warranty-claims": "carol",

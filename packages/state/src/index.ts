@@ -239,6 +239,7 @@ export {
   type StateView,
   storeKey,
   storeKeyPrefix,
+  type Audience,
   type Visibility,
 } from "./store/keyspace.ts";
 export * from "./store/staff-roles.ts";

@@ -36,6 +36,7 @@ import {
   readAs,
 } from "./literals.ts";
 import type { Names } from "./names.ts";
+import { certificates } from "../../src/records/certificates.ts";
 
 type StateRecord = Readonly<Record<string, unknown>>;
 type Lookup = (key: string, fail: Fail) => StateRecord | undefined;
@@ -63,12 +64,16 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
     credential: byKey(identity.credentials),
     standard: byKey(certification.standards),
     accreditation: byKey(certification.accreditations),
-    programme: byKey(certification.programmes),
+    programme(key, fail) {
+      const id = toId("prog", names.ids.get(key) ?? fail(`unknown programme "${key}"`));
+      const record = view.get(certification.programmes, id);
+      return record && { ...record, used: view.get(certification.usedCapacity, id) ?? 0 };
+    },
     audit: byKey(certification.audits),
     /** Q-4: adds the computed `effectiveStatus`. */
     certificate(key, fail) {
       const id = names.ids.get(key) ?? fail(`unknown certificate "${key}"`);
-      const record = view.get(certification.certificates, toId("cert", id));
+      const record = view.get(certificates, toId("cert", id));
       return record && { ...record, effectiveStatus: certificateStatus(view, toId("cert", id), names.now) };
     },
     lot: byKey(lots),

@@ -10,6 +10,7 @@ import {
   designVersions,
   disputedOrderCounts,
   fileCustody,
+  fileRequestCounts,
   files,
   participants,
   type Version,
@@ -293,7 +294,8 @@ async function requireNotOnOffer(client: TaskClient, file: FileRef): Promise<voi
 
 async function requireReplaceable(client: TaskClient, file: FileRef): Promise<void> {
   await requireNotOnOffer(client, file);
-  const { attachedTo, challenged } = file.record;
+  const { attachedTo } = file.record;
+  const challenged = (await client.get(fileRequestCounts, file.id))?.challenged ?? 0;
   const isContested = (await versionOfFile(client, file))?.status === "CONTESTED";
   const disputes = attachedTo && (await client.get(disputedOrderCounts, attachedTo));
   if (challenged === 0 && !isContested && disputes === undefined) return;

@@ -63,7 +63,7 @@ export async function findVersions({ api, signal }: TaskClient, q: string, limit
     api.call(searchDesigns, { q, limit, signal }),
   ]);
   const ids = [...named.items.map((it) => it.id), ...found.items.map((it) => idToText("vers", it.version))];
-  return [...new Set(ids)].filter((it) => entityOfId(it)?.idKind === "vers").slice(0, limit);
+  return [...new Set(ids)].filter((it) => entityOfId(it)?.kind === "vers").slice(0, limit);
 }
 
 async function byCurrency(client: TaskClient, code: string) {

@@ -14,7 +14,7 @@ when | who    | action                                     | result
                 ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                 ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
                 ... jurisdiction=DE market=EU} -> offr loose                              | ok
-+1 s | Cy     | offer.take offer=firm qty=3                | QUANTITY_EXCEEDED left=2
++1 s | Cy     | offer.take offer=firm qty=3                | QUANTITY_EXCEEDED
 +1 s | Cy     | offer.take offer=firm qty=1 -> ordr one    | ok
      | expect | order one status=ACCEPTED                  |
 +1 s | Mia    | order.useLicence order=one licence=ten     | ok

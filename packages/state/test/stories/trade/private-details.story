@@ -8,7 +8,7 @@ when | who | action                                       | result
              ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
              ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
              ... jurisdiction=DE market=EU} -> offr firm | ok
-+1 s | Cy  | offer.take offer=firm qty=11                 | QUANTITY_EXCEEDED left=10
++1 s | Cy  | offer.take offer=firm qty=11                 | QUANTITY_EXCEEDED
 +1 s | Mia | pay.transfer to=Max currency=EUR amount=923  | ok
 +1 s | Cy  | offer.take offer=firm qty=1                  | ok
 +1 s | Mia | pay.transfer to=Max currency=EUR amount=100  | INSUFFICIENT_FUNDS free=77 amount=100

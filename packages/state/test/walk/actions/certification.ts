@@ -152,7 +152,7 @@ function amendProgramme(world: World): WalkAction | undefined {
   const found = world.pickLikely(programmes, (it) => it.status === "ACTIVE" || it.status === "SUSPENDED");
   if (found === undefined) return undefined;
   const [programme, { capacity }] = found;
-  const used = world.state.get(usedCapacity, programme) ?? 0;
+  const used = world.find(usedCapacity, programme) ?? 0;
   const audit = auditFor(world, programme);
   const isIncrease = audit !== undefined && world.chance(0.6);
   const next = isIncrease

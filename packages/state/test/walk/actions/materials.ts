@@ -1,6 +1,6 @@
 import { DAY, type Id, type Nanos, Quantity } from "@touchmark/core";
 import type { materialsModule } from "../../../src/modules/materials/module.ts";
-import { programmes, standards } from "../../../src/records/certification.ts";
+import { programmes, standards, usedCapacity } from "../../../src/records/certification.ts";
 import { type Lot, lots, type Price } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
@@ -44,7 +44,7 @@ function registration(world: World): WalkAction {
   );
   const [id, programme] = world.chance(0.75) ? (running ?? []) : [];
   const owner = programme?.producer ?? world.withRole("supplier");
-  const left = programme === undefined ? 1_000_000 : programme.capacity - programme.used;
+  const left = programme === undefined ? 1_000_000 : programme.capacity - ((id && world.find(usedCapacity, id)) ?? 0);
   const quantity = world.chance(0.8) ? Quantity.of(world.prng.between(1, 400)) : world.quantityNear(left);
   return world.by(owner, {
     kind: "lot.register",

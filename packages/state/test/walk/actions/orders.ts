@@ -222,7 +222,7 @@ function takeOffer(world: World): WalkAction | undefined {
   const found = world.pickLikely(offers, (it) => it.status === "OPEN");
   if (found === undefined) return undefined;
   const [offer, { qty: offered, agreement: terms }] = found;
-  const qtyLeft = offered - (world.state.get(offerSales, offer) ?? 0);
+  const qtyLeft = offered - (world.find(offerSales, offer) ?? 0);
   const qty = Math.min(Math.max(world.near(qtyLeft), 1), 256);
   return world.by(pickBuyer(world, terms.currency)[0], {
     kind: "offer.take",
