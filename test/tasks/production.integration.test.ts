@@ -1,10 +1,10 @@
 import { appendFileSync, copyFileSync } from "node:fs";
 import { join } from "node:path";
+import { jobs } from "@touchmark/state";
+import { resolve } from "@touchmark/tasks";
 import * as production from "@touchmark/tasks/production";
 import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
-import { jobs } from "@touchmark/state";
-import { resolve } from "@touchmark/tasks";
 
 const FLANGE_RESULTS = join(import.meta.dirname, "../../examples/integrations/qif/flange.qif");
 const PLAIN = { "--as": "--insecure-plain-keys --as" };
@@ -73,8 +73,12 @@ taskStories("production", {
     });
     await story.example(production.closeJob);
     expect(await story.example(production.inspectUnits)).toMatchObject({ verdict: "PASS" });
-    await story.interrupted("unit inspect WHEEL-HUB-1 --measure width=40.03mm --defect Cracked --confidential --as ivo");
-    expect(await story.run("unit show WHEEL-HUB-1 --as mia")).toMatch(/FAIL, as the inspector states.*width 40.03mm, defect: Cracked/s);
+    await story.interrupted(
+      "unit inspect WHEEL-HUB-1 --measure width=40.03mm --defect Cracked --confidential --as ivo",
+    );
+    expect(await story.run("unit show WHEEL-HUB-1 --as mia")).toMatch(
+      /FAIL, as the inspector states.*width 40.03mm, defect: Cracked/s,
+    );
     expect(await story.run("unit thread WHEEL-HUB-1 --json --as mia")).not.toMatch(/Cracked|\b40030\b/);
 
     const changes = await story.watchBalances("mia");
@@ -84,7 +88,9 @@ taskStories("production", {
   },
 
   async "a running job whose lot is recalled continues only once its maker acknowledges that"(story) {
-    await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --material PLA=8g..12g --as ada');
+    await story.run(
+      'design create hub.stl --title "Wheel hub" --price 0 --policy open --material PLA=8g..12g --as ada',
+    );
     const { lots } = await story.json('production job start "Wheel hub" --stock --as mia');
     await story.run(`service recall create --lot ${lots} --reason Damp --as sue`);
     const finish = 'production job finish "Wheel hub" --as mia';
@@ -118,6 +124,8 @@ taskStories("production", {
     appendFileSync("results.qif", "<!-- measured again -->");
     const { file } = await story.interrupted(`${line} --partial --confidential`);
     expect(await story.run(`file show ${file} --as cy`)).toMatch(/custodians +none/);
-    expect(await story.run("unit show WHEEL-HUB-1 --as cy")).toMatch(/PASS, as the inspector states.*no defect/s);
+    expect(await story.run("unit show WHEEL-HUB-1 --as cy")).toMatch(
+      /PASS, as the inspector states.*no defect/s,
+    );
   },
 });

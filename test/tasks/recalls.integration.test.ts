@@ -37,7 +37,9 @@ taskStories("recalls", {
     expect(await story.run('service recall show "May crack in frost" --as sue')).toMatch(/status +WITHDRAWN/);
   },
 
-  async "a recall crosses four companies to every holder's inbox, and its issuer sees only its own customer"(story) {
+  async "a recall crosses four companies to every holder's inbox, and its issuer sees only its own customer"(
+    story,
+  ) {
     const { lot } = await story.json("production lot create PVDF 1kg --as sue");
     for (const line of [
       'design create clamp.stl --title "Hose clamp" --price 0 --policy open --material PVDF=8g..12g --as ada',
@@ -56,7 +58,11 @@ taskStories("recalls", {
       await story.run(line);
     for (const holder of ["max", "mia", "cy", "otto"])
       expect((await story.run(`inbox --as ${holder}`)).match(/you hold: Brittle/g), holder).toHaveLength(1);
-    for (const line of ["production lot list --as max", "production lot show PVDF --as mia", 'order show "Hose clamp" --as cy'])
+    for (const line of [
+      "production lot list --as max",
+      "production lot show PVDF --as mia",
+      'order show "Hose clamp" --as cy',
+    ])
       expect(await story.run(line), line).toContain("Recalled: Brittle");
 
     for (const line of ["service recall lots Brittle", `production lot trace ${lot}`]) {
@@ -75,11 +81,15 @@ taskStories("recalls", {
 
   async "a failed or revoked certificate shows with its design until it is put right"(story) {
     await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
-    const issue = (verdict: string) => story.json(`certification certificate create design "Wheel hub" --verdict ${verdict} --as certifier`);
+    const issue = (verdict: string) =>
+      story.json(`certification certificate create design "Wheel hub" --verdict ${verdict} --as certifier`);
     const issued = [await issue("fail"), await issue("pass")];
     expect(await story.run("search Wheel")).toContain("Failed certification: DEV-1");
-    for (const { certificate } of issued) await story.run(`certification certificate revoke ${certificate} --reason Mistake --as certifier`);
-    expect(await story.json('design show "Wheel hub"')).toMatchObject({ warnings: "Certificate revoked: DEV-1" });
+    for (const { certificate } of issued)
+      await story.run(`certification certificate revoke ${certificate} --reason Mistake --as certifier`);
+    expect(await story.json('design show "Wheel hub"')).toMatchObject({
+      warnings: "Certificate revoked: DEV-1",
+    });
     await issue("pass");
     expect(await story.json('design show "Wheel hub"')).not.toHaveProperty("warnings");
   },

@@ -130,7 +130,10 @@ export function productionSuite(database: NewDatabase): void {
       ["first", "part", "unused", "mixed"].map((lot) => it.id("lot", lot)).sort(),
     );
     const mixed = it.id("lot", "mixed");
-    const [bySue, byMia] = [await node.get(trace, { id: first, as: it.member("Sue") }), await node.get(trace, { id: mixed, as: it.member("Mia") })];
+    const [bySue, byMia] = [
+      await node.get(trace, { id: first, as: it.member("Sue") }),
+      await node.get(trace, { id: mixed, as: it.member("Mia") }),
+    ];
     const sold = { id: mixed, material: "PA12", unit: "mg" };
     expect(bySue.lots).toContainEqual({ ...sold, customer: it.id("acct", "Mia") });
     expect(bySue.items).toEqual([]);

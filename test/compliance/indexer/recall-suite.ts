@@ -83,8 +83,13 @@ function scaleTest(database: NewDatabase, units: number): void {
     const listed = await node.units(recall, node.as("Mia"));
     const namesOf = (found: typeof listed) => found.map((it) => bytesToHex(it.id)).sort();
     expect(namesOf(listed)).toEqual(world.namesOf((it) => world.containsSource(it)));
-    expect(namesOf(listed.filter((it) => !it.isInPart))).toEqual(world.namesOf((it) => world.isMadeFromSource(it)));
-    expect([await node.inbox("Mia"), await node.units(recall, node.as("Sue"))]).toEqual([["recall.read"], []]);
+    expect(namesOf(listed.filter((it) => !it.isInPart))).toEqual(
+      world.namesOf((it) => world.isMadeFromSource(it)),
+    );
+    expect([await node.inbox("Mia"), await node.units(recall, node.as("Sue"))]).toEqual([
+      ["recall.read"],
+      [],
+    ]);
     fixture.mustSend("Sue", { kind: "recall.withdraw", recall });
     expect(await node.inbox("Mia")).toEqual([]);
     fixture.spread();

@@ -1,14 +1,13 @@
+import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, idToText, must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
+import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
+import { createRecall } from "@touchmark/tasks/recalls";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { expect, test } from "vitest";
 import { goTo, openTab, visit } from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
-import { parseMeasurement } from "@touchmark/client/text";
-import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
-import { createRecall } from "@touchmark/tasks/recalls";
-import { screenshot } from "X";
 
 const { actors } = await webDevnet();
 
@@ -73,9 +72,7 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
   await createRecall(sue, { lot, reason: `${material} cures too slowly` });
   await row.getByText("Recalled").waitFor();
   expect(await row.innerText()).not.toContain("In stock");
-  await screenshot(page, "recalled-lot");
   await goTo(page, "/inbox", "otto");
   await page.getByRole("link", { name: "cures too slowly" }).click();
   await card(page, "Affected lots").getByRole("link", { name: "sue" }).waitFor();
-  await screenshot(page, "recall-of-a-lot");
 });

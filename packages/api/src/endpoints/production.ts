@@ -1,5 +1,5 @@
-import { idSchema, list, optional, tuple, Quantity, text, type ValueOf } from "@touchmark/core";
-import { lots, className, unitName, serialText } from "@touchmark/state";
+import { idSchema, list, optional, Quantity, text, tuple, type ValueOf } from "@touchmark/core";
+import { className, lots, serialText, unitName } from "@touchmark/state";
 import { get, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterUnit,

@@ -1,9 +1,26 @@
 /** Reports on recalls and diversion, and the warnings that accompany a design, lot or unit. */
 
-import { idSchema, list, Nanos, optional, text, tuple, type ValueOf, boolean } from "@touchmark/core";
-import { ASSEMBLY_DEPTH_MAX, choice, countSchema, remedyKind, serialText, units, lots, recallReason } from "@touchmark/state";
+import { boolean, idSchema, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
+import {
+  ASSEMBLY_DEPTH_MAX,
+  choice,
+  countSchema,
+  lots,
+  recallReason,
+  remedyKind,
+  serialText,
+  units,
+} from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
-import { afterText, afterUnit, INDEX_PROBLEMS, pageResponse, SEARCH_PAGE_MAX, searchLimit, idText } from "../declaration/pages.ts";
+import {
+  afterText,
+  afterUnit,
+  INDEX_PROBLEMS,
+  idText,
+  pageResponse,
+  SEARCH_PAGE_MAX,
+  searchLimit,
+} from "../declaration/pages.ts";
 import { idParameter, requiredText } from "../declaration/parameters.ts";
 import { tracedLot } from "./production.ts";
 

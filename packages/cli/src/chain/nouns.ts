@@ -16,8 +16,8 @@ import {
   designOffers,
   ENTITIES,
   type Entity,
-  isCurrencyCode,
   hasColumns,
+  isCurrencyCode,
   type ListedEntity,
   orders,
   orderTotal,
@@ -32,6 +32,7 @@ import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { isDenial, RecordFormatter } from "../session/record-formatter.ts";
 import type { Session, SessionOf } from "../session/session.ts";
+import { withWarnings } from "../session/warnings.ts";
 import { parseLimit } from "../terminal/csv.ts";
 import { notFoundError, usageError } from "../terminal/errors.ts";
 import { type Flag, parseId, parseInteger } from "../terminal/flags.ts";
@@ -39,7 +40,6 @@ import { group, groupOfNoun } from "../terminal/groups.ts";
 import { type JsonObject, objectOf, type Row, rowsOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
 import { printRecordsAsCsv } from "./list-csv.ts";
-import { withWarnings } from "../session/warnings.ts";
 
 /** Adds `show` and `list` for each kind of record under a top-level command, unless a domain has its own. */
 export function addRecordCommands(program: Command, sessionOf: SessionOf, topLevel: string): void {

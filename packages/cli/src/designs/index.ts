@@ -1,5 +1,6 @@
 import { parseTolerances } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { type AnyTask, type Entries, performTask, resolveVersion, warningLines } from "@touchmark/tasks";
 import { createDesign, readDesignPage, reviseDesign } from "@touchmark/tasks/designs";
 import { Option } from "commander";
@@ -12,7 +13,6 @@ import { parseId } from "../terminal/flags.ts";
 import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
 import { formatGeometry, pageJson, pageLines, royaltyLines } from "./design-page.ts";
-import { idToText } from "@touchmark/core";
 
 interface PublishFlags {
   readonly description?: string;
@@ -58,10 +58,22 @@ const showCommand = command("design show <design>", {
   const { io, isJson } = cli.session;
   const confidential = await confidentialValues(cli, page.files.find((it) => it.role === "listing")?.file);
   const warnings = await warningLines(cli.client.api, [idToText("vers", id)]);
-  if (isJson) return cli.out.record({ ...pageJson(id, page), warnings: warnings.join("; ") || undefined, confidential, isProven: true });
+  if (isJson)
+    return cli.out.record({
+      ...pageJson(id, page),
+      warnings: warnings.join("; ") || undefined,
+      confidential,
+      isProven: true,
+    });
   const lines = await pageLines(cli.client, id, page);
   io.out(`${paint(io, "bold", printable(page.metadata?.title ?? shortId("vers", id)))}\n`);
-  cli.out.note(...warnings, ...Object.entries(confidential ?? {}).flatMap(([name, it]) => (it === "" ? [] : `Confidential ${name}: ${it}`)), ...lines);
+  cli.out.note(
+    ...warnings,
+    ...Object.entries(confidential ?? {}).flatMap(([name, it]) =>
+      it === "" ? [] : `Confidential ${name}: ${it}`,
+    ),
+    ...lines,
+  );
   cli.out.verification(true);
   if (page.version.status === "LIVE")
     cli.hint(`order create ${shortId("vers", id)} --maker MAKER --qty 1 --due 14d`);

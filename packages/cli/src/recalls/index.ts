@@ -1,12 +1,17 @@
 /** The commands that show a recall, its lots and its units. */
 
-import { completionOf, listRecalledUnits, SEARCH_PAGE_MAX, listRecalledLots } from "@touchmark/api";
+import { completionOf, listRecalledLots, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { allItems } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
-import { readRecallProgress, resolveRecall, describeRecalled, STILL_SPREADING } from "@touchmark/tasks/recalls";
+import {
+  describeRecalled,
+  readRecallProgress,
+  resolveRecall,
+  STILL_SPREADING,
+} from "@touchmark/tasks/recalls";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
@@ -70,7 +75,15 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
     const inside = session.isJson
       ? assemblies.map((it) => idToText("unit", it.id))
       : assemblies.map((it) => it.serial).join(" in ");
-    rows.push({ id: idToText("unit", id), serial, status, recalled: isInPart ? "a part" : "the unit", assemblies: inside, ...holders, remedy });
+    rows.push({
+      id: idToText("unit", id),
+      serial,
+      status,
+      recalled: isInPart ? "a part" : "the unit",
+      assemblies: inside,
+      ...holders,
+      remedy,
+    });
   }
   const columns = ["serial", "status", "recalled", "assemblies", "owner", "custodian", "customer", "remedy"];
   cli.out.list(columns, rows, "The recall has reached no unit that you may see.", { csvColumns: ["id"] });
@@ -80,7 +93,9 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
 
 async function listLots(cli: Invocation, text: string): Promise<void> {
   const id = await resolveRecall(cli.client, text);
-  const items = await allItems((after) => cli.client.api.call(listRecalledLots, { id, limit: SEARCH_PAGE_MAX, after }));
+  const items = await allItems((after) =>
+    cli.client.api.call(listRecalledLots, { id, limit: SEARCH_PAGE_MAX, after }),
+  );
   await printLots(cli, items, "The recall has reached no lot that you may see.");
   cli.out.unproven();
 }

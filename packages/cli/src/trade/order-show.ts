@@ -2,7 +2,17 @@ import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
-import { formatDeadline, moneyLine, participantName, resolve, type Summary, suggest, goodsOfOrder, warningLines } from "@touchmark/tasks";
+import {
+  formatDeadline,
+  goodsOfOrder,
+  moneyLine,
+  participantName,
+  resolve,
+  type Summary,
+  suggest,
+  warningLines,
+} from "@touchmark/tasks";
+import { describeQuality } from "@touchmark/tasks/production";
 import {
   describeDueDate,
   describeGoods,
@@ -12,7 +22,6 @@ import {
   payoutLines,
   payoutTotal,
 } from "@touchmark/tasks/trade";
-import { describeQuality } from "@touchmark/tasks/production";
 import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -108,7 +117,9 @@ async function printOrder(cli: Invocation, id: Id<"ordr">, page: OrderPage) {
   const { client } = cli;
   const { terms, status, until, received, purchase } = order;
   const party = next && terms[next.by];
-  const made = units.map((it) => (it.quality === "NONE" ? it.serial : `${it.serial} (${describeQuality(it)})`));
+  const made = units.map((it) =>
+    it.quality === "NONE" ? it.serial : `${it.serial} (${describeQuality(it)})`,
+  );
   cli.out.record({
     order: idToText("ordr", id),
     status,

@@ -4,7 +4,11 @@ import type { Invocation } from "../session/invocation.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
 import type { Row } from "../terminal/output.ts";
 
-export async function printLots({ client, out }: Invocation, lots: readonly TracedLot[], empty: string): Promise<void> {
+export async function printLots(
+  { client, out }: Invocation,
+  lots: readonly TracedLot[],
+  empty: string,
+): Promise<void> {
   const names = new RecordFormatter(client);
   const rows: Row[] = [];
   for (const { id, material, unit, left, supplier, customer } of lots)

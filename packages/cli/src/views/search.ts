@@ -1,6 +1,19 @@
 /** Commands that query the node's index. */
 
-import { DESIGN_SORTS, type DesignSort, type FoundMachine, type FoundMaker, type MakerMatch, matchMakers, type Page, SEARCH_PAGE_MAX, searchDesigns, searchMakers, traceLot, type TracedLot } from "@touchmark/api";
+import {
+  DESIGN_SORTS,
+  type DesignSort,
+  type FoundMachine,
+  type FoundMaker,
+  type MakerMatch,
+  matchMakers,
+  type Page,
+  SEARCH_PAGE_MAX,
+  searchDesigns,
+  searchMakers,
+  type TracedLot,
+  traceLot,
+} from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { lots, publicLots, rfqs, standards } from "@touchmark/state";
@@ -9,11 +22,11 @@ import { Option } from "commander";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
+import { withWarnings } from "../session/warnings.ts";
 import { parseLimit } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect, parseInteger } from "../terminal/flags.ts";
 import type { Row } from "../terminal/output.ts";
-import { withWarnings } from "../session/warnings.ts";
 import { printLots } from "./lot-table.ts";
 
 const DEFAULT_LIMIT = "20";
@@ -182,7 +195,11 @@ async function showDesigns(cli: Invocation, text: string, flags: SearchFlags): P
       summary: it.summary,
     });
   const empty = "No designs match. Try fewer words or filters.";
-  const table = await withWarnings(cli.session, rows, found.items.map((it) => idToText("vers", it.version)));
+  const table = await withWarnings(
+    cli.session,
+    rows,
+    found.items.map((it) => idToText("vers", it.version)),
+  );
   const columns = ["title", "designer", "royalty", "policy", "licence", "tags", "version", ...table.columns];
   cli.out.list(columns, table.rows, empty, {
     csvColumns: ["currency", "design", "designerId", "summary"],
@@ -315,10 +332,19 @@ async function showTrace(cli: Invocation, name: string, flags: { readonly limit:
       job: out.id("job", job),
       unit: out.id("unit", id),
     });
-  if (!cli.session.isJson && !cli.session.isCsv) await printLots(cli, related, "You have never owned this lot.");
+  if (!cli.session.isJson && !cli.session.isCsv)
+    await printLots(cli, related, "You have never owned this lot.");
   out.note(...(await warningLines(client.api, [idToText("lot", lot)])), "");
-  const table = await withWarnings(cli.session, rows, sorted.map((it) => idToText("unit", it.id)));
+  const table = await withWarnings(
+    cli.session,
+    rows,
+    sorted.map((it) => idToText("unit", it.id)),
+  );
   const empty = `No units that you may see were made from ${shortId("lot", lot)}.`;
-  out.list(["serial", "maker", "customer", "status", "quality", "job", "unit", ...table.columns], table.rows, empty);
+  out.list(
+    ["serial", "maker", "customer", "status", "quality", "job", "unit", ...table.columns],
+    table.rows,
+    empty,
+  );
   noteEnd(cli, found);
 }

@@ -61,9 +61,9 @@ export {
   findUnitByGtin,
   followDigitalLink,
   type GtinProduct,
-  UnitNotLinked,
   type GtinSource,
   lotGtin,
+  UnitNotLinked,
   unitGtin,
 } from "./gtins.ts";
 export { verifyHeaders } from "./headers.ts";
@@ -152,6 +152,7 @@ export {
 } from "./trust-point.ts";
 export type { LightCrypto } from "./trusted-set.ts";
 export { TrustedSet } from "./trusted-set.ts";
+export { readUnitLinks, unlessRestricted } from "./unit-access.ts";
 export {
   designTitle,
   disclosureUrl,
@@ -172,4 +173,3 @@ export {
 } from "./usage.ts";
 export { readVerifiedEvents, type VerifiedFeedOptions } from "./verified-events.ts";
 export { WEB_CONFIG_PATH, type WebConfig, webConfig } from "./web-config.ts";
-export { readUnitLinks, unlessRestricted } from "./unit-access.ts";

@@ -177,11 +177,7 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
   });
   out.note(`The fund still holds ${formatCents(unclaimed)}. What nobody claims returns to Sue in a day.`);
   const progress = await (await actors.as("mia")).api.call(getRecallProgress, { id: recall });
-  expectEqual(
-    "the progress",
-    [progress.units, progress.repaired, progress.refunded],
-    [3, 1, 1],
-  );
+  expectEqual("the progress", [progress.units, progress.repaired, progress.refunded], [3, 1, 1]);
   out.note(`The recall is ${completionOf(progress)}% complete: 2 of 3 wheels have had a remedy.`);
 }
 
@@ -202,7 +198,10 @@ export async function runRecallDemo(demo: Demo): Promise<void> {
   );
   out.note("  The first check of the code succeeds. The second reports that it was already used.");
   const { recall } = await createRecall(await actors.as("sue"), { lot: damp, reason: REASON });
-  out.note("", "Sue recalls the first lot with one transaction. The ledger spreads it to every holder's inbox.");
+  out.note(
+    "",
+    "Sue recalls the first lot with one transaction. The ledger spreads it to every holder's inbox.",
+  );
   await expectRecalled(demo, "sue", units, ["wheel A", "wheel B", "wheel C", "axle", "trolley"]);
   await remedy(demo, recall, units);
 }

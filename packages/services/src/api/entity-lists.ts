@@ -8,10 +8,10 @@ import {
   equalBytes,
   fromBech32m,
   hexToBytes,
-  type Id,
   ID_BYTES,
-  idFromText,
+  type Id,
   type IdKind,
+  idFromText,
   isRejection,
   toId,
 } from "@touchmark/core";
@@ -32,10 +32,10 @@ import {
 import type { Viewer } from "../access/viewer.ts";
 import type { Sql } from "../indexer/database.ts";
 import { unitsOfLot } from "../indexer/production/lot-trace.ts";
-import { inTurn } from "../scheduling/scheduler.ts";
-import { cursorCipher, type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
-import { type Service } from "./service.ts";
 import { scopeOf } from "../indexer/production/trading-partners.ts";
+import { inTurn } from "../scheduling/scheduler.ts";
+import type { Service } from "./service.ts";
+import { cursorCipher, type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
 
 export interface EntityQuery extends PageQuery {
   /** Only return entities linked to this id, which can be of any kind. */
@@ -97,7 +97,8 @@ function sourceOf(
   const record = from && chain.view.get(from, toId(from.idKind, of));
   // An account's shared links also lead to its private designs, which their pages would count.
   if (from === undefined || record === undefined) return scan;
-  if (mayFollowAll(viewer, entity, from, toId(from.idKind, of), record)) return { links: everyLink, mentions: undefined };
+  if (mayFollowAll(viewer, entity, from, toId(from.idKind, of), record))
+    return { links: everyLink, mentions: undefined };
   return listAudienceOf(entity.visibility) === undefined ? scan : sharedLinks;
 }
 
@@ -116,7 +117,10 @@ export async function entityPage(
   const { links, mentions } = sourceOf(chain, viewer, entity, of);
   const isRestricted = !viewer.canSeeAll(entity.visibility);
   const cipher = isRestricted ? cursorCipher(service) : undefined;
-  const query = { after: after && (cipher?.decrypt(after) ?? after), limit: status === undefined && !isRestricted ? limit : PAGE_MAX };
+  const query = {
+    after: after && (cipher?.decrypt(after) ?? after),
+    limit: status === undefined && !isRestricted ? limit : PAGE_MAX,
+  };
   const examined = await (links === undefined
     ? entryPage(chain, entity, query)
     : linkedPage(chain, entity, links, query));

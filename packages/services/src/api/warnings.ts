@@ -3,7 +3,21 @@ import { RECORD_WARNINGS_MAX, type Warning } from "@touchmark/api";
 import { equalBytes, type Id, idFromText, idToText, isRejection, must, toId } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { LINK_AUDIENCES } from "@touchmark/node/execution/tables";
-import { type Certificate, certificates, marksOf, publicLots, publicUnits, type RecallSubject, recalls, remedies, type StateView, standards, subjectsOfUnit, designVersions } from "@touchmark/state";
+import {
+  type Certificate,
+  certificates,
+  designVersions,
+  marksOf,
+  publicLots,
+  publicUnits,
+  type RecallSubject,
+  recalls,
+  remedies,
+  type StateView,
+  standards,
+  subjectsOfUnit,
+  unitCertificates,
+} from "@touchmark/state";
 import { inTurn } from "../scheduling/scheduler.ts";
 
 /** The certificates of one version that are examined. Lots and units hold bounded lists of theirs. */
@@ -28,7 +42,9 @@ function certificateFindings(state: StateView, ids: readonly Id<"cert">[]): read
   const isReplaced = ({ standard, issuedAt }: Certificate) =>
     passes.some((it) => equalBytes(it.standard, standard) && it.issuedAt >= issuedAt);
   return all
-    .filter((it) => (it.revokedBy === undefined ? it.verdict === "FAIL" : it.verdict === "PASS" && !isReplaced(it)))
+    .filter((it) =>
+      it.revokedBy === undefined ? it.verdict === "FAIL" : it.verdict === "PASS" && !isReplaced(it),
+    )
     .map(({ id, verdict, standard }) => ({
       kind: verdict === "FAIL" ? "certificateFailed" : "certificateRevoked",
       source: idToText("cert", id),
@@ -40,8 +56,12 @@ async function versionCertificates(chain: ChainReader, of: Id<"vers">): Promise<
   // Links do not record the kind of an id, so an account's id could otherwise pose as a version's.
   if (chain.view.get(designVersions, of) === undefined) return [];
   const links = { of, audiences: LINK_AUDIENCES, kind: certificates.linkIndex };
-  const found = await inTurn("storage", () => chain.linked(links, { after: undefined, limit: VERSION_CERTIFICATES_MAX }));
-  return found.map((it) => toId("cert", it)).filter((it) => chain.view.get(certificates, it)?.subject.kind === "version");
+  const found = await inTurn("storage", () =>
+    chain.linked(links, { after: undefined, limit: VERSION_CERTIFICATES_MAX }),
+  );
+  return found
+    .map((it) => toId("cert", it))
+    .filter((it) => chain.view.get(certificates, it)?.subject.kind === "version");
 }
 
 async function findingsOf(chain: ChainReader, text: string): Promise<readonly Finding[]> {
@@ -55,19 +75,25 @@ async function findingsOf(chain: ChainReader, text: string): Promise<readonly Fi
     ];
   if (!isRejection(lot)) {
     const { findings = [], certificates: passes = [] } = state.get(publicLots, lot) ?? {};
-    return [...recallFindings(state, { kind: "lot", id: lot }), ...certificateFindings(state, [...findings, ...passes])];
+    return [
+      ...recallFindings(state, { kind: "lot", id: lot }),
+      ...certificateFindings(state, [...findings, ...passes]),
+    ];
   }
   if (isRejection(unit)) return [];
   const record = state.get(publicUnits, unit);
   if (record === undefined) return [];
   return [
     ...subjectsOfUnit(unit, record).flatMap((it) => recallFindings(state, it, unit)),
-    ...certificateFindings(state, [...record.findings, ...record.certificates]),
+    ...certificateFindings(state, [...record.findings, ...(state.get(unitCertificates, unit) ?? [])]),
     ...certificateFindings(state, await versionCertificates(chain, record.version)),
   ];
 }
 
-export async function findWarnings(chain: ChainReader, records: readonly string[]): Promise<readonly Warning[]> {
+export async function findWarnings(
+  chain: ChainReader,
+  records: readonly string[],
+): Promise<readonly Warning[]> {
   const warnings: Warning[] = [];
   for (const record of new Set(records)) {
     const found = await findingsOf(chain, record);

@@ -15,11 +15,11 @@ import { refreshDesigns } from "./designs/catalogue.ts";
 import { adjustCustodyCounts } from "./files/custody.ts";
 import { indexedEntities, storedId } from "./ids.ts";
 import { timeOfReceipt } from "./payments/statement-rows.ts";
+import { transferOf } from "./production/trading-partners.ts";
 import { isLocatingEvent, type LocatingEvent, locationOf } from "./recalls/rows.ts";
 import { DETAIL_TABLES, type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
 import { type RecordRows, rowsOf } from "./rows.ts";
 import { nameKey } from "./terms.ts";
-import { transferOf } from "./production/trading-partners.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
 const COUNTED_ONLY: EventName = "pay.transferred";

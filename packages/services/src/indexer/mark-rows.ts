@@ -1,6 +1,20 @@
 /** The rows of `recall_marks`. Each party has its own, so that its reports never examine another company's records. */
 import { type Id, idToText } from "@touchmark/core";
-import { holdersOf, type Lot, type RecallMark, type RecallSubject, recallCounts, recallMarks, remedies, type StateView, type Unit, decodeStored, isEvent, registry, unitEvents } from "@touchmark/state";
+import {
+  decodeStored,
+  holdersOf,
+  isEvent,
+  type Lot,
+  type RecallMark,
+  type RecallSubject,
+  recallCounts,
+  recallMarks,
+  registry,
+  remedies,
+  type StateView,
+  type Unit,
+  unitEvents,
+} from "@touchmark/state";
 import { accountText } from "./ids.ts";
 import type { NewRow } from "./row-rule.ts";
 
@@ -22,7 +36,11 @@ function openMarks(state: StateView, subject: RecallSubject): readonly RecallMar
 }
 
 /** `waiting` are the parties whose inbox shows the recall. */
-function partyRows(row: NewRow, parties: readonly Id<"acct">[], waiting: readonly Id<"acct">[]): readonly NewRow[] {
+function partyRows(
+  row: NewRow,
+  parties: readonly Id<"acct">[],
+  waiting: readonly Id<"acct">[],
+): readonly NewRow[] {
   return [EVERY_PARTY, ...new Set(parties.map(accountText))].map((party) => ({
     ...row,
     party,
@@ -53,7 +71,11 @@ export function unitMarkRows(state: StateView, id: Id<"unit">, unit: Unit) {
   const marks = openMarks(state, { kind: "unit", id });
   if (marks === undefined) return undefined;
   const { owner, custodian } = holdersOf(state, unit);
-  const rowOf = (recall: Id<"rcll">, outcome: string) => ({ subject: idToText("unit", id), recall: idToText("rcll", recall), outcome });
+  const rowOf = (recall: Id<"rcll">, outcome: string) => ({
+    subject: idToText("unit", id),
+    recall: idToText("rcll", recall),
+    outcome,
+  });
   const marked = marks.flatMap(({ recall, isInPart }) => {
     const remedy = state.get(remedies, { recall, unit: id })?.kind;
     // An installed part is reported through its top-level assembly.
@@ -61,7 +83,8 @@ export function unitMarkRows(state: StateView, id: Id<"unit">, unit: Unit) {
     const row = rowOf(recall, remedy ?? (isInPart ? IN_PART : unit.status));
     return partyRows(row, [unit.maker, owner, custodian], isWaiting ? [owner, custodian] : []);
   });
-  const repaired = repairsOf(state, id, unit)
-    .flatMap((recall) => partyRows(rowOf(recall, "repair"), [unit.maker, unit.owner ?? unit.maker], []));
+  const repaired = repairsOf(state, id, unit).flatMap((recall) =>
+    partyRows(rowOf(recall, "repair"), [unit.maker, unit.owner ?? unit.maker], []),
+  );
   return { recall_marks: [...marked, ...repaired] };
 }

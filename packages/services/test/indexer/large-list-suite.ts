@@ -119,7 +119,12 @@ export function largeListSuite(database: NewDatabase): void {
     const query = vi.fn(sql.query);
     const trace = () =>
       allItems((after) =>
-        unitsOfLot({ ...sql, query }, { lot: plantedId("lot", "0"), scope: undefined }, { after, limit: 1 }, (id) => id),
+        unitsOfLot(
+          { ...sql, query },
+          { lot: plantedId("lot", "0"), scope: undefined },
+          { after, limit: 1 },
+          (id) => id,
+        ),
       );
     expect(await trace()).toHaveLength(4);
     expect(query.mock.calls.filter(([it]) => it.includes("lot_parents"))).toHaveLength(1);

@@ -11,6 +11,7 @@ import { categoryOf, replaceParties } from "../../src/indexer/compact-rows.ts";
 import { insert, type Sql } from "../../src/indexer/database.ts";
 import { indexedEntities } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
+import type { InboxContext } from "../../src/indexer/inbox-rule.ts";
 import { findNames } from "../../src/indexer/names.ts";
 import { unitsOfLot } from "../../src/indexer/production/lot-trace.ts";
 import { recallEntries } from "../../src/indexer/recalls/inbox.ts";
@@ -18,7 +19,6 @@ import { findDiversions, findProgress } from "../../src/indexer/recalls/reports.
 import { findRecords } from "../../src/indexer/records.ts";
 import { digestOf, FakeChainReader } from "./fake-chain-reader.ts";
 import { createTables, openSqlite } from "./indexed-node.ts";
-import { type InboxContext } from "../../src/indexer/inbox-rule.ts";
 
 const LARGE_JOIN = "SELECT 1 FROM units a CROSS JOIN units b WHERE b.serial || a.serial = 'none'";
 const LOT = { lot: idOf("lot", 0), scope: undefined };
@@ -133,7 +133,10 @@ test("the inbox of a holder of thousands of recalled units has one entry, and re
 test("a supplier's trace has no cursor from which it could count its customers' units", async () => {
   const { sql } = await openIndex();
   const trace = { ...LOT, scope: [textOf("acct", 2)] };
-  expect(await unitsOfLot(sql, trace, { after: undefined, limit: 1 }, () => undefined)).toEqual({ items: [], next: undefined });
+  expect(await unitsOfLot(sql, trace, { after: undefined, limit: 1 }, () => undefined)).toEqual({
+    items: [],
+    next: undefined,
+  });
 });
 
 test("a page of diversions ends after a fixed number of other participants' locations", async () => {

@@ -45,8 +45,8 @@ import { requireOrderFor } from "../trade/order-checks.ts";
 import { unplannedUnits } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { planReservations, type Stock } from "./job-materials.ts";
-import { ownLotField } from "./lots.ts";
 import { acknowledgeLotField, acknowledgeLots, recallsOfLots } from "./lot-recalls.ts";
+import { ownLotField } from "./lots.ts";
 
 export const JOB_OPTIONS = {
   type: field
@@ -170,7 +170,10 @@ export async function stockLots(
 }
 
 /** The lots that may be chosen automatically. */
-export async function usableLots(client: TaskClient, materials: Version["materials"]): Promise<readonly StockLot[]> {
+export async function usableLots(
+  client: TaskClient,
+  materials: Version["materials"],
+): Promise<readonly StockLot[]> {
   return (await stockLots(client, materials)).filter((it) => !it.isRecalled);
 }
 
@@ -297,7 +300,16 @@ async function planWithoutOrder(
     kind === "test"
       ? { kind, version: id, licence }
       : { kind, version: id, licence, kit: kit?.id, maxPerUnit };
-  return { purpose, machine, lots: reserved, acknowledged, qty, settingsDigest, dueBy: client.after(due), takesLicence };
+  return {
+    purpose,
+    machine,
+    lots: reserved,
+    acknowledged,
+    qty,
+    settingsDigest,
+    dueBy: client.after(due),
+    takesLicence,
+  };
 }
 
 /** Checks the request, and asks for confirmation if the job holds money. */

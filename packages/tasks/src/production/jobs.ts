@@ -12,8 +12,8 @@ import { licenseOrder } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob, startTargetField, targetField, UNFINISHED } from "./job-fields.ts";
 import { JOB_OPTIONS, type JobOptions, type JobTarget, planJob } from "./job-plans.ts";
-import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 import { acknowledgeLots } from "./lot-recalls.ts";
+import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 
 /** D-12: an unlisted part has a salted digest on record, and a job must not publish that of its file. */
 async function isPartContent(client: TaskClient, version: Id<"vers">, content: Digest): Promise<boolean> {
@@ -46,7 +46,10 @@ async function open(
   if ((await actingMachine(client)) !== undefined)
     throw new InputError("a machine cannot open a job", "Its owner must create the job first.", "NOT_YOURS");
   const prepare = async () => {
-    const { takesLicence, ...fields } = { ...(await planJob(client, target, input)), passport: input.passport };
+    const { takesLicence, ...fields } = {
+      ...(await planJob(client, target, input)),
+      passport: input.passport,
+    };
     await check(fields);
     const { purpose, qty: quota, dueBy: until } = fields;
     // An order from an RFQ or a firm offer can be accepted without a licence.

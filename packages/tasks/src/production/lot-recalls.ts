@@ -1,12 +1,12 @@
 /** What recalls and blocks mean for a job's material. All of it is proven. */
 import { InputError } from "@touchmark/client";
+import { openRecallsOn } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { type Job, jobAcknowledgements, type Recall, INHERITED_MARKS_MAX } from "@touchmark/state";
+import { INHERITED_MARKS_MAX, type Job, jobAcknowledgements, type Recall } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { openRecallsOn } from "@touchmark/client/light";
 import { suggest } from "../runtime/task.ts";
 
 type LotRecall = Found<"rcll", Recall> & { readonly lot: Id<"lot"> };
@@ -25,33 +25,54 @@ export async function recallsOfLots(client: TaskClient, used: Lots): Promise<rea
 }
 
 /** The recalls and blocks that keep a job from consuming its material. */
-export async function unacknowledgedRecalls(client: TaskClient, id: Id<"job">, { lots }: Pick<Job, "lots">): Promise<readonly LotRecall[]> {
+export async function unacknowledgedRecalls(
+  client: TaskClient,
+  id: Id<"job">,
+  { lots }: Pick<Job, "lots">,
+): Promise<readonly LotRecall[]> {
   const found = await recallsOfLots(client, lots);
   const acknowledged = found.length === 0 ? [] : ((await client.get(jobAcknowledgements, id)) ?? []);
   return found.filter((recall) => !acknowledged.some((it) => equalBytes(it, recall.id)));
 }
 
-export const acknowledgeLotField = field.flag("Acknowledge a recall", "Use a lot that you name even if it is recalled. The units are then recalled too");
+export const acknowledgeLotField = field.flag(
+  "Acknowledge a recall",
+  "Use a lot that you name even if it is recalled. The units are then recalled too",
+);
 
 function describe({ lot, record: { isBlock, reason } }: LotRecall): string {
   return `lot ${shortId("lot", lot)} ${isBlock ? "contains blocked material" : `is recalled (${reason})`}`;
 }
 
 /** RC-14: the recalls that a job with these lots must name. Throws unless the maker acknowledges them. */
-export async function acknowledgeLots(client: TaskClient, used: Lots, isAcknowledged: boolean): Promise<readonly Id<"rcll">[] | undefined> {
+export async function acknowledgeLots(
+  client: TaskClient,
+  used: Lots,
+  isAcknowledged: boolean,
+): Promise<readonly Id<"rcll">[] | undefined> {
   const found = await recallsOfLots(client, used);
   if (found.length === 0) return undefined;
   const block = found.find((it) => it.record.isBlock);
-  if (block !== undefined) throw new InputError(describe(block), "Use another lot. A block cannot be acknowledged.", "LOT_BLOCKED");
+  if (block !== undefined)
+    throw new InputError(describe(block), "Use another lot. A block cannot be acknowledged.", "LOT_BLOCKED");
   const reasons = found.map(describe).join(", and ");
-  if (!isAcknowledged) throw new InputError(reasons, "Use another lot, or repeat the request and acknowledge the recall.", "LOT_RECALLED");
+  if (!isAcknowledged)
+    throw new InputError(
+      reasons,
+      "Use another lot, or repeat the request and acknowledge the recall.",
+      "LOT_RECALLED",
+    );
   const notes = [`Each unit's passport will show the recall, because ${reasons}.`];
   await client.confirm({ title: "Use recalled material", lines: [], notes });
   return found.map((it) => it.id);
 }
 
 /** The ledger refuses only the job's output, by which time the machine has used the material. */
-export async function requireUsableMaterial(client: TaskClient, id: Id<"job">, job: Pick<Job, "lots">): Promise<void> {
+export async function requireUsableMaterial(
+  client: TaskClient,
+  id: Id<"job">,
+  job: Pick<Job, "lots">,
+): Promise<void> {
   const [first] = await unacknowledgedRecalls(client, id, job);
   if (first === undefined) return;
   const { isBlock } = first.record;

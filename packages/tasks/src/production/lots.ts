@@ -12,13 +12,13 @@ import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { confirmPurchase } from "../payments/sales.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
+import { waitForSpread } from "../records/recall-spread.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
+import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
-import { suggest, task } from "../runtime/task.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { warningLines } from "../records/warnings.ts";
-import { waitForSpread } from "../records/recall-spread.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 const LOT_FIELDS = {
   material: field.text("Material", "For example PLA").positional(),
@@ -61,8 +61,7 @@ async function programmeFor(client: TaskClient, { material, programme }: Values<
   return onlyChoice(
     active,
     { plural: "programmes", by: "its id" },
-    ({ id, record }) =>
-      `${shortId("prog", id)}  ${formatMeasurement(record.capacity, record.unit)} in total`,
+    ({ id, record }) => `${shortId("prog", id)}  ${formatMeasurement(record.capacity, record.unit)} in total`,
   );
 }
 
@@ -92,7 +91,10 @@ export const createLot = task({
       const programme = await programmeFor(client, input);
       const unit = programme?.record.unit ?? storageUnitOf(input.quantity.unit || "pcs");
       const quantity = quantityIn(input.quantity, unit);
-      const left = programme === undefined ? quantity : programme.record.capacity - ((await client.get(usedCapacity, programme.id)) ?? 0);
+      const left =
+        programme === undefined
+          ? quantity
+          : programme.record.capacity - ((await client.get(usedCapacity, programme.id)) ?? 0);
       if (quantity > left)
         throw new InputError(
           `the programme has ${formatMeasurement(left, unit)} of capacity left, not ${formatMeasurement(quantity, unit)}`,
@@ -376,7 +378,8 @@ export const blockLot = task({
             }),
           },
         );
-      if ((await client.require(namedLots, lot)).isBlocked) throw new InputError("the lot is already blocked", "", "WRONG_STATUS");
+      if ((await client.require(namedLots, lot)).isBlocked)
+        throw new InputError("the lot is already blocked", "", "WRONG_STATUS");
       return { readers: "public", ops: op("lot.block", { lot, reason }) };
     });
     const { recall } = receipt.event("recall.opened");

@@ -1,3 +1,3 @@
+export { STILL_SPREADING } from "../records/recall-spread.ts";
 export * from "./recall-remedies.ts";
 export * from "./recalls.ts";
-export { STILL_SPREADING } from "../records/recall-spread.ts";

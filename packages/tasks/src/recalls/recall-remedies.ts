@@ -4,7 +4,16 @@ import { InputError, op, type Suggestion } from "@touchmark/client";
 import { isUnrepaired, type UnitRecall, verifyAuthenticity } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { isAffected, markCountOf, publicUnits, type Remedy, recallFunds, recalls, remedyOffers, units } from "@touchmark/state";
+import {
+  isAffected,
+  markCountOf,
+  publicUnits,
+  type Remedy,
+  recallFunds,
+  recalls,
+  remedyOffers,
+  units,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField, unitFields } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";

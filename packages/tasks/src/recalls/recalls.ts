@@ -4,7 +4,21 @@ import { getRecallProgress, type RecallProgress } from "@touchmark/api";
 import { allItems, InputError, op } from "@touchmark/client";
 import { shortId, timeFromText, timeToText } from "@touchmark/client/text";
 import { type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
-import { certificates, jobs, lots, publicLots, publicMachines, publicUnits, RECALL_REASON_BYTES_MAX, RECALL_UNITS_MAX, type RecallSource, recallFunds, recalls, type Recall, recallSources } from "@touchmark/state";
+import {
+  certificates,
+  jobs,
+  lots,
+  publicLots,
+  publicMachines,
+  publicUnits,
+  RECALL_REASON_BYTES_MAX,
+  RECALL_UNITS_MAX,
+  type Recall,
+  type RecallSource,
+  recallFunds,
+  recallSources,
+  recalls,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
@@ -13,11 +27,11 @@ import { documentDigest } from "../files/documents.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
+import { waitForSpread } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { suggest, task } from "../runtime/task.ts";
-import { waitForSpread } from "../records/recall-spread.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 export async function resolveRecall(client: TaskClient, text: string): Promise<Id<"rcll">> {
   return (await resolve(client, recalls, text)).id;
@@ -45,7 +59,11 @@ async function describeRecallSource(client: TaskClient, source: RecallSource): P
 }
 
 /** Only the issuer may read the source. The notice names a listed design, if the recall has one. */
-export async function describeRecalled(client: TaskClient, id: Id<"rcll">, { version }: Recall): Promise<string | undefined> {
+export async function describeRecalled(
+  client: TaskClient,
+  id: Id<"rcll">,
+  { version }: Recall,
+): Promise<string | undefined> {
   const source = await unlessUnreadable(client.get(recallSources, id));
   if (source !== undefined) return await describeRecallSource(client, source);
   return version && `units of ${await versionTitle(client, version)}`;

@@ -1,4 +1,4 @@
-import { bytesToKey } from "@touchmark/core";
+import { bytesToKey, must } from "@touchmark/core";
 import { type StateView, viewOf } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { isAccessDenied } from "./ledger-reads.ts";
@@ -20,9 +20,14 @@ export async function withProvenState<T>(
       if (!entries.has(bytesToKey(key))) missing.push(key.slice());
       return entries.get(bytesToKey(key));
     };
-    const result = read(viewOf({ get }));
-    const [first] = missing;
-    if (first === undefined) return result;
+    try {
+      const result = read(viewOf({ get }));
+      if (missing.length === 0) return result;
+    } catch (error) {
+      // `read` may assert that an entry exists which has not been fetched yet.
+      if (missing.length === 0) throw error;
+    }
+    const first = must(missing[0], "an entry to fetch");
     entries.set(
       bytesToKey(first),
       await client

@@ -18,7 +18,9 @@ import { type PurchaseOrder, readOrderedPart } from "./price-check.ts";
 const ESTIMATED_MG_PER_MM3 = 1;
 
 export const MATERIAL_FIELDS = {
-  lot: ownLotField(["OPEN"], { hint: "The lot that you used. Leave it out for your only lot of the ordered material" }).optional(),
+  lot: ownLotField(["OPEN"], {
+    hint: "The lot that you used. Leave it out for your only lot of the ordered material",
+  }).optional(),
   used: measurementField("Material used", "The total, such as 150g. Leave it out for an estimate").optional(),
   withoutLot: field.flag("Without a lot", "Record no lot. A recall of the material then misses the units"),
   acknowledgeRecall: acknowledgeLotField,
@@ -27,16 +29,21 @@ export const MATERIAL_FIELDS = {
 type Material = Values<typeof MATERIAL_FIELDS>;
 
 /** The maker's lots of the ordered material, oldest first. */
-export async function lotsForPurchase(client: TaskClient, { terms, purchase }: PurchaseOrder): Promise<readonly StockLot[]> {
+export async function lotsForPurchase(
+  client: TaskClient,
+  { terms, purchase }: PurchaseOrder,
+): Promise<readonly StockLot[]> {
   const { materials } = await client.require(designVersions, terms.version);
-  const fits = (it: Lot) => it.left > it.reserved && it.class.toLowerCase() === purchase.material.toLowerCase();
+  const fits = (it: Lot) =>
+    it.left > it.reserved && it.class.toLowerCase() === purchase.material.toLowerCase();
   return (await stockLots(client, materials))
     .filter((it) => fits(it.record))
     .toSorted((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
 }
 
 async function chooseLot(client: TaskClient, order: PurchaseOrder, { lot, withoutLot }: Material) {
-  if (lot !== undefined && withoutLot) throw new InputError("the request both names a lot and asks for none", "Give only one of them.");
+  if (lot !== undefined && withoutLot)
+    throw new InputError("the request both names a lot and asks for none", "Give only one of them.");
   if (lot !== undefined || withoutLot) return lot;
   const stock = await lotsForPurchase(client, order);
   const plural = `lots of ${order.purchase.material}`;
@@ -55,7 +62,12 @@ async function chooseLot(client: TaskClient, order: PurchaseOrder, { lot, withou
 }
 
 /** The middle of the design's range, or else the mass of the part's volume. */
-async function estimate(client: TaskClient, { id, record }: Found<"ordr", PurchaseOrder>, lot: Lot, count: number): Promise<Quantity> {
+async function estimate(
+  client: TaskClient,
+  { id, record }: Found<"ordr", PurchaseOrder>,
+  lot: Lot,
+  count: number,
+): Promise<Quantity> {
   const { materials } = await client.require(designVersions, record.terms.version);
   const range = materials.find((it) => it.class === lot.class && it.unit === lot.unit);
   const size = lot.unit === "mg" ? (await readOrderedPart(client, id, record)).size : undefined;
@@ -64,11 +76,19 @@ async function estimate(client: TaskClient, { id, record }: Found<"ordr", Purcha
 }
 
 /** The `consumed` field of a declaration of `count` units, and its description. */
-export async function declaredMaterial(client: TaskClient, order: Found<"ordr", PurchaseOrder>, input: Material, count: number) {
+export async function declaredMaterial(
+  client: TaskClient,
+  order: Found<"ordr", PurchaseOrder>,
+  input: Material,
+  count: number,
+) {
   const lot = await chooseLot(client, order.record, input);
-  if (lot === undefined) return { consumed: [], text: "No lot, so a recall of the material cannot reach the buyer" };
+  if (lot === undefined)
+    return { consumed: [], text: "No lot, so a recall of the material cannot reach the buyer" };
   const record = await client.require(lots, lot);
-  const quantity = input.used ? quantityIn(input.used, record.unit) : await estimate(client, order, record, count);
+  const quantity = input.used
+    ? quantityIn(input.used, record.unit)
+    : await estimate(client, order, record, count);
   const amount = `${formatMeasurement(quantity, record.unit)}${input.used ? "" : " (estimated)"}`;
   return { consumed: [{ lot, quantity }], text: `${amount} of ${record.class} from ${shortId("lot", lot)}` };
 }

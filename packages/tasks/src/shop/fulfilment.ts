@@ -19,6 +19,8 @@ import { field } from "../fields/field.ts";
 import { ensureMessageKey } from "../messages/keys.ts";
 import { type AddressReading, readAddress, sendTracking, trackingBody } from "../messages/order-details.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { JOB_OPTIONS } from "../production/job-plans.ts";
+import { acknowledgeLots } from "../production/lot-recalls.ts";
 import { nextSerials, serialPrefixOf } from "../production/serials.ts";
 import { versionFiles, versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -37,6 +39,7 @@ import { receiveOrder, shipOrder } from "../trade/order-delivery.ts";
 import { disputeOrder } from "../trade/order-disputes.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import { licenceNotes, licenseOrder, unplannedUnits } from "../trade/orders.ts";
+import { declaredMaterial, MATERIAL_FIELDS } from "./declared-material.ts";
 import {
   checkPurchasePrice,
   describeSize,
@@ -45,9 +48,6 @@ import {
   type PurchaseOrder,
   readOrderedPart,
 } from "./price-check.ts";
-import { declaredMaterial, MATERIAL_FIELDS } from "./declared-material.ts";
-import { acknowledgeLots } from "../production/lot-recalls.ts";
-import { JOB_OPTIONS } from "../production/job-plans.ts";
 
 const MAKE: OrderAction = { by: ["maker"], in: ["ACCEPTED", "MAKING"] };
 const UPDATE_TRACKING: OrderAction = { by: ["maker"], in: ["READY", "SHIPPED"] };

@@ -13,10 +13,10 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions, type Version } from "@touchmark/state";
 import { readMetadata } from "../records/design-metadata.ts";
+import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import type { MarketPart } from "./market.ts";
-import { warningLines } from "../records/warnings.ts";
 
 export interface Goods {
   /** A design's title, or a file's name. */

@@ -1,4 +1,5 @@
 export * from "./buy.ts";
+export { lotsForPurchase } from "./declared-material.ts";
 export * from "./fulfilment.ts";
 export * from "./goods.ts";
 export * from "./market.ts";
@@ -16,4 +17,3 @@ export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
 export * from "./reviews.ts";
 export { findTown, type Position, type Town, townsOf } from "./towns.ts";
-export { lotsForPurchase } from "./declared-material.ts";

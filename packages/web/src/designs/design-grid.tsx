@@ -9,13 +9,13 @@ import { useCached } from "../records/cache.ts";
 import { catalogueEntry, DesignImage } from "../records/design-image.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import { destination } from "../shop/destination.tsx";
 import { useMarket } from "../shop/prices.ts";
 import { LoadingText } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { PolicyBadge } from "./policies.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
 import "./designs.css";
 
 /** It fills whole rows of two, three or four cards. */
@@ -73,7 +73,7 @@ function DesignCard({ design, market }: DesignCardProps) {
         </p>
         <p class="small">
           <FromPrice design={design} market={market} />
-<WarningBadges of={id} />
+          <WarningBadges of={id} />
         </p>
       </div>
     </li>

@@ -20,6 +20,7 @@ import { Confidential } from "../records/confidential.tsx";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink } from "../records/links.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
 import { BuyCard } from "../shop/buy-card.tsx";
 import { MakerList } from "../shop/maker-list.tsx";
 import { useStartCheckout } from "../shop/place-order.ts";
@@ -44,7 +45,6 @@ import { Offers, OrderCard, OtherWaysToOrder, RoyaltyCard, useOffers } from "./d
 import type { DesignView } from "./design-view.ts";
 import { Gallery } from "./gallery.tsx";
 import { PolicyBadge } from "./policies.tsx";
-import { WarningNotices } from "../records/warnings.tsx";
 
 const BACK = { href: "/", label: "Shop" };
 /** The notices about authorship have the buttons of the other two. */
@@ -132,7 +132,7 @@ function ShopSections({
 function Layout({ view, buying, makers, other }: LayoutProps) {
   return (
     <>
-<WarningNotices of={view.idText} />
+      <WarningNotices of={view.idText} />
       <StatusNotices {...view} />
       <div class="design-layout">
         <div class="design-column">
@@ -244,7 +244,9 @@ function About({ page: { metadata, files } }: DesignView) {
   const { description = "", tags = [] } = metadata ?? {};
   return (
     <Card title="About this design">
-      {listing ? (<Confidential find={() => listing.file} label="Show the confidential title and description" />) : description === "" ? (
+      {listing ? (
+        <Confidential find={() => listing.file} label="Show the confidential title and description" />
+      ) : description === "" ? (
         <p class="muted">The designer gave no description.</p>
       ) : (
         <p class="prose" dir="auto">

@@ -11,6 +11,7 @@ import { currentChain } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { FieldList } from "../records/field-list.tsx";
 import { useRecordName } from "../records/record-link.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -24,7 +25,6 @@ import { capitalize } from "../ui/text.ts";
 import { LookupStatus } from "./lookup-failure.tsx";
 import { recordKindOf } from "./record-kind.ts";
 import { ProofBadge } from "./status-badge.tsx";
-import { WarningNotices } from "../records/warnings.tsx";
 
 /** The kinds that have a page of their own elsewhere in the app. */
 const APP_PAGES: Readonly<Record<string, readonly [path: string, label: string]>> = {
@@ -70,7 +70,7 @@ function ProofCard({ id, record }: { readonly id: string; readonly record: Recor
 function RecordCards({ id, record }: { readonly id: string; readonly record: RecordDetails }) {
   return (
     <>
-<WarningNotices of={id} />
+      <WarningNotices of={id} />
       {record.isPublicPart && (
         <Notice title="This is the public part of the record">
           Only its parties can read the other fields.

@@ -3,10 +3,20 @@
 import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, type Version } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { cancelJob, closeJob, finishJob, machineOfJob, materialKindsOf, startJob, acknowledgeJobRecalls, unacknowledgedRecalls } from "@touchmark/tasks/production";
+import {
+  acknowledgeJobRecalls,
+  cancelJob,
+  closeJob,
+  finishJob,
+  machineOfJob,
+  materialKindsOf,
+  startJob,
+  unacknowledgedRecalls,
+} from "@touchmark/tasks/production";
 import { hasMachineKey } from "../account/machine-keys.ts";
 import { Read, useLiveRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { WarningBadges } from "../records/warnings.tsx";
 import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Button } from "../ui/button.tsx";
@@ -14,7 +24,6 @@ import { Loaded } from "../ui/states.tsx";
 import { familiarUnit, quantityText } from "../units/labels.tsx";
 import { type Quantity, useQuantities } from "../units/quantities.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
 
 interface JobProps {
   readonly job: Found<"job", Job>;
@@ -38,7 +47,9 @@ export function JobActions({ job, small = false }: JobProps) {
   return (
     <div class="row">
       <WarningBadges of={job.record.lots.map((it) => idToText("lot", it.lot))} />
-      {valueOfLoad(recalls)?.some((it) => !it.record.isBlock) && <TaskButton small={small} task={acknowledgeJobRecalls} fixed={fixed} />}
+      {valueOfLoad(recalls)?.some((it) => !it.record.isBlock) && (
+        <TaskButton small={small} task={acknowledgeJobRecalls} fixed={fixed} />
+      )}
       <Read read={(client) => readContext(client, job.record)} inputs={[idToText("job", job.id)]} inline>
         {(it) => <NextJobAction job={job} small={small} {...it} />}
       </Read>

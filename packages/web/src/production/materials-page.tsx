@@ -1,7 +1,7 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Lot, lots } from "@touchmark/state";
-import { type Found } from "@touchmark/tasks";
+import type { Found } from "@touchmark/tasks";
 import {
   acceptLot,
   cancelLotTransfer,
@@ -14,6 +14,7 @@ import { Layers, Plus } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { isMe, useProven } from "../records/own-records.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
@@ -25,7 +26,6 @@ import { dateOf } from "../ui/time.tsx";
 import { OfferPrice, quantityText } from "../units/labels.tsx";
 import { RowTasks } from "./row-tasks.tsx";
 import { Workshop } from "./workshop.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
 
 type Row = Found<"lot", Lot>;
 
@@ -130,8 +130,14 @@ function LotStatus({ id, record: { offer, bestBefore, reserved, unit } }: Row) {
   const stock = isExpired ? <Badge tone="warning">Expired</Badge> : <Badge tone="success">In stock</Badge>;
   return (
     <TwoLines
-      first={<WarningBadges of={idToText("lot", id)}>{offer ? <Badge tone="info">Offered</Badge> : stock}</WarningBadges>}
-      second={offer ? <ParticipantLink id={offer.to} /> : reserved > 0 && `${quantityText(reserved, unit)} reserved`}
+      first={
+        <WarningBadges of={idToText("lot", id)}>
+          {offer ? <Badge tone="info">Offered</Badge> : stock}
+        </WarningBadges>
+      }
+      second={
+        offer ? <ParticipantLink id={offer.to} /> : reserved > 0 && `${quantityText(reserved, unit)} reserved`
+      }
     />
   );
 }

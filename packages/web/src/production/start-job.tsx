@@ -91,7 +91,8 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
   const machine = machines.find((it) => idToText("mach", it.id) === machineId) ?? first;
   const isChosen = (lot: Found<"lot", Lot>) =>
     ticks[idToText("lot", lot.id)] ??
-    (materials.length > 0 && lots.find((it) => !it.isRecalled && it.record.class === lot.record.class) === lot);
+    (materials.length > 0 &&
+      lots.find((it) => !it.isRecalled && it.record.class === lot.record.class) === lot);
   const unchosen = materials.find(
     (it) => it.min > 0 && !lots.some((lot) => isChosen(lot) && lot.record.class === it.class),
   );

@@ -32,8 +32,17 @@ export function MarkMade({ view: { id, order } }: { readonly view: PurchaseView 
         };
         const options = [...(value === "" ? [{ value, label: "Choose a lot" }] : []), ...lots, NO_LOT];
         const hint = "If this lot is ever recalled, the buyer is notified.";
-        const select = <Select label="Lot" hint={hint} options={options} value={value} onChange={setChoice} />;
-        return <TaskButton variant="primary" task={markPurchaseMade} fixed={fixed} note={lots.length > 0 ? select : undefined} />;
+        const select = (
+          <Select label="Lot" hint={hint} options={options} value={value} onChange={setChoice} />
+        );
+        return (
+          <TaskButton
+            variant="primary"
+            task={markPurchaseMade}
+            fixed={fixed}
+            note={lots.length > 0 ? select : undefined}
+          />
+        );
       }}
     </Read>
   );

@@ -19,8 +19,8 @@ import { TaskButton } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
-import type { Delivery, PurchaseView } from "./purchase-view.ts";
 import { MarkMade } from "./mark-made.tsx";
+import type { Delivery, PurchaseView } from "./purchase-view.ts";
 
 interface ActionProps {
   readonly view: PurchaseView;

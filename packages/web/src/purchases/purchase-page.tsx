@@ -2,6 +2,7 @@
 
 import { addNanos, idToText } from "@touchmark/core";
 import { orderTotal } from "@touchmark/state";
+import { goodsOfOrder } from "@touchmark/tasks";
 import type { AddressReading } from "@touchmark/tasks/messages";
 import { describeSize, makerReceipts, type OrderedPart, orderPriceLines } from "@touchmark/tasks/shop";
 import type { ComponentChildren } from "preact";
@@ -12,6 +13,7 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { AmountRow } from "../records/payouts.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
 import { OrderReview } from "../reviews/order-review.tsx";
 import { PendingDecisions } from "../trade/order-proposals.tsx";
 import { OrderStatus } from "../trade/order-status.tsx";
@@ -26,8 +28,6 @@ import { Time } from "../ui/time.tsx";
 import { usePolling } from "../ui/use-polling.ts";
 import { NextAction } from "./next-action.tsx";
 import { type Delivery, type PurchaseView, readDelivery } from "./purchase-view.ts";
-import { WarningNotices } from "../records/warnings.tsx";
-import { goodsOfOrder } from "@touchmark/tasks";
 import "./purchases.css";
 
 interface ViewProps {
@@ -195,7 +195,7 @@ export function PurchasePage({ view, back, details }: PurchasePageProps) {
   );
   return (
     <Page title={title} badge={<OrderStatus order={order} />} description={description} back={back}>
-<WarningNotices of={goodsOfOrder(order)} />
+      <WarningNotices of={goodsOfOrder(order)} />
       <div class="purchase">
         <div class="stack">
           <Card>

@@ -1,9 +1,17 @@
-import { completionOf, listRecalledUnits, type RecalledUnit, SEARCH_PAGE_MAX, listRecalledLots, type TracedLot } from "@touchmark/api";
+import {
+  completionOf,
+  listRecalledLots,
+  listRecalledUnits,
+  type RecalledUnit,
+  SEARCH_PAGE_MAX,
+  type TracedLot,
+} from "@touchmark/api";
+import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { recallFunds, recalls, type Recall } from "@touchmark/state";
-import { type TaskClient, tasksIn, type Found } from "@touchmark/tasks";
+import { type Recall, recallFunds, recalls } from "@touchmark/state";
+import { type Found, type TaskClient, tasksIn } from "@touchmark/tasks";
 import * as recallTasks from "@touchmark/tasks/recalls";
-import { readRecallProgress, describeRecalled, STILL_SPREADING } from "@touchmark/tasks/recalls";
+import { describeRecalled, readRecallProgress, STILL_SPREADING } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { useLiveRead, useRead } from "../account/reads.tsx";
@@ -11,6 +19,7 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { INCOMPLETE, isMe } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
@@ -24,8 +33,6 @@ import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { PassportLink, quantityText } from "../units/labels.tsx";
 import { RecallStatus } from "./recall-status.tsx";
-import { shortId } from "@touchmark/client/text";
-import { INCOMPLETE, isMe } from "../records/own-records.tsx";
 
 const TASKS = tasksIn(recallTasks);
 
@@ -98,7 +105,10 @@ const COLUMNS: readonly Column<RecalledUnit>[] = [
 ];
 
 const LOT_COLUMNS: readonly Column<TracedLot>[] = [
-  { header: "Lot", cell: ({ id }) => <a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a> },
+  {
+    header: "Lot",
+    cell: ({ id }) => <a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a>,
+  },
   { header: "Material", cell: (it) => <bdi>{it.material}</bdi> },
   { header: "Left", cell: ({ left, unit }) => left !== undefined && quantityText(left, unit) },
   { header: "Supplier", cell: ({ supplier }) => supplier && <ParticipantLink id={supplier} /> },
@@ -107,7 +117,11 @@ const LOT_COLUMNS: readonly Column<TracedLot>[] = [
 
 function readReach(client: TaskClient, id: Id<"rcll">) {
   const query = { id, limit: SEARCH_PAGE_MAX };
-  return Promise.all([readRecallProgress(client, id), client.api.call(listRecalledLots, query), client.api.call(listRecalledUnits, query)]);
+  return Promise.all([
+    readRecallProgress(client, id),
+    client.api.call(listRecalledLots, query),
+    client.api.call(listRecalledUnits, query),
+  ]);
 }
 
 /** These queries are costly for a large recall, so they run again with each block only while it spreads. */
@@ -127,7 +141,12 @@ function Reach({ id, record: { isSpreading, isBlock } }: Found<"rcll", Recall>) 
         <>
           {lots.items.length > 0 && (
             <Card title="Affected lots">
-              <PagedTable label="Affected lots" columns={LOT_COLUMNS} rows={lots.items} keyOf={(it) => idToText("lot", it.id)} />
+              <PagedTable
+                label="Affected lots"
+                columns={LOT_COLUMNS}
+                rows={lots.items}
+                keyOf={(it) => idToText("lot", it.id)}
+              />
             </Card>
           )}
           {units.items.length > 0 && (
@@ -137,11 +156,17 @@ function Reach({ id, record: { isSpreading, isBlock } }: Found<"rcll", Recall>) 
                 {progress.repaired} repaired, {progress.replaced} replaced, {progress.refunded} refunded and{" "}
                 {progress.outOfService} out of service.
               </p>
-              <PagedTable label="Affected units" columns={[...COLUMNS, { header: "Remedy", cell: remedyCell }]} rows={units.items} keyOf={(it) => idToText("unit", it.id)} />
+              <PagedTable
+                label="Affected units"
+                columns={[...COLUMNS, { header: "Remedy", cell: remedyCell }]}
+                rows={units.items}
+                keyOf={(it) => idToText("unit", it.id)}
+              />
             </Card>
           )}
           <p class="muted small">
-            This page lists the affected lots and units that you may see, without proofs. Every other holder has the recall in its own inbox. {(lots.next ?? units.next) && INCOMPLETE}
+            This page lists the affected lots and units that you may see, without proofs. Every other holder
+            has the recall in its own inbox. {(lots.next ?? units.next) && INCOMPLETE}
           </p>
         </>
       )}

@@ -36,9 +36,12 @@ export function DesignTitle({ version }: { readonly version: Id<"vers"> }) {
 
 export function DesignLink({ version }: { readonly version: Id<"vers"> }) {
   return (
-    <span><a href={`/designs/${idToText("vers", version)}`}>
-      <DesignTitle version={version} />
-    </a><WarningBadges of={idToText("vers", version)} /></span>
+    <span>
+      <a href={`/designs/${idToText("vers", version)}`}>
+        <DesignTitle version={version} />
+      </a>
+      <WarningBadges of={idToText("vers", version)} />
+    </span>
   );
 }
 
@@ -67,5 +70,10 @@ export function UnitSerial({ id }: { readonly id: Id<"unit"> }) {
     `serial ${idToText("unit", id)}`,
     async (client) => (await client.get(publicUnits, id))?.serial ?? shortId("unit", id),
   );
-  return <><Name load={load} fallback={shortId("unit", id)} /><WarningBadges of={idToText("unit", id)} /></>;
+  return (
+    <>
+      <Name load={load} fallback={shortId("unit", id)} />
+      <WarningBadges of={idToText("unit", id)} />
+    </>
+  );
 }

@@ -47,7 +47,8 @@ const toneOf = (kind: Warning["kind"]) => (kind === "unitsRecalled" ? "warning" 
 /** The children appear only once the node has reported that there is no warning. */
 export function WarningBadges({ of, children }: WarningProps & { readonly children?: ComponentChildren }) {
   const load = useWarnings(of);
-  if (load.status !== "done") return <>{children && (load.status === "loading" ? <LoadingText /> : <Badge>Unknown</Badge>)}</>;
+  if (load.status !== "done")
+    return <>{children && (load.status === "loading" ? <LoadingText /> : <Badge>Unknown</Badge>)}</>;
   const badges = [...new Set(load.value.map((it) => it.kind))].map((kind) => (
     <>
       {" "}
@@ -63,7 +64,11 @@ export function WarningNotices({ of }: WarningProps) {
       {valueOfLoad(useWarnings(of))?.map(({ kind, detail, source }) => (
         <Notice key={source} tone={toneOf(kind)} title={WARNING_LABELS[kind]}>
           <bdi>{detail}</bdi>{" "}
-          {source.startsWith("rcll1") ? <a href={`/recalls/${source}`}>See the recall</a> : <a href={`/explorer/records/${source}`}>See the certificate</a>}
+          {source.startsWith("rcll1") ? (
+            <a href={`/recalls/${source}`}>See the recall</a>
+          ) : (
+            <a href={`/explorer/records/${source}`}>See the certificate</a>
+          )}
         </Notice>
       ))}
     </>

@@ -27,6 +27,7 @@ import { Read, useLiveRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -40,7 +41,6 @@ import { capitalize, formatCount } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { DueTable, UnitLink } from "./due-table.tsx";
 import { SERVICE_TASKS } from "./frame.tsx";
-import { WarningNotices } from "../records/warnings.tsx";
 
 const SERVICES_SHOWN = 25;
 const CHART_STEPS = 60;
@@ -68,7 +68,7 @@ export function UnitMaintenancePage() {
       description={view && <DesignTitle version={view.unit.version} />}
       actions={view && <Actions view={view} />}
     >
-{view && <WarningNotices of={idToText("unit", view.id)} />}
+      {view && <WarningNotices of={idToText("unit", view.id)} />}
       <Loaded load={load}>{(it) => <Sections view={it} />}</Loaded>
     </Page>
   );

@@ -1,15 +1,15 @@
+import { idToText } from "@touchmark/core";
 import { type MakerQuote, priceLines } from "@touchmark/tasks/shop";
 import { FileBox } from "lucide-preact";
 import type { Checkout } from "../account/database.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
 import { Details } from "../ui/details.tsx";
 import { capitalize } from "../ui/text.ts";
 import { geometryDetails } from "../viewer/geometry-details.ts";
 import { DeliveryDate } from "./delivery-date.tsx";
-import { WarningNotices } from "../records/warnings.tsx";
-import { idToText } from "@touchmark/core";
 import "./shop.css";
 
 export function CheckoutGoods({ checkout }: { readonly checkout: Checkout }) {
@@ -33,7 +33,7 @@ export function CheckoutGoods({ checkout }: { readonly checkout: Checkout }) {
           </p>
         </div>
       </div>
-{goods.kind === "design" && <WarningNotices of={idToText("vers", goods.version)} />}
+      {goods.kind === "design" && <WarningNotices of={idToText("vers", goods.version)} />}
       {goods.kind === "file" && <Details items={geometryDetails(goods.size)} />}
     </>
   );

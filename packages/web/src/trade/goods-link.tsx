@@ -15,7 +15,7 @@ export function GoodsLink({ href, goods }: GoodsLinkProps) {
       <DesignImage version={goods.version} />
       <span>
         {goods.qty} × <DesignTitle version={goods.version} />
-<WarningBadges of={idToText("vers", goods.version)} />
+        <WarningBadges of={idToText("vers", goods.version)} />
       </span>
     </a>
   );

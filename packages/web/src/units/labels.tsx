@@ -3,13 +3,13 @@
 import { formatMeasurement, parseMeasurement, shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Job, type Machine, type PublicUnit, publicMachines } from "@touchmark/state";
-import { type Found, type UnitSeal } from "@touchmark/tasks";
+import type { Found, UnitSeal } from "@touchmark/tasks";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { Money } from "../records/money.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import { statusBadge } from "../ui/badge.tsx";
 import { LoadingText } from "../ui/states.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
 
 export const JobBadge = statusBadge<Job["status"]>({
   OPEN: ["Not started", "warning"],
@@ -51,9 +51,12 @@ export function machineOption({ id, record }: Found<"mach", Machine>) {
 
 export function PassportLink({ unit, serial }: { readonly unit: Id<"unit">; readonly serial: string }) {
   return (
-    <span><a href={`/p/${idToText("unit", unit)}`} aria-label={`Passport of ${serial}`}>
-      <bdi>{serial}</bdi>
-    </a><WarningBadges of={idToText("unit", unit)} /></span>
+    <span>
+      <a href={`/p/${idToText("unit", unit)}`} aria-label={`Passport of ${serial}`}>
+        <bdi>{serial}</bdi>
+      </a>
+      <WarningBadges of={idToText("unit", unit)} />
+    </span>
   );
 }
 

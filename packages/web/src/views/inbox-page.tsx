@@ -3,7 +3,17 @@ import { getInbox } from "@touchmark/api";
 import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
-import { Bell, CircleCheck, ClipboardList, Factory, Landmark, type LucideIcon, MessageSquareQuote, Package, TriangleAlert } from "lucide-preact";
+import {
+  Bell,
+  CircleCheck,
+  ClipboardList,
+  Factory,
+  Landmark,
+  type LucideIcon,
+  MessageSquareQuote,
+  Package,
+  TriangleAlert,
+} from "lucide-preact";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { recordHref } from "../records/ids.ts";

@@ -2,7 +2,7 @@ import type { InboxAction } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { finalDeadline, orders, orderTotal } from "@touchmark/state";
-import { tasksIn, goodsOfOrder } from "@touchmark/tasks";
+import { goodsOfOrder, tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
 import * as production from "@touchmark/tasks/production";
 import { isPurchase } from "@touchmark/tasks/shop";
@@ -21,6 +21,7 @@ import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.t
 import { Money } from "../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { StaffActions } from "../records/staff-actions.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { OrderDocuments } from "../trade/order-documents.tsx";
 import { NextStep } from "../trade/order-next-step.tsx";
@@ -34,7 +35,6 @@ import { Details } from "../ui/details.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-import { WarningNotices } from "../records/warnings.tsx";
 
 const BACK = { href: "/orders", label: "Orders" };
 
@@ -187,7 +187,7 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
     return <PurchasePage view={{ ...view, order }} back={BACK} details={record} />;
   return (
     <Page title={title} badge={<OrderBadge status={order.status} />} description={description} back={BACK}>
-<WarningNotices of={goodsOfOrder(order)} />
+      <WarningNotices of={goodsOfOrder(order)} />
       {record}
       {view.party !== undefined && (
         <Conversation

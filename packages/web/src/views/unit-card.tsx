@@ -2,8 +2,7 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
-import { type TaskClient } from "@touchmark/tasks";
-import { type Found, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
+import { type Found, sealsOnUnits, type TaskClient, type UnitSeal } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
@@ -13,6 +12,7 @@ import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import { LaterLifeActions } from "../service/later-life-actions.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
@@ -21,7 +21,6 @@ import { HandOverChip } from "../units/chip-controls.tsx";
 import { InspectionResult } from "../units/inspection-result.tsx";
 import { OfferPrice, SealBadge } from "../units/labels.tsx";
 import { UnitActions } from "../units/unit-actions.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
 
 interface UnitProps {
   readonly unit: Found<"unit", Unit>;
@@ -67,7 +66,7 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
           </p>
           {isDelivery && <Badge tone="info">Shipped</Badge>}
           {flag !== "none" && <Badge tone="danger">Reported {flag}</Badge>}
-<WarningBadges of={idToText("unit", id)} />
+          <WarningBadges of={idToText("unit", id)} />
         </div>
       </div>
       <UnitWarnings authenticity={authenticity} isOwner={isMe(me, owner)} onRemedied={check.reload} />

@@ -1,15 +1,18 @@
 import { traceLot } from "@touchmark/api";
 import { jobs, lots, units } from "@touchmark/state";
-import { unitsOfLot, relatedLots } from "../../indexer/production/lot-trace.ts";
+import { relatedLots, unitsOfLot } from "../../indexer/production/lot-trace.ts";
+import { describeLots, scopeOf, withCustomers } from "../../indexer/production/trading-partners.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { describeLots, scopeOf, withCustomers } from "../../indexer/production/trading-partners.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
   route(traceLot, async (service, { path: { id }, query, viewer }) => {
     const sql = await currentIndex(service);
     const state = service.chain.view;
-    const [reader, trace] = [{ sql, state, viewer }, { lot: id, scope: scopeOf(viewer, lots) }];
+    const [reader, trace] = [
+      { sql, state, viewer },
+      { lot: id, scope: scopeOf(viewer, lots) },
+    ];
     const page = await unitsOfLot(sql, trace, query, (unit) => {
       const record = state.get(units, unit);
       // A maker loses access to a unit with the sale, but must still be able to recall it.

@@ -1,12 +1,24 @@
-import { getRecallProgress, listDiversions, listRecalledUnits, Problem, listWarnings, listRecalledLots } from "@touchmark/api";
+import {
+  getRecallProgress,
+  listDiversions,
+  listRecalledLots,
+  listRecalledUnits,
+  listWarnings,
+  Problem,
+} from "@touchmark/api";
 import type { Id } from "@touchmark/core";
 import { recalls } from "@touchmark/state";
-import { findDiversions, findProgress, findRecalledUnits, findRecalledLots } from "../../indexer/recalls/reports.ts";
+import type { Viewer } from "../../access/viewer.ts";
+import type { Reader } from "../../indexer/production/trading-partners.ts";
+import {
+  findDiversions,
+  findProgress,
+  findRecalledLots,
+  findRecalledUnits,
+} from "../../indexer/recalls/reports.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import type { Service } from "../service.ts";
-import { type Reader } from "../../indexer/production/trading-partners.ts";
-import { type Viewer } from "../../access/viewer.ts";
 import { findWarnings } from "../warnings.ts";
 
 async function readerOf(service: Service, viewer: Viewer, recall: Id<"rcll">): Promise<Reader> {
@@ -16,7 +28,9 @@ async function readerOf(service: Service, viewer: Viewer, recall: Id<"rcll">): P
 }
 
 export const RECALL_ROUTES: readonly Route[] = [
-  route(listWarnings, async ({ chain }, { query }) => ({ items: await findWarnings(chain, query.records.split(",")) })),
+  route(listWarnings, async ({ chain }, { query }) => ({
+    items: await findWarnings(chain, query.records.split(",")),
+  })),
   route(listRecalledLots, async (service, { path: { id }, query, viewer }) =>
     findRecalledLots(await readerOf(service, viewer, id), id, query),
   ),

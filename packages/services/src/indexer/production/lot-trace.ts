@@ -2,10 +2,10 @@ import { hash } from "node:crypto";
 import { type Page, Problem, TRACE_LOTS_MAX } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { firstIndex } from "@touchmark/node/storage/level-files/search";
-import { type Sql, textIn, type Condition } from "../database.ts";
-import { type Level, rowsFrom, type UnitRange, unitPage } from "../unit-pages.ts";
+import { type Condition, type Sql, textIn } from "../database.ts";
 import { hasParty } from "../records.ts";
-import { type Scope } from "./trading-partners.ts";
+import { type Level, rowsFrom, type UnitRange, unitPage } from "../unit-pages.ts";
+import type { Scope } from "./trading-partners.ts";
 
 /** A trace holds the ids of all derived lots in memory. */
 const FAMILY_LOTS_MAX = 100_000;
@@ -47,7 +47,12 @@ function inScope(scope: Scope, ...tests: readonly string[]): Condition {
 }
 
 /** The lot and its relatives, ascending. The search ends at each lot that the scope has never owned. */
-async function familyOf(sql: Sql, { lot, scope }: Trace, direction: keyof typeof DIRECTIONS, limit: number): Promise<readonly string[]> {
+async function familyOf(
+  sql: Sql,
+  { lot, scope }: Trace,
+  direction: keyof typeof DIRECTIONS,
+  limit: number,
+): Promise<readonly string[]> {
   const [from, to] = DIRECTIONS[direction];
   const isSold = `(SELECT 1 FROM transfers WHERE record = p.${to} AND seller = ? LIMIT 1) = 1`;
   const [isOwn, ...companies] = inScope(scope, hasParty(`p.${to}`, ["owner"]), isSold);

@@ -1,8 +1,8 @@
 import { idToText } from "@touchmark/core";
 import { jobs, lots, machines, participants } from "@touchmark/state";
 import { accountText } from "../ids.ts";
-import { orderParties, type RowRule, rowRule } from "../row-rule.ts";
 import { lotMarkRows } from "../mark-rows.ts";
+import { orderParties, type RowRule, rowRule } from "../row-rule.ts";
 
 export const PRODUCTION_ROWS: readonly RowRule[] = [
   rowRule(

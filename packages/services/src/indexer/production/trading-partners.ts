@@ -1,7 +1,16 @@
 /** A report shows a company its own lots and units, and the companies with which it traded them directly. */
 import type { TracedLot } from "@touchmark/api";
 import { type Id, idToText, must } from "@touchmark/core";
-import { isEvent, type Keyspace, lots, type Named, orders, type StateView, type Unit, units } from "@touchmark/state";
+import {
+  isEvent,
+  type Keyspace,
+  lots,
+  type Named,
+  orders,
+  type StateView,
+  type Unit,
+  units,
+} from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { queryEach, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
@@ -43,7 +52,10 @@ async function partnersOf(sql: Sql, scope: Scope, records: readonly string[]) {
 }
 
 /** Leaves out the lots that the viewer neither may read nor has sold. */
-export async function describeLots({ sql, state, viewer }: Reader, ids: readonly string[]): Promise<readonly TracedLot[]> {
+export async function describeLots(
+  { sql, state, viewer }: Reader,
+  ids: readonly string[],
+): Promise<readonly TracedLot[]> {
   const { suppliers, customers } = await partnersOf(sql, scopeOf(viewer, lots), ids);
   return ids.flatMap((text) => {
     const [id, supplier, customer] = [storedId("lot", text), suppliers.get(text), customers.get(text)];
@@ -61,8 +73,17 @@ export async function withCustomers<T extends { readonly id: Id<"unit">; readonl
   found: readonly T[],
 ): Promise<readonly (T & { readonly customer: Id<"acct"> | undefined })[]> {
   const scope = scopeOf(viewer, units);
-  const { customers } = await partnersOf(sql, scope, found.map((it) => idToText("unit", it.id)));
+  const { customers } = await partnersOf(
+    sql,
+    scope,
+    found.map((it) => idToText("unit", it.id)),
+  );
   const buyerOf = ({ order, maker }: Unit) =>
-    order && (scope?.includes(accountText(maker)) ?? true) ? state.get(orders, order)?.terms.buyer : undefined;
-  return found.map((it) => ({ ...it, customer: customers.get(idToText("unit", it.id)) ?? buyerOf(it.record) }));
+    order && (scope?.includes(accountText(maker)) ?? true)
+      ? state.get(orders, order)?.terms.buyer
+      : undefined;
+  return found.map((it) => ({
+    ...it,
+    customer: customers.get(idToText("unit", it.id)) ?? buyerOf(it.record),
+  }));
 }

@@ -10,8 +10,16 @@ const RECALLS_MAX = 100;
 const NEXT_RECALL = `SELECT recall FROM recall_marks WHERE party = ? AND is_waiting = 1 AND recall > ?
   ORDER BY recall LIMIT 1`;
 
-const RECALLED = entry("recall.read", undefined, "Passports show the recall, and a job or a buyer must acknowledge it.");
-const BLOCKED = entry("recall.readBlock", undefined, "Passports show the block, and no job can use the lots.");
+const RECALLED = entry(
+  "recall.read",
+  undefined,
+  "Passports show the recall, and a job or a buyer must acknowledge it.",
+);
+const BLOCKED = entry(
+  "recall.readBlock",
+  undefined,
+  "Passports show the block, and no job can use the lots.",
+);
 
 /** One entry for each recall. Each costs one row, however many records the recall has marked. */
 export async function recallEntries(

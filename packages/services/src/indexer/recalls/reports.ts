@@ -1,13 +1,20 @@
 /** The viewer's lots and units that a recall has reached, its completion, and the diversion report. */
-import { type Diversion, LOCATION_SOURCES, type Page, type RecalledUnit, type RecallProgress, type TracedLot } from "@touchmark/api";
-import { type Id, MILLISECOND, must, Nanos, idToText } from "@touchmark/core";
-import { holdersOf, remedies, type StateView, type Unit, units, lots } from "@touchmark/state";
-import { numberIn, type Sql, textIn, type Condition, type Row, unionOf } from "../database.ts";
+import {
+  type Diversion,
+  LOCATION_SOURCES,
+  type Page,
+  type RecalledUnit,
+  type RecallProgress,
+  type TracedLot,
+} from "@touchmark/api";
+import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
+import { holdersOf, lots, remedies, type StateView, type Unit, units } from "@touchmark/state";
+import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
-import { countriesOf } from "../trade/makers.ts";
-import { type UnitRange } from "../unit-pages.ts";
 import { EVERY_PARTY, IN_PART } from "../mark-rows.ts";
 import { describeLots, type Reader, scopeOf, withCustomers } from "../production/trading-partners.ts";
+import { countriesOf } from "../trade/makers.ts";
+import type { UnitRange } from "../unit-pages.ts";
 
 /** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 1_000;
@@ -24,18 +31,29 @@ const SOLD = `SELECT DISTINCT t.record AS subject, m.outcome FROM transfers t CR
   AND t.record > ? AND t.record < ? ORDER BY t.record LIMIT ?`;
 
 /** The records of one kind that the viewer made or holds, and the lots that it has sold. */
-async function markedPage({ sql, viewer }: Reader, recall: Id<"rcll">, kind: "lot" | "unit", { after, limit }: UnitRange): Promise<Page<Row>> {
+async function markedPage(
+  { sql, viewer }: Reader,
+  recall: Id<"rcll">,
+  kind: "lot" | "unit",
+  { after, limit }: UnitRange,
+): Promise<Page<Row>> {
   const parties = scopeOf(viewer, kind === "lot" ? lots : units) ?? [EVERY_PARTY];
   if (parties.length === 0) return { items: [], next: undefined };
   const range = [idToText("rcll", recall), after?.startsWith(kind) ? after : kind, `${kind}2`, limit + 1];
   const selects = kind === "lot" ? [MARKED, SOLD] : [MARKED];
-  const [union, ...parameters] = unionOf(parties.flatMap((party) => selects.map((it): Condition => [it, party, ...range])));
+  const [union, ...parameters] = unionOf(
+    parties.flatMap((party) => selects.map((it): Condition => [it, party, ...range])),
+  );
   const rows = await sql.query(`${union} ORDER BY subject LIMIT ?`, [...parameters, limit + 1]);
   const last = rows.length > limit ? rows[limit - 1] : undefined;
   return { items: rows.slice(0, limit), next: last && textIn(last, "subject") };
 }
 
-export async function findRecalledLots(reader: Reader, recall: Id<"rcll">, range: UnitRange): Promise<Page<TracedLot>> {
+export async function findRecalledLots(
+  reader: Reader,
+  recall: Id<"rcll">,
+  range: UnitRange,
+): Promise<Page<TracedLot>> {
   const { items, next } = await markedPage(reader, recall, "lot", range);
   const ids = items.map((it) => textIn(it, "subject"));
   return { items: await describeLots(reader, ids), next };
@@ -48,12 +66,20 @@ function assembliesOf(reader: Reader, { parent }: Unit): RecalledUnit["assemblie
     : [];
 }
 
-export async function findRecalledUnits(reader: Reader, recall: Id<"rcll">, range: UnitRange): Promise<Page<RecalledUnit>> {
+export async function findRecalledUnits(
+  reader: Reader,
+  recall: Id<"rcll">,
+  range: UnitRange,
+): Promise<Page<RecalledUnit>> {
   const { state, viewer } = reader;
   const page = await markedPage(reader, recall, "unit", range);
   const found = page.items.map((row) => {
     const id = storedId("unit", textIn(row, "subject"));
-    return { id, record: must(state.get(units, id), "an indexed unit"), isInPart: row["outcome"] === IN_PART };
+    return {
+      id,
+      record: must(state.get(units, id), "an indexed unit"),
+      isInPart: row["outcome"] === IN_PART,
+    };
   });
   const items = (await withCustomers(reader, found)).map(({ record, ...unit }) => {
     const isReadable = viewer.canSeeEntry(units, unit.id, record);
@@ -65,9 +91,14 @@ export async function findRecalledUnits(reader: Reader, recall: Id<"rcll">, rang
   return { items, next: page.next };
 }
 
-export async function findProgress(reader: Reader, recall: Id<"rcll">, after: string | undefined): Promise<RecallProgress> {
+export async function findProgress(
+  reader: Reader,
+  recall: Id<"rcll">,
+  after: string | undefined,
+): Promise<RecallProgress> {
   const { items, next } = await markedPage(reader, recall, "unit", { after, limit: COUNTED_MAX });
-  const sum = (...outcomes: readonly string[]) => items.filter((it) => outcomes.includes(textIn(it, "outcome"))).length;
+  const sum = (...outcomes: readonly string[]) =>
+    items.filter((it) => outcomes.includes(textIn(it, "outcome"))).length;
   return {
     units: items.length - sum(IN_PART),
     repaired: sum("repair"),

@@ -1,7 +1,16 @@
 /** The rows from which the index answers questions about recalls and diversion. */
 
 import { equalBytes, idToText } from "@touchmark/core";
-import { type EventOf, isEvent, type Named, participants, recallFunds, recalls, type StateView, units } from "@touchmark/state";
+import {
+  type EventOf,
+  isEvent,
+  type Named,
+  participants,
+  recallFunds,
+  recalls,
+  type StateView,
+  units,
+} from "@touchmark/state";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule } from "../row-rule.ts";
 

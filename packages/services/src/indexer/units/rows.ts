@@ -1,15 +1,23 @@
 import { bytesToHex, idToText } from "@touchmark/core";
 import { sealCases, seals, units, unitUsage } from "@touchmark/state";
 import { accountText } from "../ids.ts";
+import { unitMarkRows } from "../mark-rows.ts";
 import type { RowRule } from "../row-rule.ts";
 import { orderParties, rowRule } from "../row-rule.ts";
 import { laterLifeRows } from "../service/rows.ts";
-import { unitMarkRows } from "../mark-rows.ts";
 
 export const UNIT_ROWS: readonly RowRule[] = [
   rowRule("unit", units, (unit, { state, id, text }) => {
     const { serial, job, maker, order, owner, children, version, parent, market } = unit;
-    const row = { id: text, job: idToText("job", job), maker: accountText(maker), serial, version: idToText("vers", version), parent: parent && idToText("unit", parent), market: market || undefined };
+    const row = {
+      id: text,
+      job: idToText("job", job),
+      maker: accountText(maker),
+      serial,
+      version: idToText("vers", version),
+      parent: parent && idToText("unit", parent),
+      market: market || undefined,
+    };
     const marks = unitMarkRows(state, id, unit);
     return {
       name: serial,

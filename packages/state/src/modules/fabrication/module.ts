@@ -472,8 +472,22 @@ export const produce = operation({
   who: "The job's maker or its machine",
   description:
     "Create units in a running job whose required steps are done. The maker must not have used the serial numbers before. The material consumed per piece, counting `scrap`, must be within the design's bounds.",
-  codes: [...new Set([...STOCK_CODES, ...USE_QUOTA_CODES]), ...MARKED_LOT_CODES, "STEPS_MISSING", "MASS_OUT_OF_BOUNDS"],
-  events: [produced, unitMade, markAdded, lotConsumed, royaltiesPaid, royaltiesWithheld, feePaid, ...ORDER_HOOK_EVENTS],
+  codes: [
+    ...new Set([...STOCK_CODES, ...USE_QUOTA_CODES]),
+    ...MARKED_LOT_CODES,
+    "STEPS_MISSING",
+    "MASS_OUT_OF_BOUNDS",
+  ],
+  events: [
+    produced,
+    unitMade,
+    markAdded,
+    lotConsumed,
+    royaltiesPaid,
+    royaltiesWithheld,
+    feePaid,
+    ...ORDER_HOOK_EVENTS,
+  ],
   by: ["key", "session", "delegation", "machine"],
   objects: ({ job, consumed }) => [job, ...consumed.map((it) => it.lot)],
   run(ctx, { job: id, units: newUnits, scrap, consumed }) {
@@ -516,7 +530,7 @@ function requireActiveJob(ctx: Context, id: Id<"job">): Job {
 function checkMass(ctx: Context, { materials }: Version, consumed: LotQuantities, pieces: number): void {
   const consumedLots = consumed.map(({ lot, quantity }) => ({ ...ctx.require(lotSpace, lot), quantity }));
   for (const { owner } of consumedLots) requireActing(ctx, owner);
-    for (const { class: name, unit, min, max } of materials) {
+  for (const { class: name, unit, min, max } of materials) {
     const matching = consumedLots.filter((it) => it.class === name && it.unit === unit);
     const sum = matching.reduce((total, it) => total + BigInt(it.quantity), 0n);
     const isWithin = sum >= BigInt(min) * BigInt(pieces) && sum <= BigInt(max) * BigInt(pieces);

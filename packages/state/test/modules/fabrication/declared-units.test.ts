@@ -3,10 +3,10 @@ import { describe, expect, test } from "vitest";
 import { publicJobs } from "../../../src/records/fabrication.ts";
 import { attachments, type FileRecord, files } from "../../../src/records/files.ts";
 import { licences } from "../../../src/records/licences.ts";
+import { lots } from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, quantity } from "../certification/world.ts";
 import { FabricationFixture } from "./fabrication-fixture.ts";
-import { lots } from "../../../src/records/materials.ts";
 
 function declare(it: FabricationFixture, order: Id<"ordr">, count = 2): Id<"job"> {
   return idIn(it.mustSend("Mia", it.declareOp(order, count)), "job.declared", "job", "job");

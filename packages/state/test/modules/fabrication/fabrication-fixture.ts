@@ -154,7 +154,16 @@ export class FabricationFixture extends CertificationWorld {
     const { machine = this.printer } = opening;
     const lot = opening.lot ?? this.giveLot(by, 1_000);
     const lots = [{ lot, quantity: quantity(reserve) }];
-    return { kind: "job.open", purpose, machine, lots, qty, settingsDigest: SETTINGS, dueBy, passport: opening.passport };
+    return {
+      kind: "job.open",
+      purpose,
+      machine,
+      lots,
+      qty,
+      settingsDigest: SETTINGS,
+      dueBy,
+      passport: opening.passport,
+    };
   }
 
   stock(licence?: Id<"licn">): Named {

@@ -312,7 +312,11 @@ function inspect(world: World): WalkAction | undefined {
   const defect = world.chance(0.1) ? { defect: "Cracked" } : {};
   const op = { kind: "job.inspect", unit, instrument: instrument[0], values, digest, ...defect } as const;
   const stated = { verdict: world.pick(["PASS", "FAIL"] as const), digest };
-  return world.by(inspector, { ...op, standard: undefined, ...(world.chance(0.2) && { values: [], stated }) });
+  return world.by(inspector, {
+    ...op,
+    standard: undefined,
+    ...(world.chance(0.2) && { values: [], stated }),
+  });
 }
 
 export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["operations"]> = {
@@ -365,7 +369,11 @@ export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["o
     (world) => {
       const found = jobWith(world, (it) => it.status === "RUNNING");
       const recalls = found && recallsOfLots(world, found[1].lots);
-      return found && recalls && world.by(found[1].maker, { kind: "job.acknowledgeRecalls", job: found[0], recalls });
+      return (
+        found &&
+        recalls &&
+        world.by(found[1].maker, { kind: "job.acknowledgeRecalls", job: found[0], recalls })
+      );
     },
   ],
   "job.close": [

@@ -69,7 +69,11 @@ function checkMaterials(ctx: OracleContext, version: string, lots: readonly LotQ
 }
 
 /** J-5: a defect or a value outside its tolerance fails the unit. Returns the violations of one inspection. */
-export function inspectionViolations(state: StateEntries, event: Named, ops: readonly Named[]): readonly string[] {
+export function inspectionViolations(
+  state: StateEntries,
+  event: Named,
+  ops: readonly Named[],
+): readonly string[] {
   if (event["confidential"] !== undefined) {
     const stated = show({ verdict: event["verdict"], digest: event["confidential"] });
     const isStated = ops.some((it) => it["stated"] !== undefined && show(it["stated"]) === stated);
