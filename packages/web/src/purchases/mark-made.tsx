@@ -22,13 +22,13 @@ export function MarkMade({ view: { id, order } }: { readonly view: PurchaseView 
           isRecalled,
         }));
         const value = choice ?? lots.find((it) => !it.isRecalled)?.value ?? "";
-        const lot = lots.find((it) => it.value === value);
+        const chosen = lots.find((it) => it.value === value);
         const fixed = {
           order: idToText("ordr", id),
-          lot: lot?.value ?? [],
+          lot: chosen?.value ?? [],
           withoutLot: value === NO_LOT.value ? "true" : [],
-          ...(lot === undefined && { used: [] }),
-          ...(lot?.isRecalled !== true && { acknowledgeRecall: [] }),
+          ...(chosen === undefined && { used: [] }),
+          ...(chosen?.isRecalled !== true && { acknowledgeRecall: [] }),
         };
         const options = [...(value === "" ? [{ value, label: "Choose a lot" }] : []), ...lots, NO_LOT];
         const hint = "If this lot is ever recalled, the buyer is notified.";
