@@ -2,16 +2,16 @@
 
 import { readFileSync } from "node:fs";
 import type { RouteVisibility } from "@touchmark/api";
+import { must } from "@touchmark/core";
 import { ROUTES } from "@touchmark/services";
 import {
-  type Audience,
   AUDIT_AREAS,
+  type Audience,
   auditRights,
   KEYSPACE_DEFINITIONS,
   registry,
   type Visibility,
 } from "@touchmark/state";
-import { must } from "@touchmark/core";
 
 const OPENING = `# Who can read what
 
@@ -59,7 +59,12 @@ function sharedWith(audience: Audience): string {
     [...Map.groupBy(subjects, conditionOf)].flatMap(([when, group]) =>
       when === undefined ? [] : [`| ${kind}${when && `, ${when}`} | ${namesOf(group)} |`],
     );
-  return ["| Reads | Names |", "|---|---|", ...rows("Records", KEYSPACE_DEFINITIONS), ...rows("Events", registry.events)].join("\n");
+  return [
+    "| Reads | Names |",
+    "|---|---|",
+    ...rows("Records", KEYSPACE_DEFINITIONS),
+    ...rows("Events", registry.events),
+  ].join("\n");
 }
 
 function auditAreas(): string {
@@ -74,7 +79,10 @@ function auditAreas(): string {
 /** No declaration states what a reader can infer, so this section comes from the specification. */
 function exceptions(): string {
   const spec = readFileSync(new URL("../../docs/spec/visibility.md", import.meta.url), "utf8");
-  return must(spec.split(/^## /m).find((it) => it.startsWith("What stays visible")), "the exceptions").trim();
+  return must(
+    spec.split(/^## /m).find((it) => it.startsWith("What stays visible")),
+    "the exceptions",
+  ).trim();
 }
 
 function hasParties({ visibility }: Subject): boolean {

@@ -27,10 +27,10 @@ import {
   plant,
   type Query,
 } from "../../packages/services/test/api/handlers.ts";
+import { memberViewer } from "../../packages/services/test/api/member-viewer.ts";
 import { hexTxid, payment, startNode, txidOf } from "../../packages/services/test/api/node.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
-import { memberViewer } from "../../packages/services/test/api/member-viewer.ts";
 
 interface Page {
   readonly items: readonly { readonly id: string }[];
@@ -115,19 +115,28 @@ describe("records and lists", () => {
       ["designs", text("dsgn", "strong"), "Ben"],
       ["kits", text("kit", "quick"), "Mia"],
     ] as const;
-    const filters = [undefined, text("acct", "Ben"), text("acct", "Otto"), text("vers", "d1"), text("vers", "d2")];
+    const filters = [
+      undefined,
+      text("acct", "Ben"),
+      text("acct", "Otto"),
+      text("vers", "d1"),
+      text("vers", "d2"),
+    ];
     for (const [path, record, party] of hidden) {
       expect(await ids(as(party), path)).toContain(record);
       expect(await get(node, ANONYMOUS, `/v1/${path}/{id}`, record)).toHaveProperty("record");
       for (const caller of [ANONYMOUS, as("Max"), as("Ada")])
-        for (const of of filters) expect(await ids(caller, path, of), `${path} of ${of}`).not.toContain(record);
+        for (const of of filters)
+          expect(await ids(caller, path, of), `${path} of ${of}`).not.toContain(record);
     }
     expect(await ids(as("Ben"), "versions", text("dsgn", "strong"))).toEqual([text("vers", "d2")]);
     const events = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.events);
     const naming = (name: string) => {
       const viewer = memberViewer(ledger.view, ledger.id(name), ledger.now);
       const shown = events.filter((it) => viewer.canSeeEvent(it));
-      return shown.filter((it) => Buffer.from(encode(registry.eventSchema, it)).includes(Buffer.from(id("vers", "d2"))));
+      return shown.filter((it) =>
+        Buffer.from(encode(registry.eventSchema, it)).includes(Buffer.from(id("vers", "d2"))),
+      );
     };
     expect(naming("Max")).toEqual([]);
     expect(naming("Mia").map((it) => it.kind)).toContain("design.registered");
@@ -136,12 +145,22 @@ describe("records and lists", () => {
   test("N-174 the pages of a company's versions do not count its private ones", async () => {
     const { node, ledger, as, id, list } = await serveStory("bracket-designed.story");
     const value = encode(designVersions.value, must(ledger.view.get(designVersions, id("vers", "d2")), "d2"));
-    const receipt = must(ledger.blocks.flatMap((it) => it.receipts).findLast((it) => it.events[0]?.kind === "design.registered"), "d2");
-    const planted = Array.from({ length: PAGE_MAX + 1 }, (_, at) => toId("vers", digestOf(`${at}`).slice(0, 20)));
+    const receipt = must(
+      ledger.blocks.flatMap((it) => it.receipts).findLast((it) => it.events[0]?.kind === "design.registered"),
+      "d2",
+    );
+    const planted = Array.from({ length: PAGE_MAX + 1 }, (_, at) =>
+      toId("vers", digestOf(`${at}`).slice(0, 20)),
+    );
     const events = planted.flatMap((version) => receipt.events.map((it) => ({ ...it, version })));
-    await plant(node, planted.map((it) => ({ key: storeKey(designVersions, it), value })), [{ ...receipt, events }]);
+    await plant(
+      node,
+      planted.map((it) => ({ key: storeKey(designVersions, it), value })),
+      [{ ...receipt, events }],
+    );
     for (const kind of ["acct", "dsgn"] as const) {
-      const pageOf = (name: string) => list(as("Max"), "versions", { of: idToText(kind, toId(kind, ledger.id(name))) });
+      const pageOf = (name: string) =>
+        list(as("Max"), "versions", { of: idToText(kind, toId(kind, ledger.id(name))) });
       expect(await pageOf("Ben")).toEqual(await pageOf("Sue"));
     }
   });
@@ -149,48 +168,75 @@ describe("records and lists", () => {
   test("N-173 a customer is denied the routes for businesses, and reads its own records", async () => {
     const { node, ledger, as, text, ids } = await serveStory("offers.story");
     const routes = ["machines", "programmes", "proposals", "participants/{id}/reputation"];
-    const codes = () => Promise.all(routes.map(async (it) => (await get(node, as("Cy"), `/v1/${it}`, text("acct", "Mia")))["code"]));
+    const codes = () =>
+      Promise.all(
+        routes.map(async (it) => (await get(node, as("Cy"), `/v1/${it}`, text("acct", "Mia")))["code"]),
+      );
     expect(await codes()).toEqual(routes.map(() => undefined));
     expect(await ids(as("Cy"), "offers")).not.toEqual([]);
-    const record = { ...must(ledger.view.get(participants, ledger.id("Cy")), "Cy"), status: "ADMITTED" } as const;
-    await plant(node, [{ key: storeKey(participants, ledger.id("Cy")), value: encode(participants.value, record) }]);
+    const record = {
+      ...must(ledger.view.get(participants, ledger.id("Cy")), "Cy"),
+      status: "ADMITTED",
+    } as const;
+    await plant(node, [
+      { key: storeKey(participants, ledger.id("Cy")), value: encode(participants.value, record) },
+    ]);
     expect(await codes()).toEqual(routes.map(() => "ACCESS_DENIED"));
     expect(await ids(as("Cy"), "offers")).toEqual([]);
     expect(await ids(as("Cy"), "orders")).not.toEqual([]);
   });
 
-  test.each(["ADMITTED", "UNVERIFIED"] as const)("L-37 a new %s account reads exactly what a visitor reads, until a business employs it", (status) => {
-    const { ledger } = playStory(load("bracket-tendered.story"), load);
-    const [{ view, now }, id, company] = [ledger, toId("acct", new Uint8Array(20)), ledger.id("Max")];
-    ledger.plant(participants, id, { ...must(view.get(participants, company), "Max"), roles: [], status });
-    const entries = KEYSPACE_DEFINITIONS.flatMap(({ name, number }) => [...ledger.store.entries(number)].map((it) => ({ name, ...it })));
-    const events = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.events);
-    const readBy = (viewer: ReturnType<typeof memberViewer>) => [
-      ...entries.filter((it) => viewer.canSeeStored(it.key, it.value)).map((it) => it.name),
-      ...events.filter((it) => viewer.canSeeEvent(it)).map((it) => it.kind),
-    ];
-    const visitor = readBy(memberViewer(ledger.view, undefined, now));
-    expect(readBy(memberViewer(ledger.view, id, now))).toEqual(visitor);
-    expect(visitor).not.toContain("machines");
-    const staff = { role: "finance", limit: undefined, period: HOUR, spent: [] } as const;
-    const scope = { ops: [], objects: undefined, limits: [], until: now };
-    ledger.plant(delegations, { from: company, to: id }, { id: toId("dlgt", id), accepted: true, ...scope, staff });
-    ledger.plant(employers, id, [company]);
-    expect(readBy(memberViewer(ledger.view, id, now))).toContain("machines");
-    expect(readBy(memberViewer(ledger.view, id, addNanos(now, HOUR)))).toEqual(visitor);
-  });
+  test.each(["ADMITTED", "UNVERIFIED"] as const)(
+    "L-37 a new %s account reads exactly what a visitor reads, until a business employs it",
+    (status) => {
+      const { ledger } = playStory(load("bracket-tendered.story"), load);
+      const [{ view, now }, id, company] = [ledger, toId("acct", new Uint8Array(20)), ledger.id("Max")];
+      ledger.plant(participants, id, { ...must(view.get(participants, company), "Max"), roles: [], status });
+      const entries = KEYSPACE_DEFINITIONS.flatMap(({ name, number }) =>
+        [...ledger.store.entries(number)].map((it) => ({ name, ...it })),
+      );
+      const events = ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.events);
+      const readBy = (viewer: ReturnType<typeof memberViewer>) => [
+        ...entries.filter((it) => viewer.canSeeStored(it.key, it.value)).map((it) => it.name),
+        ...events.filter((it) => viewer.canSeeEvent(it)).map((it) => it.kind),
+      ];
+      const visitor = readBy(memberViewer(ledger.view, undefined, now));
+      expect(readBy(memberViewer(ledger.view, id, now))).toEqual(visitor);
+      expect(visitor).not.toContain("machines");
+      const staff = { role: "finance", limit: undefined, period: HOUR, spent: [] } as const;
+      const scope = { ops: [], objects: undefined, limits: [], until: now };
+      ledger.plant(
+        delegations,
+        { from: company, to: id },
+        { id: toId("dlgt", id), accepted: true, ...scope, staff },
+      );
+      ledger.plant(employers, id, [company]);
+      expect(readBy(memberViewer(ledger.view, id, now))).toContain("machines");
+      expect(readBy(memberViewer(ledger.view, id, addNanos(now, HOUR)))).toEqual(visitor);
+    },
+  );
 
-  test.each(["bracket-tendered.story", "offers.story"])("L-38 in %s, orders, jobs and lots change no record that a rival lists, other than reputation", (file) => {
-    const { ledger } = playStory(load(file), load);
-    const hasEvent = (block: (typeof ledger.blocks)[number], pattern: RegExp) =>
-      block.receipts.some(({ events }) => events.some((it) => pattern.test(it.kind)));
-    const blocks = ledger.blocks.filter(
-      (it) => hasEvent(it, /^(?:order|job|lot)\./) && !hasEvent(it, /^(?:offer|machine|programme|certificate)\.|^seal\.provisioned/),
-    );
-    const numbers = new Set(blocks.flatMap((it) => it.writes).map((it) => numberOfKey(it.key)));
-    const shared = KEYSPACE_DEFINITIONS.filter((it) => numbers.has(it.number) && listAudienceOf(it.visibility));
-    expect(shared.map((it) => it.name).filter((it) => it !== "reputation")).toEqual(["blocks", "ledgerHead"]);
-  });
+  test.each(["bracket-tendered.story", "offers.story"])(
+    "L-38 in %s, orders, jobs and lots change no record that a rival lists, other than reputation",
+    (file) => {
+      const { ledger } = playStory(load(file), load);
+      const hasEvent = (block: (typeof ledger.blocks)[number], pattern: RegExp) =>
+        block.receipts.some(({ events }) => events.some((it) => pattern.test(it.kind)));
+      const blocks = ledger.blocks.filter(
+        (it) =>
+          hasEvent(it, /^(?:order|job|lot)\./) &&
+          !hasEvent(it, /^(?:offer|machine|programme|certificate)\.|^seal\.provisioned/),
+      );
+      const numbers = new Set(blocks.flatMap((it) => it.writes).map((it) => numberOfKey(it.key)));
+      const shared = KEYSPACE_DEFINITIONS.filter(
+        (it) => numbers.has(it.number) && listAudienceOf(it.visibility),
+      );
+      expect(shared.map((it) => it.name).filter((it) => it !== "reputation")).toEqual([
+        "blocks",
+        "ledgerHead",
+      ]);
+    },
+  );
 
   test("N-174 among thousands of hidden orders, pages are bounded and complete, and cursors can be neither read nor chosen", async () => {
     const { node, ledger, as, id, text, list } = await serveStory("bracket-tendered.story");
@@ -214,7 +260,9 @@ describe("records and lists", () => {
     const cursors = pages.map((it) => it.next).join();
     expect(planted.filter((it) => cursors.includes(bytesToHex(it.subarray(0, 6))))).toEqual([]);
     for (const after of [bytesToHex(encode(orders.key, id("ordr", "three"))), "00".repeat(32)])
-      expect(await get(node, as("Max"), "/v1/orders", "", { after })).toMatchObject({ code: "PARAMETER_INVALID" });
+      expect(await get(node, as("Max"), "/v1/orders", "", { after })).toMatchObject({
+        code: "PARAMETER_INVALID",
+      });
     const byIndex = await list(as("Cy"), "orders", { of: text("acct", "Cy") });
     expect(byIndex).toEqual({ items: [expect.objectContaining({ id: text("ordr", "three") })] });
   });

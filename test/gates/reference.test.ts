@@ -13,7 +13,10 @@ test("L-6 the generated reference lists every operation, timer and event, and th
   for (const { name, number } of [...registry.operations, ...registry.timers, ...registry.events])
     expect(operations).toContain(`\n| \`${name}\` | ${number} |`);
   expect(read("visibility.md")).toMatch(/^\| The operator only \|.*`GET \/v1\/peers`/m);
-  const section = (title: string) => read("visibility.md").split("\n## ").find((it) => it.startsWith(title));
+  const section = (title: string) =>
+    read("visibility.md")
+      .split("\n## ")
+      .find((it) => it.startsWith(title));
   expect(section("A visitor")).toMatch(/^\| Records, if the design is listed \|.*`designVersions`/m);
   expect(section("A visitor")).not.toContain("`creditRecords`");
   expect(section("A rival")).toContain("`creditRecords`");

@@ -91,8 +91,8 @@ export {
 } from "./merkle/chunk.ts";
 export {
   EMPTY_ROOT,
-  type KeyHash,
   KEYSPACE_NUMBER_BYTES,
+  type KeyHash,
   keyHashOf,
   type Leaf,
   leafDigest,
@@ -200,7 +200,12 @@ export {
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/seals/proofs.ts";
 export { isComplete } from "./modules/unit-lifecycle/bills.ts";
-export { isPassportEvent, THREAD_EVENTS, type ThreadEventName, threadEventSchema } from "./modules/unit-lifecycle/events.ts";
+export {
+  isPassportEvent,
+  THREAD_EVENTS,
+  type ThreadEventName,
+  threadEventSchema,
+} from "./modules/unit-lifecycle/events.ts";
 export { CHALLENGE_EVENTS, challengeHandle } from "./modules/unit-lifecycle/passports.ts";
 export { isMarked, marksOf } from "./modules/unit-lifecycle/recall-marks.ts";
 export {
@@ -227,6 +232,7 @@ export {
 export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
 export { type Commitment, TreeCommitment } from "./store/commitment.ts";
 export {
+  type Audience,
   decodeStored,
   decodeStoreKey,
   type Keyspace,
@@ -239,7 +245,6 @@ export {
   type StateView,
   storeKey,
   storeKeyPrefix,
-  type Audience,
   type Visibility,
 } from "./store/keyspace.ts";
 export * from "./store/staff-roles.ts";

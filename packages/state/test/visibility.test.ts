@@ -16,10 +16,10 @@ function hasAmount(shape: Shape): boolean {
   return shape === Amount.schema.shape || childrenOf(shape).some(hasAmount);
 }
 
-  const subjects = [
-    ...KEYSPACE_DEFINITIONS.map(({ name, visibility, value }) => ({ name, visibility, shape: value.shape })),
-    ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema.shape })),
-  ];
+const subjects = [
+  ...KEYSPACE_DEFINITIONS.map(({ name, visibility, value }) => ({ name, visibility, shape: value.shape })),
+  ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema.shape })),
+];
 
 test("L-37 every keyspace number has a definition with a visibility", () => {
   expect(KEYSPACE_DEFINITIONS.map((it) => it.number).sort((a, b) => a - b)).toEqual(KEYSPACE_NUMBERS);
@@ -79,17 +79,31 @@ function hasId(shape: Shape, kinds: readonly string[]): boolean {
 
 test("L-38 a record or event that is always shared holds no id that opens an item or a private design", () => {
   const kinds = ["unit", "seal", "lot", "job", "ordr", "vers", "dsgn", "kit", "cert"];
-  const found = subjects.filter(({ visibility: it, shape }) => (it === "public" || it === "members") && hasId(shape, kinds));
+  const found = subjects.filter(
+    ({ visibility: it, shape }) => (it === "public" || it === "members") && hasId(shape, kinds),
+  );
   // A disclosure is published on purpose.
   // The key of a seal in `keys` is on its chip. The others name only listed versions.
-  expect(found.map((it) => it.name).sort()).toEqual(["disclosures", "gtinProducts", "keys", "recall.opened", "recalls"]);
+  expect(found.map((it) => it.name).sort()).toEqual([
+    "disclosures",
+    "gtinProducts",
+    "keys",
+    "recall.opened",
+    "recalls",
+  ]);
 });
 
 test("L-38 no shared event attributes an operation that also has hidden events about orders or production", () => {
   const isProduction = (name: string) => /^(?:order|rfq|job|lot|unit|seal)\./.test(name);
   const mixed = [...registry.operations, ...registry.timers].filter(
-    ({ events }) => events.some((it) => isProduction(it.name)) && events.some((it) => listAudienceOf(it.visibility)),
+    ({ events }) =>
+      events.some((it) => isProduction(it.name)) && events.some((it) => listAudienceOf(it.visibility)),
   );
   // The certificate of a unit is never shared. The notice of a recall or block is meant to name its issuer.
-  expect(mixed.map((it) => it.name).sort()).toEqual(["certificate.issue", "lot.block", "lot.unblock", "recall.open"]);
+  expect(mixed.map((it) => it.name).sort()).toEqual([
+    "certificate.issue",
+    "lot.block",
+    "lot.unblock",
+    "recall.open",
+  ]);
 });

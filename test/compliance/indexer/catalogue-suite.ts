@@ -120,7 +120,11 @@ export function catalogueSuite(database: NewDatabase): void {
 
   test("D-13 a private design is not in the catalogue, and its name or id prefix finds it only for a party", async () => {
     const hidden = { key: "hidden", title: "Vane", policy: "private" } as const;
-    const node = await catalogueNode(database, [hidden, { ...hidden, seq: 2 }, { key: "old", title: "Vane", status: "RETIRED" }]);
+    const node = await catalogueNode(database, [
+      hidden,
+      { ...hidden, seq: 2 },
+      { key: "old", title: "Vane", status: "RETIRED" },
+    ]);
     const found = async (name: string, q: string) => {
       const as = { kind: "member", participant: plantedId("acct", name) } as const;
       return (await node.get("/v1/names", { query: { kind: "vers", q }, as })).items.map((it) => it["id"]);

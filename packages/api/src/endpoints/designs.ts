@@ -104,7 +104,8 @@ export const assembliesResponse = pageOf(billLine);
 
 export const listAssemblies = get("/v1/versions/{id}/assemblies", {
   visibility: visibilityOf(bills),
-  description: "Lists the versions whose bill of materials names this version as a direct part. In members mode, the first 1,000 are examined for bills that the caller may read.",
+  description:
+    "Lists the versions whose bill of materials names this version as a direct part. In members mode, the first 1,000 are examined for bills that the caller may read.",
   parameters: { id: idParameter("vers") },
   query: { after: afterId("vers"), limit: pageLimit },
   response: pageResponse(assembliesResponse),

@@ -2,8 +2,8 @@
 import { bytesToKey, type FieldShapes, type Height, ID_BYTES, type Shape } from "@touchmark/core";
 import {
   derived,
-  type Engine,
   ENTITIES,
+  type Engine,
   isLinked,
   listAudienceOf,
   type Named,

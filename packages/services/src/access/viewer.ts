@@ -10,25 +10,25 @@ import {
   auditRights,
   decodeStored,
   decodeStoreKey,
-  employers,
   type Entity,
+  employers,
   isBusiness,
-  keys,
-  type Keyspace,
   KEYSPACE_DEFINITIONS,
-  machines,
-  machineSerials,
+  type Keyspace,
+  keys,
   type Member,
+  machineSerials,
+  machines,
   type Named,
   notifiers,
   numberOfKey,
-  registry,
   type RoleRights,
+  registry,
   routeOf,
-  sessions,
   STAFF_RIGHTS,
-  staffOf,
   type StateView,
+  sessions,
+  staffOf,
   type Transaction,
   type Visibility,
 } from "@touchmark/state";
@@ -96,7 +96,8 @@ export class Viewer {
   /** N-174: whether a list or search may show the record, and so reveal its id. */
   canList<K, V>(entity: Entity<K, V>, key: K, value: V | undefined): boolean {
     const { machine } = this;
-    if (machine && this.isMachineOn(routeOf(entity)) && machineCanRead(machine, entity, key, value)) return true;
+    if (machine && this.isMachineOn(routeOf(entity)) && machineCanRead(machine, entity, key, value))
+      return true;
     return this.canSee(entity.visibility, { key, value }, (it) => it.reads.includes(entity.name));
   }
 

@@ -5,6 +5,7 @@ import { Problem } from "@touchmark/api";
 import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";
+import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 import {
   decodeStored,
   type Keyspace,
@@ -14,7 +15,6 @@ import {
   storeKeyPrefix,
 } from "@touchmark/state";
 import { inTurn } from "../scheduling/scheduler.ts";
-import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
 
 export interface EntryPage<K, V> {
   readonly items: readonly { readonly id: K; readonly record: V }[];
@@ -72,9 +72,17 @@ const CURSOR_IV = Buffer.from("a65959a6", "hex");
  * N-174: encrypts the hex cursors of a list that skips hidden records. A cursor can be a hidden id, and a caller
  * that could choose where a page starts would find such ids by bisection. All nodes derive the same key.
  */
-export function cursorCipher({ chain, salts }: { readonly chain: ChainReader; readonly salts: SecretHolder }) {
+export function cursorCipher({
+  chain,
+  salts,
+}: {
+  readonly chain: ChainReader;
+  readonly salts: SecretHolder;
+}) {
   const key = () =>
-    createHmac("sha256", requireSaltSource(salts, chain.view, chain.height).secret).update("list cursor").digest();
+    createHmac("sha256", requireSaltSource(salts, chain.view, chain.height).secret)
+      .update("list cursor")
+      .digest();
   return {
     encrypt: (cursor: string) => createCipheriv(CURSOR_CIPHER, key(), CURSOR_IV).update(cursor, "hex", "hex"),
     decrypt(cursor: string): string {

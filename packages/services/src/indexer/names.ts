@@ -51,7 +51,12 @@ function matching(kind: string, text: string, isPrefix: boolean): Matching {
       WHERE t.title_key = ? AND w.meta_digest = t.digest AND w.is_listed = 0`;
     return {
       ranges: [range(`${titled} ORDER BY d.number DESC`, key, key), range(unlisted, key)],
-      test: [`(r.id = (${titled} AND d.id = ${design}) OR (v.is_listed = 0 AND m.title_key = ?))`, key, key, key],
+      test: [
+        `(r.id = (${titled} AND d.id = ${design}) OR (v.is_listed = 0 AND m.title_key = ?))`,
+        key,
+        key,
+        key,
+      ],
     };
   }
   const named = "SELECT id FROM records WHERE name_key = ? AND kind = ? ORDER BY first_height DESC";
@@ -75,7 +80,9 @@ function isResponsibleFor(state: StateView, participant: Id<"acct"> | undefined,
 function currentVersions(rows: readonly Row[]): readonly Row[] {
   const available = rows.filter((it) => numberIn(it, "is_available") === 1);
   const byDesign = Map.groupBy(available.length > 0 ? available : rows, (it) => it["design"]);
-  return Array.from(byDesign.values(), (it) => it.reduce((a, b) => (numberIn(b, "seq") > numberIn(a, "seq") ? b : a)));
+  return Array.from(byDesign.values(), (it) =>
+    it.reduce((a, b) => (numberIn(b, "seq") > numberIn(a, "seq") ? b : a)),
+  );
 }
 
 export async function findNames(
@@ -87,7 +94,12 @@ export async function findNames(
   const kind = entity.idKind;
   const isPrefix = new RegExp(`^${kind}1[02-9ac-hj-np-z]+$`).test(text);
   const seesAll = viewer.canSeeAll(entity.visibility);
-  if (!seesAll && listAudienceOf(entity.visibility) !== "public" && viewer.participant === undefined && !viewer.isMachineOn(routeOf(entity)))
+  if (
+    !seesAll &&
+    listAudienceOf(entity.visibility) !== "public" &&
+    viewer.participant === undefined &&
+    !viewer.isMachineOn(routeOf(entity))
+  )
     throw viewer.denial();
   const { ranges, test } = matching(kind, text, isPrefix);
   // The records of other participants must not hide the party's own.

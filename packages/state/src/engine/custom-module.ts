@@ -8,7 +8,7 @@ import {
   isCustomNumber,
   numberInCode,
 } from "../records/custom.ts";
-import { type Entity, isLinked, hasColumns, type Manifest } from "../records/manifest.ts";
+import { type Entity, hasColumns, isLinked, type Manifest } from "../records/manifest.ts";
 import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
 
 /** The default export of a custom module's package. */

@@ -3,8 +3,8 @@
  * laboratories for it. They then audit and certify programmes, or issue certificates against the standard.
  */
 import {
-  digestSchema,
   Duration,
+  digestSchema,
   type Id,
   idSchema,
   integer,
@@ -18,10 +18,10 @@ import {
   variant,
 } from "@touchmark/core";
 import { keyspace, type Member, type Parties } from "../store/keyspace.ts";
+import { isAmong, recordParties } from "../store/visibility.ts";
 import { choice, encryptionKeySchema, measureSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { isAmong, recordParties } from "../store/visibility.ts";
 
 export const standardId = idSchema("stnd");
 export const accreditationId = idSchema("accr");
@@ -136,10 +136,24 @@ const programmeParties: Parties<{ readonly key: Id<"prog"> }> = {
 };
 
 /** The total quantity of the lots registered against a programme, once there is one. Never above its capacity. */
-export const usedCapacity = keyspace("usedCapacity", 772, programmeId, Quantity.schema, programmeParties, "blinded");
+export const usedCapacity = keyspace(
+  "usedCapacity",
+  772,
+  programmeId,
+  Quantity.schema,
+  programmeParties,
+  "blinded",
+);
 
 /** The time of a programme's last failed audit. */
-export const failedAudits = keyspace("failedAudits", 773, programmeId, Nanos.schema, programmeParties, "blinded");
+export const failedAudits = keyspace(
+  "failedAudits",
+  773,
+  programmeId,
+  Nanos.schema,
+  programmeParties,
+  "blinded",
+);
 
 export const verdict = choice(["PASS", "FAIL"]);
 

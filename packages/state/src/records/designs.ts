@@ -23,8 +23,8 @@ import {
 } from "@touchmark/core";
 import {
   type Audience,
-  keyspace,
   type Keyspace,
+  keyspace,
   type Member,
   type Parties,
   type StateView,
@@ -260,7 +260,8 @@ export function isVersionParty(member: Member, id: Id<"vers"> | undefined): bool
   const { state } = member;
   const record = id && state.get(designVersions, id);
   if (id === undefined || record === undefined) return false;
-  const hasReader = (reader: Id<"acct"> | undefined) => state.get(versionReaders, { version: id, reader }) === true;
+  const hasReader = (reader: Id<"acct"> | undefined) =>
+    state.get(versionReaders, { version: id, reader }) === true;
   return (
     isAmong(member, [state.get(designs, record.design)?.owner, ...record.authors.map((it) => it.payee)]) ||
     hasReader(member.id) ||
@@ -311,7 +312,8 @@ const contest = tuple({
 export type Contest = ValueOf<typeof contest>;
 export const contests = keyspace("contests", 84, versionId, contest, {
   who: "The version's parties, the contester and the arbiter",
-  includes: (member, { key, value }) => isAmong(member, [value?.contester, value?.arbiter]) || isVersionParty(member, key),
+  includes: (member, { key, value }) =>
+    isAmong(member, [value?.contester, value?.arbiter]) || isVersionParty(member, key),
   shared: {
     when: { members: IF_LISTED, label: "only that there is none" },
     audience(state, { key, value }) {

@@ -185,10 +185,17 @@ const requestCounts = tuple({
 });
 
 /** L-38: separate from the file's record, where it would count a design's licensees. Absent if both are zero. */
-export const fileRequestCounts = keyspace("fileRequestCounts", 774, fileId, requestCounts, {
-  who: "The file's owner",
-  includes: (member, { key }) => ownsFile(member, key),
-}, "blinded");
+export const fileRequestCounts = keyspace(
+  "fileRequestCounts",
+  774,
+  fileId,
+  requestCounts,
+  {
+    who: "The file's owner",
+    includes: (member, { key }) => ownsFile(member, key),
+  },
+  "blinded",
+);
 
 function canReadById(member: Member, key: Id<"file"> | undefined): boolean {
   return key !== undefined && allows(files.visibility, member, { key, value: member.state.get(files, key) });
@@ -251,10 +258,17 @@ const registrantDigest = tuple({ registrant: acct, digest: digestSchema });
  * A registrant's newest live file with this content digest (`contentDigestOf`). The registrant is part of the
  * key, so that registering a digest cannot block or redirect anyone else's lookup.
  */
-export const fileDigests = keyspace("fileDigests", 173, registrantDigest, fileId, {
-  who: "The registrant and readers of the file",
-  includes: (member, { key, value }) => isAmong(member, [key.registrant]) || canReadById(member, value),
-}, "blinded");
+export const fileDigests = keyspace(
+  "fileDigests",
+  173,
+  registrantDigest,
+  fileId,
+  {
+    who: "The registrant and readers of the file",
+    includes: (member, { key, value }) => isAmong(member, [key.registrant]) || canReadById(member, value),
+  },
+  "blinded",
+);
 
 /** F-4: shares are bound to a registrant and a ciphertext digest, so only one live file may have that pair. */
 export const ciphertexts = keyspace(
@@ -351,16 +365,30 @@ const fileGrant = tuple({ by: acct, copy: trailing(grantedKey) });
 export const fileGrants: Keyspace<
   { readonly file: Id<"file">; readonly grantee: Id<"acct"> },
   ValueOf<typeof fileGrant>
-> = keyspace("fileGrants", 178, tuple({ file: fileId, grantee: acct }), fileGrant, {
-  who: "The file's owner and the grantee",
-  includes: (member, { key }) => isAmong(member, [key.grantee]) || ownsFile(member, key.file),
-}, "blinded");
+> = keyspace(
+  "fileGrants",
+  178,
+  tuple({ file: fileId, grantee: acct }),
+  fileGrant,
+  {
+    who: "The file's owner and the grantee",
+    includes: (member, { key }) => isAmong(member, [key.grantee]) || ownsFile(member, key.file),
+  },
+  "blinded",
+);
 
 /** The participants with an entry in `fileGrants`. It is separate so that grantees cannot see each other. */
-export const fileGrantees = keyspace("fileGrantees", 179, fileId, list(acct, 1, FILE_GRANTS_MAX), {
-  who: "The file's owner",
-  includes: (member, { key }) => ownsFile(member, key),
-}, "blinded");
+export const fileGrantees = keyspace(
+  "fileGrantees",
+  179,
+  fileId,
+  list(acct, 1, FILE_GRANTS_MAX),
+  {
+    who: "The file's owner",
+    includes: (member, { key }) => ownsFile(member, key),
+  },
+  "blinded",
+);
 
 /** F-6: why the requester may read the file. */
 export const accessReason = variant({
@@ -399,7 +427,16 @@ const fileRequest = tuple({
    * F-7: a participant's first request under a licence is PENDING, possibly CHALLENGED, and then CONFIRMED or
    * REFUNDED. Any other request is OPEN and then EXPIRED. F-14: a request for a direct file starts as WAITING.
    */
-  status: choice(["OPEN", "EXPIRED", "PENDING", "CHALLENGED", "CONFIRMED", "REFUNDED", "WAITING", "RELEASED"]),
+  status: choice([
+    "OPEN",
+    "EXPIRED",
+    "PENDING",
+    "CHALLENGED",
+    "CONFIRMED",
+    "REFUNDED",
+    "WAITING",
+    "RELEASED",
+  ]),
   /** F-14: the owner's answer, and the digest of the stored bytes at that time. It never changes. */
   released: trailing(tuple({ digest: digestSchema, encrypted: releasedKey })),
 });

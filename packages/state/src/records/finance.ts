@@ -171,7 +171,13 @@ export const advances = entity(
 const creditRecord = tuple({ defaults: countSchema, overdue: countSchema });
 export type CreditRecord = ValueOf<typeof creditRecord>;
 export const NO_DEFAULTS: CreditRecord = { defaults: 0, overdue: 0 };
-export const creditRecords = keyspace("creditRecords", 283, acct, creditRecord, membersAnd(keyParties("The participant", (id) => [id])));
+export const creditRecords = keyspace(
+  "creditRecords",
+  283,
+  acct,
+  creditRecord,
+  membersAnd(keyParties("The participant", (id) => [id])),
+);
 
 export const financeManifest = {
   name: "finance",

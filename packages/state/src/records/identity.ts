@@ -270,13 +270,20 @@ export const machines = entity(
 );
 
 /** The number of a machine's unfinished jobs. Absent if zero, as key rotation, transfer and retirement require. */
-export const openJobCounts = keyspace("openJobCounts", 771, machineId, integer(1, Number.MAX_SAFE_INTEGER), {
-  who: "The machine's owner, and the recipient of an offer",
-  includes(member, { key }) {
-    const machine = member.state.get(machines, key);
-    return isAmong(member, [machine?.owner, machine?.offer]);
+export const openJobCounts = keyspace(
+  "openJobCounts",
+  771,
+  machineId,
+  integer(1, Number.MAX_SAFE_INTEGER),
+  {
+    who: "The machine's owner, and the recipient of an offer",
+    includes(member, { key }) {
+      const machine = member.state.get(machines, key);
+      return isAmong(member, [machine?.owner, machine?.offer]);
+    },
   },
-}, "blinded");
+  "blinded",
+);
 
 /** Maps the registering participant, model and serial number to one machine, permanently. */
 export const machineSerials = keyspace(

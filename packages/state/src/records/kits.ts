@@ -1,10 +1,10 @@
 import { Amount, digestSchema, idSchema, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { isAmong } from "../store/visibility.ts";
 import { isVersionParty, sharedIfListed, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { isAmong } from "../store/visibility.ts";
 
 export const kitId = idSchema("kit");
 

@@ -354,7 +354,8 @@ const offerSpace = keyspace("offers", 100, offerId, offer, {
   },
   shared: {
     when: { members: IF_LISTED, label: "for a private design" },
-    audience: (state, { value }) => value && (isListedId(state, value.agreement.version) ? "members" : "label"),
+    audience: (state, { value }) =>
+      value && (isListedId(state, value.agreement.version) ? "members" : "label"),
   },
 });
 export const offers = entity(offerSpace, {
@@ -364,10 +365,17 @@ export const offers = entity(offerSpace, {
 });
 
 /** L-38: the units that have been ordered on a firm offer. Absent if zero. */
-export const offerSales = keyspace("offerSales", 775, offerId, countSchema, {
-  who: "The maker",
-  includes: (member, { key }) => isAmong(member, [member.state.get(offers, key)?.maker]),
-}, "blinded");
+export const offerSales = keyspace(
+  "offerSales",
+  775,
+  offerId,
+  countSchema,
+  {
+    who: "The maker",
+    includes: (member, { key }) => isAmong(member, [member.state.get(offers, key)?.maker]),
+  },
+  "blinded",
+);
 
 export const ordersManifest = {
   name: "orders",

@@ -14,11 +14,11 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { keyParties, membersAnd } from "../store/visibility.ts";
 import { bps } from "./designs.ts";
 import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { keyParties, membersAnd } from "../store/visibility.ts";
 
 export const rateCardId = idSchema("card");
 
@@ -130,7 +130,13 @@ export function minMakingPrice({ setupFee, minPrice }: Pick<RateCard, "setupFee"
 }
 
 /** how many orders each maker has left after accepting them. Absent if zero. */
-export const ordersLeft = keyspace("ordersLeft", 701, acct, integer(1, Number.MAX_SAFE_INTEGER), membersAnd(keyParties("The participant", (id) => [id])));
+export const ordersLeft = keyspace(
+  "ordersLeft",
+  701,
+  acct,
+  integer(1, Number.MAX_SAFE_INTEGER),
+  membersAnd(keyParties("The participant", (id) => [id])),
+);
 
 export const rateCardsManifest = {
   name: "rateCards",

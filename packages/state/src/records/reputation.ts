@@ -1,12 +1,12 @@
 /** What others have experienced with a participant: the outcomes of its orders, and its reviews. */
 import { boolean, digestSchema, integer, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { keyParties, membersAnd } from "../store/visibility.ts";
 import { choice, countSchema } from "./fields.ts";
 import { fileId } from "./files.ts";
 import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
 import { orderId, orderReaders } from "./orders.ts";
-import { keyParties, membersAnd } from "../store/visibility.ts";
 
 const sideSchema = choice(["maker", "buyer"]);
 export type Side = ValueOf<typeof sideSchema>;

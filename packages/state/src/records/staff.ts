@@ -4,8 +4,8 @@ import {
   binary,
   boolean,
   digestSchema,
-  type Id,
   ID_BYTES,
+  type Id,
   idSchema,
   integer,
   list,
@@ -15,11 +15,11 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { keyspace, type StateView } from "../store/keyspace.ts";
+import { AUDIT_AREAS } from "../store/staff-roles.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, currencyCode } from "./fields.ts";
 import { acct, delegations, participants, type Staff } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { AUDIT_AREAS } from "../store/staff-roles.ts";
 
 export const EMPLOYERS_MAX = 8;
 
@@ -178,8 +178,19 @@ export const auditedCompanies = auditList("auditedCompanies", 782, "The auditor"
 
 export const staffManifest = {
   name: "staff",
-  keyspaces: [employers, approvalRequests, staffActions, staffLog, auditorGrants, companyAuditors, auditedCompanies],
-  commands: { approval: "Request and give approvals for a company's staff", auditor: "Let an auditor read a company's records" },
+  keyspaces: [
+    employers,
+    approvalRequests,
+    staffActions,
+    staffLog,
+    auditorGrants,
+    companyAuditors,
+    auditedCompanies,
+  ],
+  commands: {
+    approval: "Request and give approvals for a company's staff",
+    auditor: "Let an auditor read a company's records",
+  },
   refusals: {
     APPROVAL_NEEDED: [
       2800,

@@ -9,8 +9,8 @@ import {
   integer,
   isRejection,
   type Nanos,
-  reject,
   type Result,
+  reject,
   type Schema,
 } from "@touchmark/core";
 import { BLINDED_MARKER, isBlindedKey, KEYSPACE_NUMBER_BYTES } from "../merkle/digest.ts";

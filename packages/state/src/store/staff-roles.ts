@@ -47,11 +47,32 @@ const GOODS: Area = {
     ...["designs", "designVersions", "bills", "kits", "certificates", "offers", "offerSales"],
     ...["fileRequestCounts", "openJobCounts", "usedCapacity", "audits"],
   ],
-  events: ["unit", "seal", "job", "licence", "warranty", "recall", "core", "design", "file", "offer", "certificate"],
+  events: [
+    "unit",
+    "seal",
+    "job",
+    "licence",
+    "warranty",
+    "recall",
+    "core",
+    "design",
+    "file",
+    "offer",
+    "certificate",
+  ],
 };
 
 const WORKSHOP: Area = {
-  reads: ["lots", "machineConditions", "fileGrants", "fileRequests", "firstRequests", "gtinAuthorizations", "lotGtins", "gtinLots"],
+  reads: [
+    "lots",
+    "machineConditions",
+    "fileGrants",
+    "fileRequests",
+    "firstRequests",
+    "gtinAuthorizations",
+    "lotGtins",
+    "gtinLots",
+  ],
   events: ["lot", "machine", "kit", "gtin", "service", "meter"],
 };
 

@@ -38,7 +38,9 @@ export function allowsListing<Subject>(
 
 /** Whether a member that names the subject's key may read it. */
 export function allows<Subject>(visibility: Visibility<Subject>, member: Member, subject: Subject): boolean {
-  return audienceOf(visibility, member.state, subject) === "label" || allowsListing(visibility, member, subject);
+  return (
+    audienceOf(visibility, member.state, subject) === "label" || allowsListing(visibility, member, subject)
+  );
 }
 
 /** Whether a member may read the current record under `key` without a label. False if there is no such record. */
@@ -89,7 +91,8 @@ export function readersOf<K, V, const Field extends string>(
   const { label: _, ...when } = (typeof visibility === "string" ? undefined : visibility.shared?.when) ?? {};
   const audience = (state: StateView, event: Readonly<Record<Field, K | undefined>>) => {
     const key: K | undefined = event[field];
-    const found = key === undefined ? undefined : audienceOf(visibility, state, { key, value: state.get(space, key) });
+    const found =
+      key === undefined ? undefined : audienceOf(visibility, state, { key, value: state.get(space, key) });
     return found === "label" ? undefined : found;
   };
   return {

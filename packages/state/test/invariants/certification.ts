@@ -1,5 +1,6 @@
 /** Certification invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
+import { certificates } from "../../src/records/certificates.ts";
 import {
   accreditationHolders,
   accreditations,
@@ -16,7 +17,6 @@ import { machines, participants } from "../../src/records/identity.ts";
 import { lots } from "../../src/records/materials.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
-import { certificates } from "../../src/records/certificates.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;

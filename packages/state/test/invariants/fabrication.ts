@@ -6,7 +6,7 @@ import { type Job, jobs } from "../../src/records/fabrication.ts";
 import { machines, openJobCounts } from "../../src/records/identity.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
-import { offers, offerSales, orders } from "../../src/records/orders.ts";
+import { offerSales, offers, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
@@ -37,7 +37,8 @@ export function fabricationViolations(reader: Reader): readonly string[] {
   for (const [, { licence, quota }] of readAll(reader, orders))
     if (licence !== undefined) licenceTotals.add(licence, quota);
   for (const [id, { licence, firm, status, qty }] of readAll(reader, offers))
-    if (licence !== undefined && firm && status === "OPEN") licenceTotals.add(licence, qty - (viewOf(reader).get(offerSales, id) ?? 0));
+    if (licence !== undefined && firm && status === "OPEN")
+      licenceTotals.add(licence, qty - (viewOf(reader).get(offerSales, id) ?? 0));
   for (const [id, job] of readAll(reader, jobs)) {
     const faults = [...jobFaults(reader, job)];
     if (unitTotals.of(id) !== BigInt(job.made))
@@ -54,7 +55,8 @@ export function fabricationViolations(reader: Reader): readonly string[] {
   };
   for (const [id, { reserved }] of readAll(reader, lots)) compare("lot", id, reserved, lotTotals);
   for (const [id, { reserved }] of readAll(reader, licences)) compare("licence", id, reserved, licenceTotals);
-  for (const [id] of readAll(reader, machines)) compare("machine", id, viewOf(reader).get(openJobCounts, id) ?? 0, machineTotals);
+  for (const [id] of readAll(reader, machines))
+    compare("machine", id, viewOf(reader).get(openJobCounts, id) ?? 0, machineTotals);
   return violations;
 }
 

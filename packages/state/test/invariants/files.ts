@@ -92,7 +92,10 @@ function* checkIndexes(reader: Reader): Iterable<string> {
       ),
     ],
     firstRequests: [
-      [...readAll(reader, firstRequests)].map(([key, id]) => [[key.file, key.requester, id], Number(viewOf(reader).get(fileRequests, id)?.status !== "WAITING")]),
+      [...readAll(reader, firstRequests)].map(([key, id]) => [
+        [key.file, key.requester, id],
+        Number(viewOf(reader).get(fileRequests, id)?.status !== "WAITING"),
+      ]),
       requests.map(([id, it]) => [
         [it.file, it.requester, id],
         Number(["PENDING", "CHALLENGED", "CONFIRMED"].includes(it.status)),

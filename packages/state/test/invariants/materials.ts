@@ -1,10 +1,10 @@
 /** Lot invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
+import { certificates } from "../../src/records/certificates.ts";
 import { programmes, usedCapacity } from "../../src/records/certification.ts";
 import { participants } from "../../src/records/identity.ts";
 import { type Lot, lots } from "../../src/records/materials.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
-import { certificates } from "../../src/records/certificates.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
 type Violation = string;
@@ -36,9 +36,7 @@ export function materialViolations(reader: Reader): readonly Violation[] {
     const recorded = viewOf(reader).get(usedCapacity, id) ?? 0;
     const registered = used.get(bytesToKey(id)) ?? 0n;
     if (registered !== BigInt(recorded))
-      violations.push(
-        `programme ${bytesToHex(id)}: used is ${recorded} but its lots total ${registered}`,
-      );
+      violations.push(`programme ${bytesToHex(id)}: used is ${recorded} but its lots total ${registered}`);
   }
   return violations;
 }

@@ -6,9 +6,9 @@ import { designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";
 import {
-  offers,
-  offerSales,
   type Order,
+  offerSales,
+  offers,
   orderBonuses,
   orderOutcomes,
   orders,
@@ -41,7 +41,8 @@ export function orderViolations(reader: Reader): readonly string[] {
     violations.push(...faults.map((it) => `order ${bytesToHex(id)}: ${it}`));
   }
   for (const [id, { status, qty, firm, agreement }] of readAll(reader, offers)) {
-    if (status === "OPEN" && (viewOf(reader).get(offerSales, id) ?? 0) >= qty) violations.push(`offer ${bytesToHex(id)}: OPEN with no quantity left`);
+    if (status === "OPEN" && (viewOf(reader).get(offerSales, id) ?? 0) >= qty)
+      violations.push(`offer ${bytesToHex(id)}: OPEN with no quantity left`);
     if (owned.has(bytesToKey(id)) !== (status === "OPEN" && firm && agreement.bond > 0))
       violations.push(`offer ${bytesToHex(id)}: its bonds do not match its status`);
   }

@@ -1,5 +1,5 @@
 import { DAY, type Id, toId } from "@touchmark/core";
-import { openJobCounts, servers, SERVERS_MAX } from "../../src/records/identity.ts";
+import { openJobCounts, SERVERS_MAX, servers } from "../../src/records/identity.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {

@@ -131,9 +131,18 @@ const SERVICING = casesOf(setUp, {
     UNIT_PLEDGED: (it) => installDuringService(it, changed(it, { lien: it.ledger.id("Max") })),
     CUSTODY_MISMATCH: (it) => installDuringService(it, changed(it, { custodian: it.ledger.id("Max") })),
     SLOT_TAKEN: (it) =>
-      installDuringService(it, it.make(), changed(it, { children: [{ unit: NO_UNIT, slot: "fan", isShown: true, problems: [] }] })),
+      installDuringService(
+        it,
+        it.make(),
+        changed(it, { children: [{ unit: NO_UNIT, slot: "fan", isShown: true, problems: [] }] }),
+      ),
     LIST_FULL: (it) => {
-      const children = Array.from({ length: CHILDREN_MAX }, (_, i) => ({ unit: NO_UNIT, slot: `${i}`, isShown: true, problems: [] }));
+      const children = Array.from({ length: CHILDREN_MAX }, (_, i) => ({
+        unit: NO_UNIT,
+        slot: `${i}`,
+        isShown: true,
+        problems: [],
+      }));
       installDuringService(it, it.make(), changed(it, { children }));
     },
     RECALL_UNACKNOWLEDGED: (it) => {

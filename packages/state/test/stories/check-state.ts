@@ -5,6 +5,7 @@ import { validators } from "../../src/engine/validators.ts";
 import { certificateStatus } from "../../src/modules/certification/standing.ts";
 import { balanceOf } from "../../src/modules/payments/money.ts";
 import { ENTITIES } from "../../src/records/all.ts";
+import { certificates } from "../../src/records/certificates.ts";
 import * as certification from "../../src/records/certification.ts";
 import * as channels from "../../src/records/channels.ts";
 import { isCustomNumber } from "../../src/records/custom.ts";
@@ -36,7 +37,6 @@ import {
   readAs,
 } from "./literals.ts";
 import type { Names } from "./names.ts";
-import { certificates } from "../../src/records/certificates.ts";
 
 type StateRecord = Readonly<Record<string, unknown>>;
 type Lookup = (key: string, fail: Fail) => StateRecord | undefined;

@@ -4,6 +4,7 @@
  */
 import { bytesToHex, encode, equalBytes } from "@touchmark/core";
 import { validators } from "../../src/engine/validators.ts";
+import { certificates } from "../../src/records/certificates.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";
 import {
   channelAnchors,
@@ -31,7 +32,6 @@ import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { decodeStored, type Keyspace, numberOfKey } from "../../src/store/keyspace.ts";
 import type { Write } from "../../src/store/store.ts";
-import { certificates } from "../../src/records/certificates.ts";
 
 /** A write and the value that it replaced, if any. */
 export interface Change {
@@ -254,9 +254,7 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: { LIVE: ["RETIRED"], RETIRED: [] },
     fieldViolation: (previous, current) =>
-      current.feeSeq >= previous.feeSeq
-        ? undefined
-        : "feeSeq decreased",
+      current.feeSeq >= previous.feeSeq ? undefined : "feeSeq decreased",
   }),
   // an offer's price and quantity are fixed.
   lifecycle(offers, {

@@ -11,6 +11,7 @@ import {
 } from "@touchmark/core";
 import { isDelegable } from "../../src/engine/actor.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
+import { certificates } from "../../src/records/certificates.ts";
 import { accreditations, audits, programmes, standards } from "../../src/records/certification.ts";
 import { channels } from "../../src/records/channels.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
@@ -28,7 +29,6 @@ import { units } from "../../src/records/units.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
 import { signerOf } from "./keys.ts";
 import { isSame, type World } from "./world.ts";
-import { certificates } from "../../src/records/certificates.ts";
 
 /** The signing key, and the participant it acts for. */
 export interface Route {

@@ -12,11 +12,11 @@ import { requireStatus, viewerHasRole } from "../records/checks.ts";
 import { findRelated } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values, Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { accreditedStandard, isAccredited } from "./accreditations.ts";
 import { VERDICTS, verdictField } from "./certificates.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 type Statuses = readonly Programme["status"][];
 

@@ -26,9 +26,9 @@ import {
 import { participantName } from "../records/names.ts";
 import { linkedRecords } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 export interface FileRef {
   readonly id: Id<"file">;

@@ -26,7 +26,14 @@ import { type Custodians, currentCustodians, custodiansFor, shareKey } from "./c
 import { verifyKey, withPlaintext } from "./fetch-file.ts";
 import { type FileRef, fileOwnerOf } from "./file-access.ts";
 import { fileFields } from "./file-field.ts";
-import { bindingOf, isFileFault, keyFromOwnCopy, noOwnCopyError, recoverKey, requestKey } from "./file-key.ts";
+import {
+  bindingOf,
+  isFileFault,
+  keyFromOwnCopy,
+  noOwnCopyError,
+  recoverKey,
+  requestKey,
+} from "./file-key.ts";
 import { isOwnEncrypted, ownEncryptedFile } from "./manage-file.ts";
 import { storeFile, WITHOUT_CUSTODIANS } from "./store-file.ts";
 
@@ -108,10 +115,7 @@ export async function needsRekey(
       .map((it) => bytesToKey(it.custodian) + bytesToKey(it.key))
       .sort()
       .join();
-  return (
-    custody.threshold !== threshold ||
-    holdersOf(custody.shares) !== holdersOf(members)
-  );
+  return custody.threshold !== threshold || holdersOf(custody.shares) !== holdersOf(members);
 }
 
 /** All versions of a design, newest first. The list is proven to be complete. */
@@ -342,7 +346,10 @@ export const reencryptFile = task({
   details:
     "Do this after a key has leaked. The file keeps its id and its readers, and nodes delete the old bytes. Anyone who kept those bytes and can get their key, such as former custodians, can still read them.",
   examples: ['"Wheel hub" --as ada', "--all --as ada"],
-  input: { ...fileOrAll("Give every encrypted file of yours a new key"), isDirect: WITHOUT_CUSTODIANS.hiddenBy("all") },
+  input: {
+    ...fileOrAll("Give every encrypted file of yours a new key"),
+    isDirect: WITHOUT_CUSTODIANS.hiddenBy("all"),
+  },
   async execute(client, { file, all, isDirect }) {
     requireFileOrAll(file, all);
     if (all && isDirect) throw new InputError("files leave their custodians one at a time", "Name one file.");

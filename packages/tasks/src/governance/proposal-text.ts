@@ -12,8 +12,8 @@ import {
 import { participantName } from "../records/names.ts";
 import { operationName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { parkedSubjects } from "./parked-timers.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { parkedSubjects } from "./parked-timers.ts";
 
 /** Undefined unless the action sets a known parameter. */
 export function parameterChangeOf(

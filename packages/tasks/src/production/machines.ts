@@ -9,8 +9,8 @@ import {
   type Job,
   keys,
   type Machine,
-  machines,
   machineSerials,
+  machines,
   openJobCounts,
   participants,
   type Role,
@@ -24,8 +24,8 @@ import { fileOutput } from "../files/notes.ts";
 import { requireActingAs, viewerHasRole } from "../records/checks.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { suggest, task } from "../runtime/task.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 /** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
 export type NewMachineKey = (serial: string) => Promise<AsyncSigner>;
@@ -131,7 +131,9 @@ function ownMachineField(fits: (machine: Machine) => boolean = () => true) {
 
 const idleMachineField = machineField({
   where: async (it, { isMe, client }, id) =>
-    isMe(it.owner) && it.status !== "RETIRED" && (await getIfReadable(client, openJobCounts, id)) === undefined,
+    isMe(it.owner) &&
+    it.status !== "RETIRED" &&
+    (await getIfReadable(client, openJobCounts, id)) === undefined,
 }).positional();
 const offeredMachineField = machineField({ where: (it, { isMe }) => isMe(it.offer) }).positional();
 

@@ -11,9 +11,9 @@ import {
 } from "@touchmark/state";
 import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";
 import type { Found } from "../records/names.ts";
+import { detailedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { detailedUnits } from "../records/production-names.ts";
 
 type Reader = Pick<TaskClient, "get" | "require">;
 

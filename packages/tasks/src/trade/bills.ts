@@ -1,8 +1,9 @@
 /** Bills of materials, an order's sub-orders, and installing its parts. All reads are proven. */
 
 import { listAssemblies } from "@touchmark/api";
-import { type FieldsOf, ignoreDenial, InputError, op } from "@touchmark/client";
+import { type FieldsOf, InputError, ignoreDenial, op } from "@touchmark/client";
 import { PIECES } from "@touchmark/client/files";
+import { readUnitLinks } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
@@ -30,7 +31,6 @@ import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, showOrder } from "./order-checks.ts";
-import { readUnitLinks } from "@touchmark/client/light";
 
 export interface BillPart {
   readonly version: Id<"vers">;
@@ -64,7 +64,9 @@ export async function findAssemblies(
   part: Id<"vers">,
   limit: number,
 ): Promise<readonly Id<"vers">[]> {
-  const page = await client.api.call(listAssemblies, { id: part, limit, signal: client.signal }).catch(ignoreDenial);
+  const page = await client.api
+    .call(listAssemblies, { id: part, limit, signal: client.signal })
+    .catch(ignoreDenial);
   const found: Id<"vers">[] = [];
   for (const { version } of page?.items.slice(0, limit) ?? [])
     if ((await client.get(bills, version))?.lines.some((it) => equalBytes(it.version, part)))

@@ -108,7 +108,9 @@ export const createOffer = task({
         ],
         notes: [
           `You deliver within ${durationToText(leadTime)}. ${firm ? "Each order is accepted automatically. Other businesses can work out how many units are left." : "You can accept or reject each order."}`,
-          ...(bonds > 0 ? [`The offer closes after order number ${maxOrders}. Unused bonds return when it ends.`] : []),
+          ...(bonds > 0
+            ? [`The offer closes after order number ${maxOrders}. Unused bonds return when it ends.`]
+            : []),
           ...(firm && agreement.paymentTerms !== undefined
             ? ["Any verified buyer that is not in default can order on credit, without your approval."]
             : []),

@@ -1,5 +1,6 @@
 /** Describes an order's money and terms for people. */
 
+import { ignoreDenial } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
 import {
@@ -20,7 +21,6 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { formatPercent } from "./order-terms.ts";
 import { type OrderPayout, payoutTotal, plannedPayouts } from "./payouts.ts";
-import { ignoreDenial } from "@touchmark/client";
 
 /** For example "3 × Wheel hub". */
 export async function describeGoods(client: TaskClient, { qty, version }: Pick<Terms, "qty" | "version">) {

@@ -430,7 +430,8 @@ export const leaveOrder = task({
   name: "order.leave",
   title: "Leave without penalty",
   summary: "Cancel an accepted order whose design file is unusable, as its maker",
-  details: "An arbiter must have upheld your challenge of the file, or its owner must have left your first request for the key unanswered. You get your bond back.",
+  details:
+    "An arbiter must have upheld your challenge of the file, or its owner must have left your first request for the key unanswered. You get your bond back.",
   examples: ['"Wheel hub" --as mia'],
   inbox: ["order.leave"],
   input: {

@@ -57,7 +57,11 @@ async function byName({ api, signal }: TaskClient, kind: IdKind, text: string) {
 }
 
 /** The versions with exactly this title, including the caller's private ones, and the listed ones with these words. Not proven. */
-export async function findVersions({ api, signal }: TaskClient, q: string, limit: number): Promise<readonly string[]> {
+export async function findVersions(
+  { api, signal }: TaskClient,
+  q: string,
+  limit: number,
+): Promise<readonly string[]> {
   const [named, found] = await Promise.all([
     q === "" ? { items: [] } : api.call(searchNames, { kind: "vers", q, signal }),
     api.call(searchDesigns, { q, limit, signal }),
@@ -87,7 +91,9 @@ export async function lookUp(client: TaskClient, input: string): Promise<readonl
     ...(prefixKind === undefined ? [] : [byName(client, prefixKind, lowercase)]),
     byCurrency(client, text.toUpperCase()),
     ...NAMED_KINDS.filter((it) => it !== prefixKind).map((kind) => byName(client, kind, text)),
-    ...(prefixKind === "vers" ? [] : [findVersions(client, text, DESIGNS_MAX).then((ids) => ids.map((it) => record(it)))]),
+    ...(prefixKind === "vers"
+      ? []
+      : [findVersions(client, text, DESIGNS_MAX).then((ids) => ids.map((it) => record(it)))]),
   ];
   return (await Promise.all(searches.map(orNothing))).flat();
 }

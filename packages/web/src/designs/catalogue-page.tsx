@@ -122,7 +122,10 @@ function Filters() {
           <div class="filters disclosed">
             <Select
               label="Access"
-              options={[{ value: "", label: "All designs" }, ...POLICIES.filter((it) => it.value !== "private")]}
+              options={[
+                { value: "", label: "All designs" },
+                ...POLICIES.filter((it) => it.value !== "private"),
+              ]}
               {...choice("policy")}
             />
             {codes.length > 1 && (

@@ -7,6 +7,7 @@ import { findOffers } from "@touchmark/tasks/trade";
 import { Factory, FilePen, MessageSquareQuote } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
+import { currentChain } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money, moneyColumn } from "../records/money.tsx";
@@ -18,7 +19,6 @@ import { actionsColumn, Table } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
 import type { DesignView } from "./design-view.ts";
 import { regionName } from "./places.ts";
-import { currentChain } from "../network/chains.ts";
 
 /** The value is undefined for a visitor. A customer's list is empty. */
 export function useOffers({ id, idText }: DesignView) {

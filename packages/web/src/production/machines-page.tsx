@@ -12,6 +12,7 @@ import {
 import { Plus, Printer } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { hasMachineKey } from "../account/machine-keys.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { isMe, useProven } from "../records/own-records.tsx";
@@ -27,7 +28,6 @@ import { dateOf, Time } from "../ui/time.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { provideNewKey, RowTasks } from "./row-tasks.tsx";
 import { Workshop } from "./workshop.tsx";
-import { useLiveRead } from "../account/reads.tsx";
 
 type Row = Found<"mach", Machine>;
 

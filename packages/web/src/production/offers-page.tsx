@@ -1,10 +1,11 @@
 import { durationInWords } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { designVersions, type Offer, offers, offerSales } from "@touchmark/state";
+import { designVersions, type Offer, offerSales, offers } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { cancelOffer } from "@touchmark/tasks/trade";
 import { Plus, Tag } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { moneyColumn } from "../records/money.tsx";
@@ -19,7 +20,6 @@ import type { Column } from "../ui/tables/table.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { Workshop } from "./workshop.tsx";
-import { useLiveRead } from "../account/reads.tsx";
 
 type Row = Found<"offr", Offer>;
 

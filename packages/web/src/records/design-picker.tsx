@@ -1,3 +1,4 @@
+import { findVersions } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
@@ -5,19 +6,15 @@ import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DesignImage } from "./design-image.tsx";
-import { DesignTitle } from "./links.tsx";
 import { parseId } from "./ids.ts";
-import { findVersions } from "@touchmark/tasks/views";
+import { DesignTitle } from "./links.tsx";
 
 const RESULTS_MAX = 8;
 
 /** Finds a design, and links each result to the page that `hrefOf` returns. */
 export function DesignPicker({ hrefOf }: { readonly hrefOf: (version: string) => string }) {
   const [text, setText] = useState("");
-  const found = useRead(
-    (client) => findVersions(client, text.trim(), RESULTS_MAX),
-    [text],
-  );
+  const found = useRead((client) => findVersions(client, text.trim(), RESULTS_MAX), [text]);
   return (
     <Card title="Choose a design">
       <TextField label="Search designs" type="search" value={text} onChange={setText} />

@@ -1,12 +1,12 @@
 import { getBill, getDesignOffer, listAssemblies, PAGE_MAX, Problem, searchDesigns } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { bills, designOffers, designVersions } from "@touchmark/state";
 import { numberIn, textIn } from "../../indexer/database.ts";
 import { findDesigns } from "../../indexer/designs/search.ts";
 import { storedId } from "../../indexer/ids.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { ReadBudget } from "@touchmark/node/execution/read-budget";
 
 export const DESIGN_ROUTES: readonly Route[] = [
   route(searchDesigns, async (service, { query }) => findDesigns(await currentIndex(service), query)),
@@ -26,7 +26,8 @@ export const DESIGN_ROUTES: readonly Route[] = [
     );
     const found = Array.from(new ReadBudget().take(rows), (it) => {
       const version = storedId("vers", textIn(it, "assembly"));
-      const isVisible = viewer.seesEverything || viewer.canSeeEntry(bills, version, service.chain.view.get(bills, version));
+      const isVisible =
+        viewer.seesEverything || viewer.canSeeEntry(bills, version, service.chain.view.get(bills, version));
       return isVisible && textIn(it, "assembly") > start ? [{ version, qty: numberIn(it, "qty") }] : [];
     }).flat();
     const last = found.length > limit ? found[limit - 1] : undefined;

@@ -1,7 +1,7 @@
 /** Inbox rules for programmes. */
 import {
-  accreditationOf,
   type Audit,
+  accreditationOf,
   failedAudits,
   isIndependent,
   isInGoodStanding,

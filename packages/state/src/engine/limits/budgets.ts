@@ -115,7 +115,9 @@ export const storageLimits = keyspace(
   membersAnd({
     who: "The participant and, for a registrar, the customers that share its budget",
     includes: (member, { key }) =>
-      [member.id, member.state.get(participants, member.id)?.registrar].some((it) => it && equalBytes(it, key)),
+      [member.id, member.state.get(participants, member.id)?.registrar].some(
+        (it) => it && equalBytes(it, key),
+      ),
   }),
 );
 

@@ -7,10 +7,10 @@ import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { countSchema } from "../../records/fields.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../../store/keyspace.ts";
 import type { Overlay } from "../../store/overlay.ts";
+import { isAmong } from "../../store/visibility.ts";
 import type { Context } from "../module.ts";
 import type { Registry, TimerEntry, TimerKey } from "../registry.ts";
-import { isAmong } from "../../store/visibility.ts";
-import { validators, validatorSet } from "../validators.ts";
+import { validatorSet, validators } from "../validators.ts";
 
 const SUBJECTS_MAX = 8;
 const NAME_MAX = 256;

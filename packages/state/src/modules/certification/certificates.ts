@@ -7,10 +7,11 @@ import { digestSchema, equalBytes, type Id, Nanos, optional } from "@touchmark/c
 import { requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { certificates } from "../../records/certificates.ts";
 import {
   type Certificate,
-  certificateId,
   type CertificateSubject,
+  certificateId,
   certificateSubject,
   certificateValues,
   standardId,
@@ -24,14 +25,13 @@ import { acct, machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { CERTIFICATES_MAX, lots } from "../../records/materials.ts";
 import { units } from "../../records/units.ts";
+import { readersOf } from "../../store/visibility.ts";
 import { requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
 import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
 import { requireStandardsBody } from "./standing.ts";
-import { certificates } from "../../records/certificates.ts";
-import { readersOf } from "../../store/visibility.ts";
 
 const certificateIssued = event(
   "certificate.issued",
@@ -143,7 +143,9 @@ function attachCertificate(
     const existing = ctx.get(unitCertificates, subject.id) ?? [];
     if (result === "PASS") ctx.put(unitCertificates, subject.id, withCertificate(ctx, existing, id));
     else
-      changeUnit(ctx, subject.id, { findings: withCertificate(ctx, ctx.require(units, subject.id).findings, id) });
+      changeUnit(ctx, subject.id, {
+        findings: withCertificate(ctx, ctx.require(units, subject.id).findings, id),
+      });
   }
   if (subject.kind !== "lot") return;
   const lot = ctx.require(lots, subject.id);

@@ -26,6 +26,7 @@ import {
   verdict,
 } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
+import { readersOf } from "../../store/visibility.ts";
 import {
   closeObject,
   openObject,
@@ -34,7 +35,6 @@ import {
   requireVerified,
 } from "../identity/guards.ts";
 import { isInGoodStanding, programmeStatus, requireOverseer } from "./standing.ts";
-import { readersOf } from "../../store/visibility.ts";
 
 const applicationFields = {
   standard: standardId,

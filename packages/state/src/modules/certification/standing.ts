@@ -6,6 +6,7 @@
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
+import { certificates } from "../../records/certificates.ts";
 import {
   type Accreditation,
   accreditations,
@@ -17,7 +18,6 @@ import {
 import { machines, type Participant, participants } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { requireRole } from "../identity/guards.ts";
-import { certificates } from "../../records/certificates.ts";
 
 /** Returns the standard if the acting participant published it and still has the `standards` role. */
 export function requireStandardsBody(ctx: Context, id: Id<"stnd">): Standard {

@@ -159,7 +159,12 @@ export const assign = operation({
   },
 });
 
-const authorConfirmed = event("design.authorConfirmed", 408, { version: versionId, author: acct }, versionParties("public"));
+const authorConfirmed = event(
+  "design.authorConfirmed",
+  408,
+  { version: versionId, author: acct },
+  versionParties("public"),
+);
 
 export const confirmAuthorship = operation({
   name: "design.confirm",

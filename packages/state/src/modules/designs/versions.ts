@@ -30,8 +30,8 @@ import { postponeUntil } from "../../engine/timers/outages.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { billLines } from "../../records/bills.ts";
 import {
-  author,
   AUTHORS_MAX,
+  author,
   BPS,
   bps,
   CLAIM_AGE_MIN,
@@ -48,19 +48,20 @@ import {
   isVersionParty,
   ownerOfVersion,
   policySchema,
+  REPRESENTATIONS_MAX,
   remixApprovals,
   remixFields,
-  REPRESENTATIONS_MAX,
   specificationFields,
   termsFields,
-  type Version,
   VERSION_PARENTS_MAX,
+  type Version,
   versionId,
   versionParties,
   versionReaders,
 } from "../../records/designs.ts";
 import { countSchema, currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
+import type { Terms } from "../../records/orders.ts";
 import { currencies } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { isAmong, named } from "../../store/visibility.ts";
@@ -68,7 +69,6 @@ import { addDependent, closeObject, openObject, requireRole } from "../identity/
 import { addAmounts } from "../payments/money.ts";
 import { addBill } from "./bills.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
-import { type Terms } from "../../records/orders.ts";
 
 const priceFields = { currency: currencyCode, price: Amount.schema } as const;
 const claimed = event(
@@ -107,10 +107,15 @@ const representationAdded = event(
   { version: versionId, digest: digestSchema },
   versionParties("public"),
 );
-const remixApproved = event("design.remixApproved", 405, { version: versionId, designer: acct }, {
-  who: "`designer`, the design's owner",
-  includes: (member, it) => isAmong(member, [it.designer, ownerOfVersion(member.state, it.version)]),
-});
+const remixApproved = event(
+  "design.remixApproved",
+  405,
+  { version: versionId, designer: acct },
+  {
+    who: "`designer`, the design's owner",
+    includes: (member, it) => isAmong(member, [it.designer, ownerOfVersion(member.state, it.version)]),
+  },
+);
 const retired = event("design.retired", 407, { version: versionId }, versionParties("public"));
 export const offerLapsed = event("design.offerLapsed", 423, { design: designId }, designOwner);
 
@@ -481,9 +486,13 @@ export function shareVersion(
 ): void {
   const record = ctx.require(designVersions, version);
   if (record.status === "UNLISTED") return;
-  const isShared = isListed(record) ? record.hasBill : isVersionParty({ id: buyer, state: ctx, now: ctx.now }, version);
+  const isShared = isListed(record)
+    ? record.hasBill
+    : isVersionParty({ id: buyer, state: ctx, now: ctx.now }, version);
   if (isShared !== true) return;
-  const others = [buyer, terms.inspector, terms.arbiter, terms.backupArbiter].filter((it) => it !== undefined);
+  const others = [buyer, terms.inspector, terms.arbiter, terms.backupArbiter].filter(
+    (it) => it !== undefined,
+  );
   for (const reader of [...others, ...(makers === "all" ? [undefined] : makers)])
     ctx.put(versionReaders, { version, reader }, true);
 }

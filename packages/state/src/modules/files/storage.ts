@@ -24,15 +24,15 @@ import {
   custodyFields,
   disputedOrderCounts,
   FILE_CHARGE_BYTES_MIN,
+  type FileRecord,
+  type FileSubject,
   fileCustody,
   fileDigests,
   fileId,
-  type FileRecord,
   fileRequestCounts,
-  files,
   fileSize,
-  type FileSubject,
   fileSubject,
+  files,
   isPartFile,
   machineStorageUsage,
   mediaTypeSchema,
@@ -96,7 +96,11 @@ function addFile(
   const summary = { registrant, size, digest, plainDigest: encryption?.plainDigest };
   const unset = { attachedTo: undefined, restriction: undefined, fee: undefined };
   const record: FileRecord = { ...summary, ...unset, mediaType, registeredAt: ctx.now, status: "LIVE" };
-  ctx.put(files, id, { ...record, ...(machine && { machine }), ...(encryption?.threshold === 0 && { isDirect: true }) });
+  ctx.put(files, id, {
+    ...record,
+    ...(machine && { machine }),
+    ...(encryption?.threshold === 0 && { isDirect: true }),
+  });
   // F-9: a stolen machine key could otherwise redirect the lookup of one of its owner's documents.
   const lookup = { registrant, digest: contentDigestOf(record) };
   if (machine === undefined || ctx.get(fileDigests, lookup) === undefined) ctx.put(fileDigests, lookup, id);

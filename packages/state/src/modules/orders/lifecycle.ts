@@ -20,6 +20,7 @@ import {
   optional,
   trailing,
 } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
 import { addToCounter } from "../../engine/counter.ts";
 import { type Context, event, type TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -32,11 +33,11 @@ import { acct } from "../../records/identity.ts";
 import {
   type CancellationReason,
   chargesSchema,
+  ORDER_STATUSES,
+  type Order,
+  type OrderDocument,
   offerId,
   offers,
-  type Order,
-  ORDER_STATUSES,
-  type OrderDocument,
   orderDocuments,
   orderId,
   orderOutcomes,
@@ -59,7 +60,6 @@ import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { bonusPaid, refundBonus } from "./bonus.ts";
 import { closeAdvance } from "./financing.ts";
 import { endPartLicence } from "./part-licences.ts";
-import { requireActing } from "../../engine/checks.ts";
 
 const fields = { order: orderId } as const;
 /** Timer names only. The handlers are defined next to the related operations. */
@@ -97,7 +97,11 @@ export function requireOrder(ctx: Context, id: Id<"ordr">, ...statuses: readonly
 }
 
 /** L-95: like `requireOrder`, but first refuses a sender that the order does not name. */
-export function requireOwnOrder(ctx: Context, id: Id<"ordr">, ...statuses: readonly Order["status"][]): Order {
+export function requireOwnOrder(
+  ctx: Context,
+  id: Id<"ordr">,
+  ...statuses: readonly Order["status"][]
+): Order {
   const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = ctx.require(orders, id).terms;
   requireActing(ctx, buyer, maker, inspector, carrier, arbiter, backupArbiter);
   return requireOrder(ctx, id, ...statuses);

@@ -28,12 +28,12 @@ import {
   agreementSchema,
   type CancellationReason,
   type Offer,
-  offerId,
-  offers,
-  offerSales,
-  offerTermsSchema,
-  type Order,
   ORDER_UNITS_MAX,
+  type Order,
+  offerId,
+  offerSales,
+  offers,
+  offerTermsSchema,
   orderId,
   type Purchase,
   type Terms,
@@ -51,7 +51,7 @@ import {
   requireVerified,
 } from "../identity/guards.ts";
 import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
-import { granted, releaseQuota, RESERVE_QUOTA_CODES, reserveQuota } from "../licences/module.ts";
+import { granted, RESERVE_QUOTA_CODES, releaseQuota, reserveQuota } from "../licences/module.ts";
 import { HOLDING_CODES, multiplyAmount } from "../payments/money.ts";
 import {
   addOrder,
@@ -535,7 +535,8 @@ export const withdrawOffer = operation({
   number: 601,
   fields: { offer: offerId },
   who: "The offer's maker",
-  description: "Close an open offer, and return its unused bonds and licence quota. Existing orders are not affected.",
+  description:
+    "Close an open offer, and return its unused bonds and licence quota. Existing orders are not affected.",
   events: [offerClosed],
   objects: (fields) => [fields.offer],
   run(ctx, { offer: id }) {

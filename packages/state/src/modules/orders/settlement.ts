@@ -17,13 +17,15 @@ import {
 import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { certificates } from "../../records/certificates.ts";
 import { unitCertificates } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import {
   attachments,
   type FileRequest,
-  fileOwner, fileRequestId,
+  fileOwner,
+  fileRequestId,
   fileRequests,
   files,
   firstRequests,
@@ -84,7 +86,6 @@ import {
 } from "./lifecycle.ts";
 import { lacksParts, mayBeDeniedParts, stopProduction } from "./sub-orders.ts";
 import { bpsOf, type Division, dividePayment } from "./terms.ts";
-import { certificates } from "../../records/certificates.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
 export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };

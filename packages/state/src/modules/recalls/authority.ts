@@ -3,17 +3,23 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { includesId, isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { certificates } from "../../records/certificates.ts";
 import { programmes } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { machines } from "../../records/identity.ts";
 import { lots } from "../../records/materials.ts";
-import { DESIGNER_MARKS_MAX, type Recall, type RecallSubject, recallSources, recalls } from "../../records/recalls.ts";
+import {
+  DESIGNER_MARKS_MAX,
+  type Recall,
+  type RecallSubject,
+  recallSources,
+  recalls,
+} from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { requireAccredited } from "../identity/guards.ts";
 import { isJobOpen } from "../job-lifecycle/transitions.ts";
 import { marksOf } from "../unit-lifecycle/recall-marks.ts";
-import { certificates } from "../../records/certificates.ts";
 
 interface Origin {
   readonly producers: readonly Id<"acct">[];
@@ -89,7 +95,12 @@ export function requireJobCanContinue(ctx: Context, id: Id<"job">): void {
   const byDesigner = marksOf(ctx, { kind: "job", id }).filter(({ recall }) => {
     const { as, issuer } = ctx.require(recalls, recall);
     const source = ctx.require(recallSources, recall);
-    return as === "producer" && !equalBytes(issuer, job.maker) && source.kind === "job" && equalBytes(source.id, id);
+    return (
+      as === "producer" &&
+      !equalBytes(issuer, job.maker) &&
+      source.kind === "job" &&
+      equalBytes(source.id, id)
+    );
   });
   check(byDesigner.length < DESIGNER_MARKS_MAX, "RECALL_LIMIT", {
     reason: `the job has not ended, and has ${DESIGNER_MARKS_MAX} recalls by its designer`,

@@ -44,7 +44,12 @@ const opened = event(
   readersOf(rewards, "reward"),
 );
 /** `amount` is the unclaimed budget, which returned to the funder. */
-const ended = event("reward.ended", 1701, { reward: rewardId, funder: acct, ...moneyFields }, readersOf(rewards, "reward"));
+const ended = event(
+  "reward.ended",
+  1701,
+  { reward: rewardId, funder: acct, ...moneyFields },
+  readersOf(rewards, "reward"),
+);
 
 const claimFields = {
   claim: rewardClaimId,

@@ -1,6 +1,7 @@
 /** the criteria that a bidder must meet. They only read, so a node can also apply them outside a block. */
 import { equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
+import { certificates } from "../../records/certificates.ts";
 import { programmes } from "../../records/certification.ts";
 import { BPS } from "../../records/designs.ts";
 import { machines } from "../../records/identity.ts";
@@ -8,7 +9,6 @@ import type { BidResources, Eligibility } from "../../records/rfqs.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { certificateStatus, programmeStatus } from "../certification/standing.ts";
 import { reputationOf } from "../reputation/counters.ts";
-import { certificates } from "../../records/certificates.ts";
 
 export type Bidder = Pick<Context, "get" | "require" | "acting" | "now">;
 

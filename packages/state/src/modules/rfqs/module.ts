@@ -39,6 +39,7 @@ import {
   rfqId,
   rfqs,
 } from "../../records/rfqs.ts";
+import { shareVersion } from "../designs/versions.ts";
 import { isIndependent, openObject, requireRole } from "../identity/guards.ts";
 import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
 import { RESERVE_QUOTA_CODES } from "../licences/module.ts";
@@ -78,7 +79,6 @@ import {
   statusChanged,
   termsOfBid,
 } from "./lifecycle.ts";
-import { shareVersion } from "../designs/versions.ts";
 
 // publishing and cancelling an RFQ. Its terms are fixed and fully funded at publication.
 
@@ -165,7 +165,11 @@ const publish = operation({
     addRfq(ctx, id, { ...submitted, ...price, ...money, ...initial, ...withBonus });
     const { version, qty } = agreement;
     addSubOrder(ctx, parent, { version, rfq: id, order: undefined });
-    shareVersion(ctx, { ...agreement, buyer }, eligibility.invited.length === 0 ? "all" : eligibility.invited);
+    shareVersion(
+      ctx,
+      { ...agreement, buyer },
+      eligibility.invited.length === 0 ? "all" : eligibility.invited,
+    );
     ctx.emit(published, { rfq: id, buyer, version, currency, qty, maxUnitPrice, dueAt, closesAt });
   },
 });
@@ -223,7 +227,7 @@ function requireOpenRfq<Kind extends Bidding["kind"]>(
   const { role = "maker", invited } = rfq.eligibility;
   check(invited.length === 0 || includesId(invited, ctx.acting), "NOT_ELIGIBLE", { criterion: "invitation" });
   for (const it of new Set<Role>(["maker", role])) requireRole(ctx, ctx.acting, it);
-    if (!isOfKind(bidding, kind)) return refuse("BIDDING_MISMATCH", { bidding: bidding.kind });
+  if (!isOfKind(bidding, kind)) return refuse("BIDDING_MISMATCH", { bidding: bidding.kind });
   if (status !== "OPEN" || until === undefined) return refuse("WRONG_STATUS", { status });
   // a late bid is refused even if the closing timer is still queued.
   check(ctx.now <= until, "DEADLINE_PASSED");
@@ -273,7 +277,7 @@ function checkResources(
 function requireLicenceUntil(ctx: Context, id: Id<"licn">, until: Nanos): void {
   const licence = ctx.require(licences, id);
   requireActing(ctx, licence.grantee);
-    check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
+  check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
   check(until < licence.until, "DEADLINE_OUT_OF_BOUNDS", { reason: "the licence ends before the award" });
 }
 

@@ -65,7 +65,11 @@ describe("readers", () => {
   function readersOfBill({ ledger }: BillFixture, key: Id<"vers">): readonly string[] {
     const { view: state, now } = ledger;
     return ["Ada", "Ben", "Cy", "Mia", "Max", "Arb"].filter((name) =>
-      allows(bills.visibility, { id: ledger.id(name), state, now, isBusiness: true }, { key, value: state.get(bills, key) }),
+      allows(
+        bills.visibility,
+        { id: ledger.id(name), state, now, isBusiness: true },
+        { key, value: state.get(bills, key) },
+      ),
     );
   }
 
@@ -81,8 +85,20 @@ describe("readers", () => {
     const id = it.register("Ada", { policy: "private", bill: [one(it.hub)] });
     it.send("Cy", it.placeOp("Max", it.agreement(id, 1)));
     expect(readersOfBill(it, id)).toEqual(["Ada"]);
-    const limits = { machine: undefined, order: undefined, quota: 1, scrap: 0, tests: 0, until: it.after(DAY) };
-    it.send("Ada", { kind: "licence.grant", subject: { kind: "version", id }, grantee: it.ledger.id("Cy"), ...limits });
+    const limits = {
+      machine: undefined,
+      order: undefined,
+      quota: 1,
+      scrap: 0,
+      tests: 0,
+      until: it.after(DAY),
+    };
+    it.send("Ada", {
+      kind: "licence.grant",
+      subject: { kind: "version", id },
+      grantee: it.ledger.id("Cy"),
+      ...limits,
+    });
     it.send("Cy", it.placeOp("Mia", it.agreement(id, 1)));
     expect(readersOfBill(it, id)).toEqual(["Ada", "Cy", "Mia", "Arb"]);
   });

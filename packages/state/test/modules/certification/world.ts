@@ -158,7 +158,10 @@ export class CertificationWorld {
   }
 
   programmeRecord(id: Id<"prog">) {
-    return { ...must(this.view.get(programmes, id), "a programme"), used: this.view.get(usedCapacity, id) ?? 0 };
+    return {
+      ...must(this.view.get(programmes, id), "a programme"),
+      used: this.view.get(usedCapacity, id) ?? 0,
+    };
   }
 
   registerOp(count: number, changes: { programme?: Id<"prog">; class?: string; bestBefore?: Nanos } = {}) {

@@ -122,7 +122,11 @@ test("F-5 L-37 documents, grants and the access log are visible only to their pa
   const readers = <K, V>(space: Keyspace<K, V>, key: K) =>
     ["Ada", "Mia", "Max", "Cy", "Arb", "Backup"].filter((name) => {
       const entry = { key, value: must(ledger.view.get(space, key), space.name) };
-      return allows(space.visibility, { id: ledger.id(name), state: ledger.view, now: ledger.now, isBusiness: true }, entry);
+      return allows(
+        space.visibility,
+        { id: ledger.id(name), state: ledger.view, now: ledger.now, isBusiness: true },
+        entry,
+      );
     });
   const [file, grantee] = [fixture.store("Ada", digest), ledger.id("Cy")];
   ledger.send("Ada", { kind: "file.grant", file, grantee });
@@ -234,7 +238,9 @@ test("F-11 a file keeps its bytes during a challenge, and a buyer's replacement 
 test("F-13 a rekey neither gives a direct file custodians, nor pretends that a shared key was never shared", () => {
   const fixture = new FileFixture();
   const rekeys = () =>
-    [fixture.custody(), fixture.custody(0, [])].map((it) => fixture.code("Ada", { kind: "file.rekey", file: fixture.file, ...it }));
+    [fixture.custody(), fixture.custody(0, [])].map((it) =>
+      fixture.code("Ada", { kind: "file.rekey", file: fixture.file, ...it }),
+    );
   expect(rekeys()).toEqual(["ok", "CUSTODIANS_FIXED"]);
   fixture.makeDirect();
   expect(rekeys()).toEqual(["CUSTODIANS_FIXED", "ok"]);

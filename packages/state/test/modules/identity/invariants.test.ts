@@ -4,8 +4,8 @@ import {
   credentials,
   delegations,
   keys,
-  machines,
   machineSerials,
+  machines,
   openJobCounts,
   sessions,
 } from "../../../src/records/identity.ts";

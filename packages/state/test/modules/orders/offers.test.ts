@@ -1,7 +1,7 @@
 import { DAY, Duration, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { licences } from "../../../src/records/licences.ts";
-import { offers, offerSales } from "../../../src/records/orders.ts";
+import { offerSales, offers } from "../../../src/records/orders.ts";
 import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";
 import { OrderFixture } from "./order-fixture.ts";

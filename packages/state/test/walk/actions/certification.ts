@@ -1,11 +1,12 @@
 import { DAY, Duration, type Id, Nanos, Quantity } from "@touchmark/core";
 import type { certificationModule } from "../../../src/modules/certification/module.ts";
+import { certificates } from "../../../src/records/certificates.ts";
 import {
   type Accreditation,
   accreditations,
   audits,
-  type Office,
   OFFICES,
+  type Office,
   type Programme,
   programmes,
   type Standard,
@@ -15,7 +16,6 @@ import {
 import { hasRole, machines } from "../../../src/records/identity.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { CLASSES, lotWith, UNIT } from "./materials.ts";
-import { certificates } from "../../../src/records/certificates.ts";
 
 type ProgrammeEntry = Entry<Id<"prog">, Programme>;
 

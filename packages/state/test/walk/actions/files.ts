@@ -3,6 +3,7 @@ import { readValidatorSet } from "../../../src/engine/validators.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { REPORTED_FILES_MAX } from "../../../src/modules/files/expiry.ts";
 import type { filesModule } from "../../../src/modules/files/module.ts";
+import { certificates } from "../../../src/records/certificates.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { contests, designVersions } from "../../../src/records/designs.ts";
 import {
@@ -27,7 +28,6 @@ import { currentArbiter, orders } from "../../../src/records/orders.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { licenceOf } from "./orders.ts";
-import { certificates } from "../../../src/records/certificates.ts";
 
 function viewOf(world: World): StateView {
   return { get: (space, key) => world.find(space, key) };

@@ -44,7 +44,8 @@ function registration(world: World): WalkAction {
   );
   const [id, programme] = world.chance(0.75) ? (running ?? []) : [];
   const owner = programme?.producer ?? world.withRole("supplier");
-  const left = programme === undefined ? 1_000_000 : programme.capacity - ((id && world.find(usedCapacity, id)) ?? 0);
+  const left =
+    programme === undefined ? 1_000_000 : programme.capacity - ((id && world.find(usedCapacity, id)) ?? 0);
   const quantity = world.chance(0.8) ? Quantity.of(world.prng.between(1, 400)) : world.quantityNear(left);
   return world.by(owner, {
     kind: "lot.register",

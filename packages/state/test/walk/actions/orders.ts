@@ -11,10 +11,10 @@ import { kits } from "../../../src/records/kits.ts";
 import { licences } from "../../../src/records/licences.ts";
 import {
   type Offer,
-  offers,
-  offerSales,
   type Order,
   type OrderProposal,
+  offerSales,
+  offers,
   orders,
   type Ruling,
   type Terms,

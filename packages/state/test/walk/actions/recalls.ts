@@ -4,6 +4,7 @@ import type { recallsModule } from "../../../src/modules/recalls/module.ts";
 import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
 import { hasReachedUnit, isAffected, markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
+import { certificates } from "../../../src/records/certificates.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
@@ -22,7 +23,6 @@ import { type Unit, units } from "../../../src/records/units.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
-import { certificates } from "../../../src/records/certificates.ts";
 
 function viewOf(world: World): StateView {
   return { get: world.find.bind(world) };
