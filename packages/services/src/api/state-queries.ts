@@ -90,8 +90,9 @@ export function cursorCipher({
       try {
         return decipher.update(cursor, "hex", "hex");
       } catch {
-        throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+        // OpenSSL's error for a forged cursor means nothing to the caller.
       }
+      throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
     },
   };
 }

@@ -224,8 +224,8 @@ export const designVersions = entity(versionSpace, {
 });
 
 /** D-13: whether the shop, lists and feeds show the version to everyone. A version's policy never changes. */
-export function isListed(version: Pick<Version, "policy"> | undefined): boolean {
-  return version !== undefined && version.policy !== "private";
+export function isListed(record: Pick<Version, "policy"> | undefined): boolean {
+  return record !== undefined && record.policy !== "private";
 }
 
 export function isListedId(state: StateView, id: Id<"vers"> | undefined): boolean {
