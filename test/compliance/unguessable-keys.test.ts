@@ -109,8 +109,8 @@ function afterPurchase() {
     return storeKey(space, { who: ledger.id("Mia"), side: "maker", other });
   };
   const prove = (key: Uint8Array) => tree.prove(key, ledger.store.get(key));
-  const verify = (key: Uint8Array, value: Uint8Array | undefined, proof: StateProof) => {
-    const result = verifyProof(hasher, toStateRoot(tree.root), { key, value }, proof);
+  const verify = (key: Uint8Array, claimed: Uint8Array | undefined, proof: StateProof) => {
+    const result = verifyProof(hasher, toStateRoot(tree.root), { key, value: claimed }, proof);
     return isRejection(result) ? result.code : "ok";
   };
   const value = must(ledger.store.get(pairKey("Cy")), "the pair of Mia and Cy");

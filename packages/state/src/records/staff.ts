@@ -169,6 +169,7 @@ function auditList(name: string, number: number, who: string) {
     acct,
     list(acct, 1, AUDITOR_GRANTS_MAX),
     keyParties(who, (id) => [id]),
+    "blinded",
   );
 }
 
