@@ -1,7 +1,7 @@
-import { op } from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { Api, type Fetch, op } from "@touchmark/client";
+import { bytesToHex, must } from "@touchmark/core";
 import { fileRequests } from "@touchmark/state";
-import { resolve } from "@touchmark/tasks";
+import { resolve, TaskClient } from "@touchmark/tasks";
 import * as files from "@touchmark/tasks/files";
 import { expect } from "vitest";
 import { drawnArbiter } from "./support/arbiters.ts";
@@ -13,7 +13,25 @@ const publish = (story: Story) =>
 const DOWNLOAD = 'file download "Wheel hub" --out copy.stl --as';
 
 async function waitingRequest(story: Story, owner: string): Promise<string> {
-  return must(/file release (freq1\w+)/.exec(await story.run(`inbox --as ${owner}`))?.[1], "a waiting request");
+  return must(
+    /file release (freq1\w+)/.exec(await story.run(`inbox --as ${owner}`))?.[1],
+    "a waiting request",
+  );
+}
+
+/** The node replaces the request's recipient with a key of its own. */
+async function releaseThroughLyingNode(story: Story, request: string) {
+  const ada = await story.as("ada");
+  const { id, record } = await resolve(ada, fileRequests, request);
+  const lying: Fetch = async (...call) => {
+    const response = await fetch(...call);
+    return new Response(
+      (await response.text()).replaceAll(bytesToHex(record.recipient), "09".repeat(32)),
+      response,
+    );
+  };
+  const api = new Api({ url: story.url, credentials: { signer: await ada.signer() }, fetch: lying });
+  return await files.releaseFileKey(new TaskClient({ ...ada.options, apis: [api] }), { request: id });
 }
 
 taskStories("files", {
@@ -29,25 +47,35 @@ taskStories("files", {
     expect(await changes()).toEqual({ mia: 0 });
     await expectToWait("mia");
     await expectToWait("mia");
-    await story.example(files.releaseFileKey, { "freq1…": await waitingRequest(story, "ada") });
+    const request = await waitingRequest(story, "ada");
+    await expect(releaseThroughLyingNode(story, request)).rejects.toThrow(/proof/i);
+    await story.example(files.releaseFileKey, { "freq1…": request });
     await story.run(`${DOWNLOAD} mia`);
     await story.run(`${DOWNLOAD} mia`);
     expect(await changes()).toEqual({ mia: -500 });
 
-    for (const line of ["participant rotate --insecure-plain-keys", "file rekey --all", "file reencrypt --all"])
+    for (const line of [
+      "participant rotate --insecure-plain-keys",
+      "file rekey --all",
+      "file reencrypt --all",
+    ])
       await story.run(`${line} --as ada`);
     await expectToWait("mia-printer");
     const offer = 'design sale create "Wheel hub" --to ben --price 0 --as ada';
     expect(await story.failure(offer)).toContain("no custodian could give ben");
     await story.run(`${offer} --share-keys`);
     await story.run('design sale accept "Wheel hub" --as ben');
-    expect(await story.run("production agent --until-idle --as ben")).toContain("Released a file's key to mia");
+    expect(await story.run("production agent --until-idle --as ben")).toContain(
+      "Released a file's key to mia",
+    );
     await story.run(`${DOWNLOAD} mia-printer`);
     expect(await story.run('file show "Wheel hub" --as ben')).toMatch(/custodians +none/);
   },
 
   async "N-860 an arbiter that gets the right key sees that the maker got a wrong one"(story) {
-    await story.run('design create hub.stl --title "Wheel hub" --price 1 --access-fee 5 --without-custodians --as ada');
+    await story.run(
+      'design create hub.stl --title "Wheel hub" --price 1 --access-fee 5 --without-custodians --as ada',
+    );
     const changes = await story.watchBalances("mia");
     await story.failure(`${DOWNLOAD} mia`);
     const ada = await story.as("ada");
@@ -56,7 +84,8 @@ taskStories("files", {
     expect(await story.failure(`${DOWNLOAD} mia`)).toMatch(/ada released an invalid key.*file challenge/s);
     const { request = "" } = await story.example(files.challengeFile);
     const arbiter = await drawnArbiter(story, request);
-    const rule = (answer: string) => story.attempt(`file rule ${request} --uphold --reason Wrong --as ${arbiter}`, { typed: [answer] });
+    const rule = (answer: string) =>
+      story.attempt(`file rule ${request} --uphold --reason Wrong --as ${arbiter}`, { typed: [answer] });
     expect((await rule("n")).err).toContain("Allow the owner time");
     expect(await story.run("production agent --until-idle --as ada")).toContain("only you can release");
     await story.run(`file release ${await waitingRequest(story, "ada")} --as ada`);
@@ -64,8 +93,12 @@ taskStories("files", {
     expect(await changes()).toEqual({ mia: 0 });
   },
 
-  async "N-862 a design with a code name shows its title only to readers that have the key, also after a revision"(story) {
-    await story.interrupted("design create hub.stl --title Stealth --code-name P-17 --policy private --price 1 --as ada");
+  async "N-862 a design with a code name shows its title only to readers that have the key, also after a revision"(
+    story,
+  ) {
+    await story.interrupted(
+      "design create hub.stl --title Stealth --code-name P-17 --policy private --price 1 --as ada",
+    );
     await story.run("design revise P-17 hub-v2.stl --retire-previous --as ada");
     expect(await story.run("design show P-17 --as ada")).toContain("Confidential title: Stealth");
     expect(await story.run("file show P-17 --as ada")).toMatch(/custodians +none/);

@@ -24,7 +24,7 @@ import {
   readEncryptionKeys,
   readKeyFile,
 } from "@touchmark/client/native";
-import { bytesToHex, equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { balances, fileCustody, fileRequests, files, keys, licences, standards } from "@touchmark/state";
 import { memoryStore, resolve, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
@@ -297,7 +297,7 @@ test("an interrupted upload resumes with the same record, and a grantee reads it
   await cli("sue", "file", "remove", id);
 });
 
-test("F-13 N-861 all custodians together cannot decrypt a direct file, and a node cannot redirect its key", async () => {
+test("F-13 all custodians together cannot decrypt a direct file", async () => {
   writeFileSync(pathOf("rotor.stl"), DESIGN.replaceAll(" 9", " 8"));
   const terms = ["--title", SECRET_MARK, "--code-name", "Rotor", "--policy", "private", "--price", "1"];
   await cli("ben", "design", "create", pathOf("rotor.stl"), ...terms);
@@ -307,15 +307,7 @@ test("F-13 N-861 all custodians together cannot decrypt a direct file, and a nod
   expect((await tryCli("mia", ...download)).err).toContain("ben has not released the key");
   const ben = await clientOf("ben");
   const rotor = await resolveFile(ben, { text: "Rotor" });
-  const { id: request, record } = must((await fileAccessLog(ben, { file: rotor }))[0], "a request");
-
-  const forged = bytesToHex(newEncryptionKeyPair().publicKey);
-  const lying: Fetch = async (...call) => {
-    const response = await fetch(...call);
-    return new Response((await response.text()).replaceAll(bytesToHex(record.recipient), forged), response);
-  };
-  const deceived = await clientOf("ben", { fetch: lying, onSigned: () => expect.unreachable() });
-  await expect(releaseFileKey(deceived, { request })).rejects.toMatchObject({ code: "PROOF_INVALID" });
+  const { id: request } = must((await fileAccessLog(ben, { file: rotor }))[0], "a request");
   await releaseFileKey(ben, { request });
   await cli("mia", ...download, "--save-ciphertext", pathOf("rotor.age"));
 

@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { Amount, idFromText, idToText, isRejection } from "@touchmark/core";
 import { bytesSource } from "@touchmark/client/files";
+import { Amount, idFromText, idToText, isRejection } from "@touchmark/core";
 import { createDesign, grantLicence } from "@touchmark/tasks/designs";
-import { stl } from "../../support/guides/sample-files.ts";
 import { fetchFile } from "@touchmark/tasks/files";
 import { expect, test } from "vitest";
+import { stl } from "../../support/guides/sample-files.ts";
 import { actAs, alterResponses, settled, visit } from "./support/browser.ts";
 import { button, card, downloaded, press, submitForm, upload } from "./support/controls.ts";
 import { clientOf, webDevnet } from "./support/devnet.ts";
@@ -55,7 +55,13 @@ test("an encrypted upload resumes after a reload, and its owner grants access, c
 test("a licensee reads a design's confidential title once the owner has released the key from its inbox", async () => {
   const ben = await clientOf("ben");
   const file = { name: "vane.stl", source: bytesSource(Buffer.from(stl("stealth vane"))) };
-  const terms = { title: "Stealth vane", codeName: "P-17", policy: "private", price: Amount.of(1), currency: "EUR" } as const;
+  const terms = {
+    title: "Stealth vane",
+    codeName: "P-17",
+    policy: "private",
+    price: Amount.of(1),
+    currency: "EUR",
+  } as const;
   const { version } = await createDesign(ben, { file, ...terms });
   await grantLicence(ben, { version, grantee: actors.account("mia"), quota: 1 });
   const page = await visit(`/designs/${idToText("vers", version)}`, "mia");

@@ -51,7 +51,9 @@ const showCommand = command("file show <file>", {
     "access fee": fee && (await client.money(fee.amount, fee.currency)),
     "restricted to": restriction,
     "granted to": grantees?.length ? await namesOf(client, grantees) : undefined,
-    custodians: record.isDirect ? "none, so the owner releases the key to each reader" : threshold && `any ${threshold} of ${await namesOf(client, custodians)}`,
+    custodians: record.isDirect
+      ? "none, so the owner releases the key to each reader"
+      : threshold && `any ${threshold} of ${await namesOf(client, custodians)}`,
     "key shared": sharedAt && timeToText(sharedAt),
     copies: stored && `${stored.copies} (not verified)`,
   });

@@ -83,7 +83,8 @@ export const addAgentCommands = command("production agent [policy]", {
 }).onRead(async (cli, path: string | undefined, flags: AgentFlags) => {
   const { client, session } = cli;
   const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(HOUR));
-  const policy = path === undefined ? undefined : await readPolicy(client, path, await readText(session.io, path));
+  const policy =
+    path === undefined ? undefined : await readPolicy(client, path, await readText(session.io, path));
   const machineKeys = policy && (await unlockMachines(cli, policy));
   if (flags.check && policy === undefined) throw usageError("there is no policy to check", "Name its file.");
   if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });

@@ -97,7 +97,9 @@ async function unitFields(client: TaskClient, { unit, unitRecord }: Authenticity
       throw error;
     });
   const faults = await orElse(
-    unlessRestricted(unitRecord, readUnitUsage(client, unit)).then((usage) => (usage?.faults ?? []).map((it) => FAULT_TEXT[it]).join(", ")),
+    unlessRestricted(unitRecord, readUnitUsage(client, unit)).then((usage) =>
+      (usage?.faults ?? []).map((it) => FAULT_TEXT[it]).join(", "),
+    ),
     "unknown, because the node did not prove the unit's usage",
   );
   const failure = await orElse(

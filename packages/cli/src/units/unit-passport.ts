@@ -1,5 +1,6 @@
 /** N-123: the commands that check a unit. They need no key, only the id on the unit's label. */
 
+import { ignoreDenial } from "@touchmark/client";
 import {
   type AuthenticitySubject,
   parseSubject,
@@ -25,6 +26,7 @@ import {
   printDisclosure,
   requireVouched,
 } from "../channels/disclosure-output.ts";
+import { confidentialValues } from "../files/confidential.ts";
 import { laterLifeFields } from "../service/remanufacture.ts";
 import { command, commands } from "../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
@@ -37,9 +39,7 @@ import {
   passportName,
   printAuthenticity,
 } from "./authenticity-output.ts";
-import { confidentialValues } from "../files/confidential.ts";
 import { ThreadFormatter } from "./thread-formatter.ts";
-import { ignoreDenial } from "@touchmark/client";
 
 async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
   if (text.startsWith("seal1")) return { seal: (await resolveSeal(cli.client, text)).id };
@@ -56,7 +56,8 @@ async function unitFields(
   const nameOf = (account: Id<"acct"> | undefined) => account && passportName(client, account);
   const serialOf = async (other: Id<"unit">) => (await client.get(publicUnits, other))?.serial;
   const parts: string[] = [];
-  for (const { unit: part, slot } of unit.children ?? unit.parts ?? []) parts.push(`${slot}: ${part ? await serialOf(part) : "(private)"}`);
+  for (const { unit: part, slot } of unit.children ?? unit.parts ?? [])
+    parts.push(`${slot}: ${part ? await serialOf(part) : "(private)"}`);
   const seals = (await sealsOnUnits(client, [id])).map(
     ({ seal, record }) => `${record.slot}: ${shortId("seal", seal)} ${record.status}`,
   );
@@ -111,7 +112,9 @@ const showCommand = command("unit show <unit>", {
       height,
       isProven: true,
       isPublicPart: full === undefined,
-      record: (full && toJson(units.value, full)) ?? (details ? toJson(unitDetails.value, details) : toJson(publicUnits.value, record)),
+      record:
+        (full && toJson(units.value, full)) ??
+        (details ? toJson(unitDetails.value, details) : toJson(publicUnits.value, record)),
     });
   const fields = await unitFields(cli, id, full ?? details ?? record);
   cli.out.note(...authenticityLines(authenticity));

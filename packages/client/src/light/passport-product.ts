@@ -62,8 +62,8 @@ import { type LaterLife, readLaterLife } from "./later-life.ts";
 import { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
 import type { UnitRecall } from "./recalls.ts";
-import { EVENTS_WITH_TOTALS, type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
 import { readUnitLinks, shownParts } from "./unit-access.ts";
+import { EVENTS_WITH_TOTALS, type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
 
 export interface PassportParty {
   readonly id: Id<"acct">;
@@ -230,7 +230,11 @@ interface ProductRequest {
   readonly asParty: boolean;
 }
 
-export function readProduct(source: PassportSource, request: ProductRequest, recalls: readonly UnitRecall[]): Promise<Product> {
+export function readProduct(
+  source: PassportSource,
+  request: ProductRequest,
+  recalls: readonly UnitRecall[],
+): Promise<Product> {
   return new ProductReader(source, request).read(request, recalls);
 }
 
@@ -252,13 +256,17 @@ class ProductReader {
     this.items = thread?.items ?? [];
   }
 
-  private readonly get = async <K, V>(space: Keyspace<K, V>, key: K) => (await this.source.read(space, key)).value;
+  private readonly get = async <K, V>(space: Keyspace<K, V>, key: K) =>
+    (await this.source.read(space, key)).value;
 
   async read({ id, asParty }: ProductRequest, recalled: readonly UnitRecall[]): Promise<Product> {
     const { unit, details, items, get } = this;
     const job = details && (await this.require(publicJobs, details.job));
     const allParts = details?.parts ?? [];
-    const links = details && asParty ? await readUnitLinks({ get }, id, details) : { parent: undefined, parts: shownParts(allParts) };
+    const links =
+      details && asParty
+        ? await readUnitLinks({ get }, id, details)
+        : { parent: undefined, parts: shownParts(allParts) };
     const contract = items.findLast((it) =>
       isEventName(it.kind, "unit.contractStarted", "unit.contractEnded"),
     );
@@ -300,7 +308,15 @@ class ProductReader {
       this.mayHave("unit.codeRegistered") ? get(scratchCodes, id) : undefined,
       this.mayHave("unit.gtinAssigned") ? unitGtin({ get }, id) : undefined,
     ]);
-    const origin = { gtin, madeAt: items[0]?.time ?? unit.madeOn, design, lineage, maker, machine, materials };
+    const origin = {
+      gtin,
+      madeAt: items[0]?.time ?? unit.madeOn,
+      design,
+      lineage,
+      maker,
+      machine,
+      materials,
+    };
     const quality = { certificates: certified, inspections, laterLife, seals, usage, recalls, code };
     return {
       id,
@@ -363,7 +379,10 @@ class ProductReader {
       : ((await this.get(unitCertificates, unit)) ?? []);
     // Failed certificates come before passed ones, so that the limit does not hide them.
     const failed = [this.unit, ...records].flatMap((it) => it.findings);
-    const ids = this.limit("certificates", distinct([...failed, ...own, ...records.flatMap((it) => it.certificates)]));
+    const ids = this.limit(
+      "certificates",
+      distinct([...failed, ...own, ...records.flatMap((it) => it.certificates)]),
+    );
     return [materials, await Promise.all(ids.map((id) => this.certificate(id)))] as const;
   }
 
@@ -409,7 +428,15 @@ class ProductReader {
             ? []
             : [{ ...it, value, isWithin: it.lower <= value && value <= it.upper }];
         });
-        return { time, verdict, defect, isStated: event.confidential !== undefined, inspector, instrument, results };
+        return {
+          time,
+          verdict,
+          defect,
+          isStated: event.confidential !== undefined,
+          inspector,
+          instrument,
+          results,
+        };
       }),
     );
   }

@@ -1,7 +1,7 @@
 import type { ThreadEntry as Item } from "@touchmark/api";
 import { Epoch, encode, Height, Nanos, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { MemoryStore, type UnitDetails, unitDetails, StateStore, storeKey } from "@touchmark/state";
+import { MemoryStore, StateStore, storeKey, type UnitDetails, unitDetails } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { newLedgerSecret } from "../../src/keys/keys.ts";
 import { readThread, type ThreadSource } from "../../src/light/digital-thread.ts";
@@ -25,9 +25,20 @@ function entryOf(items: readonly Item[]): UnitDetails {
   return {
     ...{ job: id("job"), version: id("vers"), kit: undefined, maker: by, serial: "1", fingerprints: [] },
     ...{ quality: "PASS", isVerdictStated: false, parts: [], bestBefore: undefined },
-    ...{ flag: "none", compromisedSeal: undefined, unsealedSlots: [],
-    ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
-    ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined }, ...threadOf(items), status: "LIVE" },
+    ...{
+      flag: "none",
+      compromisedSeal: undefined,
+      unsealedSlots: [],
+      ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
+      ...{
+        flagHandle: undefined,
+        counterHandle: undefined,
+        lastChallenge: undefined,
+        matchesBill: undefined,
+      },
+      ...threadOf(items),
+      status: "LIVE",
+    },
   };
 }
 

@@ -180,7 +180,12 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   await inbox.apply("vers", designVersions, { party, statuses: ["CONTESTED"] }, (ctx, _, id) =>
     contestEntries(ctx, id),
   );
-  await inbox.apply("freq", fileRequests, { party, statuses: ["WAITING", "PENDING", "CHALLENGED"] }, requestEntries);
+  await inbox.apply(
+    "freq",
+    fileRequests,
+    { party, statuses: ["WAITING", "PENDING", "CHALLENGED"] },
+    requestEntries,
+  );
   await inbox.apply("file", files, { party, roles: ["owner"], statuses: ["LIVE"] }, fileEntries);
   await inbox.apply("hold", holds, { party, roles: ["owner"] }, holdEntries);
   await inbox.apply("acct", participants, { party, roles: ["delegates"] }, (ctx, _, id) =>

@@ -79,11 +79,14 @@ export const licences = entity(
     licenceId,
     licence,
     // F-14: the buyer of a design checks the seller's licences before it releases a key.
-    recordParties("The grantor, the grantee and the licensed design's owner", (member, { grantor, grantee, subject }) => {
-      if (isAmong(member, [grantor, grantee])) return true;
-      const version = subject.kind === "version" ? member.state.get(designVersions, subject.id) : undefined;
-      return isAmong(member, [version && member.state.get(designs, version.design)?.owner]);
-    }),
+    recordParties(
+      "The grantor, the grantee and the licensed design's owner",
+      (member, { grantor, grantee, subject }) => {
+        if (isAmong(member, [grantor, grantee])) return true;
+        const version = subject.kind === "version" ? member.state.get(designVersions, subject.id) : undefined;
+        return isAmong(member, [version && member.state.get(designs, version.design)?.owner]);
+      },
+    ),
   ),
   {
     noun: "licence",

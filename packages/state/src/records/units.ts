@@ -130,7 +130,11 @@ const unit = tuple({
   ...detailFields,
   parent: optional(unitId),
   slot: optional(slotName),
-  children: list(tuple({ unit: unitId, slot: slotName, isShown: boolean, problems: partProblems }), 0, CHILDREN_MAX),
+  children: list(
+    tuple({ unit: unitId, slot: slotName, isShown: boolean, problems: partProblems }),
+    0,
+    CHILDREN_MAX,
+  ),
   order: optional(idSchema("ordr")),
   /** Both are absent while the unit is INSTALLED. `holdersOf` then takes them from the assembly. */
   owner: optional(acct),
@@ -166,7 +170,10 @@ export const units = entity(
   withProjection(
     withProjection(unitSpace, publicUnits, (it) => it),
     unitDetails,
-    (it) => ({ ...it, parts: it.children.map((part) => (part.isShown ? part : { ...part, unit: undefined })) }),
+    (it) => ({
+      ...it,
+      parts: it.children.map((part) => (part.isShown ? part : { ...part, unit: undefined })),
+    }),
   ),
   {
     noun: "unit",
@@ -179,7 +186,8 @@ export const units = entity(
 export function isUnitParty(member: Member, id: Id<"unit">): boolean {
   const it = member.state.get(units, id);
   if (it === undefined) return false;
-  const isInvolved = isAmong(member, [it.maker]) || canReadUnit(member, it) || canRead(member, orders, it.order);
+  const isInvolved =
+    isAmong(member, [it.maker]) || canReadUnit(member, it) || canRead(member, orders, it.order);
   return isInvolved || isServicer(member, id);
 }
 
@@ -268,7 +276,10 @@ export const unitEvents = keyspace(
 export const unitsManifest = {
   name: "units",
   keyspaces: [units, unitSerials, publicUnits, unitDetails, unitEvents, assemblyFlags, namingConsents],
-  commands: { unit: "Track serialised units and their digital threads", passport: "Choose what product passports show" },
+  commands: {
+    unit: "Track serialised units and their digital threads",
+    passport: "Choose what product passports show",
+  },
   refusals: {
     UNIT_FLAGGED: [800, "Unit is flagged as stolen or lost", "Its owner must remove the flag first."],
     UNIT_PLEDGED: [801, "Unit is pledged as collateral", "The financier must release the pledge first."],

@@ -106,7 +106,8 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
     },
   },
   "file.rekey": {
-    CUSTODIANS_FIXED: (it) => it.makeDirect().code("Ada", { kind: "file.rekey", file: it.file, ...it.custody() }),
+    CUSTODIANS_FIXED: (it) =>
+      it.makeDirect().code("Ada", { kind: "file.rekey", file: it.file, ...it.custody() }),
     ok: (it) => it.code("Ada", { kind: "file.rekey", file: it.file, ...it.custody() }),
     NOT_ENCRYPTED: (it) => it.code("Ada", { kind: "file.rekey", file: publicFile(it), ...it.custody() }),
     THRESHOLD_INVALID: (it) => it.code("Ada", { kind: "file.rekey", file: it.file, ...it.custody(3) }),
@@ -115,7 +116,8 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
   "file.replace": {
     ok: (it) => replace(it, it.store("Ada", it.version(it.subject.id).contentDigest)),
     NOT_ENCRYPTED: (it) => replace(it, publicFile(it)),
-    CUSTODIANS_FIXED: (it) => replace(it.makeDirect(), it.store("Ada", it.version(it.subject.id).contentDigest)),
+    CUSTODIANS_FIXED: (it) =>
+      replace(it.makeDirect(), it.store("Ada", it.version(it.subject.id).contentDigest)),
     REPLACEMENT_MISMATCH: (it) => replace(it, it.file),
   },
   "arbiter.reject": {
@@ -177,7 +179,12 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
     },
   },
   "design.registerPart": {
-    CUSTODIANS_FIXED: (it) => it.code("Cy", { kind: "design.registerPart", file: it.store("Cy", digest, it.custody(0, [])), currency: "EUR" }),
+    CUSTODIANS_FIXED: (it) =>
+      it.code("Cy", {
+        kind: "design.registerPart",
+        file: it.store("Cy", digest, it.custody(0, [])),
+        currency: "EUR",
+      }),
   },
   "file.challenge": {
     ok: (it) => it.challenge(),

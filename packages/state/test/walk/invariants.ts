@@ -116,7 +116,9 @@ function isOpen({ status }: Order): boolean {
 }
 
 function openFileRequests(store: DecodedStore) {
-  return store.all(fileRequests).filter(([, it]) => ["OPEN", "WAITING", "PENDING", "CHALLENGED"].includes(it.status));
+  return store
+    .all(fileRequests)
+    .filter(([, it]) => ["OPEN", "WAITING", "PENDING", "CHALLENGED"].includes(it.status));
 }
 
 /** Counts each participant's open entities by scanning the state. */

@@ -147,8 +147,10 @@ export class Agent {
       if (!isRejection(order)) await this.visitOrder(order);
       else if (action === "rfq.bid" && !isRejection(rfq))
         await this.trade(record, record, (ctx) => considerRfq(ctx, rfq));
-      else if (action === "file.rekey") await this.attempt(record, record, (log) => renewShares(client, log, record));
-      else if (action === "file.release") await this.attempt(record, record, (log) => answerRequest(client, log, record));
+      else if (action === "file.rekey")
+        await this.attempt(record, record, (log) => renewShares(client, log, record));
+      else if (action === "file.release")
+        await this.attempt(record, record, (log) => answerRequest(client, log, record));
     }
     for (const task of this.setbacks.keys()) if (!this.visited.has(task)) this.setbacks.delete(task);
   }
@@ -180,11 +182,7 @@ export class Agent {
   }
 
   /** Runs a task at most once per pass. Its failure is logged when it first occurs, and stops no other task. */
-  private async attempt(
-    task: string,
-    subject: string | undefined,
-    work: (log: Log) => Promise<void>,
-  ) {
+  private async attempt(task: string, subject: string | undefined, work: (log: Log) => Promise<void>) {
     const before = this.setbacks.get(task);
     if (this.visited.has(task)) return;
     this.visited.add(task);

@@ -102,9 +102,15 @@ export async function draftVersion(client: TaskClient, input: DraftInput): Promi
   const { file, licenceFile, codeName, policy = "licensed" } = input;
   const isDirect = input.isDirect || codeName !== undefined;
   if (codeName !== undefined && (policy !== "private" || input.images?.length))
-    throw new InputError("a code name is for a private design without pictures", "Choose that access, and remove any pictures.");
+    throw new InputError(
+      "a code name is for a private design without pictures",
+      "Choose that access, and remove any pictures.",
+    );
   if (isDirect && policy === "open")
-    throw new InputError("an open design's file is public, so it has no key to keep", "Choose the policy licensed.");
+    throw new InputError(
+      "an open design's file is public, so it has no key to keep",
+      "Choose the policy licensed.",
+    );
   const publisher = await client.me();
   const { stated, geometry, mesh } = await measureDesign(client, input);
   const content = { ...(await withDigest(file, "content")), isPublic: policy === "open", isDirect };
@@ -146,7 +152,10 @@ export async function draftVersion(client: TaskClient, input: DraftInput): Promi
   return { content, publicFiles: [metadataFile, ...images.values(), ...terms], metadata, listing, fields };
 }
 
-function applyCodeName(metadata: DesignMetadata, codeName: string | undefined): Pick<Draft, "metadata" | "listing"> {
+function applyCodeName(
+  metadata: DesignMetadata,
+  codeName: string | undefined,
+): Pick<Draft, "metadata" | "listing"> {
   if (codeName === undefined) return { metadata, listing: undefined };
   const { title, description, tags, licence } = metadata;
   const file = { ...metadata.file, name: `design.${metadata.file.format}` };

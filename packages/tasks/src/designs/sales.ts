@@ -4,7 +4,13 @@ import { InputError, op } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { designs, designVersions, type Price } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { hasDirectFiles, prepareKeysForSale, rekeyBoughtFiles, requireReadableFiles, versionsOf } from "../files/rekey.ts";
+import {
+  hasDirectFiles,
+  prepareKeysForSale,
+  rekeyBoughtFiles,
+  requireReadableFiles,
+  versionsOf,
+} from "../files/rekey.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { pendingDesignOffer, quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
@@ -47,7 +53,10 @@ export const createDesignSale = task({
       const { head } = await requireOwnDesign(client, design);
       const buyer = await participantName(client, to);
       if (!sharesKeys && (await hasDirectFiles(client, design)))
-        throw new InputError(`no custodian could give ${buyer} the design's keys`, "Share the keys with the offer.");
+        throw new InputError(
+          `no custodian could give ${buyer} the design's keys`,
+          "Share the keys with the offer.",
+        );
       await client.confirmNow({
         title: `Offer ${await quotedTitle(client, head)} with all its versions to ${buyer}`,
         lines: [{ label: `${buyer} pays you`, value: await formatPrice(client, price) }],

@@ -19,8 +19,15 @@ const PADDING_BYTES = 1_024;
 const SPACE = 0x20;
 
 /** Stores the values for the caller and `readers`, as steps of `run`. Put the returned digest in the record. */
-export async function storeConfidential(client: TaskClient, run: Run, values: ConfidentialValues, readers: readonly Id<"acct">[]): Promise<StoreFileResult> {
-  const salt = await run.remember(`salt ${storageName(values)}`, () => crypto.getRandomValues(new Uint8Array(DIGEST_BYTES)));
+export async function storeConfidential(
+  client: TaskClient,
+  run: Run,
+  values: ConfidentialValues,
+  readers: readonly Id<"acct">[],
+): Promise<StoreFileResult> {
+  const salt = await run.remember(`salt ${storageName(values)}`, () =>
+    crypto.getRandomValues(new Uint8Array(DIGEST_BYTES)),
+  );
   const json = utf8ToBytes(JSON.stringify({ salt: bytesToHex(salt), values }, undefined, 2));
   const padded = new Uint8Array(Math.ceil(json.length / PADDING_BYTES) * PADDING_BYTES).fill(SPACE);
   padded.set(json);
@@ -29,14 +36,25 @@ export async function storeConfidential(client: TaskClient, run: Run, values: Co
 }
 
 /** The file that a record names by its digest. Undefined if it was removed, or the node hides it from the caller. */
-export function findConfidential(client: TaskClient, registrant: Id<"acct">, digest: Digest): Promise<Id<"file"> | undefined> {
+export function findConfidential(
+  client: TaskClient,
+  registrant: Id<"acct">,
+  digest: Digest,
+): Promise<Id<"file"> | undefined> {
   return client.get(fileDigests, { registrant, digest }).catch(ignoreDenial);
 }
 
 /** The values match the digest on record, but are their author's word. With `run`, a missing key is requested. */
-export async function readConfidential(client: TaskClient, id: Id<"file">, run?: Run): Promise<ConfidentialValues> {
+export async function readConfidential(
+  client: TaskClient,
+  id: Id<"file">,
+  run?: Run,
+): Promise<ConfidentialValues> {
   const file = await liveFile(client, id);
-  const invalid = new InputError(`${shortId("file", id)} is not a confidential document`, "Download it instead.");
+  const invalid = new InputError(
+    `${shortId("file", id)} is not a confidential document`,
+    "Download it instead.",
+  );
   if (!file.record.isDirect || file.record.size > DOCUMENT_BYTES_MAX) throw invalid;
   const { key } = await obtainDirectKey(client, file, {}, run);
   const bytes = await withPlaintext(client, file, key, (it) => readAllBytes(it.stream(0)));

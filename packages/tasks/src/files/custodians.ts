@@ -28,7 +28,10 @@ export interface Custodians {
 }
 
 /** F-13: a direct file has none. A refused transaction would still show shares to the validators, so never make any. */
-export async function custodiansFor(client: TaskClient, { isDirect }: Pick<FileRecord, "isDirect">): Promise<Custodians> {
+export async function custodiansFor(
+  client: TaskClient,
+  { isDirect }: Pick<FileRecord, "isDirect">,
+): Promise<Custodians> {
   return isDirect ? { threshold: 0, members: [] } : await currentCustodians(client);
 }
 
@@ -60,7 +63,8 @@ export async function shareKey(
   binding: ShareBinding,
   { threshold, members, owners }: Custodians & { readonly owners: readonly Id<"acct">[] },
 ): Promise<Omit<FileCustody, "sharedAt">> {
-  const shares = threshold === 0 ? [] : await splitKey(key, binding, { keys: members.map((it) => it.key), threshold });
+  const shares =
+    threshold === 0 ? [] : await splitKey(key, binding, { keys: members.map((it) => it.key), threshold });
   const copyFor = async (owner: Id<"acct">) =>
     encryptOwnerCopy(key, binding, (await client.require(participants, owner)).key);
   return {

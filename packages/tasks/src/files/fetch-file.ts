@@ -75,16 +75,21 @@ export async function fetchFile(
   return await (run === undefined ? client.run("file.fetch", file.id, fetchWithin) : fetchWithin(run));
 }
 
-async function obtainSharedKey(client: TaskClient, file: FileRef, options: KeyRequestOptions, run: Run): Promise<ObtainedKey> {
+async function obtainSharedKey(
+  client: TaskClient,
+  file: FileRef,
+  options: KeyRequestOptions,
+  run: Run,
+): Promise<ObtainedKey> {
   const request = await requestKey(client, run, file, options);
-    const key = await recoverKey(client, file, request).catch(async (error: unknown) => {
-      const own = isFileFault(error) ? await keyFromOwnCopy(client, file) : undefined;
-      if (own === undefined) throw error;
-      client.warn(
-        "The custodians did not release the key, so your own copy of it is used. To restore access for others, rekey your files.",
-      );
-      return own;
-    });
+  const key = await recoverKey(client, file, request).catch(async (error: unknown) => {
+    const own = isFileFault(error) ? await keyFromOwnCopy(client, file) : undefined;
+    if (own === undefined) throw error;
+    client.warn(
+      "The custodians did not release the key, so your own copy of it is used. To restore access for others, rekey your files.",
+    );
+    return own;
+  });
   return { request: request.id, key };
 }
 

@@ -74,7 +74,11 @@ async function challengeableRequest(client: TaskClient, file: Id<"file">): Promi
   const { status } = await client.require(fileRequests, id);
   if (status === "PENDING") return id;
   if (status === "WAITING")
-    throw new InputError(`the key of ${name} has not been released yet`, "If it never is, your fee is refunded without a challenge.", "WRONG_STATUS");
+    throw new InputError(
+      `the key of ${name} has not been released yet`,
+      "If it never is, your fee is refunded without a challenge.",
+      "WRONG_STATUS",
+    );
   throw new InputError(
     status === "CHALLENGED"
       ? `you have already challenged ${name}`
@@ -172,7 +176,10 @@ async function examine(client: TaskClient, run: Run, request: Id<"freq">, record
     if (released === undefined || !equalBytes(released.digest, file.record.digest))
       return "its owner has replaced the bytes for which the challenger got a key";
     // N-860: the owner may have given the right key only to the arbiter.
-    const isSame = equalBytes(released.encrypted, encryptReleasedKey(key, bindingOf(client, file), recipient));
+    const isSame = equalBytes(
+      released.encrypted,
+      encryptReleasedKey(key, bindingOf(client, file), recipient),
+    );
     return isSame ? undefined : "its owner released a wrong key to the challenger";
   } catch (error) {
     if (isFileFault(error)) return error.message;

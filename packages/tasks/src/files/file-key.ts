@@ -64,7 +64,8 @@ export async function requestKey(
   lasting?: EncryptionKeyPair,
 ): Promise<KeyRequest> {
   const { machineKeys = [], machineSigner } = options;
-  const own = lasting ?? encryptionKeyPairOf(await run.remember("recipient", () => newEncryptionKeyPair().secret));
+  const own =
+    lasting ?? encryptionKeyPairOf(await run.remember("recipient", () => newEncryptionKeyPair().secret));
   const build = async () => {
     const { reason, recipient = own, fee } = await prepareAccess(client, run, file, options);
     return op("file.request", { file: file.id, reason, recipient: recipient.publicKey, fee });
@@ -76,7 +77,9 @@ export async function requestKey(
     const id = receipt.event("file.requested").request;
     const request = await client.require(fileRequests, id);
     const recipient = [own, ...machineKeys].find((it) => equalBytes(it.publicKey, request.recipient));
-    const isCurrent = file.record.isDirect ? isLiveRequest(request, file) : client.now() < request.until && request.at >= file.record.registeredAt;
+    const isCurrent = file.record.isDirect
+      ? isLiveRequest(request, file)
+      : client.now() < request.until && request.at >= file.record.registeredAt;
     if (recipient !== undefined && (!isResumed || isCurrent)) return { id, recipient };
   }
 }
@@ -124,7 +127,8 @@ async function confirmAccess(
   const title = `${takesLicence ? "Take a licence for one unit, and read" : "Read"} ${shortId("file", id)}${design}`;
   const owner = await participantName(client, await fileOwnerOf(client, record));
   const notes = [`${owner} will see your request in the file's access log.`];
-  if (record.isDirect) notes.push(`You then wait until ${owner} releases the key. Otherwise any fee is refunded.`);
+  if (record.isDirect)
+    notes.push(`You then wait until ${owner} releases the key. Otherwise any fee is refunded.`);
   if (fee === undefined)
     return await client.confirm({ title, lines: [{ label: "Access fee", value: "none" }], notes });
   const { amount, currency } = fee;

@@ -3,7 +3,7 @@
 import { InputError, op } from "@touchmark/client";
 import { encryptReleasedKey } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
-import { MINUTE, Duration } from "@touchmark/core";
+import { Duration, MINUTE } from "@touchmark/core";
 import { awaitsRelease, fileRequests, files } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
@@ -19,13 +19,15 @@ export const releaseFileKey = task({
   name: "file.release",
   title: "Release the key",
   summary: "Give a waiting reader the key of your file that has no custodians",
-  details: "The key is encrypted to the reader's own key. A running agent does this for every reader except arbiters.",
+  details:
+    "The key is encrypted to the reader's own key. A running agent does this for every reader except arbiters.",
   examples: ["freq1… --as ada"],
   input: {
     request: field
       .record(fileRequests, {
         where: async (it, viewer) =>
-          it.status === "WAITING" && (await isOwnEncrypted(await viewer.client.require(files, it.file), viewer)),
+          it.status === "WAITING" &&
+          (await isOwnEncrypted(await viewer.client.require(files, it.file), viewer)),
       })
       .positional(),
   },
@@ -44,7 +46,9 @@ export const releaseFileKey = task({
       const encrypted = encryptReleasedKey(key, bindingOf(client, file), record.recipient);
       // Even a refused transaction discloses `encrypted`, so the ledger's own check would come too late.
       return async () => {
-        if (await withProvenState(client, (state) => awaitsRelease(state, record, client.after(RELEASE_MARGIN))))
+        if (
+          await withProvenState(client, (state) => awaitsRelease(state, record, client.after(RELEASE_MARGIN)))
+        )
           return op("file.release", { request, encrypted });
         throw new InputError(
           `${shortId("freq", request)} no longer waits for the key`,

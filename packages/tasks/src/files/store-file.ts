@@ -94,7 +94,8 @@ export const createFile = task({
         "a public file needs no grants",
         "Either make the file public, or name its readers.",
       );
-    if (isPublic && isDirect) throw new InputError("a public file has no key to keep", "Choose one of the two.");
+    if (isPublic && isDirect)
+      throw new InputError("a public file has no key to keep", "Choose one of the two.");
     return await storeFile(client, { ...file, mediaType, isPublic, isDirect, readers }, run);
   },
   report({
@@ -211,14 +212,18 @@ async function registration(client: TaskClient, upload: Upload) {
   const custodians = await custodiansFor(client, upload);
   const signingKey = await client.publicKey();
   if (upload.isDirect && decryptionKeyOf(await unlockKey(client, signingKey)) === undefined)
-    throw new InputError(`your key can only sign, so it could never open ${name}`, "Use a key file, or custodians.");
+    throw new InputError(
+      `your key can only sign, so it could never open ${name}`,
+      "Use a key file, or custodians.",
+    );
   const key = newEncryptionKeyPair();
   const { digest, size } = await encryptToSpool(client, upload, key.publicKey);
   const binding = { chainId: client.chainId, registrant: await client.me(), digest };
   const custody = await shareKey(client, key, binding, { ...custodians, owners: [binding.registrant] });
   const ownerCopies = [...custody.ownerCopies];
   // A delegate needs the key for the grants that follow.
-  if (upload.isDirect && client.options.for !== undefined) ownerCopies.push(await encryptOwnerCopy(key, binding, signingKey));
+  if (upload.isDirect && client.options.for !== undefined)
+    ownerCopies.push(await encryptOwnerCopy(key, binding, signingKey));
   const encryption = { plainDigest, ...custody, ownerCopies };
   return op(kind, { size, mediaType, digest, encryption });
 }
@@ -300,9 +305,7 @@ export async function grantAccess(
   const me = await client.me();
   const others = new Map(readers.filter((it) => !equalBytes(it, me)).map((it) => [bytesToKey(it), it]));
   for (const batch of batchesOf([...others.values()]))
-    await run.submit(`grant ${[file, ...batch].map(bytesToHex).join()}`, () =>
-      grantsOf(client, file, batch),
-    );
+    await run.submit(`grant ${[file, ...batch].map(bytesToHex).join()}`, () => grantsOf(client, file, batch));
 }
 
 /** F-13: the grant of a direct file carries its key if the caller has it, so that the reader need not wait. */

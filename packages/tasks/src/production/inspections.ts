@@ -233,13 +233,18 @@ export async function findConfidentialResults(client: TaskClient, unit: Id<"unit
 }
 
 /** For example "PASS". */
-export function describeQuality({ quality, isVerdictStated }: Pick<PublicUnit, "quality" | "isVerdictStated">): string {
+export function describeQuality({
+  quality,
+  isVerdictStated,
+}: Pick<PublicUnit, "quality" | "isVerdictStated">): string {
   if (quality === "NONE") return "none";
   return isVerdictStated ? `${quality}, as the inspector states` : quality;
 }
 
 function describeResults(results: readonly MeasuredCharacteristic[], defect: string | undefined): string {
-  const values = results.map((it) => `${it.code} ${formatMeasurement(it.value, it.unit)}${it.isWithin ? "" : " (out of tolerance)"}`);
+  const values = results.map(
+    (it) => `${it.code} ${formatMeasurement(it.value, it.unit)}${it.isWithin ? "" : " (out of tolerance)"}`,
+  );
   return [...values, defect === undefined ? "no defect" : `defect: ${defect}`].join(", ");
 }
 
@@ -310,7 +315,8 @@ async function recordInspections(
     await confirm(remaining, found);
     await storeDocument(client, run, document, readers);
     const parties = readers.filter((it) => it !== undefined);
-    const hidden = isConfidential && (await storeConfidential(client, run, Object.fromEntries(described), parties));
+    const hidden =
+      isConfidential && (await storeConfidential(client, run, Object.fromEntries(described), parties));
     return { instrument, digest: await documentDigest(document), standard, hidden };
   };
   const batches = inspectionBatches(inspections);

@@ -1,6 +1,6 @@
 /** Records the results of a QIF file as inspections of the units with the same serial numbers. */
 
-import { ignoreDenial, InputError, type Suggestion } from "@touchmark/client";
+import { InputError, ignoreDenial, type Suggestion } from "@touchmark/client";
 import { bytesToHex, type Digest, equalBytes, type Id, idToText, utf8Length } from "@touchmark/core";
 import type * as Qif from "@touchmark/standards/qif";
 import {
@@ -277,7 +277,8 @@ class Matcher {
       const unit = await this.client.get(unitSerials, { maker, serial }).catch(ignoreDenial);
       const record = unit && (await this.client.get(publicUnits, unit));
       const madeIn = unit && job && (await this.client.get(unitDetails, unit))?.job;
-      if (unit && record && (job === undefined || (madeIn && equalBytes(madeIn, job)))) return { ...record, unit };
+      if (unit && record && (job === undefined || (madeIn && equalBytes(madeIn, job))))
+        return { ...record, unit };
     }
     return undefined;
   }

@@ -32,7 +32,10 @@ import { actualPayouts, type OrderPayout, plannedPayouts, settlementPayouts } fr
 
 export interface OrderPage {
   readonly order: Order;
-  readonly units: readonly ({ readonly id: Id<"unit"> } & Pick<PublicUnit, "serial" | "quality" | "isVerdictStated">)[];
+  readonly units: readonly ({ readonly id: Id<"unit"> } & Pick<
+    PublicUnit,
+    "serial" | "quality" | "isVerdictStated"
+  >)[];
   /** The lines of the bill of materials, with their sub-orders. */
   readonly parts: readonly OrderPart[];
   /** Present once the order has ended. */
@@ -127,7 +130,11 @@ function expectedPayouts(state: StateView, order: Order, now: Nanos): readonly O
 async function unitsOf(client: TaskClient, order: Order): Promise<OrderPage["units"]> {
   const units: OrderPage["units"][number][] = [];
   for (const id of order.units) {
-    const { serial = "", quality = "NONE", isVerdictStated = false } = (await client.get(publicUnits, id)) ?? {};
+    const {
+      serial = "",
+      quality = "NONE",
+      isVerdictStated = false,
+    } = (await client.get(publicUnits, id)) ?? {};
     units.push({ id, serial, quality, isVerdictStated });
   }
   return units;

@@ -44,7 +44,9 @@ function Outcome({ id, record }: LoggedRequest) {
     <div class="row">
       {fee === undefined ? <span class="muted">No fee</span> : <Money {...fee} />}
       {tone && <Badge tone={tone}>{label}</Badge>}
-      {status === "WAITING" && <RecordTasks small tasks={[releaseFileKey]} entity={fileRequests} id={id} record={record} />}
+      {status === "WAITING" && (
+        <RecordTasks small tasks={[releaseFileKey]} entity={fileRequests} id={id} record={record} />
+      )}
       {status === "CHALLENGED" && <ArbiterDraw of={{ kind: "challenge", id }} />}
       {challenge?.arbiter && (
         <span>

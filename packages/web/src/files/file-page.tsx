@@ -88,7 +88,12 @@ function Storage({ file: { stored, threshold, custodians } }: { readonly file: F
         items={[
           ["Copies", `On ${countOf(stored.copies, "validator")}, as this node reports`],
           ["Key held by", threshold === 0 ? "The owner, and no validator" : threshold && holders],
-          ["Key release", threshold === 0 ? "By the owner, to each reader" : threshold && `Needs ${threshold} of ${custodians.length}`],
+          [
+            "Key release",
+            threshold === 0
+              ? "By the owner, to each reader"
+              : threshold && `Needs ${threshold} of ${custodians.length}`,
+          ],
         ]}
       />
       {stored.copies < stored.required && (

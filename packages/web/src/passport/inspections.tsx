@@ -47,7 +47,11 @@ function Inspection(props: PassportInspection & { readonly isByMaker: boolean })
           Defect: <bdi>{defect}</bdi>
         </p>
       )}
-      {isStated && <p class="muted small">The measurements are confidential, so this verdict is the inspector's statement.</p>}
+      {isStated && (
+        <p class="muted small">
+          The measurements are confidential, so this verdict is the inspector's statement.
+        </p>
+      )}
       {!isStated && results.length === 0 && <p class="muted small">The design specifies no tolerances.</p>}
       <Results results={results} />
     </div>

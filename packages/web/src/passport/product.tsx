@@ -126,7 +126,10 @@ export function Origin({ product }: { readonly product: Product }) {
       {metadata?.description && <p class="prose small">{metadata.description}</p>}
       <Details
         items={[
-          ["Made on", isRestricted ? timeToText(unit.madeOn).split("T")[0] : <Time value={madeAt ?? unit.madeOn} />],
+          [
+            "Made on",
+            isRestricted ? timeToText(unit.madeOn).split("T")[0] : <Time value={madeAt ?? unit.madeOn} />,
+          ],
           ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
           ["GTIN", gtin?.gtin],
           ["GS1 serial number", gtin?.serial === unit.serial ? undefined : gtin?.serial],
@@ -142,7 +145,8 @@ export function Origin({ product }: { readonly product: Product }) {
           [
             "Machine",
             machine === undefined ? (
-              !isRestricted && "Not recorded. The maker declared this item as made, without machine or material records."
+              !isRestricted &&
+              "Not recorded. The maker declared this item as made, without machine or material records."
             ) : (
               <>
                 {machine.model} <span class="muted">({machine.serial})</span>
@@ -234,7 +238,9 @@ export function Parts({ site, product: { parts, hiddenParts, assembly, matchesBi
         </div>
       )}
       {parts.map((it) => row(it, `In the slot "${it.slot}"`))}
-      {hiddenParts > 0 && <p class="muted small">Not identified in this passport: {countOf(hiddenParts, "part")}.</p>}
+      {hiddenParts > 0 && (
+        <p class="muted small">Not identified in this passport: {countOf(hiddenParts, "part")}.</p>
+      )}
       {assembly && row(assembly, "This unit is installed in this assembly")}
     </Card>
   );

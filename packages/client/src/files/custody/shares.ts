@@ -128,7 +128,11 @@ function maskKey(key: Uint8Array, secret: Uint8Array, ...publicKeys: readonly Ui
  * N-860: encrypts a file key to one reader. The result is deterministic, unlike an `age` file, so an arbiter that has
  * the file key can check what the owner gave to someone else.
  */
-export function encryptReleasedKey(fileKey: EncryptionKeyPair, binding: ShareBinding, recipient: Uint8Array): Uint8Array {
+export function encryptReleasedKey(
+  fileKey: EncryptionKeyPair,
+  binding: ShareBinding,
+  recipient: Uint8Array,
+): Uint8Array {
   const seed = digestOf("released-key", binding.chainId, fileKey.secret, bindingDigest(binding), recipient);
   const ephemeral = encryptionKeyPairOf(seed);
   const secret = must(sharedSecret(ephemeral, recipient), "a recipient key that the ledger accepted");
@@ -136,8 +140,15 @@ export function encryptReleasedKey(fileKey: EncryptionKeyPair, binding: ShareBin
 }
 
 /** Undefined unless the bytes were made for exactly this reader and record. */
-export function decryptReleasedKey(reader: EncryptionKeyPair, binding: ShareBinding, encrypted: Uint8Array): EncryptionKeyPair | undefined {
-  const [ephemeral, masked] = [encrypted.slice(0, ENCRYPTION_KEY_BYTES), encrypted.slice(ENCRYPTION_KEY_BYTES)];
+export function decryptReleasedKey(
+  reader: EncryptionKeyPair,
+  binding: ShareBinding,
+  encrypted: Uint8Array,
+): EncryptionKeyPair | undefined {
+  const [ephemeral, masked] = [
+    encrypted.slice(0, ENCRYPTION_KEY_BYTES),
+    encrypted.slice(ENCRYPTION_KEY_BYTES),
+  ];
   const secret = sharedSecret(reader, ephemeral);
   const key = secret && encryptionKeyPairOf(maskKey(masked, secret, ephemeral, reader.publicKey));
   return key && equalBytes(encryptReleasedKey(key, binding, reader.publicKey), encrypted) ? key : undefined;

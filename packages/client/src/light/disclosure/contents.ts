@@ -4,13 +4,7 @@
  */
 
 import type { ThreadEntry } from "@touchmark/api";
-import {
-  assertNever,
-  bytesToKey,
-  equalBytes,
-  type Id,
-  type Nanos,
-} from "@touchmark/core";
+import { assertNever, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import {
   accreditations,
   type Certificate,
@@ -31,12 +25,12 @@ import {
   publicUnits,
   recallBacklog,
   SINGLETON_KEY,
-  type UnitDetails,
-  unitCertificates,
-  unitDetails,
   sealSlots,
   standards,
   type ThreadEventName,
+  type UnitDetails,
+  unitCertificates,
+  unitDetails,
 } from "@touchmark/state";
 import { shortId } from "../../text/short-id.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
@@ -149,7 +143,12 @@ class ContentsReader {
     const shown =
       value.passport === "open"
         ? await this.openPassport(id)
-        : { certificates: await this.certificates([...value.findings, ...((await this.get(unitCertificates, id)) ?? [])], []) };
+        : {
+            certificates: await this.certificates(
+              [...value.findings, ...((await this.get(unitCertificates, id)) ?? [])],
+              [],
+            ),
+          };
     return {
       record: { kind: "unit", value },
       findings: unitFindings(authenticity),
@@ -164,7 +163,8 @@ class ContentsReader {
   async lot(id: Id<"lot">): Promise<DisclosedContents> {
     const lot = await this.describeLot(id);
     const recalls: OpenRecall[] = [];
-    for await (const it of openRecallsOn((space, key) => this.get(space, key), { kind: "lot", id })) recalls.push(it);
+    for await (const it of openRecallsOn((space, key) => this.get(space, key), { kind: "lot", id }))
+      recalls.push(it);
     return {
       record: { kind: "lot", value: lot.record },
       findings: lotFindings(lot.record, recalls),

@@ -1,9 +1,16 @@
 /** N-483: a disclosure in words. Its author's confirmation, the CLI and the passport page all show this report. */
 import { bytesToHex, idToText, type Nanos, toBech32m } from "@touchmark/core";
-import { type Certificate, type CertificateSubject, type DisclosureSubject, isEventName, type PublicLot, type PublicUnit } from "@touchmark/state";
+import {
+  type Certificate,
+  type CertificateSubject,
+  type DisclosureSubject,
+  isEventName,
+  type PublicLot,
+  type PublicUnit,
+} from "@touchmark/state";
 import { formatMeasurement } from "../../text/measurements.ts";
-import { timeToText } from "../../text/time-text.ts";
 import { shortId, shortIdText } from "../../text/short-id.ts";
+import { timeToText } from "../../text/time-text.ts";
 import type { DisclosedCertificate, DisclosedContents } from "./contents.ts";
 import { type DisclosureResult, type Finding, resultOf } from "./findings.ts";
 import type { Organisation, VerifiedDisclosure } from "./verification.ts";
@@ -175,14 +182,17 @@ function warningsOf({ channel: { closure }, isSuperseded, contents }: VerifiedDi
     isSuperseded === true && "The channel has since published a later state of this record.",
     record.kind === "unit" && record.value.quality === "FAIL" && "This unit failed its inspection.",
     record.kind !== "certificate" && hasFailed && "A certificate has the verdict FAIL.",
-    contents.isSpreading === true && "A recall was still spreading in the channel, and may have reached this record since.",
+    contents.isSpreading === true &&
+      "A recall was still spreading in the channel, and may have reached this record since.",
   ].filter((it) => it !== false);
 }
 
 function notChecked({ contents, choices, vouchers, isSuperseded }: VerifiedDisclosure): readonly string[] {
   const { record, producer, thread, materials, units = [], partCount } = contents;
   // Nobody signs the author's choices, so the proven records decide what counts as left out.
-  const hasAllInspections = thread?.every((it) => !isEventName(it.kind, "job.inspected") || it.disclosed !== undefined);
+  const hasAllInspections = thread?.every(
+    (it) => !isEventName(it.kind, "job.inspected") || it.disclosed !== undefined,
+  );
   const isUnit = record.kind === "unit";
   return [
     "Anything that happened in the channel later, such as a recall or a theft report",
@@ -193,8 +203,12 @@ function notChecked({ contents, choices, vouchers, isSuperseded }: VerifiedDiscl
       `Whether the named ${isUnit ? "maker" : "supplier"} agrees, because it is not one of the signers`,
     isUnit && "Presence: anyone can copy a link or a file for a fake item",
     isUnit && "The design, which is private",
-    isUnit && hasAllInspections !== true && "Earlier inspection results and all measurements, which are not disclosed",
-    isUnit && materials === undefined && "The lots that it was made from, apart from their recalls and blocks",
+    isUnit &&
+      hasAllInspections !== true &&
+      "Earlier inspection results and all measurements, which are not disclosed",
+    isUnit &&
+      materials === undefined &&
+      "The lots that it was made from, apart from their recalls and blocks",
     isUnit && units.length !== partCount && "Its parts, apart from their recalls, seals and theft reports",
   ].filter((it) => it !== false);
 }

@@ -56,7 +56,12 @@ export function* fileEntries(ctx: InboxContext, file: FileRecord, id: Id<"file">
   const own = ctx.get(participants, ctx.acting)?.key;
   const hasCopy = own !== undefined && custody.ownerCopies.some((it) => equalBytes(it.key, own));
   if (file.isDirect) {
-    if (!hasCopy) yield entry("file.rekey", undefined, "Only your previous key opens this file. If you lose that key, the file is lost.");
+    if (!hasCopy)
+      yield entry(
+        "file.rekey",
+        undefined,
+        "Only your previous key opens this file. If you lose that key, the file is lost.",
+      );
   } else if (left < safeShareCount(threshold, operators.length)) {
     const risk =
       left < threshold

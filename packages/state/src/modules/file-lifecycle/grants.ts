@@ -28,7 +28,13 @@ export function keepGrantees(ctx: Context, file: Id<"file">, kept: readonly Id<"
 }
 
 /** Returns false, and changes nothing, if the list of grantees is full. */
-export function addGrant(ctx: Context, file: Id<"file">, owner: Id<"acct">, grantee: Id<"acct">, copy?: GrantedKey): boolean {
+export function addGrant(
+  ctx: Context,
+  file: Id<"file">,
+  owner: Id<"acct">,
+  grantee: Id<"acct">,
+  copy?: GrantedKey,
+): boolean {
   // A previous owner's grants are dropped, so that they cannot fill the list.
   const listed = withoutId(ctx.get(fileGrantees, file) ?? [], grantee);
   const others = listed.filter((it) => hasFileGrant(ctx, file, it));

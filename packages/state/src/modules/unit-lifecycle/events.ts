@@ -36,8 +36,8 @@ import {
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { LATER_LIFE_EVENTS } from "./later-life-events.ts";
 import { METER_THREAD_EVENTS } from "./meter-events.ts";
-import { RECALL_THREAD_EVENTS } from "./recall-events.ts";
 import { passportEvent, unitParties } from "./passport-event.ts";
+import { RECALL_THREAD_EVENTS } from "./recall-events.ts";
 
 const seal = { seal: sealId } as const;
 const sealOnUnit = { ...seal, unit: unitId } as const;
@@ -108,18 +108,14 @@ export const caseEnded = event(
   named("by", "payee"),
 );
 
-export const made = passportEvent(
-  "unit.made",
-  800,
-  {
-    unit: unitId,
-    job: idSchema("job"),
-    order: optional(idSchema("ordr")),
-    version: versionId,
-    maker: acct,
-    serial: serialText,
-  },
-);
+export const made = passportEvent("unit.made", 800, {
+  unit: unitId,
+  job: idSchema("job"),
+  order: optional(idSchema("ordr")),
+  version: versionId,
+  maker: acct,
+  serial: serialText,
+});
 /**
  * `values` are in the order of the version's characteristics, and the ledger computed `verdict` from them and `defect`.
  * `digest` identifies the full inspection report. The event also extends the job's digital thread (J-2).
@@ -222,26 +218,23 @@ export const conceded = event(
   { unit: unitId, by: acct, as: choice(["designer", "buyer", "both"]), digest: digestSchema },
   either(named("by"), readersOf(units, "unit")),
 );
-export const flagged = passportEvent(
-  "unit.flagged",
-  814,
-  { unit: unitId, flag: choice(["none", "stolen", "lost"]) },
-);
+export const flagged = passportEvent("unit.flagged", 814, {
+  unit: unitId,
+  flag: choice(["none", "stolen", "lost"]),
+});
 /** The owner pledged the unit to the financier `to` as collateral. */
 export const pledged = event("unit.pledged", 815, { unit: unitId, to: acct }, named("to"));
 /** The pledge on the unit was released. */
 export const released = event("unit.released", 816, { unit: unitId, by: acct }, named("by"));
 /** A service contract started, and its customer has custody. The parties and terms are not public. */
-export const contractStarted = passportEvent(
-  "unit.contractStarted",
-  1520,
-  { unit: unitId, contract: idSchema("ctrt") },
-);
-export const contractEnded = passportEvent(
-  "unit.contractEnded",
-  1521,
-  { unit: unitId, contract: idSchema("ctrt") },
-);
+export const contractStarted = passportEvent("unit.contractStarted", 1520, {
+  unit: unitId,
+  contract: idSchema("ctrt"),
+});
+export const contractEnded = passportEvent("unit.contractEnded", 1521, {
+  unit: unitId,
+  contract: idSchema("ctrt"),
+});
 /** A machine reported the range of a condition, such as temperature, over the period `from` to `to`. */
 export const conditionReported = event(
   "unit.conditionReported",
@@ -272,11 +265,11 @@ export const noted = event(
   { unit: unitId, by: acct, digest: digestSchema, corrects: optional(countSchema) },
   named("by"),
 );
-export const certified = passportEvent(
-  "unit.certified",
-  820,
-  { unit: unitId, certificate: idSchema("cert"), verdict },
-);
+export const certified = passportEvent("unit.certified", 820, {
+  unit: unitId,
+  certificate: idSchema("cert"),
+  verdict,
+});
 /** `brand` held the GTIN's company prefix when the GTIN was assigned. */
 const gtinFields = { unit: unitId, ...serialFields, brand: acct } as const;
 export const gtinAssigned = passportEvent("unit.gtinAssigned", 2110, gtinFields, named("brand"));

@@ -139,9 +139,15 @@ test.each([
 
 test("F-15 a stated verdict is recorded with its digest, and never together with values or a defect", () => {
   const fixture = new FabricationFixture();
-  fixture.plantVersion({ characteristics: [{ code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" }] });
+  fixture.plantVersion({
+    characteristics: [{ code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" }],
+  });
   const unit = fixture.liveUnit();
-  const inspection = { ...fixture.inspectOp(unit), values: [], stated: { verdict: "FAIL", digest: REPORT } } as const;
+  const inspection = {
+    ...fixture.inspectOp(unit),
+    values: [],
+    stated: { verdict: "FAIL", digest: REPORT },
+  } as const;
   for (const extra of [{ defect: "Cracked" }, { values: [{ code: "D1", value: 100 }] }])
     expect(fixture.trySend("Mia", { ...inspection, ...extra })).toBe("MEASUREMENTS_MISMATCH");
   const { events } = fixture.mustSend("Mia", inspection);

@@ -26,7 +26,8 @@ export function followFile({ ctx, ops, state, violations }: Execution, event: Na
     stake(ctx, held, BigInt(fee.amount));
   } else if (event.kind === "file.accessConfirmed") {
     // An earlier request may have been answered by the custodians of the previous bytes.
-    if (isWithheld && at > file.registeredAt) violations.push(`F-14 request ${id} paid for a key that was never released`);
+    if (isWithheld && at > file.registeredAt)
+      violations.push(`F-14 request ${id} paid for a key that was never released`);
     payOut(ctx, held, show(event["payee"]), leftIn(ctx, held));
   } else if (isWithheld || ops.some((it) => it.kind === "file.rule" && it.upheld && show(it.request) === id))
     release(ctx, held);
