@@ -66,7 +66,7 @@ function* jobFaults(reader: Reader, job: Job): Iterable<string> {
   const balance = job.royaltyHold === undefined ? 0 : (viewOf(reader).get(holds, job.royaltyHold)?.left ?? 0);
   const expected = isJobOpen(job) && job.type === "stock" ? owed : 0;
   if (balance !== expected) yield `royalty hold has ${balance}, expected ${expected}`;
-  const isDeclarable = job.type === "order" && job.status === "COMPLETED" && job.lots.every(({ reserved }) => reserved === 0);
+  const isDeclarable = job.type === "order" && job.status === "COMPLETED";
   if (job.machine === undefined && !isDeclarable) yield "has no machine, but is not a completed declaration";
   if (isJobOpen(job)) return;
   const isReleased = job.lots.every((it) => it.reserved === 0) && job.tested.length === 0;

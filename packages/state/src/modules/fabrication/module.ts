@@ -294,9 +294,9 @@ function reserveLots(ctx: Context, { materials }: Version, lots: LotQuantities):
   for (const { lot, quantity } of lots) {
     const { class: name, unit, owner } = ctx.require(lotSpace, lot);
     requireActing(ctx, owner);
-    const isListed = materials.some((it) => it.class === name && it.unit === unit);
+    const isMaterial = materials.some((it) => it.class === name && it.unit === unit);
     // J-1: a recall of a lot must also reach the units of designs that list no materials.
-    check(isListed || materials.length === 0, "MATERIAL_MISMATCH");
+    check(isMaterial || materials.length === 0, "MATERIAL_MISMATCH");
     reserveLot(ctx, { lot, quantity, owner: ctx.acting });
   }
 }
