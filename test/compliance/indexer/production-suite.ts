@@ -61,7 +61,8 @@ export function productionSuite(database: NewDatabase): void {
     expect(await found("ordr", order.slice(0, 7), it.member("Cy"))).toEqual([order]);
     expect(await found("ordr", order, it.member("Max"))).toEqual([]);
     expect(await found("ordr", order, ANONYMOUS)).toBe("SIGN_IN_REQUIRED");
-    expect(await found("unit", "b1", ANONYMOUS)).toEqual([it.id("unit", "b1")]);
+    expect(await found("unit", "b1", it.member("Mia"))).toEqual([it.id("unit", "b1")]);
+    expect(await found("unit", "b1", it.member("Max"))).toEqual([]);
     expect(await found("unit", it.id("unit", "b1").slice(0, 6), it.member("Max"))).toEqual([]);
   });
 

@@ -80,7 +80,7 @@ export function largeListSuite(database: NewDatabase): void {
     }));
     const { sql, writer } = await openWith(await database(), 1_000, {
       designs,
-      versions: [{ id: design.version, design: "", seq: 1, meta_digest: "", is_available: 1 }],
+      versions: [{ id: design.version, design: "", seq: 1, meta_digest: "", is_available: 1, is_listed: 1 }],
       metadata: [{ digest: "", status: "ok", attempts: 0, retry_at: 0 }],
     });
     await writer.query("BEGIN");
