@@ -87,7 +87,9 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   const { registry, chain, sender, ops } = request;
   const newIds: string[] = [];
   // Their absence causes no refusal. Timer keys need the ledger secret, and only operators may read the others.
-  const unread = [registry.timerSpace, unitEvents, linkCounts, spreadQueues, spreadTurns].map((it) => it.number);
+  const unread = [registry.timerSpace, unitEvents, linkCounts, spreadQueues, spreadTurns].map(
+    (it) => it.number,
+  );
   // No entry has a new id in its key yet.
   const isAbsent = (key: Uint8Array) => {
     const hex = bytesToHex(key);

@@ -312,12 +312,20 @@ export const recallsManifest = {
     CODE_INVALID: [1310, "Code does not belong to this unit", "Check the code for typing errors."],
     CODE_USED: [1311, "Code has already been used", "Check the code to see when it was first used."],
     LOT_RECALLED: [3000, "Lot is recalled", "Use another lot, or read the recall and acknowledge it."],
-    LOT_BLOCKED: [3001, "Lot contains blocked material", "Use another lot, or ask the certifier to unblock it."],
+    LOT_BLOCKED: [
+      3001,
+      "Lot contains blocked material",
+      "Use another lot, or ask the certifier to unblock it.",
+    ],
     TOO_MANY_RECALLS: [
       3002,
       "The material or part has too many open recalls",
       "Use another one, or ask the issuers or the validators to withdraw recalls.",
     ],
-    RECALL_LIMIT: [3003, "Too many recalls by this issuer", "See `reason` in the error details, and try again later."],
+    RECALL_LIMIT: [
+      3003,
+      "Too many recalls by this issuer",
+      "See `reason` in the error details, and try again later.",
+    ],
   },
 } as const satisfies Manifest;

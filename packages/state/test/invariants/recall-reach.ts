@@ -28,12 +28,16 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
     ...all.flatMap(([id, it]) => edges(id, [it.job, it.version])),
   ];
   const installed = all.flatMap(([id, { parent }]) => (parent === undefined ? [] : edges(parent, [id])));
-  return { madeInto: Map.groupBy(made, (it) => it.from), installedIn: Map.groupBy(installed, (it) => it.from) };
+  return {
+    madeInto: Map.groupBy(made, (it) => it.from),
+    installedIn: Map.groupBy(installed, (it) => it.from),
+  };
 }
 
 function search(edges: Edges, starts: Iterable<string>, excluded: readonly string[]): ReadonlySet<string> {
   const found = new Set([...starts].filter((it) => !excluded.includes(it)));
-  for (const from of found) for (const { to } of edges.get(from) ?? []) if (!excluded.includes(to)) found.add(to);
+  for (const from of found)
+    for (const { to } of edges.get(from) ?? []) if (!excluded.includes(to)) found.add(to);
   return found;
 }
 
@@ -41,7 +45,8 @@ function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: Readon
   const view = viewOf(reader);
   const source = must(view.get(recallSources, id), "a source");
   if (recall.status === "WITHDRAWN") return [];
-  if (source.kind !== "machine") return (source.kind === "units" ? source.ids : [source.id]).map((it) => hex(it));
+  if (source.kind !== "machine")
+    return (source.kind === "units" ? source.ids : [source.id]).map((it) => hex(it));
   const covered = [...readAll(reader, jobs)].filter(([job, { machine, maker }]) => {
     const period = view.get(jobPeriods, job);
     if (machine === undefined || hex(machine) !== hex(source.id)) return false;
@@ -57,8 +62,11 @@ function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: Readon
 function uncopiedUnits(reader: Reader, recall: Id<"rcll">): readonly string[] {
   const view = viewOf(reader);
   const source = view.get(recallSources, recall);
-  if (source?.kind !== "version" || (view.get(recallCounts, source)?.added ?? 0) <= DESIGNER_MARKS_MAX) return [];
-  return [...readAll(reader, units)].filter(([, it]) => hex(it.version) === hex(source.id)).map(([id]) => hex(id));
+  if (source?.kind !== "version" || (view.get(recallCounts, source)?.added ?? 0) <= DESIGNER_MARKS_MAX)
+    return [];
+  return [...readAll(reader, units)]
+    .filter(([, it]) => hex(it.version) === hex(source.id))
+    .map(([id]) => hex(id));
 }
 
 export function* reachFaults(reader: Reader): Iterable<string> {

@@ -53,7 +53,10 @@ function* remedyFaults(reader: Reader): Iterable<string> {
   const view = viewOf(reader);
   for (const [key, { kind }] of readAll(reader, remedies)) {
     const keepsMark = kind !== "repair" && view.get(recalls, key.recall)?.status === "OPEN";
-    if ((keepsMark && !hasReachedUnit(view, key.recall, key.unit)) || view.get(remedyOffers, key) !== undefined)
+    if (
+      (keepsMark && !hasReachedUnit(view, key.recall, key.unit)) ||
+      view.get(remedyOffers, key) !== undefined
+    )
       yield `unit ${bytesToHex(key.unit)}: has a remedy although it is not recalled, or still has an offer`;
   }
 }

@@ -92,10 +92,16 @@ const RECALLS = casesOf(setUp, {
       it.trySend("Otto", it.recallOp({ kind: "lot", id }, [it.issue(id)]));
     },
   },
-  "recall.spread": { ok: (it) => [it.recall("Sue", { kind: "lot", id: it.certifiedLot().root }), it.spread()] },
-  "lot.block": { RECALL_LIMIT: (it) => exceedLimit(it, (lot) => ({ kind: "lot.block", lot, reason: REASON })) },
+  "recall.spread": {
+    ok: (it) => [it.recall("Sue", { kind: "lot", id: it.certifiedLot().root }), it.spread()],
+  },
+  "lot.block": {
+    RECALL_LIMIT: (it) => exceedLimit(it, (lot) => ({ kind: "lot.block", lot, reason: REASON })),
+  },
   "lot.split": { TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.splitOp(floodedLot(it), 1)) },
-  "lot.merge": { TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.mergeOp(floodedLot(it), it.giveLot("Mia", 1))) },
+  "lot.merge": {
+    TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.mergeOp(floodedLot(it), it.giveLot("Mia", 1))),
+  },
   "unit.recycle": {
     TOO_MANY_RECALLS: (it) => {
       plantRole(it.ledger, "Mia", "supplier");
@@ -104,7 +110,10 @@ const RECALLS = casesOf(setUp, {
   },
   "job.open": markedLotCases((it, lot) => it.openOp(it.stock(), { lot })),
   "job.produce": markedLotCases((it, lot) => it.produceOp(it.running(it.stock(), { lot }), 1)),
-  "job.declare": markedLotCases((it, lot) => ({ ...it.declareOp(it.plantPurchase()), consumed: [{ lot, quantity: 10 }] })),
+  "job.declare": markedLotCases((it, lot) => ({
+    ...it.declareOp(it.plantPurchase()),
+    consumed: [{ lot, quantity: 10 }],
+  })),
   "job.acknowledgeRecalls": {
     ok: (it) => it.trySend("Mia", it.acknowledgeOp(it.open(), NO_RECALL)),
     NOT_YOURS: (it) => it.trySend("Max", it.acknowledgeOp(it.open(), NO_RECALL)),
@@ -145,7 +154,8 @@ const RECALLS = casesOf(setUp, {
     },
   },
   "unit.install": {
-    TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.installOp(floodedUnit(it), it.liveUnit(), INHERITED_MARKS_MAX + 1)),
+    TOO_MANY_RECALLS: (it) =>
+      it.trySend("Mia", it.installOp(floodedUnit(it), it.liveUnit(), INHERITED_MARKS_MAX + 1)),
     RECALL_UNACKNOWLEDGED: (it) => it.trySend("Mia", it.installOp(it.recalled().unit, it.liveUnit())),
   },
 });

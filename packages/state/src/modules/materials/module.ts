@@ -38,6 +38,7 @@ import {
 import { currencies } from "../../records/payments.ts";
 import { lotBlocks } from "../../records/recalls.ts";
 import type { MaterialQuantity } from "../../records/remanufacture.ts";
+import { namingConsents } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
 import { requireOverseer } from "../certification/standing.ts";
@@ -48,7 +49,6 @@ import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../unit-l
 import { endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
 import { recycledBpsOf } from "./shares.ts";
-import { namingConsents } from "../../records/units.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event(
@@ -204,7 +204,12 @@ export function addRecycledLot(
   const owner = ctx.acting;
   const dates = { producedAt: ctx.now, bestBefore: undefined };
   const description = { class: materialClass, unit, programme: undefined, ...dates, digest };
-  const lot = addLot(ctx, quantity, { ...description, ...newProvenance(ctx), recycledBps: BPS, recycledFrom });
+  const lot = addLot(ctx, quantity, {
+    ...description,
+    ...newProvenance(ctx),
+    recycledBps: BPS,
+    recycledFrom,
+  });
   ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
   linkInput(ctx, { kind: "unit", id: recycledFrom }, { kind: "lot", id: lot });
   return lot;
@@ -394,7 +399,10 @@ function mergeAttributes(
     // Certifiers must be independent of a lot's producers. Listing the owner as one stops the owner's
     // laboratory from certifying the mixture, even after it is sold.
     producers: union([owner, ...parts.flatMap((it) => it.producers)], PRODUCERS_MAX),
-    suppliers: union(parts.flatMap((it) => it.suppliers), PRODUCERS_MAX),
+    suppliers: union(
+      parts.flatMap((it) => it.suppliers),
+      PRODUCERS_MAX,
+    ),
     certificates: union(commonCertificates, CERTIFICATES_MAX),
     findings: union(findings, CERTIFICATES_MAX),
     producedAt: parts.map((it) => it.producedAt).reduce(earlier),

@@ -4,7 +4,7 @@ import { isSameId, requireActing, requireDistinct, requireWithin } from "../../e
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { standards } from "../../records/certification.ts";
-import { designVersions, designs, versionId, versionParties } from "../../records/designs.ts";
+import { designs, designVersions, versionId, versionParties } from "../../records/designs.ts";
 import { contentDigestOf, files } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
 import {
@@ -26,6 +26,7 @@ import {
   serviceAuthorised,
   serviceRecorded,
 } from "../unit-lifecycle/meter-events.ts";
+import { showsPart } from "../unit-lifecycle/passports.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
 import { mapMeters, putUsage, requireInspection, updateAncestors } from "../unit-lifecycle/usage.ts";
 import { install, installUnit, remove, removeUnit } from "../units/module.ts";
@@ -37,7 +38,6 @@ import {
   SERVICER_CODES,
 } from "./access.ts";
 import { bind, certify, submit } from "./devices.ts";
-import { showsPart } from "../unit-lifecycle/passports.ts";
 
 const planned = event("service.planned", 1200, { version: versionId, by: acct }, versionParties("public"));
 
@@ -180,7 +180,9 @@ const record = operation({
   description:
     "Record work on a unit, and remove and install the listed parts on the owner's behalf. An inspection or overhaul clears a required inspection. Maintenance or an overhaul restarts the service intervals.",
   // A part with any recall is refused before its marks are copied (RC-6).
-  codes: [...new Set([...SERVICER_CODES, "CONTENT_MISMATCH" as const, ...install.codes, ...remove.codes])].filter((it) => it !== "TOO_MANY_RECALLS"),
+  codes: [
+    ...new Set([...SERVICER_CODES, "CONTENT_MISMATCH" as const, ...install.codes, ...remove.codes]),
+  ].filter((it) => it !== "TOO_MANY_RECALLS"),
   events: [...new Set([serviceRecorded, ...install.events, ...remove.events])],
   objects: ({ unit, installed }) => [unit, ...installed.map((it) => it.unit)],
   run(ctx, { unit, work, summary, removed, installed, report, file, certificates }) {

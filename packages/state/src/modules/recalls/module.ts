@@ -16,7 +16,13 @@ import {
   subjectsOfSource,
 } from "../../records/recalls.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { markAdded, markCleared, recallOpened, recallWithdrawn, unitRecalled } from "../unit-lifecycle/recall-events.ts";
+import {
+  markAdded,
+  markCleared,
+  recallOpened,
+  recallWithdrawn,
+  unitRecalled,
+} from "../unit-lifecycle/recall-events.ts";
 import { applyRecall } from "../unit-lifecycle/recall-marks.ts";
 import { endRecall, openRecall, spread } from "../unit-lifecycle/recall-spread.ts";
 import { designOwnerOf, productOf, requireJobCanContinue, requireRecallAuthority } from "./authority.ts";
@@ -55,7 +61,8 @@ const open = operation({
     // RC-16: on the page of a private design, a maker's recall would reveal who supplies the design's owner.
     if (product && (version || as === "certifier" || equalBytes(designOwnerOf(ctx, product), ctx.acting)))
       applyRecall(ctx, recall, { kind: "product", id: product });
-    if (source.kind === "units") for (const unit of source.ids) emitUnitEvent(ctx, unitRecalled, { unit, recall });
+    if (source.kind === "units")
+      for (const unit of source.ids) emitUnitEvent(ctx, unitRecalled, { unit, recall });
   },
 });
 
@@ -74,7 +81,8 @@ const withdraw = operation({
   number: 1303,
   fields: { recall: recallId },
   who: "The recall's issuer",
-  description: "Withdraw a recall permanently, and remove its marks. Not allowed while its refund fund is open.",
+  description:
+    "Withdraw a recall permanently, and remove its marks. Not allowed while its refund fund is open.",
   codes: ["RECALL_FUNDED"],
   events: WITHDRAWAL_EVENTS,
   objects: (fields) => [fields.recall],

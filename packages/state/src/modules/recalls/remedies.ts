@@ -25,7 +25,13 @@ import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { MARK_EVENTS, refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
 import { updateUnitMark } from "../unit-lifecycle/recall-marks.ts";
 import { hasReachedUnit, isAffected } from "../unit-lifecycle/recalls.ts";
-import { holdersOf, isEndOfLife, requireSellable, requireUnit, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
+import {
+  holdersOf,
+  isEndOfLife,
+  requireSellable,
+  requireUnit,
+  SELLABLE_CODES,
+} from "../unit-lifecycle/transitions.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { addOfferedRefund, funded, payRefund, requireOpenRecall } from "./fund.ts";
 
@@ -41,7 +47,9 @@ function requireRemediable(ctx: Context, key: RemedyKey, { kind }: Remedy): Unit
   check(ctx.get(remedies, key) === undefined, "ALREADY_REMEDIED");
   check(hasReachedUnit(ctx, key.recall, key.unit), "NOT_RECALLED");
   // The repair of a recycled unit would keep the recall from its material.
-  check(kind !== "repair" || !isEndOfLife(unit), "WRONG_STATUS", { reason: "the unit is scrapped or retired" });
+  check(kind !== "repair" || !isEndOfLife(unit), "WRONG_STATUS", {
+    reason: "the unit is scrapped or retired",
+  });
   return unit;
 }
 
@@ -148,7 +156,11 @@ export const acceptRemedy = operation({
     const unit = requireRemediable(ctx, key, remedy);
     requireActing(ctx, holdersOf(ctx, unit).owner);
     const isClaim =
-      remedy.kind === "refund" && isRefundable(recalled, unit, ctx.get(jobPeriods, unit.job), { ...recall, source: ctx.require(recallSources, id) });
+      remedy.kind === "refund" &&
+      isRefundable(recalled, unit, ctx.get(jobPeriods, unit.job), {
+        ...recall,
+        source: ctx.require(recallSources, id),
+      });
     check(isClaim || isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
     if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall);
     if (remedy.kind === "refund") {

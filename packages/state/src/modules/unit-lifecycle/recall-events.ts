@@ -16,10 +16,20 @@ export const recallOpened = event(
   "public",
 );
 /** `by` is absent if a governance proposal withdrew the recall. */
-export const recallWithdrawn = event("recall.withdrawn", 1302, { recall: recallId, by: optional(acct) }, "public");
+export const recallWithdrawn = event(
+  "recall.withdrawn",
+  1302,
+  { recall: recallId, by: optional(acct) },
+  "public",
+);
 
 /** The subject is a lot, a job or a unit. A job's owner is its maker, and only a unit has a custodian. */
-const markFields = { recall: recallId, subject: recallSubject, owner: acct, custodian: optional(acct) } as const;
+const markFields = {
+  recall: recallId,
+  subject: recallSubject,
+  owner: acct,
+  custodian: optional(acct),
+} as const;
 const HOLDERS = named("owner", "custodian");
 /** Emitted again if `isInPart` changes. */
 export const markAdded = event("recall.marked", 710, { ...markFields, isInPart: boolean }, HOLDERS);
@@ -55,11 +65,11 @@ export const refunded = event(
   },
   named("issuer", "owner"),
 );
-export const remedied = passportEvent(
-  "unit.remedied",
-  1313,
-  { unit: unitId, recall: recallId, remedy: remedyKind },
-);
+export const remedied = passportEvent("unit.remedied", 1313, {
+  unit: unitId,
+  recall: recallId,
+  remedy: remedyKind,
+});
 export const codeRegistered = passportEvent("unit.codeRegistered", 1314, { unit: unitId });
 /** `by` is the relayer. `country` is where the holder of the code says it is. */
 export const codeUsed = event(

@@ -25,7 +25,9 @@ export function openMarkCount(state: StateView, subject: RecallSubject): number 
 /** The first INHERITED_MARKS_MAX marks, without those that a withdrawal has yet to remove. */
 export function marksOf(state: StateView, subject: RecallSubject): readonly RecallMark[] {
   const length = Math.min(openMarkCount(state, subject), INHERITED_MARKS_MAX);
-  const marks = Array.from({ length }, (_, index) => must(state.get(recallMarks, { subject, index }), "a mark"));
+  const marks = Array.from({ length }, (_, index) =>
+    must(state.get(recallMarks, { subject, index }), "a mark"),
+  );
   return marks.filter((it) => state.get(recalls, it.recall)?.status === "OPEN");
 }
 
@@ -89,7 +91,8 @@ function removeMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): b
 export function updateUnitMark(ctx: Context, recall: Id<"rcll">, id: Id<"unit">, isReached = false): boolean {
   const subject = { kind: "unit", id } as const;
   const { children, parent } = ctx.require(units, id);
-  const isOwn = (isReached || markOf(ctx, recall, subject)?.isInPart === false) && !isRepaired(ctx, recall, id);
+  const isOwn =
+    (isReached || markOf(ctx, recall, subject)?.isInPart === false) && !isRepaired(ctx, recall, id);
   const applies =
     ctx.require(recalls, recall).status === "OPEN" &&
     (isOwn || children.some((it) => isMarked(ctx, recall, { kind: "unit", id: it.unit })));

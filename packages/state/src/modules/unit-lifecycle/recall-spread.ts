@@ -68,7 +68,9 @@ function requireWithinLimits(ctx: Context, issuer: Id<"acct">): void {
   });
   if (openedAt === undefined || ctx.now - openedAt >= DEBT_LIMIT.interval) return;
   const level = budgetLevel(ctx, budgetOf(ctx, { account: issuer, by: "key" }), ctx.now);
-  check(level <= DEBT_LIMIT.level, "RECALL_LIMIT", { reason: "your storage debt allows one recall per hour" });
+  check(level <= DEBT_LIMIT.level, "RECALL_LIMIT", {
+    reason: "your storage debt allows one recall per hour",
+  });
 }
 
 /** The acting participant is the issuer. Emits `recallOpened` and `markAdded`. */
@@ -107,7 +109,8 @@ function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index
   const to = ctx.require(forwardLinks, { from, index });
   const isOpen = ctx.require(recalls, recall).status === "OPEN";
   if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
-  if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id)) return;
+  if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))
+    return;
   // Marks on its jobs would let a version's owner stop them (RC-13), so the recall only passes through.
   const isNew = from.kind === "version" || applyRecall(ctx, recall, to);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.

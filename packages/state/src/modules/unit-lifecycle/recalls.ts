@@ -121,7 +121,8 @@ export function linkNewUnit(ctx: Context, id: Id<"unit">, job: Id<"job">, versio
 
 /** RC-5: call after installing the part. */
 export function markAssembly(ctx: Context, assembly: Id<"unit">, part: Id<"unit">): void {
-  for (const { recall } of marksToInherit(ctx, { kind: "unit", id: part })) updateUnitMark(ctx, recall, assembly);
+  for (const { recall } of marksToInherit(ctx, { kind: "unit", id: part }))
+    updateUnitMark(ctx, recall, assembly);
 }
 
 /** RC-5: call after removing a part. No number of marks prevents a removal. */

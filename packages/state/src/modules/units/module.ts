@@ -75,6 +75,7 @@ import {
 } from "../unit-lifecycle/events.ts";
 import { depositHeld, warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { inspectionRequired } from "../unit-lifecycle/meter-events.ts";
+import { handlesOf, problemsOf, showsPart } from "../unit-lifecycle/passports.ts";
 import { MARK_EVENTS, recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
 import { markAssembly, recheckAssembly, requireAcknowledged } from "../unit-lifecycle/recalls.ts";
 import {
@@ -95,7 +96,6 @@ import {
 } from "../unit-lifecycle/transitions.ts";
 import { checkCondition, SERVICEABLE_CODES, startAccrual } from "../unit-lifecycle/usage.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
-import { handlesOf, problemsOf, showsPart } from "../unit-lifecycle/passports.ts";
 
 // U-2: transfers of ownership, custody or both, by offer and acceptance. Payment and transfer happen in one
 // step. Only a LIVE unit can be sold, because only then are its royalties paid.
@@ -306,14 +306,25 @@ export function installUnit(
   requireAcknowledged(ctx, id, acknowledged);
   requireCompletePart(ctx, part, assembly);
   startAccrual(ctx, id, into);
-  const child = { unit: id, slot, isShown: showsPart(ctx, assembly, part), problems: problemsOf(ctx, id, part) };
+  const child = {
+    unit: id,
+    slot,
+    isShown: showsPart(ctx, assembly, part),
+    problems: problemsOf(ctx, id, part),
+  };
   changeUnit(ctx, into, {
     children: [...children, child],
     height,
     quality: qualityAfterChange(assembly),
   });
   const noHolders = { owner: undefined, custodian: undefined };
-  changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...noHolders, ...handlesOf(ctx.chain, into) });
+  changeUnit(ctx, id, {
+    parent: into,
+    slot,
+    status: "INSTALLED",
+    ...noHolders,
+    ...handlesOf(ctx.chain, into),
+  });
   emitUnitEvent(ctx, installed, { unit: id, into, slot });
   emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot });
   markAssembly(ctx, into, id);

@@ -9,7 +9,13 @@ import { isAffected } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
 import { lots, PARTS_MAX } from "../../../src/records/materials.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
-import { INHERITED_MARKS_MAX, type RecallSource, type RecallSubject, type Remedy, recallBacklog } from "../../../src/records/recalls.ts";
+import {
+  INHERITED_MARKS_MAX,
+  type RecallSource,
+  type RecallSubject,
+  type Remedy,
+  recallBacklog,
+} from "../../../src/records/recalls.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
@@ -114,7 +120,13 @@ export class RecallFixture extends FabricationFixture {
 
   pass(lot: Id<"lot">, from: string, to: string): Id<"lot"> {
     const { left } = must(this.view.get(lots, lot), "a lot");
-    this.mustSend(from, { kind: "lot.offer", lot, to: this.ledger.id(to), price: undefined, until: this.after(DAY) });
+    this.mustSend(from, {
+      kind: "lot.offer",
+      lot,
+      to: this.ledger.id(to),
+      price: undefined,
+      until: this.after(DAY),
+    });
     this.mustSend(to, { kind: "lot.accept", lot, quantity: left, price: undefined });
     return lot;
   }

@@ -65,7 +65,13 @@ describe("links", () => {
     it.expectInvariants();
   });
 
-  function machineRecallReaches(it: RecallFixture, id: Id<"job">, from: bigint, to: bigint, by = "Mia"): boolean {
+  function machineRecallReaches(
+    it: RecallFixture,
+    id: Id<"job">,
+    from: bigint,
+    to: bigint,
+    by = "Mia",
+  ): boolean {
     const recall = it.recall(by, { kind: "machine", id: it.printer, from: Nanos.of(from), to: Nanos.of(to) });
     it.spread();
     return it.isMarked(recall, { kind: "job", id });

@@ -153,21 +153,28 @@ describe("marked lots", () => {
 test.each([
   ["open", ["maker", "designer"], ["maker", "designer"]],
   ["private", [], ["designer"]],
-] as const)("RC-16 if the design is %s, notices by %j name it, and its page has those by %j", (policy, named, shown) => {
-  const it = new RecallFixture();
-  const lot = it.giveLot("Mia", 100);
-  const source = { kind: "job", id: it.madeFrom(lot).job } as const;
-  it.plantVersion({ policy });
-  const all = { supplier: it.recall("Sue", ofLot(lot)), maker: it.recall("Mia", source), designer: it.recall("Ada", source) };
-  it.spread();
-  const matching = (matches: (id: Id<"rcll">) => boolean) =>
-    Object.entries(all).flatMap(([name, id]) => (matches(id) ? [name] : []));
-  const page = { kind: "product", id: it.version } as const;
-  expect(matching((id) => it.view.get(recalls, id)?.version !== undefined)).toEqual(named);
-  expect(matching((id) => it.isMarked(id, page))).toEqual(shown);
-  it.mustSend("Ada", { kind: "recall.withdraw", recall: all.designer });
-  expect(it.isMarked(all.designer, page)).toBe(false);
-});
+] as const)(
+  "RC-16 if the design is %s, notices by %j name it, and its page has those by %j",
+  (policy, named, shown) => {
+    const it = new RecallFixture();
+    const lot = it.giveLot("Mia", 100);
+    const source = { kind: "job", id: it.madeFrom(lot).job } as const;
+    it.plantVersion({ policy });
+    const all = {
+      supplier: it.recall("Sue", ofLot(lot)),
+      maker: it.recall("Mia", source),
+      designer: it.recall("Ada", source),
+    };
+    it.spread();
+    const matching = (matches: (id: Id<"rcll">) => boolean) =>
+      Object.entries(all).flatMap(([name, id]) => (matches(id) ? [name] : []));
+    const page = { kind: "product", id: it.version } as const;
+    expect(matching((id) => it.view.get(recalls, id)?.version !== undefined)).toEqual(named);
+    expect(matching((id) => it.isMarked(id, page))).toEqual(shown);
+    it.mustSend("Ada", { kind: "recall.withdraw", recall: all.designer });
+    expect(it.isMarked(all.designer, page)).toBe(false);
+  },
+);
 
 /** Operations on random records. Many are refused. They take no time, so most run while there is a backlog. */
 function randomActions(it: RecallFixture, prng: Prng): readonly (() => unknown)[] {
@@ -184,7 +191,12 @@ function randomActions(it: RecallFixture, prng: Prng): readonly (() => unknown)[
   const issuers = ["Sue", "Mia", "Ada"];
   const make = () => {
     const id = lot();
-    const acknowledged = [NO_RECALL, ...marksOf(it.view, ofLot(id)).slice(0, 15).map(({ recall }) => recall)];
+    const acknowledged = [
+      NO_RECALL,
+      ...marksOf(it.view, ofLot(id))
+        .slice(0, 15)
+        .map(({ recall }) => recall),
+    ];
     const receipt = send("Mia", { ...it.openOp(it.stock(), { lot: id, qty: 1, reserve: 5 }), acknowledged });
     if (receipt.refusal !== undefined) return;
     const job = idIn(receipt, "job.opened", "job", "job");
@@ -212,22 +224,26 @@ function randomActions(it: RecallFixture, prng: Prng): readonly (() => unknown)[
     () => send("Mia", it.mergeOp(lot(), lot())),
     () => send("Mia", it.recycleOp(unit())),
     () => send("Mia", { kind: "unit.remove", unit: pick(units, ({ parent }) => parent !== undefined) }),
-    () => send("Mia", { kind: "unit.scrap", unit: pick(units, ({ height }) => height > 1), how: "destroyed" }),
+    () =>
+      send("Mia", { kind: "unit.scrap", unit: pick(units, ({ height }) => height > 1), how: "destroyed" }),
     (id = openRecall()) => issuers.map((by) => send(by, { kind: "recall.withdraw", recall: id })),
   ];
 }
 
 const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 40 }) }, (_, i) => i + 1);
 
-test.each(SEEDS)("RC-3 RC-5 RC-7 the marks of random history %i agree with a search of the records", (seed) => {
-  const it = new RecallFixture(LARGE_BUDGETS);
-  plantRole(it.ledger, "Mia", "supplier");
-  it.recalled();
-  const prng = new Prng(seed);
-  const actions = randomActions(it, prng);
-  for (let round = 0; round < 16; round++) {
-    for (let i = 0; i < 10; i++) actions[prng.below(actions.length)]?.();
-    it.spread();
-    expect(recallViolations(it.ledger.store)).toEqual([]);
-  }
-});
+test.each(SEEDS)(
+  "RC-3 RC-5 RC-7 the marks of random history %i agree with a search of the records",
+  (seed) => {
+    const it = new RecallFixture(LARGE_BUDGETS);
+    plantRole(it.ledger, "Mia", "supplier");
+    it.recalled();
+    const prng = new Prng(seed);
+    const actions = randomActions(it, prng);
+    for (let round = 0; round < 16; round++) {
+      for (let i = 0; i < 10; i++) actions[prng.below(actions.length)]?.();
+      it.spread();
+      expect(recallViolations(it.ledger.store)).toEqual([]);
+    }
+  },
+);

@@ -59,7 +59,8 @@ export function followRecall({ model, now }: OracleContext, event: Named): void 
     model.recalls.set(id, { ...NEW_RECALL, ...block, issuer: show(event["issuer"]), openedAt: now });
   } else if (event.kind === "recall.marked" && event["isInPart"] === false) {
     const subject = event["subject"] as Named;
-    if (subject.kind === "unit") change(model, id, { marked: new Set([...recall.marked, show(subject["id"])]) });
+    if (subject.kind === "unit")
+      change(model, id, { marked: new Set([...recall.marked, show(subject["id"])]) });
   }
 }
 
