@@ -225,7 +225,7 @@ const TRANSFERS = casesOf(setUp, {
   "design.offerExpires": { ok: (it) => [offered(it), it.ledger.wait(2n * DAY)] },
   "design.accept": {
     ok: (it) => it.code("Mia", accept(it, offered(it, 5), 5)),
-    WRONG_STATUS: (it) => it.code("Mia", accept(it, newDesign(it))),
+    WRONG_STATUS: (it) => it.code("Ada", accept(it, newDesign(it))),
     NOT_YOURS: (it) => it.code("Cy", accept(it, offered(it))),
     TERMS_CHANGED: (it) => it.code("Mia", accept(it, offered(it, 5), 4)),
     INSUFFICIENT_FUNDS: (it) => it.code("Mia", accept(it, offered(it, 100_001), 100_001)),

@@ -196,7 +196,7 @@ const EQUIPMENT = casesOf(setup, {
   "machine.accept": {
     ok: (it) => code(it, "Max", machineOp("accept", offered(it))),
     NOT_FOUND: (it) => code(it, "Max", machineOp("accept", NO_MACHINE)),
-    WRONG_STATUS: (it) => code(it, "Max", machineOp("accept", printer(it))),
+    WRONG_STATUS: (it) => code(it, "Mia", machineOp("accept", printer(it))),
     NOT_YOURS: (it) => code(it, "Moe", machineOp("accept", offered(it))),
     NOT_VERIFIED: (it) => [unverify(it, "Max"), code(it, "Max", machineOp("accept", offered(it)))],
     MACHINE_BUSY: (it) => code(it, "Max", machineOp("accept", busy(it, offered(it)))),

@@ -164,7 +164,7 @@ const OFFERS = casesOf(setup, {
   "lot.accept": {
     ok: (it) => it.code("Mia", accept(offered(it, 5), 5)),
     NOT_FOUND: (it) => it.code("Mia", accept(NO_LOT)),
-    WRONG_STATUS: (it) => it.code("Mia", accept(it.register(10))),
+    WRONG_STATUS: (it) => it.code("Sue", accept(it.register(10))),
     NOT_YOURS: (it) => it.code("Cy", accept(offered(it))),
     TERMS_CHANGED: (it) => it.code("Mia", accept(offered(it, 5), 4)),
     INSUFFICIENT_FUNDS: (it) => it.code("Mia", accept(offered(it, 10_001), 10_001)),

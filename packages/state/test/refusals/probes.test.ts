@@ -57,8 +57,7 @@ test("L-94 an operation that debits another participant is a fault, before it re
 test("L-95 attack: a maker's own job shows nothing about another company's lot", () => {
   const it = new FabricationFixture();
   const lot = it.giveLot("Max", 20);
-  const job = it.open();
-  it.mustSend("printer", it.startOp(job));
+  const job = it.running();
   it.ledger.plant(lots, lot, { ...must(it.view.get(lots, lot), "a lot"), class: "secret alloy" });
   expect(it.trySend("Mia", it.openOp(it.stock(), { lot }))).toBe("NOT_YOURS");
   expect(it.trySend("Mia", { ...it.produceOp(job, 1), consumed: [{ lot, quantity: 5 }] })).toBe("NOT_YOURS");

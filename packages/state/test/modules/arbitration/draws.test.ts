@@ -72,7 +72,7 @@ test("AR-2 the other side can reject the candidate until the exact deadline, and
     const { candidate, until } = draw();
     const name = arbiterName(fixture.ledger, candidate);
     expect(fixture.code(name, fixture.resolveOp(version, true))).toBe("NOT_YOURS");
-    expect(fixture.codeAt(addNanos(until, Duration.of(late)), "Ada", reject)).toBe(late ? "NOT_FOUND" : "ok");
+    expect(fixture.codeAt(addNanos(until, Duration.of(late)), "Ada", reject)).toBe(late ? "NOT_YOURS" : "ok");
     fixture.ledger.wait(SECOND);
     expect(fixture.awaitArbiter(version) === name).toBe(late > 0n);
   }

@@ -151,7 +151,7 @@ describe("transfers and retirement", () => {
   test("D-7 an offer can be accepted at its exact deadline and no later", () => {
     for (const [late, code] of [
       [0n, "ok"],
-      [1n, "WRONG_STATUS"],
+      [1n, "NOT_YOURS"],
     ] as const) {
       const fixture = new DesignFixture();
       const version = fixture.register("Ben");

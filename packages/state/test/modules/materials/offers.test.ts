@@ -138,7 +138,7 @@ describe("offering", () => {
         { by: "Mia", ops: [acceptOp(early, 1, 5)], time: until, at: nanos(until + 9n) },
       ]);
       expect(receipts.filter((it) => it.kind === "transaction").map(codeOf)).toEqual(["ok", "WRONG_STATUS"]);
-      expect(world.codeAt(nanos(until + 1n), "Mia", acceptOp(late, 2, 5))).toBe("WRONG_STATUS");
+      expect(world.codeAt(nanos(until + 1n), "Mia", acceptOp(late, 2, 5))).toBe("NOT_YOURS");
       expect(free(world.ledger, "Mia")).toBe(9_995);
       // The owner can use the lot again even if the timer has not run.
       expect(world.code("Sue", splitOp(late, 1))).toBe("ok");
@@ -249,7 +249,7 @@ describe("blocking", () => {
     const receipt = world.ledger.send("Cert", block(lot));
     expect(eventsOf(receipt)).toEqual(["lot.rescinded", "lot.blocked", "recall.opened", "recall.marked"]);
     const accept = { kind: "lot.accept", lot, quantity: quantity(10), price: undefined } as const;
-    expect(world.code("Mia", accept)).toBe("WRONG_STATUS");
+    expect(world.code("Mia", accept)).toBe("NOT_YOURS");
     // The lot stays blocked past the offer's deadline.
     world.ledger.wait(2n * DAY);
     expect(lotOf(world, lot).status).toBe("BLOCKED");

@@ -74,7 +74,7 @@ describe("proposals", () => {
     expect(propose("Cy's session", { unitPrice: amount(unitPrice - 1) })).toBe("ok");
     expect(propose("Mia's session", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
     expect(propose("Cy", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
-    expect(fixture.code("Mia's session", fixture.offerOp({ firm: true }))).toBe("SPENDING_LIMIT");
+    expect(fixture.code("Mia's session", fixture.offerOp({ firm: true, maxOrders: 1 }))).toBe("SPENDING_LIMIT");
     expect(fixture.code("Mia's session", fixture.offerOp({ firm: false }))).toBe("ok");
     fixture.expectInvariants();
   });

@@ -62,7 +62,7 @@ test("U-2 an offer can be accepted at its exact deadline and no later", () => {
       time: fixture.after(until - fixture.ledger.now + offset),
     }).refusal?.code;
   expect(at(0n, one)).toBeUndefined();
-  expect(at(1n, other)).toBe("WRONG_STATUS");
+  expect(at(1n, other)).toBe("NOT_YOURS");
 });
 
 test("U-2 owning or holding a unit keeps an account from being closed", () => {

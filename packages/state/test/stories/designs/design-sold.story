@@ -15,6 +15,6 @@ when       | who    | action                                        | result
            | expect | version d2 authors=[{payee=Ben bps=10000}]    |
 +1 s       | Ben    | design.retire version=d2                      | NOT_YOURS
 +1 s       | Cy     | design.offer design=strong to=Ben until=due   | ok
-due + 1 ns | Ben    | design.accept design=strong head=d2 current=1 | runs design.offerExpires design=strong; WRONG_STATUS
+due + 1 ns | Ben    | design.accept design=strong head=d2 current=1 | runs design.offerExpires design=strong; NOT_YOURS
            | expect | design strong owner=Cy                        |
            | expect | designOffer strong absent                     |

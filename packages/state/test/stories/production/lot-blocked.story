@@ -9,7 +9,7 @@ first | Sue    | lot.register class=PA12 unit=mg quantity=100 programme=powder p
 +1 s  | Cert2  | lot.block lot=barrel reason=digest(smell) | NOT_YOURS
 +1 s  | Cert   | lot.block lot=barrel reason=digest(smell) | ok; lot.blocked by=Cert
       | expect | lot barrel status=BLOCKED offer=none      |
-+1 s  | Mia    | lot.accept lot=barrel quantity=100        | WRONG_STATUS
++1 s  | Mia    | lot.accept lot=barrel quantity=100        | NOT_YOURS
 +1 s  | Sue    | lot.split lot=barrel quantities=[1]       | WRONG_STATUS
 +1 s  | Sue    | lot.lose lot=barrel quantity=40           | ok
 +1 s  | Sue    | lot.unblock lot=barrel                    | NOT_YOURS

@@ -19,5 +19,5 @@ due   | Mia    | lot.accept lot=barrel quantity=100 price={currency=EUR amount=6
 +1 s  | Sue    | lot.accept lot=barrel quantity=100 price={currency=EUR amount=601}     | INSUFFICIENT_FUNDS
       | expect | lot barrel owner=Mia status=OFFERED                                    |
 @3 d  | clock  | waits                                                                  | runs lot.offerExpires lot=barrel; lot.offerLapsed
-+1 ns | Sue    | lot.accept lot=barrel quantity=100 price={currency=EUR amount=601}     | WRONG_STATUS
++1 ns | Sue    | lot.accept lot=barrel quantity=100 price={currency=EUR amount=601}     | NOT_YOURS
       | expect | lot barrel owner=Mia status=OPEN                                       |

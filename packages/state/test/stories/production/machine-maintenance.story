@@ -14,5 +14,5 @@ when | who    | action                                                          
 +1 s | Mia    | machine.offer machine=sls to=Otto                                        | ok; machine.offered to=Otto
 +1 s | Cy     | machine.rescind machine=sls                                              | NOT_YOURS
 +1 s | Otto   | machine.rescind machine=sls                                              | ok; machine.rescinded
-+1 s | Otto   | machine.accept machine=sls                                               | WRONG_STATUS
++1 s | Otto   | machine.accept machine=sls                                               | NOT_YOURS
      | expect | machine sls owner=Mia offer=none status=ACTIVE                           |

@@ -10,9 +10,9 @@ when       | who    | action                                                    
 +1 s       | Mia    | lot.offer lot=one to=Cy price={currency=EUR amount=60} until=due |
            | and    | lot.offer lot=two to=Cy price={currency=EUR amount=60} until=due | ok
 due - 1 ns | Cy     | lot.accept lot=one quantity=10 price={currency=EUR amount=60}    | ok; pay.transferred amount=60
-=          | Mia    | lot.rescind lot=one                                              | WRONG_STATUS
+=          | Mia    | lot.rescind lot=one                                              | NOT_YOURS
 =          | Mia    | lot.rescind lot=two                                              | ok; lot.rescinded by=Mia
-=          | Cy     | lot.accept lot=two quantity=10 price={currency=EUR amount=60}    | WRONG_STATUS
+=          | Cy     | lot.accept lot=two quantity=10 price={currency=EUR amount=60}    | NOT_YOURS
 # Neither offer left a timer behind.
 due        | clock  | waits                                                            | nothing
            | expect | balance Cy EUR free=40                                           |

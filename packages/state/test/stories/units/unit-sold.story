@@ -28,5 +28,5 @@ when  | who                     | action                                        
 +1 s  | Cy                      | unit.unflag unit=b1                                                           | ok; unit.flagged flag=none
 +1 s  | Cy                      | unit.offer unit=b1 what=ownership to=Mia until=last                           | ok
 last  | clock                   | waits                                                                         | runs unit.offerExpires unit=b1; unit.offerLapsed unit=b1
-+1 ns | Mia                     | unit.accept unit=b1 what=ownership                                            | WRONG_STATUS
++1 ns | Mia                     | unit.accept unit=b1 what=ownership                                            | NOT_YOURS
       | expect                  | unit b1 owner=Cy custodian=Max                                                |
