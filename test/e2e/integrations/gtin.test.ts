@@ -36,8 +36,8 @@ test("a maker's serial number that looks like a GTIN does not resolve as one", a
     [
       'production job start "Desk tray" --stock --qty 1 --as max',
       'production job finish "Desk tray" --serial 9521234000020/FAKE --as max',
-      "unit show 9521234000020/FAKE  # fails",
-      "unit show 9521234000020/FAKE --maker max",
+      "unit show 9521234000020/FAKE --as max  # fails",
+      "unit show 9521234000020/FAKE --maker max --as max",
     ],
     ["maker … max"],
   );
