@@ -16,7 +16,7 @@ import {
   toBech32m,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { ROUTES, type Route } from "@touchmark/services";
+import { ROUTES } from "@touchmark/services";
 import { ENTITIES, KEYSPACE_DEFINITIONS, storeKey } from "@touchmark/state";
 import { ANONYMOUS, clientOf } from "../../../packages/services/test/api/handlers.ts";
 import { txidOf } from "../../../packages/services/test/api/node.ts";
@@ -41,6 +41,7 @@ const WORDS = ["EUR", "B-2", "B-3", "S-1", "PA12", "09521234000013", "0952123400
 const DIGESTS = ["valve", ...SUSPECTS.map((it) => `register entry of ${it}`)].map(digestOf).map(bytesToHex);
 const ID_KINDS = ENTITIES.flatMap((it) => it.idKind ?? []);
 
+type Route = (typeof ROUTES)[number];
 type Values = Readonly<Record<string, string>>;
 type Json = Readonly<Record<string, unknown>>;
 

@@ -45,13 +45,14 @@ when | who     | action | result
 =    | Mia     | lot.split lot=powder quantities=[<100~150>] -> lot spare
 +1 s | Mia     | gtin.assignLot lot=spare gtin="09521234000020" batch=<B-1~B-2>
 =    | Otto    | certificate.issue subject={lot id=spare} standard=iso verdict=<PASS~FAIL> values=[] digest=digest(report)
+=    | Mia     | licence.grant subject={version id=secret} grantee=Mia quota=9 scrap=0 tests=0 until=@300 d -> licn own
 
 # Stock. The labels of the units "open" and "restricted" reach the customer and the rival.
 +1 s | Mia     | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=<50~60>}] qty=<2~3>
                  ... settingsDigest=digest(settings) dueBy=@30 d -> job openJob
 =    | Mia     | job.open purpose={stock version=bracket} machine=printer lots=[{lot=<powder~spare> quantity=50}] qty=<2~4>
                  ... settingsDigest=digest(<fine~coarse>) dueBy=@30 d passport=restricted -> job restrictedJob
-=    | Mia     | job.open purpose={stock version=secret} machine=printer lots=[] qty=<1~7>
+=    | Mia     | job.open purpose={stock version=secret licence=own} machine=printer lots=[] qty=<1~7>
                  ... settingsDigest=digest(settings) dueBy=@30 d -> job secretJob
 +1 s | printer | job.start job=openJob content=digest(bracket)
      | and     | job.start job=restrictedJob content=digest(bracket)
