@@ -2,9 +2,9 @@
 import { Outsider, type Reader } from "./outsider.ts";
 import { ID_PATTERN, type World } from "./world.ts";
 
-/** Hashes that cover salted or signed data, and the random sign-in challenge. */
+/** Hashes that cover salted or signed data. */
 const OPAQUE =
-  /\.(?:stateRoot|receiptsRoot|txidsDigest|siblings|peaks|anchor|head|salt|signature|challenge|header\.previous|refusal\.details)$|\/thread .*\.items\.digest$/;
+  /\.(?:stateRoot|receiptsRoot|txidsDigest|siblings|peaks|anchor|salt|signature|header\.parent|refusal\.details)$|(?:units|unitDetails)\b.*\.head$|\/thread .*\.items\.digest$/;
 
 /** These follow the host's clock. */
 const WALL_CLOCK = /^\w+ GET \/v1\/(?:activity|auth\/challenge) |\/overview .*\.activity$/;
@@ -16,6 +16,8 @@ const WALL_CLOCK = /^\w+ GET \/v1\/(?:activity|auth\/challenge) |\/overview .*\.
 const EXCEPTIONS = {
   "Anyone can count events and timers":
     /\.(?:eventCount|receiptCount|included|cursor|receipt\.events)$|\/proofs\/receipts.*\.index$/,
+  "Anyone can see when a balance or a reputation changes": /neighbours (?:balances|reputation) /,
+  "Businesses see the current reputation": /^rival (?!.*height).*reputation /,
   "Businesses see published offers": /^rival .*\/(?:offers|events|transactions|proofs\S* offers)\b.*\.unitPrice$/,
 };
 
@@ -42,15 +44,20 @@ export interface Comparison {
 export async function compare(worlds: readonly World[], reader: Reader, only = /./): Promise<Comparison> {
   const surplus = new Map<string, number>();
   const known = new Set<string>();
-  for (const [at, world] of worlds.entries()) {
+  const transcripts: ReadonlyMap<string, string>[] = [];
+  for (const world of worlds) {
     const { answers, ids } = await new Outsider(world, reader).explore(only);
     const aliases = new Map([...world.aliases].flatMap(([id, name]) => [[id, name], [world.hexOf(id), name]]));
     const rename = (text: string) => text.replaceAll(ID_OR_HEX, (it) => aliases.get(it) ?? it);
     for (const id of ids) known.add(rename(id));
-    for (const [request, answer] of answers)
-      for (const line of linesOf(answer, `${reader} ${rename(request)} `).map(rename))
-        surplus.set(line, (surplus.get(line) ?? 0) + (at === 0 ? 1 : -1));
+    transcripts.push(new Map([...answers].map(([request, it]) => [rename(request), rename(JSON.stringify(it))])));
   }
+  for (const [at, transcript] of transcripts.entries())
+    for (const [request, answer] of transcript) {
+      if (transcripts.every((it) => it.get(request) === answer)) continue;
+      for (const line of linesOf(JSON.parse(answer), `${reader} ${request} `))
+        surplus.set(line, (surplus.get(line) ?? 0) + (at === 0 ? 1 : -1));
+    }
   const differences = [...surplus].flatMap(([line, count]) => (count === 0 ? [] : line));
   return { differences: differences.sort(), known: [...known].sort() };
 }

@@ -38,7 +38,7 @@ export const NEIGHBOURS = "mined neighbours";
 /** The other participants act alike in both worlds, so guesses about them would only cost time. */
 const SUSPECTS = ["Mia", "Cy", "Ben", "Sue", "Moe"];
 const WORDS = ["EUR", "B-2", "B-3", "S-1", "PA12", "09521234000013", "09521234000020"];
-const DIGESTS = ["valve", ...SUSPECTS.map((it) => `register entry of ${it}`)].map(digestOf).map(bytesToHex);
+const DIGESTS = SUSPECTS.map((it) => bytesToHex(digestOf(`register entry of ${it}`)));
 const ID_KINDS = ENTITIES.flatMap((it) => it.idKind ?? []);
 
 type Route = (typeof ROUTES)[number];
@@ -100,7 +100,8 @@ export class Outsider {
   private async exploreRoute(route: Route): Promise<void> {
     const name = `${route.method} ${route.path}`;
     if (route.path === "/v1/proofs/{key}" || route.path === "/v1/proofs/entries") {
-      for (const { label, key } of this.guessKeys())
+      // Both routes apply the same check, so a sample is enough for the second.
+      for (const { label, key } of this.guessKeys((it) => route.method === "GET" || it.key.shape.kind === "id"))
         await this.record(`${name} ${label}`, () => this.prove(route, key));
       return;
     }
@@ -123,6 +124,7 @@ export class Outsider {
     const guesses: Readonly<Record<string, readonly string[]>> = {
       height: parameter.isRequired ? heights : heights.filter((_, at) => at % 6 === 5),
       txid: transactions.map((it) => bytesToHex(txidOf(it.bytes))),
+      since: [],
       from: ["0.0"],
       kind: ID_KINDS,
       q: [...WORDS, "unit1", "lot1", "job1", "vers1", "dsgn1", "cert1"],
@@ -139,7 +141,7 @@ export class Outsider {
     };
     const isValid = (text: string) => parameter.read(text) !== undefined;
     const choices = (parameter.schema["enum"] ?? []) as readonly string[];
-    const valid = (guesses[name] ?? [...this.ids, ...WORDS, ...choices]).filter(isValid);
+    const valid = (guesses[name] ?? [...(isValid("any text") ? [] : this.ids), ...WORDS, ...choices]).filter(isValid);
     if (valid.length > 0 || !parameter.isRequired) return valid;
     return ID_KINDS.map((it) => toBech32m(it, new Uint8Array(ID_BYTES))).filter(isValid);
   }
@@ -162,9 +164,9 @@ export class Outsider {
     return body?.raw.read(must(bodies[path], `a request body for ${path}`));
   }
 
-  /** Every key of every keyspace that can be built from known ids and guessed values. */
-  private guessKeys() {
-    return KEYSPACE_DEFINITIONS.flatMap((space) =>
+  /** Every key of these keyspaces that can be built from known ids and guessed values. */
+  private guessKeys(includes: (space: (typeof KEYSPACE_DEFINITIONS)[number]) => boolean) {
+    return KEYSPACE_DEFINITIONS.filter(includes).flatMap((space) =>
       this.guessJson(space.key.shape).flatMap((json) => {
         const key = fromJson(space.key, json);
         return isRejection(key) ? [] : { label: `${space.name} ${JSON.stringify(json)}`, key: storeKey(space, key) };
@@ -196,7 +198,7 @@ export class Outsider {
   private async mineNeighbours(): Promise<void> {
     // Anyone may request these proofs. The executor serves them faster than the route.
     const prove = (key: Uint8Array) => Promise.resolve(this.world.node.loop.executor.prove(key).proof);
-    for (const { label, key } of this.guessKeys()) {
+    for (const { label, key } of this.guessKeys((it) => it.visibility !== "public" && it.visibility !== "label")) {
       // Mining is slow, and cannot find an entry that does not exist.
       const isStored = this.world.node.chain.withSnapshot(({ entry }) => entry(key)) !== undefined;
       if (isStored && (await leafOf(prove, key))) this.answers.set(`${NEIGHBOURS} ${label}`, { exists: true });

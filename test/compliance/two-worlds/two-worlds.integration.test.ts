@@ -1,5 +1,6 @@
 /** Two chains differ only in Mia's confidential facts. An outsider must get the same answers from both. */
-import { designs, designVersions, reputationPairs } from "@touchmark/state";
+import { DatabaseSync } from "node:sqlite";
+import { reputationPairs } from "@touchmark/state";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { type OnFinished, onFileFinished } from "../../../packages/node/test/execution/threads.ts";
 import { Viewer } from "../../../packages/services/test/api/member-viewer.ts";
@@ -36,6 +37,8 @@ test.each([
   ["customer", ON_LABELS],
   ["rival", ON_LABELS],
 ] as const)("N-870 a %s gets the same answers in both worlds, and no id beyond its labels", async (reader, ids) => {
+  // Most answers are errors, and their stack traces are slow to capture.
+  plant(Error, "stackTraceLimit", 0);
   const { differences, known } = await compare(worlds, reader);
   expect.soft(differences).toEqual([]);
   const isConfidential = (name: string) =>
@@ -67,8 +70,11 @@ test("the comparison finds an offer's price if a customer counts as a member", a
   expect(await leaksTo("customer", /GET \/v1\/offers/)).toContain("unitPrice = 901");
 });
 
-test("the comparison finds a private design if it is listed", async () => {
-  plant(designs, "visibility", "public");
-  plant(designVersions, "visibility", "public");
-  expect(await leaksTo("stranger", /GET \/v1\/(?:versions|search)/)).toContain("price = 71");
+test("the comparison finds a private design if the shop lists it", async () => {
+  const { prepare } = DatabaseSync.prototype;
+  plant(DatabaseSync.prototype, "prepare", function (this: DatabaseSync, sql: string) {
+    return prepare.call(this, sql.replace("is_listed = 1", "true"));
+  });
+  const leaks = await leaksTo("stranger", /search\/designs/, await buildWorlds(onTestFinished));
+  expect(leaks).toContain("price = 71");
 });

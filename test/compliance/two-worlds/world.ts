@@ -46,7 +46,7 @@ export class World {
 
   static async build(variant: 1 | 2, onFinished: OnFinished): Promise<World> {
     const genesis = genesisBytesOf(GENESIS);
-    const world = new World(await startNode({ genesis, secret: SECRET, access: "members", onFinished }));
+    const world = new World(await startNode({ genesis, secret: SECRET, access: "members", keepsHistory: true, onFinished }));
     const text = readFileSync(FILE, "utf8").replaceAll(/<([^~]*)~([^>]*)>/g, `$${variant}`);
     for (const step of parseStory(FILE, text, { needsRules: false }).steps)
       if (step.is === "block") await world.runBlock(step.rows);

@@ -114,7 +114,7 @@ export type ReputationResponse = ValueOf<typeof reputationResponse>;
 export const getReputation = get("/v1/participants/{id}/reputation", {
   visibility: visibilityOf(reputations),
   description:
-    "Returns the reputation of a participant as a maker and as a buyer. Each figure counts distinct legal entities.",
+    "Returns the reputation of a participant as a maker and as a buyer. Each figure counts distinct legal entities. In members mode, only the participant and its staff can pass `height`.",
   parameters: { id: idParameter("acct") },
   query: AS_OF_QUERY,
   response: jsonResponse("The reputation.", reputationResponse),

@@ -41,6 +41,8 @@ export const IDENTITY_ROUTES: readonly Route[] = [
   }),
   route(getReputation, async ({ chain }, { path: { id }, query, viewer }) => {
     if (!viewer.canSeeEntry(reputations, { who: id, side: "maker" }, undefined)) throw viewer.denial();
+    // A maker's and a buyer's counts change in one block, so their histories would show who bought from whom.
+    if (query.height !== undefined) viewer.requireSelf(id, () => true);
     if ((await recordAt(chain, participants, id, query)) === undefined) throw new Problem("RECORD_NOT_FOUND");
     const reputationAs = async (side: Side) =>
       (await recordAt(chain, reputations, { who: id, side }, query)) ?? NO_REPUTATION;
