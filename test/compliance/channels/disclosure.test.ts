@@ -68,7 +68,13 @@ async function published(fixture: DisclosureFixture, unit: Id<"unit">): Promise<
 
 function recall({ channel }: DisclosureFixture, ...ids: readonly Id<"unit">[]) {
   const source = { kind: "units", ids };
-  channel.mustSend("Mia", { kind: "recall.open", source, reason: "Cracks", notice: undefined, certificates: [] });
+  channel.mustSend("Mia", {
+    kind: "recall.open",
+    source,
+    reason: "Cracks",
+    notice: undefined,
+    certificates: [],
+  });
   finishSpreading(channel);
 }
 
@@ -226,13 +232,27 @@ describe("what a disclosure reveals", () => {
 
   test("N-481 the recall of a lot or a part shows without its record, and a backlog gives a warning", async () => {
     const { unit: made } = channel.sealed();
-    const source = { kind: "lot", id: must(channel.job(channel.unit(made).job).lots[0], "a lot").lot } as const;
-    channel.mustSend("Sue", { kind: "recall.open", source, reason: "Damp", notice: undefined, certificates: [] });
+    const source = {
+      kind: "lot",
+      id: must(channel.job(channel.unit(made).job).lots[0], "a lot").lot,
+    } as const;
+    channel.mustSend("Sue", {
+      kind: "recall.open",
+      source,
+      reason: "Damp",
+      notice: undefined,
+      certificates: [],
+    });
     const early = reportOf((await shared.prepare({ subject: source })).verified);
-    expect(early).toMatchObject({ result: "recalled", warnings: [expect.stringContaining("still spreading")] });
+    expect(early).toMatchObject({
+      result: "recalled",
+      warnings: [expect.stringContaining("still spreading")],
+    });
     finishSpreading(channel);
     expect(await resultOf(made)).toBe("recalled");
-    expect(JSON.stringify(await shared.proofFile({ subject: unitSubject(made) }))).not.toContain(bytesToHex(source.id));
+    expect(JSON.stringify(await shared.proofFile({ subject: unitSubject(made) }))).not.toContain(
+      bytesToHex(source.id),
+    );
 
     const [{ unit: outer }, inner] = [channel.sealed(), channel.liveUnit()];
     channel.install(inner, outer);

@@ -18,10 +18,13 @@ const EXCEPTIONS = {
     /\.(?:eventCount|receiptCount|included|cursor|receipt\.events)$|\/proofs\/receipts.*\.index$/,
   "Anyone can see when a balance or a reputation changes": /neighbours (?:balances|reputation) /,
   "Businesses see the current reputation": /^rival (?!.*height).*reputation /,
-  "Businesses see published offers": /^rival .*\/(?:offers|events|transactions|proofs\S* offers)\b.*\.unitPrice$/,
+  "Businesses see published offers":
+    /^rival .*\/(?:offers|events|transactions|proofs\S* offers)\b.*\.unitPrice$/,
 };
 
-const IGNORED = new RegExp([OPAQUE, WALL_CLOCK, ...Object.values(EXCEPTIONS)].map((it) => it.source).join("|"));
+const IGNORED = new RegExp(
+  [OPAQUE, WALL_CLOCK, ...Object.values(EXCEPTIONS)].map((it) => it.source).join("|"),
+);
 const ID_OR_HEX = new RegExp(`${ID_PATTERN.source}|\\b[0-9a-f]{40,64}\\b`, "g");
 
 /** One line for each value. Lists are ordered by id, so a line has no position. */
@@ -47,10 +50,17 @@ export async function compare(worlds: readonly World[], reader: Reader, only = /
   const transcripts: ReadonlyMap<string, string>[] = [];
   for (const world of worlds) {
     const { answers, ids } = await new Outsider(world, reader).explore(only);
-    const aliases = new Map([...world.aliases].flatMap(([id, name]) => [[id, name], [world.hexOf(id), name]]));
+    const aliases = new Map(
+      [...world.aliases].flatMap(([id, name]) => [
+        [id, name],
+        [world.hexOf(id), name],
+      ]),
+    );
     const rename = (text: string) => text.replaceAll(ID_OR_HEX, (it) => aliases.get(it) ?? it);
     for (const id of ids) known.add(rename(id));
-    transcripts.push(new Map([...answers].map(([request, it]) => [rename(request), rename(JSON.stringify(it))])));
+    transcripts.push(
+      new Map([...answers].map(([request, it]) => [rename(request), rename(JSON.stringify(it))])),
+    );
   }
   for (const [at, transcript] of transcripts.entries())
     for (const [request, answer] of transcript) {

@@ -72,14 +72,16 @@ export class Outsider {
     for (const it of [...this.accounts, ...labels.map((label) => world.id(label))]) this.ids.add(it);
     // A wrong guess names nothing in either world, so only the right ones are followed.
     for (const { bytes } of world.transactions)
-      for (const kind of ID_KINDS) this.learn(idToText(kind, deriveId(nativeHasher, kind, txidOf(bytes), 0, 0)));
+      for (const kind of ID_KINDS)
+        this.learn(idToText(kind, deriveId(nativeHasher, kind, txidOf(bytes), 0, 0)));
   }
 
   /** Repeats the requests that match `only` until they reveal no new id. */
   async explore(only: RegExp): Promise<this> {
     for (let known = 0; known < this.ids.size; ) {
       known = this.ids.size;
-      for (const route of ROUTES) if (only.test(`${route.method} ${route.path}`)) await this.exploreRoute(route);
+      for (const route of ROUTES)
+        if (only.test(`${route.method} ${route.path}`)) await this.exploreRoute(route);
     }
     if (only.test(NEIGHBOURS)) await this.mineNeighbours();
     return this;
@@ -101,7 +103,9 @@ export class Outsider {
     const name = `${route.method} ${route.path}`;
     if (route.path === "/v1/proofs/{key}" || route.path === "/v1/proofs/entries") {
       // Both routes apply the same check, so a sample is enough for the second.
-      for (const { label, key } of this.guessKeys((it) => route.method === "GET" || it.key.shape.kind === "id"))
+      for (const { label, key } of this.guessKeys(
+        (it) => route.method === "GET" || it.key.shape.kind === "id",
+      ))
         await this.record(`${name} ${label}`, () => this.prove(route, key));
       return;
     }
@@ -141,7 +145,9 @@ export class Outsider {
     };
     const isValid = (text: string) => parameter.read(text) !== undefined;
     const choices = (parameter.schema["enum"] ?? []) as readonly string[];
-    const valid = (guesses[name] ?? [...(isValid("any text") ? [] : this.ids), ...WORDS, ...choices]).filter(isValid);
+    const valid = (guesses[name] ?? [...(isValid("any text") ? [] : this.ids), ...WORDS, ...choices]).filter(
+      isValid,
+    );
     if (valid.length > 0 || !parameter.isRequired) return valid;
     return ID_KINDS.map((it) => toBech32m(it, new Uint8Array(ID_BYTES))).filter(isValid);
   }
@@ -169,7 +175,9 @@ export class Outsider {
     return KEYSPACE_DEFINITIONS.filter(includes).flatMap((space) =>
       this.guessJson(space.key.shape).flatMap((json) => {
         const key = fromJson(space.key, json);
-        return isRejection(key) ? [] : { label: `${space.name} ${JSON.stringify(json)}`, key: storeKey(space, key) };
+        return isRejection(key)
+          ? []
+          : { label: `${space.name} ${JSON.stringify(json)}`, key: storeKey(space, key) };
       }),
     );
   }
@@ -180,7 +188,9 @@ export class Outsider {
     if (shape.kind === "id") return [...this.ids].filter((it) => kindOf(it) === shape.of);
     if (shape.kind === "tuple") return ofFields(shape.fields);
     if (shape.kind === "variant")
-      return Object.entries(shape.kinds).flatMap(([kind, it]) => ofFields(it).map((json) => ({ kind, ...json })));
+      return Object.entries(shape.kinds).flatMap(([kind, it]) =>
+        ofFields(it).map((json) => ({ kind, ...json })),
+      );
     if (shape.kind === "optional") return [undefined, ...this.guessJson(shape.of)];
     if (shape.kind === "choice") return shape.names;
     if (shape.kind === "text") return WORDS;
@@ -198,10 +208,13 @@ export class Outsider {
   private async mineNeighbours(): Promise<void> {
     // Anyone may request these proofs. The executor serves them faster than the route.
     const prove = (key: Uint8Array) => Promise.resolve(this.world.node.loop.executor.prove(key).proof);
-    for (const { label, key } of this.guessKeys((it) => it.visibility !== "public" && it.visibility !== "label")) {
+    for (const { label, key } of this.guessKeys(
+      (it) => it.visibility !== "public" && it.visibility !== "label",
+    )) {
       // Mining is slow, and cannot find an entry that does not exist.
       const isStored = this.world.node.chain.withSnapshot(({ entry }) => entry(key)) !== undefined;
-      if (isStored && (await leafOf(prove, key))) this.answers.set(`${NEIGHBOURS} ${label}`, { exists: true });
+      if (isStored && (await leafOf(prove, key)))
+        this.answers.set(`${NEIGHBOURS} ${label}`, { exists: true });
     }
   }
 
@@ -225,7 +238,10 @@ export class Outsider {
       if (reply.kind === "json") return { ...(reply.json as Json) };
       if (reply.kind === "csv") return { text: reply.text };
       const { height, index } = service.feed.latest;
-      const text = await readStream((sink) => reply.start(sink as never, (it) => it as Problem), `id: ${height}.${index}\n`);
+      const text = await readStream(
+        (sink) => reply.start(sink as never, (it) => it as Problem),
+        `id: ${height}.${index}\n`,
+      );
       return { items: [...text.matchAll(/^data: (.*)$/gm)].map(([, data = ""]) => JSON.parse(data)) };
     } catch (error) {
       if (error instanceof Problem) return { problem: error.code, detail: error.detail };

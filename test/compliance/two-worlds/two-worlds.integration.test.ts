@@ -36,15 +36,18 @@ test.each([
   ["stranger", []],
   ["customer", ON_LABELS],
   ["rival", ON_LABELS],
-] as const)("N-870 a %s gets the same answers in both worlds, and no id beyond its labels", async (reader, ids) => {
-  // Most answers are errors, and their stack traces are slow to capture.
-  plant(Error, "stackTraceLimit", 0);
-  const { differences, known } = await compare(worlds, reader);
-  expect.soft(differences).toEqual([]);
-  const isConfidential = (name: string) =>
-    name.startsWith("secret") || /^(?:unit|lot|job|seal|ordr|licn|cert)1/.test(worlds[1]?.id(name) ?? "");
-  expect(known.filter(isConfidential)).toEqual(ids);
-});
+] as const)(
+  "N-870 a %s gets the same answers in both worlds, and no id beyond its labels",
+  async (reader, ids) => {
+    // Most answers are errors, and their stack traces are slow to capture.
+    plant(Error, "stackTraceLimit", 0);
+    const { differences, known } = await compare(worlds, reader);
+    expect.soft(differences).toEqual([]);
+    const isConfidential = (name: string) =>
+      name.startsWith("secret") || /^(?:unit|lot|job|seal|ordr|licn|cert)1/.test(worlds[1]?.id(name) ?? "");
+    expect(known.filter(isConfidential)).toEqual(ids);
+  },
+);
 
 test("the comparison finds the customer if the pairs of companies have guessable positions", async () => {
   plant(reputationPairs, "position", "plain");

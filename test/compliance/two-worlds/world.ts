@@ -46,7 +46,9 @@ export class World {
 
   static async build(variant: 1 | 2, onFinished: OnFinished): Promise<World> {
     const genesis = genesisBytesOf(GENESIS);
-    const world = new World(await startNode({ genesis, secret: SECRET, access: "members", keepsHistory: true, onFinished }));
+    const world = new World(
+      await startNode({ genesis, secret: SECRET, access: "members", keepsHistory: true, onFinished }),
+    );
     const text = readFileSync(FILE, "utf8").replaceAll(/<([^~]*)~([^>]*)>/g, `$${variant}`);
     for (const step of parseStory(FILE, text, { needsRules: false }).steps)
       if (step.is === "block") await world.runBlock(step.rows);
@@ -105,7 +107,8 @@ export class World {
     const created = [...new Set(text.match(ID_PATTERN))].filter((it) => !this.aliases.has(it));
     for (const [kind, ids] of Map.groupBy(created, kindOf)) {
       const named = operations.flatMap((it) => it.creates).filter((it) => it.kind === kind);
-      for (const [at, id] of ids.entries()) this.define(named[at]?.name ?? `${kind} ${at} of line ${line}`, id);
+      for (const [at, id] of ids.entries())
+        this.define(named[at]?.name ?? `${kind} ${at} of line ${line}`, id);
     }
   }
 }

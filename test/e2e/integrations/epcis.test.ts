@@ -49,7 +49,15 @@ test("on a members-only node, a server has no private event of other participant
   const sue = await Caller.create(await serve("sue"), "erp", "read", "capture");
   await sue.catchUp();
   const [ofMia, ofSue] = [await erp.events(), await sue.events()];
-  for (const kind of ["order.placed", "order.statusChanged", "job.produced", "unit.made", "job.inspected", "unit.offered", "unit.accepted"])
+  for (const kind of [
+    "order.placed",
+    "order.statusChanged",
+    "job.produced",
+    "unit.made",
+    "job.inspected",
+    "unit.offered",
+    "unit.accepted",
+  ])
     expect([kindsOf(ofMia).has(kind), kindsOf(ofSue).has(kind)], kind).toEqual([true, false]);
   expect([kindsOf(ofMia).has("lot.registered"), kindsOf(ofSue).has("lot.registered")]).toEqual([false, true]);
   expect([...kindsOf(ofSue)].filter((it) => /^(?:unit|job|seal|order|machine)\./.test(`${it}`))).toEqual([]);

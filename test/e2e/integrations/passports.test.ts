@@ -77,7 +77,11 @@ test("a Digital Link redirects to the best link, with the request's query", asyn
   const passport = `${node}/p/${unit}`;
   for (const [path, headers, location] of [
     [label, {}, passport],
-    [`/01/9521234000013/10/OTHER/21/${SERIAL}/?17=270101&token=${unit}&a=%2F`, {}, `${passport}?17=270101&a=%2F`],
+    [
+      `/01/9521234000013/10/OTHER/21/${SERIAL}/?17=270101&token=${unit}&a=%2F`,
+      {},
+      `${passport}?17=270101&a=%2F`,
+    ],
     [label, CREDENTIAL, `${urlOf()}/passports/${unit}/untp`],
     [
       `${label}&linkType=gs1:pip`,

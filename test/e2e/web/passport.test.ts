@@ -210,7 +210,9 @@ test("N-157 a node's page rejects a proof file from retired validators on the fi
 test("a Digital Link opens its unit's passport, and with another unit's token only the product", async () => {
   const hinge = await resolveUnit(await clientOf("mia"), `https://id.mia.example${HINGE_LINK}`);
   const page = await openTab("/p/");
-  await page.getByLabel("Unit or seal id").fill(`https://id.mia.example${HINGE_LINK}?17=270101&token=${idToText("unit", hinge.id)}`);
+  await page
+    .getByLabel("Unit or seal id")
+    .fill(`https://id.mia.example${HINGE_LINK}?17=270101&token=${idToText("unit", hinge.id)}`);
   await button(page, "Open the passport").click();
   await page.getByText(HINGE.gtin, { exact: true }).waitFor();
   expect(new URL(page.url()).pathname).toBe(HINGE_LINK);

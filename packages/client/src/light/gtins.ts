@@ -1,12 +1,12 @@
 /** Proven GTIN lookups. An assignment that its company prefix no longer supports is treated as absent. */
 import { bytesToKey, type Id, idFromText, isRejection } from "@touchmark/core";
 import {
+  type ChainHasher,
   type CompanyPrefix,
   companyPrefixes,
   type GtinOrigin,
   gtinLots,
   gtinProducts,
-  type ChainHasher,
   gtinUnits,
   isGs1Text,
   isGtinValid,
@@ -51,7 +51,10 @@ export async function findUnitByGtin(
 ): Promise<Id<"unit"> | undefined> {
   const gtin = normalizeGtin(digits);
   if (gtin === undefined || !isGs1Text(serial)) return undefined;
-  const unit = token === undefined ? await source.get(gtinUnits, { gtin, serial }).catch(ignoreDenial) : idFromText("unit", token);
+  const unit =
+    token === undefined
+      ? await source.get(gtinUnits, { gtin, serial }).catch(ignoreDenial)
+      : idFromText("unit", token);
   if (isRejection(unit)) return undefined;
   const assignment = unit && (await unitGtin(source, unit));
   // The token can be another unit's, and the unit can have got another GTIN between the two reads.
@@ -90,12 +93,18 @@ export interface GtinProduct {
 }
 
 /** N-871: what anyone may know about a GTIN-14. Undefined if it has no brand. */
-async function readGtinProduct(chain: ChainHasher, source: GtinSource, gtin: string): Promise<GtinProduct | undefined> {
+async function readGtinProduct(
+  chain: ChainHasher,
+  source: GtinSource,
+  gtin: string,
+): Promise<GtinProduct | undefined> {
   const get: GtinSource["get"] = (space, key) => source.get(space, key);
   const prefix = await findCompanyPrefix(source, gtin);
   if (prefix === undefined) return undefined;
   const brands = [prefix.holder, ...prefix.predecessors];
-  const lists = await Promise.all(brands.map(async (brand) => (await get(gtinProducts, { brand, gtin })) ?? []));
+  const lists = await Promise.all(
+    brands.map(async (brand) => (await get(gtinProducts, { brand, gtin })) ?? []),
+  );
   const versions = [...new Map(lists.flat().map((it) => [bytesToKey(it), it])).values()];
   const recalls = [];
   for (const id of versions)
@@ -119,7 +128,11 @@ export class UnitNotLinked extends InputError {
 }
 
 /** The unit that a Digital Link names. Throws `UnitNotLinked` if there is none. */
-export async function followDigitalLink(chain: ChainHasher, source: GtinSource, link: DigitalLink): Promise<Id<"unit">> {
+export async function followDigitalLink(
+  chain: ChainHasher,
+  source: GtinSource,
+  link: DigitalLink,
+): Promise<Id<"unit">> {
   const unit = await findUnitByGtin(source, link);
   if (unit === undefined) throw new UnitNotLinked(await readGtinProduct(chain, source, link.gtin));
   return unit;

@@ -1,12 +1,6 @@
 /** Reads a unit's passport. Either everything in it is proven, or it shows no product at all. */
 import { durationBetween, type Id, MINUTE } from "@touchmark/core";
-import {
-  CHALLENGE_EVENTS,
-  type Keyspace,
-  publicSeals,
-  publicUnits,
-  sealSlots,
-} from "@touchmark/state";
+import { CHALLENGE_EVENTS, type Keyspace, publicSeals, publicUnits, sealSlots } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import {
   type Authenticity,
@@ -91,15 +85,19 @@ async function readHistory(source: PassportSource, subject: AuthenticitySubject,
   const id = await unitOf(source, subject);
   // The authenticity check reads one entry at a time, and will find these two in the cache.
   const [proven] = id ? await Promise.all([source.read(publicUnits, id), source.read(sealSlots, id)]) : [];
-  if (id === undefined || proven?.value === undefined) return { subject: withoutPresence(subject), item: undefined };
+  if (id === undefined || proven?.value === undefined)
+    return { subject: withoutPresence(subject), item: undefined };
   const { value: unit, time } = proven;
   // N-820: the proven entry decides whether there must be a digital thread, whatever the node answers.
-  const thread = unit.passport === "open" || asParty ? await unlessRestricted(unit, source.thread(id)) : undefined;
+  const thread =
+    unit.passport === "open" || asParty ? await unlessRestricted(unit, source.thread(id)) : undefined;
   const item = { id, unit: thread?.unit ?? unit, thread };
   if (!("seal" in subject) || subject.challenge?.kind !== "executed") return { subject, item };
   const { height } = subject.challenge;
   // The kind and height of an event are proven even if its fields are private.
-  const event = thread?.items.find((it) => it.height === height && CHALLENGE_EVENTS.includes(it.kind)) ?? unit.lastChallenge;
+  const event =
+    thread?.items.find((it) => it.height === height && CHALLENGE_EVENTS.includes(it.kind)) ??
+    unit.lastChallenge;
   if (event === undefined || event.height < height) {
     const detail = "the unit's records do not have the challenge";
     return { subject: { seal: subject.seal, challenge: { kind: "failed", detail } } as const, item };

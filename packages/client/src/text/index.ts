@@ -4,9 +4,9 @@ export { type CsvColumn, csvColumns } from "./csv/columns.ts";
 export { csvLines } from "./csv/writer.ts";
 export {
   type DigitalLink,
+  digitalLinkIn,
   parseDigitalLinkPath,
   type SerialisedGtin,
-  digitalLinkIn,
   URI_CHARACTERS_MAX,
 } from "./digital-link.ts";
 export { extensionOf, formatSize, mediaTypeOf, SIZE_FORMAT, sizeFromText } from "./file-text.ts";

@@ -32,7 +32,10 @@ export class StoredFacts implements LedgerFacts {
   }
 
   gs1Identifier(record: string): string | undefined {
-    return this.text("SELECT identifier AS value FROM epcis_valid_gtins WHERE record = ? AND is_from_event", record);
+    return this.text(
+      "SELECT identifier AS value FROM epcis_valid_gtins WHERE record = ? AND is_from_event",
+      record,
+    );
   }
 
   /** The reverse of `gs1Identifier`. */
@@ -67,10 +70,22 @@ export class StoredFacts implements LedgerFacts {
     const insert = "INSERT OR IGNORE INTO epcis_gtins VALUES (?, ?, ?, ?, 0)";
     if (isEvent(event, "unit.accepted")) {
       const it = await unitGtin(client, event.unit);
-      if (it) this.db.run(insert, [recordUri("unit", event.unit), gtinIdentifier(it.gtin, "21", it.serial), it.prefix, it.brand]);
+      if (it)
+        this.db.run(insert, [
+          recordUri("unit", event.unit),
+          gtinIdentifier(it.gtin, "21", it.serial),
+          it.prefix,
+          it.brand,
+        ]);
     } else if (isEvent(event, "lot.accepted")) {
       const it = await lotGtin(client, event.lot).catch(ignoreDenial);
-      if (it) this.db.run(insert, [recordUri("lot", event.lot), gtinIdentifier(it.gtin, "10", it.batch), it.prefix, it.brand]);
+      if (it)
+        this.db.run(insert, [
+          recordUri("lot", event.lot),
+          gtinIdentifier(it.gtin, "10", it.batch),
+          it.prefix,
+          it.brand,
+        ]);
     }
   }
 
@@ -104,7 +119,12 @@ export class StoredFacts implements LedgerFacts {
       "SELECT max(prefix) AS value FROM epcis_prefixes WHERE prefix <= ?",
       gtin.slice(1),
     );
-    this.db.run("REPLACE INTO epcis_gtins VALUES (?, ?, ?, ?, 1)", [record, identifier, prefix ?? null, brand]);
+    this.db.run("REPLACE INTO epcis_gtins VALUES (?, ?, ?, ?, 1)", [
+      record,
+      identifier,
+      prefix ?? null,
+      brand,
+    ]);
   }
 
   private text(statement: string, parameter: string): string | undefined {

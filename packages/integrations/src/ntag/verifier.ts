@@ -1,8 +1,8 @@
 /** N-612: checks the URL of a tap, and attests it on the ledger (SE-5). */
 import {
   buildTransaction,
-  ignoreDenial,
   InputError,
+  ignoreDenial,
   isTapSignedBy,
   op,
   type PeerTapRequest,

@@ -32,7 +32,9 @@ const JSON_LD_LINK = `<${LINKSET_CONTEXT}>; rel="http://www.w3.org/ns/json-ld#co
 function redirect({ request, reply }: Call, href: string): undefined {
   const target = new URL(href);
   const query = /\?(.*)/.exec(request.url)?.[1] ?? "";
-  target.search = [target.search.slice(1), ...query.split("&").filter((it) => !it.startsWith("token="))].filter((it) => it !== "").join("&");
+  target.search = [target.search.slice(1), ...query.split("&").filter((it) => !it.startsWith("token="))]
+    .filter((it) => it !== "")
+    .join("&");
   reply.code(307).header("location", target.href);
 }
 
@@ -99,7 +101,9 @@ export class Resolver {
     const unit = await this.unitContext(client, link);
     const isUnverified = link.serial !== undefined && unit === undefined;
     const lot = batch === undefined || isUnverified ? undefined : await this.lotContext(client, gtin, batch);
-    const found = [unit, lot, await this.productContext(client, gtin, isUnverified)].filter((it) => it !== undefined);
+    const found = [unit, lot, await this.productContext(client, gtin, isUnverified)].filter(
+      (it) => it !== undefined,
+    );
     if (found.length > 0) return found;
     throw new HttpError(404, "NOT_FOUND", "There are no links for this GTIN.");
   }
@@ -133,9 +137,19 @@ export class Resolver {
   }
 
   /** N-871: does not depend on whether the serial number exists. */
-  private async productContext(client: TaskClient, gtin: string, isUnverified: boolean): Promise<LinkContext | undefined> {
+  private async productContext(
+    client: TaskClient,
+    gtin: string,
+    isUnverified: boolean,
+  ): Promise<LinkContext | undefined> {
     const href = this.server.settings.nodeUrl + digitalLinkPath({ gtin });
-    const page = { linkType: "recallStatus", href, title: "Recall notices", mediaType: "text/html", language: "en" };
+    const page = {
+      linkType: "recallStatus",
+      href,
+      title: "Recall notices",
+      mediaType: "text/html",
+      language: "en",
+    };
     const configured = this.config.productLinks.get(gtin) ?? [];
     if (configured.length === 0 && (await findCompanyPrefix(client, gtin)) === undefined) return undefined;
     // The first link is the default. The label of a fake must lead to the page that says it is not verified.

@@ -132,13 +132,16 @@ test("the ledger events that no demo emits also become valid EPCIS events", () =
   const lots = { lot, part: id("lot", 2), into: id("lot", 3), quantity: 5, gtin: GTIN, batch: "B/1" };
   const fields = { ...lots, unit, seal: id("seal", 1), recall, how: "destroyed", reason: "Cracks" };
   const marks = ["recall.marked", "recall.cleared"].flatMap((kind) => [
-{ kind, recall, subject: { kind: "lot", id: lot } },
-{ kind, recall, subject: { kind: "unit", id: unit } }]);
-  repository.emit(
-    ...kinds.map((kind) => ({ kind, ...fields })),
-    ...marks,
-    { kind: "order.statusChanged", order, buyer: bob, maker: mia, status: "CANCELLED" },
-  );
+    { kind, recall, subject: { kind: "lot", id: lot } },
+    { kind, recall, subject: { kind: "unit", id: unit } },
+  ]);
+  repository.emit(...kinds.map((kind) => ({ kind, ...fields })), ...marks, {
+    kind: "order.statusChanged",
+    order,
+    buyer: bob,
+    maker: mia,
+    status: "CANCELLED",
+  });
   expect(repository.find()).toHaveLength(kinds.length + marks.length + 1);
   expect(validateEpcisDocument(JSON.parse(documentOf(repository.find())))).toEqual([]);
 });

@@ -167,7 +167,11 @@ function noticeEvent(fields: JsonObject): EventBody {
 }
 
 /** Only a record's holders get these events. A job is not a physical object. */
-function markEvent(facts: LedgerFacts, { recall, subject }: EventOf<"recall.marked" | "recall.cleared">, fields: JsonObject) {
+function markEvent(
+  facts: LedgerFacts,
+  { recall, subject }: EventOf<"recall.marked" | "recall.cleared">,
+  fields: JsonObject,
+) {
   const all = { ...fields, ...recallFields(recall) };
   if (subject.kind === "unit") return unitEvent(facts, subject.id, all);
   return subject.kind === "lot" ? lotEvent(wholeLot(facts, subject.id), all) : undefined;

@@ -1,4 +1,4 @@
-import { parseDigitalLinkPath, digitalLinkIn } from "@touchmark/client/text";
+import { digitalLinkIn, parseDigitalLinkPath } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { baseUrlOf } from "../../src/digital-link/uri.ts";
@@ -42,8 +42,7 @@ test("a scanned link may have any host, path prefix and query", () => {
   const scanned = ` https://brand.example/2027/01/shop/01/${GTIN}/21/A-1?17=270101&token=unit1a#top\n`;
   expect(digitalLinkIn(scanned)).toEqual({ gtin: GTIN, serial: "A-1", token: "unit1a" });
   expect(digitalLinkIn(`https://a.example/01/${GTIN}`)).toEqual({ gtin: GTIN });
-  for (const text of ["/01/09521234000014/21/A", "HUB-1"])
-    expect(digitalLinkIn(text)).toBeUndefined();
+  for (const text of ["/01/09521234000014/21/A", "HUB-1"]) expect(digitalLinkIn(text)).toBeUndefined();
 });
 
 test("a unit's address is a Digital Link only if it has a GTIN and the host can serve that path", () => {

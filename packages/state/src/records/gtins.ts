@@ -95,10 +95,18 @@ export const serialFields = { gtin: gtinSchema, serial: gs1Text } as const;
 const unitGtin = tuple({ ...serialFields, ...originFields });
 export type UnitGtin = ValueOf<typeof unitGtin>;
 export const unitGtins = keyspace("unitGtins", 503, unitId, unitGtin, "label");
-export const gtinUnits = keyspace("gtinUnits", 504, tuple(serialFields), unitId, recordParties(
+export const gtinUnits = keyspace(
+  "gtinUnits",
+  504,
+  tuple(serialFields),
+  unitId,
+  recordParties(
     "The brand, and the parties to the unit",
-    (member, unit) => isAmong(member, [member.state.get(unitGtins, unit)?.brand]) || isUnitParty(member, unit),
-  ), "blinded");
+    (member, unit) =>
+      isAmong(member, [member.state.get(unitGtins, unit)?.brand]) || isUnitParty(member, unit),
+  ),
+  "blinded",
+);
 
 export const PRODUCT_VERSIONS_MAX = 16;
 /** GT-8: the listed versions whose units have carried a GTIN, newest first. */
@@ -116,7 +124,8 @@ export type LotGtin = ValueOf<typeof lotGtin>;
 export const lotGtins = keyspace("lotGtins", 505, lotId, lotGtin, {
   who: "The brand, and the producers and readers of the lot",
   includes: (member, { key, value }) =>
-    isAmong(member, [value?.brand, ...(member.state.get(lots, key)?.producers ?? [])]) || canRead(member, lots, key),
+    isAmong(member, [value?.brand, ...(member.state.get(lots, key)?.producers ?? [])]) ||
+    canRead(member, lots, key),
   // U-25: a GTIN names its brand.
   shared: {
     when: { label: "if the brand has consented to be named" },
@@ -124,7 +133,16 @@ export const lotGtins = keyspace("lotGtins", 505, lotId, lotGtin, {
       value === undefined || state.get(namingConsents, value.brand) === true ? "label" : undefined,
   },
 });
-export const gtinLots = keyspace("gtinLots", 506, tuple(batchFields), lotId, recordParties("The brand, and the producers and readers of the lot", (member, lot) => canRead(member, lotGtins, lot)), "blinded");
+export const gtinLots = keyspace(
+  "gtinLots",
+  506,
+  tuple(batchFields),
+  lotId,
+  recordParties("The brand, and the producers and readers of the lot", (member, lot) =>
+    canRead(member, lotGtins, lot),
+  ),
+  "blinded",
+);
 
 /**
  * GT-6: whether an assignment counts, given the current entry of its prefix. Revoking a prefix cannot delete an
@@ -136,7 +154,16 @@ export function isGtinValid({ brand }: GtinOrigin, prefix: CompanyPrefix | undef
 
 export const gtinsManifest = {
   name: "gtins",
-  keyspaces: [companyPrefixes, longerPrefixes, gtinAuthorizations, unitGtins, gtinUnits, lotGtins, gtinLots, gtinProducts],
+  keyspaces: [
+    companyPrefixes,
+    longerPrefixes,
+    gtinAuthorizations,
+    unitGtins,
+    gtinUnits,
+    lotGtins,
+    gtinLots,
+    gtinProducts,
+  ],
   commands: { gtin: "Give units and lots GS1 identifiers (GTINs)" },
   refusals: {
     PREFIX_OVERLAP: [

@@ -100,11 +100,14 @@ const lotSpace = keyspace(
   ),
   "blinded",
 );
-export const lots = entity(withProjection(lotSpace, publicLots, (it) => it), {
-  noun: "lot",
-  columns: ["class", "left", "unit", "status", "owner"],
-  linkIndex: 12,
-});
+export const lots = entity(
+  withProjection(lotSpace, publicLots, (it) => it),
+  {
+    noun: "lot",
+    columns: ["class", "left", "unit", "status", "owner"],
+    linkIndex: 12,
+  },
+);
 
 export const materialsManifest = {
   name: "materials",

@@ -1,6 +1,6 @@
 /** Finds standards, units, lots and seals by their public records. */
 
-import { ignoreDenial, InputError } from "@touchmark/client";
+import { InputError, ignoreDenial } from "@touchmark/client";
 import { followDigitalLink, UnitNotLinked } from "@touchmark/client/light";
 import { digitalLinkIn } from "@touchmark/client/text";
 import { type Id, idToText, utf8Length } from "@touchmark/core";
@@ -47,7 +47,12 @@ export const namedUnits: Entity<Id<"unit">, PublicUnit> = {
 };
 
 /** Like `namedUnits`, for a caller that is a party to the unit. */
-export const detailedUnits: Entity<Id<"unit">, UnitDetails> = { ...unitDetails, noun: "unit", path: "units", idKind: "unit" };
+export const detailedUnits: Entity<Id<"unit">, UnitDetails> = {
+  ...unitDetails,
+  noun: "unit",
+  path: "units",
+  idKind: "unit",
+};
 
 function needsFullId(noun: string) {
   return (error: unknown): never => {
@@ -65,7 +70,9 @@ async function replaceDigitalLink(client: TaskClient, text: string): Promise<str
     return idToText("unit", await followDigitalLink(client.light.chain, client, link));
   } catch (error) {
     if (!(error instanceof UnitNotLinked)) throw error;
-    const notices = error.product?.recalls.map((it) => `${it.issuer} has recalled some units of this design (${it.reason}).`);
+    const notices = error.product?.recalls.map(
+      (it) => `${it.issuer} has recalled some units of this design (${it.reason}).`,
+    );
     throw new InputError(error.message, [error.advice, ...(notices ?? [])].join(" "), error.code);
   }
 }
@@ -77,9 +84,13 @@ export async function resolveUnit(
   { maker, ...preference }: UnitPreference = {},
 ): Promise<Found<"unit", PublicUnit>> {
   if (maker === undefined)
-    return await resolve(client, namedUnits, await replaceDigitalLink(client, text), preference).catch(needsFullId("unit"));
+    return await resolve(client, namedUnits, await replaceDigitalLink(client, text), preference).catch(
+      needsFullId("unit"),
+    );
   const isSerial = text !== "" && utf8Length(text) <= SERIAL_BYTES_MAX;
-  const id = isSerial ? await client.get(unitSerials, { maker, serial: text }).catch(ignoreDenial) : undefined;
+  const id = isSerial
+    ? await client.get(unitSerials, { maker, serial: text }).catch(ignoreDenial)
+    : undefined;
   if (id !== undefined) return { id, record: await client.require(namedUnits, id) };
   throw new InputError(
     `${await participantName(client, maker)} has made no unit with the serial number ${JSON.stringify(text)}`,

@@ -1,5 +1,5 @@
 import { findUnitByGtin } from "@touchmark/client/light";
-import { entityOfId, digitalLinkIn } from "@touchmark/client/text";
+import { digitalLinkIn, entityOfId } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { type LookupResult, lookUp } from "@touchmark/tasks/views";

@@ -53,7 +53,8 @@ function NodePassport(props: NodePassportProps) {
 async function content() {
   await loadNetwork();
   const text = location.pathname.split("/")[2] ?? "";
-  const subject = (await withOwnTap(subjectWithOwnScan(text))) ?? digitalLinkIn(location.pathname + location.search);
+  const subject =
+    (await withOwnTap(subjectWithOwnScan(text))) ?? digitalLinkIn(location.pathname + location.search);
   const site: Site = {
     kind: "node",
     trusted: network().trusted,

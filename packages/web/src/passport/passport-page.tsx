@@ -62,7 +62,9 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
           </Result>
         )}
       </div>
-      {state.status === "failed" && state.error instanceof UnitNotLinked && state.error.product && <ProductNotices site={site} product={state.error.product} />}
+      {state.status === "failed" && state.error instanceof UnitNotLinked && state.error.product && (
+        <ProductNotices site={site} product={state.error.product} />
+      )}
       {isAlarm && heading}
       {passport && product && <ProductSections site={site} passport={passport} product={product} />}
       {passport && <Trust site={site} passport={passport} />}
@@ -97,14 +99,20 @@ function ProductSections(props: ProductProps) {
         <div class="stack">
           {isRestricted ? (
             <Card title="Restricted passport">
-              <p class="small">Only this item's maker and holders can see its materials, measurements and history.</p>
+              <p class="small">
+                Only this item's maker and holders can see its materials, measurements and history.
+              </p>
             </Card>
           ) : (
             <Timeline events={product.timeline} />
           )}
-          {passport.api && site.partyHrefOf && (isRestricted || product.hiddenParts > 0 || product.unit.status === "INSTALLED") && (
-            <a class="small screen-only" href={site.partyHrefOf(product.id)}>If this item is yours, sign in to see its full passport</a>
-          )}
+          {passport.api &&
+            site.partyHrefOf &&
+            (isRestricted || product.hiddenParts > 0 || product.unit.status === "INSTALLED") && (
+              <a class="small screen-only" href={site.partyHrefOf(product.id)}>
+                If this item is yours, sign in to see its full passport
+              </a>
+            )}
           <Documents {...props} />
         </div>
       </div>

@@ -14,7 +14,9 @@ export function ProductNotices({ site, product }: { readonly site: Site; readonl
         This GTIN belongs to <bdi>{brand}</bdi>.
       </p>
       {site.kind === "node" &&
-        versions.map((it) => <a href={`/designs/${idToText("vers", it)}`}>Open the design {shortId("vers", it)}</a>)}
+        versions.map((it) => (
+          <a href={`/designs/${idToText("vers", it)}`}>Open the design {shortId("vers", it)}</a>
+        ))}
       {recalls.map(({ reason, issuer }) => (
         <Notice tone="danger" title="Some units of this design are recalled">
           <bdi>{issuer}</bdi>: <bdi>{reason}</bdi>

@@ -20,7 +20,11 @@ export type PassportTarget = AuthenticitySubject | DigitalLink;
 
 export type PassportRequest =
   /** The nodes are tried in order until one proves the passport. */
-  | { readonly subject: PassportTarget; readonly nodes: readonly (string | LightApi)[]; readonly asParty?: boolean }
+  | {
+      readonly subject: PassportTarget;
+      readonly nodes: readonly (string | LightApi)[];
+      readonly asParty?: boolean;
+    }
   /** `expected` is the id in the page's address, if it has one. */
   | { readonly file: File; readonly expected: PassportTarget | undefined };
 
@@ -56,7 +60,13 @@ function isTarget(expected: PassportTarget, subject: AuthenticitySubject, { prod
 /** The ledger proves which unit a Digital Link names, so a node cannot show another unit's passport. */
 async function subjectOf(source: PassportSource, target: PassportTarget): Promise<AuthenticitySubject> {
   if (!("gtin" in target)) return target;
-  return { unit: await followDigitalLink(source.chain, { get: async (space, key) => (await source.read(space, key)).value }, target) };
+  return {
+    unit: await followDigitalLink(
+      source.chain,
+      { get: async (space, key) => (await source.read(space, key)).value },
+      target,
+    ),
+  };
 }
 
 async function openFile(trusted: TrustPoint, file: File, expected: PassportTarget | undefined) {

@@ -4,14 +4,12 @@ import type { StateExcerpt } from "@touchmark/api";
 import { assert, concatBytes, equalBytes, type Id, type Json, utf8Length } from "@touchmark/core";
 import {
   accreditations,
+  assemblyFlags,
   certificates,
   channelAnchors,
   channelLink,
   channels,
   type DisclosureSubject,
-  assemblyFlags,
-  unitCertificates,
-  unitDetails,
   ledgerHead,
   numberOfKey,
   participants,
@@ -20,14 +18,16 @@ import {
   publicSeals,
   publicUnits,
   type Recall,
-  recallCounts,
   recallBacklog,
+  recallCounts,
   recallMarks,
   recalls,
   remedies,
   SINGLETON_KEY,
   sealSlots,
   standards,
+  unitCertificates,
+  unitDetails,
   versions,
 } from "@touchmark/state";
 import { InputError } from "../../errors.ts";

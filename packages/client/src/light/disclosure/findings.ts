@@ -26,9 +26,11 @@ export function lotFindings(lot: PublicLot, marks: readonly OpenRecall[]): reado
     message: "The certifier blocked this lot, or a lot that it came from.",
   };
   return [
-    ...marks.filter((it) => !it.record.isBlock).map(
-      ({ record }): Finding => ({ result: "recalled", message: `The lot is recalled. (${record.reason})` }),
-    ),
+    ...marks
+      .filter((it) => !it.record.isBlock)
+      .map(
+        ({ record }): Finding => ({ result: "recalled", message: `The lot is recalled. (${record.reason})` }),
+      ),
     ...(lot.isBlocked || marks.some((it) => it.record.isBlock) ? [blocked] : []),
   ];
 }

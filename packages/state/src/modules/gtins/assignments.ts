@@ -14,20 +14,20 @@ import {
   gtinLots,
   gtinProducts,
   gtinSchema,
-  PRODUCT_VERSIONS_MAX,
   gtinUnits,
   isGtinValid,
   lotGtins,
+  PRODUCT_VERSIONS_MAX,
   unitGtins,
 } from "../../records/gtins.ts";
 import { acct } from "../../records/identity.ts";
 import { lotId, lots } from "../../records/materials.ts";
 import { unitId, units } from "../../records/units.ts";
+import { either, named, readersOf } from "../../store/visibility.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { gtinAssigned, gtinRemoved } from "../unit-lifecycle/events.ts";
 import { holdersOf, isEndOfLife } from "../unit-lifecycle/transitions.ts";
 import { requireOrigin, requireRightToAssign } from "./prefixes.ts";
-import { either, named, readersOf } from "../../store/visibility.ts";
 
 const lotEventFields = { lot: lotId, ...batchFields, brand: acct } as const;
 const lotParties = either(named("brand"), readersOf(lots, "lot"));

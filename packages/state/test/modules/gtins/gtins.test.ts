@@ -140,12 +140,15 @@ test("GT-7 only the brand can remove a GTIN, which frees the serial number", () 
   expect(it.labelledUnit()).toEqual(it.scan());
 });
 
-test.each(["open", "private"] as const)("GT-8 a GTIN's product names a version once, unless it is private: %s", (policy) => {
-  const it = new GtinFixture();
-  const made = it.made(2);
-  it.plantVersion({ policy });
-  it.mustSend("Cy", it.authorizeOp("Mia"));
-  it.mustSend("Mia", ...made.map((unit, at) => it.assignOp(unit, `${at}`)));
-  const product = it.view.get(gtinProducts, { brand: it.ledger.id("Cy"), gtin: GTIN });
-  expect(product).toEqual(policy === "open" ? [it.version] : undefined);
-});
+test.each(["open", "private"] as const)(
+  "GT-8 a GTIN's product names a version once, unless it is private: %s",
+  (policy) => {
+    const it = new GtinFixture();
+    const made = it.made(2);
+    it.plantVersion({ policy });
+    it.mustSend("Cy", it.authorizeOp("Mia"));
+    it.mustSend("Mia", ...made.map((unit, at) => it.assignOp(unit, `${at}`)));
+    const product = it.view.get(gtinProducts, { brand: it.ledger.id("Cy"), gtin: GTIN });
+    expect(product).toEqual(policy === "open" ? [it.version] : undefined);
+  },
+);
