@@ -69,8 +69,8 @@ const showCommand = command("design show <design>", {
   io.out(`${paint(io, "bold", printable(page.metadata?.title ?? shortId("vers", id)))}\n`);
   cli.out.note(
     ...warnings,
-    ...Object.entries(confidential ?? {}).flatMap(([name, it]) =>
-      it === "" ? [] : `Confidential ${name}: ${it}`,
+    ...Object.entries(confidential ?? {}).flatMap(([part, it]) =>
+      it === "" ? [] : `Confidential ${part}: ${it}`,
     ),
     ...lines,
   );

@@ -229,14 +229,29 @@ async function copiesOf(client: TaskClient, version: Id<"vers">, role: "image" |
   return copies;
 }
 
+async function inheritListing(
+  client: TaskClient,
+  id: Id<"vers">,
+  input: DraftInput,
+  metadata: DesignMetadata | undefined,
+) {
+  const hidden = (await versionFiles(client, id)).find((it) => it.role === "listing");
+  // A revision that is no longer private must not publish the confidential text by default.
+  const listing =
+    hidden && input.policy === "private" ? await readConfidential(client, hidden.file) : undefined;
+  return {
+    codeName: input.codeName ?? (listing && metadata?.title),
+    title: input.title ?? listing?.["title"] ?? metadata?.title,
+    description: input.description ?? listing?.["description"] ?? metadata?.description,
+    tags: input.tags ?? listing?.["tags"]?.split(",") ?? metadata?.tags,
+  };
+}
+
 async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): Promise<DraftInput> {
   const previous = await client.require(designVersions, id);
   const metadata = await readMetadata(client, id);
   const content = await contentRecord(client, id);
   const policy = input.policy ?? previous.policy;
-  const hidden = (await versionFiles(client, id)).find((it) => it.role === "listing");
-  // A revision that is no longer private must not publish the confidential text by default.
-  const listing = hidden && policy === "private" ? await readConfidential(client, hidden.file) : undefined;
   const kept = (name: string, amount: Amount | undefined, currency = previous.currency) => {
     if (currency === input.currency || !amount) return amount;
     throw new InputError(`the previous ${name} is in ${currency}`, `Give the ${name} in ${input.currency}.`);
@@ -248,10 +263,7 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
     ...input,
     unit: input.unit ?? (isStillStl ? metadata.file.unit : undefined),
     isDirect: input.isDirect || (policy !== "open" && content?.isDirect === true),
-    codeName: input.codeName ?? (listing && metadata?.title),
-    title: input.title ?? listing?.["title"] ?? metadata?.title,
-    description: input.description ?? listing?.["description"] ?? metadata?.description,
-    tags: input.tags ?? listing?.["tags"]?.split(",") ?? metadata?.tags,
+    ...(await inheritListing(client, id, { ...input, policy }, metadata)),
     licence: input.licence ?? metadata?.licence,
     licenceFile:
       input.licenceFile ??

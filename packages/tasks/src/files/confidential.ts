@@ -51,17 +51,20 @@ export async function readConfidential(
   run?: Run,
 ): Promise<ConfidentialValues> {
   const file = await liveFile(client, id);
-  const invalid = new InputError(
-    `${shortId("file", id)} is not a confidential document`,
-    "Download it instead.",
-  );
-  if (!file.record.isDirect || file.record.size > DOCUMENT_BYTES_MAX) throw invalid;
+  const invalid = (cause?: unknown) =>
+    new InputError(
+      `${shortId("file", id)} is not a confidential document`,
+      "Download it instead.",
+      "FILE_MISMATCH",
+      { cause },
+    );
+  if (!file.record.isDirect || file.record.size > DOCUMENT_BYTES_MAX) throw invalid();
   const { key } = await obtainDirectKey(client, file, {}, run);
   const bytes = await withPlaintext(client, file, key, (it) => readAllBytes(it.stream(0)));
   try {
     const entries = Object.entries(JSON.parse(new TextDecoder().decode(bytes)).values);
     return Object.fromEntries(entries.map(([name, value]) => [name, String(value)]));
-  } catch {
-    throw invalid;
+  } catch (cause) {
+    throw invalid(cause);
   }
 }

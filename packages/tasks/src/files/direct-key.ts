@@ -58,7 +58,7 @@ export async function obtainDirectKey(
       "Use a key file.",
     );
   const recipientOf = (it: FileRequest) =>
-    [own, ...machineKeys].find((key) => equalBytes(key.publicKey, it.recipient));
+    [own, ...machineKeys].find((pair) => equalBytes(pair.publicKey, it.recipient));
   const fits = (it: FileRequest, me: Id<"acct">) =>
     equalBytes(it.file, file.id) &&
     equalBytes(it.requester, me) &&
