@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
-import { getInbox, getInboxNotices, listMovements } from "@touchmark/api";
+import { getInbox, getInboxNotices, listMovements, listTransactions } from "@touchmark/api";
 import { buildTransaction, ignoreDenial, op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
-import { Amount, bytesToHex, hexToBytes, idToText, must, toTxid } from "@touchmark/core";
+import { Amount, bytesToHex, idToText, must } from "@touchmark/core";
 import { auditorGrants, balances, delegations, lots, sessions } from "@touchmark/state";
 import { listServers, TaskClient } from "@touchmark/tasks";
 import * as identity from "@touchmark/tasks/identity";
@@ -213,10 +213,11 @@ taskStories("identity", {
   async "I-29 an auditor reads the chosen lists, traces and events, from its acceptance until the grant ends"(story) {
     const [sue, ben, rival] = [await story.as("sue"), await story.as("ben"), await story.as("max")];
     const pair = { company: await sue.me(), auditor: await ben.me() };
-    const { lot = "", txid = "" } = await story.json("production lot create PLA 1kg --as sue");
+    const { lot = "" } = await story.json("production lot create PLA 1kg --as sue");
+    const { txid } = must((await sue.api.call(listTransactions, {})).items[0], "the latest transaction");
     const reads = {
       list: async () => (await ben.api.list(lots, { of: idToText("acct", pair.company) })).items[0],
-      event: async () => (await ben.api.transaction(toTxid(must(hexToBytes(txid), "a txid")))).events[0],
+      event: async () => (await ben.api.transaction(txid)).events[0],
       balance: () => ben.get(balances, { account: pair.company, currency: "EUR" }),
     };
     await story.example(identity.grantAuditorAccess);

@@ -254,7 +254,7 @@ describe("blocking", () => {
     world.ledger.wait(2n * DAY);
     expect(lotOf(world, lot).status).toBe("BLOCKED");
     expect(world.code("Cert", unblock(lot))).toBe("ok");
-    expect(world.code("Mia", accept)).toBe("WRONG_STATUS");
+    expect(world.code("Mia", accept)).toBe("NOT_YOURS");
     world.ledger.wait(2n * DAY);
     expect(lotOf(world, lot).status).toBe("OPEN");
     world.expectInvariants();
