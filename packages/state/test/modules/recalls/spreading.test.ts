@@ -195,7 +195,7 @@ function randomActions(it: RecallFixture, prng: Prng): readonly (() => unknown)[
       NO_RECALL,
       ...marksOf(it.view, ofLot(id))
         .slice(0, 15)
-        .map(({ recall }) => recall),
+        .map((mark) => mark.recall),
     ];
     const receipt = send("Mia", { ...it.openOp(it.stock(), { lot: id, qty: 1, reserve: 5 }), acknowledged });
     if (receipt.refusal !== undefined) return;
