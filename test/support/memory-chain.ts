@@ -14,8 +14,8 @@ import { type FinalityCertificate, isValidatorKey, type SetChange } from "@touch
 import {
   addNanos,
   bytesToKey,
-  encode,
   Epoch,
+  encode,
   equalBytes,
   fromJson,
   Height,
@@ -34,7 +34,6 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import { isEvent, type Op } from "@touchmark/state";
 import {
   type Action,
   type AppliedBlock,
@@ -44,10 +43,12 @@ import {
   genesisSchema,
   type InitialState,
   initialStateOf,
+  isEvent,
   type Keyspace,
   keys,
   type LedgerSecret,
   MemoryStore,
+  type Op,
   participants,
   possessionDigest,
   proposals,

@@ -34,18 +34,21 @@ export { type FeedOptions, parseCursor, readEvents } from "./http/events.ts";
 export { type CallOptions, type Fetch, LightApi } from "./http/light-api.ts";
 export { allItems, eachPage, type PageReader, withinRateLimit } from "./http/pages.ts";
 export { SseError, SseParser } from "./http/sse.ts";
-export { type ChipIdentity, findSealOfChip,
+export {
   bindSeal,
+  type ChipIdentity,
+  findSealOfChip,
   proveSeal,
   provisionSeal,
   type SealChallenge,
   type SealChip,
   type SealPlacement,
 } from "./seals/seals.ts";
-export { chipIdentity,
+export {
   admitChipRecord,
   type ChipRecord,
   type ChipType,
+  chipIdentity,
   DEFAULT_CHIP_TYPE,
   newChipRecord,
   parseChipRecord,
@@ -108,13 +111,13 @@ export {
 export {
   type BuilderOptions,
   buildTransaction,
+  createdId,
   DEFAULT_VALIDITY,
   describeTransaction,
   type FieldsOf,
   isOpOf,
   type OpOf,
   op,
-  createdId,
   readTransaction,
   requireValidOps,
   type SignedTransaction,

@@ -6,7 +6,7 @@ import {
   toBech32m,
 } from "./bech32m.ts";
 import { binary, branded, type Schema, shaped } from "./codec/index.ts";
-import { type Digest, DIGEST_BYTES, type Hasher, isDigest, lengthPrefixed, toDigest } from "./hash.ts";
+import { DIGEST_BYTES, type Digest, type Hasher, isDigest, lengthPrefixed, toDigest } from "./hash.ts";
 import type { Brand } from "./util/brand.ts";
 import { byteAt, concatBytes, copyBytes, u32ToBytes } from "./util/bytes.ts";
 import { assert, isRejection, type Result, reject } from "./util/errors.ts";

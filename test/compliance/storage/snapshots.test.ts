@@ -161,7 +161,10 @@ describe("T-12 snapshots", () => {
   test("T-13 chunks and a stored state verify only with the chain's secret", () => {
     const [store, withoutSecret] = [new MemoryStore(), { ...CHAIN, secret: ZERO_SECRET }];
     const running = unwrap(SnapshotImport.begin(withoutSecret, store, source.head));
-    expect(importNext(running, source)).toMatchObject({ code: "CHUNK_ROOT" });
+    // T-19: with another secret, a blinded entry is also out of place.
+    expect(importNext(running, source)).toMatchObject({
+      code: expect.stringMatching(/^CHUNK_(ROOT|PREFIX|ORDER)$/),
+    });
     importAll(CHAIN, store, source);
     expect(StateStore.open(withoutSecret, store)).toMatchObject({ code: "STATE_DAMAGED" });
   });

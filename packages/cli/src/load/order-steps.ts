@@ -17,8 +17,8 @@ import {
   HOUR,
   type Id,
   type SecretKey,
-  secretKeyFromSeed,
   type SignatureAlgorithm,
+  secretKeyFromSeed,
 } from "@touchmark/core";
 import {
   counterDigest,
@@ -188,7 +188,12 @@ export function* orderSteps(plan: ManufacturingPlan, parties: OrderParties): Ste
   yield step("order.confirm", buyer, () => [op("order.confirm", { order })]);
   for (let read = 0; read < plan.order.passportReads; read++) {
     const unit = itemAt(units, read);
-    const keys = [storeKey(publicUnits, unit), storeKey(unitDetails, unit), storeKey(sealSlots, unit), storeKey(publicJobs, job)];
+    const keys = [
+      storeKey(publicUnits, unit),
+      storeKey(unitDetails, unit),
+      storeKey(sealSlots, unit),
+      storeKey(publicJobs, job),
+    ];
     yield { action: "passport", unit, keys };
   }
 }

@@ -3,18 +3,18 @@
 import { type Height, type Id, portableHasher } from "@touchmark/core";
 import {
   bindingDigest,
-  challengeDigest,
   type Chip,
   type ChipResponse,
+  challengeDigest,
   deviceAttestationContext,
-  keys,
   type Keyspace,
-  possessionDigest,
+  keys,
   type ProofPurpose,
+  possessionDigest,
   sealUids,
 } from "@touchmark/state";
-import type { OpOf } from "../submission/transaction.ts";
 import { ignoreDenial } from "../errors.ts";
+import type { OpOf } from "../submission/transaction.ts";
 
 /** A software chip, or a reader connected to a real one. */
 export interface SealChip {

@@ -1,8 +1,8 @@
 import {
   addNanos,
   assert,
-  deriveId,
   Duration,
+  deriveId,
   type Id,
   type IdKind,
   idSeed,
@@ -16,9 +16,9 @@ import {
   SECOND,
   SIGNATURE_BYTES,
   type Signer,
+  type Txid,
   toJson,
   toTxid,
-  type Txid,
   validate,
 } from "@touchmark/core";
 import {

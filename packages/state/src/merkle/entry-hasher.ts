@@ -13,8 +13,8 @@ import {
   isBlindedKey,
   type KeyHash,
   keyHashOf,
-  type Leaf,
   LEAF_BYTES,
+  type Leaf,
   toKeyHash,
   toValueHash,
 } from "./digest.ts";

@@ -108,7 +108,14 @@ const payment = tuple({ to: acct, amount: Amount.schema });
 export const bankCredits = keyspace("bankCredits", 740, bankCreditKey, payment, issuerInKey);
 
 /** BK-10: the bank credits that the attestor has approved, until they are minted. */
-export const creditApprovals = keyspace("creditApprovals", 746, bankCreditKey, payment, issuerInKey, "blinded");
+export const creditApprovals = keyspace(
+  "creditApprovals",
+  746,
+  bankCreditKey,
+  payment,
+  issuerInKey,
+  "blinded",
+);
 
 const dailyTotal = tuple({ at: Nanos.schema, amount: Amount.schema });
 /** BK-10: the time of the latest bank credit without an approval, and the total of such credits on that day. */

@@ -114,19 +114,16 @@ function toPublicSeal({ chip, uid, issuer, unit, slot, status }: Seal): PublicSe
   return { profile: chip.kind, uid, issuer, unit, slot, status };
 }
 
-const sealSpace = keyspace(
-  "seals",
-  140,
-  sealId,
-  seal,
-  {
-    ...recordParties("The readers of its unit, and its verifiers. Until it is bound, its issuer and binder", canReadSeal),
-    shared: {
-      when: { label: "until it is bound" },
-      audience: (_, { value }) => (value?.unit === undefined ? "label" : undefined),
-    },
+const sealSpace = keyspace("seals", 140, sealId, seal, {
+  ...recordParties(
+    "The readers of its unit, and its verifiers. Until it is bound, its issuer and binder",
+    canReadSeal,
+  ),
+  shared: {
+    when: { label: "until it is bound" },
+    audience: (_, { value }) => (value?.unit === undefined ? "label" : undefined),
   },
-);
+});
 export const seals = entity(withProjection(sealSpace, publicSeals, toPublicSeal), {
   noun: "seal",
   columns: ["status", "counter", "unit"],
@@ -147,7 +144,14 @@ function canFindSeal(member: Member, id: Id<"seal">): boolean {
 }
 
 /** Every UID ever provisioned. Factories assign them in sequence, so a UID is not a label. */
-export const sealUids = keyspace("sealUids", 141, uidSchema, sealId, recordParties("The parties to the seal and to its unit", canFindSeal), "blinded");
+export const sealUids = keyspace(
+  "sealUids",
+  141,
+  uidSchema,
+  sealId,
+  recordParties("The parties to the seal and to its unit", canFindSeal),
+  "blinded",
+);
 
 /** The seals bound to a unit, one per slot. */
 const slots = list(tuple({ slot: slotName, seal: sealId }), 1, UNIT_SEALS_MAX);

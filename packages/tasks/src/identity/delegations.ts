@@ -84,7 +84,11 @@ export async function delegationsWith(client: TaskClient, other: Id<"acct">) {
   });
   if (found.length > 0) return found;
   const message = `there is no delegation between you and ${await participantName(client, other)}`;
-  throw new InputError(message, "It may have expired or been revoked. A node cannot prove this, so ask another node if you expected one.", "NOT_FOUND");
+  throw new InputError(
+    message,
+    "It may have expired or been revoked. A node cannot prove this, so ask another node if you expected one.",
+    "NOT_FOUND",
+  );
 }
 
 export const revokeDelegations = task({

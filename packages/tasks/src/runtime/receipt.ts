@@ -13,8 +13,8 @@ import {
   idToText,
   type Nanos,
   portableHasher,
-  toJson,
   type Txid,
+  toJson,
 } from "@touchmark/core";
 import { type EventName, type EventOf, isEvent, type Named, registry } from "@touchmark/state";
 

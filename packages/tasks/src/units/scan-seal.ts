@@ -1,6 +1,6 @@
 import { findSealOfChip, InputError, type SealChip } from "@touchmark/client";
 import { equalBytes, idToText } from "@touchmark/core";
-import { type PublicSeal } from "@touchmark/state";
+import type { PublicSeal } from "@touchmark/state";
 import { checkSeal, chipOf } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { makerField } from "../fields/units.ts";

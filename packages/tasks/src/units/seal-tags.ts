@@ -1,6 +1,6 @@
 /** N-614: seals whose chip is an NFC tag. The tag cannot sign, so its verifiers attest each tap (SE-5). */
 
-import { findTappedSeal, ignoreDenial, InputError, newTapSalt, op, tapDigest } from "@touchmark/client";
+import { findTappedSeal, InputError, ignoreDenial, newTapSalt, op, tapDigest } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, hexToBytes, type Id, idToText } from "@touchmark/core";
 import { orders, type ProofPurpose, publicSeals, sealUids, units } from "@touchmark/state";
@@ -81,7 +81,11 @@ export const attachTag = task({
     const seal = await client.get(sealUids, uid).catch(ignoreDenial);
     const name = `tag ${bytesToHex(uid).toUpperCase()}`;
     if (seal === undefined)
-      throw new InputError(`${name} is not registered`, "A seal issuer must register it for you first.", "NOT_FOUND");
+      throw new InputError(
+        `${name} is not registered`,
+        "A seal issuer must register it for you first.",
+        "NOT_FOUND",
+      );
     await run.submitOnly(async () => {
       const { status } = await client.require(namedSeals, seal);
       requireStatus(name, status, ["PROVISIONED"], "A tag can be attached only once. Use another tag.");

@@ -1,8 +1,8 @@
 /** The software chips that the page can use. Two copies of a chip look like a clone, so a chip moves between holders. */
 import {
   admitChipRecord,
-  chipIdentity,
   type ChipRecord,
+  chipIdentity,
   DEFAULT_CHIP_TYPE,
   findSealOfChip,
   InputError,

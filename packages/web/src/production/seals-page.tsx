@@ -1,3 +1,4 @@
+import { type ChipIdentity, chipIdentity, findSealOfChip } from "@touchmark/client";
 import { bytesToHex, hexToBytes } from "@touchmark/core";
 import { publicSeals, publicUnits } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
@@ -20,7 +21,6 @@ import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { HandOverChip, LoadChips, RestoreChips } from "../units/chip-controls.tsx";
 import { PassportLink, SealBadge } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";
-import { type ChipIdentity, chipIdentity, findSealOfChip } from "@touchmark/client";
 
 interface Row {
   readonly uid: Uint8Array;
@@ -42,7 +42,10 @@ async function listChips(): Promise<readonly Row[]> {
     }),
   );
   const shared = isDevnet() ? await devnetChips() : [];
-  return [...stored, ...shared.map((it): Row => ({ uid: it.uid, identity: () => it, location: "On the devnet" }))];
+  return [
+    ...stored,
+    ...shared.map((it): Row => ({ uid: it.uid, identity: () => it, location: "On the devnet" })),
+  ];
 }
 
 const COLUMNS: readonly Column<Row>[] = [
