@@ -18,7 +18,7 @@ import {
   toJson,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { unitDetails, storeKey, TreeCommitment, ZERO_SECRET } from "@touchmark/state";
+import { storeKey, TreeCommitment, unitDetails, ZERO_SECRET } from "@touchmark/state";
 import {
   CHAIN,
   certify,

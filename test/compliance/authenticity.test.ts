@@ -96,7 +96,10 @@ test("N-161 U-24 an assembly inherits the faults of its parts, and a part inheri
   fixture.tamper(part);
   expect(await checkUnit(assembly)).toBe("tampered SEAL_TAMPERED FLAGGED_STOLEN FLAGGED_LOST");
   fixture.mustSend("Mia", { kind: "unit.unflag", unit: screw }, { kind: "unit.remove", unit: part.unit });
-  expect([await checkUnit(assembly), await check({ unit: screw })]).toEqual(["stolen FLAGGED_STOLEN", "unverified NO_SEAL"]);
+  expect([await checkUnit(assembly), await check({ unit: screw })]).toEqual([
+    "stolen FLAGGED_STOLEN",
+    "unverified NO_SEAL",
+  ]);
 });
 
 test("N-161 blocking an exhausted ancestor of a part's lot affects the assembly", async () => {

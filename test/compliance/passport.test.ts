@@ -1,4 +1,6 @@
 /** A passport's contents, on records that the real ledger rules produced. */
+
+import { threadEntry } from "@touchmark/api";
 import { ApiError, ClientError } from "@touchmark/client";
 import {
   type AuthenticitySubject,
@@ -36,7 +38,6 @@ import {
 } from "../../packages/state/test/modules/certification/world.ts";
 import { eventsOfUnit } from "../../packages/state/test/support/threads.ts";
 import { PassportFixture } from "../support/passport-fixture.ts";
-import { threadEntry } from "@touchmark/api";
 
 const fixture = new PassportFixture();
 
@@ -236,22 +237,25 @@ test("an unknown id is not found, which is no fault of the node", async () => {
   });
 });
 
-test.each(["liveUnit", "restricted"] as const)("only a recent, recorded challenge shows presence (%s)", async (make) => {
-  const sealed = fixture.sealed(fixture[make]());
-  fixture.liveUnit();
-  const outcome = async (of: AuthenticitySubject, from = source) => {
-    const { result, isPresent } = (await readPassport(from, of)).authenticity;
-    return [result, isPresent];
-  };
-  expect(await outcome(challenged(sealed.seal))).toEqual(["unverified", false]);
-  fixture.prove(sealed);
-  const subject = challenged(sealed.seal);
-  expect(await outcome(subject)).toEqual(["genuine", true]);
-  expect(await outcome({ seal: sealed.seal })).toEqual(["genuine", false]);
-  const time = fixture.after(6n * MINUTE);
-  const read: PassportSource["read"] = async (space, key) => ({ ...(await source.read(space, key)), time });
-  expect(await outcome(subject, { ...source, read })).toEqual(["genuine", false]);
-});
+test.each(["liveUnit", "restricted"] as const)(
+  "only a recent, recorded challenge shows presence (%s)",
+  async (make) => {
+    const sealed = fixture.sealed(fixture[make]());
+    fixture.liveUnit();
+    const outcome = async (of: AuthenticitySubject, from = source) => {
+      const { result, isPresent } = (await readPassport(from, of)).authenticity;
+      return [result, isPresent];
+    };
+    expect(await outcome(challenged(sealed.seal))).toEqual(["unverified", false]);
+    fixture.prove(sealed);
+    const subject = challenged(sealed.seal);
+    expect(await outcome(subject)).toEqual(["genuine", true]);
+    expect(await outcome({ seal: sealed.seal })).toEqual(["genuine", false]);
+    const time = fixture.after(6n * MINUTE);
+    const read: PassportSource["read"] = async (space, key) => ({ ...(await source.read(space, key)), time });
+    expect(await outcome(subject, { ...source, read })).toEqual(["genuine", false]);
+  },
+);
 
 test("a seal's entry from before the challenge cannot hide the clone that it revealed", async () => {
   const sealed = fixture.sealed();
@@ -286,17 +290,25 @@ async function observe(unit: Id<"unit">) {
 
 test("N-161 a passport needs the same number of proofs for 1 and for 1,000 ancestor lots", async () => {
   const split = (lot: Id<"lot">, count: number) => {
-    const receipt = fixture.mustSend("Mia", { kind: "lot.split", lot, quantities: Array(count).fill(96 / count) });
+    const receipt = fixture.mustSend("Mia", {
+      kind: "lot.split",
+      lot,
+      quantities: Array(count).fill(96 / count),
+    });
     return receipt.events.flatMap((it) => (isEvent(it, "lot.split") ? [it.part] : []));
   };
-  const madeFrom = (lot: Id<"lot">) => must(fixture.produce(fixture.running(fixture.stock(), { lot }), 1)[0], "a unit");
+  const madeFrom = (lot: Id<"lot">) =>
+    must(fixture.produce(fixture.running(fixture.stock(), { lot }), 1)[0], "a unit");
   const near = await observe(madeFrom(must(split(fixture.giveLot("Mia", 96), 1)[0], "a lot")));
   let lot = fixture.giveLot("Mia", 96);
   for (let ancestors = 0; ancestors < 1_000; ancestors += 17) {
     const merged = fixture.mustSend("Mia", { kind: "lot.merge", lots: split(lot, 16), digest: REASON });
     lot = idIn(merged, "lot.merged", "lot", "lot");
   }
-  expect(await observe(madeFrom(lot))).toMatchObject({ proofs: near.proofs, product: { materials: [{ id: lot }] } });
+  expect(await observe(madeFrom(lot))).toMatchObject({
+    proofs: near.proofs,
+    product: { materials: [{ id: lot }] },
+  });
 });
 
 test("U-23 a restricted passport shows the verdict and the certificates, and nothing about production", async () => {
@@ -304,7 +316,8 @@ test("U-23 a restricted passport shows the verdict and the certificates, and not
   const { job } = fixture.unit(unit);
   const { lot } = must(fixture.job(job).lots[0], "a lot");
   fixture.mustSend("Mia", fixture.inspectOp(unit, 106));
-  const certify = (verdict: string) => fixture.mustSend("Cert", { ...fixture.certificateOp(lot), subject: { kind: "unit", id: unit }, verdict });
+  const certify = (verdict: string) =>
+    fixture.mustSend("Cert", { ...fixture.certificateOp(lot), subject: { kind: "unit", id: unit }, verdict });
   const certificate = idIn(certify("PASS"), "certificate.issued", "cert", "certificate");
   certify("FAIL");
   fixture.mustSend("Std", { kind: "certificate.revoke", certificate, reason: REASON });
@@ -318,13 +331,33 @@ test("U-23 a restricted passport shows the verdict and the certificates, and not
 });
 
 test("U-24 a label opens neither an assembly nor a restricted part, but their problems count", async () => {
-  const [screw, part, assembly] = [fixture.liveUnit(), fixture.sealed(fixture.restricted()), fixture.liveUnit()];
+  const [screw, part, assembly] = [
+    fixture.liveUnit(),
+    fixture.sealed(fixture.restricted()),
+    fixture.liveUnit(),
+  ];
   fixture.install(screw, part.unit);
-  const work = { work: "repair", summary: "", removed: [], report: REASON, file: undefined, certificates: [] };
-  fixture.mustSend("Mia", { kind: "service.record", unit: assembly, installed: [{ unit: part.unit, slot: "arm" }], ...work });
+  const work = {
+    work: "repair",
+    summary: "",
+    removed: [],
+    report: REASON,
+    file: undefined,
+    certificates: [],
+  };
+  fixture.mustSend("Mia", {
+    kind: "service.record",
+    unit: assembly,
+    installed: [{ unit: part.unit, slot: "arm" }],
+    ...work,
+  });
   fixture.clone(part);
   fixture.mustSend("Mia", { kind: "unit.flag", unit: assembly, flag: "stolen" });
-  const results = new Map([[screw, "stolen"], [part.unit, "suspected clone"], [assembly, "suspected clone"]]);
+  const results = new Map([
+    [screw, "stolen"],
+    [part.unit, "suspected clone"],
+    [assembly, "suspected clone"],
+  ]);
   for (const [unit, result] of results) {
     const { authenticity, failure, reveals } = await observe(unit);
     expect([authenticity.result, failure]).toEqual([result, undefined]);
@@ -334,12 +367,21 @@ test("U-24 a label opens neither an assembly nor a restricted part, but their pr
 });
 
 test("N-820 a node cannot pass an open passport off as restricted", async () => {
-  const denial = new ApiError({ code: "ACCESS_DENIED", status: 403, title: "", detail: undefined }, undefined);
+  const denial = new ApiError(
+    { code: "ACCESS_DENIED", status: 403, title: "", detail: undefined },
+    undefined,
+  );
   const denying = { ...source, thread: () => Promise.reject(denial) };
   const [open, restricted] = [fixture.sealed(), fixture.sealed(fixture.restricted())];
   for (const asParty of [false, true]) {
-    expect(await readPassport(denying, open, { asParty })).toMatchObject({ authenticity: { result: "unverified" }, product: undefined });
-    expect(await readPassport(denying, restricted, { asParty })).toMatchObject({ authenticity: { result: "genuine" }, product: { isRestricted: true } });
+    expect(await readPassport(denying, open, { asParty })).toMatchObject({
+      authenticity: { result: "unverified" },
+      product: undefined,
+    });
+    expect(await readPassport(denying, restricted, { asParty })).toMatchObject({
+      authenticity: { result: "genuine" },
+      product: { isRestricted: true },
+    });
   }
 });
 
@@ -354,7 +396,10 @@ test("N-314 a backlog of other recalls is shown, and changes no result", async (
 
 test("U-23 every event about production is for its parties only", () => {
   const isProduction = /^(unit|job|lot|seal|meter|service|warranty|core)\./;
-  const shared = registry.events.filter(({ name, visibility }) => isProduction.test(name) && (typeof visibility === "string" || visibility.shared));
+  const shared = registry.events.filter(
+    ({ name, visibility }) =>
+      isProduction.test(name) && (typeof visibility === "string" || visibility.shared),
+  );
   expect(shared.map((it) => it.name).filter((it) => it !== "service.planned")).toEqual([]);
 });
 
@@ -362,5 +407,8 @@ test("U-23 the units of a private design are restricted unless their maker choos
   const it = new PassportFixture();
   const jobs = [it.running(), it.running(it.stock(), { passport: "open" })];
   it.plantVersion({ policy: "private" });
-  expect(jobs.flatMap((job) => it.produce(job, 1)).map((id) => it.unit(id).passport)).toEqual(["restricted", "open"]);
+  expect(jobs.flatMap((job) => it.produce(job, 1)).map((id) => it.unit(id).passport)).toEqual([
+    "restricted",
+    "open",
+  ]);
 });

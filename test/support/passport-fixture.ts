@@ -26,7 +26,8 @@ export class PassportFixture extends FabricationFixture {
   /** Reads the current state as a light client would that has not signed in. */
   readonly read = <K, V>(space: Keyspace<K, V>, key: K) => {
     const [{ visibility }, value] = [space, this.view.get(space, key)];
-    const audience = typeof visibility === "string" ? visibility : visibility.shared?.audience(this.view, { key, value });
+    const audience =
+      typeof visibility === "string" ? visibility : visibility.shared?.audience(this.view, { key, value });
     if (audience !== "public" && audience !== "label") throw new Error(`${space.name} is not public`);
     const { engine, now } = this.ledger;
     return Promise.resolve({ value, height: engine.height, time: now });

@@ -21,8 +21,8 @@ import {
   createMachine,
   transferLot,
 } from "@touchmark/tasks/production";
-import type { Actors } from "./actors.ts";
 import { setNamingConsent } from "@touchmark/tasks/units";
+import type { Actors } from "./actors.ts";
 
 export const MATERIAL = "PLA";
 const YEAR = Duration.of(365n * DAY);

@@ -26,7 +26,10 @@ beforeAll(async () => {
   for (const name of ["mtconnect", "qif"])
     cpSync(join(ROOT, "examples/integrations", name), directory, { recursive: true });
   mia = await factory.devnet.actors.as("mia");
-  await touchmark("participant auditor grant ivo --records production --expires 14d --as mia", "participant auditor accept mia --as ivo");
+  await touchmark(
+    "participant auditor grant ivo --records production --expires 14d --as mia",
+    "participant auditor accept mia --as ivo",
+  );
 });
 
 afterAll(() => factory?.stop());

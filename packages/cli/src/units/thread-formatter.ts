@@ -90,7 +90,8 @@ export class ThreadFormatter {
   private async partsOf(id: Id<"unit">, details: ProvenThread["unit"], depth: number) {
     const { client } = this;
     const { parts } = await readUnitLinks(client, id, details);
-    const read = async (part: Id<"unit">) => await unlessRestricted(await client.require(namedUnits, part), client.get(unitDetails, part));
+    const read = async (part: Id<"unit">) =>
+      await unlessRestricted(await client.require(namedUnits, part), client.get(unitDetails, part));
     const readable: typeof parts = [];
     for (const part of depth < DEPTH_MAX ? parts : []) if (await read(part.unit)) readable.push(part);
     return readable;

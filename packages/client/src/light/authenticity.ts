@@ -292,7 +292,9 @@ class AuthenticityCheck {
       ...(this.isComplete ? [] : [ENDED_EARLY]),
       ...(this.challenge === undefined ? [presence] : []),
       ...(isTap(this.challenge) ? ["When the tag was tapped: someone may have saved the link earlier"] : []),
-      ...(this.backlogSince === undefined ? [] : ["Recalls that are still spreading and have not reached this unit"]),
+      ...(this.backlogSince === undefined
+        ? []
+        : ["Recalls that are still spreading and have not reached this unit"]),
       ...(this.hasUnsealedParts ? ["Identity of the parts without a seal"] : []),
       ...(sealsWithoutCounter > 0
         ? [`Cloning and tampering of seals without a counter: ${sealsWithoutCounter}`]
@@ -308,7 +310,8 @@ class AuthenticityCheck {
     this.checkFlag(unit, name);
     // Small parts rarely have seals of their own. The seals of the assembly vouch for them.
     this.hasUnsealedParts = unit.partProblems.includes("NO_SEAL");
-    for (const code of unit.partProblems) if (code !== "NO_SEAL") this.add(code, name, "In an installed part");
+    for (const code of unit.partProblems)
+      if (code !== "NO_SEAL") this.add(code, name, "In an installed part");
     if (unit.isTest) this.add("TEST_UNIT", name);
     if (compromisedSeal !== undefined) {
       const code = compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED";

@@ -1,6 +1,6 @@
 /** The proven data behind a passport. It comes from a node, or from a proof file (passport-proof.ts). */
 import { bytesToHex, type Id } from "@touchmark/core";
-import { type Attachment, type Keyspace, type LedgerHeader, unitDetails, storeKey } from "@touchmark/state";
+import { type Attachment, type Keyspace, type LedgerHeader, storeKey, unitDetails } from "@touchmark/state";
 import { ApiError } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import type { LightApi } from "../http/light-api.ts";

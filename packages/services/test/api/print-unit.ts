@@ -36,7 +36,11 @@ interface Ledger {
 }
 
 /** Ada registers a design. Ben prints one unit for stock and adds `notes` notes to it. */
-export async function printUnit({ loop, chain }: Ledger, notes: number, passport?: "restricted"): Promise<Id<"unit">> {
+export async function printUnit(
+  { loop, chain }: Ledger,
+  notes: number,
+  passport?: "restricted",
+): Promise<Id<"unit">> {
   const { builder } = loop;
   const send = async (sender: string, ...ops: readonly Op[]) => {
     const height = await loop.commit([builder.transaction(sender, ops, builder.nextTime)]);

@@ -8,9 +8,9 @@ import {
   storeKey,
   unitDetails,
   unitEvents,
+  units,
   unitUsage,
   unitWarranties,
-  units,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { call, problem, startNode } from "./node.ts";
@@ -72,5 +72,7 @@ test("U-23 in members mode, a label opens neither the digital thread nor the det
   await expect(api.thread(unit)).rejects.toMatchObject(denied);
   for (const space of [unitDetails, unitUsage, unitWarranties])
     await expect(api.proof(storeKey(space, unit))).rejects.toMatchObject(denied);
-  expect(await problem(call(node.url, `/v1/units/${idToText("unit", unit)}/maintenance`))).toBe("401 SIGN_IN_REQUIRED");
+  expect(await problem(call(node.url, `/v1/units/${idToText("unit", unit)}/maintenance`))).toBe(
+    "401 SIGN_IN_REQUIRED",
+  );
 });

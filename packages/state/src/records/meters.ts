@@ -147,12 +147,15 @@ export type UnitUsage = ValueOf<typeof usage>;
 export const unitUsage = keyspace("unitUsage", 201, unitId, usage, {
   ...passportReaders,
   who: `${passportReaders.who}, and the certifier of its device`,
-  includes: (member, { key, value }) => isAmong(member, [value?.device?.certifier]) || isUnitParty(member, key),
+  includes: (member, { key, value }) =>
+    isAmong(member, [value?.device?.certifier]) || isUnitParty(member, key),
 });
 
 const publishedCounters = tuple({
   meters: list(meterUsage, 0, METERS.length),
-  device: optional(tuple({ at: Nanos.schema, meters: list(tuple({ meter: meterSchema }), 1, METERS.length) })),
+  device: optional(
+    tuple({ at: Nanos.schema, meters: list(tuple({ meter: meterSchema }), 1, METERS.length) }),
+  ),
   installedAt: optional(Nanos.schema),
   counterHandle: optional(digestSchema),
 });
@@ -211,7 +214,10 @@ export const services = entity(serviceSpace, {
 /** A unit's usage record, followed by those of its ancestors from the nearest to the top-level assembly. */
 export type UsageChain = readonly [UnitUsage, ...Counters[]];
 
-export function usageChainOf(state: Pick<StateView, "get">, id: Id<"unit">): readonly [UnitUsage, ...UnitUsage[]] {
+export function usageChainOf(
+  state: Pick<StateView, "get">,
+  id: Id<"unit">,
+): readonly [UnitUsage, ...UnitUsage[]] {
   const { parent } = must(state.get(units, id), "the unit of a usage record");
   const own = state.get(unitUsage, id) ?? NO_UNIT_USAGE;
   return parent === undefined ? [own] : [own, ...usageChainOf(state, parent)];

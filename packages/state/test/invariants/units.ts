@@ -3,10 +3,10 @@ import { bytesToHex } from "@touchmark/core";
 import { isSameId } from "../../src/engine/checks.ts";
 import { isOrderOpen } from "../../src/modules/orders/hooks.ts";
 import { isEndOfLife } from "../../src/modules/unit-lifecycle/transitions.ts";
+import { sealSlots, seals } from "../../src/records/seals.ts";
 import { ASSEMBLY_DEPTH_MAX, type Unit, unitSerials, units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
-import { sealSlots, seals } from "../../src/records/seals.ts";
 
 export function unitViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);
@@ -50,9 +50,14 @@ function* assemblyFaults(view: StateView, id: Uint8Array, unit: Unit): Iterable<
   for (const { unit: part, problems } of children) {
     const { flag, partProblems = [] } = view.get(units, part) ?? {};
     const statuses = (view.get(sealSlots, part) ?? []).map((it) => view.get(seals, it.seal)?.status);
-    const own = { FLAGGED_STOLEN: flag === "stolen", SEAL_SUSPECT: statuses.includes("SUSPECT"), SEAL_SUSPENDED: statuses.includes("SUSPENDED") };
+    const own = {
+      FLAGGED_STOLEN: flag === "stolen",
+      SEAL_SUSPECT: statuses.includes("SUSPECT"),
+      SEAL_SUSPENDED: statuses.includes("SUSPENDED"),
+    };
     for (const code of ["FLAGGED_STOLEN", "SEAL_SUSPECT", "SEAL_SUSPENDED"] as const)
-      if (problems.includes(code) !== (own[code] || partProblems.includes(code))) yield `U-24: ${code} of a part is out of date`;
+      if (problems.includes(code) !== (own[code] || partProblems.includes(code)))
+        yield `U-24: ${code} of a part is out of date`;
   }
   const expectedHeight = Math.max(0, ...parts.map((it) => (it?.height ?? 0) + 1));
   if (height !== expectedHeight || height > ASSEMBLY_DEPTH_MAX)

@@ -146,7 +146,12 @@ const ASSEMBLIES = casesOf(setUp, {
     },
     SLOT_TAKEN: (it) => it.trySend("Mia", install(it, it.liveUnit(), installed(it)[1])),
     LIST_FULL: (it) => {
-      const children = Array.from({ length: 64 }, (_, i) => ({ unit: NO_UNIT, slot: `slot ${i}`, isShown: true, problems: [] }));
+      const children = Array.from({ length: 64 }, (_, i) => ({
+        unit: NO_UNIT,
+        slot: `slot ${i}`,
+        isShown: true,
+        problems: [],
+      }));
       it.trySend("Mia", install(it, it.liveUnit(), plant(it, it.liveUnit(), { children })));
     },
     ASSEMBLY_TOO_DEEP: (it) => it.trySend("Mia", install(it, plant(it, it.liveUnit(), { height: 8 }))),

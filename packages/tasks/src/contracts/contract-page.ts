@@ -22,13 +22,13 @@ import {
   unreadReserve,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
+import { namedUnits } from "../records/production-names.ts";
 import { readUnitUsage } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
 import type { ListedDocument } from "../trade/listed-documents.ts";
-import { namedUnits } from "../records/production-names.ts";
 
 /** Each statement needs a proof. */
 export const STATEMENTS_PAGE = 24;
@@ -76,8 +76,12 @@ export async function unitWarnings(client: TaskClient, id: Id<"unit">): Promise<
     return `${subject} is recalled: ${it.record.reason}`;
   });
   return [
-    ...(usage ? [] : [`The passport of ${unit.serial} is restricted. Ask its owner whether it is serviceable.`]),
-    ...(usage?.faults ?? []).map((it) => `${unit.serial} is not serviceable: ${FAULT_TEXT[it].toLowerCase()}.`),
+    ...(usage
+      ? []
+      : [`The passport of ${unit.serial} is restricted. Ask its owner whether it is serviceable.`]),
+    ...(usage?.faults ?? []).map(
+      (it) => `${unit.serial} is not serviceable: ${FAULT_TEXT[it].toLowerCase()}.`,
+    ),
     ...recalled,
     ...(reasons.some((it) => it.code === "NOT_PROVEN")
       ? [`The node did not prove whether ${unit.serial} is recalled. Check it with another node.`]

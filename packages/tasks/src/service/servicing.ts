@@ -2,14 +2,15 @@
 
 import { InputError, ignoreDenial, op } from "@touchmark/client";
 import { parseTolerances } from "@touchmark/client/files";
+import { NodePassportSource, threadEvents } from "@touchmark/client/light";
 import { durationInWords, formatMeasurement } from "@touchmark/client/text";
 import { durationFromText, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Certificate,
   certificates,
   designs,
-  METERS,
   METER_TOTAL_MAX,
+  METERS,
   machines,
   type PlannedMeter,
   SERVICE_WORK,
@@ -40,7 +41,6 @@ import {
   type SignedReading,
   signReadingNow,
 } from "./meters.ts";
-import { NodePassportSource, threadEvents } from "@touchmark/client/light";
 
 /** Parses `temperature=2C..8C`. */
 function parseCondition(text: string): ServicePlan["conditions"][number] {

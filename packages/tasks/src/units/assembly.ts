@@ -9,8 +9,8 @@ import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-re
 import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest, task } from "../runtime/task.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 const liveAndOwned = wherePrivate((it, { isMe }) => it.status === "LIVE" && isMe(it.owner));
 

@@ -17,7 +17,11 @@ export function Certificates({ product: { certificates, isRestricted } }: { read
   return (
     <Card title="Certificates">
       {certificates.length === 0 && (
-        <p class="muted small">{isRestricted ? "This unit has no certificate." : "Neither this unit nor its material has a certificate."}</p>
+        <p class="muted small">
+          {isRestricted
+            ? "This unit has no certificate."
+            : "Neither this unit nor its material has a certificate."}
+        </p>
       )}
       {certificates.map((it) => (
         <Certificate {...it} />

@@ -187,7 +187,8 @@ export function Result(props: ResultProps) {
       )}
       {authenticity.backlogSince !== undefined && (
         <Note icon={History} title="Recalls are still spreading">
-          The network has been passing on recalls since <Time value={authenticity.backlogSince} />. They may concern other products only. Check again later.
+          The network has been passing on recalls since <Time value={authenticity.backlogSince} />. They may
+          concern other products only. Check again later.
         </Note>
       )}
       {props.children}

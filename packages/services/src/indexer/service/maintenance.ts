@@ -44,7 +44,11 @@ interface Examination {
 type PartFilter = (part: Unit["children"][number]) => boolean;
 
 /** The units that are in service, followed by their parts, level by level. */
-function examine(state: StateView, roots: readonly Id<"unit">[], includes: PartFilter = () => true): Examination {
+function examine(
+  state: StateView,
+  roots: readonly Id<"unit">[],
+  includes: PartFilter = () => true,
+): Examination {
   const ids = [...roots];
   const found: ExaminedUnit[] = [];
   const budget = new ReadBudget(REPORT_BYTES);
@@ -166,7 +170,12 @@ function forecastOf({ total, dueAt }: Limit, rate: Rate | undefined): Nanos | un
   return ms > FORECAST_MS_MAX ? undefined : Nanos.of(BigInt(rate.at + Math.round(ms)) * MILLISECOND);
 }
 
-export function findUnitMaintenance(sql: Sql, state: StateView, unit: Id<"unit">, includes?: PartFilter): Promise<Maintenance> {
+export function findUnitMaintenance(
+  sql: Sql,
+  state: StateView,
+  unit: Id<"unit">,
+  includes?: PartFilter,
+): Promise<Maintenance> {
   return maintenanceOf(sql, state, examine(state, [unit], includes));
 }
 

@@ -8,7 +8,9 @@ import { type Unit, units } from "../../records/units.ts";
 /** Whether each line has its number of parts that have not failed their inspection. */
 function coversBill(lines: BillLines, parts: readonly Pick<Unit, "version" | "quality">[]): boolean {
   const good = parts.filter((it) => it.quality !== "FAIL");
-  return lines.every(({ version, qty }) => good.filter((it) => equalBytes(it.version, version)).length === qty);
+  return lines.every(
+    ({ version, qty }) => good.filter((it) => equalBytes(it.version, version)).length === qty,
+  );
 }
 
 /** A unit whose version has no bill is always complete. */

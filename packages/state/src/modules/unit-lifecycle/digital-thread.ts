@@ -26,7 +26,9 @@ export function emitUnitEvent<const F extends Fields>(
   // Every change of a seal's status is followed by its event.
   if (unit.parent !== undefined && event.name.startsWith("seal.")) reportProblems(ctx, fields.unit);
   if (unit.passport === "restricted" && [...CHALLENGE_EVENTS, "seal.activated"].includes(event.name))
-    changeUnit(ctx, fields.unit, { lastChallenge: { height, time, handle: challengeHandle(ctx.chain, cause) } });
+    changeUnit(ctx, fields.unit, {
+      lastChallenge: { height, time, handle: challengeHandle(ctx.chain, cause) },
+    });
 }
 
 /** U-24: updates the part's entry in its assembly. `changeUnit` continues with the next assembly above. */
@@ -37,7 +39,9 @@ function reportProblems(ctx: Context, id: Id<"unit">): void {
   const { children } = ctx.require(units, part.parent);
   const stale = children.find((it) => it.slot === part.slot && it.problems.join() !== problems.join());
   if (stale !== undefined)
-    changeUnit(ctx, part.parent, { children: children.map((it) => (it === stale ? { ...it, problems } : it)) });
+    changeUnit(ctx, part.parent, {
+      children: children.map((it) => (it === stale ? { ...it, problems } : it)),
+    });
 }
 
 /** BM-2: a passport shows the result, because its reader can see neither the bill nor every part. */
@@ -54,7 +58,9 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   const before = ctx.require(units, id);
   const after = { ...before, ...change };
   if ("children" in change)
-    after.partProblems = PART_PROBLEMS.filter((it) => after.children.some(({ problems }) => problems.includes(it)));
+    after.partProblems = PART_PROBLEMS.filter((it) =>
+      after.children.some(({ problems }) => problems.includes(it)),
+    );
   ctx.put(units, id, after);
   updateDependents(ctx, before, after);
   const hasOtherParts = after.children.length !== before.children.length;

@@ -68,7 +68,12 @@ export const coreReturned = event(
   depositReaders,
 );
 
-export const warrantyStarted = passportEvent("warranty.started", 1450, { unit: unitId, ...warrantyFields }, named("warrantor"));
+export const warrantyStarted = passportEvent(
+  "warranty.started",
+  1450,
+  { unit: unitId, ...warrantyFields },
+  named("warrantor"),
+);
 
 const claim = { unit: unitId, claim: warrantyClaimId, claimant: acct, warrantor: acct } as const;
 const claimReaders = readersOf(warrantyClaims, "claim");

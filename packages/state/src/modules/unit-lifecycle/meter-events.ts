@@ -14,11 +14,11 @@ export const meterBound = passportEvent(
   named("certifier"),
 );
 /** `at` is the device time. `totals` are the unit's totals, which differ from the values that the device shows. */
-export const meterRead = passportEvent(
-  "meter.read",
-  1202,
-  { unit: unitId, at: Nanos.schema, totals: meterTotals },
-);
+export const meterRead = passportEvent("meter.read", 1202, {
+  unit: unitId,
+  at: Nanos.schema,
+  totals: meterTotals,
+});
 export const meterCertified = passportEvent(
   "meter.certified",
   1203,
@@ -44,11 +44,10 @@ export const damageReported = event(
   { unit: unitId, by: acct, reason: inspectionReason, evidence: digestSchema },
   either(named("by"), readersOf(units, "unit")),
 );
-export const inspectionRequired = passportEvent(
-  "service.inspectionRequired",
-  1213,
-  { unit: unitId, reason: inspectionReason },
-);
+export const inspectionRequired = passportEvent("service.inspectionRequired", 1213, {
+  unit: unitId,
+  reason: inspectionReason,
+});
 
 export const METER_THREAD_EVENTS = [
   ...[meterBound, meterRead, meterCertified],

@@ -35,7 +35,9 @@ export function challengeHandle(chain: ChainHasher, txid: Digest): Digest {
 /** U-25: whether the readers of the assembly's details may learn the part's id, and so its maker. */
 export function showsPart(ctx: Context, assembly: Unit, { passport, maker }: Unit): boolean {
   if (assembly.passport === "restricted") return true;
-  return passport === "open" && (equalBytes(maker, assembly.maker) || ctx.get(namingConsents, maker) === true);
+  return (
+    passport === "open" && (equalBytes(maker, assembly.maker) || ctx.get(namingConsents, maker) === true)
+  );
 }
 
 /** Updates the entries under the unit's handles. An entry that would tell its parts nothing is absent. */

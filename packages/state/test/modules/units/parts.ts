@@ -10,7 +10,12 @@ export function plantParts(fixture: FabricationFixture, ids: readonly Id<"unit">
   const part = fixture.unit(fixture.liveUnit());
   const writes = ids.flatMap((id, i) => {
     const children = Array.from({ length: partCount }, (_, j) => {
-      return { unit: toId("unit", digestOf(`part ${i} ${j}`).subarray(0, 20)), slot: `slot ${j}`, isShown: true, problems: [] };
+      return {
+        unit: toId("unit", digestOf(`part ${i} ${j}`).subarray(0, 20)),
+        slot: `slot ${j}`,
+        isShown: true,
+        problems: [],
+      };
     });
     const noHolders = { owner: undefined, custodian: undefined };
     const parts = children.map(({ unit, slot }) => {

@@ -92,7 +92,8 @@ export function addLot(ctx: OracleContext, quantity: bigint, provenance: Provena
 }
 
 function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents"> {
-  const { producers, suppliers, unit, programme, certificates, findings, producedAt, bestBefore, digest } = lot;
+  const { producers, suppliers, unit, programme, certificates, findings, producedAt, bestBefore, digest } =
+    lot;
   return {
     producers,
     suppliers,
@@ -121,7 +122,15 @@ function register(ctx: OracleContext, op: OpOf<"lot.register">): Effect {
   return () => {
     useCapacity?.();
     const fields = { class: op.class, unit, programme, producedAt, bestBefore, digest: show(op.digest) };
-    const provenance = { ...fields, owner, producers: [owner], suppliers: ctx.model.namingConsents.get(owner) ? [owner] : [], parents: [], certificates: [], findings: [] };
+    const provenance = {
+      ...fields,
+      owner,
+      producers: [owner],
+      suppliers: ctx.model.namingConsents.get(owner) ? [owner] : [],
+      parents: [],
+      certificates: [],
+      findings: [],
+    };
     const lot = addLot(ctx, quantity, provenance);
     ctx.emit("lot.registered", { lot, owner, quantity, ...fields });
   };

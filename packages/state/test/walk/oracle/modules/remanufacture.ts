@@ -61,7 +61,13 @@ function recycle(ctx: OracleContext, op: OpOf<"unit.recycle">): Effect {
     for (const { class: name, in: unit, quantity } of op.yields) {
       const dates = { producedAt: now, bestBefore: undefined };
       const fields = { class: name, unit, programme: undefined, ...dates, digest: show(op.digest) };
-      const history = { producers: [owner], suppliers: ctx.model.namingConsents.get(owner) ? [owner] : [], parents: [], certificates: [], findings: [] };
+      const history = {
+        producers: [owner],
+        suppliers: ctx.model.namingConsents.get(owner) ? [owner] : [],
+        parents: [],
+        certificates: [],
+        findings: [],
+      };
       const lot = addLot(ctx, BigInt(quantity), {
         ...fields,
         ...history,
