@@ -289,16 +289,16 @@ async function observe(unit: Id<"unit">) {
 }
 
 test("N-161 a passport needs the same number of proofs for 1 and for 1,000 ancestor lots", async () => {
-  const split = (lot: Id<"lot">, count: number) => {
+  const split = (from: Id<"lot">, count: number) => {
     const receipt = fixture.mustSend("Mia", {
       kind: "lot.split",
-      lot,
+      lot: from,
       quantities: Array(count).fill(96 / count),
     });
     return receipt.events.flatMap((it) => (isEvent(it, "lot.split") ? [it.part] : []));
   };
-  const madeFrom = (lot: Id<"lot">) =>
-    must(fixture.produce(fixture.running(fixture.stock(), { lot }), 1)[0], "a unit");
+  const madeFrom = (from: Id<"lot">) =>
+    must(fixture.produce(fixture.running(fixture.stock(), { lot: from }), 1)[0], "a unit");
   const near = await observe(madeFrom(must(split(fixture.giveLot("Mia", 96), 1)[0], "a lot")));
   let lot = fixture.giveLot("Mia", 96);
   for (let ancestors = 0; ancestors < 1_000; ancestors += 17) {

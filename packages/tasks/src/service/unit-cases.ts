@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { type Digest, equalBytes, type Id, type IdKind, type Nanos } from "@touchmark/core";
-import { fileDigests, type ListedEntity } from "@touchmark/state";
+import { fileDigests, type ListedEntity, publicUnits } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { noteFields } from "../files/notes.ts";
 import { type Found, resolve } from "../records/names.ts";
@@ -27,10 +27,19 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
   fits: (record: V, id: Id<Kind>) => boolean | Promise<boolean> = () => true,
 ): Promise<Found<Kind, V>> {
   if (text.startsWith(`${entity.idKind}1`)) return await resolve(client, entity, text);
-  const { id: unit, record } = await resolveUnit(client, text);
-  const related = await findMine(client, entity, (it) =>
-    unitsOf(it).some((own) => own && equalBytes(own, unit)),
-  );
+  const mine = await findMine(client, entity, () => true);
+  const casesOf = (unit: Id<"unit">) =>
+    mine.filter((it) => unitsOf(it.record).some((own) => own && equalBytes(own, unit)));
+  const related = new Set<Found<Kind, V>>();
+  try {
+    for (const it of casesOf((await resolveUnit(client, text)).id)) related.add(it);
+  } catch (error) {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+    // An arbiter or a former holder cannot look the unit up, but its cases have the unit's id.
+    for (const it of mine)
+      for (const unit of unitsOf(it.record))
+        if (unit && (await client.get(publicUnits, unit))?.serial === text) related.add(it);
+  }
   const all: Found<Kind, V>[] = [];
   for (const it of related) if (await fits(it.record, it.id)) all.push(it);
   const open = all.filter((it) => it.record.until !== undefined);
@@ -39,7 +48,7 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
   const found = onlyChoice(open.length > 0 ? open : all, { plural, by: "its id" }, describe);
   if (found !== undefined) return found;
   throw new InputError(
-    `you have no ${plural} for ${record.serial}`,
+    `you have no ${plural} for ${text}`,
     "Check the serial number, or give an id.",
     "NOT_FOUND",
   );
