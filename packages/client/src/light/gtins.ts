@@ -106,7 +106,7 @@ async function readGtinProduct(
     brands.map(async (brand) => (await get(gtinProducts, { brand, gtin })) ?? []),
   );
   const versions = [...new Map(lists.flat().map((it) => [bytesToKey(it), it])).values()];
-  const recalls = [];
+  const recalls: GtinProduct["recalls"][number][] = [];
   for (const id of versions)
     for await (const { record } of openRecallsOn(get, { kind: "product", id }))
       recalls.push({ issuer: await provenName(chain, get, record.issuer), reason: record.reason });

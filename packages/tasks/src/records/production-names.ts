@@ -66,15 +66,14 @@ function needsFullId(noun: string) {
 async function replaceDigitalLink(client: TaskClient, text: string): Promise<string> {
   const link = /^https?:\/\//.test(text) && digitalLinkIn(text);
   if (!link) return text;
-  try {
-    return idToText("unit", await followDigitalLink(client.light.chain, client, link));
-  } catch (error) {
+  const unit = await followDigitalLink(client.light.chain, client, link).catch((error: unknown) => {
     if (!(error instanceof UnitNotLinked)) throw error;
     const notices = error.product?.recalls.map(
       (it) => `${it.issuer} has recalled some units of this design (${it.reason}).`,
     );
     throw new InputError(error.message, [error.advice, ...(notices ?? [])].join(" "), error.code);
-  }
+  });
+  return idToText("unit", unit);
 }
 
 /** Finds a unit by id, id prefix, serial number or GTIN. In members mode, only a party can do without the full id. */
