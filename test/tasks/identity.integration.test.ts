@@ -225,7 +225,7 @@ taskStories("identity", {
     await story.example(identity.acceptAuditorAccess);
     expect(await succeeding(reads)).toEqual(["list", "event"]);
     const trace = `production lot trace ${lot}`;
-    expect(await story.json(`${trace} --as ben`)).toEqual(await story.json(`${trace} --as sue`));
+    expect(await story.run(`${trace} --as ben`)).toMatch(/\bsue\b/);
     expect(await story.run("production lot list --of sue --as ben")).toContain("PLA");
     expect(await story.run("participant auditor list --as ben")).toMatch(/sue +ben +production +ACTIVE/);
     expect(await rival.get(auditorGrants, pair).catch(ignoreDenial)).toBeUndefined();

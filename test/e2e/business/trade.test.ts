@@ -60,8 +60,8 @@ test("an order whose output was lost is not placed again", async () => {
 
 test("a firm offer with a carrier and seals pays each party what the summary showed", async () => {
   const terms = "--terms sealed --carrier carl --payments '3 to ben on delivery'";
-  await devnet.run(`trade offer create Gear --price 10 --qty 2 --firm ${terms} --as mia`);
   const before = await Promise.all(["mia", "ada", "ben"].map(free));
+  await devnet.run(`trade offer create Gear --price 10 --qty 2 --firm ${terms} --as mia`);
   const summary = await devnet.run("order create Gear --maker mia --qty 2 --as cy");
   expect(summary).toMatch(
     /mia \(maker\) +17.70.*ada \(royalty\) +2.00.*ben \(on delivery\) +3.00.*ACCEPTED/s,

@@ -30,4 +30,4 @@ when  | who                     | action                                        
 last  | clock                   | waits                                                                         | runs unit.offerExpires unit=b1; unit.offerLapsed unit=b1
 +1 ns | Mia                     | unit.accept unit=b1 what=ownership                                            | NOT_YOURS
       | expect                  | unit b1 owner=Cy custodian=Max                                                |
-+1 s  | Mia                     | passport.consent isGiven=true                                                 | ok; passport.consentChanged by=Mia
++1 s  | Mia                     | passport.consent isGiven=yes                                                 | ok; passport.consentChanged by=Mia
