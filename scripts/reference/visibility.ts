@@ -1,6 +1,7 @@
 /** Generates docs/reference/visibility.md from the declarations of the routes, keyspaces and events. */
 
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { RouteVisibility } from "@touchmark/api";
 import { must } from "@touchmark/core";
 import { ROUTES } from "@touchmark/services";
@@ -78,7 +79,7 @@ function auditAreas(): string {
 
 /** No declaration states what a reader can infer, so this section comes from the specification. */
 function exceptions(): string {
-  const spec = readFileSync(new URL("../../docs/spec/visibility.md", import.meta.url), "utf8");
+  const spec = readFileSync(join(import.meta.dirname, "../../docs/spec/visibility.md"), "utf8");
   return must(
     spec.split(/^## /m).find((it) => it.startsWith("What stays visible")),
     "the exceptions",
