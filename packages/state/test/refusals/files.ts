@@ -173,6 +173,7 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
     NOT_YOURS: (it) => it.release(it.makeDirect().request(), "Mia"),
     WRONG_STATUS: (it) => it.release(it.request()),
     NOT_ENTITLED: (it) => {
+      it.ledger.send("Ada", { kind: "file.setFee", file: it.file, fee: undefined });
       const request = it.makeDirect().request();
       it.restrictedRequest();
       it.release(request);

@@ -237,7 +237,7 @@ export const release = operation({
   fields: { request: fileRequestId, encrypted: releasedKey },
   who: "The file's owner",
   description:
-    "Answer a request for a file without custodians, within the `challengeTerm` parameter. `encrypted` is the file's key, encrypted to the request's recipient. The requester must still be entitled. The challenge period of a first request starts now.",
+    "Answer a request for a file without custodians, within the `challengeTerm` parameter. `encrypted` is the file's key, encrypted to the request's recipient. A requester that has paid no fee must still be entitled. The challenge period of a first request starts now.",
   codes: ["NOT_ENTITLED"],
   events: [keyReleased],
   objects: (fields) => [fields.request],
@@ -246,7 +246,9 @@ export const release = operation({
     const { file, requester, reason } = waiting;
     const record = { ...waiting, released: { digest: requireOwnFile(ctx, file).digest, encrypted } };
     leaveStatus(ctx, id, waiting, "WAITING");
-    check(awaitsRelease(ctx, waiting, ctx.now), "NOT_ENTITLED", { reason: reason.kind });
+    // A refused release can still disclose the key, so a requester must not get its fee back by causing a refusal.
+    if (waiting.hold === undefined)
+      check(awaitsRelease(ctx, waiting, ctx.now), "NOT_ENTITLED", { reason: reason.kind });
     if (isFirstRequest(ctx, id, record)) {
       const statusAt = fromNow(ctx, "challengeTerm");
       ctx.put(fileRequests, id, { ...record, statusAt, status: "PENDING" });

@@ -47,6 +47,7 @@ import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { certificateStatus } from "../certification/standing.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
+import { awaitsRelease } from "../files/entitlement.ts";
 import { requireUndismissedArbiter } from "../identity/arbiters.ts";
 import { isIndependent } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
@@ -391,6 +392,9 @@ export function releasesMaker(state: StateView, order: Order, request: FileReque
   const file = must(state.get(files, request.file), "the file of a request");
   // F-14: a maker could otherwise leave any order for its own design by not answering itself.
   if (challenge === undefined && !isIndependent(state, fileOwner(state, file), maker, statusAt)) return false;
+  // Nor may it end its own licence, which removes the request from the owner's inbox.
+  if (challenge === undefined && !awaitsRelease(state, { ...request, status: "WAITING" }, statusAt))
+    return false;
   const subject = file.attachedTo?.id;
   const isRelevant = equalBytes(requester, maker) && (isSameId(subject, version) || isSameId(subject, kit));
   return isRelevant && status === "REFUNDED" && statusAt > commitTime(order);

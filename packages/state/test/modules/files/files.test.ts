@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { initialStateOf } from "../../../src/engine/genesis.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
 import { registry } from "../../../src/modules/all.ts";
+import { releasesMaker } from "../../../src/modules/orders/settlement.ts";
 import { designOffers } from "../../../src/records/designs.ts";
 import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
 import {
@@ -260,4 +261,27 @@ test("F-14 the challenge period starts at the release, which cannot be changed, 
   ledger.wait(2n * DAY);
   expect(states()).toEqual(["CONFIRMED", "RELEASED", "EXPIRED"]);
   expect(requests.map((it) => ledger.view.get(fileRequests, it)?.fee)).toEqual([FEE, undefined, undefined]);
+});
+
+test("F-14 attack: a licensee that ends its licence just before the release still pays the fee", () => {
+  const fixture = new FileFixture().makeDirect();
+  const { ledger, licence } = fixture;
+  const request = fixture.request();
+  ledger.send("Mia", { kind: "licence.revoke", licence });
+  fixture.release(request);
+  ledger.wait(4n * DAY);
+  expect(ledger.view.get(fileRequests, request)?.status).toBe("CONFIRMED");
+});
+
+test("F-14 attack: a maker cannot leave an order with a request that it hid from the owner by ending its licence", () => {
+  for (const isEnded of [false, true]) {
+    const fixture = new FileFixture().makeDirect();
+    const { ledger, licence, subject } = fixture;
+    const [order, request] = [fixture.order("Mia", subject.id), fixture.request()];
+    if (isEnded) ledger.send("Mia", { kind: "licence.revoke", licence });
+    ledger.wait(4n * DAY);
+    const accepted = must(ledger.view.get(orders, order), "an order");
+    const refunded = must(ledger.view.get(fileRequests, request), "a request");
+    expect(releasesMaker(ledger.view, accepted, refunded)).toBe(!isEnded);
+  }
 });
