@@ -67,5 +67,8 @@ export const addBalanceCommand = command("pay balance [account]", {
     ...(session.isCsv || items.some((it) => it.balance.frozen) ? ["frozen"] : []),
   ];
   session.out.list(columns, owned, "No balances.", { csvColumns: ["account"] });
-  printVerification(session, light, height);
+  // T-19: the count of balances is blinded, so a node could hide it together with all of them.
+  if (light !== undefined && items.length === 0)
+    session.out.unproven("An empty list of balances has no proof.");
+  else printVerification(session, light, height);
 });

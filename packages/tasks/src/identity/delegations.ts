@@ -1,8 +1,8 @@
 /** Letting another participant act within a scope (I-9). */
 
-import { InputError, op } from "@touchmark/client";
-import { type Id, idToText } from "@touchmark/core";
-import { delegations } from "@touchmark/state";
+import { ClientError, InputError, op } from "@touchmark/client";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Delegation, delegations, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { shareOrderKeys } from "../messages/staff.ts";
 import { participantName } from "../records/names.ts";
@@ -70,6 +70,21 @@ export const acceptDelegation = task({
   }),
 });
 
+/** T-19: a node must not hide a delegate that can spend, so the delegator's public record confirms an absence. */
+export async function provenDelegation(
+  client: Pick<TaskClient, "get">,
+  pair: { readonly from: Id<"acct">; readonly to: Id<"acct"> },
+): Promise<Delegation | undefined> {
+  const isListed = async () =>
+    (await client.get(participants, pair.from))?.delegates.some((it) => equalBytes(it, pair.to));
+  if (!(await isListed())) return undefined;
+  const record = await client.get(delegations, pair);
+  // The delegation may have ended between the reads.
+  if (record === undefined && (await isListed()))
+    throw new ClientError("UNPROVEN", delegations.name, "a listed delegation is missing");
+  return record;
+}
+
 /** The delegations between the caller and another participant, in both directions. */
 export async function delegationsWith(client: TaskClient, other: Id<"acct">) {
   const me = await client.me();
@@ -77,18 +92,14 @@ export async function delegationsWith(client: TaskClient, other: Id<"acct">) {
     { from: me, to: other },
     { from: other, to: me },
   ];
-  const records = await Promise.all(pairs.map((it) => client.get(delegations, it)));
+  const records = await Promise.all(pairs.map((it) => provenDelegation(client, it)));
   const found = pairs.flatMap((pair, at) => {
     const record = records[at];
     return record === undefined ? [] : [{ ...pair, record }];
   });
   if (found.length > 0) return found;
   const message = `there is no delegation between you and ${await participantName(client, other)}`;
-  throw new InputError(
-    message,
-    "It may have expired or been revoked. A node cannot prove this, so ask another node if you expected one.",
-    "NOT_FOUND",
-  );
+  throw new InputError(message, "It may have expired or been revoked.", "NOT_FOUND");
 }
 
 export const revokeDelegations = task({

@@ -5,7 +5,6 @@ import { durationInWords } from "@touchmark/client/text";
 import { DAY, HOUR, type Id, idToText } from "@touchmark/core";
 import {
   type Delegation,
-  delegations,
   employers,
   participants,
   STAFF_ROLES,
@@ -17,6 +16,7 @@ import { shareOrderKeys } from "../messages/staff.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { provenDelegation } from "./delegations.ts";
 
 export const STAFF_ROLE_TEXTS: Readonly<Record<StaffRole, string>> = {
   buyer: "Orders products, asks for quotes and confirms deliveries",
@@ -40,7 +40,7 @@ export async function staffMember(
   company: Id<"acct">,
   member: Id<"acct">,
 ): Promise<StaffMember | undefined> {
-  const record = await client.get(delegations, { from: company, to: member });
+  const record = await provenDelegation(client, { from: company, to: member });
   if (record?.staff === undefined || client.now() > record.until) return undefined;
   const { id, accepted, until, staff } = record;
   return { id, accepted, until, staff, company, member };
