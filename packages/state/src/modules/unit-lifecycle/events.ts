@@ -36,7 +36,7 @@ import {
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { LATER_LIFE_EVENTS } from "./later-life-events.ts";
 import { METER_THREAD_EVENTS } from "./meter-events.ts";
-import { passportEvent, unitParties } from "./passport-event.ts";
+import { passportEvent } from "./passport-event.ts";
 import { RECALL_THREAD_EVENTS } from "./recall-events.ts";
 
 const seal = { seal: sealId } as const;
@@ -170,14 +170,14 @@ export const paid = event("unit.paid", 805, { unit: unitId, owner: acct }, named
 export const installed = event(
   "unit.installed",
   806,
-  { unit: unitId, into: unitId, slot: slotName },
-  unitParties("into"),
+  { unit: unitId, into: unitId, slot: slotName, owner: acct },
+  either(named("owner"), readersOf(units, "into")),
 );
 export const partInstalled = event(
   "unit.partInstalled",
   807,
-  { unit: unitId, part: unitId, slot: slotName },
-  unitParties("unit"),
+  { unit: unitId, part: unitId, slot: slotName, owner: acct },
+  either(named("owner"), readersOf(units, "unit")),
 );
 /** Emitted for the part. The assembly gets `unit.partRemoved`. */
 export const removed = event(
@@ -189,8 +189,8 @@ export const removed = event(
 export const partRemoved = event(
   "unit.partRemoved",
   809,
-  { unit: unitId, part: unitId, slot: slotName },
-  unitParties("unit"),
+  { unit: unitId, part: unitId, slot: slotName, owner: acct },
+  either(named("owner"), readersOf(units, "unit")),
 );
 /** How a unit was disposed of. "core" is the trade term for a used part returned for remanufacturing. */
 const DISPOSALS = ["destroyed", "recycled", "core"] as const;

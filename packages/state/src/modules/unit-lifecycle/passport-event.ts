@@ -5,15 +5,10 @@ import { isUnitParty, type unitId } from "../../records/units.ts";
 import type { Parties } from "../../store/keyspace.ts";
 import { either } from "../../store/visibility.ts";
 
-/** The parties to the unit that a field of an event refers to. */
-export function unitParties<const Field extends string>(
-  field: Field,
-): Parties<Readonly<Record<Field, Id<"unit">>>> {
-  return {
-    who: `parties to the \`${field}\``,
-    includes: (member, fields) => isUnitParty(member, fields[field]),
-  };
-}
+const UNIT_PARTIES: Parties<{ readonly unit: Id<"unit"> }> = {
+  who: "parties to the `unit`",
+  includes: (member, { unit }) => isUnitParty(member, unit),
+};
 
 /**
  * Feeds and receipts show this event only to the unit's parties and to `others`. The digital thread of an open
@@ -25,6 +20,6 @@ export function passportEvent<const F extends Fields & { readonly unit: typeof u
   fields: F,
   others?: NoInfer<Parties<TupleOf<F>>>,
 ): EventDefinition<F, Name> {
-  const parties: Parties<unknown> = unitParties("unit");
+  const parties: Parties<unknown> = UNIT_PARTIES;
   return { ...event(name, number, fields, others ? either(parties, others) : parties), isOnPassport: true };
 }

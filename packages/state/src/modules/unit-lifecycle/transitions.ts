@@ -160,7 +160,7 @@ export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): voi
   const noAssembly = { parent: undefined, slot: undefined, flagHandle: undefined, counterHandle: undefined };
   changeUnit(ctx, id, { ...noAssembly, status: "LIVE", ...holders });
   emitUnitEvent(ctx, removed, { unit: id, from, slot, ...holders });
-  emitUnitEvent(ctx, partRemoved, { unit: from, part: id, slot });
+  emitUnitEvent(ctx, partRemoved, { unit: from, part: id, slot, owner: holders.owner });
 }
 
 export function releaseParts(ctx: Context, id: Id<"unit">): void {

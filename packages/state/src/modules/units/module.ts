@@ -325,8 +325,8 @@ export function installUnit(
     ...noHolders,
     ...handlesOf(ctx.chain, into),
   });
-  emitUnitEvent(ctx, installed, { unit: id, into, slot });
-  emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot });
+  emitUnitEvent(ctx, installed, { unit: id, into, slot, owner });
+  emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot, owner });
   markAssembly(ctx, into, id);
 }
 

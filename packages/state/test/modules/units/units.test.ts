@@ -1,9 +1,11 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { registry } from "../../../src/modules/all.ts";
 import { unitCertificates } from "../../../src/records/certification.ts";
 import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
 import { usageOf } from "../../../src/records/identity.ts";
-import { MADE_CHILDREN_MAX } from "../../../src/records/units.ts";
+import { MADE_CHILDREN_MAX, unitDetails, units } from "../../../src/records/units.ts";
+import { allows } from "../../../src/store/visibility.ts";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -99,8 +101,8 @@ test("U-3 a part is transferred with its assembly and released when the assembly
 
 test("U-3 an assembly has at most eight levels of parts and no cycles", () => {
   const fixture = new FabricationFixture();
-  const units = fixture.made(10);
-  const at = (i: number) => must(units[i], "a unit");
+  const made = fixture.made(10);
+  const at = (i: number) => must(made[i], "a unit");
   for (let i = 1; i <= 8; i++) fixture.mustSend("Mia", installOp(at(i - 1), at(i)));
   expect(fixture.unit(at(8)).height).toBe(8);
   expect(fixture.trySend("Mia", installOp(at(8), at(9)))).toBe("ASSEMBLY_TOO_DEEP");
@@ -225,4 +227,29 @@ test("U-3 the maximum number of units, each with the maximum number of parts, ca
   const timers = must(fixture.ledger.blocks.at(-1), "a block").receipts;
   expect(timers.filter((it) => it.refusal !== undefined)).toEqual([]);
   expect(fixture.job(job).status).toBe("COMPLETED");
+});
+
+test("U-25 attack: the maker of a sold frame does not learn whose parts its customer installs", () => {
+  const fixture = new FabricationFixture();
+  const { ledger } = fixture;
+  const [frame, part] = pair(fixture);
+  for (const unit of [frame, part]) {
+    ledger.plant(units, unit, { ...fixture.unit(unit), passport: "restricted" });
+    fixture.mustSend("Mia", fixture.offerOp(unit));
+    fixture.mustSend("Cy", fixture.acceptOp(unit));
+  }
+  ledger.plant(units, part, { ...fixture.unit(part), maker: ledger.id("Max") });
+  const installed = fixture.mustSend("Cy", installOp(part, frame)).events;
+  expect.soft(ledger.view.get(unitDetails, frame)?.parts).toEqual([{ unit: undefined, slot: "left" }]);
+  const removed = fixture.mustSend("Cy", { kind: "unit.remove", unit: part }).events;
+  const readers = [...installed, ...removed].map((event) => {
+    const { visibility } = must(
+      registry.events.find((it) => it.name === event.kind),
+      "an event",
+    );
+    return ["Mia", "Max", "Cy"].filter((name) =>
+      allows(visibility, { id: ledger.id(name), state: ledger.view, now: ledger.now }, event),
+    );
+  });
+  expect(readers).toEqual([["Cy"], ["Cy"], ["Cy"], ["Cy"]]);
 });
