@@ -15,6 +15,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import {
+  allows,
   balances,
   gtinLots,
   gtinUnits,
@@ -28,15 +29,13 @@ import {
   seals,
   sealUids,
   storeKey,
+  TreeCommitment,
   toStateRoot,
   unitSerials,
   units,
   verifyProof,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { allEntries } from "../../packages/state/src/engine/all-entries.ts";
-import { TreeCommitment } from "../../packages/state/src/store/commitment.ts";
-import { allows } from "../../packages/state/src/store/visibility.ts";
 import { GTIN, GtinFixture } from "../../packages/state/test/modules/gtins/gtin-fixture.ts";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
@@ -103,7 +102,7 @@ function afterPurchase() {
   const { ledger } = fixture;
   fixture.mustSend("Cy", { kind: "order.confirm", order: fixture.delivered() });
   const tree = new TreeCommitment({ hasher, secret: SECRET });
-  tree.update([...allEntries(ledger.store)]);
+  tree.update(KEYSPACE_DEFINITIONS.flatMap((it) => [...ledger.store.entries(it.number)]));
   const pairKey = (buyer: string, space = reputationPairs) => {
     const other = must(ledger.view.get(participants, ledger.id(buyer)), buyer).legalDigest;
     return storeKey(space, { who: ledger.id("Mia"), side: "maker", other });

@@ -102,3 +102,9 @@ test("every payment and read of a load test succeeds on a node in members mode",
   expect(Object.keys(report.results)).toEqual(["ok"]);
   expect(Object.keys(report.latencies).sort()).toEqual(["pay", "read"]);
 });
+
+test("W-10 a raw operation prints the id that it created", async () => {
+  const { id } = await devnet.json("participant show ben --as ben");
+  const hold = `chain op pay hold --currency EUR --amount 1 --payee ${id} --releaser ${id} --until +1d --as cy`;
+  expect(await devnet.json(hold)).toMatchObject({ created: [expect.stringMatching(/^hold1/)] });
+});
