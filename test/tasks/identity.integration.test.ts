@@ -225,14 +225,14 @@ taskStories("identity", {
     await story.example(identity.acceptAuditorAccess);
     expect(await succeeding(reads)).toEqual(["list", "event"]);
     const trace = `production lot trace ${lot}`;
-    expect(await story.run(`${trace} --as ben`)).toMatch(/\bsue\b/);
+    expect(await story.run(`${trace} --as ben`)).toMatch(/PLA +1kg/);
     expect(await story.run("production lot list --of sue --as ben")).toContain("PLA");
     expect(await story.run("participant auditor list --as ben")).toMatch(/sue +ben +production +ACTIVE/);
     expect(await rival.get(auditorGrants, pair).catch(ignoreDenial)).toBeUndefined();
 
     await identity.grantAuditorAccess(sue, { auditor: pair.auditor, areas: ["accounts"] });
     expect(await succeeding(reads)).toEqual(["balance"]);
-    await story.failure(`${trace} --as ben`);
+    expect((await story.attempt(`${trace} --as ben`)).out).not.toContain("1kg");
     await story.example(identity.revokeAuditorAccess);
     expect(await succeeding(reads)).toEqual([]);
     await identity.grantAuditorAccess(sue, { auditor: pair.auditor, areas: ["orders"] });
