@@ -58,7 +58,7 @@ const PARTIES = {
   jobs: "mia",
   units: "cy",
   seals: "cy",
-  services: "mia",
+  services: "cy",
   contracts: "cy",
 };
 const PUBLIC_LISTS = [

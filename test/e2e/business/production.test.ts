@@ -91,7 +91,7 @@ test("a job whose result was never printed is not opened twice", async () => {
   expect(await run("production job finish Pin --as max")).toMatch(/PIN-1 .*PIN-2 /s);
 });
 
-test("a serial number that two makers use needs --maker", async () => {
+test("only a party finds a unit by its serial number", async () => {
   await run("production job start Pin --stock --as mia");
   await run("production job finish Pin --as mia");
   expect(await errorOf("unit verify PIN-1 --as cy")).toContain("NOT_FOUND");
