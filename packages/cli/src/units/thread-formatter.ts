@@ -130,8 +130,9 @@ export class ThreadFormatter {
   }
 
   /** The maker, machine, design and material. */
-  private async origin({ unit: { maker, version, job } }: ProvenThread): Promise<readonly Branch[]> {
-    const { value: jobRecord } = await this.light.read(publicJobs, job);
+  private async origin({ unit }: ProvenThread): Promise<readonly Branch[]> {
+    const { maker, version, job } = unit;
+    const jobRecord = (await unlessRestricted(unit, this.light.read(publicJobs, job)))?.value;
     const { value: design } = await this.light.read(designVersions, version);
     const machine = jobRecord?.machine && (await this.light.read(publicMachines, jobRecord.machine)).value;
     const authors: string[] = [];

@@ -43,9 +43,9 @@ interface ChainContext {
  */
 export function verifyThread(
   { chainId, hasher = portableHasher }: ChainContext,
-  expected: Thread,
+  expected: Thread & Partial<Pick<UnitDetails, "passport">>,
   entries: readonly ThreadEntry[],
-  needsFields: (kind: string) => boolean = isPassportEvent,
+  needsFields = (kind: string) => isPassportEvent(kind, expected.passport),
 ): ThreadMismatch | undefined {
   if (entries.length < expected.seq) return "INCOMPLETE";
   let thread = EMPTY_THREAD;

@@ -62,7 +62,7 @@ import { type LaterLife, readLaterLife } from "./later-life.ts";
 import { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
 import type { UnitRecall } from "./recalls.ts";
-import { readUnitLinks, shownParts } from "./unit-access.ts";
+import { readUnitLinks, shownParts, unlessRestricted } from "./unit-access.ts";
 import { EVENTS_WITH_TOTALS, type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
 
 export interface PassportParty {
@@ -163,7 +163,7 @@ export interface PassportUsage extends Usage {
 export interface Product {
   readonly id: Id<"unit">;
   readonly unit: PublicUnit;
-  /** U-23: the production, history, usage and parts are withheld, and `madeAt` is only the day. */
+  /** U-23: the production is withheld. For a non-party, so are the history, usage, parts and time of day. */
   readonly isRestricted: boolean;
   readonly gtin: UnitGtin | undefined;
   readonly madeAt: Nanos | undefined;
@@ -261,7 +261,7 @@ class ProductReader {
 
   async read({ id, asParty }: ProductRequest, recalled: readonly UnitRecall[]): Promise<Product> {
     const { unit, details, items, get } = this;
-    const job = details && (await this.require(publicJobs, details.job));
+    const job = details && (await unlessRestricted(unit, this.require(publicJobs, details.job)));
     const allParts = details?.parts ?? [];
     const links =
       details && asParty
@@ -321,7 +321,7 @@ class ProductReader {
     return {
       id,
       unit,
-      isRestricted: details === undefined,
+      isRestricted: job === undefined,
       ...origin,
       ...quality,
       parts,

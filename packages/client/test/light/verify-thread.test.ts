@@ -41,6 +41,15 @@ test("N-160 a node cannot withhold the fields of a public event", () => {
   expect(verifyThread(CHAIN, threadOf([inspection]), [inspection])).toBe("ALTERED");
 });
 
+test.each([
+  ["job.inspected", undefined],
+  ["service.recorded", undefined],
+  ["unit.flagged", "ALTERED"],
+])("N-160 withholding %s from a restricted passport gives %s", (kind, result) => {
+  const served = [{ ...first, kind, disclosed: undefined }];
+  expect(verifyThread(CHAIN, { ...threadOf(served), passport: "restricted" }, served)).toBe(result);
+});
+
 test("an event that the digital thread commits to under another kind is rejected", () => {
   const mislabelled = { ...first, kind: "job.inspected" };
   expect(verifyThread(CHAIN, threadOf([mislabelled]), [mislabelled])).toBe("ALTERED");

@@ -3,7 +3,15 @@
 import { NAMES_MAX, type NamesResponse } from "@touchmark/api";
 import { equalBytes, type Id, toId } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import { listAudienceOf, lots, programmes, routeOf, type StateView, unitDetails } from "@touchmark/state";
+import {
+  listAudienceOf,
+  lotProducers,
+  lots,
+  programmes,
+  routeOf,
+  type StateView,
+  unitDetails,
+} from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
@@ -73,7 +81,9 @@ function isResponsibleFor(state: StateView, participant: Id<"acct"> | undefined,
   const lot = state.get(lots, id);
   if (participant === undefined || lot === undefined || lot.parents.length > 0) return false;
   const certifier = lot.programme && state.get(programmes, lot.programme)?.certifier;
-  return [...lot.producers, certifier].some((it) => it !== undefined && equalBytes(it, participant));
+  return [...(state.get(lotProducers, id) ?? []), certifier].some(
+    (it) => it !== undefined && equalBytes(it, participant),
+  );
 }
 
 /** The newest version of each design, among the available versions if there are any. */

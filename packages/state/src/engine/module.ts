@@ -171,7 +171,7 @@ export interface EventDefinition<F extends Fields = Fields, Name extends string 
   readonly schema: Schema<Named>;
   readonly visibility: Visibility<TupleOf<F>>;
   /** N-160: every reader of a unit's digital thread gets this event's fields there. */
-  readonly isOnPassport?: true;
+  readonly onPassports?: "all" | "open";
 }
 
 export function event<const F extends Fields, Name extends string = string>(

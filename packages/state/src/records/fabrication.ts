@@ -3,6 +3,7 @@ import {
   Amount,
   boolean,
   digestSchema,
+  type Id,
   idSchema,
   integer,
   list,
@@ -14,9 +15,9 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, withProjection } from "../store/keyspace.ts";
+import { type Keyspace, keyspace, type StateView, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
-import { payoutTable, REQUIRED_STEPS_MAX, versionId } from "./designs.ts";
+import { isListedId, payoutTable, REQUIRED_STEPS_MAX, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -87,7 +88,23 @@ const publicJob = tuple({
   lots: list(lotId, 0, JOB_LOTS_MAX),
 });
 export type PublicJob = ValueOf<typeof publicJob>;
-export const publicJobs = keyspace("publicJobs", 124, jobId, publicJob, "label");
+export const publicJobs: Keyspace<Id<"job">, PublicJob> = keyspace("publicJobs", 124, jobId, publicJob, {
+  who: "The readers of the job",
+  includes: (member, { key }) => canRead(member, jobs, key),
+  shared: {
+    when: { label: "if its passports are open" },
+    // Whoever holds a restricted unit knows the id of its job.
+    audience(state, { key }) {
+      const it = state.get(jobs, key);
+      return it && passportOf(state, it) === "restricted" ? undefined : "label";
+    },
+  },
+});
+
+/** U-23: the kind of passport that the job's units get. */
+export function passportOf(state: StateView, { passport, version }: Job) {
+  return passport ?? (isListedId(state, version) ? "open" : "restricted");
+}
 
 function toPublicJob({ maker, type, version, kit, machine, lots }: Job): PublicJob {
   return { maker, isTest: type === "test", version, kit, machine, lots: lots.map((it) => it.lot) };

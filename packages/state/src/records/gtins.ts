@@ -5,7 +5,7 @@ import { canRead, isAmong, keyParties, recordParties } from "../store/visibility
 import { versionId } from "./designs.ts";
 import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
-import { lotId, lots } from "./materials.ts";
+import { lotId, lotProducers, lots } from "./materials.ts";
 import { isUnitParty, namingConsents, unitId } from "./units.ts";
 
 const GTIN_DIGITS = 14;
@@ -124,7 +124,7 @@ export type LotGtin = ValueOf<typeof lotGtin>;
 export const lotGtins = keyspace("lotGtins", 505, lotId, lotGtin, {
   who: "The brand, and the producers and readers of the lot",
   includes: (member, { key, value }) =>
-    isAmong(member, [value?.brand, ...(member.state.get(lots, key)?.producers ?? [])]) ||
+    isAmong(member, [value?.brand, ...(member.state.get(lotProducers, key) ?? [])]) ||
     canRead(member, lots, key),
   // U-25: a GTIN names its brand.
   shared: {

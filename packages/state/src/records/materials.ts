@@ -41,8 +41,6 @@ const recyclingFields = {
 
 const lot = tuple({
   owner: acct,
-  /** Sorted ids: the participant that registered or merged the lot, and the producers of any merged lots. */
-  producers: list(acct, 1, PRODUCERS_MAX),
   /** U-25: those who registered its material, if they had consented to be named. */
   suppliers: list(acct, 0, PRODUCERS_MAX),
   class: className,
@@ -109,9 +107,22 @@ export const lots = entity(
   },
 );
 
+/**
+ * Sorted ids: the participant that registered or merged the lot, and the producers of any merged lots. They are not
+ * in the lot's record, because its buyer must not learn the seller's suppliers.
+ */
+export const lotProducers = keyspace(
+  "lotProducers",
+  758,
+  lotId,
+  list(acct, 1, PRODUCERS_MAX),
+  "operator",
+  "blinded",
+);
+
 export const materialsManifest = {
   name: "materials",
-  keyspaces: [lots, publicLots],
+  keyspaces: [lots, publicLots, lotProducers],
   commands: { lot: "Track lots of material" },
   refusals: {
     QUANTITY_ZERO: [300, "Quantity is zero", "Use a positive quantity."],

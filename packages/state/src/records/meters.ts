@@ -25,7 +25,15 @@ import { versionId } from "./designs.ts";
 import { choice, countSchema, measureSchema } from "./fields.ts";
 import { acct, publicKey } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { isUnitParty, passportReaders, serviceAuthorisations, slotName, unitId, units } from "./units.ts";
+import {
+  isUnitParty,
+  passportReaders,
+  serviceAuthorisations,
+  slotName,
+  UNIT_MAINTAINERS,
+  unitId,
+  units,
+} from "./units.ts";
 
 /** A fixed set, so that an assembly cannot count a part's hours under another name. */
 export const METERS = ["hours", "cycles", "kilometres", "days"] as const;
@@ -201,8 +209,8 @@ const serviceSpace = keyspace(
   serviceId,
   service,
   recordParties(
-    "The organisation, and the parties to the unit",
-    (member, it) => isAmong(member, [it.organisation]) || isUnitParty(member, it.unit),
+    `The organisation, and ${UNIT_MAINTAINERS.who}`,
+    (member, it) => isAmong(member, [it.organisation]) || UNIT_MAINTAINERS.includes(member, it),
   ),
 );
 export const services = entity(serviceSpace, {

@@ -161,7 +161,7 @@ const unitSpace = keyspace(
   unitId,
   unit,
   recordParties(
-    "The owner, custodian, financier and recipient of an offer, and the parties to its order until that is settled. For an installed part, the readers of the assembly",
+    "The owner, custodian, financier and recipient of an offer, and the parties to its order until that is settled. For an installed part, the holders of the assembly",
     canReadUnit,
   ),
 );
@@ -182,7 +182,7 @@ export const units = entity(
   },
 );
 
-/** U-23: whether the member may read all of the unit's passport, even a restricted one. */
+/** U-23: whether the member may read the details of the unit's passport, even a restricted one. */
 export function isUnitParty(member: Member, id: Id<"unit">): boolean {
   const it = member.state.get(units, id);
   if (it === undefined) return false;
@@ -190,6 +190,13 @@ export function isUnitParty(member: Member, id: Id<"unit">): boolean {
     isAmong(member, [it.maker]) || canReadUnit(member, it) || canRead(member, orders, it.order);
   return isInvolved || isServicer(member, id);
 }
+
+/** U-23: the readers of a unit's service records. */
+export const UNIT_MAINTAINERS: Parties<{ readonly unit: Id<"unit"> }> = {
+  who: "the unit's holders and authorised service organisations",
+  includes: (member, { unit }) =>
+    holdsUnit(member, member.state.get(units, unit)) || isServicer(member, unit),
+};
 
 /** MT-9: whether the present owner has authorised the member for the unit or for an assembly above it. */
 export function isServicer(member: Member, id: Id<"unit">, grantors: readonly Id<"acct">[] = []): boolean {
@@ -228,10 +235,16 @@ export const namingConsents = keyspace("namingConsents", 733, acct, boolean, "pu
 
 /** The maker loses access with the sale, so that it does not learn later owners and prices. */
 function canReadUnit(member: Member, it: Unit): boolean {
+  return isAmong(member, [it.offer?.to]) || holdsUnit(member, it);
+}
+
+/** The readers of the unit, except the recipient of an offer. */
+export function holdsUnit(member: Member, it: Unit | undefined): boolean {
+  if (it === undefined) return false;
   return (
-    isAmong(member, [it.owner, it.custodian, it.lien, it.offer?.to]) ||
+    isAmong(member, [it.owner, it.custodian, it.lien]) ||
     (it.royalty === "DUE" && canRead(member, orders, it.order)) ||
-    canRead(member, units, it.parent)
+    holdsUnit(member, it.parent && member.state.get(units, it.parent))
   );
 }
 

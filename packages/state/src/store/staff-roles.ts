@@ -40,7 +40,7 @@ const GOODS: Area = {
   reads: [
     ...["units", "seals", "sealCases", "unitMaterials", "jobs", "licences", "claims"],
     ...["unitDetails", "unitUsage", "unitConditions", "unitWarranties", "recycledContent", "services"],
-    ...["unitSerials", "gtinUnits", "sealUids"],
+    ...["unitSerials", "gtinUnits", "sealUids", "publicJobs"],
     ...["warrantyClaims", "openWarrantyClaims", "remedyOffers", "coreDeposits"],
     ...["recallSources", "jobPeriods", "jobAcknowledgements"],
     ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],

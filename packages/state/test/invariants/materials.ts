@@ -1,9 +1,9 @@
 /** Lot invariants, for tests and random walks. They scan the whole store. */
-import { bytesToHex, bytesToKey } from "@touchmark/core";
+import { bytesToHex, bytesToKey, type Id, must } from "@touchmark/core";
 import { certificates } from "../../src/records/certificates.ts";
 import { programmes, usedCapacity } from "../../src/records/certification.ts";
 import { participants } from "../../src/records/identity.ts";
-import { type Lot, lots } from "../../src/records/materials.ts";
+import { type Lot, lotProducers, lots } from "../../src/records/materials.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
@@ -21,7 +21,7 @@ export function materialViolations(reader: Reader): readonly Violation[] {
   const used = new Map<string, bigint>();
   for (const [id, lot] of readAll(reader, lots)) {
     const name = `lot ${bytesToHex(id)}`;
-    const faults = [...balanceFaults(lot), ...statusFaults(lot), ...referenceFaults(reader, lot)];
+    const faults = [...balanceFaults(lot), ...statusFaults(lot), ...referenceFaults(reader, id, lot)];
     violations.push(...faults.map((it) => `${name}: ${it}`));
     const programme = lot.programme === undefined ? "" : bytesToKey(lot.programme);
     const goods = JSON.stringify([lot.class, lot.unit, programme]);
@@ -61,9 +61,9 @@ function* statusFaults(lot: Lot): Iterable<Violation> {
   if (lot.isBlocked && lot.programme === undefined) yield "is blocked but has no programme";
 }
 
-function* referenceFaults(reader: Reader, lot: Lot): Iterable<Violation> {
+function* referenceFaults(reader: Reader, key: Id<"lot">, lot: Lot): Iterable<Violation> {
   const view = viewOf(reader);
-  for (const id of [lot.owner, ...lot.producers])
+  for (const id of [lot.owner, ...must(view.get(lotProducers, key), "the producers of a lot")])
     if (view.get(participants, id) === undefined) yield "owner or producer does not exist";
   for (const id of lot.parents) if (view.get(lots, id) === undefined) yield "parent does not exist";
   for (const id of lot.certificates)

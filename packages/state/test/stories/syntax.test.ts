@@ -71,7 +71,7 @@ describe("story syntax", () => {
       "+1 s | Mia | lot.register class=PA12 unit=mg quantity=1_000 producedAt=@1 s digest=digest(a)",
       "... bestBefore=none -> lot all | lot.registered lot=all bestBefore=none",
       "| and | lot.split lot=all quantities=[300, 200] -> lot a, lot b | lot.split part=b",
-      "| expect | lot all left=500 programme=none transferred=no producers=[Mia] |",
+      "| expect | lot all left=500 programme=none transferred=no owner=Mia |",
       "| expect | lot b parents=[all] |",
     );
     expect(run(story)).toBeUndefined();

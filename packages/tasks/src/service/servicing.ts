@@ -9,6 +9,7 @@ import {
   type Certificate,
   certificates,
   designs,
+  isEventName,
   METER_TOTAL_MAX,
   METERS,
   machines,
@@ -357,7 +358,7 @@ export const reportDamage = task({
   }),
 });
 
-/** The newest service records, newest first. They follow the verified digital thread, so a node cannot omit any. */
+/** The newest service records, newest first. They follow the verified digital thread, so a node cannot omit any unnoticed. */
 export async function readServiceHistory(client: TaskClient, unit: Id<"unit">, limit: number) {
   const thread = await new NodePassportSource(client.api, client.light).thread(unit);
   const events = threadEvents(thread.items, "service.recorded").toReversed();
@@ -365,5 +366,6 @@ export async function readServiceHistory(client: TaskClient, unit: Id<"unit">, l
   // U-25: only the record, which is for the parties, lists the hidden parts.
   for (const { service: id, time: at, ...event } of events.slice(0, limit))
     items.push({ id, record: (await client.get(services, id).catch(ignoreDenial)) ?? { ...event, at } });
-  return { items, isComplete: events.length <= limit };
+  const all = thread.items.filter((it) => isEventName(it.kind, "service.recorded"));
+  return { items, isComplete: items.length === all.length };
 }

@@ -97,18 +97,20 @@ function ProductSections(props: ProductProps) {
           <Parts site={site} product={product} canLink={passport.api !== undefined} />
         </div>
         <div class="stack">
-          {isRestricted ? (
+          {isRestricted && (
             <Card title="Restricted passport">
               <p class="small">
-                Only this item's maker and holders can see its materials, measurements and history.
+                Only this item's maker and the parties to its order can see its materials and measurements.
+                Its holders can see its history.
               </p>
             </Card>
-          ) : (
-            <Timeline events={product.timeline} />
           )}
+          {product.timeline.length > 0 && <Timeline events={product.timeline} />}
           {passport.api &&
             site.partyHrefOf &&
-            (isRestricted || product.hiddenParts > 0 || product.unit.status === "INSTALLED") && (
+            (product.timeline.length === 0 ||
+              product.hiddenParts > 0 ||
+              product.unit.status === "INSTALLED") && (
               <a class="small screen-only" href={site.partyHrefOf(product.id)}>
                 If this item is yours, sign in to see its full passport
               </a>

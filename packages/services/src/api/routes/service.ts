@@ -13,7 +13,8 @@ export const SERVICE_ROUTES: readonly Route[] = [
     const isHolder = viewer.canSeeEntry(units, id, unit);
     // U-24: a label leads neither to a hidden part nor to the assembly.
     const canSee = (part: Unit["children"][number]) =>
-      isHolder || (part.isShown && viewer.canSeeEntry(unitDetails, part.unit, undefined));
+      viewer.canSeeEntry(units, part.unit, view.get(units, part.unit)) ||
+      (part.isShown && viewer.canSeeEntry(unitDetails, part.unit, undefined));
     const found = await findUnitMaintenance(await currentIndex(service), view, id, canSee);
     if (isHolder || unit.parent === undefined) return found;
     return { ...found, items: found.items.map((it) => ({ ...it, assembly: undefined })) };

@@ -8,6 +8,7 @@ import {
   isPassportEvent,
   type SaltSource,
   threadEventSchema,
+  type UnitDetails,
   type UnitEvent,
   unitDetails,
   unitEvents,
@@ -16,10 +17,16 @@ import type { Viewer } from "../../access/viewer.ts";
 import { type Route, route } from "../router.ts";
 
 /** N-160: a viewer that may not see the event gets only its salted digest. */
-function toThreadEntry(salts: SaltSource, viewer: Viewer, { event: bytes, ...link }: UnitEvent): ThreadEntry {
+function toThreadEntry(
+  salts: SaltSource,
+  viewer: Viewer,
+  { passport }: UnitDetails,
+  { event: bytes, ...link }: UnitEvent,
+): ThreadEntry {
   const event = decodeStored(threadEventSchema, bytes, unitEvents.name);
   const salt = eventSalt(salts, link.cause, bytes);
-  const disclosed = isPassportEvent(event.kind) || viewer.canSeeEvent(event) ? { salt, event } : undefined;
+  const disclosed =
+    isPassportEvent(event.kind, passport) || viewer.canSeeEvent(event) ? { salt, event } : undefined;
   return { ...link, kind: event.kind, digest: eventDigest(salts, salt, bytes), disclosed };
 }
 
@@ -33,7 +40,7 @@ export const UNIT_ROUTES: readonly Route[] = [
     const items = Array.from(new ReadBudget().take(numbers), (seq) => {
       const stored = view.get(unitEvents, { unit, seq });
       if (stored === undefined) throw new Problem("DATA_DAMAGED");
-      return toThreadEntry(requireSaltSource(salts, view, stored.height), viewer, stored);
+      return toThreadEntry(requireSaltSource(salts, view, stored.height), viewer, details, stored);
     });
     const end = after + items.length;
     return { unit, items, next: end < count ? `${end}` : undefined };

@@ -23,7 +23,7 @@ import { designs, designVersions } from "../../records/designs.ts";
 import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
 import { acct, machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
-import { CERTIFICATES_MAX, lots } from "../../records/materials.ts";
+import { CERTIFICATES_MAX, lotProducers, lots } from "../../records/materials.ts";
 import { units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { requireAccredited, requireIndependent } from "../identity/guards.ts";
@@ -111,10 +111,8 @@ export const revoke = operation({
 /** The subject's owner, makers and authors. The issuer must be independent of all of them. */
 function partiesOf(ctx: Context, subject: CertificateSubject): readonly Id<"acct">[] {
   switch (subject.kind) {
-    case "lot": {
-      const { owner, producers } = ctx.require(lots, subject.id);
-      return [owner, ...producers];
-    }
+    case "lot":
+      return [ctx.require(lots, subject.id).owner, ...ctx.require(lotProducers, subject.id)];
     case "machine":
       return [ctx.require(machines, subject.id).owner];
     case "version": {

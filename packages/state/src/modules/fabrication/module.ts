@@ -42,7 +42,6 @@ import { check, refuse } from "../../engine/refusal.ts";
 import {
   type Characteristic,
   designVersions,
-  isListed,
   perCharacteristic,
   type Version,
   versionId,
@@ -54,6 +53,7 @@ import {
   jobs,
   type LotQuantities,
   lotQuantities,
+  passportOf,
 } from "../../records/fabrication.ts";
 import { choice, measureSchema } from "../../records/fields.ts";
 import { machines } from "../../records/identity.ts";
@@ -563,7 +563,7 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
   ctx.put(unitSerials, { maker, serial }, unit);
   const design = ctx.require(designVersions, version);
   addUnit(ctx, unit, {
-    passport: job.passport ?? (isListed(design) ? "open" : "restricted"),
+    passport: passportOf(ctx, job),
     madeOn: Nanos.of(ctx.now - (ctx.now % DAY)),
     isTest: job.type === "test",
     matchesBill: design.hasBill ? false : undefined,

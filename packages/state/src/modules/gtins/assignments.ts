@@ -21,7 +21,7 @@ import {
   unitGtins,
 } from "../../records/gtins.ts";
 import { acct } from "../../records/identity.ts";
-import { lotId, lots } from "../../records/materials.ts";
+import { lotId, lotProducers, lots } from "../../records/materials.ts";
 import { unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
@@ -137,8 +137,8 @@ export const assignLot = operation({
   objects: (fields) => [fields.lot],
   run(ctx, { lot, gtin, batch }) {
     const origin = requireRightToAssign(ctx, gtin);
-    const { owner, parents, producers, status } = ctx.require(lots, lot);
-    requireActing(ctx, owner, parents.length === 0 ? producers[0] : undefined);
+    const { owner, parents, status } = ctx.require(lots, lot);
+    requireActing(ctx, owner, parents.length === 0 ? ctx.require(lotProducers, lot)[0] : undefined);
     check(status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the lot is withdrawn" });
     clearInvalidLotGtin(ctx, lot, "GTIN_ALREADY_ASSIGNED");
     clearInvalidLotGtin(ctx, ctx.get(gtinLots, { gtin, batch }), "GTIN_TAKEN");

@@ -28,6 +28,7 @@ import {
   CERTIFICATES_MAX,
   type Lot,
   lotId,
+  lotProducers,
   lots,
   PARENTS_MAX,
   PARTS_MAX,
@@ -51,12 +52,7 @@ import { linkInput } from "../unit-lifecycle/recalls.ts";
 import { recycledBpsOf } from "./shares.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
-const lotRescinded = event(
-  "lot.rescinded",
-  305,
-  { lot: lotId, by: acct },
-  either(named("by"), readersOf(lots, "lot")),
-);
+const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));
 export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId }, readersOf(lots, "lot"));
 
 const offerExpires = timer({
@@ -298,13 +294,14 @@ type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "l
 type LotAttributes = Omit<
   Lot,
   Quantities | "owner" | "registeredAt" | "transferred" | "offer" | "isBlocked" | "status"
->;
+> & { readonly producers: readonly Id<"acct">[] };
 
 /** Creates an open lot owned by the acting participant, with all of `quantity` left. */
-function addLot(ctx: Context, quantity: Quantity, attributes: LotAttributes): Id<"lot"> {
+function addLot(ctx: Context, quantity: Quantity, { producers, ...attributes }: LotAttributes): Id<"lot"> {
   const owner = ctx.acting;
   openObject(ctx, owner);
   const lot = ctx.newId("lot");
+  ctx.put(lotProducers, lot, producers);
   ctx.put(lots, lot, {
     ...attributes,
     owner,
@@ -347,8 +344,9 @@ const split = operation({
     const total = quantities.reduce(addQuantities, ZERO);
     requireUnreserved(lot, total);
     moveOut(ctx, id, lot, total);
+    const producers = ctx.require(lotProducers, id);
     for (const quantity of quantities) {
-      const part = addLot(ctx, quantity, { ...lot, parents: [id], recycledFrom: undefined });
+      const part = addLot(ctx, quantity, { ...lot, producers, parents: [id], recycledFrom: undefined });
       ctx.emit(lotSplit, { lot: id, owner: ctx.acting, part, quantity });
       linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: part });
     }
@@ -368,7 +366,7 @@ const merge = operation({
   run(ctx, { lots: ids, digest }) {
     requireDistinct(ids.map(bytesToKey));
     const parts = ids.map((id) => ({ id, lot: requireOpenLot(ctx, id) }));
-    const sources = parts.map((it) => it.lot);
+    const sources = parts.map((it) => ({ ...it.lot, producers: ctx.require(lotProducers, it.id) }));
     const attributes = mergeAttributes(ctx.acting, sources);
     const quantity = parts.reduce((sum, it) => addQuantities(sum, it.lot.left), ZERO);
     for (const it of parts) moveOut(ctx, it.id, it.lot, it.lot.left);
@@ -381,7 +379,7 @@ const merge = operation({
 
 function mergeAttributes(
   owner: Id<"acct">,
-  parts: readonly Lot[],
+  parts: readonly (Lot & LotAttributes)[],
 ): Omit<LotAttributes, "parents" | "digest"> {
   const first = must(parts[0], "the first lot to merge");
   const others = parts.slice(1);
@@ -465,7 +463,7 @@ const block = operation({
     // Cancel any offer, so that the recipient cannot accept a blocked lot unknowingly.
     if (lot.offer !== undefined) {
       ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
-      ctx.emit(lotRescinded, { lot: id, by: ctx.acting });
+      ctx.emit(lotRescinded, { lot: id, by: ctx.acting, owner: lot.owner });
     }
     const status = lot.left === 0 ? "EXHAUSTED" : "BLOCKED";
     ctx.put(lots, id, { ...lot, offer: undefined, isBlocked: true, status });
@@ -596,7 +594,7 @@ const rescind = operation({
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     ctx.cancelTimer(offerExpires, terms.until, { lot: id });
     ctx.put(lots, id, { ...lot, offer: undefined, status: "OPEN" });
-    ctx.emit(lotRescinded, { lot: id, by: ctx.acting });
+    ctx.emit(lotRescinded, { lot: id, by: ctx.acting, owner });
   },
 });
 

@@ -8,7 +8,7 @@ import { programmes } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { machines } from "../../records/identity.ts";
-import { lots } from "../../records/materials.ts";
+import { lotProducers, lots } from "../../records/materials.ts";
 import {
   DESIGNER_MARKS_MAX,
   type Recall,
@@ -37,7 +37,8 @@ function originOf(ctx: Context, subject: RecallSubject): Origin {
     case "product":
       return { producers: [designOwnerOf(ctx, subject.id)] };
     case "lot":
-      return { producers: ctx.require(lots, subject.id).producers };
+      ctx.require(lots, subject.id);
+      return { producers: ctx.require(lotProducers, subject.id) };
     case "machine":
       return { producers: [ctx.require(machines, subject.id).owner] };
     case "job":

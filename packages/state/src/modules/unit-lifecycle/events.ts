@@ -18,6 +18,7 @@ import { event } from "../../engine/module.ts";
 import { schemaOf } from "../../engine/registry.ts";
 import { verdict } from "../../records/certification.ts";
 import { perCharacteristic, versionId } from "../../records/designs.ts";
+import { jobs } from "../../records/fabrication.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
 import { serialFields } from "../../records/gtins.ts";
 import { acct } from "../../records/identity.ts";
@@ -28,6 +29,7 @@ import {
   coreChargeField,
   defectText,
   offeredRight,
+  type PublicUnit,
   serialText,
   slotName,
   unitId,
@@ -36,7 +38,7 @@ import {
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { LATER_LIFE_EVENTS } from "./later-life-events.ts";
 import { METER_THREAD_EVENTS } from "./meter-events.ts";
-import { passportEvent } from "./passport-event.ts";
+import { openPassportEvent, passportEvent } from "./passport-event.ts";
 import { RECALL_THREAD_EVENTS } from "./recall-events.ts";
 
 const seal = { seal: sealId } as const;
@@ -120,7 +122,7 @@ export const made = passportEvent("unit.made", 800, {
  * `values` are in the order of the version's characteristics, and the ledger computed `verdict` from them and `defect`.
  * `digest` identifies the full inspection report. The event also extends the job's digital thread (J-2).
  */
-export const inspected = passportEvent(
+export const inspected = openPassportEvent(
   "job.inspected",
   704,
   {
@@ -135,7 +137,7 @@ export const inspected = passportEvent(
     /** F-15: the digest of the document with the values and the defect. `verdict` is then the inspector's statement. */
     confidential: trailing(digestSchema),
   },
-  named("inspector"),
+  either(named("inspector"), readersOf(jobs, "job")),
 );
 export const offered = event(
   "unit.offered",
@@ -289,11 +291,14 @@ export const THREAD_EVENTS = [
 ] as const;
 export type ThreadEventName = (typeof THREAD_EVENTS)[number]["name"];
 
-const PASSPORT_EVENTS = new Set<string>(THREAD_EVENTS.filter((it) => it.isOnPassport).map((it) => it.name));
+const PASSPORT_EVENTS = new Map<string, "all" | "open" | undefined>(
+  THREAD_EVENTS.map((it) => [it.name, it.onPassports]),
+);
 
 /** N-160: whether a node must disclose the fields of such events to every reader of the digital thread. */
-export function isPassportEvent(kind: string): boolean {
-  return PASSPORT_EVENTS.has(kind);
+export function isPassportEvent(kind: string, passport: PublicUnit["passport"] = "open"): boolean {
+  const shownOn = PASSPORT_EVENTS.get(kind);
+  return shownOn === "all" || shownOn === passport;
 }
 
 /** Encodes these events exactly as the registry does. */

@@ -3,9 +3,9 @@ import { digestSchema, Nanos, optional } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
 import { acct, publicKey } from "../../records/identity.ts";
 import { inspectionReason, meterTotals, serviceFields, serviceId } from "../../records/meters.ts";
-import { unitId, units } from "../../records/units.ts";
+import { UNIT_MAINTAINERS, unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
-import { passportEvent } from "./passport-event.ts";
+import { openPassportEvent, passportEvent } from "./passport-event.ts";
 
 export const meterBound = passportEvent(
   "meter.bound",
@@ -32,11 +32,11 @@ export const serviceAuthorised = event(
   { unit: unitId, owner: acct, organisation: acct, until: optional(Nanos.schema) },
   either(named("owner", "organisation"), readersOf(units, "unit")),
 );
-export const serviceRecorded = passportEvent(
+export const serviceRecorded = openPassportEvent(
   "service.recorded",
   1211,
   { service: serviceId, ...serviceFields, organisation: acct, totals: meterTotals },
-  named("organisation"),
+  either(named("organisation"), UNIT_MAINTAINERS),
 );
 export const damageReported = event(
   "service.damageReported",

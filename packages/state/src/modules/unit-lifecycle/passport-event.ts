@@ -1,7 +1,7 @@
 /** U-23: the readers of the events in a unit's digital thread. */
 import type { Fields, Id, TupleOf } from "@touchmark/core";
 import { type EventDefinition, event } from "../../engine/module.ts";
-import { isUnitParty, type unitId } from "../../records/units.ts";
+import { isUnitParty, type unitId, units } from "../../records/units.ts";
 import type { Parties } from "../../store/keyspace.ts";
 import { either } from "../../store/visibility.ts";
 
@@ -21,5 +21,20 @@ export function passportEvent<const F extends Fields & { readonly unit: typeof u
   others?: NoInfer<Parties<TupleOf<F>>>,
 ): EventDefinition<F, Name> {
   const parties: Parties<unknown> = UNIT_PARTIES;
-  return { ...event(name, number, fields, others ? either(parties, others) : parties), isOnPassport: true };
+  return { ...event(name, number, fields, others ? either(parties, others) : parties), onPassports: "all" };
+}
+
+const OPEN_UNIT_PARTIES: typeof UNIT_PARTIES = {
+  who: `${UNIT_PARTIES.who} if its passport is open`,
+  includes: (member, { unit }) =>
+    member.state.get(units, unit)?.passport === "open" && isUnitParty(member, unit),
+};
+
+/** Like `passportEvent`, but if the passport is restricted, only `readers` see the event's fields. */
+export function openPassportEvent<
+  const F extends Fields & { readonly unit: typeof unitId },
+  Name extends string,
+>(name: Name, number: number, fields: F, readers: NoInfer<Parties<TupleOf<F>>>): EventDefinition<F, Name> {
+  const parties: Parties<unknown> = OPEN_UNIT_PARTIES;
+  return { ...event(name, number, fields, either(readers, parties)), onPassports: "open" };
 }

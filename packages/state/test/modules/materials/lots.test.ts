@@ -1,5 +1,6 @@
 import { addNanos, DAY, Duration, HOUR, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { lotProducers } from "../../../src/records/materials.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { CertificationWorld, idIn, nanos, plantRole, quantity } from "../certification/world.ts";
 
@@ -182,7 +183,7 @@ describe("splitting and merging", () => {
     });
     expect(world.code("Mia", mergeOp(...sources))).toBe("LIST_FULL");
     const whole = mergeLots(world, sources.slice(0, 15), "Mia");
-    expect(lotOf(world, whole).producers).toHaveLength(16);
+    expect(world.ledger.view.get(lotProducers, whole)).toHaveLength(16);
     // Otto is one of the producers, so it cannot certify the merged lot even after a sale.
     transferLot(world, whole, "Cy", "Mia");
     expect(world.code("Otto", world.certificateOp(whole))).toBe("NOT_INDEPENDENT");

@@ -7,7 +7,7 @@ import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { certificates } from "../../../src/records/certificates.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
-import { lots } from "../../../src/records/materials.ts";
+import { lotProducers, lots } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
 import {
   INHERITED_MARKS_MAX,
@@ -72,7 +72,7 @@ function open(world: World): WalkAction | undefined {
     openBy(world, unit.maker, { kind: "job", id: unit.job }),
     job.machine && openBy(world, unit.maker, { kind: "machine", id: job.machine, ...period }),
     openBy(world, design && world.find(designs, design)?.owner, { kind: "version", id: unit.version }),
-    origin && openBy(world, world.find(lots, origin)?.producers[0], { kind: "lot", id: origin }),
+    origin && openBy(world, world.find(lotProducers, origin)?.[0], { kind: "lot", id: origin }),
   ]);
 }
 

@@ -4,7 +4,7 @@ import { designVersions, type Version } from "../../../src/records/designs.ts";
 import { advances, invoices, receivables } from "../../../src/records/finance.ts";
 import { delegations, type Scope, sessions } from "../../../src/records/identity.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
-import { lots } from "../../../src/records/materials.ts";
+import { lotProducers, lots } from "../../../src/records/materials.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { coreDeposits, recycledContent, unitMaterials } from "../../../src/records/remanufacture.ts";
 import { warrantyClaims } from "../../../src/records/warranties.ts";
@@ -116,7 +116,13 @@ export function differences(
     ...differencesOf(invoices, model.invoices, state, show, showInvoice, showModelInvoice),
     ...differencesOf(receivables, model.receivables, state, show, showReceivable, showReceivable),
     ...differencesOf(advances, model.advances, state, show, showAdvance, showAdvance),
-    ...differencesOf(lots, model.lots, state, show),
+    ...differencesOf(lots, model.lots, state, show, show, ({ producers: _, ...lot }) => show(lot)),
+    ...differencesOf(
+      lotProducers,
+      new Map([...model.lots].map(([id, it]) => [id, it.producers])),
+      state,
+      show,
+    ),
     ...differencesOf(unitMaterials, model.laterLife.shares, state, show),
     ...differencesOf(recycledContent, model.laterLife.recycledContent, state, show),
     ...differencesOf(coreDeposits, model.laterLife.deposits, state, show, showStatus, showStatus),

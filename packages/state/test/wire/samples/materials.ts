@@ -40,7 +40,7 @@ export const materialsSamples: Samples = {
     { kind: "lot.movedInto", lot: part, into: lot, quantity },
     { kind: "lot.offered", lot, owner: sue, to: mia, quantity, price, until },
     { kind: "lot.accepted", lot, from: sue, to: mia, quantity, price },
-    { kind: "lot.rescinded", lot, by: mia },
+    { kind: "lot.rescinded", lot, by: mia, owner: mia },
     { kind: "lot.offerLapsed", lot },
     { kind: "lot.lost", lot, owner: sue, quantity },
     { kind: "lot.withdrawn", lot, programme, quantity },

@@ -272,7 +272,7 @@ function rescind(ctx: OracleContext, op: OpOf<"lot.rescind">): Effect {
   ctx.check(lot.owner === ctx.acting || view.lot.offer.to === ctx.acting, "NOT_YOURS");
   return () => {
     endOffer(ctx, id, lot, {});
-    ctx.emit("lot.rescinded", { lot: id, by: ctx.acting });
+    ctx.emit("lot.rescinded", { lot: id, by: ctx.acting, owner: lot.owner });
   };
 }
 
@@ -324,7 +324,7 @@ function block(ctx: OracleContext, op: OpOf<"lot.block" | "lot.unblock">, bodies
   ctx.check(isAllowed, "WRONG_STATUS");
   return () => {
     dropExpiredOffer(ctx, view);
-    if (lot.offer !== undefined) ctx.emit("lot.rescinded", { lot: id, by });
+    if (lot.offer !== undefined) ctx.emit("lot.rescinded", { lot: id, by, owner: lot.owner });
     const status = isBlock ? "BLOCKED" : "OPEN";
     endOffer(ctx, id, lot, { isBlocked: isBlock, status: lot.left === 0n ? "EXHAUSTED" : status });
     if (op.kind === "lot.block") ctx.emit("lot.blocked", { lot: id, by, reason: op.reason });

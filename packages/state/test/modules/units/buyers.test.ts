@@ -1,0 +1,115 @@
+/** What a sale shows to the buyer and to the seller. */
+import { DAY, encode, must, Nanos } from "@touchmark/core";
+import { expect, test } from "vitest";
+import {
+  isPassportEvent,
+  type Keyspace,
+  lotProducers,
+  lots,
+  type Named,
+  publicJobs,
+  registry,
+  services,
+  unitDetails,
+  units,
+} from "../../../src/index.ts";
+import { allows } from "../../../src/store/visibility.ts";
+import { idIn, REASON } from "../certification/world.ts";
+import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
+
+class Sale extends FabricationFixture {
+  restrictedUnit() {
+    return must(this.produce(this.running(this.stock(), { passport: "restricted" }), 1)[0], "a unit");
+  }
+
+  entryReaders<K, V>(space: Keyspace<K, V>, key: K) {
+    const entry = { key, value: this.ledger.view.get(space, key) };
+    return this.members()
+      .filter((it) => allows(space.visibility, it, entry))
+      .map((it) => it.name);
+  }
+
+  /** Includes the readers of a restricted digital thread. */
+  eventReaders({ events }: { readonly events: readonly Named[] }, kind: string) {
+    const event = must(
+      events.find((it) => it.kind === kind),
+      kind,
+    );
+    const { visibility } = must(
+      registry.events.find((it) => it.name === kind),
+      kind,
+    );
+    return this.members()
+      .filter((it) => isPassportEvent(kind, "restricted") || allows(visibility, it, event))
+      .map((it) => it.name);
+  }
+
+  private members() {
+    const { ledger } = this;
+    return ["Mia", "Cy", "Max"].map((name) => ({
+      name,
+      id: ledger.id(name),
+      state: ledger.view,
+      now: ledger.now,
+    }));
+  }
+}
+
+test("U-23 attack: the buyer of a restricted unit reads neither its measurements nor its lots", () => {
+  const it = new Sale();
+  const unit = it.restrictedUnit();
+  const inspection = it.mustSend("Mia", it.inspectOp(unit, 100));
+  for (const [sender, op] of [
+    ["Mia", it.offerOp(unit)],
+    ["Cy", it.acceptOp(unit)],
+  ] as const) {
+    it.mustSend(sender, op);
+    expect(it.eventReaders(inspection, "job.inspected")).toEqual(["Mia"]);
+    expect(it.entryReaders(publicJobs, it.unit(unit).job)).toEqual(["Mia"]);
+    expect(it.entryReaders(unitDetails, unit)).toEqual(["Mia", "Cy"]);
+  }
+});
+
+test("U-23 attack: an offer of an assembly does not open the records of its parts", () => {
+  const it = new Sale();
+  const [unit, into] = [it.restrictedUnit(), it.restrictedUnit()];
+  it.mustSend("Mia", { kind: "unit.install", unit, into, slot: "left" });
+  it.mustSend("Mia", it.offerOp(into));
+  expect(it.entryReaders(unitDetails, unit)).toEqual(["Mia"]);
+  it.mustSend("Cy", it.acceptOp(into));
+  expect(it.entryReaders(units, unit)).toEqual(["Cy"]);
+});
+
+test("U-23 attack: the maker of a restricted unit does not read its service after the sale", () => {
+  const it = new Sale();
+  const unit = it.restrictedUnit();
+  it.mustSend("Mia", it.offerOp(unit));
+  it.mustSend("Cy", it.acceptOp(unit));
+  const work = { work: "repair", summary: "", removed: [], installed: [], report: REASON, certificates: [] };
+  const receipt = it.mustSend("Cy", { kind: "service.record", unit, file: undefined, ...work });
+  expect(it.eventReaders(receipt, "service.recorded")).toEqual(["Cy"]);
+  expect(it.entryReaders(services, idIn(receipt, "service.recorded", "srvc", "service"))).toEqual(["Cy"]);
+});
+
+test("B-3 attack: an offer of a lot shows neither its producer nor who declined it", () => {
+  const it = new Sale();
+  const { ledger } = it;
+  const lot = it.register(5);
+  const offer = (from: string, to: string) =>
+    it.mustSend(from, {
+      kind: "lot.offer",
+      lot,
+      to: ledger.id(to),
+      price: undefined,
+      until: Nanos.of(ledger.now + DAY),
+    });
+  offer("Sue", "Mia");
+  it.mustSend("Mia", { kind: "lot.accept", lot, quantity: 5, price: undefined });
+  offer("Mia", "Max");
+  const declined = it.mustSend("Max", { kind: "lot.rescind", lot });
+  offer("Mia", "Cy");
+  expect(it.eventReaders(declined, "lot.rescinded")).toEqual(["Mia", "Max"]);
+  const record = Buffer.from(encode(lots.value, must(ledger.view.get(lots, lot), "the lot")));
+  expect(record.includes(Buffer.from(ledger.id("Sue")))).toBe(false);
+  expect(it.entryReaders(lotProducers, lot)).toEqual([]);
+});
