@@ -21,7 +21,11 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "order.place order.buy order.accept order.approve offer.take job.open contract.offer contract.accept",
     "It skips zero.",
   ],
-  ["AMOUNT_ZERO", "offer.publish order.propose seal.report unit.regularise receivable.accept invoice.matures", "It skips zero."],
+  [
+    "AMOUNT_ZERO",
+    "offer.publish order.propose seal.report unit.regularise receivable.accept invoice.matures",
+    "It skips zero.",
+  ],
   [
     "AMOUNT_ZERO",
     "unit.accept lot.accept design.accept",

@@ -50,7 +50,9 @@ async function readableBy(story: Story, name: string): Promise<readonly string[]
   return await succeeding(reads);
 }
 
-async function succeeding(reads: Readonly<Record<string, () => Promise<unknown>>>): Promise<readonly string[]> {
+async function succeeding(
+  reads: Readonly<Record<string, () => Promise<unknown>>>,
+): Promise<readonly string[]> {
   const found = Object.entries(reads).map(async ([kind, read]) =>
     (await read().catch(ignoreDenial)) === undefined ? [] : [kind],
   );
@@ -210,7 +212,9 @@ taskStories("identity", {
     expect(await readableBy(story, "ben")).toEqual([]);
   },
 
-  async "I-29 an auditor reads the chosen lists, traces and events, from its acceptance until the grant ends"(story) {
+  async "I-29 an auditor reads the chosen lists, traces and events, from its acceptance until the grant ends"(
+    story,
+  ) {
     const [sue, ben, rival] = [await story.as("sue"), await story.as("ben"), await story.as("max")];
     const pair = { company: await sue.me(), auditor: await ben.me() };
     const { lot = "" } = await story.json("production lot create PLA 1kg --as sue");

@@ -78,7 +78,8 @@ const OFFERS = casesOf(setUp, {
     FROZEN: (it) => [freeze(it, "Mia"), it.code("Mia", it.offerOp())],
     CURRENCY_PAUSED: (it) => [pause(it), it.code("Mia", it.offerOp())],
     LICENCE_EXHAUSTED: (it) => it.code("Mia", it.offerOp({ licence: it.plantLicence(4) })),
-    LICENCE_MISMATCH: (it) => it.code("Mia", it.offerOp({ licence: it.plantLicence(5, { order: NO_ORDER }) })),
+    LICENCE_MISMATCH: (it) =>
+      it.code("Mia", it.offerOp({ licence: it.plantLicence(5, { order: NO_ORDER }) })),
     TERMS_CHANGED: (it) => it.code("Mia", it.offerOp({ maxDuesPerUnit: amount(0) })),
     ROLE_MISSING: (it) => it.code("Sue", it.offerOp()),
     NOT_VERIFIED: (it) => [unverify(it.ledger, "Mia"), it.code("Mia", it.offerOp())],
@@ -301,7 +302,11 @@ function unpaidAmendments(kind: "order.propose" | "order.approve") {
     prepare?.(it);
     it.code("Cy", { kind, order, proposal });
   };
-  return { INSUFFICIENT_FUNDS: send(200), FROZEN: send(4, (it) => freeze(it, "Cy")), CURRENCY_PAUSED: send(4, pause) };
+  return {
+    INSUFFICIENT_FUNDS: send(200),
+    FROZEN: send(4, (it) => freeze(it, "Cy")),
+    CURRENCY_PAUSED: send(4, pause),
+  };
 }
 
 /** An order whose inspection fee is paid and that is missing one scrapped unit. */

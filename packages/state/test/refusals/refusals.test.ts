@@ -1,5 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { MODULES, registry } from "../../src/modules/all.ts";
+import { Ledger } from "../support/ledger.ts";
 import {
   addCoverage,
   type Coverage,
@@ -10,7 +11,6 @@ import {
 } from "../support/transition-table.ts";
 import { CASES } from "./all.ts";
 import type { Case } from "./cases.ts";
-import { Ledger } from "../support/ledger.ts";
 import { outsiderResult } from "./outsider.ts";
 
 const seen = new Map<Case, Coverage>();

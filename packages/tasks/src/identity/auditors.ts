@@ -2,7 +2,14 @@
 
 import { op } from "@touchmark/client";
 import { DAY, type Id, idToText } from "@touchmark/core";
-import { AUDIT_AREAS, type AuditArea, type AuditorGrant, auditedCompanies, auditorGrants, companyAuditors } from "@touchmark/state";
+import {
+  AUDIT_AREAS,
+  type AuditArea,
+  type AuditorGrant,
+  auditedCompanies,
+  auditorGrants,
+  companyAuditors,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -46,7 +53,10 @@ export const grantAuditorAccess = task({
   input: {
     auditor: auditorField,
     areas: field.choice("Records", "What the auditor may read", AUDIT_AREAS).list().flag("records"),
-    validFor: field.deadline("Valid for", "How long the access lasts", { max: 365n * DAY }).default("30d").flag("expires"),
+    validFor: field
+      .deadline("Valid for", "How long the access lasts", { max: 365n * DAY })
+      .default("30d")
+      .flag("expires"),
   },
   execute: (client, { auditor, areas, validFor }, run) =>
     run.submitOnly(async () => {
@@ -60,7 +70,9 @@ export const grantAuditorAccess = task({
     }),
   report: async ({ client, shown }) => ({
     message: `Granted access. Ask ${shown.auditor} to accept it.`,
-    next: [{ ...suggest("participant.auditor.accept", idToText("acct", await client.me())), by: shown.auditor }],
+    next: [
+      { ...suggest("participant.auditor.accept", idToText("acct", await client.me())), by: shown.auditor },
+    ],
   }),
 });
 

@@ -128,7 +128,10 @@ async function refreshRecord(): Promise<void> {
   if (latest !== current.role && workplace.peek() === current) stopWorking();
 }
 
-async function roleAt({ client, id }: Connection, company: Id<"acct">): Promise<Workplace["role"] | undefined> {
+async function roleAt(
+  { client, id }: Connection,
+  company: Id<"acct">,
+): Promise<Workplace["role"] | undefined> {
   const delegation = await client.get(delegations, { from: company, to: id });
   if (delegation?.accepted === true && delegation.staff !== undefined) return delegation.staff.role;
   const grant = await client.get(auditorGrants, { company, auditor: id });

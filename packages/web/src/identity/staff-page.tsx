@@ -3,9 +3,9 @@ import { bytesToHex, type Id, idFromText, idToText, isRejection } from "@touchma
 import { STAFF_ROLES, spentBy, staffLog } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
+  type AuditorAccess,
   acceptAuditorAccess,
   acceptStaffInvitation,
-  type AuditorAccess,
   grantAuditorAccess,
   inviteStaff,
   leaveAudit,

@@ -5,7 +5,10 @@ import type { RowRule } from "../row-rule.ts";
 import { rowRule, toMilliseconds } from "../row-rule.ts";
 
 export const TRADE_ROWS: readonly RowRule[] = [
-  rowRule("offr", offers, ({ agreement, bonds }) => ({ version: agreement.version, held: { offerBonds: bonds } })),
+  rowRule("offr", offers, ({ agreement, bonds }) => ({
+    version: agreement.version,
+    held: { offerBonds: bonds },
+  })),
   rowRule("rfq", rfqs, ({ agreement, budget, deposit, bonus }) => ({
     version: agreement.version,
     held: { rfqBudget: budget, rfqDeposit: deposit, bidBonus: bonus?.hold },

@@ -1,5 +1,7 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
 import { encodeTo, type Nanos, SECOND, Writer } from "@touchmark/core";
+import { accountUsage } from "../../records/identity.ts";
+import { balances } from "../../records/payments.ts";
 import { unitEvents } from "../../records/units.ts";
 import type { Overlay } from "../../store/overlay.ts";
 import { Refusal } from "../refusal.ts";
@@ -25,8 +27,6 @@ import {
 } from "./budgets.ts";
 import { reserveShareOf } from "./essential-operations.ts";
 import type { Charged } from "./quota.ts";
-import { balances } from "../../records/payments.ts";
-import { accountUsage } from "../../records/identity.ts";
 
 /** The index stores events and records a second time, as text and with several keys. */
 const INDEXED_BYTES_FACTOR = 8;

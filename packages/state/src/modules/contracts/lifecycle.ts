@@ -3,6 +3,7 @@
  * an open contract has exactly one timer. All updates go through `changeContract`, which keeps that timer in sync.
  */
 import { Amount, Duration, type Id, must, Nanos, optional } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, type TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
@@ -20,7 +21,6 @@ import { unitId } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { closeObject, removeDependent } from "../identity/guards.ts";
 import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
-import { requireActing } from "../../engine/checks.ts";
 
 export type ContractId = Id<"ctrt">;
 
@@ -59,7 +59,7 @@ export function requireContract(
 ): Contract {
   const contract = ctx.require(contracts, id);
   requireActing(ctx, contract.terms.provider, contract.terms.customer, contract.terms.arbiter);
-    if (!statuses.includes(contract.status))
+  if (!statuses.includes(contract.status))
     refuse("WRONG_STATUS", { status: contract.status, expected: statuses.join(" or ") });
   check(contract.until === undefined || ctx.now <= contract.until, "DEADLINE_PASSED");
   return contract;

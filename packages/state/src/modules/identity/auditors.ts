@@ -74,7 +74,12 @@ export const accept = operation({
     const { acting: auditor, now } = ctx;
     const record = ctx.require(auditorGrants, { company, auditor });
     check(now <= record.until, "DEADLINE_PASSED");
-    addToList(ctx, auditedCompanies, company, (it) => auditorGrantOf(ctx, it, auditor, now)?.accepted === true);
+    addToList(
+      ctx,
+      auditedCompanies,
+      company,
+      (it) => auditorGrantOf(ctx, it, auditor, now)?.accepted === true,
+    );
     ctx.put(auditorGrants, { company, auditor }, { ...record, accepted: true });
     ctx.emit(accepted, { company, auditor });
   },
@@ -98,5 +103,6 @@ export const revoke = operation({
 });
 
 export function revokeAuditorsOf(ctx: Context, company: Id<"acct">): void {
-  for (const auditor of ctx.get(companyAuditors, company) ?? []) ctx.remove(auditorGrants, { company, auditor });
+  for (const auditor of ctx.get(companyAuditors, company) ?? [])
+    ctx.remove(auditorGrants, { company, auditor });
 }

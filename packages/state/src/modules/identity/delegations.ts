@@ -21,8 +21,8 @@ import {
 } from "../../records/identity.ts";
 import { EMPLOYERS_MAX, employers } from "../../records/staff.ts";
 import { named } from "../../store/visibility.ts";
-import { requireNotClosed, requireValidScope, updateParticipant } from "./guards.ts";
 import { revokeAuditorsOf } from "./auditors.ts";
+import { requireNotClosed, requireValidScope, updateParticipant } from "./guards.ts";
 
 const STAFF_TERM_MAX = Duration.of(730n * DAY);
 const STAFF_PERIOD_MIN = Duration.of(HOUR);

@@ -41,7 +41,7 @@ function requireMeterCertifier(ctx: Context, id: Id<"unit">): void {
   const { owner, custodian } = holdersOf(ctx, requireInService(ctx, id));
   requireRole(ctx, ctx.acting, "certifier");
   requireAuthorised(ctx, id);
-    for (const party of [owner, custodian]) requireIndependent(ctx, ctx.acting, party);
+  for (const party of [owner, custodian]) requireIndependent(ctx, ctx.acting, party);
 }
 
 function valueFor(values: MeterValues, meter: Meter): number | undefined {

@@ -13,6 +13,7 @@ import { chainSpace } from "../../engine/genesis.ts";
 import type { Context } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
+import { channelLink } from "../../records/channels.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { participants } from "../../records/identity.ts";
 import {
@@ -25,7 +26,6 @@ import {
 } from "../../records/payments.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
 import { changeUsage, requireNotClosed } from "../identity/guards.ts";
-import { channelLink } from "../../records/channels.ts";
 
 export const moneyFields = { currency: currencyCode, amount: Amount.schema } as const;
 
@@ -100,7 +100,10 @@ export function subtractCovered(total: Amount, part: Amount, name: string): Amou
 /** Governance spends the fund's money (I-13), and pays out a channel's removed members (H-4). */
 function isGoverned(ctx: Context, account: Id<"acct">): boolean {
   const members = ctx.get(channelLink, SINGLETON_KEY)?.members ?? [];
-  return equalBytes(account, fundAccount(ctx)) || members.some((it) => it.isRemoved && equalBytes(it.participant, account));
+  return (
+    equalBytes(account, fundAccount(ctx)) ||
+    members.some((it) => it.isRemoved && equalBytes(it.participant, account))
+  );
 }
 
 function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balance {

@@ -97,7 +97,11 @@ test("L-94 attack: a registrar cannot test a customer's balance by paying it bef
   allowBank();
   payIn("Nova", 1, "new");
   sendOk(ledger, "Nova", { kind: "pay.transfer", ...money(10), to: ledger.id("Reg") });
-  const recovery = { kind: "participant.recover", participant, ...newKey(ledger, participant, "new") } as const;
+  const recovery = {
+    kind: "participant.recover",
+    participant,
+    ...newKey(ledger, participant, "new"),
+  } as const;
   expect(code(ledger, "Reg", { kind: "pay.transfer", ...money(1) }, recovery)).toBe(UNPROVEN);
   expect(code(ledger, "Reg", recovery)).toBe("ok");
 });

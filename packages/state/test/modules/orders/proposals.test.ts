@@ -74,7 +74,9 @@ describe("proposals", () => {
     expect(propose("Cy's session", { unitPrice: amount(unitPrice - 1) })).toBe("ok");
     expect(propose("Mia's session", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
     expect(propose("Cy", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
-    expect(fixture.code("Mia's session", fixture.offerOp({ firm: true, maxOrders: 1 }))).toBe("SPENDING_LIMIT");
+    expect(fixture.code("Mia's session", fixture.offerOp({ firm: true, maxOrders: 1 }))).toBe(
+      "SPENDING_LIMIT",
+    );
     expect(fixture.code("Mia's session", fixture.offerOp({ firm: false }))).toBe("ok");
     fixture.expectInvariants();
   });
@@ -155,7 +157,11 @@ describe("amendments", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
     const propose = (by: string, qty: number) => {
-      fixture.mustSend(by, { kind: "order.propose", order, proposal: amendProposal(fixture, order, { qty }) });
+      fixture.mustSend(by, {
+        kind: "order.propose",
+        order,
+        proposal: amendProposal(fixture, order, { qty }),
+      });
       fixture.expectInvariants();
       return fixture.held("Cy")[0];
     };

@@ -15,10 +15,10 @@ import {
   sessions,
 } from "../../../src/records/identity.ts";
 import { balances, currencies } from "../../../src/records/payments.ts";
+import { auditorGrants } from "../../../src/records/staff.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { machineActions } from "./machines.ts";
-import { auditorGrants } from "../../../src/records/staff.ts";
 
 const REGISTRAR_GRANTED_ROLES: readonly Role[] = [
   "designer",
@@ -409,7 +409,12 @@ export const identityActions: ActionTable<keyof (typeof identityModule)["operati
   "auditor.grant": [
     0.3,
     (world) =>
-      world.by(world.anyParticipant(), { kind: "auditor.grant", auditor: world.anyParticipant(), areas: ["production"], until: world.deadline(300n * DAY) }),
+      world.by(world.anyParticipant(), {
+        kind: "auditor.grant",
+        auditor: world.anyParticipant(),
+        areas: ["production"],
+        until: world.deadline(300n * DAY),
+      }),
   ],
   "auditor.accept": [0.2, (world) => answerGrant(world, "auditor.accept")],
   "auditor.revoke": [0.1, (world) => answerGrant(world, "auditor.revoke")],

@@ -5,7 +5,8 @@
 
 import type { Named } from "../../../../src/engine/registry.ts";
 import type { Op } from "../../../../src/modules/all.ts";
-import { type Offer, offers, type Order, orders, type Ruling } from "../../../../src/records/orders.ts";
+import { type Offer, type Order, offers, orders, type Ruling } from "../../../../src/records/orders.ts";
+import { chargesIn, escrowPerUnit } from "../../../invariants/orders.ts";
 import { show } from "../encoding.ts";
 import type { UnitCharges } from "../model.ts";
 import {
@@ -24,7 +25,6 @@ import { checkConsent, payMakerShare } from "./finance.ts";
 import { endJob, payFee, payRoyalties } from "./jobs.ts";
 import { awardOf, passToOrder } from "./rfqs.ts";
 import { settlement } from "./settlement.ts";
-import { chargesIn, escrowPerUnit } from "../../../invariants/orders.ts";
 
 const NO_RULING: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
@@ -67,7 +67,11 @@ export function followOffer(execution: Execution, event: Named): void {
   const op = causeOf(execution, event, "offer.publish");
   if (event.kind === "offer.closed") release(ctx, bondsOf(id, offer));
   else if (op?.kind === "offer.publish")
-    stake(ctx, bondsOf(id, offer), BigInt(op.agreement.bond) * BigInt(Math.min(op.qty, op.maxOrders ?? op.qty)));
+    stake(
+      ctx,
+      bondsOf(id, offer),
+      BigInt(op.agreement.bond) * BigInt(Math.min(op.qty, op.maxOrders ?? op.qty)),
+    );
 }
 
 /** A-8: a buyer's amendment holds what it would add to the escrow, for as long as it is pending. */
@@ -80,7 +84,8 @@ function followProposal(execution: Execution, event: Named, id: string, order: O
   const terms = { ...order.terms, ...op.proposal.terms };
   const fees = terms.lines.reduce((sum, it) => sum + BigInt(it.amount), BigInt(terms.inspectionFee));
   const perUnit = escrowPerUnit(terms) < terms.unitPrice ? escrowPerUnit(terms) : BigInt(terms.unitPrice);
-  const added = BigInt(terms.qty) * perUnit + chargesIn(terms) + fees - (ctx.model.escrowAmounts.get(id) ?? 0n);
+  const added =
+    BigInt(terms.qty) * perUnit + chargesIn(terms) + fees - (ctx.model.escrowAmounts.get(id) ?? 0n);
   if (added > 0n) stake(ctx, held, added);
 }
 
@@ -207,7 +212,8 @@ export function followOrder(execution: Execution, event: Named): void {
     violations.push(`order ${id} does not exist`);
     return;
   }
-  if (/^order\.(?:proposed|amended|statusChanged)$/.test(event.kind)) followProposal(execution, event, id, order);
+  if (/^order\.(?:proposed|amended|statusChanged)$/.test(event.kind))
+    followProposal(execution, event, id, order);
   if (event.kind === "order.placed") place(execution, event, id, order);
   if (event.kind === "order.amended") amend(execution, event, id, order);
   if (event.kind === "order.settled") settle(execution, event, id, order);
