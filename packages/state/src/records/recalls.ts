@@ -4,6 +4,7 @@ import {
   binary,
   boolean,
   digestSchema,
+  equalBytes,
   type Id,
   idSchema,
   list,
@@ -30,8 +31,10 @@ const machineId = idSchema("mach");
 
 export const RECALL_UNITS_MAX = 64;
 export const RECALL_REASON_BYTES_MAX = 200;
-/** RC-13: an operation reads at most this many marks of one record, and copies at most this many from its inputs. */
+/** RC-13: an operation reads at most this many marks of one record, and copies at most this many from each input. */
 export const INHERITED_MARKS_MAX = 16;
+/** RC-13, RC-14: this many recalls by one issuer can stand for its further ones. */
+export const ISSUER_MARKS_MIN = INHERITED_MARKS_MAX / 2;
 /** RC-13: how many marks a design's owner can make each new unit inherit from its version, and from its job. */
 export const DESIGNER_MARKS_MAX = 4;
 
@@ -101,6 +104,8 @@ const markCounts = tuple({
   blocks: countSchema,
   /** RC-6: how many marks the subject has ever had. */
   added: countSchema,
+  /** RC-13: the issuer of every mark after the first INHERITED_MARKS_MAX, if new records can omit those. */
+  excessIssuer: trailing(acct),
 });
 /** Absent if the subject has never been marked. */
 export const recallCounts = keyspace("recallCounts", 221, recallSubject, markCounts, "label");
@@ -261,6 +266,11 @@ export function subjectsOfUnit(
     { kind: "unit", id },
     { kind: "version", id: version },
   ];
+}
+
+/** RC-14: whether enough of the acknowledged recalls are by this issuer to cover its other recalls. */
+export function coversIssuer(acknowledged: readonly (Recall | undefined)[], issuer: Id<"acct">): boolean {
+  return acknowledged.filter((it) => it && equalBytes(it.issuer, issuer)).length >= ISSUER_MARKS_MIN;
 }
 
 export const recallsManifest = {

@@ -4,6 +4,8 @@ import { jobs } from "../../src/records/fabrication.ts";
 import { lots } from "../../src/records/materials.ts";
 import {
   DESIGNER_MARKS_MAX,
+  INHERITED_MARKS_MAX,
+  ISSUER_MARKS_MIN,
   jobPeriods,
   type Recall,
   recallBacklog,
@@ -76,6 +78,8 @@ export function* reachFaults(reader: Reader): Iterable<string> {
   const stored = [...readAll(reader, recallMarks)].filter(([key]) => key.subject.kind !== "product");
   const marks = Map.groupBy(stored, ([, it]) => hex(it.recall));
   const repairs = [...readAll(reader, remedies)].filter(([, it]) => it.kind === "repair").map(([key]) => key);
+  const hasLongList = [...readAll(reader, recallCounts)].some(([, it]) => it.added > INHERITED_MARKS_MAX);
+  const byIssuer = Map.groupBy(all, ([, it]) => hex(it.issuer));
   for (const [id, recall] of all) {
     const name = hex(id);
     if (recall.isSpreading) yield `recall ${name}: is spreading without a backlog`;
@@ -85,6 +89,9 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     const affected = search(installedIn, own, []);
     const uncopied = uncopiedUnits(reader, id);
     for (const it of marked.keys()) if (!affected.has(it)) yield `recall ${name}: must not mark ${it}`;
+    // RC-13: a new record can omit one issuer's excess.
+    const issued = byIssuer.get(hex(recall.issuer))?.length ?? 0;
+    if (hasLongList && issued > ISSUER_MARKS_MIN && !recall.isBlock) continue;
     for (const it of affected)
       if (marked.get(it) !== !own.has(it) && !uncopied.includes(it)) yield `recall ${name}: misses ${it}`;
   }

@@ -38,15 +38,14 @@ function refunded(it: RecallFixture): Recalled {
   return recalled;
 }
 
-function floodedLot(it: RecallFixture): Id<"lot"> {
-  const id = it.giveLot("Mia", 100);
-  it.flood("Sue", { kind: "lot", id });
+function floodedLot(it: RecallFixture, id = it.certifiedLot().lot): Id<"lot"> {
+  for (const by of ["Sue", "Cert"]) it.flood(by, { kind: "lot", id });
   return id;
 }
 
 function floodedUnit(it: RecallFixture): Id<"unit"> {
   const unit = it.liveUnit();
-  it.flood("Mia", { kind: "units", ids: [unit] });
+  for (const by of ["Mia", "Ada"]) it.flood(by, { kind: "units", ids: [unit] });
   return unit;
 }
 
@@ -67,7 +66,7 @@ function markedLotCases(prepare: (it: RecallFixture, lot: Id<"lot">) => Named) {
   return {
     LOT_RECALLED: after((it, id) => it.recall("Sue", { kind: "lot", id })),
     LOT_BLOCKED: after((it, lot) => it.mustSend("Cert", { kind: "lot.block", lot, reason: REASON })),
-    TOO_MANY_RECALLS: after((it, id) => it.flood("Sue", { kind: "lot", id })),
+    TOO_MANY_RECALLS: after(floodedLot),
   };
 }
 
@@ -100,7 +99,11 @@ const RECALLS = casesOf(setUp, {
   },
   "lot.split": { TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.splitOp(floodedLot(it), 1)) },
   "lot.merge": {
-    TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.mergeOp(floodedLot(it), it.giveLot("Mia", 1))),
+    TOO_MANY_RECALLS: (it) => {
+const { lot } = it.certifiedLot();
+const part = it.split(lot, 1);
+it.trySend("Mia", it.mergeOp(floodedLot(it, part), lot));
+},
   },
   "unit.recycle": {
     TOO_MANY_RECALLS: (it) => {
@@ -155,7 +158,7 @@ const RECALLS = casesOf(setUp, {
   },
   "unit.install": {
     TOO_MANY_RECALLS: (it) =>
-      it.trySend("Mia", it.installOp(floodedUnit(it), it.liveUnit(), INHERITED_MARKS_MAX + 1)),
+      it.trySend("Mia", it.installOp(floodedUnit(it), it.liveUnit(), 2 * (INHERITED_MARKS_MAX + 1))),
     RECALL_UNACKNOWLEDGED: (it) => it.trySend("Mia", it.installOp(it.recalled().unit, it.liveUnit())),
   },
 });

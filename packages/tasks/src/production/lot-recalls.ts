@@ -3,7 +3,7 @@ import { InputError } from "@touchmark/client";
 import { openRecallsOn } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { INHERITED_MARKS_MAX, type Job, jobAcknowledgements, type Recall } from "@touchmark/state";
+import { coversIssuer, INHERITED_MARKS_MAX, type Job, jobAcknowledgements, type Recall, recalls } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -12,15 +12,19 @@ import { suggest } from "../runtime/task.ts";
 type LotRecall = Found<"rcll", Recall> & { readonly lot: Id<"lot"> };
 type Lots = readonly { readonly lot: Id<"lot"> }[];
 
-/** Each open recall or block of these lots, once. */
+/** Each open recall or block of these lots, once, without one issuer's excess (RC-14). */
 export async function recallsOfLots(client: TaskClient, used: Lots): Promise<readonly LotRecall[]> {
   const found = new Map<string, LotRecall>();
-  for (const { lot } of used)
+  for (const { lot } of used) {
+    let read = 0;
     for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id: lot })) {
-      found.set(idToText("rcll", it.id), { ...it, lot });
+      const notices = [...found.values()].map(({ record }) => record);
+      if (it.record.isBlock || !coversIssuer(notices, it.record.issuer)) found.set(idToText("rcll", it.id), { ...it, lot });
       // RC-13: no job can use more.
       if (found.size === INHERITED_MARKS_MAX) return [...found.values()];
+      if (++read === INHERITED_MARKS_MAX) break;
     }
+  }
   return [...found.values()];
 }
 
@@ -32,7 +36,10 @@ export async function unacknowledgedRecalls(
 ): Promise<readonly LotRecall[]> {
   const found = await recallsOfLots(client, lots);
   const acknowledged = found.length === 0 ? [] : ((await client.get(jobAcknowledgements, id)) ?? []);
-  return found.filter((recall) => !acknowledged.some((it) => equalBytes(it, recall.id)));
+  const notices = await Promise.all(acknowledged.map((it) => client.get(recalls, it)));
+  const isAcknowledged = (recall: LotRecall) =>
+    acknowledged.some((it) => equalBytes(it, recall.id)) || coversIssuer(notices, recall.record.issuer);
+  return found.filter((it) => it.record.isBlock || !isAcknowledged(it));
 }
 
 export const acknowledgeLotField = field.flag(

@@ -5,11 +5,13 @@ import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
 import {
+  coversIssuer,
   DESIGNER_MARKS_MAX,
   forwardLinks,
   INHERITED_MARKS_MAX,
   jobAcknowledgements,
   linkCounts,
+  type Recall,
   type RecallMark,
   type RecallSubject,
   recallCounts,
@@ -59,9 +61,10 @@ export function requireAcknowledged(ctx: Context, id: Id<"unit">, acknowledged: 
   emitUnitEvent(ctx, recallAcknowledged, { unit: id, by: ctx.acting });
 }
 
-/** RC-13: copying only some marks would let junk hide a real recall, so the operation is refused instead. */
+/** RC-13: only one issuer's excess can be omitted. Omitting other marks would let junk hide a real recall. */
 function requireFewMarks(ctx: Context, subject: RecallSubject): readonly RecallMark[] {
-  check(openMarkCount(ctx, subject) <= INHERITED_MARKS_MAX, "TOO_MANY_RECALLS", { max: INHERITED_MARKS_MAX });
+  const { open = 0, excessIssuer } = ctx.get(recallCounts, subject) ?? {};
+  check(open <= INHERITED_MARKS_MAX || excessIssuer !== undefined, "TOO_MANY_RECALLS", { max: INHERITED_MARKS_MAX });
   return marksOf(ctx, subject);
 }
 
@@ -92,9 +95,14 @@ export const MARKED_LOT_CODES = ["LOT_RECALLED", "LOT_BLOCKED", "TOO_MANY_RECALL
 
 /** RC-14: refuses a lot with a block, or with a recall that the job's maker has not acknowledged. */
 export function requireUsableLot(ctx: Context, job: Id<"job">, lot: Id<"lot">): void {
+  let notices: readonly (Recall | undefined)[] | undefined;
   for (const { recall } of requireFewMarks(ctx, { kind: "lot", id: lot })) {
-    check(!ctx.require(recalls, recall).isBlock, "LOT_BLOCKED", { lot });
-    check(includesId(ctx.get(jobAcknowledgements, job) ?? [], recall), "LOT_RECALLED", { lot, recall });
+    const { isBlock, issuer } = ctx.require(recalls, recall);
+    check(!isBlock, "LOT_BLOCKED", { lot });
+    const acknowledged = ctx.get(jobAcknowledgements, job) ?? [];
+    if (includesId(acknowledged, recall)) continue;
+    notices ??= acknowledged.map((it) => ctx.get(recalls, it));
+    check(coversIssuer(notices, issuer), "LOT_RECALLED", { lot, recall });
   }
 }
 

@@ -7,7 +7,7 @@ import { SPREADING_RECALLS_MAX } from "../../../src/modules/unit-lifecycle/recal
 import { markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
-import { DESIGNER_MARKS_MAX, lotBlocks, recallCounts, recalls } from "../../../src/records/recalls.ts";
+import { DESIGNER_MARKS_MAX, ISSUER_MARKS_MIN, lotBlocks, recallCounts, recalls } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
@@ -65,10 +65,30 @@ describe("attacks", () => {
     expect(it.isMarked(recall, { kind: "unit", id: assembly })).toBe(true);
     it.mustSend("Mia", { kind: "unit.remove", unit });
     expect(it.ledger.lastCost).toBeLessThan(50);
-    expect(it.trySend("Mia", it.installOp(unit, assembly, JUNK + 1))).toBe("TOO_MANY_RECALLS");
-    expect(it.ledger.lastCost).toBeLessThan(50);
     it.spread();
     expect(it.view.get(recallCounts, { kind: "unit", id: assembly })?.open).toBe(0);
+    it.mustSend("Mia", it.installOp(unit, assembly, JUNK + 1));
+    expect(it.ledger.lastCost).toBeLessThan(50);
+    expect(it.isMarked(recall, { kind: "unit", id: assembly })).toBe(true);
+    it.expectInvariants();
+  });
+
+  test("RC-13 RC-14 a supplier's junk neither stops a job nor hides a certifier's recall or block", () => {
+    const it = new RecallFixture(LARGE_BUDGETS);
+    const { root, lot } = it.certifiedLot();
+    const job = it.running(it.stock(), { lot });
+    const junk = Array.from({ length: ISSUER_MARKS_MIN }, () => it.recall("Sue", ofLot(lot)));
+    it.flood("Sue", ofLot(root));
+    it.spread();
+    const real = it.recall("Cert", ofLot(root));
+    it.mustSend("Mia", it.acknowledgeOp(job, ...junk));
+    expect(it.trySend("printer", it.produceOp(job, 1))).toBe("LOT_RECALLED");
+    it.mustSend("Mia", it.acknowledgeOp(job, ...junk, real));
+    it.flood("Sue", ofLot(lot));
+    expect(it.produce(job, 1).map((id) => it.isMarked(real, { kind: "unit", id }))).toEqual([true]);
+    expect(it.isMarked(real, ofLot(it.split(lot, 1)))).toBe(true);
+    it.mustSend("Cert", { kind: "lot.block", lot: root, reason: REASON });
+    expect(it.trySend("printer", it.produceOp(job, 1))).toBe("LOT_BLOCKED");
     it.expectInvariants();
   });
 
