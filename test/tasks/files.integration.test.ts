@@ -1,9 +1,10 @@
 import { Api, type Fetch, op } from "@touchmark/client";
 import { bytesToHex, must } from "@touchmark/core";
-import { fileRequests } from "@touchmark/state";
-import { resolve, TaskClient } from "@touchmark/tasks";
+import { files as fileRecords, fileRequests } from "@touchmark/state";
+import { memoryStore, resolve, TaskClient } from "@touchmark/tasks";
 import * as files from "@touchmark/tasks/files";
-import { expect } from "vitest";
+import { revokeAuditorAccess } from "@touchmark/tasks/identity";
+import { expect, vi } from "vitest";
 import { drawnArbiter } from "./support/arbiters.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
@@ -35,6 +36,43 @@ async function releaseThroughLyingNode(story: Story, request: string) {
 }
 
 taskStories("files", {
+  async "N-861 an owner starts no release late, but repeats one that a node has withheld"(story) {
+    await story.run(
+      'design create hub.stl --title "Wheel hub" --price 1 --access-fee 5 --without-custodians --as ada',
+    );
+    await story.failure(`${DOWNLOAD} mia`);
+    const ada = await story.as("ada");
+    const { id: request } = await resolve(ada, fileRequests, await waitingRequest(story, "ada"));
+    const [stop, store] = [new AbortController(), memoryStore()];
+    const withheld = new TaskClient({
+      ...ada.options,
+      store,
+      signal: stop.signal,
+      onSigned: () => stop.abort(),
+    });
+    await expect(files.releaseFileKey(withheld, { request })).rejects.toMatchObject({
+      code: "OUTCOME_PENDING",
+    });
+    story.advance("451s");
+    await expect(files.releaseFileKey(ada, { request })).rejects.toThrow("no longer waits");
+    const onSigned = vi.fn();
+    await files.releaseFileKey(new TaskClient({ ...ada.options, store, onSigned }), { request });
+    expect(onSigned).toHaveBeenCalledOnce();
+    expect((await ada.require(fileRequests, request)).status).toBe("PENDING");
+  },
+
+  async "T-19 a revocation is sent even if the node says that there is no grant"(story) {
+    const { file: name = "" } = await story.example(files.createFile);
+    const onSigned = vi.fn();
+    const ada = new TaskClient({ ...(await story.as("ada")).options, onSigned });
+    const [{ id: file }, ben] = [await resolve(ada, fileRecords, name), await (await story.as("ben")).me()];
+    await expect(files.revokeFileGrant(ada, { file, grantee: ben })).rejects.toMatchObject({
+      code: "NOT_FOUND",
+    });
+    await expect(revokeAuditorAccess(ada, { auditor: ben })).rejects.toMatchObject({ code: "NOT_FOUND" });
+    expect(onSigned).toHaveBeenCalledTimes(2);
+  },
+
   async "N-861 an owner and then the design's buyer release a key that no custodian ever gets"(story) {
     await publish(story);
     await story.run('file reencrypt "Wheel hub" --without-custodians --as ada');

@@ -74,6 +74,7 @@ const listAuditorsCommand = command("participant auditor list", {
     expires: out.time(it.until),
   }));
   out.list(["company", "auditor", "records", "status", "expires"], await Promise.all(rows), "No auditors.");
+  out.unproven("A node can omit an auditor from this list. You can still revoke its access.");
 });
 
 export const addStaffCommands = commands(listStaffCommand, listApprovalsCommand, listAuditorsCommand);

@@ -442,6 +442,13 @@ const fileRequest = tuple({
 });
 export type FileRequest = ValueOf<typeof fileRequest>;
 
+const RELEASE_MARGIN_DIVISOR = 4n;
+
+/** N-861: an owner keeps the last quarter of the wait for repeating a release that a node has withheld. */
+export function releaseDeadline({ at, statusAt }: FileRequest): Nanos {
+  return Nanos.of(statusAt - (statusAt - at) / RELEASE_MARGIN_DIVISOR);
+}
+
 /** F-5: requests are never deleted, because they are the file's access log. */
 export const fileRequests = entity(
   keyspace(

@@ -100,10 +100,10 @@ const RECALLS = casesOf(setUp, {
   "lot.split": { TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.splitOp(floodedLot(it), 1)) },
   "lot.merge": {
     TOO_MANY_RECALLS: (it) => {
-const { lot } = it.certifiedLot();
-const part = it.split(lot, 1);
-it.trySend("Mia", it.mergeOp(floodedLot(it, part), lot));
-},
+      const { lot } = it.certifiedLot();
+      const part = it.split(lot, 1);
+      it.trySend("Mia", it.mergeOp(floodedLot(it, part), lot));
+    },
   },
   "unit.recycle": {
     TOO_MANY_RECALLS: (it) => {

@@ -8,7 +8,6 @@ import {
   type FileRecord,
   type FileRequest,
   fileGrantees,
-  fileGrants,
   fileRequests,
   hasFileGrant,
   isPartFile,
@@ -102,7 +101,8 @@ export const revokeFileGrant = task({
   name: "file.revoke",
   title: "Revoke access",
   summary: "End a participant's grant",
-  details: "The participant keeps any copy that it has already decrypted.",
+  details:
+    "The participant keeps any copy that it has already decrypted. To end the access of a licence holder, revoke its licence.",
   examples: ['"Wheel hub" ivo --as ada'],
   input: {
     ...fileFields({ where: isOwnEncrypted }),
@@ -111,14 +111,7 @@ export const revokeFileGrant = task({
   execute: (client, { file, grantee }, run) =>
     run.submitOnly(async () => {
       await ownFile(client, file);
-      if ((await client.get(fileGrants, { file, grantee })) !== undefined)
-        return op("file.revoke", { file, grantee });
-      throw new InputError(
-        `${await participantName(client, grantee)} has no grant for ${shortId("file", file)}`,
-        "To end the access of a licence holder, revoke its licence.",
-        "NOT_FOUND",
-        { fix: suggest("design.licence.revoke") },
-      );
+      return op("file.revoke", { file, grantee });
     }),
   report: ({ input, shown }) => fileReport(input.file, `Revoked the grant of ${shown.grantee}.`),
 });

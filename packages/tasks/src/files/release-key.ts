@@ -3,17 +3,28 @@
 import { InputError, op } from "@touchmark/client";
 import { encryptReleasedKey } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
-import { Duration, MINUTE } from "@touchmark/core";
-import { awaitsRelease, fileRequests, files } from "@touchmark/state";
+import { bytesToHex, type Id } from "@touchmark/core";
+import { awaitsRelease, type FileRequest, fileRequests, files, releaseDeadline } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import type { BuildStep } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import { bindingOf, keyFromOwnCopy, noOwnCopyError } from "./file-key.ts";
 import { isOwnEncrypted, ownEncryptedFile } from "./manage-file.ts";
 
-/** A release that arrives after the deadline would disclose the key although the fee is refunded. */
-const RELEASE_MARGIN = Duration.of(2n * MINUTE);
+const STEP = "release";
+
+async function requireAwaited(client: TaskClient, id: Id<"freq">, record: FileRequest): Promise<void> {
+  const isAwaited = await withProvenState(client, (state) => awaitsRelease(state, record, client.now()));
+  if (isAwaited && client.now() <= releaseDeadline(record)) return;
+  throw new InputError(
+    `${shortId("freq", id)} no longer waits for the key`,
+    "It was answered, too little of its time is left, or the reader has lost its access.",
+    "WRONG_STATUS",
+  );
+}
 
 export const releaseFileKey = task({
   name: "file.release",
@@ -32,8 +43,9 @@ export const releaseFileKey = task({
       .positional(),
   },
   inbox: ["file.release"],
-  execute: (client, { request }, run) =>
-    run.submitOnly(async () => {
+  async execute(client, { request }, run) {
+    let disclosure: string | undefined;
+    const build: BuildStep = async () => {
       const record = await client.require(fileRequests, request);
       const file = await ownEncryptedFile(client, record.file);
       const key = await keyFromOwnCopy(client, file);
@@ -44,18 +56,27 @@ export const releaseFileKey = task({
         notes: ["The reader keeps the key. This cannot be undone."],
       });
       const encrypted = encryptReleasedKey(key, bindingOf(client, file), record.recipient);
+      const name = `release ${bytesToHex(request)} ${bytesToHex(encrypted)}`;
+      // Once a node has seen these bytes, holding them back would only cost the owner its fee.
+      const isDisclosed = (await client.secret(name)) !== undefined;
       // Even a refused transaction discloses `encrypted`, so the ledger's own check would come too late.
       return async () => {
-        if (
-          await withProvenState(client, (state) => awaitsRelease(state, record, client.after(RELEASE_MARGIN)))
-        )
-          return op("file.release", { request, encrypted });
-        throw new InputError(
-          `${shortId("freq", request)} no longer waits for the key`,
-          "It was answered, its time is up, or the reader has lost its access.",
-          "WRONG_STATUS",
-        );
+        if (!isDisclosed) await requireAwaited(client, request, record);
+        disclosure = name;
+        return op("file.release", { request, encrypted });
       };
-    }),
+    };
+    try {
+      return await run.submit(STEP, build);
+    } catch (error) {
+      if (disclosure !== undefined && (await run.isSigned(STEP))) {
+        await client.keepSecret(disclosure, () => request);
+        client.warn(
+          "The reader may already have the key. Repeat the release through another node before the request ends, or any access fee is refunded.",
+        );
+      }
+      throw error;
+    }
+  },
   report: "Released the key.",
 });

@@ -3,7 +3,14 @@ import { InputError } from "@touchmark/client";
 import { openRecallsOn } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { coversIssuer, INHERITED_MARKS_MAX, type Job, jobAcknowledgements, type Recall, recalls } from "@touchmark/state";
+import {
+  coversIssuer,
+  INHERITED_MARKS_MAX,
+  type Job,
+  jobAcknowledgements,
+  type Recall,
+  recalls,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -19,7 +26,8 @@ export async function recallsOfLots(client: TaskClient, used: Lots): Promise<rea
     let read = 0;
     for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id: lot })) {
       const notices = [...found.values()].map(({ record }) => record);
-      if (it.record.isBlock || !coversIssuer(notices, it.record.issuer)) found.set(idToText("rcll", it.id), { ...it, lot });
+      if (it.record.isBlock || !coversIssuer(notices, it.record.issuer))
+        found.set(idToText("rcll", it.id), { ...it, lot });
       // RC-13: no job can use more.
       if (found.size === INHERITED_MARKS_MAX) return [...found.values()];
       if (++read === INHERITED_MARKS_MAX) break;

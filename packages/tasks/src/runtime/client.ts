@@ -599,6 +599,9 @@ export class TaskClient {
     signer?: AsyncSigner,
   ): Promise<void> {
     const result = await this.preview(ops, signer);
+    // T-19: a node can falsely deny that a grant exists, so only the ledger may refuse its revocation.
+    const isMissing = result.kind === "refused" && result.refusal.code === "NOT_FOUND";
+    if (isMissing && ops.some((it) => it.kind.endsWith(".revoke") || it.kind === "gtin.deauthorize")) return;
     // If a concurrent call has signed this step, its own effect may be the cause of the refusal.
     if (result.kind === "refused" && !(await isSigned()))
       throw await explainRefusal(this, previewError(ops, result.refusal));

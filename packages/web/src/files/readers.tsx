@@ -109,6 +109,11 @@ export function Readers({ file, isOwner }: { readonly file: FileDetails; readonl
   return (
     <Card title="Who may read it" actions={isOwner && <GrantPrompt file={id} />}>
       <Table label="Readers" columns={COLUMNS} rows={rows} keyOf={(it) => it.key} />
+      {isOwner && (
+        <TaskButton small task={revokeFileGrant} fixed={{ file: idToText("file", id) }}>
+          Remove an unlisted reader
+        </TaskButton>
+      )}
       {grantees === undefined && <p class="muted small">Only the owner can see who else has a grant.</p>}
     </Card>
   );

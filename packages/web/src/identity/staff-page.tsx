@@ -203,6 +203,7 @@ function Auditors({ me }: { readonly me: Me }) {
       </Read>
       <div class="row">
         <TaskButton task={grantAuditorAccess} />
+        <TaskButton task={revokeAuditorAccess}>Remove an unlisted auditor</TaskButton>
         {me.isVerified && <TaskButton task={acceptAuditorAccess} />}
       </div>
     </Card>

@@ -81,9 +81,15 @@ function placeExcessMark(ctx: Context, subject: RecallSubject, index: number): v
   const { excessIssuer, ...counts } = ctx.require(recallCounts, subject);
   const issuer = issuerAt(ctx, subject, index);
   if (excessIssuer === undefined ? index > INHERITED_MARKS_MAX : isSameId(issuer, excessIssuer)) return;
-  const issuers = [...Array.from({ length: INHERITED_MARKS_MAX }, (_, at) => issuerAt(ctx, subject, at)), issuer];
+  const issuers = [
+    ...Array.from({ length: INHERITED_MARKS_MAX }, (_, at) => issuerAt(ctx, subject, at)),
+    issuer,
+  ];
   const at = issuers.findLastIndex(
-    (it) => it && isSameId(it, excessIssuer ?? it) && issuers.filter((other) => isSameId(other, it)).length > ISSUER_MARKS_MIN,
+    (it) =>
+      it &&
+      isSameId(it, excessIssuer ?? it) &&
+      issuers.filter((other) => isSameId(other, it)).length > ISSUER_MARKS_MIN,
   );
   const found = issuers[at];
   ctx.put(recallCounts, subject, found ? { ...counts, excessIssuer: found } : counts);

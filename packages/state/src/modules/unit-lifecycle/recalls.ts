@@ -64,7 +64,9 @@ export function requireAcknowledged(ctx: Context, id: Id<"unit">, acknowledged: 
 /** RC-13: only one issuer's excess can be omitted. Omitting other marks would let junk hide a real recall. */
 function requireFewMarks(ctx: Context, subject: RecallSubject): readonly RecallMark[] {
   const { open = 0, excessIssuer } = ctx.get(recallCounts, subject) ?? {};
-  check(open <= INHERITED_MARKS_MAX || excessIssuer !== undefined, "TOO_MANY_RECALLS", { max: INHERITED_MARKS_MAX });
+  check(open <= INHERITED_MARKS_MAX || excessIssuer !== undefined, "TOO_MANY_RECALLS", {
+    max: INHERITED_MARKS_MAX,
+  });
   return marksOf(ctx, subject);
 }
 

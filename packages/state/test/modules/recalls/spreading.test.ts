@@ -7,7 +7,13 @@ import { SPREADING_RECALLS_MAX } from "../../../src/modules/unit-lifecycle/recal
 import { markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
-import { DESIGNER_MARKS_MAX, ISSUER_MARKS_MIN, lotBlocks, recallCounts, recalls } from "../../../src/records/recalls.ts";
+import {
+  DESIGNER_MARKS_MAX,
+  ISSUER_MARKS_MIN,
+  lotBlocks,
+  recallCounts,
+  recalls,
+} from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
@@ -76,7 +82,8 @@ describe("attacks", () => {
   test("RC-13 RC-14 a supplier's junk neither stops a job nor hides a certifier's recall or block", () => {
     const it = new RecallFixture(LARGE_BUDGETS);
     const { root, lot } = it.certifiedLot();
-    const job = it.running(it.stock(), { lot });
+    const purpose = { kind: "order", order: it.plantOrder() };
+    const job = it.running(purpose, { lot });
     const junk = Array.from({ length: ISSUER_MARKS_MIN }, () => it.recall("Sue", ofLot(lot)));
     it.flood("Sue", ofLot(root));
     it.spread();
@@ -89,6 +96,8 @@ describe("attacks", () => {
     expect(it.isMarked(real, ofLot(it.split(lot, 1)))).toBe(true);
     it.mustSend("Cert", { kind: "lot.block", lot: root, reason: REASON });
     expect(it.trySend("printer", it.produceOp(job, 1))).toBe("LOT_BLOCKED");
+    it.mustSend("Mia", { kind: "job.abort", job });
+    expect(it.produce(it.running(purpose, { qty: 1 }), 1).map((id) => it.isAffected(id))).toEqual([false]);
     it.expectInvariants();
   });
 
