@@ -135,17 +135,17 @@ taskStories("files", {
     story,
   ) {
     await story.interrupted(
-      "design create hub.stl --title Stealth --code-name P-17 --policy private --price 1 --as ada",
+      "design create hub.stl --title Stealth --code-name Falcon --policy private --price 1 --as ada",
     );
-    await story.run("design revise P-17 hub-v2.stl --retire-previous --as ada");
-    expect(await story.run("design show P-17 --as ada")).toContain("Confidential title: Stealth");
-    expect(await story.run("file show P-17 --as ada")).toMatch(/custodians +none/);
-    await story.run("design licence grant P-17 --to mia --qty 1 --as ada");
-    const { out, err } = await story.attempt("design show P-17 --as mia");
+    await story.run("design revise Falcon hub-v2.stl --retire-previous --as ada");
+    expect(await story.run("design show Falcon --as ada")).toContain("Confidential title: Stealth");
+    expect(await story.run("file show Falcon --as ada")).toMatch(/custodians +none/);
+    await story.run("design licence grant Falcon --to mia --qty 1 --as ada");
+    const { out, err } = await story.attempt("design show Falcon --as mia");
     expect(out).not.toMatch(/Stealth|hub/);
     await story.failure(`${/file download file1\w+/.exec(err)} --as mia`);
     await story.run("production agent --until-idle --as ada");
-    expect(await story.run("design show P-17 --as mia")).toContain("Confidential title: Stealth");
+    expect(await story.run("design show Falcon --as mia")).toContain("Confidential title: Stealth");
   },
 
   async "an owner stores, shares, rekeys and removes files"(story) {

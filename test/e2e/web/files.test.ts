@@ -57,7 +57,7 @@ test("a licensee reads a design's confidential title once the owner has released
   const file = { name: "vane.stl", source: bytesSource(Buffer.from(stl("stealth vane"))) };
   const terms = {
     title: "Stealth vane",
-    codeName: "P-17",
+    codeName: "Falcon",
     policy: "private",
     price: Amount.of(1),
     currency: "EUR",

@@ -41,3 +41,7 @@ when  | who    | action                                                         
 @40 d | clock  | waits                                                                            | runs order.productionEnds order=started; order.statusChanged status=DISPUTED
 @41 d | clock  | waits                                                                            | runs order.productionEnds order=inHouse; order.statusChanged status=CANCELLED
       | expect | balance Mia EUR free=1600 held=400                                               |
+# Ada earns the fee only by releasing the key. The ledger accepts any 64 bytes, so a signature stands in for it.
++1 s  | Mia    | file.request file=plan reason={licence licence=five} recipient=key(laptop) fee={currency=EUR amount=300} -> freq again | ok
++1 s  | Ada    | file.release request=again encrypted=possession(machine, press, Mia)              | ok; file.keyReleased requester=Mia
+@45 d | clock  | waits                                                                            | runs file.requestEnds; file.accessConfirmed payee=Ada
