@@ -61,7 +61,7 @@ export const grant = operation({
   },
 });
 
-/** Without this step, strangers could fill an auditor's list, and count its clients from the refusal. */
+/** Without this step, a rival could fill an auditor's list, and count its clients from the refusal. */
 export const accept = operation({
   name: "auditor.accept",
   number: 781,
