@@ -69,6 +69,8 @@ taskStories("units", {
       await story.run(`production job finish "Wheel hub" --as ${maker}`);
     }
     await story.run("unit transfer WHEEL-HUB-1 --to cy --as max");
+    expect(await story.run("unit accept WHEEL-HUB-1 --dry-run --as cy")).toContain("made by max");
+    await story.run("unit transfer WHEEL-HUB-1 --to cy --as mia");
     expect(await story.failure("unit accept WHEEL-HUB-1 --as cy")).toContain("matches 2 units");
     await story.run("unit accept WHEEL-HUB-1 --maker max --as cy");
   },
@@ -81,6 +83,7 @@ taskStories("units", {
       );
       await story.run(`production job finish "Wheel hub" --as ${maker}`);
     }
+    await story.run("unit transfer WHEEL-HUB-1 --to max --as mia");
     const choice = /2 units have the serial number WHEEL-HUB-1\. This one is +unit1\w+, made by max/;
     for (const step of ["pledge --to financier", "transfer --to cy", "flag"]) {
       const line = `unit ${step} WHEEL-HUB-1 ${step === "flag" ? "lost " : ""}--as max`;

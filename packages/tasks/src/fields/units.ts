@@ -57,9 +57,12 @@ export function unitField({ mustBeUnique, ...options }: UnitOptions = {}, maker?
         },
       });
       // Any maker can copy a serial number, so the only unit that fits may not be the one that the user means.
-      if (namesakes > 1)
+      // In members mode, the genuine unit can also be hidden from the recipient of a copy.
+      const { serial } = found.record;
+      const label = `${namesakes > 1 ? `${namesakes} units` : "Other units can"} have the serial number ${serial}`;
+      if (namesakes > 1 || (mustBeUnique && namesakes === 1 && !text.startsWith("unit1")))
         context.choices.push({
-          label: `${namesakes} units have the serial number ${found.record.serial}. This one is`,
+          label: `${label}. This one is`,
           value: `${shortId("unit", found.id)}, made by ${await participantName(client, found.record.maker)}`,
         });
       return found;
