@@ -194,8 +194,8 @@ export function isUnitParty(member: Member, id: Id<"unit">): boolean {
 /** U-23: the readers of a unit's service records. */
 export const UNIT_MAINTAINERS: Parties<{ readonly unit: Id<"unit"> }> = {
   who: "the unit's holders and authorised service organisations",
-  includes: (member, { unit }) =>
-    holdsUnit(member, member.state.get(units, unit)) || isServicer(member, unit),
+  includes: (member, { unit: id }) =>
+    holdsUnit(member, member.state.get(units, id)) || isServicer(member, id),
 };
 
 /** MT-9: whether the present owner has authorised the member for the unit or for an assembly above it. */
