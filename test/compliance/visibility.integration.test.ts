@@ -166,7 +166,7 @@ describe("records and lists", () => {
   });
 
   test("N-173 a customer is denied the routes for businesses, and reads its own records", async () => {
-    const { node, ledger, as, text, ids } = await serveStory("offers.story");
+    const { node, ledger, as, text, ids } = await serveStory("assembly-ordered.story");
     const routes = ["machines", "programmes", "proposals", "participants/{id}/reputation"];
     const codes = () =>
       Promise.all(
