@@ -82,7 +82,7 @@ function placeExcessMark(ctx: Context, subject: RecallSubject, index: number): v
   const issuer = issuerAt(ctx, subject, index);
   if (excessIssuer === undefined ? index > INHERITED_MARKS_MAX : isSameId(issuer, excessIssuer)) return;
   const issuers = [
-    ...Array.from({ length: INHERITED_MARKS_MAX }, (_, at) => issuerAt(ctx, subject, at)),
+    ...Array.from({ length: INHERITED_MARKS_MAX }, (_, i) => issuerAt(ctx, subject, i)),
     issuer,
   ];
   const at = issuers.findLastIndex(
