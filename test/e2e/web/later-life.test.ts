@@ -64,15 +64,15 @@ test("a designer recalls a design, and the passport of its unit shows the warnin
 test("a maker's recalled lot is not shown as in stock, and its inbox leads to the lot's supplier", async () => {
   const [sue, material] = [await clientOf("sue"), uniqueName("Resin")];
   const { lot } = await createLot(sue, { material, quantity: parseMeasurement("1kg") });
-  await transferLot(sue, { lot, to: actors.account("otto"), expires: DAY });
-  await acceptLot(await clientOf("otto"), { lot });
-  const page = await visit("/workshop/materials", "otto");
+  await transferLot(sue, { lot, to: actors.account("max"), expires: DAY });
+  await acceptLot(await clientOf("max"), { lot });
+  const page = await visit("/workshop/materials", "max");
   const row = page.getByRole("row", { name: material });
   await row.getByText("In stock").waitFor();
   await createRecall(sue, { lot, reason: `${material} cures too slowly` });
   await row.getByText("Recalled").waitFor();
   expect(await row.innerText()).not.toContain("In stock");
-  await goTo(page, "/inbox", "otto");
+  await goTo(page, "/inbox", "max");
   await page.getByRole("link", { name: "cures too slowly" }).click();
   await card(page, "Affected lots").getByRole("link", { name: "sue" }).waitFor();
 });
