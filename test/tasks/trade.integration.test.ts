@@ -54,7 +54,7 @@ taskStories("trade", {
     await story.run(`design create hub.stl --title "Wheel hub" ${design} --as ada`);
     await story.run('design licence grant "Wheel hub" --to mia --tests 1 --as ada');
     await make(story, "Wheel hub", "--test --settings hub.ini");
-    await story.run("unit inspect WHEEL-HUB-1 --measure bore=8mm --as ivo");
+    await story.run(`unit inspect ${await story.labelOf("WHEEL-HUB-1")} --measure bore=8mm --as ivo`);
     await story.run('production job close "Wheel hub" --as mia');
     const { kit } = await story.json('design kit create "Wheel hub" --settings hub.ini --fee 0.20 --as mia');
     for (const [at, flag] of ["", "--sealed"].entries()) {
