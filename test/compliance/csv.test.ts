@@ -123,6 +123,7 @@ test("every command that lists or prints a table accepts --csv", () => {
     "session/invocation.ts",
     "setup/review.ts",
     "trade/order-parts.ts",
+    "views/lot-table.ts",
   ]);
 });
 

@@ -104,7 +104,7 @@ export {
   type ValueHash,
   valueHashOf,
 } from "./merkle/digest.ts";
-export { entrySalt } from "./merkle/entry-hasher.ts";
+export { entrySalt, positionOf } from "./merkle/entry-hasher.ts";
 export * from "./merkle/ledger-secret.ts";
 export * from "./merkle/list-tree.ts";
 export * from "./merkle/mountain-range.ts";

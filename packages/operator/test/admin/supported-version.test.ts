@@ -4,7 +4,15 @@ import { compareBytes, encode, Height, must } from "@touchmark/core";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainStore } from "@touchmark/node/execution/chain-store";
 import { StateImport } from "@touchmark/node/execution/state-import";
-import { MemoryStore, SINGLETON_KEY, StateStore, snapshotChunk, storeKey, versions } from "@touchmark/state";
+import {
+  MemoryStore,
+  positionOf,
+  SINGLETON_KEY,
+  StateStore,
+  snapshotChunk,
+  storeKey,
+  versions,
+} from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { ChainBuilder, digestOf, finalityOf, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
@@ -30,7 +38,7 @@ function laterVersionFrom(height: number): Entry {
 /** A certified snapshot of the genesis state with one more entry. It fits in one chunk. */
 async function importWith(extra: Entry) {
   const entries = [...start.writes, extra].map(({ key, value }) => ({ key, value: must(value, "a value") }));
-  const hashOf = ({ key }: Entry) => start.chain.hasher.sha256(key);
+  const hashOf = ({ key }: Entry) => positionOf(start.chain, key);
   const sorted = entries.toSorted((a, b) => compareBytes(hashOf(a), hashOf(b)));
   const { root } = StateStore.create(start.chain, new MemoryStore(), entries).head;
   const proof = { depth: 0, bits: new Uint8Array(), filled: new Uint8Array(), siblings: new Uint8Array() };

@@ -60,7 +60,8 @@ async function production(): Promise<readonly Op[]> {
 
 beforeAll(async () => {
   const value = { kind: "number", value: 1_000_000 } as const;
-  const genesis = genesisOf({ parameters: [{ number: parameterOf("quotaOps").number, value }] });
+  const limits = [parameterOf("quotaOps"), parameterOf("dailyBudgetMiB")];
+  const genesis = genesisOf({ parameters: limits.map(({ number }) => ({ number, value })) });
   node = await startNode({ genesis, onFinished: (it) => void cleanups.unshift(it) });
   unit = await printUnit(node, 0);
   const note: Op = { kind: "unit.note", unit, digest: digestOf("note"), corrects: undefined };

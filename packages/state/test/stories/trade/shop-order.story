@@ -24,3 +24,4 @@ when  | who    | action                                                         
       | expect | balance Mia EUR free=5722 held=0                                                 |
       | expect | unit b1 status=LIVE royalty=PAID owner=Cy                                        |
 +1 s  | Mia    | recall.open source={job id=batch} reason="Brittle filament" certificates=[]      | ok
++1 s  | clock  | waits | runs recall.spread; recall.marked

@@ -48,7 +48,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "reward.claim": ["NOT_FOUND", "WORK_NOT_RECORDED", "WORK_NOT_ELIGIBLE"],
   "design.register": DESIGN,
   "design.revise": DESIGN,
-  "design.registerPart": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS", "NOT_ENCRYPTED"],
+  "design.registerPart": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS", "NOT_ENCRYPTED", "CUSTODIANS_FIXED"],
   "design.reprice": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
   "design.addRepresentation": [...DESIGN, "LIST_FULL"],
   "design.approveRemix": DESIGN,
