@@ -32,6 +32,9 @@ taskStories("certification", {
     await story.example(certification.amendProgramme);
     await story.example(certification.suspendProgramme);
     expect(await shown()).toMatchObject({ record: { status: "SUSPENDED", capacity: 400_000_000 } });
+    expect(await shown()).toMatchObject({ used: 0, remaining: 400_000_000 });
+    expect(await story.json(`certification programme show ${programme} --as max`)).not.toHaveProperty("used");
+    expect(await story.run("certification programme list --as sue")).toMatch(/used +remaining/i);
     await story.example(certification.reinstateProgramme);
     await story.example(certification.revokeProgramme);
     expect(await shown()).toMatchObject({ record: { status: "REVOKED" } });

@@ -39,6 +39,7 @@ import { type Flag, parseId, parseInteger } from "../terminal/flags.ts";
 import { group, groupOfNoun } from "../terminal/groups.ts";
 import { type JsonObject, objectOf, type Row, rowsOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
+import { COUNTER_COLUMNS, readCounters } from "./counters.ts";
 import { printRecordsAsCsv } from "./list-csv.ts";
 
 /** Adds `show` and `list` for each kind of record under a top-level command, unless a domain has its own. */
@@ -148,6 +149,7 @@ async function showEntry(
   const authenticity = subject && (await verifyAuthenticity(light, subject));
   const label = isProven ? await lotLabel(session, id) : undefined;
   const warnings = (await warningLines(api, [id])).join("; ") || undefined;
+  const counters = await readCounters(session, id, objectOf(record));
   if (isJson)
     return out.record({
       warnings,
@@ -157,10 +159,11 @@ async function showEntry(
       isProven,
       isPublicPart,
       ...label,
+      ...counters,
       record,
     });
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
-  out.record({ id, ...label, warnings });
+  out.record({ id, ...label, ...counters, warnings });
   out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
   if (isPublicPart)
     out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
@@ -169,6 +172,7 @@ async function showEntry(
       ? `Record verified at height ${height}.`
       : "Not verified. Pass --trust GENESIS to verify the node's response.",
   );
+  if (isProven && counters !== undefined) out.note("The used and remaining amounts are not verified.");
 }
 
 /**
@@ -275,8 +279,10 @@ function listCommand(parent: string, entity: ListedEntity): AddCommands {
         limit: Math.min(count, LIMIT_MAX),
       });
       const items: JsonObject[] = [];
-      for (const { id, record } of rowsOf(toJson(pageOf(recordOf(entity)), page)))
-        items.push(await withAuthenticity(light, { id: `${id}`, ...objectOf(record) }));
+      for (const { id, record } of rowsOf(toJson(pageOf(recordOf(entity)), page))) {
+        const counters = session.isCsv ? undefined : await readCounters(session, `${id}`, objectOf(record));
+        items.push(await withAuthenticity(light, { id: `${id}`, ...objectOf(record), ...counters }));
+      }
       return { items, next: page.next };
     };
     const leading = [...(hasAuthenticity ? ["authenticity"] : []), "id"];
@@ -285,7 +291,9 @@ function listCommand(parent: string, entity: ListedEntity): AddCommands {
     else {
       const ids = page.items.map((it) => `${it[name === "design" ? "head" : "id"]}`);
       const table = await withWarnings(session, await readableRows(session, entity, page.items), ids);
-      out.list([...leading, ...columns, ...table.columns], table.rows, `No ${path} found.`);
+      const hasCounters = page.items.some((row) => COUNTER_COLUMNS.every((it) => it in row));
+      const counted = hasCounters ? COUNTER_COLUMNS : [];
+      out.list([...leading, ...columns, ...counted, ...table.columns], table.rows, `No ${path} found.`);
     }
     if (light !== undefined)
       out.note(
