@@ -6,6 +6,7 @@ import type { Found } from "@touchmark/tasks";
 import { findOffers } from "@touchmark/tasks/trade";
 import { Factory, FilePen, MessageSquareQuote } from "lucide-preact";
 import { useMe } from "../account/account.ts";
+import { BusinessesOnly } from "../account/businesses-only.tsx";
 import { useRead } from "../account/reads.tsx";
 import { currentChain } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -14,7 +15,7 @@ import { Money, moneyColumn } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { Empty, Loaded, LoadingText, SignInNotice } from "../ui/states.tsx";
+import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import { actionsColumn, Table } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
 import type { DesignView } from "./design-view.ts";
@@ -147,7 +148,7 @@ function OfferTable({ idText, offers }: OffersProps) {
     <Loaded load={offers}>
       {(rows) =>
         rows === undefined || (isHidden && rows.length === 0) ? (
-          <SignInNotice to="see makers' offers" />
+          <BusinessesOnly to="see makers' offers" />
         ) : (
           <Table
             label="Offers"

@@ -5,6 +5,7 @@ import type { Participant } from "@touchmark/state";
 import { Factory, MapPin, Search } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
+import { BusinessesOnly } from "../account/businesses-only.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { ListingNote } from "../records/own-records.tsx";
@@ -14,7 +15,7 @@ import { TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
-import { EmptyCard, Loaded, SignInNotice } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
@@ -131,7 +132,7 @@ function MakerNames() {
   const found = useLoad(() => read(after), [client, after]);
   return (
     <Page title="Makers" description="This list comes from the node. Each maker's page is verified.">
-      <SignInNotice to="search makers' machines and track records" />
+      <BusinessesOnly to="search makers' machines and track records" />
       <Loaded load={found}>
         {({ items: makers, next }) => (
           <>

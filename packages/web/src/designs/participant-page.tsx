@@ -8,6 +8,7 @@ import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { Box } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
+import { BusinessesOnly } from "../account/businesses-only.tsx";
 import { useRead } from "../account/reads.tsx";
 import { Conversation } from "../messages/conversation.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
@@ -21,7 +22,7 @@ import { Details } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchQuery } from "../ui/search-query.tsx";
-import { EmptyCard, Loaded, SignInNotice } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
@@ -95,7 +96,7 @@ function Sections({ id, record }: ParticipantView) {
       <Loaded load={profile}>
         {(it) =>
           it === undefined ? (
-            <SignInNotice to="see track records, machines and certificates" />
+            <BusinessesOnly to="see track records, machines and certificates" />
           ) : (
             <>
               {(roles.includes("maker") || it.asMaker) && <TrackRecord side="maker" record={it.asMaker} />}

@@ -3,7 +3,7 @@ import { notifiers } from "@touchmark/state";
 import { disableNotifications, enableNotifications } from "@touchmark/tasks/identity";
 import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
-import { useStartTask } from "../tasks/task-controls.tsx";
+import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 
 export function NotificationCard({ me }: { readonly me: Me }) {
@@ -19,20 +19,33 @@ export function NotificationCard({ me }: { readonly me: Me }) {
         read={async (client) => (await client.get(notifiers, me.id).catch(ignoreDenial)) !== undefined}
       >
         {(isOn) => (
-          <label class="row">
-            <input
-              type="checkbox"
-              role="switch"
-              checked={isOn}
-              aria-checked={isOn}
-              onClick={(event) => {
-                // The switch shows the ledger's state, so it moves only when the task has finished.
-                event.preventDefault();
-                void start(isOn ? disableNotifications : enableNotifications, {});
-              }}
-            />
-            Email me when something waits for me
-          </label>
+          <div class="stack-tight">
+            <label class="row">
+              <input
+                type="checkbox"
+                role="switch"
+                checked={isOn}
+                aria-checked={isOn}
+                onClick={(event) => {
+                  // The switch shows the ledger's state, so it moves only when the task has finished.
+                  event.preventDefault();
+                  void start(isOn ? disableNotifications : enableNotifications, {});
+                }}
+              />
+              Email me when something waits for me
+            </label>
+            {/* T-19: a node could hide the grant, so ending it must not depend on the switch. */}
+            {!isOn && (
+              <div class="row">
+                <span class="muted small">
+                  The node cannot prove that emails are off. To be sure, turn them off.
+                </span>
+                <TaskButton small task={disableNotifications} fixed={{}}>
+                  Turn off emails
+                </TaskButton>
+              </div>
+            )}
+          </div>
         )}
       </Read>
     </Card>

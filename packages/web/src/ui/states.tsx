@@ -58,15 +58,6 @@ interface ErrorProps {
   readonly onRetry?: () => void;
 }
 
-/** Stands in for a part of a page that only members can read. `to` completes "Sign in to". */
-export function SignInNotice({ to }: { readonly to: string }) {
-  return (
-    <Notice>
-      <a href={signInLink()}>Sign in</a> to {to}. This node shows them only to verified businesses.
-    </Notice>
-  );
-}
-
 /** A node in members mode denies many reads, which is a result and not an error. */
 export function LoadFailure(props: ErrorProps) {
   const signIn = (
