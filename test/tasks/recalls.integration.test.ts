@@ -77,6 +77,12 @@ taskStories("recalls", {
     expect(await story.failure(start)).toContain("none of your usable lots");
     expect(await story.failure(`${start} --lot PVDF`)).toContain("is recalled (Brittle)");
     await story.run(`${start} --lot PVDF --acknowledge-recall`);
+
+    // The lot fails after the split and the job. Only Mia can read the record that leads to it.
+    await story.run(`certification certificate create lot ${lot} --verdict fail --as certifier`);
+    for (const line of ["production lot show PVDF --as mia", 'order show "Hose clamp" --as mia'])
+      expect(await story.run(line), line).toContain("Failed certification");
+    expect(await story.run('order show "Hose clamp" --as cy')).not.toContain("Failed certification");
   },
 
   async "a failed or revoked certificate shows with its design until it is put right"(story) {

@@ -1,13 +1,25 @@
 /** The warnings of designs, lots and units. They come from entries that the record's id opens, and need no index. */
 import { RECORD_WARNINGS_MAX, type Warning } from "@touchmark/api";
-import { equalBytes, type Id, idFromText, idToText, isRejection, must, toId } from "@touchmark/core";
+import {
+  bytesToHex,
+  equalBytes,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  must,
+  toId,
+} from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { LINK_AUDIENCES } from "@touchmark/node/execution/tables";
 import {
   type Certificate,
   certificates,
   designVersions,
+  type Keyspace,
+  lots,
   marksOf,
+  publicJobs,
   publicLots,
   publicUnits,
   type RecallSubject,
@@ -17,11 +29,16 @@ import {
   standards,
   subjectsOfUnit,
   unitCertificates,
+  unitDetails,
 } from "@touchmark/state";
+import type { Viewer } from "../access/viewer.ts";
 import { inTurn } from "../scheduling/scheduler.ts";
 
 /** The certificates of one version that are examined. Lots and units hold bounded lists of theirs. */
 const VERSION_CERTIFICATES_MAX = 64;
+/** The lots that a lot or unit came from, and their failed certificates, that are examined. The nearest come first. */
+const SOURCE_LOTS_MAX = 32;
+const SOURCE_FAILURES_MAX = 32;
 
 type Finding = Omit<Warning, "record">;
 
@@ -64,7 +81,27 @@ async function versionCertificates(chain: ChainReader, of: Id<"vers">): Promise<
     .filter((it) => chain.view.get(certificates, it)?.subject.kind === "version");
 }
 
-async function findingsOf(chain: ChainReader, text: string): Promise<readonly Finding[]> {
+function visibleEntry<K, V>(state: StateView, viewer: Viewer, space: Keyspace<K, V>, key: K): V | undefined {
+  const value = state.get(space, key);
+  return viewer.canSeeEntry(space, key, value) ? value : undefined;
+}
+
+/**
+ * The failures of these lots and of their ancestors, which can be later than the split or the job. A certificate
+ * names its lot, so the search follows only the records that the viewer can read.
+ */
+function sourceFindings(state: StateView, viewer: Viewer, nearest: readonly Id<"lot">[]): readonly Finding[] {
+  const sources = nearest.slice(0, SOURCE_LOTS_MAX);
+  for (const lot of sources)
+    for (const parent of visibleEntry(state, viewer, lots, lot)?.parents ?? [])
+      if (sources.length < SOURCE_LOTS_MAX && !sources.some((it) => equalBytes(it, parent)))
+        sources.push(parent);
+  const failures = sources.flatMap((it) => state.get(publicLots, it)?.findings ?? []);
+  const distinct = new Map(failures.map((it) => [bytesToHex(it), it]));
+  return certificateFindings(state, [...distinct.values()].slice(0, SOURCE_FAILURES_MAX));
+}
+
+async function findingsOf(chain: ChainReader, viewer: Viewer, text: string): Promise<readonly Finding[]> {
   const { view: state } = chain;
   const [version, lot, unit] = [idFromText("vers", text), idFromText("lot", text), idFromText("unit", text)];
   if (!isRejection(version))
@@ -78,25 +115,30 @@ async function findingsOf(chain: ChainReader, text: string): Promise<readonly Fi
     return [
       ...recallFindings(state, { kind: "lot", id: lot }),
       ...certificateFindings(state, [...findings, ...passes]),
+      ...sourceFindings(state, viewer, visibleEntry(state, viewer, lots, lot)?.parents ?? []),
     ];
   }
   if (isRejection(unit)) return [];
   const record = state.get(publicUnits, unit);
   if (record === undefined) return [];
+  const details = visibleEntry(state, viewer, unitDetails, unit);
+  const job = details && visibleEntry(state, viewer, publicJobs, details.job);
   return [
     ...subjectsOfUnit(unit, record).flatMap((it) => recallFindings(state, it, unit)),
     ...certificateFindings(state, [...record.findings, ...(state.get(unitCertificates, unit) ?? [])]),
     ...certificateFindings(state, await versionCertificates(chain, record.version)),
+    ...sourceFindings(state, viewer, job?.lots ?? []),
   ];
 }
 
 export async function findWarnings(
   chain: ChainReader,
+  viewer: Viewer,
   records: readonly string[],
 ): Promise<readonly Warning[]> {
   const warnings: Warning[] = [];
   for (const record of new Set(records)) {
-    const found = await findingsOf(chain, record);
+    const found = await findingsOf(chain, viewer, record);
     const distinct = found.filter(({ source }, at) => found.findIndex((it) => it.source === source) === at);
     warnings.push(...distinct.slice(0, RECORD_WARNINGS_MAX).map((it) => ({ record, ...it })));
   }
