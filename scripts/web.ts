@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import type { BuildEnvironmentOptions, InlineConfig, Plugin } from "vite";
+import type { BuildEnvironmentOptions, InlineConfig, Plugin, Rolldown } from "vite";
 import { writeLicences } from "./licences.ts";
 
 const HELP = `Usage: pnpm build [DIR]   builds the web app (default: into packages/web/dist, if a source has changed)
@@ -55,8 +55,18 @@ const BUILD: BuildEnvironmentOptions = {
   chunkSizeWarningLimit: CHUNK_SIZE_WARNING,
 };
 
+/** The code that a page always loads compresses better as one chunk. */
+const ONE_INITIAL_CHUNK: Rolldown.OutputOptions = {
+  codeSplitting: { groups: [{ name: "initial", tags: ["$initial"] }] },
+};
+
 /** The passport is built separately, so that it shares no chunk with the app and stays small. */
-async function buildPage(page: string, outDir: string, emptyOutDir: boolean): Promise<void> {
+async function buildPage(
+  page: string,
+  outDir: string,
+  emptyOutDir: boolean,
+  output: Rolldown.OutputOptions = {},
+): Promise<void> {
   const { build } = await import("vite");
   await build({
     ...CONFIG,
@@ -64,7 +74,7 @@ async function buildPage(page: string, outDir: string, emptyOutDir: boolean): Pr
       ...BUILD,
       outDir,
       emptyOutDir,
-      rolldownOptions: { input: join(ROOT, page) },
+      rolldownOptions: { input: join(ROOT, page), output },
     },
   });
 }
@@ -82,7 +92,7 @@ async function buildStaticPassport(outDir: string): Promise<void> {
 
 async function buildAll(outDir: string, emptyOutDir: boolean): Promise<void> {
   await buildPage("index.html", outDir, emptyOutDir);
-  await buildPage("passport.html", outDir, false);
+  await buildPage("passport.html", outDir, false, ONE_INITIAL_CHUNK);
   await buildStaticPassport(join(outDir, "static"));
   writeLicences(join(outDir, "licences"), bundledFiles);
 }

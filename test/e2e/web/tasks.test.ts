@@ -12,13 +12,13 @@ const tasks = await loadAllTasks();
 
 test("every task is listed, and the form of a certificate issues one for a unit", async () => {
   const serial = uniqueName("SPACER");
-  await produce((await acceptedOrder(await newDesign())).order, [serial]);
+  const unit = await produce((await acceptedOrder(await newDesign())).order, [serial]);
   const page = await visit("/tasks", "certifier");
   await page.locator("main .items").first().waitFor({ state: "attached" });
   expect(await page.locator("main .items a").count()).toBe(tasks.length);
   await goTo(page, "/tasks/certification.certificate.create");
   await page.getByLabel("Kind").selectOption("unit");
-  await fill(page, { Subject: serial, Maker: "max" });
+  await fill(page, { Subject: idToText("unit", unit) });
   await page.getByLabel("Verdict").selectOption("pass");
   await press(page, "Issue a certificate");
   await page.locator("main").getByText(`Issued a PASS certificate for the unit ${serial}.`).waitFor();

@@ -72,5 +72,7 @@ if (tapInAddress() !== undefined) {
   const checking = <Checking />;
   render(<Frame home="/">{checking}</Frame>, root);
 }
-const page = await content().catch((error: unknown) => <ErrorNotice error={error} />);
-render(<Frame home="/">{page}</Frame>, root);
+// A top-level await would never end, because the code that checks a tap imports this chunk.
+void content()
+  .catch((error: unknown) => <ErrorNotice error={error} />)
+  .then((page) => render(<Frame home="/">{page}</Frame>, root));
