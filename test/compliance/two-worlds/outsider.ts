@@ -25,7 +25,7 @@ import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { leafOf } from "../../support/mined-neighbour.ts";
 import { ID_PATTERN, kindOf, type World } from "./world.ts";
 
-export const READERS = {
+const READERS = {
   stranger: { name: undefined, labels: [] },
   customer: { name: "Nova", labels: ["open", "restricted"] },
   rival: { name: "Max", labels: ["open", "restricted"] },

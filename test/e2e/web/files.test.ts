@@ -5,7 +5,7 @@ import { createDesign, grantLicence } from "@touchmark/tasks/designs";
 import { fetchFile } from "@touchmark/tasks/files";
 import { expect, test } from "vitest";
 import { stl } from "../../support/guides/sample-files.ts";
-import { actAs, alterResponses, settled, visit } from "./support/browser.ts";
+import { actAs, alterResponses, goTo, settled, visit } from "./support/browser.ts";
 import { button, card, downloaded, press, submitForm, upload } from "./support/controls.ts";
 import { clientOf, webDevnet } from "./support/devnet.ts";
 
@@ -64,12 +64,15 @@ test("a licensee reads a design's confidential title once the owner has released
   } as const;
   const { version } = await createDesign(ben, { file, ...terms });
   await grantLicence(ben, { version, grantee: actors.account("mia"), quota: 1 });
-  const page = await visit(`/designs/${idToText("vers", version)}`, "mia");
+  const path = `/designs/${idToText("vers", version)}`;
+  const page = await visit(path, "mia");
   await button(page, /^Show the confidential/).click();
   await button(page, "Sign").click();
   await page.getByText(/has not released the key/).waitFor();
   await button(page, "Close").click();
-  await press(await visit("/inbox", "ben"), "Release the key");
+  await goTo(page, "/inbox", "ben");
+  await press(page, "Release the key");
+  await goTo(page, path, "mia");
   await button(page, /^Show the confidential/).click();
   await page.getByText("Stealth vane").waitFor();
 });

@@ -58,6 +58,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/balances",
     "/units",
     "/units/check/:seal",
+    "/units/passport/:unit",
     "/maintenance",
     "/maintenance/:unit",
     "/warranties",
