@@ -33,10 +33,15 @@ export function isUnrepaired({ remedy }: UnitRecall): boolean {
 
 /**
  * The open recalls and blocks of the subject. `read` must never go back to older state. A removal moves the last mark
- * to a lower index, so reading downwards then misses no mark, even if the list changes meanwhile.
+ * to a lower index, so reading downwards then misses no mark, even if the list changes meanwhile. `max` limits
+ * the search to the first marks of the list.
  */
-export async function* openRecallsOn(read: Read, subject: RecallSubject): AsyncGenerator<OpenRecall> {
-  const count = (await read(recallCounts, subject))?.open ?? 0;
+export async function* openRecallsOn(
+  read: Read,
+  subject: RecallSubject,
+  max = Number.POSITIVE_INFINITY,
+): AsyncGenerator<OpenRecall> {
+  const count = Math.min(max, (await read(recallCounts, subject))?.open ?? 0);
   for (let index = count - 1; index >= 0; index--) {
     const mark = await read(recallMarks, { subject, index });
     if (mark === undefined) continue;

@@ -20,17 +20,19 @@ type LotRecall = Found<"rcll", Recall> & { readonly lot: Id<"lot"> };
 type Lots = readonly { readonly lot: Id<"lot"> }[];
 
 /** Each open recall or block of these lots, once, without one issuer's excess (RC-14). */
-export async function recallsOfLots(client: TaskClient, used: Lots): Promise<readonly LotRecall[]> {
+export async function recallsOfLots(
+  client: Pick<TaskClient, "get">,
+  used: Lots,
+): Promise<readonly LotRecall[]> {
   const found = new Map<string, LotRecall>();
   for (const { lot } of used) {
-    let read = 0;
-    for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id: lot })) {
+    const subject = { kind: "lot", id: lot } as const;
+    for await (const it of openRecallsOn(client.get.bind(client), subject, INHERITED_MARKS_MAX)) {
       const notices = [...found.values()].map(({ record }) => record);
       if (it.record.isBlock || !coversIssuer(notices, it.record.issuer))
         found.set(idToText("rcll", it.id), { ...it, lot });
       // RC-13: no job can use more.
       if (found.size === INHERITED_MARKS_MAX) return [...found.values()];
-      if (++read === INHERITED_MARKS_MAX) break;
     }
   }
   return [...found.values()];
