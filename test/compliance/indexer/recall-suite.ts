@@ -1,7 +1,7 @@
 /** Tests of the recall routes and of the inbox. They run on both databases. */
 import { diversionReport, recalledUnits, recallProgress } from "@touchmark/api";
 import { bytesToHex, fromJson, type Id, idToText, isRejection, must, type Schema } from "@touchmark/core";
-import { markCountOf, participants } from "@touchmark/state";
+import { designVersions, markCountOf, participants } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import type { IndexedNode, RouteCall } from "../../../packages/services/test/indexer/indexed-node.ts";
@@ -156,7 +156,11 @@ function reportTests(database: NewDatabase): void {
       it.sell(unit, "Mia", "Cy");
       it.mustSend("Max", it.useCodeOp(unit));
     }
+    const version = must(it.view.get(designVersions, it.version), "the version");
+    ledger.plant(designVersions, it.version, { ...version, policy: "private" });
     const node = await RecallNode.start(it, database);
+    const ofDesigner = { query: { participant: idToText("acct", ledger.id("Ada")) }, ...node.as("Ada") };
+    expect((await node.get(diversionReport, "/v1/diversions", ofDesigner)).items).toHaveLength(2);
     const query = { participant: idToText("acct", ledger.id("Mia")), limit: "1" };
     const first = await node.get(diversionReport, "/v1/diversions", { query, ...node.as("Mia") });
     const second = await node.get(diversionReport, "/v1/diversions", {

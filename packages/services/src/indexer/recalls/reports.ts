@@ -9,6 +9,7 @@ import {
 } from "@touchmark/api";
 import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { holdersOf, lots, remedies, type StateView, type Unit, units } from "@touchmark/state";
+import { categoryOf, NUMBER_OF } from "../compact-rows.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { EVERY_PARTY, IN_PART } from "../mark-rows.ts";
@@ -123,9 +124,14 @@ function isOutside(market: string, country: string): boolean {
 const LAST_EXAMINED = `SELECT height, position FROM unit_locations WHERE (height, position) < (?, ?)
   ORDER BY height DESC, position DESC LIMIT 1 OFFSET ${LOCATIONS_EXAMINED_MAX}`;
 
+/** Includes private designs, which the table `designs` lacks. */
+const OWN_DESIGNS = `SELECT (SELECT value FROM strings WHERE number = record) FROM party_rows
+  WHERE participant = ${NUMBER_OF}
+  AND category = (SELECT number FROM strings WHERE value = '${categoryOf("dsgn", "owner")}')`;
+
 const LOCATIONS = `SELECT l.*, u.market FROM unit_locations l JOIN units u ON u.id = l.unit
   WHERE u.market IS NOT NULL AND (l.height, l.position) < (?, ?) AND (l.height, l.position) >= (?, ?)
-  AND (u.maker = ? OR u.version IN (SELECT v.id FROM versions v JOIN designs d ON d.id = v.design WHERE d.owner = ?))
+  AND (u.maker = ? OR u.version IN (SELECT v.id FROM versions v WHERE v.design IN (${OWN_DESIGNS})))
   ORDER BY l.height DESC, l.position DESC LIMIT ?`;
 
 export async function findDiversions(
