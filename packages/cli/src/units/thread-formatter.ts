@@ -145,7 +145,7 @@ export class ThreadFormatter {
     const materials: Branch[] = [];
     for (const lot of jobRecord?.lots ?? []) materials.push(await this.material(lot));
     const isDeclared = jobRecord !== undefined && jobRecord.machine === undefined;
-    const declaration = isDeclared ? ", by its own declaration, without machine or material records" : "";
+    const declaration = isDeclared ? ", by its own declaration, without machine records" : "";
     const equipment = machine === undefined ? declaration : ` on ${machine.model} (${machine.serial})`;
     return [
       { text: `made by ${await passportName(this.client, maker)}${equipment}` },

@@ -145,8 +145,7 @@ export function Origin({ product }: { readonly product: Product }) {
           [
             "Machine",
             machine === undefined ? (
-              !isRestricted &&
-              "Not recorded. The maker declared this item as made, without machine or material records."
+              !isRestricted && "Not recorded. The maker declared this item as made, without machine records."
             ) : (
               <>
                 {machine.model} <span class="muted">({machine.serial})</span>
