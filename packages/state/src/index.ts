@@ -184,7 +184,6 @@ export {
 } from "./modules/orders/terms.ts";
 export { findTradeGaps, TRADE_GAP_CODES, type TradeGap, tradeGap } from "./modules/readiness.ts";
 export { codeUseDigest } from "./modules/recalls/codes.ts";
-export { isRefundable } from "./modules/recalls/remedies.ts";
 export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";
 export { earlyBidBonus } from "./modules/rfqs/bonus.ts";
 export * from "./modules/rfqs/eligibility.ts";
@@ -207,12 +206,8 @@ export {
   threadEventSchema,
 } from "./modules/unit-lifecycle/events.ts";
 export { CHALLENGE_EVENTS, challengeHandle } from "./modules/unit-lifecycle/passports.ts";
-export { isMarked, marksOf } from "./modules/unit-lifecycle/recall-marks.ts";
-export {
-  hasReachedUnit,
-  isAffected,
-  markCountOf,
-} from "./modules/unit-lifecycle/recalls.ts";
+export { marksOf } from "./modules/unit-lifecycle/recall-marks.ts";
+export { isAffected, markCountOf } from "./modules/unit-lifecycle/recalls.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
 export { secondsUnmetered } from "./modules/unit-lifecycle/usage.ts";
 export { isClaimable } from "./modules/unit-lifecycle/warranties.ts";

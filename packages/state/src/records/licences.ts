@@ -12,7 +12,7 @@ import {
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { isAmong, recordParties } from "../store/visibility.ts";
-import { designs, designVersions, versionId } from "./designs.ts";
+import { ownerOfVersion, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -83,8 +83,7 @@ export const licences = entity(
       "The grantor, the grantee and the licensed design's owner",
       (member, { grantor, grantee, subject }) => {
         if (isAmong(member, [grantor, grantee])) return true;
-        const version = subject.kind === "version" ? member.state.get(designVersions, subject.id) : undefined;
-        return isAmong(member, [version && member.state.get(designs, version.design)?.owner]);
+        return subject.kind === "version" && isAmong(member, [ownerOfVersion(member.state, subject.id)]);
       },
     ),
   ),

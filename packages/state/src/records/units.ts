@@ -239,7 +239,7 @@ function canReadUnit(member: Member, it: Unit): boolean {
 }
 
 /** The readers of the unit, except the recipient of an offer. */
-export function holdsUnit(member: Member, it: Unit | undefined): boolean {
+function holdsUnit(member: Member, it: Unit | undefined): boolean {
   if (it === undefined) return false;
   return (
     isAmong(member, [it.owner, it.custodian, it.lien]) ||

@@ -79,7 +79,6 @@ const warranties = tuple({
   /** Oldest first. An expired warranty stays until the next one starts. */
   warranties: list(warranty, 1, UNIT_WARRANTIES_MAX),
 });
-export type UnitWarranties = ValueOf<typeof warranties>;
 export const unitWarranties = keyspace("unitWarranties", 245, unitId, warranties, passportReaders);
 
 export const warrantyClaimId = idSchema("wclm");

@@ -4,7 +4,6 @@ import { includesId, requireActing, requireWithin } from "../../engine/checks.ts
 import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {
-  type JobPeriod,
   jobPeriods,
   type Recall,
   type RecallSource,
@@ -99,10 +98,8 @@ export const offerRemedy = operation({
   },
 });
 
-type RecallWithSource = Recall & { readonly source: RecallSource };
-
 /** Anyone who recycles one recalled unit can make many others from it, and the recall reaches those too. */
-function isOfSource(id: Id<"unit">, unit: Unit, { source, as, issuer }: RecallWithSource): boolean {
+function isOfSource(id: Id<"unit">, unit: Unit, { as, issuer }: Recall, source: RecallSource): boolean {
   if (source.kind === "lot") return true;
   if (source.kind === "machine") return as === "certifier" || equalBytes(unit.maker, issuer);
   const recalled = subjectsOfSource(source).map((it) => it.id);
@@ -113,14 +110,11 @@ function isOfSource(id: Id<"unit">, unit: Unit, { source, as, issuer }: RecallWi
  * Whether the unit's owner can claim a refund without an offer. A holder of recalled material could otherwise
  * make cheap units from it after the recall, and drain the fund.
  */
-export function isRefundable(
-  id: Id<"unit">,
-  unit: Unit,
-  period: Pick<JobPeriod, "to"> | undefined,
-  recall: RecallWithSource,
-): boolean {
+function isRefundable(ctx: Context, key: RemedyKey, unit: Unit, recall: Recall): boolean {
+  const period = ctx.get(jobPeriods, unit.job);
+  const source = ctx.require(recallSources, key.recall);
   const isOlder = period === undefined || period.to < recall.openedAt;
-  return unit.royalty === "PAID" && isOlder && isOfSource(id, unit, recall);
+  return unit.royalty === "PAID" && isOlder && isOfSource(key.unit, unit, recall, source);
 }
 
 function isOffered(ctx: Context, key: RemedyKey, remedy: Remedy): boolean {
@@ -155,12 +149,7 @@ export const acceptRemedy = operation({
     const key = { recall: id, unit: recalled };
     const unit = requireRemediable(ctx, key, remedy);
     requireActing(ctx, holdersOf(ctx, unit).owner);
-    const isClaim =
-      remedy.kind === "refund" &&
-      isRefundable(recalled, unit, ctx.get(jobPeriods, unit.job), {
-        ...recall,
-        source: ctx.require(recallSources, id),
-      });
+    const isClaim = remedy.kind === "refund" && isRefundable(ctx, key, unit, recall);
     check(isClaim || isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
     if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall);
     if (remedy.kind === "refund") {

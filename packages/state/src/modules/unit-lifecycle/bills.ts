@@ -2,25 +2,17 @@
 import { equalBytes } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { type BillLines, bills } from "../../records/bills.ts";
+import { bills } from "../../records/bills.ts";
 import { type Unit, units } from "../../records/units.ts";
-
-/** Whether each line has its number of parts that have not failed their inspection. */
-function coversBill(lines: BillLines, parts: readonly Pick<Unit, "version" | "quality">[]): boolean {
-  const good = parts.filter((it) => it.quality !== "FAIL");
-  return lines.every(
-    ({ version, qty }) => good.filter((it) => equalBytes(it.version, version)).length === qty,
-  );
-}
 
 /** A unit whose version has no bill is always complete. */
 export function isComplete(ctx: Pick<Context, "get" | "require">, { version, children }: Unit): boolean {
   const bill = ctx.get(bills, version);
   if (bill === undefined) return true;
   if (children.length !== bill.lines.reduce((sum, it) => sum + it.qty, 0)) return false;
-  return coversBill(
-    bill.lines,
-    children.map((it) => ctx.require(units, it.unit)),
+  const good = children.map((it) => ctx.require(units, it.unit)).filter((it) => it.quality !== "FAIL");
+  return bill.lines.every(
+    (line) => good.filter((it) => equalBytes(it.version, line.version)).length === line.qty,
   );
 }
 
