@@ -350,7 +350,7 @@ class ProductReader {
   }
 
   private async catalogue(id: Id<"vers">) {
-    const files = (await this.source.read(attachments, { kind: "version", id })).value ?? [];
+    const files = (await this.get(attachments, { kind: "version", id })) ?? [];
     // The ledger attaches a file in this role only if it has the version's `metaDigest`.
     const attached = files.find((it) => it.role === "metadata");
     const bytes = attached && (await this.source.file(attached, METADATA_BYTES_MAX));
@@ -462,7 +462,7 @@ class ProductReader {
   }
 
   private async seals(unit: Id<"unit">): Promise<readonly PassportSeal[]> {
-    const slots = (await this.source.read(sealSlots, unit)).value ?? [];
+    const slots = (await this.get(sealSlots, unit)) ?? [];
     return await Promise.all(
       slots.map(async ({ seal: id }) => {
         const record = await this.require(publicSeals, id);

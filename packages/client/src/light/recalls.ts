@@ -33,8 +33,8 @@ export function isUnrepaired({ remedy }: UnitRecall): boolean {
 
 /**
  * The open recalls and blocks of the subject. `read` must never go back to older state. A removal moves the last mark
- * to a lower index, so reading downwards then misses no mark, even if the list changes meanwhile. `max` limits
- * the search to the first marks of the list.
+ * to a lower index, so reading downwards then misses no mark, even if the list changes meanwhile.
+ * `max` limits the search to the first marks of the list.
  */
 export async function* openRecallsOn(
   read: Read,

@@ -3,7 +3,7 @@ import { ignoreDenial } from "@touchmark/client";
 import { type GtinSource, lotGtin, unitGtin } from "@touchmark/client/light";
 import { bytesToHex, type Id } from "@touchmark/core";
 import { gtinIdentifier, type LedgerFacts, recordUri } from "@touchmark/standards";
-import { isEvent, type Named, publicLots } from "@touchmark/state";
+import { type GtinOrigin, isEvent, type Named, publicLots } from "@touchmark/state";
 import type { Database } from "../server/database.ts";
 
 const TABLES = `
@@ -67,25 +67,15 @@ export class StoredFacts implements LedgerFacts {
    * queries, because an event's id must not depend on when it was indexed.
    */
   async loadReceivedGtin(client: GtinSource, event: Named): Promise<void> {
-    const insert = "INSERT OR IGNORE INTO epcis_gtins VALUES (?, ?, ?, ?, 0)";
+    const statement = "INSERT OR IGNORE INTO epcis_gtins VALUES (?, ?, ?, ?, 0)";
+    const insert = (record: string, identifier: string, { prefix, brand }: GtinOrigin) =>
+      this.db.run(statement, [record, identifier, prefix, brand]);
     if (isEvent(event, "unit.accepted")) {
       const it = await unitGtin(client, event.unit);
-      if (it)
-        this.db.run(insert, [
-          recordUri("unit", event.unit),
-          gtinIdentifier(it.gtin, "21", it.serial),
-          it.prefix,
-          it.brand,
-        ]);
+      if (it) insert(recordUri("unit", event.unit), gtinIdentifier(it.gtin, "21", it.serial), it);
     } else if (isEvent(event, "lot.accepted")) {
       const it = await lotGtin(client, event.lot).catch(ignoreDenial);
-      if (it)
-        this.db.run(insert, [
-          recordUri("lot", event.lot),
-          gtinIdentifier(it.gtin, "10", it.batch),
-          it.prefix,
-          it.brand,
-        ]);
+      if (it) insert(recordUri("lot", event.lot), gtinIdentifier(it.gtin, "10", it.batch), it);
     }
   }
 

@@ -108,15 +108,14 @@ function statusOf(record: unknown): unknown {
 
 /** A filter examines at most PAGE_MAX entities, so a page can be short or empty and still have a `next`. */
 export async function entityPage(
-  service: Pick<Service, "chain" | "salts">,
+  { chain, salts }: Pick<Service, "chain" | "salts">,
   viewer: Viewer,
   entity: LinkedEntity,
   { of, status, after, limit }: EntityQuery,
 ): Promise<EntityPage> {
-  const { chain } = service;
   const { links, mentions } = sourceOf(chain, viewer, entity, of);
   const isRestricted = !viewer.canSeeAll(entity.visibility);
-  const cipher = isRestricted ? cursorCipher(service) : undefined;
+  const cipher = isRestricted ? cursorCipher(chain, salts) : undefined;
   const query = {
     after: after && (cipher?.decrypt(after) ?? after),
     limit: status === undefined && !isRestricted ? limit : PAGE_MAX,

@@ -72,13 +72,7 @@ const CURSOR_IV = Buffer.from("a65959a6", "hex");
  * N-174: encrypts the hex cursors of a list that skips hidden records. A cursor can be a hidden id, and a caller
  * that could choose where a page starts would find such ids by bisection. All nodes derive the same key.
  */
-export function cursorCipher({
-  chain,
-  salts,
-}: {
-  readonly chain: ChainReader;
-  readonly salts: SecretHolder;
-}) {
+export function cursorCipher(chain: ChainReader, salts: SecretHolder) {
   const key = () =>
     createHmac("sha256", requireSaltSource(salts, chain.view, chain.height).secret)
       .update("list cursor")

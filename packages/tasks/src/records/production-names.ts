@@ -38,21 +38,13 @@ export interface UnitPreference extends Preference<"unit", PublicUnit> {
   readonly maker?: Id<"acct"> | undefined;
 }
 
+const UNIT_NOUN = { noun: "unit", path: "units", idKind: "unit" } as const;
+
 /** The public records of units, with the noun that messages use. */
-export const namedUnits: Entity<Id<"unit">, PublicUnit> = {
-  ...publicUnits,
-  noun: "unit",
-  path: "units",
-  idKind: "unit",
-};
+export const namedUnits: Entity<Id<"unit">, PublicUnit> = { ...publicUnits, ...UNIT_NOUN };
 
 /** Like `namedUnits`, for a caller that is a party to the unit. */
-export const detailedUnits: Entity<Id<"unit">, UnitDetails> = {
-  ...unitDetails,
-  noun: "unit",
-  path: "units",
-  idKind: "unit",
-};
+export const detailedUnits: Entity<Id<"unit">, UnitDetails> = { ...unitDetails, ...UNIT_NOUN };
 
 function needsFullId(noun: string) {
   return (error: unknown): never => {
