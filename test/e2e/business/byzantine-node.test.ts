@@ -188,7 +188,7 @@ function outsideProofs(attacks: readonly Attack[]): readonly Attack[] {
 test("under every attack, repeating a CLI payment until it succeeds pays once", async () => {
   const { node, proxy, run, pay } = await startCli();
   expect((await run(pay)).out).toContain("Verified.");
-  expect(proxy.routes).toEqual([SUBMIT, RECEIPT, "GET /v1/proofs/events"]);
+  expect(proxy.routes).toEqual([SUBMIT, RECEIPT, "GET /v1/proofs/events", "GET /v1/transactions/*"]);
   for (const [at, attack] of [...outsideProofs(proxy.attacks()), ...FALSE_REJECTIONS].entries()) {
     const before = node.balance;
     const line = at % 2 === 0 ? pay : `${pay} --once invoice-${at}`;

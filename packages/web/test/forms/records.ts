@@ -63,7 +63,7 @@ export async function prepareRecords(devnet: TestDevnet) {
     job,
     acct: "max",
     mach: "mia-printer",
-    unit: "GEAR-1",
+    unit: await devnet.labelOf("GEAR-1"),
     seal: "LONG-CABINET-HINGE-2",
     kit: idToText("kit", must((await mia.api.list(kits)).items[0], "a kit").id),
     lot: "PLA",
