@@ -3,7 +3,7 @@
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { followDigitalLink, UnitNotLinked } from "@touchmark/client/light";
 import { digitalLinkIn } from "@touchmark/client/text";
-import { type Id, idToText, utf8Length } from "@touchmark/core";
+import { equalBytes, type Id, idFromText, idToText, isRejection, utf8Length } from "@touchmark/core";
 import {
   type Entity,
   type PublicLot,
@@ -78,6 +78,11 @@ export async function resolveUnit(
     return await resolve(client, namedUnits, await replaceDigitalLink(client, text), preference).catch(
       needsFullId("unit"),
     );
+  const label = idFromText("unit", text);
+  if (!isRejection(label)) {
+    const record = await client.get(namedUnits, label);
+    if (record !== undefined && equalBytes(record.maker, maker)) return { id: label, record };
+  }
   const isSerial = text !== "" && utf8Length(text) <= SERIAL_BYTES_MAX;
   const id = isSerial
     ? await client.get(unitSerials, { maker, serial: text }).catch(ignoreDenial)
@@ -85,7 +90,7 @@ export async function resolveUnit(
   if (id !== undefined) return { id, record: await client.require(namedUnits, id) };
   throw new InputError(
     `${await participantName(client, maker)} has made no unit with the serial number ${JSON.stringify(text)}`,
-    "Check the spelling and the case. If the node restricts reading, another participant's unit needs the id on its label, without the maker.",
+    "Check the spelling and the case. If the node restricts reading, another participant's unit needs the id on its label.",
     "NOT_FOUND",
   );
 }
