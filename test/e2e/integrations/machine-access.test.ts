@@ -49,8 +49,11 @@ test("a machine cannot read its owner's money, orders or files, or the jobs of o
   expect(await prove(ids.own)).toHaveLength(1);
   for (const job of [sibling, rival])
     await expect(prove(job)).rejects.toMatchObject({ code: "ACCESS_DENIED" });
-  for (const entity of [orders, lots, files, units])
+  for (const entity of [orders, lots, units])
     await expect(api.list<unknown, unknown>(entity)).rejects.toMatchObject({ code: "ACCESS_DENIED" });
+  // Anyone can list the unencrypted files of listed designs.
+  const listed = (await api.list(files)).items.map((it) => it.record);
+  expect(listed.filter((it) => it.plainDigest !== undefined || it.attachedTo === undefined)).toEqual([]);
   expect((await api.list(jobs)).items.map((it) => idToText("job", it.id))).toEqual([ids.own]);
   expect((await api.list(machines)).items.map((it) => it.record.serial)).toEqual(["mia-printer"]);
   expect((await api.list(licences)).items).toHaveLength(1);
