@@ -25,7 +25,8 @@ test("a dry run reports ok, unknown or refused, and stores and sends nothing", a
       dryRun: expect.stringMatching(/^(?:ok|unknown)$/),
       operations: [expect.anything()],
     });
-  expect(await devnet.run("unit seal create --as sealer --dry-run")).toMatch(/Dry run: ok.*Events: seal\./);
+  const recoveryKey = "participant set-recovery-key --key dry-run --as cy --dry-run";
+  expect(await devnet.run(recoveryKey)).toMatch(/Dry run: ok.*Events: participant\./);
   // In members mode, the payer may not read the recipient's balance.
   expect(await devnet.run("pay transfer ben 0.01 --as cy --dry-run", { typed: [] })).toMatch(
     /0\.01 EUR.*Operation pay\.transfer.*Dry run: unknown.*not checked/s,

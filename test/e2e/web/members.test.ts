@@ -86,6 +86,6 @@ test.each(sampleSize({ quick: ["cy"], full: ["cy", "ben", "mia", "operator-0"] }
     for (const pattern of sampleSize({ quick: ["/orders/:order", "/rfqs/:rfq"], full: all }))
       expect
         .soft(await readPage(page, await pathOf(pattern)), pattern)
-        .not.toMatch(/Sign in to|You cannot see this/);
+        .not.toMatch(/Sign in to|Only verified businesses can|You cannot see this/);
   },
 );
