@@ -93,7 +93,7 @@ export const publicJobs: Keyspace<Id<"job">, PublicJob> = keyspace("publicJobs",
   includes: (member, { key }) => canRead(member, jobs, key),
   shared: {
     when: { label: "if its passports are open" },
-    // Whoever holds a restricted unit knows the id of its job.
+    // The holder of a restricted unit knows the id of its job.
     audience(state, { key }) {
       const it = state.get(jobs, key);
       return it && passportOf(state, it) === "restricted" ? undefined : "label";
