@@ -63,7 +63,7 @@ const REVIEWED: Readonly<Record<string, readonly string[]>> = {
     ...["recent", "timerQueues", "timerPages", "parkedTimers", "spreadTurns"],
     ...["openProposals", "memberVotes", "evidence", "storageLimits"],
   ],
-  "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters", "contentDigests"],
+  "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters"],
   "its existence and its changes follow from a shared record": [
     "bills",
     "fileCustody",

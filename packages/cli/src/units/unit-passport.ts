@@ -4,6 +4,7 @@ import { ignoreDenial } from "@touchmark/client";
 import {
   type AuthenticitySubject,
   parseSubject,
+  readUnitLinks,
   unlessRestricted,
   verifyAuthenticity,
 } from "@touchmark/client/light";
@@ -56,8 +57,12 @@ async function unitFields(
   const nameOf = (account: Id<"acct"> | undefined) => account && passportName(client, account);
   const serialOf = async (other: Id<"unit">) => (await client.get(publicUnits, other))?.serial;
   const parts: string[] = [];
-  for (const { unit: part, slot } of unit.children ?? unit.parts ?? [])
+  const slots = unit.children ?? unit.parts ?? [];
+  const known = slots.length === 0 ? [] : (await readUnitLinks(client, id, { parts: slots })).parts;
+  for (const { slot } of slots) {
+    const part = known.find((it) => it.slot === slot)?.unit;
     parts.push(`${slot}: ${part ? await serialOf(part) : "(private)"}`);
+  }
   const seals = (await sealsOnUnits(client, [id])).map(
     ({ seal, record }) => `${record.slot}: ${shortId("seal", seal)} ${record.status}`,
   );

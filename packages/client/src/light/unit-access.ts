@@ -1,6 +1,6 @@
 /** U-23: reads of a unit that only some callers may make. */
 import type { Id } from "@touchmark/core";
-import { type Keyspace, type PublicUnit, type UnitDetails, units } from "@touchmark/state";
+import { hiddenParts, type Keyspace, type PublicUnit, type UnitDetails, units } from "@touchmark/state";
 import { ignoreDenial } from "../errors.ts";
 
 /** Accepts a denial only if the proven record says that the passport is restricted. */
@@ -15,7 +15,11 @@ export async function readUnitLinks(
   details: Pick<UnitDetails, "parts">,
 ) {
   const full = await source.get(units, id).catch(ignoreDenial);
-  return { parent: full?.parent, parts: shownParts(full?.children ?? details.parts) };
+  const parts = full?.children ?? details.parts;
+  const hasHidden = full !== undefined && parts.some((it) => it.unit === undefined);
+  const hidden = hasHidden ? await source.get(hiddenParts, id).catch(ignoreDenial) : undefined;
+  const known = parts.map((part) => hidden?.find((it) => it.slot === part.slot) ?? part);
+  return { parent: full?.parent, parts: shownParts(known) };
 }
 
 export function shownParts(parts: UnitDetails["parts"]) {

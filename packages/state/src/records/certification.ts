@@ -208,14 +208,24 @@ export const certificateSchema = tuple({
 });
 export type Certificate = ValueOf<typeof certificateSchema>;
 
-/** The maximum number of certificates stored per unit. */
-const UNIT_CERTIFICATES_MAX = 16;
+/** The maximum number of certificates stored per unit or version, for each verdict. */
+const LISTED_CERTIFICATES_MAX = 16;
 /** Each unit's certificates that have the verdict PASS. */
 export const unitCertificates = keyspace(
   "unitCertificates",
   37,
   idSchema("unit"),
-  list(certificateId, 1, UNIT_CERTIFICATES_MAX),
+  list(certificateId, 1, LISTED_CERTIFICATES_MAX),
+  "label",
+);
+
+const certificateIds = list(certificateId, 0, LISTED_CERTIFICATES_MAX);
+/** Q-4: lets a passport prove that it shows all of them. `findings` has those with the verdict FAIL. */
+export const versionCertificates = keyspace(
+  "versionCertificates",
+  755,
+  idSchema("vers"),
+  tuple({ certificates: certificateIds, findings: certificateIds }),
   "label",
 );
 
@@ -231,6 +241,7 @@ export const certificationManifest = {
     failedAudits,
     audits,
     unitCertificates,
+    versionCertificates,
   ],
   commands: {
     standard: "Publish versioned standards",

@@ -287,7 +287,25 @@ export function isUnlisted(state: Pick<StateView, "get">, id: Id<"vers">): boole
 }
 
 /** Maps each content or representation digest to the version that registered it. */
-export const contentDigests = keyspace("contentDigests", 83, digestSchema, versionId, "label");
+export const contentDigests = keyspace(
+  "contentDigests",
+  83,
+  digestSchema,
+  versionId,
+  {
+    who: "The version's parties. A designer also learns that there is none, as it would by registering",
+    includes(member, { value }) {
+      if (value !== undefined) return isVersionParty(member, value);
+      const self = member.state.get(participants, member.id);
+      return self !== undefined && hasRole(self, "designer", member.now);
+    },
+    shared: {
+      when: { public: IF_LISTED },
+      audience: (state, { value }) => (isListedId(state, value) ? "public" : undefined),
+    },
+  },
+  "blinded",
+);
 
 /** An undecided contest. The version's royalties go into the `royalties` hold until it is decided. */
 const contest = tuple({

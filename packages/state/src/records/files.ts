@@ -201,6 +201,12 @@ function canReadById(member: Member, key: Id<"file"> | undefined): boolean {
   return key !== undefined && allows(files.visibility, member, { key, value: member.state.get(files, key) });
 }
 
+/** D-13: a digest can be guessed, so it does not open a private design as the file's id does. */
+function canFindByDigest(member: Member, id: Id<"file"> | undefined): boolean {
+  const record = id && member.state.get(files, id);
+  return record?.attachedTo === undefined ? canReadById(member, id) : canRead(member, files, id);
+}
+
 /** The current owner of the file that an event names. */
 export const ownerOfFile: Parties<{ readonly file: Id<"file"> }> = {
   who: "the file's owner",
@@ -264,8 +270,8 @@ export const fileDigests = keyspace(
   registrantDigest,
   fileId,
   {
-    who: "The registrant and readers of the file",
-    includes: (member, { key, value }) => isAmong(member, [key.registrant]) || canReadById(member, value),
+    who: "The registrant and readers of the file. For a file of a private design, only its parties",
+    includes: (member, { key, value }) => isAmong(member, [key.registrant]) || canFindByDigest(member, value),
   },
   "blinded",
 );

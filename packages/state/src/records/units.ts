@@ -11,6 +11,7 @@ import {
   idSchema,
   integer,
   list,
+  must,
   Nanos,
   optional,
   text,
@@ -18,7 +19,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, type Member, type Parties, withProjection } from "../store/keyspace.ts";
+import { keyspace, type Member, type Parties, type StateView, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
@@ -130,11 +131,8 @@ const unit = tuple({
   ...detailFields,
   parent: optional(unitId),
   slot: optional(slotName),
-  children: list(
-    tuple({ unit: unitId, slot: slotName, isShown: boolean, problems: partProblems }),
-    0,
-    CHILDREN_MAX,
-  ),
+  /** U-25: a hidden part has no id here. `installedParts` has every id. */
+  children: list(tuple({ unit: optional(unitId), slot: slotName, problems: partProblems }), 0, CHILDREN_MAX),
   order: optional(idSchema("ordr")),
   /** Both are absent while the unit is INSTALLED. `holdersOf` then takes them from the assembly. */
   owner: optional(acct),
@@ -170,10 +168,7 @@ export const units = entity(
   withProjection(
     withProjection(unitSpace, publicUnits, (it) => it),
     unitDetails,
-    (it) => ({
-      ...it,
-      parts: it.children.map((part) => (part.isShown ? part : { ...part, unit: undefined })),
-    }),
+    (it) => ({ ...it, parts: it.children }),
   ),
   {
     noun: "unit",
@@ -181,6 +176,51 @@ export const units = entity(
     linkIndex: 10,
   },
 );
+
+/** U-25: separate from the unit's record, which the recipient of an offer reads. */
+export const hiddenParts = keyspace(
+  "hiddenParts",
+  756,
+  unitId,
+  list(tuple({ unit: unitId, slot: slotName }), 1, CHILDREN_MAX),
+  {
+    who: "The readers of the unit, except the recipient of an offer",
+    includes: (member, { key }) => holdsUnit(member, member.state.get(units, key)),
+  },
+);
+
+export interface InstalledPart {
+  readonly unit: Id<"unit">;
+  readonly slot: string;
+  readonly isShown: boolean;
+  readonly problems: readonly PartProblem[];
+}
+
+/** The unit's direct parts, including the hidden ones. */
+export function installedParts(state: Pick<StateView, "get">, id: Id<"unit">): readonly InstalledPart[] {
+  const children = state.get(units, id)?.children ?? [];
+  const hidden = children.some((it) => it.unit === undefined) ? state.get(hiddenParts, id) : undefined;
+  return children.map((part) => ({
+    ...part,
+    unit:
+      part.unit ??
+      must(
+        hidden?.find((it) => it.slot === part.slot),
+        "a hidden part",
+      ).unit,
+    isShown: part.unit !== undefined,
+  }));
+}
+
+/** The holders of the unit that a field of an event refers to. */
+export function unitHolders<const Field extends string>(
+  field: Field,
+): Parties<Readonly<Record<Field, Id<"unit">>>> {
+  return {
+    who: `holders of the \`${field}\``,
+    includes: (member, event) => holdsUnit(member, member.state.get(units, event[field])),
+  };
+}
 
 /** U-23: whether the member may read the details of the unit's passport, even a restricted one. */
 export function isUnitParty(member: Member, id: Id<"unit">): boolean {
@@ -288,7 +328,16 @@ export const unitEvents = keyspace(
 
 export const unitsManifest = {
   name: "units",
-  keyspaces: [units, unitSerials, publicUnits, unitDetails, unitEvents, assemblyFlags, namingConsents],
+  keyspaces: [
+    units,
+    unitSerials,
+    publicUnits,
+    unitDetails,
+    hiddenParts,
+    unitEvents,
+    assemblyFlags,
+    namingConsents,
+  ],
   commands: {
     unit: "Track serialised units and their digital threads",
     passport: "Choose what product passports show",

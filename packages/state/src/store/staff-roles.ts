@@ -40,11 +40,20 @@ const GOODS: Area = {
   reads: [
     ...["units", "seals", "sealCases", "unitMaterials", "jobs", "licences", "claims"],
     ...["unitDetails", "unitUsage", "unitConditions", "unitWarranties", "recycledContent", "services"],
-    ...["unitSerials", "gtinUnits", "sealUids", "publicJobs"],
+    ...["unitSerials", "gtinUnits", "sealUids", "hiddenParts", "publicJobs"],
     ...["warrantyClaims", "openWarrantyClaims", "remedyOffers", "coreDeposits"],
     ...["recallSources", "jobPeriods", "jobAcknowledgements"],
     ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],
-    ...["designs", "designVersions", "bills", "kits", "certificates", "offers", "offerSales"],
+    ...[
+      "designs",
+      "designVersions",
+      "contentDigests",
+      "bills",
+      "kits",
+      "certificates",
+      "offers",
+      "offerSales",
+    ],
     ...["fileRequestCounts", "openJobCounts", "usedCapacity", "audits"],
   ],
   events: [

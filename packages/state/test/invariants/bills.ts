@@ -4,7 +4,7 @@ import { type Bill, bills, subOrders } from "../../src/records/bills.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { orders } from "../../src/records/orders.ts";
 import { rfqs } from "../../src/records/rfqs.ts";
-import { units } from "../../src/records/units.ts";
+import { installedParts, units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
@@ -31,7 +31,7 @@ function hasItsParts(view: StateView, id: Id<"unit">): boolean {
   const lines = unit && view.get(bills, unit.version)?.lines;
   if (unit === undefined || lines === undefined) return true;
   const wanted = lines.flatMap(({ version, qty }) => new Array<string>(qty).fill(hexOf(version)));
-  const found = unit.children.map((it) => hexOf(view.get(units, it.unit)?.version));
+  const found = installedParts(view, id).map((it) => hexOf(view.get(units, it.unit)?.version));
   return wanted.sort().join() === found.sort().join();
 }
 

@@ -12,7 +12,7 @@ import {
   unitUsage,
   usageChainOf,
 } from "../../src/records/meters.ts";
-import { units } from "../../src/records/units.ts";
+import { installedParts, units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
@@ -24,7 +24,7 @@ export function meterViolations(reader: Reader): readonly string[] {
 }
 
 function* usageViolations(view: StateView, id: Id<"unit">): Iterable<string> {
-  const { parent, version, children } = must(view.get(units, id), "the unit of a usage record");
+  const { parent, version } = must(view.get(units, id), "the unit of a usage record");
   const chain = usageChainOf(view, id);
   const [record] = chain;
   for (const meter of METERS) {
@@ -39,7 +39,7 @@ function* usageViolations(view: StateView, id: Id<"unit">): Iterable<string> {
   if (record.lastService !== undefined && !isSameId(view.get(services, record.lastService)?.unit, id))
     yield "its last service record is for another unit";
   // A plan that is newer than an installation can add faults, so only the summary's faults must be real.
-  const inParts = children.flatMap((it) => faultsOfUnit(view, it.unit));
+  const inParts = installedParts(view, id).flatMap((it) => faultsOfUnit(view, it.unit));
   for (const fault of faultsOf([{ ...record, inspection: undefined }, ...chain.slice(1)], undefined))
     if (!inParts.includes(fault)) yield `the summary says ${fault}, but no part has that fault`;
 }

@@ -1,10 +1,17 @@
 /** State invariants of units (U-2, U-3, U-5). */
-import { bytesToHex } from "@touchmark/core";
+import { bytesToHex, type Id } from "@touchmark/core";
 import { isSameId } from "../../src/engine/checks.ts";
 import { isOrderOpen } from "../../src/modules/orders/hooks.ts";
 import { isEndOfLife } from "../../src/modules/unit-lifecycle/transitions.ts";
 import { sealSlots, seals } from "../../src/records/seals.ts";
-import { ASSEMBLY_DEPTH_MAX, type Unit, unitSerials, units } from "../../src/records/units.ts";
+import {
+  ASSEMBLY_DEPTH_MAX,
+  hiddenParts,
+  installedParts,
+  type Unit,
+  unitSerials,
+  units,
+} from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
@@ -35,11 +42,13 @@ function* statusFaults(
   if (seq === 0) yield "empty digital thread";
 }
 
-function* assemblyFaults(view: StateView, id: Uint8Array, unit: Unit): Iterable<string> {
-  const { status, parent, slot, owner, custodian, children, height } = unit;
+function* assemblyFaults(view: StateView, id: Id<"unit">, unit: Unit): Iterable<string> {
+  const { status, parent, slot, owner, custodian, height } = unit;
+  const children = installedParts(view, id);
+  if (children.filter((it) => !it.isShown).length !== (view.get(hiddenParts, id)?.length ?? 0))
+    yield "U-25: its hidden parts are out of date";
   const isPart = status === "INSTALLED";
-  const assembly = parent === undefined ? undefined : view.get(units, parent);
-  const entry = assembly?.children.find((it) => it.slot === slot);
+  const entry = parent && installedParts(view, parent).find((it) => it.slot === slot);
   if (isPart !== (entry !== undefined && isSameId(entry.unit, id)))
     yield `status ${status} does not match the parent's slots`;
   if (isPart !== (owner === undefined) || isPart !== (custodian === undefined))

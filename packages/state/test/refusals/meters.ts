@@ -134,13 +134,12 @@ const SERVICING = casesOf(setUp, {
       installDuringService(
         it,
         it.make(),
-        changed(it, { children: [{ unit: NO_UNIT, slot: "fan", isShown: true, problems: [] }] }),
+        changed(it, { children: [{ unit: NO_UNIT, slot: "fan", problems: [] }] }),
       ),
     LIST_FULL: (it) => {
       const children = Array.from({ length: CHILDREN_MAX }, (_, i) => ({
         unit: NO_UNIT,
         slot: `${i}`,
-        isShown: true,
         problems: [],
       }));
       installDuringService(it, it.make(), changed(it, { children }));

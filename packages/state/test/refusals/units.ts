@@ -149,7 +149,6 @@ const ASSEMBLIES = casesOf(setUp, {
       const children = Array.from({ length: 64 }, (_, i) => ({
         unit: NO_UNIT,
         slot: `slot ${i}`,
-        isShown: true,
         problems: [],
       }));
       it.trySend("Mia", install(it, it.liveUnit(), plant(it, it.liveUnit(), { children })));

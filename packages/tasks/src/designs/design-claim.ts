@@ -1,6 +1,6 @@
 /** D-1: the claim that must precede the registration of a design file. */
 
-import { InputError, op } from "@touchmark/client";
+import { InputError, ignoreDenial, op } from "@touchmark/client";
 import { DIGEST_BYTES, type Digest, equalBytes, idToText, MILLISECOND, toDigest } from "@touchmark/core";
 import { CLAIM_AGE_MIN, contentDigests, designs, designVersions } from "@touchmark/state";
 import { checkStorable, type StoreFileInput } from "../files/store-file.ts";
@@ -50,7 +50,7 @@ export async function claimFile(
 }
 
 async function requireUnpublished(client: TaskClient, { name, digest }: ClaimedFile): Promise<void> {
-  const id = await client.get(contentDigests, digest);
+  const id = await client.get(contentDigests, digest).catch(ignoreDenial);
   if (id === undefined) return;
   const me = await client.me();
   const { design, wrongful, authors } = await client.require(designVersions, id);

@@ -1,6 +1,7 @@
 /** Installing and removing parts, and taking a unit out of service. */
 
 import { op } from "@touchmark/client";
+import { readUnitLinks } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -62,10 +63,11 @@ const DISPOSAL = field
   .default("destroyed");
 
 async function confirmDisposal(client: TaskClient, id: Id<"unit">, { serial, children }: Unit, verb: string) {
+  const { parts } = await readUnitLinks(client, id, { parts: children });
   await confirmRemoval(
     client,
     id,
-    children.map((it) => it.unit),
+    parts.map((it) => it.unit),
   );
   const notes = ["Its seals are retired and its parts become separate units. This cannot be undone."];
   await client.confirm({ title: `${verb} ${serial}`, lines: [], notes });

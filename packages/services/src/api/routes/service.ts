@@ -1,5 +1,5 @@
 import { getFleetMaintenance, getUnitMaintenance, Problem } from "@touchmark/api";
-import { type Unit, unitDetails, units } from "@touchmark/state";
+import { type InstalledPart, unitDetails, units } from "@touchmark/state";
 import { findFleetMaintenance, findUnitMaintenance } from "../../indexer/service/maintenance.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
@@ -12,7 +12,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     if (!viewer.canSeeEntry(unitDetails, id, undefined)) throw viewer.denial();
     const isHolder = viewer.canSeeEntry(units, id, unit);
     // U-24: a label leads neither to a hidden part nor to the assembly.
-    const canSee = (part: Unit["children"][number]) =>
+    const canSee = (part: InstalledPart) =>
       viewer.canSeeEntry(units, part.unit, view.get(units, part.unit)) ||
       (part.isShown && viewer.canSeeEntry(unitDetails, part.unit, undefined));
     const found = await findUnitMaintenance(await currentIndex(service), view, id, canSee);

@@ -6,6 +6,8 @@ import { DAY, equalBytes, type Id, idToText, MILLISECOND, must, Nanos, SECOND } 
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import {
   hasOwnMeter,
+  type InstalledPart,
+  installedParts,
   type Meter,
   meterStateOf,
   type ServicePlan,
@@ -41,7 +43,7 @@ interface Examination {
   readonly isComplete: boolean;
 }
 
-type PartFilter = (part: Unit["children"][number]) => boolean;
+type PartFilter = (part: InstalledPart) => boolean;
 
 /** The units that are in service, followed by their parts, level by level. */
 function examine(
@@ -58,7 +60,11 @@ function examine(
     const record = state.get(units, id);
     if (record === undefined || record.status === "RETIRED" || record.status === "SCRAPPED") continue;
     found.push({ id, record, plan: state.get(servicePlans, record.version), chain: usageChainOf(state, id) });
-    ids.push(...record.children.filter(includes).map((it) => it.unit));
+    ids.push(
+      ...installedParts(state, id)
+        .filter(includes)
+        .map((it) => it.unit),
+    );
   }
   return { found, isComplete: !budget.hasTruncated };
 }

@@ -82,7 +82,7 @@ function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntr
   if (isMaker && order.units.length + planned < terms.qty) yield due(makingAction(ctx, order));
   const made = order.units.map((id) => ({ id, ...ctx.require(units, id), seals: sealsOf(ctx, id) }));
   // BM-2: installing a part resets an inspection, so the inspector waits for the parts.
-  const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it)) : made;
+  const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it.id)) : made;
   if (isMaker && complete.length < made.length) yield due("order.assemble");
   const needsInspection = terms.releaseInspection || terms.inspector !== undefined;
   if (

@@ -1,5 +1,5 @@
 import { bytesToHex, idToText } from "@touchmark/core";
-import { sealCases, seals, units, unitUsage } from "@touchmark/state";
+import { installedParts, sealCases, seals, units, unitUsage } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import { unitMarkRows } from "../mark-rows.ts";
 import type { RowRule } from "../row-rule.ts";
@@ -32,7 +32,8 @@ export const UNIT_ROWS: readonly RowRule[] = [
         ...laterLifeRows(state, id, text),
       },
       // Recalled parts change hands with their assembly, without an event of their own.
-      related: marks === undefined ? [] : children.map((it) => ({ kind: "unit", id: it.unit })),
+      related:
+        marks === undefined ? [] : installedParts(state, id).map((it) => ({ kind: "unit", id: it.unit })),
     };
   }),
   rowRule("seal", seals, ({ uid }, { state, id }) => ({

@@ -18,6 +18,7 @@ import {
   standards,
   unitCertificates,
   verdict,
+  versionCertificates,
 } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields.ts";
@@ -129,7 +130,7 @@ function partiesOf(ctx: Context, subject: CertificateSubject): readonly Id<"acct
   }
 }
 
-/** Lists the certificate on its lot (inherited by splits and merges) or unit (checked before shipping). */
+/** Lists the certificate on its version, lot (inherited by splits and merges) or unit (checked before shipping). */
 function attachCertificate(
   ctx: Context,
   { subject, verdict: result }: Pick<Certificate, "subject" | "verdict">,
@@ -145,13 +146,15 @@ function attachCertificate(
         findings: withCertificate(ctx, ctx.require(units, subject.id).findings, id),
       });
   }
+  const list = result === "PASS" ? "certificates" : "findings";
+  if (subject.kind === "version") {
+    const lists = ctx.get(versionCertificates, subject.id) ?? { certificates: [], findings: [] };
+    ctx.put(versionCertificates, subject.id, { ...lists, [list]: withCertificate(ctx, lists[list], id) });
+  }
   if (subject.kind !== "lot") return;
   const lot = ctx.require(lots, subject.id);
   check(lot.status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the lot is withdrawn" });
-  const existing = result === "PASS" ? lot.certificates : lot.findings;
-  const added = withCertificate(ctx, existing, id);
-  const lists = result === "PASS" ? { certificates: added } : { findings: added };
-  ctx.put(lots, subject.id, { ...lot, ...lists });
+  ctx.put(lots, subject.id, { ...lot, [list]: withCertificate(ctx, lot[list], id) });
 }
 
 /** Appends `id`. A full list first drops revoked certificates, so that they cannot block new ones. */

@@ -45,6 +45,7 @@ import {
   designs,
   designVersions,
   isListed,
+  isListedId,
   isVersionParty,
   ownerOfVersion,
   policySchema,
@@ -169,12 +170,16 @@ export const revise = operation({
   number: 402,
   fields: { design: designId, ...versionFields },
   who: "The design's owner",
-  description: `Add a version to a design that is not on offer. ${VERSION_PRECONDITIONS}`,
+  description: `Add a version to a design that is not on offer. A listed design cannot get a private version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered, offerLapsed],
   objects: ({ design, parents }) => [design, ...parents.map((it) => it.version)],
   run(ctx, { design, ...fields }) {
-    requireOwnDesign(ctx, design);
+    const { head } = requireOwnDesign(ctx, design);
+    // D-13: a listed version leads to its design's record, which names the newest version.
+    check(isListed(fields) || !isListedId(ctx, head), "WRONG_STATUS", {
+      reason: "the design is listed, so a private version must be a new design",
+    });
     addVersion(ctx, design, ctx.newId("vers"), fields);
   },
 });

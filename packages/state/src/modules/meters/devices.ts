@@ -16,7 +16,7 @@ import {
   totalsOf,
   usageChainOf,
 } from "../../records/meters.ts";
-import { unitId, units } from "../../records/units.ts";
+import { installedParts, unitId } from "../../records/units.ts";
 import { requireIndependent, requireRole } from "../identity/guards.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { meterBound, meterCertified, meterRead } from "../unit-lifecycle/meter-events.ts";
@@ -173,7 +173,7 @@ export const submit = operation({
  */
 function shieldParts(ctx: Context, id: Id<"unit">, totals: MeterValues): void {
   const chain = usageChainOf(ctx, id);
-  for (const { unit } of ctx.require(units, id).children) {
+  for (const { unit } of installedParts(ctx, id)) {
     const partChain = usageChainOf(ctx, unit);
     const [part] = partChain;
     const shielded = mapMeters(part, (entry) => {

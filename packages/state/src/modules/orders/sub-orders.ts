@@ -8,7 +8,6 @@ import { bills, SUB_ORDERS_MAX, type SubOrder, subOrders } from "../../records/b
 import { designs, designVersions } from "../../records/designs.ts";
 import { type Order, orderId, orders } from "../../records/orders.ts";
 import { rfqs } from "../../records/rfqs.ts";
-import { units } from "../../records/units.ts";
 import { isIndependent } from "../identity/guards.ts";
 import { endJob } from "../job-lifecycle/transitions.ts";
 import { isLicenceFree } from "../licences/module.ts";
@@ -57,9 +56,7 @@ export function recordAward(ctx: Context, parent: Id<"ordr">, rfq: Id<"rfq">, or
 /** BM-2: parts cannot change during delivery, so only a READY order needs to be examined. */
 export function lacksParts(ctx: Pick<Context, "get" | "require">, order: Order): boolean {
   const { hasBill, status, units: made } = order;
-  return (
-    hasBill === true && status === "READY" && made.some((id) => !isComplete(ctx, ctx.require(units, id)))
-  );
+  return hasBill === true && status === "READY" && made.some((id) => !isComplete(ctx, id));
 }
 
 /**

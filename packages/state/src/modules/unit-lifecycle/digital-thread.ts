@@ -5,7 +5,14 @@
 import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
 import { extendThread } from "../../engine/digital-thread.ts";
 import type { Context, EventDefinition } from "../../engine/module.ts";
-import { PART_PROBLEMS, type Unit, unitEvents, units } from "../../records/units.ts";
+import {
+  hiddenParts,
+  type InstalledPart,
+  PART_PROBLEMS,
+  type Unit,
+  unitEvents,
+  units,
+} from "../../records/units.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
 import { isComplete } from "./bills.ts";
 import { CHALLENGE_EVENTS, challengeHandle, problemsOf, publishAssembly } from "./passports.ts";
@@ -47,7 +54,7 @@ function reportProblems(ctx: Context, id: Id<"unit">): void {
 /** BM-2: a passport shows the result, because its reader can see neither the bill nor every part. */
 function compareWithBill(ctx: Context, id: Id<"unit">): void {
   const unit = ctx.require(units, id);
-  if (unit.matchesBill !== undefined && unit.matchesBill !== isComplete(ctx, unit))
+  if (unit.matchesBill !== undefined && unit.matchesBill !== isComplete(ctx, id))
     changeUnit(ctx, id, { matchesBill: !unit.matchesBill });
 }
 
@@ -69,6 +76,20 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   if (hasOtherParts || (after.children.length > 0 && ("flag" in change || "parent" in change)))
     publishAssembly(ctx, id);
   if ("flag" in change || "children" in change) reportProblems(ctx, id);
+}
+
+/** Replaces the unit's parts. U-25: its record gets only the ids of those that are shown. */
+export function changeParts(
+  ctx: Context,
+  id: Id<"unit">,
+  parts: readonly InstalledPart[],
+  change: Change,
+): void {
+  const hidden = parts.filter((it) => !it.isShown).map(({ unit, slot }) => ({ unit, slot }));
+  if (hidden.length > 0) ctx.put(hiddenParts, id, hidden);
+  else if (ctx.get(hiddenParts, id) !== undefined) ctx.remove(hiddenParts, id);
+  const children = parts.map(({ isShown, ...it }) => (isShown ? it : { ...it, unit: undefined }));
+  changeUnit(ctx, id, { ...change, children });
 }
 
 export function addUnit(ctx: Context, id: Id<"unit">, unit: Unit): void {

@@ -32,6 +32,7 @@ import {
   type PublicUnit,
   serialText,
   slotName,
+  unitHolders,
   unitId,
   units,
 } from "../../records/units.ts";
@@ -173,13 +174,13 @@ export const installed = event(
   "unit.installed",
   806,
   { unit: unitId, into: unitId, slot: slotName, owner: acct },
-  either(named("owner"), readersOf(units, "into")),
+  either(named("owner"), unitHolders("into")),
 );
 export const partInstalled = event(
   "unit.partInstalled",
   807,
   { unit: unitId, part: unitId, slot: slotName, owner: acct },
-  either(named("owner"), readersOf(units, "unit")),
+  either(named("owner"), unitHolders("unit")),
 );
 /** Emitted for the part. The assembly gets `unit.partRemoved`. */
 export const removed = event(
@@ -192,7 +193,7 @@ export const partRemoved = event(
   "unit.partRemoved",
   809,
   { unit: unitId, part: unitId, slot: slotName, owner: acct },
-  either(named("owner"), readersOf(units, "unit")),
+  either(named("owner"), unitHolders("unit")),
 );
 /** How a unit was disposed of. "core" is the trade term for a used part returned for remanufacturing. */
 const DISPOSALS = ["destroyed", "recycled", "core"] as const;

@@ -15,7 +15,7 @@ import {
   recalls,
   remedies,
 } from "../../records/recalls.ts";
-import { units } from "../../records/units.ts";
+import { installedParts, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { markAdded, markCleared } from "./recall-events.ts";
 import { addTask } from "./recall-queue.ts";
@@ -128,12 +128,12 @@ function removeMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): b
 /** Recomputes one recall's mark on a unit and on the assemblies above it. Returns whether the unit's changed. */
 export function updateUnitMark(ctx: Context, recall: Id<"rcll">, id: Id<"unit">, isReached = false): boolean {
   const subject = { kind: "unit", id } as const;
-  const { children, parent } = ctx.require(units, id);
+  const { parent } = ctx.require(units, id);
   const isOwn =
     (isReached || markOf(ctx, recall, subject)?.isInPart === false) && !isRepaired(ctx, recall, id);
   const applies =
     ctx.require(recalls, recall).status === "OPEN" &&
-    (isOwn || children.some((it) => isMarked(ctx, recall, { kind: "unit", id: it.unit })));
+    (isOwn || installedParts(ctx, id).some((it) => isMarked(ctx, recall, { kind: "unit", id: it.unit })));
   const isChanged = applies ? addMark(ctx, recall, subject, !isOwn) : removeMark(ctx, recall, subject);
   if (isChanged && parent !== undefined) updateUnitMark(ctx, recall, parent);
   return isChanged;

@@ -7,11 +7,11 @@ import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import type { Terms } from "../../records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../records/seals.ts";
-import { type Unit, unitId, units } from "../../records/units.ts";
+import { type InstalledPart, installedParts, type Unit, unitId, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { requireNotClosed } from "../identity/guards.ts";
 import { requireNoContract } from "./contract-lock.ts";
-import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
+import { changeParts, changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import {
   type Disposal,
   offered,
@@ -144,7 +144,7 @@ export function voidUnit(ctx: Context, id: Id<"unit">, how?: Disposal): void {
 }
 
 /** The number of levels of parts in an assembly with these direct parts. */
-export function heightOf(state: StateView, children: Unit["children"]): number {
+export function heightOf(state: StateView, children: readonly InstalledPart[]): number {
   return Math.max(
     0,
     ...children.map((it) => must(state.get(units, it.unit), "an installed part").height + 1),
@@ -164,9 +164,9 @@ export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): voi
 }
 
 export function releaseParts(ctx: Context, id: Id<"unit">): void {
-  const { children } = ctx.require(units, id);
+  const children = installedParts(ctx, id);
   if (children.length === 0) return;
-  changeUnit(ctx, id, { children: [], height: 0 });
+  changeParts(ctx, id, [], { height: 0 });
   for (const { unit } of children) releasePart(ctx, id, unit);
   recheckAssemblyLater(ctx, id, holdersOf(ctx, ctx.require(units, id)).owner);
 }

@@ -27,7 +27,7 @@ import {
   unitUsage,
   usageChainOf,
 } from "../../records/meters.ts";
-import { units } from "../../records/units.ts";
+import { installedParts, units } from "../../records/units.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
 import { inspectionRequired } from "./meter-events.ts";
 import { publishAssembly } from "./passports.ts";
@@ -162,12 +162,10 @@ export function summariseParts(ctx: Context, id: Id<"unit">): void {
     total: { ...entry.total, partsLimit: undefined },
     unmetered: { ...entry.unmetered, partsLimit: undefined },
   }));
-  const summary = ctx
-    .require(units, id)
-    .children.reduce(
-      (sum, { unit }) => withPart(sum, [ctx.get(unitUsage, unit) ?? NO_UNIT_USAGE], servicePlanOf(ctx, unit)),
-      cleared,
-    );
+  const summary = installedParts(ctx, id).reduce(
+    (sum, { unit }) => withPart(sum, [ctx.get(unitUsage, unit) ?? NO_UNIT_USAGE], servicePlanOf(ctx, unit)),
+    cleared,
+  );
   putUsage(ctx, id, summary);
 }
 

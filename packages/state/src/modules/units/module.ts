@@ -29,6 +29,7 @@ import {
   CHILDREN_MAX,
   coreChargeField,
   FINGERPRINTS_MAX,
+  installedParts,
   MADE_CHILDREN_MAX,
   namingConsents,
   offeredRight,
@@ -49,7 +50,7 @@ import { transferred } from "../payments/transfers.ts";
 import { requireCompletePart } from "../unit-lifecycle/bills.ts";
 import { requireContractAllowsRepair, requireNoContract } from "../unit-lifecycle/contract-lock.ts";
 import { checkCoreCharge, holdCoreDeposit, isSameCoreCharge } from "../unit-lifecycle/core-deposits.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { changeParts, changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import {
   accepted,
   conceded,
@@ -297,14 +298,14 @@ export function installUnit(
   const assembly = requireModifiableAssembly(ctx, into, owner);
   // Otherwise the part's custodian would lose custody without consent.
   check(isSameId(part.custodian, assembly.custodian), "CUSTODY_MISMATCH");
-  const { children } = assembly;
+  const children = installedParts(ctx, into);
   check(!children.some((it) => it.slot === slot), "SLOT_TAKEN");
   const max = assembly.status === "MADE" ? MADE_CHILDREN_MAX : CHILDREN_MAX;
   check(children.length < max, "LIST_FULL", { max });
   const height = Math.max(assembly.height, part.height + 1);
   check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
   requireAcknowledged(ctx, id, acknowledged);
-  requireCompletePart(ctx, part, assembly);
+  requireCompletePart(ctx, id, assembly);
   startAccrual(ctx, id, into);
   const child = {
     unit: id,
@@ -312,11 +313,7 @@ export function installUnit(
     isShown: showsPart(ctx, assembly, part),
     problems: problemsOf(ctx, id, part),
   };
-  changeUnit(ctx, into, {
-    children: [...children, child],
-    height,
-    quality: qualityAfterChange(assembly),
-  });
+  changeParts(ctx, into, [...children, child], { height, quality: qualityAfterChange(assembly) });
   const noHolders = { owner: undefined, custodian: undefined };
   changeUnit(ctx, id, {
     parent: into,
@@ -351,9 +348,8 @@ export function removeUnit(ctx: Context, owner: Id<"acct">, id: Id<"unit">): voi
   const { parent } = part;
   if (parent === undefined) return refuse("WRONG_STATUS", { reason: "the unit is not installed" });
   const assembly = requireModifiableAssembly(ctx, parent, owner);
-  const children = assembly.children.filter((it) => !equalBytes(it.unit, id));
-  changeUnit(ctx, parent, {
-    children,
+  const children = installedParts(ctx, parent).filter((it) => !equalBytes(it.unit, id));
+  changeParts(ctx, parent, children, {
     height: heightOf(ctx, children),
     quality: qualityAfterChange(assembly),
   });

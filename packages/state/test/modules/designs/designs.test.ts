@@ -1,6 +1,7 @@
 import { addNanos, DAY, Duration, NANOSECOND, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { contentDigests } from "../../../src/records/designs.ts";
+import { allows } from "../../../src/store/visibility.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -190,4 +191,26 @@ describe("transfers and retirement", () => {
     const receipt = fixture.ledger.send("Cy", fixture.contestOp(version));
     expect(idIn(receipt, "design.contested", "vers", "version")).toEqual(version);
   });
+});
+
+test.each([
+  ["licensed", "WRONG_STATUS"],
+  ["private", "ok"],
+] as const)("D-13 a private revision of a %s design gives %s", (policy, code) => {
+  const fixture = new DesignFixture();
+  const design = fixture.designOf(fixture.register("Ada", { policy }));
+  expect(fixture.code("Ada", fixture.reviseOp("Ada", design, { policy: "private" }))).toBe(code);
+});
+
+test.each([
+  ["licensed", ["Ada", "Ben"]],
+  ["private", ["Ada"]],
+] as const)("D-13 the digest of a %s version leads %j to it", (policy, readers) => {
+  const fixture = new DesignFixture();
+  const { ledger } = fixture;
+  const value = fixture.register("Ada", { policy });
+  const entry = { key: fixture.version(value).contentDigest, value };
+  const canFind = (name: string) =>
+    allows(contentDigests.visibility, { id: ledger.id(name), state: ledger.view, now: ledger.now }, entry);
+  expect(["Ada", "Ben"].filter(canFind)).toEqual(readers);
 });

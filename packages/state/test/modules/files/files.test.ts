@@ -5,9 +5,10 @@ import { initialStateOf } from "../../../src/engine/genesis.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
 import { registry } from "../../../src/modules/all.ts";
 import { releasesMaker } from "../../../src/modules/orders/settlement.ts";
-import { designOffers } from "../../../src/records/designs.ts";
+import { designOffers, designVersions } from "../../../src/records/designs.ts";
 import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
 import {
+  contentDigestOf,
   ENCRYPTED_SHARE_BYTES_MAX,
   encryptionKeys,
   fileCustody,
@@ -17,6 +18,7 @@ import {
   fileRequests,
   files,
   firstRequests,
+  versionOfFile,
 } from "../../../src/records/files.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances } from "../../../src/records/payments.ts";
@@ -284,4 +286,23 @@ test("F-14 attack: a maker cannot leave an order with a request that it hid from
     const refunded = must(ledger.view.get(fileRequests, request), "a request");
     expect(releasesMaker(ledger.view, accepted, refunded)).toBe(!isEnded);
   }
+});
+
+test("D-13 attack: a rival cannot find a private design's file by its digest", () => {
+  const { ledger, file } = new FileFixture();
+  const record = must(ledger.view.get(files, file), "the file");
+  const entry = { key: { registrant: record.registrant, digest: contentDigestOf(record) }, value: file };
+  const canFind = () =>
+    allows(
+      fileDigests.visibility,
+      { id: ledger.id("Max"), state: ledger.view, now: ledger.now, isBusiness: true },
+      entry,
+    );
+  expect(canFind()).toBe(true);
+  const id = must(versionOfFile(ledger.view, record), "the file's version");
+  ledger.plant(designVersions, id, {
+    ...must(ledger.view.get(designVersions, id), "the version"),
+    policy: "private",
+  });
+  expect(canFind()).toBe(false);
 });

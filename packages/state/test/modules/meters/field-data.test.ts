@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { DAY, HOUR, type Id, must, Nanos, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { type Meter, type Service, services, unitUsage } from "../../../src/records/meters.ts";
+import { installedParts } from "../../../src/records/units.ts";
 import { installOp, MeterFixture, planned } from "./meter-fixture.ts";
 
 const DATA = join(
@@ -53,7 +54,7 @@ function replay(rows: readonly Row[], meter: Meter, per: typeof HOUR) {
   const partCount = names.length + rows.filter((row) => row.isReplacement).length;
   const spares = [...it.makeMany(it.design({ meters: [planned(meter)] }), partCount)];
   const nextSpare = () => must(spares.pop(), "a spare part");
-  const partOf = (unit: Unit) => must(it.unit(unit).children[0], "a part").unit;
+  const partOf = (unit: Unit) => must(installedParts(it.view, unit)[0], "a part").unit;
   for (const unit of engines) {
     it.mustSend("Mia", installOp(nextSpare(), unit), it.authoriseOp(unit, "Cert"));
     it.mustSend("Cert", it.bindOp(unit, [{ meter, value: 0 }]));

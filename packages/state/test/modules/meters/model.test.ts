@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import { usageChainOf } from "../../../src/records/meters.ts";
+import { installedParts } from "../../../src/records/units.ts";
 import { HOUR_METER, hours, installOp, MeterFixture, planned } from "./meter-fixture.ts";
 
 const SEEDS = Array.from({ length: sampleSize({ quick: 1, full: 40 }) }, (_, i) => i + 1);
@@ -20,9 +21,10 @@ function draw(it: MeterFixture, prng: Prng, all: readonly Id<"unit">[]): readonl
   const roll = prng.below(100);
   if (roll < 35) return ["Mia", installOp(loose(), loose(), `slot ${prng.below(9)}`)];
   if (roll < 50) {
-    const parts = it.unit(
+    const parts = installedParts(
+      it.view,
       having((unit) => it.unit(unit).status === "LIVE" && it.unit(unit).height > 0),
-    ).children;
+    );
     return ["Mia", { kind: "unit.remove", unit: parts.length === 0 ? faulty : prng.pick(parts).unit }];
   }
   if (roll < 72) {

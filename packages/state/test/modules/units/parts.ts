@@ -13,7 +13,6 @@ export function plantParts(fixture: FabricationFixture, ids: readonly Id<"unit">
       return {
         unit: toId("unit", digestOf(`part ${i} ${j}`).subarray(0, 20)),
         slot: `slot ${j}`,
-        isShown: true,
         problems: [],
       };
     });

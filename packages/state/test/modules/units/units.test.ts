@@ -4,7 +4,7 @@ import { registry } from "../../../src/modules/all.ts";
 import { unitCertificates } from "../../../src/records/certification.ts";
 import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
 import { usageOf } from "../../../src/records/identity.ts";
-import { MADE_CHILDREN_MAX, unitDetails, units } from "../../../src/records/units.ts";
+import { hiddenParts, MADE_CHILDREN_MAX, unitDetails, units } from "../../../src/records/units.ts";
 import { allows } from "../../../src/store/visibility.ts";
 import { mergeLegalEntities } from "../../refusals/cases.ts";
 import { amount, free } from "../../support/money.ts";
@@ -252,4 +252,28 @@ test("U-25 attack: the maker of a sold frame does not learn whose parts its cust
     );
   });
   expect(readers).toEqual([["Cy"], ["Cy"], ["Cy"], ["Cy"]]);
+});
+
+test("U-25 attack: the recipient of an offer gets a hidden part's id only once it accepts", () => {
+  const fixture = new FabricationFixture();
+  const { ledger } = fixture;
+  const [frame, part] = pair(fixture);
+  ledger.plant(units, part, { ...fixture.unit(part), passport: "restricted" });
+  const { events } = fixture.mustSend("Mia", installOp(part, frame));
+  const value = ledger.view.get(hiddenParts, frame);
+  expect(value).toEqual([{ unit: part, slot: "left" }]);
+  const readable = () => {
+    const cy = { id: ledger.id("Cy"), state: ledger.view, now: ledger.now };
+    return [
+      allows(hiddenParts.visibility, cy, { key: frame, value }),
+      ...events.map((event) =>
+        registry.events.some((it) => it.name === event.kind && allows(it.visibility, cy, event)),
+      ),
+    ];
+  };
+  fixture.mustSend("Mia", fixture.offerOp(frame));
+  expect(fixture.unit(frame).children).toMatchObject([{ unit: undefined, slot: "left" }]);
+  expect(readable()).toEqual([false, false, false]);
+  fixture.mustSend("Cy", fixture.acceptOp(frame));
+  expect(readable()).toEqual([true, true, true]);
 });

@@ -4,7 +4,7 @@ import { type BillLines, bills } from "../../../src/records/bills.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { offers, orders } from "../../../src/records/orders.ts";
-import { type Unit, units } from "../../../src/records/units.ts";
+import { installedParts, type Unit, units } from "../../../src/records/units.ts";
 import { isSame, type WalkAction, type World } from "../world.ts";
 import { fabricationActions, ownMachine, registerMachine } from "./fabrication.ts";
 import { orderActions, pickBuyer } from "./orders.ts";
@@ -98,7 +98,8 @@ function makeForStock(world: World, maker: Id<"acct">, version: Id<"vers">, qty 
 }
 
 /** Installs a part that the unit lacks, after making it if necessary. */
-function addPart(world: World, into: Id<"unit">, { version, owner, children }: Unit): WalkAction | undefined {
+function addPart(world: World, into: Id<"unit">, { version, owner }: Unit): WalkAction | undefined {
+  const children = installedParts({ get: (space, key) => world.find(space, key) }, into);
   const count = (of: Id<"vers">) =>
     children.filter((it) => isSame(world.find(units, it.unit)?.version, of)).length;
   const line = world.find(bills, version)?.lines.find((it) => count(it.version) < it.qty);

@@ -12,7 +12,7 @@ import {
   unitUsage,
   usageChainOf,
 } from "../../../src/records/meters.ts";
-import { serviceAuthorisations, type Unit, units } from "../../../src/records/units.ts";
+import { installedParts, serviceAuthorisations, type Unit, units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { makeSimpleStock } from "./bills.ts";
@@ -111,7 +111,9 @@ function recordService(world: World): WalkAction | undefined {
     unit,
     work: world.pick(SERVICE_WORK),
     summary: "",
-    removed: record.children.filter(() => world.chance(0.5)).map((it) => it.unit),
+    removed: installedParts({ get: (space, key) => world.find(space, key) }, unit)
+      .filter(() => world.chance(0.5))
+      .map((it) => it.unit),
     installed:
       spare && world.chance(0.7) ? [{ unit: spare[0], slot: world.pick(["left", "right", "fan"]) }] : [],
     report: world.digest(),
