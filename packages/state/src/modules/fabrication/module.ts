@@ -39,13 +39,7 @@ import {
 import { EMPTY_THREAD } from "../../engine/digital-thread.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import {
-  type Characteristic,
-  designVersions,
-  perCharacteristic,
-  type Version,
-  versionId,
-} from "../../records/designs.ts";
+import { type Characteristic, designVersions, perCharacteristic, versionId } from "../../records/designs.ts";
 import {
   JOB_UNITS_MAX,
   type Job,
@@ -59,7 +53,6 @@ import { choice, measureSchema } from "../../records/fields.ts";
 import { machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { licences } from "../../records/licences.ts";
-import { lots as lotSpace } from "../../records/materials.ts";
 import { type Order, orders } from "../../records/orders.ts";
 import { acknowledgedRecalls, jobAcknowledgements, recallIds } from "../../records/recalls.ts";
 import {
@@ -127,6 +120,7 @@ import { inspected, made as unitMade } from "../unit-lifecycle/events.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { linkJob, linkNewUnit, MARKED_LOT_CODES, requireUsableLot } from "../unit-lifecycle/recalls.ts";
 import { jobRequirement } from "./job-requirement.ts";
+import { checkDeclaredMass, checkMass, requireLotsInBill } from "./mass-balance.ts";
 
 /** An order job takes its version, kit and licence from the order. */
 const purposeSchema = variant({
@@ -201,7 +195,7 @@ const open = operation({
     const type = purpose.kind;
     const request = { maker, version, machine, order, test: type === "test" };
     reserveLicence(ctx, plan, request, job, qty);
-    reserveLots(ctx, ctx.require(designVersions, version), lots);
+    reserveLots(ctx, version, lots);
     openObject(ctx, maker);
     adjustJobCount(ctx, machine, 1);
     recordSettingsUse(ctx, settingsDigest);
@@ -289,16 +283,10 @@ function reserveLicence(
   if (qty > covered) reserveQuota(ctx, licence, request, qty - covered);
 }
 
-function reserveLots(ctx: Context, { materials }: Version, lots: LotQuantities): void {
+function reserveLots(ctx: Context, version: Id<"vers">, lots: LotQuantities): void {
   requireDistinct(lots.map((it) => bytesToKey(it.lot)));
-  for (const { lot, quantity } of lots) {
-    const { class: name, unit, owner } = ctx.require(lotSpace, lot);
-    requireActing(ctx, owner);
-    const isMaterial = materials.some((it) => it.class === name && it.unit === unit);
-    // J-1: a recall of a lot must also reach the units of designs that list no materials.
-    check(isMaterial || materials.length === 0, "MATERIAL_MISMATCH");
-    reserveLot(ctx, { lot, quantity, owner: ctx.acting });
-  }
+  requireLotsInBill(ctx, version, lots);
+  for (const it of lots) reserveLot(ctx, { ...it, owner: ctx.acting });
 }
 
 /** Holds the royalties and kit fees of a stock job. They are paid as the units are made. */
@@ -498,7 +486,7 @@ export const produce = operation({
     if (job.made + count > job.qty) refuse("QUANTITY_EXCEEDED", { open: job.qty - job.made, count });
     const version = ctx.require(designVersions, job.version);
     for (const name of version.requiredSteps) check(job.stepsDone.includes(name), "STEPS_MISSING");
-    checkMass(ctx, version, consumed, count + scrap);
+    checkMass(ctx, job.version, consumed, count + scrap);
     if (licence !== undefined)
       useQuota(ctx, licence, { made: count, scrapped: scrap, test: type === "test" });
     changeJob(ctx, id, {
@@ -524,18 +512,6 @@ function requireActiveJob(ctx: Context, id: Id<"job">): Job {
   check(job.status === "RUNNING", "WRONG_STATUS", { expected: "RUNNING" });
   check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
   return job;
-}
-
-/** Requires the consumption of each material class to be within the design's per-piece bounds. */
-function checkMass(ctx: Context, { materials }: Version, consumed: LotQuantities, pieces: number): void {
-  const consumedLots = consumed.map(({ lot, quantity }) => ({ ...ctx.require(lotSpace, lot), quantity }));
-  for (const { owner } of consumedLots) requireActing(ctx, owner);
-  for (const { class: name, unit, min, max } of materials) {
-    const matching = consumedLots.filter((it) => it.class === name && it.unit === unit);
-    const sum = matching.reduce((total, it) => total + BigInt(it.quantity), 0n);
-    const isWithin = sum >= BigInt(min) * BigInt(pieces) && sum <= BigInt(max) * BigInt(pieces);
-    check(isWithin, "MASS_OUT_OF_BOUNDS", { class: name, sum });
-  }
 }
 
 /** Consumes only this job's reservations. Returns what remains reserved. */
@@ -602,12 +578,9 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
   return unit;
 }
 
-/** J-7: the design's bounds apply only to the materials that the maker records. */
-function consumeDeclared(ctx: Context, version: Version, consumed: LotQuantities, pieces: number): void {
+function consumeDeclared(ctx: Context, version: Id<"vers">, consumed: LotQuantities, pieces: number): void {
   reserveLots(ctx, version, consumed);
-  const recorded = consumed.map((it) => ctx.require(lotSpace, it.lot).class);
-  const materials = version.materials.filter((it) => recorded.includes(it.class));
-  checkMass(ctx, { ...version, materials }, consumed, pieces);
+  checkDeclaredMass(ctx, version, consumed, pieces);
   for (const it of consumed) consumeLot(ctx, it);
 }
 
@@ -644,7 +617,7 @@ const declare = operation({
     const { version, licence } = plan;
     reserveLicence(ctx, plan, { maker, version, order, test: false }, id, qty);
     if (licence !== undefined) useQuota(ctx, licence, { made: qty, scrapped: 0, test: false });
-    consumeDeclared(ctx, ctx.require(designVersions, version), consumed, qty);
+    consumeDeclared(ctx, version, consumed, qty);
     const job: Job = {
       ...NEW_JOB,
       ...plan,
