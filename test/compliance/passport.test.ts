@@ -27,6 +27,7 @@ import {
   unitConditions,
   unitDetails,
   unitWarranties,
+  versionCertificates,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
@@ -411,4 +412,23 @@ test("U-23 the units of a private design are restricted unless their maker choos
     "restricted",
     "open",
   ]);
+});
+
+test("Q-4 a passport shows the certificates of its design version, and a node cannot withhold them", async () => {
+  const unit = fixture.liveUnit();
+  const op = {
+    ...fixture.certificateOp(fixture.register(1)),
+    subject: { kind: "version", id: fixture.unit(unit).version },
+  } as const;
+  const issue = (verdict: "PASS" | "FAIL") =>
+    idIn(fixture.mustSend("Cert", { ...op, verdict }), "certificate.issued", "cert", "certificate");
+  const [passed, revoked, failed] = [issue("PASS"), issue("PASS"), issue("FAIL")];
+  fixture.mustSend("Std", { kind: "certificate.revoke", certificate: revoked, reason: REASON });
+  const shown = (await productOf(unit)).certificates.filter((it) => it.record.subject.kind === "version");
+  expect(shown).toMatchObject([
+    { id: failed },
+    { id: passed, status: "VALID" },
+    { id: revoked, status: "REVOKED" },
+  ]);
+  expect((await readPassport(failingOn(versionCertificates), { unit })).product).toBeUndefined();
 });

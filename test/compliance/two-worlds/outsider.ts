@@ -38,7 +38,10 @@ export const NEIGHBOURS = "mined neighbours";
 /** The other participants act alike in both worlds, so guesses about them would only cost time. */
 const SUSPECTS = ["Mia", "Cy", "Ben", "Sue", "Moe"];
 const WORDS = ["EUR", "B-2", "B-3", "S-1", "PA12", "09521234000013", "09521234000020"];
-const DIGESTS = SUSPECTS.map((it) => bytesToHex(digestOf(`register entry of ${it}`)));
+/** "valve" is the file of the private design in the first world. */
+const DIGESTS = ["valve", ...SUSPECTS.map((it) => `register entry of ${it}`)].map((it) =>
+  bytesToHex(digestOf(it)),
+);
 const ID_KINDS = ENTITIES.flatMap((it) => it.idKind ?? []);
 
 type Route = (typeof ROUTES)[number];

@@ -1,4 +1,4 @@
-import { idSchema, list, optional, Quantity, text, tuple, type ValueOf } from "@touchmark/core";
+import { boolean, idSchema, list, optional, Quantity, text, tuple, type ValueOf } from "@touchmark/core";
 import { className, lots, serialText, unitName } from "@touchmark/state";
 import { get, visibilityOf } from "../declaration/endpoint.ts";
 import {
@@ -34,6 +34,7 @@ const tracedUnit = tuple({
   job: idSchema("job"),
   status: text(1, 16),
   quality: text(1, 16),
+  isVerdictStated: boolean,
   customer: company,
 });
 

@@ -26,6 +26,7 @@ import {
   storeKey,
 } from "@touchmark/state";
 import { participantName, type TaskClient, warningLines } from "@touchmark/tasks";
+import { describeQuality } from "@touchmark/tasks/production";
 import type { Command } from "commander";
 import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
@@ -227,7 +228,9 @@ async function readableRows(
   const { idKind, columns, value } = entity;
   if (session.isJson) return rows;
   if ((await session.trusted()) === undefined)
-    return await Promise.all(rows.map(async (it) => ({ ...it, ...(await orderCells(entity, it)) })));
+    return await Promise.all(
+      rows.map(async (it) => ({ ...it, ...verdictCell(it), ...(await orderCells(entity, it)) })),
+    );
   const needed = ["currency", "unit", ...columns];
   return await withInvocation(session, {}, async ({ client }) => {
     const formatter = new RecordFormatter(client);
@@ -239,10 +242,22 @@ async function readableRows(
       const units = { currency: typeof currency === "string" ? currency : undefined };
       const cells = objectOf(await formatter.format(value.shape, fields, units));
       const label = await formatter.ownLabel(idKind ?? "", `${id}`);
-      formatted.push({ ...row, ...cells, ...(await orderCells(entity, row, client)), id: label });
+      formatted.push({
+        ...row,
+        ...cells,
+        ...verdictCell(row),
+        ...(await orderCells(entity, row, client)),
+        id: label,
+      });
     }
     return formatted;
   });
+}
+
+function verdictCell({ quality, isVerdictStated }: JsonObject): Row {
+  return isVerdictStated === true
+    ? { quality: describeQuality({ quality: `${quality}`, isVerdictStated }) }
+    : {};
 }
 
 const PAGE_FLAGS: readonly Flag[] = [

@@ -21,6 +21,7 @@ import {
   unitDetails,
 } from "@touchmark/state";
 import { namedUnits, TaskClient, versionTitle } from "@touchmark/tasks";
+import { describeQuality } from "@touchmark/tasks/production";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines, passportName } from "./authenticity-output.ts";
 
@@ -82,8 +83,8 @@ export class ThreadFormatter {
     for (const { unit: part, slot } of await this.partsOf(unit, record, depth))
       parts.push({ slot, ...(await this.threadJson(part, depth + 1)) });
     const events = items.map((it) => toJson(threadEntry, it));
-    const { serial, status, quality } = record;
-    return { unit: idToText("unit", unit), height, serial, status, quality, events, parts };
+    const { serial, status, quality, isVerdictStated } = record;
+    return { unit: idToText("unit", unit), height, serial, status, quality, isVerdictStated, events, parts };
   }
 
   /** The parts whose digital threads the caller may read. */
@@ -116,7 +117,7 @@ export class ThreadFormatter {
       const { text, branches = [] } = await this.tree(part, depth + 1);
       parts.push({ text: `${slot}: ${text}`, branches });
     }
-    const grade = quality === "NONE" ? "" : `, ${quality}`;
+    const grade = quality === "NONE" ? "" : `, ${describeQuality(thread.unit)}`;
     return {
       text: `${serial}  ${idToText("unit", unit)}  ${status}${grade}`,
       height: thread.height,

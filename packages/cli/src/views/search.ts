@@ -18,6 +18,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { lots, publicLots, rfqs, standards } from "@touchmark/state";
 import { resolve, warningLines } from "@touchmark/tasks";
+import { describeQuality } from "@touchmark/tasks/production";
 import { Option } from "commander";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -327,6 +328,7 @@ async function showTrace(cli: Invocation, name: string, flags: { readonly limit:
   for (const { id, maker, customer, job, ...unit } of sorted)
     rows.push({
       ...unit,
+      quality: unit.isVerdictStated && !cli.session.isJson ? describeQuality(unit) : unit.quality,
       maker: await names.nameOf(maker),
       customer: customer && (await names.nameOf(customer)),
       job: out.id("job", job),

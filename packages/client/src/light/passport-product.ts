@@ -47,6 +47,7 @@ import {
   type UnitGtin,
   unitCertificates,
   type Version,
+  versionCertificates,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import {
@@ -174,7 +175,7 @@ export interface Product {
   /** J-7: undefined if the maker declared the unit, so that no machine reported it. */
   readonly machine: PassportMachine | undefined;
   readonly materials: readonly PassportMaterial[];
-  /** Of the unit and of its lots, including failed and revoked ones. */
+  /** Of the unit, its design version and its lots, including failed and revoked ones. */
   readonly certificates: readonly PassportCertificate[];
   /** Newest first. */
   readonly inspections: readonly PassportInspection[];
@@ -372,8 +373,11 @@ class ProductReader {
   }
 
   private async materialsAndCertificates(unit: Id<"unit">, lots: readonly Id<"lot">[]) {
-    const materials = await Promise.all(lots.map((id) => this.material(id)));
-    const records = materials.map((it) => it.record);
+    const [ofVersion, ...materials] = await Promise.all([
+      this.get(versionCertificates, this.unit.version),
+      ...lots.map((id) => this.material(id)),
+    ]);
+    const records = [ofVersion, ...materials.map((it) => it.record)].filter((it) => it !== undefined);
     const own = this.details
       ? this.eventsOf("unit.certified").map((it) => it.certificate)
       : ((await this.get(unitCertificates, unit)) ?? []);

@@ -1,21 +1,9 @@
 /** The warnings of designs, lots and units. They come from entries that the record's id opens, and need no index. */
 import { RECORD_WARNINGS_MAX, type Warning } from "@touchmark/api";
-import {
-  bytesToHex,
-  equalBytes,
-  type Id,
-  idFromText,
-  idToText,
-  isRejection,
-  must,
-  toId,
-} from "@touchmark/core";
-import type { ChainReader } from "@touchmark/node/execution/chain-reader";
-import { LINK_AUDIENCES } from "@touchmark/node/execution/tables";
+import { bytesToHex, equalBytes, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
 import {
   type Certificate,
   certificates,
-  designVersions,
   type Keyspace,
   lots,
   marksOf,
@@ -30,12 +18,10 @@ import {
   subjectsOfUnit,
   unitCertificates,
   unitDetails,
+  versionCertificates,
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import { inTurn } from "../scheduling/scheduler.ts";
 
-/** The certificates of one version that are examined. Lots and units hold bounded lists of theirs. */
-const VERSION_CERTIFICATES_MAX = 64;
 /** The lots that a lot or unit came from, and their failed certificates, that are examined. The nearest come first. */
 const SOURCE_LOTS_MAX = 32;
 const SOURCE_FAILURES_MAX = 32;
@@ -69,16 +55,9 @@ function certificateFindings(state: StateView, ids: readonly Id<"cert">[]): read
     }));
 }
 
-async function versionCertificates(chain: ChainReader, of: Id<"vers">): Promise<readonly Id<"cert">[]> {
-  // Links do not record the kind of an id, so an account's id could otherwise pose as a version's.
-  if (chain.view.get(designVersions, of) === undefined) return [];
-  const links = { of, audiences: LINK_AUDIENCES, kind: certificates.linkIndex };
-  const found = await inTurn("storage", () =>
-    chain.linked(links, { after: undefined, limit: VERSION_CERTIFICATES_MAX }),
-  );
-  return found
-    .map((it) => toId("cert", it))
-    .filter((it) => chain.view.get(certificates, it)?.subject.kind === "version");
+function versionFindings(state: StateView, version: Id<"vers">): readonly Finding[] {
+  const { findings = [], certificates: passes = [] } = state.get(versionCertificates, version) ?? {};
+  return certificateFindings(state, [...findings, ...passes]);
 }
 
 function visibleEntry<K, V>(state: StateView, viewer: Viewer, space: Keyspace<K, V>, key: K): V | undefined {
@@ -101,13 +80,12 @@ function sourceFindings(state: StateView, viewer: Viewer, nearest: readonly Id<"
   return certificateFindings(state, [...distinct.values()].slice(0, SOURCE_FAILURES_MAX));
 }
 
-async function findingsOf(chain: ChainReader, viewer: Viewer, text: string): Promise<readonly Finding[]> {
-  const { view: state } = chain;
+function findingsOf(state: StateView, viewer: Viewer, text: string): readonly Finding[] {
   const [version, lot, unit] = [idFromText("vers", text), idFromText("lot", text), idFromText("unit", text)];
   if (!isRejection(version))
     return [
       ...recallFindings(state, { kind: "version", id: version }),
-      ...certificateFindings(state, await versionCertificates(chain, version)),
+      ...versionFindings(state, version),
       ...recallFindings(state, { kind: "product", id: version }),
     ];
   if (!isRejection(lot)) {
@@ -126,19 +104,19 @@ async function findingsOf(chain: ChainReader, viewer: Viewer, text: string): Pro
   return [
     ...subjectsOfUnit(unit, record).flatMap((it) => recallFindings(state, it, unit)),
     ...certificateFindings(state, [...record.findings, ...(state.get(unitCertificates, unit) ?? [])]),
-    ...certificateFindings(state, await versionCertificates(chain, record.version)),
+    ...versionFindings(state, record.version),
     ...sourceFindings(state, viewer, job?.lots ?? []),
   ];
 }
 
-export async function findWarnings(
-  chain: ChainReader,
+export function findWarnings(
+  state: StateView,
   viewer: Viewer,
   records: readonly string[],
-): Promise<readonly Warning[]> {
+): readonly Warning[] {
   const warnings: Warning[] = [];
   for (const record of new Set(records)) {
-    const found = await findingsOf(chain, viewer, record);
+    const found = findingsOf(state, viewer, record);
     const distinct = found.filter(({ source }, at) => found.findIndex((it) => it.source === source) === at);
     warnings.push(...distinct.slice(0, RECORD_WARNINGS_MAX).map((it) => ({ record, ...it })));
   }

@@ -113,7 +113,6 @@ const INDEXES = {
   metadata_by_title: "metadata (title_key)",
   metadata_to_retry: "metadata (retry_at) WHERE status = 'missing'",
   designs_by_title: "designs (title_key, number)",
-  designs_by_owner: "designs (owner)",
   designs_by_price: "designs (currency, price, number)",
   makers_by_record: "makers (completed DESC, disputed, late, id)",
   machines_by_owner: "machines (owner, id)",

@@ -132,7 +132,8 @@ function inspectionClaims({ id, unit, inspections }: Product) {
 }
 
 function certificateClaim({ id, record, standard, issuer, status }: PassportCertificate) {
-  const subject = record.subject.kind === "lot" ? "a material lot" : "the unit";
+  const { kind } = record.subject;
+  const subject = kind === "lot" ? "a material lot" : `the ${kind === "version" ? "design" : kind}`;
   return {
     type: CLAIM_TYPE,
     id: recordUri("cert", id),

@@ -236,7 +236,10 @@ export async function findConfidentialResults(client: TaskClient, unit: Id<"unit
 export function describeQuality({
   quality,
   isVerdictStated,
-}: Pick<PublicUnit, "quality" | "isVerdictStated">): string {
+}: {
+  readonly quality: string;
+  readonly isVerdictStated: boolean;
+}): string {
   if (quality === "NONE") return "none";
   return isVerdictStated ? `${quality}, as the inspector states` : quality;
 }

@@ -19,8 +19,8 @@ export function Certificates({ product: { certificates, isRestricted } }: { read
       {certificates.length === 0 && (
         <p class="muted small">
           {isRestricted
-            ? "This unit has no certificate."
-            : "Neither this unit nor its material has a certificate."}
+            ? "Neither this unit nor its design has a certificate."
+            : "This unit, its design and its material have no certificate."}
         </p>
       )}
       {certificates.map((it) => (
@@ -49,7 +49,7 @@ function Certificate({ record, standard, issuer, status }: PassportCertificate) 
             lot <code>{shortId("lot", subject.id)}</code>
           </>
         ) : (
-          "this unit"
+          `this ${subject.kind === "version" ? "design" : "unit"}`
         )}
         . Issued by <Party party={issuer} /> on <Time value={issuedAt} />
         {until !== undefined && (

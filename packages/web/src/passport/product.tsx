@@ -32,11 +32,17 @@ const QUALITIES: Readonly<Record<Product["unit"]["quality"], readonly [string, T
   CONCESSION: ["Accepted with a defect", "warning"],
 };
 
+function verdictOf({ quality, isVerdictStated }: Product["unit"]): readonly [string, Tone] {
+  return quality === "PASS" && isVerdictStated
+    ? ["Passed, as the inspector states", "neutral"]
+    : QUALITIES[quality];
+}
+
 /** Without tolerances, a pass means only that the inspector reported no defect. */
 function qualityOf({ unit, design }: Product): readonly [string, Tone] {
-  if (unit.quality === "PASS" && unit.isVerdictStated) return ["Passed, as the inspector states", "neutral"];
-  const isUnmeasured = unit.quality === "PASS" && design.record.characteristics.length === 0;
-  return isUnmeasured ? ["Inspected without measurements", "neutral"] : QUALITIES[unit.quality];
+  const isUnmeasured =
+    unit.quality === "PASS" && !unit.isVerdictStated && design.record.characteristics.length === 0;
+  return isUnmeasured ? ["Inspected without measurements", "neutral"] : verdictOf(unit);
 }
 
 const SEAL_TONES: Readonly<Record<string, Tone>> = {
@@ -220,7 +226,7 @@ export function Parts({ site, product: { parts, hiddenParts, assembly, matchesBi
     <div class="stack-tight entry">
       <div class="row-between">
         <strong>{canLink ? <a href={site.hrefOf(id)}>{title}</a> : title}</strong>
-        <Badge tone={QUALITIES[record.quality][1]}>{QUALITIES[record.quality][0]}</Badge>
+        <Badge tone={verdictOf(record)[1]}>{verdictOf(record)[0]}</Badge>
       </div>
       <p class="muted small">
         {relation}. Serial number {record.serial}

@@ -1,6 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
+import { describeQuality } from "@touchmark/tasks/production";
 import { Package } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
@@ -34,7 +35,7 @@ const CSV_COLUMNS: readonly Column<Row>[] = [
   { header: "Maker", cell: (it) => <ParticipantName id={it.record.maker} /> },
   { header: "Owner", cell: ({ record: { owner } }) => owner && <ParticipantName id={owner} /> },
   { header: "Status", cell: (it) => it.record.status },
-  { header: "Quality", cell: (it) => it.record.quality },
+  { header: "Quality", cell: (it) => describeQuality(it.record) },
   { header: "Id", cell: (it) => idToText("unit", it.id) },
 ];
 

@@ -31,6 +31,7 @@ import {
   type UnitDetails,
   unitCertificates,
   unitDetails,
+  versionCertificates,
 } from "@touchmark/state";
 import { shortId } from "../../text/short-id.ts";
 import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
@@ -140,12 +141,14 @@ class ContentsReader {
     const value = await this.require(publicUnits, id);
     const authenticity = await this.checkUnit(id);
     const slots = (await this.get(sealSlots, id)) ?? [];
+    const lists = await this.get(versionCertificates, value.version);
+    const ofVersion = lists === undefined ? [] : [...lists.findings, ...lists.certificates];
     const shown =
       value.passport === "open"
-        ? await this.openPassport(id)
+        ? await this.openPassport(id, ofVersion)
         : {
             certificates: await this.certificates(
-              [...value.findings, ...((await this.get(unitCertificates, id)) ?? [])],
+              [...value.findings, ...((await this.get(unitCertificates, id)) ?? []), ...ofVersion],
               [],
             ),
           };
@@ -182,7 +185,7 @@ class ContentsReader {
     return { record: { kind: "certificate", value }, findings, certificates: [certificate] };
   }
 
-  private async openPassport(id: Id<"unit">) {
+  private async openPassport(id: Id<"unit">, ofVersion: readonly Id<"cert">[]) {
     const details = await this.require(unitDetails, id);
     const thread = await this.thread(id, details);
     const job = this.include.includes("materials") ? await this.require(publicJobs, details.job) : undefined;
@@ -195,7 +198,7 @@ class ContentsReader {
     const own = threadEvents(thread, "unit.certified").map((it) => it.certificate);
     return {
       inspections: await Promise.all(inspections),
-      certificates: await this.certificates(own, materials ?? []),
+      certificates: await this.certificates([...own, ...ofVersion], materials ?? []),
       units: await Promise.all(parts.map((it) => this.require(publicUnits, it))),
       partCount: details.parts.length,
       materials,

@@ -28,6 +28,7 @@ import {
   standards,
   unitCertificates,
   unitDetails,
+  versionCertificates,
   versions,
 } from "@touchmark/state";
 import { InputError } from "../../errors.ts";
@@ -68,7 +69,7 @@ const DISCLOSABLE: ReadonlySet<number | undefined> = new Set(
   [
     ...[ledgerHead, versions, channelLink, participants],
     ...[publicUnits, unitDetails, assemblyFlags, publicJobs, publicLots, publicSeals, sealSlots],
-    ...[certificates, unitCertificates, standards, accreditations],
+    ...[certificates, unitCertificates, versionCertificates, standards, accreditations],
     ...[recalls, recallCounts, recallMarks, recallBacklog, remedies],
   ].map((it) => it.number),
 );

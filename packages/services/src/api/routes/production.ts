@@ -20,8 +20,8 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
       return isVisible ? { id: unit, record } : undefined;
     });
     const items = (await withCustomers(reader, page.items)).map(({ record, ...unit }) => {
-      const { serial, maker, job, status, quality } = record;
-      return { ...unit, serial, maker, job, status, quality };
+      const { serial, maker, job, status, quality, isVerdictStated } = record;
+      return { ...unit, serial, maker, job, status, quality, isVerdictStated };
     });
     const related = query.after === undefined ? await relatedLots(sql, trace) : [];
     return { lots: await describeLots(reader, related), items, next: page.next };
