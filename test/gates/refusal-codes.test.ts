@@ -45,7 +45,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "seal.attest",
     "It has a counter and no signature.",
   ],
-  ["TOO_MANY_RECALLS", "service.record", "It refuses a part with any recall first."],
+  ["RECALLS_PENDING", "job.produce", "Only a new lot is pending, and `job.open` refuses it."],
   ["KIT_MISMATCH", "rfq.publish", "It has no kit."],
   ["KIT_MISMATCH BOND_TOO_LOW TERMS_INCOMPLETE", "offer.take", "`offer.publish` checked these fixed terms."],
   ["BOND_TOO_LOW TERMS_INCOMPLETE", "rfq.bid rfq.commit", "`rfq.publish` checked these fixed terms."],

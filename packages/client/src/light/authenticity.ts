@@ -43,6 +43,7 @@ const REASONS = {
   FLAGGED_LOST: ["stolen", "The owner flagged the unit as lost."],
   RECALLED: ["recalled", "The unit is recalled."],
   PART_RECALLED: ["recalled", "An installed part is recalled."],
+  RECALLS_PENDING: ["recalled", "The ledger is still copying recalls from the unit's material or parts."],
   LOT_BLOCKED: ["blocked material", "A certifier blocked a lot that supplied material."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],
@@ -351,8 +352,9 @@ class AuthenticityCheck {
   }
 
   private async checkRecalls(unit: Id<"unit">, record: PublicUnit): Promise<void> {
+    const onPending = () => this.add("RECALLS_PENDING", idToText("unit", unit));
     for (const subject of subjectsOfUnit(unit, record))
-      for await (const recall of openRecallsOn(this.readerInOrder(), subject)) {
+      for await (const recall of openRecallsOn(this.readerInOrder(), subject, onPending)) {
         const name = idToText("rcll", recall.id);
         const isMarked = subject.kind === "unit" || this.recalls.has(name);
         // The recall counts even if the node then refuses to prove that there is no repair.

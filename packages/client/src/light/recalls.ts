@@ -34,15 +34,16 @@ export function isUnrepaired({ remedy }: UnitRecall): boolean {
 /**
  * The open recalls and blocks of the subject. `read` must never go back to older state. A removal moves the last mark
  * to a lower index, so reading downwards then misses no mark, even if the list changes meanwhile.
- * `max` limits the search to the first marks of the list.
+ * `onPending` is called if the ledger has yet to copy some marks to the list (RC-13).
  */
 export async function* openRecallsOn(
   read: Read,
   subject: RecallSubject,
-  max = Number.POSITIVE_INFINITY,
+  onPending?: () => void,
 ): AsyncGenerator<OpenRecall> {
-  const count = Math.min(max, (await read(recallCounts, subject))?.open ?? 0);
-  for (let index = count - 1; index >= 0; index--) {
+  const { open = 0, isPending = false } = (await read(recallCounts, subject)) ?? {};
+  if (isPending) onPending?.();
+  for (let index = open - 1; index >= 0; index--) {
     const mark = await read(recallMarks, { subject, index });
     if (mark === undefined) continue;
     const record = await read(recalls, mark.recall);

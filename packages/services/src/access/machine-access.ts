@@ -79,7 +79,7 @@ const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
   rule(machines, ({ id }, key) => isSame(key, id)),
   rule(machineConditions, (it, key) => isOwn(it, key.machine, key.owner)),
   rule(jobs, (it, _, job) => isOwn(it, job?.machine, job?.maker)),
-  rule(jobAcknowledgements, (it, job) => canReadExisting(it, jobs, job)),
+  rule(jobAcknowledgements, (it, { job }) => canReadExisting(it, jobs, job)),
   // `job.produce` needs the lots of a job, and no index leads from a lot to its jobs.
   rule(lots, ({ owner }, _, lot) => lot !== undefined && isSame(lot.owner, owner) && lot.reserved > 0),
   rule(unitSerials, ({ owner }, key) => isSame(key.maker, owner)),

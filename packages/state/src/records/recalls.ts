@@ -4,7 +4,6 @@ import {
   binary,
   boolean,
   digestSchema,
-  equalBytes,
   type Id,
   idSchema,
   list,
@@ -33,10 +32,8 @@ export const RECALL_UNITS_MAX = 64;
 export const RECALL_REASON_BYTES_MAX = 200;
 /** RC-13: an operation reads at most this many marks of one record, and copies at most this many from each input. */
 export const INHERITED_MARKS_MAX = 16;
-/** RC-13, RC-14: this many recalls by one issuer can stand for its further ones. */
-export const ISSUER_MARKS_MIN = INHERITED_MARKS_MAX / 2;
-/** RC-13: how many marks a design's owner can make each new unit inherit from its version, and from its job. */
-export const DESIGNER_MARKS_MAX = 4;
+/** RC-13: how many marks a new unit gets from its version. */
+export const VERSION_MARKS_MAX = 4;
 
 export const recallSource = variant({
   version: [1, { id: versionId }],
@@ -104,9 +101,10 @@ const markCounts = tuple({
   blocks: countSchema,
   /** RC-6: how many marks the subject has ever had. */
   added: countSchema,
-  /** RC-13: the issuer of every mark after the first INHERITED_MARKS_MAX, if new records can omit those. */
-  excessIssuer: trailing(acct),
+  /** RC-13: the timer has yet to copy some marks to the subject, or to one of its installed parts. */
+  isPending: boolean,
 });
+export type MarkCounts = ValueOf<typeof markCounts>;
 /** Absent if the subject has never been marked. */
 export const recallCounts = keyspace("recallCounts", 221, recallSubject, markCounts, "label");
 
@@ -160,6 +158,8 @@ const spreadQueue = tuple({
   /** How many of the participant's recalls are spreading, and when it last opened one. */
   spreading: countSchema,
   openedAt: optional(Nanos.schema),
+  /** RC-13: the steps of copying that the participant has been charged for. */
+  copySteps: countSchema,
 });
 export type SpreadQueue = ValueOf<typeof spreadQueue>;
 export const spreadQueues = keyspace("spreadQueues", 706, acct, spreadQueue, "operator", "blinded");
@@ -169,10 +169,22 @@ const spreadTask = variant({
   follow: [1, { recall: recallId, from: recallSubject, left: countSchema }],
   /** Recomputes the first `left` marks of an assembly. */
   recheck: [2, { unit: unitId, left: countSchema }],
+  /** Copies the first `left` marks. `left` is absent until the copy starts. */
+  copy: [3, { from: recallSubject, to: recallSubject, left: optional(countSchema) }],
 });
 export type SpreadTask = ValueOf<typeof spreadTask>;
 const taskKey = tuple({ account: acct, index: countSchema });
 export const spreadTasks = keyspace("spreadTasks", 707, taskKey, spreadTask, "operator", "blinded");
+
+/** RC-13: the number of unfinished copies to a subject. Absent if there are none. */
+export const pendingCopies = keyspace(
+  "pendingCopies",
+  224,
+  recallSubject,
+  countSchema,
+  "operator",
+  "blinded",
+);
 
 /** The waiting tasks and the finished steps of a recall that is spreading. */
 const progress = tuple({ tasks: countSchema, steps: countSchema });
@@ -183,10 +195,16 @@ const JOB_READERS: Parties<Entry<Id<"job">, unknown>> = {
   includes: (member, { key }) => canRead(member, jobs, key),
 };
 
-export const recallIds = list(recallId, 1, INHERITED_MARKS_MAX);
-export const acknowledgedRecalls = trailing(recallIds);
-/** RC-14: the recalls despite which the maker uses the job's lots. */
-export const jobAcknowledgements = keyspace("jobAcknowledgements", 709, jobId, recallIds, JOB_READERS);
+/** RC-14: the number of marks that a job's lots have ever had. */
+export const acknowledgedRecalls = trailing(countSchema);
+/** RC-14: how many marks the lot had ever had when the job's maker acknowledged them. */
+export const jobAcknowledgements = keyspace(
+  "jobAcknowledgements",
+  709,
+  tuple({ job: jobId, lot: lotId }),
+  countSchema,
+  { who: JOB_READERS.who, includes: (member, { key }) => canRead(member, jobs, key.job) },
+);
 
 const jobPeriod = tuple({
   /** When the job started. */
@@ -268,9 +286,13 @@ export function subjectsOfUnit(
   ];
 }
 
-/** RC-14: whether enough of the acknowledged recalls are by this issuer to cover its other recalls. */
-export function coversIssuer(acknowledged: readonly (Recall | undefined)[], issuer: Id<"acct">): boolean {
-  return acknowledged.filter((it) => it && equalBytes(it.issuer, issuer)).length >= ISSUER_MARKS_MIN;
+/** RC-14: why a job cannot use a lot with these counts, if it cannot. */
+export function refusalOfMarks(counts: MarkCounts | undefined, acknowledged: number | undefined) {
+  if (counts === undefined) return undefined;
+  if (counts.blocks > 0) return "LOT_BLOCKED";
+  // A mark that has yet to arrive could be a block.
+  if (counts.isPending) return "RECALLS_PENDING";
+  return counts.open > 0 && counts.added !== acknowledged ? "LOT_RECALLED" : undefined;
 }
 
 export const recallsManifest = {
@@ -289,6 +311,7 @@ export const recallsManifest = {
     spreadQueues,
     spreadTasks,
     spreadProgress,
+    pendingCopies,
     jobAcknowledgements,
     jobPeriods,
     recallFunds,
@@ -327,10 +350,10 @@ export const recallsManifest = {
       "Lot contains blocked material",
       "Use another lot, or ask the certifier to unblock it.",
     ],
-    TOO_MANY_RECALLS: [
+    RECALLS_PENDING: [
       3002,
-      "The material or part has too many open recalls",
-      "Use another one, or ask the issuers or the validators to withdraw recalls.",
+      "The ledger is still copying recalls to this lot",
+      "Use another lot, or try again shortly.",
     ],
     RECALL_LIMIT: [
       3003,

@@ -3,9 +3,6 @@ import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { jobs } from "../../src/records/fabrication.ts";
 import { lots } from "../../src/records/materials.ts";
 import {
-  DESIGNER_MARKS_MAX,
-  INHERITED_MARKS_MAX,
-  ISSUER_MARKS_MIN,
   jobPeriods,
   type Recall,
   recallBacklog,
@@ -14,6 +11,7 @@ import {
   recallSources,
   recalls,
   remedies,
+  VERSION_MARKS_MAX,
 } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
@@ -64,7 +62,7 @@ function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: Readon
 function uncopiedUnits(reader: Reader, recall: Id<"rcll">): readonly string[] {
   const view = viewOf(reader);
   const source = view.get(recallSources, recall);
-  if (source?.kind !== "version" || (view.get(recallCounts, source)?.added ?? 0) <= DESIGNER_MARKS_MAX)
+  if (source?.kind !== "version" || (view.get(recallCounts, source)?.added ?? 0) <= VERSION_MARKS_MAX)
     return [];
   return [...readAll(reader, units)]
     .filter(([, it]) => hex(it.version) === hex(source.id))
@@ -78,8 +76,8 @@ export function* reachFaults(reader: Reader): Iterable<string> {
   const stored = [...readAll(reader, recallMarks)].filter(([key]) => key.subject.kind !== "product");
   const marks = Map.groupBy(stored, ([, it]) => hex(it.recall));
   const repairs = [...readAll(reader, remedies)].filter(([, it]) => it.kind === "repair").map(([key]) => key);
-  const hasLongList = [...readAll(reader, recallCounts)].some(([, it]) => it.added > INHERITED_MARKS_MAX);
-  const byIssuer = Map.groupBy(all, ([, it]) => hex(it.issuer));
+  for (const [{ id }, { isPending }] of readAll(reader, recallCounts))
+    if (isPending) yield `${hex(id)}: is pending without a backlog`;
   for (const [id, recall] of all) {
     const name = hex(id);
     if (recall.isSpreading) yield `recall ${name}: is spreading without a backlog`;
@@ -89,9 +87,6 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     const affected = search(installedIn, own, []);
     const uncopied = uncopiedUnits(reader, id);
     for (const it of marked.keys()) if (!affected.has(it)) yield `recall ${name}: must not mark ${it}`;
-    // RC-13: a new record can omit one issuer's excess.
-    const issued = byIssuer.get(hex(recall.issuer))?.length ?? 0;
-    if (hasLongList && issued > ISSUER_MARKS_MIN && !recall.isBlock) continue;
     for (const it of affected)
       if (marked.get(it) !== !own.has(it) && !uncopied.includes(it)) yield `recall ${name}: misses ${it}`;
   }

@@ -1,17 +1,10 @@
 import { DAY, type Id, Nanos, toId } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
 import { SPREADING_RECALLS_MAX } from "../../src/modules/unit-lifecycle/recall-spread.ts";
-import { INHERITED_MARKS_MAX } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";
 import { plantRole, REASON } from "../modules/certification/world.ts";
 import { NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";
-import {
-  NO_RECALL,
-  REFUND,
-  REPAIR,
-  type Recalled,
-  RecallFixture,
-} from "../modules/recalls/recall-fixture.ts";
+import { REFUND, REPAIR, type Recalled, RecallFixture } from "../modules/recalls/recall-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";
@@ -38,15 +31,11 @@ function refunded(it: RecallFixture): Recalled {
   return recalled;
 }
 
-function floodedLot(it: RecallFixture, id = it.certifiedLot().lot): Id<"lot"> {
-  for (const by of ["Sue", "Cert"]) it.flood(by, { kind: "lot", id });
-  return id;
-}
-
-function floodedUnit(it: RecallFixture): Id<"unit"> {
-  const unit = it.liveUnit();
-  for (const by of ["Mia", "Ada"]) it.flood(by, { kind: "units", ids: [unit] });
-  return unit;
+/** Sends an operation on a new lot before the timer has copied its marks. */
+function withPendingLot(it: RecallFixture, op: Named, field: "lots" | "consumed"): void {
+  const id = it.giveLot("Mia", 100);
+  it.flood("Sue", { kind: "lot", id });
+  it.sendAtOnce("Mia", { ...op, [field]: [{ lot: it.split(id, 50), quantity: 10 }] });
 }
 
 function exceedLimit(it: RecallFixture, opOf: (id: Id<"lot">) => Named): void {
@@ -66,7 +55,6 @@ function markedLotCases(prepare: (it: RecallFixture, lot: Id<"lot">) => Named) {
   return {
     LOT_RECALLED: after((it, id) => it.recall("Sue", { kind: "lot", id })),
     LOT_BLOCKED: after((it, lot) => it.mustSend("Cert", { kind: "lot.block", lot, reason: REASON })),
-    TOO_MANY_RECALLS: after(floodedLot),
   };
 }
 
@@ -97,29 +85,22 @@ const RECALLS = casesOf(setUp, {
   "lot.block": {
     RECALL_LIMIT: (it) => exceedLimit(it, (lot) => ({ kind: "lot.block", lot, reason: REASON })),
   },
-  "lot.split": { TOO_MANY_RECALLS: (it) => it.trySend("Mia", it.splitOp(floodedLot(it), 1)) },
-  "lot.merge": {
-    TOO_MANY_RECALLS: (it) => {
-      const { lot } = it.certifiedLot();
-      const part = it.split(lot, 1);
-      it.trySend("Mia", it.mergeOp(floodedLot(it, part), lot));
-    },
+  "job.open": {
+    ...markedLotCases((it, lot) => it.openOp(it.stock(), { lot })),
+    RECALLS_PENDING: (it) => withPendingLot(it, it.openOp(it.stock(), { qty: 1 }), "lots"),
   },
-  "unit.recycle": {
-    TOO_MANY_RECALLS: (it) => {
-      plantRole(it.ledger, "Mia", "supplier");
-      it.trySend("Mia", it.recycleOp(floodedUnit(it)));
-    },
-  },
-  "job.open": markedLotCases((it, lot) => it.openOp(it.stock(), { lot })),
   "job.produce": markedLotCases((it, lot) => it.produceOp(it.running(it.stock(), { lot }), 1)),
-  "job.declare": markedLotCases((it, lot) => ({
-    ...it.declareOp(it.plantPurchase()),
-    consumed: [{ lot, quantity: 10 }],
-  })),
+  "job.declare": {
+    ...markedLotCases((it, lot) => ({
+      ...it.declareOp(it.plantPurchase()),
+      consumed: [{ lot, quantity: 10 }],
+    })),
+    RECALLS_PENDING: (it) => withPendingLot(it, it.declareOp(it.plantPurchase()), "consumed"),
+  },
   "job.acknowledgeRecalls": {
-    ok: (it) => it.trySend("Mia", it.acknowledgeOp(it.open(), NO_RECALL)),
-    NOT_YOURS: (it) => it.trySend("Max", it.acknowledgeOp(it.open(), NO_RECALL)),
+    ok: (it) => it.trySend("Mia", it.acknowledgeOp(it.open(), 0)),
+    NOT_YOURS: (it) => it.trySend("Max", it.acknowledgeOp(it.open(), 0)),
+    LOT_RECALLED: (it) => it.trySend("Mia", it.acknowledgeOp(it.open(), 1)),
   },
   "recall.withdraw": {
     ok: withdrawn,
@@ -157,8 +138,6 @@ const RECALLS = casesOf(setUp, {
     },
   },
   "unit.install": {
-    TOO_MANY_RECALLS: (it) =>
-      it.trySend("Mia", it.installOp(floodedUnit(it), it.liveUnit(), 2 * (INHERITED_MARKS_MAX + 1))),
     RECALL_UNACKNOWLEDGED: (it) => it.trySend("Mia", it.installOp(it.recalled().unit, it.liveUnit())),
   },
 });

@@ -45,7 +45,7 @@ import { requireOrderFor } from "../trade/order-checks.ts";
 import { unplannedUnits } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { planReservations, type Stock } from "./job-materials.ts";
-import { acknowledgeLotField, acknowledgeLots, recallsOfLots } from "./lot-recalls.ts";
+import { acknowledgeLotField, acknowledgeLots, isLotMarked } from "./lot-recalls.ts";
 import { ownLotField } from "./lots.ts";
 
 export const JOB_OPTIONS = {
@@ -165,7 +165,7 @@ export async function stockLots(
     (it.bestBefore === undefined || it.bestBefore > client.now());
   const stock: StockLot[] = [];
   for (const it of await findMine(client, lots, isUsable))
-    stock.push({ ...it, isRecalled: (await recallsOfLots(client, [{ lot: it.id }])).length > 0 });
+    stock.push({ ...it, isRecalled: await isLotMarked(client, it.id) });
   return stock;
 }
 

@@ -150,9 +150,9 @@ export const acknowledgeJobRecalls = task({
   input: { job: jobField(UNFINISHED) },
   execute: (client, { job }, run) =>
     run.submitOnly(async () => {
-      const recalls = await acknowledgeLots(client, (await requireJob(client, job, UNFINISHED)).lots, true);
-      if (recalls === undefined) throw new InputError("no lot of the job is recalled", "", "NOT_RECALLED");
-      return op("job.acknowledgeRecalls", { job, recalls });
+      const marks = await acknowledgeLots(client, (await requireJob(client, job, UNFINISHED)).lots, true);
+      if (marks === undefined) throw new InputError("no lot of the job is recalled", "", "NOT_RECALLED");
+      return op("job.acknowledgeRecalls", { job, marks });
     }),
   report: "Acknowledged the recall. The job can continue.",
 });

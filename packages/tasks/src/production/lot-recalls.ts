@@ -2,54 +2,54 @@
 import { InputError } from "@touchmark/client";
 import { openRecallsOn } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  coversIssuer,
-  INHERITED_MARKS_MAX,
-  type Job,
-  jobAcknowledgements,
-  type Recall,
-  recalls,
-} from "@touchmark/state";
+import { type Id, idToText } from "@touchmark/core";
+import { type Job, jobAcknowledgements, type Recall, recallCounts, refusalOfMarks } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
-type LotRecall = Found<"rcll", Recall> & { readonly lot: Id<"lot"> };
+type Reader = Pick<TaskClient, "get">;
 type Lots = readonly { readonly lot: Id<"lot"> }[];
 
-/** Each open recall or block of these lots, once, without one issuer's excess (RC-14). */
-export async function recallsOfLots(
-  client: Pick<TaskClient, "get">,
-  used: Lots,
-): Promise<readonly LotRecall[]> {
-  const found = new Map<string, LotRecall>();
-  for (const { lot } of used) {
-    const subject = { kind: "lot", id: lot } as const;
-    for await (const it of openRecallsOn(client.get.bind(client), subject, INHERITED_MARKS_MAX)) {
-      const notices = [...found.values()].map(({ record }) => record);
-      if (it.record.isBlock || !coversIssuer(notices, it.record.issuer))
-        found.set(idToText("rcll", it.id), { ...it, lot });
-      // RC-13: no job can use more.
-      if (found.size === INHERITED_MARKS_MAX) return [...found.values()];
-    }
-  }
-  return [...found.values()];
+interface MarkedLot {
+  readonly lot: Id<"lot">;
+  readonly code: NonNullable<ReturnType<typeof refusalOfMarks>>;
 }
 
-/** The recalls and blocks that keep a job from consuming its material. */
+/** The limit is per issuer, so that one issuer's junk hides no other's reason. */
+const ISSUER_REASONS_MAX = 8;
+
+const ADVICE = {
+  LOT_BLOCKED: "Use another lot. A block cannot be acknowledged.",
+  RECALLS_PENDING: "Use another lot, or try again shortly.",
+  LOT_RECALLED: "Use another lot, or repeat the request and acknowledge the recall.",
+} as const;
+
+/** The lots that the job, or else a new job, cannot use. `marks` is the number that acknowledges their recalls. */
+async function readMarks(client: Reader, used: Lots, job?: Id<"job">) {
+  const found: MarkedLot[] = [];
+  let marks = 0;
+  for (const { lot } of used) {
+    const counts = await client.get(recallCounts, { kind: "lot", id: lot });
+    if (counts === undefined) continue;
+    marks += counts.added;
+    const code = refusalOfMarks(counts, job && (await client.get(jobAcknowledgements, { job, lot })));
+    if (code !== undefined) found.push({ lot, code });
+  }
+  return { found, marks };
+}
+
+export async function isLotMarked(client: Reader, lot: Id<"lot">): Promise<boolean> {
+  return (await readMarks(client, [{ lot }])).found.length > 0;
+}
+
+/** The lots whose recalls or blocks keep a job from consuming them. */
 export async function unacknowledgedRecalls(
   client: TaskClient,
   id: Id<"job">,
   { lots }: Pick<Job, "lots">,
-): Promise<readonly LotRecall[]> {
-  const found = await recallsOfLots(client, lots);
-  const acknowledged = found.length === 0 ? [] : ((await client.get(jobAcknowledgements, id)) ?? []);
-  const notices = await Promise.all(acknowledged.map((it) => client.get(recalls, it)));
-  const isAcknowledged = (recall: LotRecall) =>
-    acknowledged.some((it) => equalBytes(it, recall.id)) || coversIssuer(notices, recall.record.issuer);
-  return found.filter((it) => it.record.isBlock || !isAcknowledged(it));
+): Promise<readonly MarkedLot[]> {
+  return (await readMarks(client, lots, id)).found;
 }
 
 export const acknowledgeLotField = field.flag(
@@ -57,31 +57,39 @@ export const acknowledgeLotField = field.flag(
   "Use a lot that you name even if it is recalled. The units are then recalled too",
 );
 
-function describe({ lot, record: { isBlock, reason } }: LotRecall): string {
-  return `lot ${shortId("lot", lot)} ${isBlock ? "contains blocked material" : `is recalled (${reason})`}`;
+async function describe(client: Reader, { lot, code }: MarkedLot): Promise<string> {
+  const name = `lot ${shortId("lot", lot)}`;
+  if (code === "LOT_BLOCKED") return `${name} contains blocked material`;
+  if (code === "RECALLS_PENDING") return `the ledger is still copying recalls to ${name}`;
+  const notices: Recall[] = [];
+  for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id: lot }))
+    notices.push(it.record);
+  if (notices.length === 0) return `${name} still has the mark of a withdrawn recall`;
+  const reasons = [...Map.groupBy(notices, (it) => idToText("acct", it.issuer)).values()].flatMap((all) => {
+    const shown = all.slice(0, ISSUER_REASONS_MAX).map((it) => it.reason);
+    return all.length > shown.length ? [...shown, `${all.length - shown.length} more by that issuer`] : shown;
+  });
+  return `${name} is recalled (${reasons.join("; ")})`;
 }
 
-/** RC-14: the recalls that a job with these lots must name. Throws unless the maker acknowledges them. */
+/** RC-14: the acknowledgement that a job with these lots needs. Throws unless the maker gives it. */
 export async function acknowledgeLots(
-  client: TaskClient,
+  client: Pick<TaskClient, "get" | "confirm">,
   used: Lots,
   isAcknowledged: boolean,
-): Promise<readonly Id<"rcll">[] | undefined> {
-  const found = await recallsOfLots(client, used);
+): Promise<number | undefined> {
+  const { found, marks } = await readMarks(client, used);
   if (found.length === 0) return undefined;
-  const block = found.find((it) => it.record.isBlock);
-  if (block !== undefined)
-    throw new InputError(describe(block), "Use another lot. A block cannot be acknowledged.", "LOT_BLOCKED");
-  const reasons = found.map(describe).join(", and ");
-  if (!isAcknowledged)
-    throw new InputError(
-      reasons,
-      "Use another lot, or repeat the request and acknowledge the recall.",
-      "LOT_RECALLED",
-    );
+  const unusable = found.find((it) => it.code !== "LOT_RECALLED");
+  if (unusable !== undefined)
+    throw new InputError(await describe(client, unusable), ADVICE[unusable.code], unusable.code);
+  const descriptions: string[] = [];
+  for (const it of found) descriptions.push(await describe(client, it));
+  const reasons = descriptions.join(", and ");
+  if (!isAcknowledged) throw new InputError(reasons, ADVICE.LOT_RECALLED, "LOT_RECALLED");
   const notes = [`Each unit's passport will show the recall, because ${reasons}.`];
   await client.confirm({ title: "Use recalled material", lines: [], notes });
-  return found.map((it) => it.id);
+  return marks;
 }
 
 /** The ledger refuses only the job's output, by which time the machine has used the material. */
@@ -92,8 +100,8 @@ export async function requireUsableMaterial(
 ): Promise<void> {
   const [first] = await unacknowledgedRecalls(client, id, job);
   if (first === undefined) return;
-  const { isBlock } = first.record;
+  const isBlock = first.code === "LOT_BLOCKED";
   const fix = suggest(`production.job.${isBlock ? "cancel" : "acknowledge-recall"}`, idToText("job", id));
   const advice = `Cancel the job${isBlock ? "" : ", or acknowledge the recall"}.`;
-  throw new InputError(describe(first), advice, isBlock ? "LOT_BLOCKED" : "LOT_RECALLED", { fix });
+  throw new InputError(await describe(client, first), advice, first.code, { fix });
 }

@@ -47,7 +47,7 @@ export function JobActions({ job, small = false }: JobProps) {
   return (
     <div class="row">
       <WarningBadges of={job.record.lots.map((it) => idToText("lot", it.lot))} />
-      {valueOfLoad(recalls)?.some((it) => !it.record.isBlock) && (
+      {valueOfLoad(recalls)?.some((it) => it.code === "LOT_RECALLED") && (
         <TaskButton small={small} task={acknowledgeJobRecalls} fixed={fixed} />
       )}
       <Read read={(client) => readContext(client, job.record)} inputs={[idToText("job", job.id)]} inline>

@@ -166,11 +166,18 @@ class ContentsReader {
   async lot(id: Id<"lot">): Promise<DisclosedContents> {
     const lot = await this.describeLot(id);
     const recalls: OpenRecall[] = [];
-    for await (const it of openRecallsOn((space, key) => this.get(space, key), { kind: "lot", id }))
+    const pending: Finding[] = [];
+    const onPending = () =>
+      pending.push({ result: "recalled", message: "The ledger is still copying recalls to this lot." });
+    for await (const it of openRecallsOn(
+      (space, key) => this.get(space, key),
+      { kind: "lot", id },
+      onPending,
+    ))
       recalls.push(it);
     return {
       record: { kind: "lot", value: lot.record },
-      findings: lotFindings(lot.record, recalls),
+      findings: [...pending, ...lotFindings(lot.record, recalls)],
       producer: lot.supplier,
       certificates: await this.certificates([], [lot]),
       recalls: recalls.filter((it) => !it.record.isBlock),

@@ -49,12 +49,12 @@ import {
   lotQuantities,
   passportOf,
 } from "../../records/fabrication.ts";
-import { choice, measureSchema } from "../../records/fields.ts";
+import { choice, countSchema, measureSchema } from "../../records/fields.ts";
 import { machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { licences } from "../../records/licences.ts";
 import { type Order, orders } from "../../records/orders.ts";
-import { acknowledgedRecalls, jobAcknowledgements, recallIds } from "../../records/recalls.ts";
+import { acknowledgedRecalls } from "../../records/recalls.ts";
 import {
   defectText,
   FINGERPRINTS_MAX,
@@ -118,7 +118,13 @@ import { recordVerdict } from "../reputation/counters.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { inspected, made as unitMade } from "../unit-lifecycle/events.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
-import { linkJob, linkNewUnit, MARKED_LOT_CODES, requireUsableLot } from "../unit-lifecycle/recalls.ts";
+import {
+  acknowledgeMarks,
+  linkJob,
+  linkNewUnit,
+  MARKED_LOT_CODES,
+  requireUsableLot,
+} from "../unit-lifecycle/recalls.ts";
 import { jobRequirement } from "./job-requirement.ts";
 import { checkDeclaredMass, checkMass, requireLotsInBill } from "./mass-balance.ts";
 
@@ -361,16 +367,17 @@ const abort = operation({
 const acknowledgeRecalls = operation({
   name: "job.acknowledgeRecalls",
   number: 710,
-  fields: { job: jobId, recalls: recallIds },
+  fields: { job: jobId, marks: countSchema },
   who: "The job's maker",
   description:
-    "Let an open or running job consume its lots despite these recalls. The list replaces any earlier one. The job's units are recalled all the same. A block cannot be acknowledged.",
+    "Let an open or running job consume its lots despite their recalls. `marks` is the number of marks that the lots have ever had. The job's units are recalled all the same. A block cannot be acknowledged.",
+  codes: ["LOT_RECALLED"],
   events: [recallsAcknowledged],
   objects: (fields) => [fields.job],
-  run(ctx, { job, recalls }) {
+  run(ctx, { job, marks }) {
     requireOwnJob(ctx, job);
-    ctx.put(jobAcknowledgements, job, recalls);
-    emitJobEvent(ctx, recallsAcknowledged, { job, recalls });
+    acknowledgeMarks(ctx, job, marks);
+    emitJobEvent(ctx, recallsAcknowledged, { job, marks });
   },
 });
 
@@ -462,7 +469,8 @@ export const produce = operation({
     "Create units in a running job whose required steps are done. The maker must not have used the serial numbers before. The material consumed per piece, counting `scrap`, must be within the design's bounds.",
   codes: [
     ...new Set([...STOCK_CODES, ...USE_QUOTA_CODES]),
-    ...MARKED_LOT_CODES,
+    "LOT_RECALLED",
+    "LOT_BLOCKED",
     "STEPS_MISSING",
     "MASS_OUT_OF_BOUNDS",
   ],

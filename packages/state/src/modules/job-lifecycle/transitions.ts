@@ -19,7 +19,6 @@ import { JOB_TYPES, type Job, jobId, jobs, lotQuantities } from "../../records/f
 import { choice, countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
-import { recallIds } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
@@ -87,7 +86,7 @@ export const declared = event(
 export const recallsAcknowledged = event(
   "job.recallsAcknowledged",
   712,
-  { job: jobId, recalls: recallIds },
+  { job: jobId, marks: countSchema },
   readersOf(jobs, "job"),
 );
 const ended = { job: jobId, made: countSchema, scrapped: countSchema } as const;

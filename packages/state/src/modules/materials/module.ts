@@ -335,7 +335,7 @@ const split = operation({
   who: "The owner",
   description:
     "Split new lots off an OPEN lot. They inherit its programme, its recalls and its passed and failed certificates. The quantities must be positive and fit within the unreserved quantity.",
-  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED", "TOO_MANY_RECALLS"],
+  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
   events: [lotSplit, markAdded, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, quantities }) {
@@ -360,7 +360,7 @@ const merge = operation({
   who: "The owner of all the lots",
   description:
     "Merge OPEN, unreserved lots of the same class, unit and programme. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates.",
-  codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL", "TOO_MANY_RECALLS"],
+  codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
   events: [lotMerged, lotMovedInto, markAdded, offerLapsed],
   objects: (fields) => fields.lots,
   run(ctx, { lots: ids, digest }) {

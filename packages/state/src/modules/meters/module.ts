@@ -179,10 +179,7 @@ const record = operation({
   who: "The unit's owner or an organisation that it authorised, certified as the service plan requires",
   description:
     "Record work on a unit, and remove and install the listed parts on the owner's behalf. An inspection or overhaul clears a required inspection. Maintenance or an overhaul restarts the service intervals.",
-  // A part with any recall is refused before its marks are copied (RC-6).
-  codes: [
-    ...new Set([...SERVICER_CODES, "CONTENT_MISMATCH" as const, ...install.codes, ...remove.codes]),
-  ].filter((it) => it !== "TOO_MANY_RECALLS"),
+  codes: [...new Set([...SERVICER_CODES, "CONTENT_MISMATCH" as const, ...install.codes, ...remove.codes])],
   events: [...new Set([serviceRecorded, ...install.events, ...remove.events])],
   objects: ({ unit, installed }) => [unit, ...installed.map((it) => it.unit)],
   run(ctx, { unit, work, summary, removed, installed, report, file, certificates }) {

@@ -9,17 +9,9 @@ import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { machines } from "../../records/identity.ts";
 import { lotProducers, lots } from "../../records/materials.ts";
-import {
-  DESIGNER_MARKS_MAX,
-  type Recall,
-  type RecallSubject,
-  recallSources,
-  recalls,
-} from "../../records/recalls.ts";
+import type { Recall, RecallSubject } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { requireAccredited } from "../identity/guards.ts";
-import { isJobOpen } from "../job-lifecycle/transitions.ts";
-import { marksOf } from "../unit-lifecycle/recall-marks.ts";
 
 interface Origin {
   readonly producers: readonly Id<"acct">[];
@@ -87,23 +79,4 @@ export function requireRecallAuthority(
 export function productOf(ctx: Context, subjects: readonly RecallSubject[]): Id<"vers"> | undefined {
   const versions = subjects.map((it) => (it.kind === "version" ? it.id : originOf(ctx, it).version));
   return versions.every((it) => isSameId(it, versions[0])) ? versions[0] : undefined;
-}
-
-/** RC-13: a design's owner could otherwise stop the job of its own order with junk, and take the maker's bond. */
-export function requireJobCanContinue(ctx: Context, id: Id<"job">): void {
-  const job = ctx.require(jobs, id);
-  if (!isJobOpen(job) || equalBytes(job.maker, ctx.acting)) return;
-  const byDesigner = marksOf(ctx, { kind: "job", id }).filter(({ recall }) => {
-    const { as, issuer } = ctx.require(recalls, recall);
-    const source = ctx.require(recallSources, recall);
-    return (
-      as === "producer" &&
-      !equalBytes(issuer, job.maker) &&
-      source.kind === "job" &&
-      equalBytes(source.id, id)
-    );
-  });
-  check(byDesigner.length < DESIGNER_MARKS_MAX, "RECALL_LIMIT", {
-    reason: `the job has not ended, and has ${DESIGNER_MARKS_MAX} recalls by its designer`,
-  });
 }

@@ -25,7 +25,7 @@ import {
 } from "../unit-lifecycle/recall-events.ts";
 import { applyRecall } from "../unit-lifecycle/recall-marks.ts";
 import { endRecall, openRecall, spread } from "../unit-lifecycle/recall-spread.ts";
-import { designOwnerOf, productOf, requireJobCanContinue, requireRecallAuthority } from "./authority.ts";
+import { designOwnerOf, productOf, requireRecallAuthority } from "./authority.ts";
 import { assignMarket, registerCode, useCode } from "./codes.ts";
 import { fund, fundEnds, fundReturned, requireOpenRecall, returnFund } from "./fund.ts";
 import { acceptRemedy, offerRemedy } from "./remedies.ts";
@@ -54,7 +54,6 @@ const open = operation({
       check(source.from <= source.to && source.to <= ctx.now, "DEADLINE_OUT_OF_BOUNDS", {
         reason: "the period is reversed or ends in the future",
       });
-    if (source.kind === "job" && as === "producer") requireJobCanContinue(ctx, source.id);
     const product = productOf(ctx, subjects);
     const version = product && isListed(ctx.require(designVersions, product)) ? product : undefined;
     const recall = openRecall(ctx, source, { as, isBlock: false, version, reason, notice });

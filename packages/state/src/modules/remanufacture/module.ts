@@ -28,7 +28,7 @@ export const recycle = operation({
   who: "A supplier that owns and holds the unit",
   description:
     "Retire a LIVE unit that has no parts and is not flagged, pledged or offered, and register one lot of recycled material per yield. A yield cannot exceed the unit's own share of the material that its batch consumed. The lots name the unit and have no programme or certificates.",
-  codes: [...IN_HAND_CODES, "UNIT_HAS_PARTS", "QUANTITY_ZERO", "YIELD_EXCEEDS_SHARE", "TOO_MANY_RECALLS"],
+  codes: [...IN_HAND_CODES, "UNIT_HAS_PARTS", "QUANTITY_ZERO", "YIELD_EXCEEDS_SHARE"],
   events: [recycled, lotRegistered, ...MARK_EVENTS, ...retire.events],
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id, yields, digest }) {

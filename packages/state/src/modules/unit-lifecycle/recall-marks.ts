@@ -1,12 +1,11 @@
 /** RC-2, RC-5: adds and removes marks, and reports each change to the holders. */
 import { type Id, must } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
 import {
   INHERITED_MARKS_MAX,
-  ISSUER_MARKS_MIN,
+  type MarkCounts,
   type RecallMark,
   type RecallSubject,
   recallCounts,
@@ -18,16 +17,19 @@ import {
 import { installedParts, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { markAdded, markCleared } from "./recall-events.ts";
-import { addTask } from "./recall-queue.ts";
 import { holdersOf } from "./transitions.ts";
 
-export function openMarkCount(state: StateView, subject: RecallSubject): number {
-  return state.get(recallCounts, subject)?.open ?? 0;
+export function countsOf(state: StateView, subject: RecallSubject): MarkCounts {
+  return state.get(recallCounts, subject) ?? { open: 0, blocks: 0, added: 0, isPending: false };
 }
 
-/** The first INHERITED_MARKS_MAX marks, without those that a withdrawal has yet to remove. */
-export function marksOf(state: StateView, subject: RecallSubject): readonly RecallMark[] {
-  const length = Math.min(openMarkCount(state, subject), INHERITED_MARKS_MAX);
+/** The first `max` marks, without those that a withdrawal has yet to remove. */
+export function marksOf(
+  state: StateView,
+  subject: RecallSubject,
+  max = INHERITED_MARKS_MAX,
+): readonly RecallMark[] {
+  const length = Math.min(countsOf(state, subject).open, max);
   const marks = Array.from({ length }, (_, index) =>
     must(state.get(recallMarks, { subject, index }), "a mark"),
   );
@@ -55,12 +57,12 @@ function holdersOfSubject(ctx: Context, { kind, id }: RecallSubject) {
 
 /** Returns the length of the list before the change. */
 function changeCounts(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, by: 1 | -1): number {
-  const { open = 0, blocks = 0, added = 0, excessIssuer } = ctx.get(recallCounts, subject) ?? {};
+  const { open, blocks, added, isPending } = countsOf(ctx, subject);
   ctx.put(recallCounts, subject, {
     open: open + by,
     blocks: ctx.require(recalls, recall).isBlock ? blocks + by : blocks,
     added: by > 0 ? added + 1 : added,
-    ...(excessIssuer && open + by > INHERITED_MARKS_MAX && { excessIssuer }),
+    isPending,
   });
   return open;
 }
@@ -70,44 +72,11 @@ function putMark(ctx: Context, subject: RecallSubject, index: number, mark: Reca
   ctx.put(recallMarkIndexes, { recall: mark.recall, subject }, index);
 }
 
-/** Undefined for a block, which a new record must always inherit. */
-function issuerAt(ctx: Context, subject: RecallSubject, index: number): Id<"acct"> | undefined {
-  const { issuer, isBlock } = ctx.require(recalls, ctx.require(recallMarks, { subject, index }).recall);
-  return isBlock ? undefined : issuer;
-}
-
-/** RC-13: keeps one issuer's excess at the end of the list, so that operations read every other mark. */
-function placeExcessMark(ctx: Context, subject: RecallSubject, index: number): void {
-  const { excessIssuer, ...counts } = ctx.require(recallCounts, subject);
-  const issuer = issuerAt(ctx, subject, index);
-  if (excessIssuer === undefined ? index > INHERITED_MARKS_MAX : isSameId(issuer, excessIssuer)) return;
-  const issuers = [
-    ...Array.from({ length: INHERITED_MARKS_MAX }, (_, i) => issuerAt(ctx, subject, i)),
-    issuer,
-  ];
-  const at = issuers.findLastIndex(
-    (it) =>
-      it &&
-      isSameId(it, excessIssuer ?? it) &&
-      issuers.filter((other) => isSameId(other, it)).length > ISSUER_MARKS_MIN,
-  );
-  const found = issuers[at];
-  ctx.put(recallCounts, subject, found ? { ...counts, excessIssuer: found } : counts);
-  if (found === undefined || at === INHERITED_MARKS_MAX) return;
-  const moved = ctx.require(recallMarks, { subject, index: at });
-  putMark(ctx, subject, at, ctx.require(recallMarks, { subject, index }));
-  putMark(ctx, subject, index, moved);
-  if (subject.kind !== "unit" || !moved.isInPart) return;
-  // A waiting recheck of the assembly would miss the mark at its higher index.
-  addTask(ctx, found, { kind: "recheck", unit: subject.id, left: index + 1 });
-}
-
 function addMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isInPart: boolean): boolean {
   if (markOf(ctx, recall, subject)?.isInPart === isInPart) return false;
   const existing = ctx.get(recallMarkIndexes, { recall, subject });
   const index = existing ?? changeCounts(ctx, recall, subject, 1);
   putMark(ctx, subject, index, { recall, isInPart });
-  if (existing === undefined && index >= INHERITED_MARKS_MAX) placeExcessMark(ctx, subject, index);
   const holders = holdersOfSubject(ctx, subject);
   if (holders !== undefined) ctx.emit(markAdded, { recall, subject, ...holders, isInPart });
   return true;

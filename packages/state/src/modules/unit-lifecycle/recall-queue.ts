@@ -1,5 +1,6 @@
 /** RC-12: the work that waits for the spreading timer. Each participant has a queue, and the queues take turns. */
 import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
+import { chargeTimerBytes } from "../../engine/limits/budgets.ts";
 import type { Context, TimerName } from "../../engine/module.ts";
 import {
   recallBacklog,
@@ -18,7 +19,26 @@ export const RECALL_SPREAD = { name: "recall.spread", fields: {} } as const sati
 /** Leaves execution time for transactions between two runs. */
 const SPREAD_INTERVAL = Duration.of(100n * MILLISECOND);
 
-const EMPTY_QUEUE: SpreadQueue = { first: 0, end: 0, next: undefined, spreading: 0, openedAt: undefined };
+export const TURN_STEPS_MAX = 16;
+
+const STEP_BYTES = 1_024;
+/** Steps are paid for in advance and in bulk, so that the charge is not an exact count of other companies' records. */
+const STEPS_PER_CHARGE = 64;
+
+/** Charges for a count of steps that has risen by at most one turn. */
+export function chargeSteps(ctx: Context, account: Id<"acct">, before: number, after: number): void {
+  if (Math.ceil(after / STEPS_PER_CHARGE) > Math.ceil(before / STEPS_PER_CHARGE))
+    chargeTimerBytes(ctx, account, STEPS_PER_CHARGE * STEP_BYTES, ctx.now);
+}
+
+const EMPTY_QUEUE: SpreadQueue = {
+  first: 0,
+  end: 0,
+  next: undefined,
+  spreading: 0,
+  openedAt: undefined,
+  copySteps: 0,
+};
 
 export function queueOf(ctx: Context, account: Id<"acct">): SpreadQueue {
   return ctx.get(spreadQueues, account) ?? EMPTY_QUEUE;
@@ -51,13 +71,13 @@ export function addTask(ctx: Context, account: Id<"acct">, task: SpreadTask): vo
 }
 
 /** Advances the first task of the next queue. `advance` returns the steps left, and can add tasks to that queue. */
-export function takeTurn(ctx: Context, advance: (task: SpreadTask) => number): void {
+export function takeTurn(ctx: Context, advance: (task: SpreadTask, account: Id<"acct">) => number): void {
   const { first: account, last } = ctx.require(spreadTurns, SINGLETON_KEY);
   const { first: index, next } = queueOf(ctx, account);
   if (next === undefined) ctx.remove(spreadTurns, SINGLETON_KEY);
   else ctx.put(spreadTurns, SINGLETON_KEY, { first: next, last });
   const task = ctx.require(spreadTasks, { account, index });
-  const left = advance(task);
+  const left = advance(task, account);
   if (left > 0) ctx.put(spreadTasks, { account, index }, { ...task, left });
   else ctx.remove(spreadTasks, { account, index });
   const first = left > 0 ? index : index + 1;
@@ -67,6 +87,6 @@ export function takeTurn(ctx: Context, advance: (task: SpreadTask) => number): v
 
 /** RC-5: has the timer remove the marks of the parts that have left an assembly. */
 export function recheckAssemblyLater(ctx: Context, unit: Id<"unit">, owner: Id<"acct">): void {
-  const left = ctx.get(recallCounts, { kind: "unit", id: unit })?.open ?? 0;
-  if (left > 0) addTask(ctx, owner, { kind: "recheck", unit, left });
+  const { open: left = 0, isPending = false } = ctx.get(recallCounts, { kind: "unit", id: unit }) ?? {};
+  if (left > 0 || isPending) addTask(ctx, owner, { kind: "recheck", unit, left });
 }

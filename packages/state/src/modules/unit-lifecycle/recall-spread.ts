@@ -1,6 +1,6 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 import { DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
-import { budgetLevel, budgetOf, chargeTimerBytes } from "../../engine/limits/budgets.ts";
+import { budgetLevel, budgetOf } from "../../engine/limits/budgets.ts";
 import { type Context, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
@@ -21,18 +21,23 @@ import {
   subjectsOfSource,
 } from "../../records/recalls.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { advanceCopy, updatePending } from "./recall-copies.ts";
 import { MARK_EVENTS, recallOpened, recallWithdrawn } from "./recall-events.ts";
 import { applyRecall, isRepaired, updateUnitMark } from "./recall-marks.ts";
-import { addTask, changeQueue, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "./recall-queue.ts";
+import {
+  addTask,
+  changeQueue,
+  chargeSteps,
+  queueOf,
+  RECALL_SPREAD,
+  scheduleSpread,
+  TURN_STEPS_MAX,
+  takeTurn,
+} from "./recall-queue.ts";
 
 export const SPREADING_RECALLS_MAX = 64;
-const TURN_STEPS_MAX = 16;
 /** A run starts no turn after this many quota units. With its last turn, it stays below half of the timer budget. */
 const RUN_COST_MAX = 1_000;
-
-const STEP_BYTES = 1_024;
-/** Steps are paid for in advance and in bulk, so that the charge is not an exact count of other companies' records. */
-const STEPS_PER_CHARGE = 64;
 
 /** Opening is essential (L-57), so without this limit an issuer could add debt without end. */
 const DEBT_LIMIT = { level: DAY, interval: HOUR } as const;
@@ -111,7 +116,7 @@ function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index
   if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
   if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))
     return;
-  // Marks on its jobs would let a version's owner stop them (RC-13), so the recall only passes through.
+  // A version's marks apply to new units without a copy (RC-4), so its recall only passes through its jobs.
   const isNew = from.kind === "version" || applyRecall(ctx, recall, to);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
   if (isNew || to.kind === "unit") followLater(ctx, recall, to);
@@ -120,8 +125,7 @@ function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index
 function recordSteps(ctx: Context, recall: Id<"rcll">, count: number, isTaskDone: boolean): void {
   const before = ctx.require(spreadProgress, recall);
   const [tasks, steps] = [before.tasks - Number(isTaskDone), before.steps + count];
-  if (Math.ceil(steps / STEPS_PER_CHARGE) > Math.ceil(before.steps / STEPS_PER_CHARGE))
-    chargeTimerBytes(ctx, ctx.require(recalls, recall).issuer, STEPS_PER_CHARGE * STEP_BYTES, ctx.now);
+  chargeSteps(ctx, ctx.require(recalls, recall).issuer, before.steps, steps);
   if (tasks > 0) return ctx.put(spreadProgress, recall, { tasks, steps });
   ctx.remove(spreadProgress, recall);
   setSpreading(ctx, recall, false);
@@ -133,13 +137,18 @@ function recheckMark(ctx: Context, id: Id<"unit">, index: number): void {
 }
 
 /** Counts down, so that a mark that moves to a lower index meanwhile is not missed. */
-function advance(ctx: Context, task: SpreadTask): number {
+function advance(ctx: Context, task: SpreadTask, account: Id<"acct">): number {
+  if (task.kind === "copy") {
+    advanceCopy(ctx, task, account);
+    return 0;
+  }
   const left = Math.max(0, task.left - TURN_STEPS_MAX);
   for (let index = task.left - 1; index >= left; index--) {
     if (task.kind === "follow") followLink(ctx, task.recall, task.from, index);
     else recheckMark(ctx, task.unit, index);
   }
   if (task.kind === "follow") recordSteps(ctx, task.recall, task.left - left, left === 0);
+  else updatePending(ctx, { kind: "unit", id: task.unit });
   return left;
 }
 
@@ -152,7 +161,7 @@ export const spread = timer({
   run(ctx) {
     while (ctx.get(spreadTurns, SINGLETON_KEY) !== undefined) {
       if (ctx.cost >= RUN_COST_MAX) return scheduleSpread(ctx);
-      takeTurn(ctx, (task) => advance(ctx, task));
+      takeTurn(ctx, (task, account) => advance(ctx, task, account));
     }
     ctx.remove(recallBacklog, SINGLETON_KEY);
   },

@@ -1,28 +1,25 @@
 /** What marks mean when a record is created, used, sold or installed. See docs/spec/modules/recalls.md. */
 import type { Id } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { check, refuse } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
 import {
-  coversIssuer,
-  DESIGNER_MARKS_MAX,
   forwardLinks,
   INHERITED_MARKS_MAX,
   jobAcknowledgements,
   linkCounts,
-  type Recall,
-  type RecallMark,
   type RecallSubject,
   recallCounts,
-  recalls,
+  refusalOfMarks,
   subjectsOfUnit,
+  VERSION_MARKS_MAX,
 } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
+import { copyMarks, updatePending } from "./recall-copies.ts";
 import { recallAcknowledged } from "./recall-events.ts";
-import { applyRecall, isRepaired, markOf, marksOf, openMarkCount, updateUnitMark } from "./recall-marks.ts";
+import { applyRecall, countsOf, isRepaired, markOf, marksOf, updateUnitMark } from "./recall-marks.ts";
 import { recheckAssemblyLater } from "./recall-queue.ts";
 
 function subjectsOf(state: StateView, id: Id<"unit">): readonly RecallSubject[] {
@@ -37,12 +34,12 @@ export function hasReachedUnit(state: StateView, recall: Id<"rcll">, unit: Id<"u
 
 /** RC-4: whether an open recall applies to the unit or to one of its parts. */
 export function isAffected(state: StateView, id: Id<"unit">): boolean {
-  return subjectsOf(state, id).some(
-    (subject) =>
-      // Assuming the worst costs only an acknowledgement, and keeps a flood of marks from hiding an open recall.
-      openMarkCount(state, subject) > INHERITED_MARKS_MAX ||
-      marksOf(state, subject).some((it) => it.isInPart || !isRepaired(state, it.recall, id)),
-  );
+  return subjectsOf(state, id).some((subject) => {
+    const { open, isPending } = countsOf(state, subject);
+    // Assuming the worst costs only an acknowledgement, and keeps a flood of marks from hiding an open recall.
+    if (isPending || open > INHERITED_MARKS_MAX) return true;
+    return marksOf(state, subject).some((it) => it.isInPart || !isRepaired(state, it.recall, id));
+  });
 }
 
 /** RC-6: the number of marks that the unit and its version have ever had. */
@@ -61,22 +58,11 @@ export function requireAcknowledged(ctx: Context, id: Id<"unit">, acknowledged: 
   emitUnitEvent(ctx, recallAcknowledged, { unit: id, by: ctx.acting });
 }
 
-/** RC-13: only one issuer's excess can be omitted. Omitting other marks would let junk hide a real recall. */
-function requireFewMarks(ctx: Context, subject: RecallSubject): readonly RecallMark[] {
-  const { open = 0, excessIssuer } = ctx.get(recallCounts, subject) ?? {};
-  check(open <= INHERITED_MARKS_MAX || excessIssuer !== undefined, "TOO_MANY_RECALLS", {
-    max: INHERITED_MARKS_MAX,
-  });
-  return marksOf(ctx, subject);
-}
-
 /** A unit first takes the marks of its version that have not reached it. */
-function marksToInherit(ctx: Context, from: RecallSubject): readonly RecallMark[] {
-  if (from.kind === "unit") {
-    const version = { kind: "version", id: ctx.require(units, from.id).version } as const;
-    for (const { recall } of requireFewMarks(ctx, version)) applyRecall(ctx, recall, from);
-  }
-  return requireFewMarks(ctx, from);
+function inheritMarks(ctx: Context, from: RecallSubject, to: RecallSubject): void {
+  if (from.kind === "unit")
+    copyMarks(ctx, { kind: "version", id: ctx.require(units, from.id).version }, from);
+  copyMarks(ctx, from, to);
 }
 
 function addLink(ctx: Context, from: RecallSubject, to: RecallSubject): void {
@@ -88,31 +74,34 @@ function addLink(ctx: Context, from: RecallSubject, to: RecallSubject): void {
 /** RC-3, RC-13: records that the new record `to` was made from `from`, and gives it the marks of `from`. */
 export function linkInput(ctx: Context, from: RecallSubject, to: RecallSubject): void {
   addLink(ctx, from, to);
-  const marks = marksToInherit(ctx, from).filter((it) => !it.isInPart);
-  for (const { recall } of marks) applyRecall(ctx, recall, to);
-  if (marks.length > 0) requireFewMarks(ctx, to);
+  inheritMarks(ctx, from, to);
 }
 
-export const MARKED_LOT_CODES = ["LOT_RECALLED", "LOT_BLOCKED", "TOO_MANY_RECALLS"] as const;
+export const MARKED_LOT_CODES = ["LOT_RECALLED", "LOT_BLOCKED", "RECALLS_PENDING"] as const;
 
 /** RC-14: refuses a lot with a block, or with a recall that the job's maker has not acknowledged. */
 export function requireUsableLot(ctx: Context, job: Id<"job">, lot: Id<"lot">): void {
-  let notices: readonly (Recall | undefined)[] | undefined;
-  for (const { recall } of requireFewMarks(ctx, { kind: "lot", id: lot })) {
-    const { isBlock, issuer } = ctx.require(recalls, recall);
-    check(!isBlock, "LOT_BLOCKED", { lot });
-    const acknowledged = ctx.get(jobAcknowledgements, job) ?? [];
-    if (includesId(acknowledged, recall)) continue;
-    notices ??= acknowledged.map((it) => ctx.get(recalls, it));
-    check(coversIssuer(notices, issuer), "LOT_RECALLED", { lot, recall });
+  const counts = ctx.get(recallCounts, { kind: "lot", id: lot });
+  const code = counts && refusalOfMarks(counts, ctx.get(jobAcknowledgements, { job, lot }));
+  if (code !== undefined) refuse(code, { lot });
+}
+
+/** RC-14: no lot's count ever falls, so an equal total shows that no mark has arrived since the maker read them. */
+export function acknowledgeMarks(ctx: Context, job: Id<"job">, acknowledged: number): void {
+  let marks = 0;
+  for (const { lot } of ctx.require(jobs, job).lots) {
+    const { open, added } = countsOf(ctx, { kind: "lot", id: lot });
+    if (open > 0) ctx.put(jobAcknowledgements, { job, lot }, added);
+    marks += added;
   }
+  check(acknowledged === marks, "LOT_RECALLED", { marks });
 }
 
 /** Checks the lots of a new job, and links the job to them, to its version and to its machine. */
-export function linkJob(ctx: Context, id: Id<"job">, acknowledged: readonly Id<"rcll">[] | undefined): void {
+export function linkJob(ctx: Context, id: Id<"job">, acknowledged: number | undefined): void {
   const { lots, version, machine } = ctx.require(jobs, id);
   const job = { kind: "job", id } as const;
-  if (acknowledged !== undefined) ctx.put(jobAcknowledgements, id, acknowledged);
+  if (acknowledged !== undefined) acknowledgeMarks(ctx, id, acknowledged);
   for (const { lot } of lots) {
     requireUsableLot(ctx, id, lot);
     linkInput(ctx, { kind: "lot", id: lot }, job);
@@ -125,21 +114,21 @@ export function linkJob(ctx: Context, id: Id<"job">, acknowledged: readonly Id<"
 export function linkNewUnit(ctx: Context, id: Id<"unit">, job: Id<"job">, version: Id<"vers">): void {
   const unit = { kind: "unit", id } as const;
   linkInput(ctx, { kind: "job", id: job }, unit);
-  const marks = marksOf(ctx, { kind: "version", id: version }).slice(0, DESIGNER_MARKS_MAX);
+  const marks = marksOf(ctx, { kind: "version", id: version }, VERSION_MARKS_MAX);
   for (const { recall } of marks) applyRecall(ctx, recall, unit);
 }
 
 /** RC-5: call after installing the part. */
 export function markAssembly(ctx: Context, assembly: Id<"unit">, part: Id<"unit">): void {
-  for (const { recall } of marksToInherit(ctx, { kind: "unit", id: part }))
-    updateUnitMark(ctx, recall, assembly);
+  inheritMarks(ctx, { kind: "unit", id: part }, { kind: "unit", id: assembly });
 }
 
 /** RC-5: call after removing a part. No number of marks prevents a removal. */
 export function recheckAssembly(ctx: Context, id: Id<"unit">, part: Id<"unit">, owner: Id<"acct">): void {
   const subject = { kind: "unit", id: part } as const;
-  const count = openMarkCount(ctx, subject);
+  const { open, isPending } = countsOf(ctx, subject);
+  if (isPending) updatePending(ctx, { kind: "unit", id });
   const marks = marksOf(ctx, subject);
   for (const { recall } of marks) updateUnitMark(ctx, recall, id);
-  if (marks.length < count) recheckAssemblyLater(ctx, id, owner);
+  if (marks.length < open) recheckAssemblyLater(ctx, id, owner);
 }

@@ -274,7 +274,6 @@ export const install = operation({
     "LIST_FULL",
     "ASSEMBLY_TOO_DEEP",
     "RECALL_UNACKNOWLEDGED",
-    "TOO_MANY_RECALLS",
     "SUBASSEMBLY_INCOMPLETE",
     ...SERVICEABLE_CODES,
   ],

@@ -4,7 +4,7 @@ import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import { balanceOf } from "../../../src/modules/payments/money.ts";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
-import { isMarked } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { countsOf, isMarked } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
 import { isAffected } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
 import { lots, PARTS_MAX } from "../../../src/records/materials.ts";
@@ -23,7 +23,6 @@ import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { idIn, plantRole, quantity } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
 
-export const NO_RECALL = toId("rcll", new Uint8Array(20));
 export const REFUND: Remedy = { kind: "refund", currency: "EUR", amount: amount(50) };
 export const REPAIR: Remedy = { kind: "repair", report: digestOf("repair report") };
 
@@ -65,7 +64,7 @@ export class RecallFixture extends FabricationFixture {
     return this.recalled(unit);
   }
 
-  /** By default, opens one recall more than a new record can inherit. */
+  /** By default, opens one recall more than a new record inherits at once. */
   flood(by: string, source: RecallSource, count = INHERITED_MARKS_MAX + 1): void {
     this.repeat(by, this.recallOp(source), count);
   }
@@ -98,8 +97,12 @@ export class RecallFixture extends FabricationFixture {
     return isMarked(this.view, recall, subject);
   }
 
-  acknowledgeOp(job: Id<"job">, ...recalls: readonly Id<"rcll">[]): Named {
-    return { kind: "job.acknowledgeRecalls", job, recalls };
+  marksAdded(id: Id<"lot">): number {
+    return countsOf(this.view, { kind: "lot", id }).added;
+  }
+
+  acknowledgeOp(job: Id<"job">, marks: number): Named {
+    return { kind: "job.acknowledgeRecalls", job, marks };
   }
 
   splitOp(lot: Id<"lot">, count: number): Named {

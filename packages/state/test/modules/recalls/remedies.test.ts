@@ -39,7 +39,7 @@ test("RC-9 units made from recalled material after the recall get a refund only 
   const job = it.running(it.stock(), { lot });
   const recall = it.recall("Sue", { kind: "lot", id: lot });
   it.mustSend("Sue", it.fundOp(recall));
-  it.mustSend("Mia", it.acknowledgeOp(job, recall));
+  it.mustSend("Mia", it.acknowledgeOp(job, 1));
   const farmed = { recall, unit: must(it.produce(job, 1)[0], "a unit") };
   expect(it.trySend("Mia", it.acceptRemedyOp(farmed, REFUND))).toBe("REMEDY_NOT_OFFERED");
   it.mustSend("Sue", it.offerRemedyOp(farmed, REFUND));
@@ -156,7 +156,7 @@ function fundedThenMade(it: RecallFixture) {
   const recall = it.recall("Sue", { kind: "lot", id: lot });
   it.mustSend("Cy", { kind: "pay.transfer", to: it.ledger.id("Sue"), currency: "EUR", amount: amount(150) });
   it.mustSend("Sue", it.fundOp(recall, { units: 1 }));
-  it.mustSend("Mia", it.acknowledgeOp(job, recall));
+  it.mustSend("Mia", it.acknowledgeOp(job, 1));
   return { recall, unit: must(it.produce(job, 1)[0], "a unit") };
 }
 

@@ -7,18 +7,12 @@ import { SPREADING_RECALLS_MAX } from "../../../src/modules/unit-lifecycle/recal
 import { markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
-import {
-  DESIGNER_MARKS_MAX,
-  ISSUER_MARKS_MIN,
-  lotBlocks,
-  recallCounts,
-  recalls,
-} from "../../../src/records/recalls.ts";
+import { INHERITED_MARKS_MAX, lotBlocks, recallCounts, recalls } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
 import { idIn, plantRole, quantity, REASON } from "../certification/world.ts";
-import { LARGE_BUDGETS, NO_RECALL, REPAIR, RecallFixture } from "./recall-fixture.ts";
+import { LARGE_BUDGETS, REPAIR, RecallFixture } from "./recall-fixture.ts";
 import { expectRecallToCrossCompanies } from "./supply-chain.ts";
 
 const JUNK = sampleSize({ quick: 1_024, full: 4_096 });
@@ -75,25 +69,28 @@ describe("attacks", () => {
     expect(it.view.get(recallCounts, { kind: "unit", id: assembly })?.open).toBe(0);
     it.mustSend("Mia", it.installOp(unit, assembly, JUNK + 1));
     expect(it.ledger.lastCost).toBeLessThan(50);
+    it.spread();
     expect(it.isMarked(recall, { kind: "unit", id: assembly })).toBe(true);
     it.expectInvariants();
   });
 
-  test("RC-13 RC-14 a supplier's junk neither stops a job nor hides a certifier's recall or block", () => {
+  test("RC-13 RC-14 the junk of two issuers neither freezes a lot, stops a job nor hides a recall", () => {
     const it = new RecallFixture(LARGE_BUDGETS);
     const { root, lot } = it.certifiedLot();
     const purpose = { kind: "order", order: it.plantOrder() };
     const job = it.running(purpose, { lot });
-    const junk = Array.from({ length: ISSUER_MARKS_MIN }, () => it.recall("Sue", ofLot(lot)));
-    it.flood("Sue", ofLot(root));
+    for (const by of ["Sue", "Cert"]) it.flood(by, ofLot(root));
     it.spread();
+    expect(it.trySend("Mia", it.splitOp(lot, 1))).toBe("ok");
+    const early = it.acknowledgeOp(job, it.marksAdded(lot));
     const real = it.recall("Cert", ofLot(root));
-    it.mustSend("Mia", it.acknowledgeOp(job, ...junk));
+    expect(it.sendAtOnce("Mia", early).refusal).toBeUndefined();
     expect(it.trySend("printer", it.produceOp(job, 1))).toBe("LOT_RECALLED");
-    it.mustSend("Mia", it.acknowledgeOp(job, ...junk, real));
-    it.flood("Sue", ofLot(lot));
-    expect(it.produce(job, 1).map((id) => it.isMarked(real, { kind: "unit", id }))).toEqual([true]);
-    expect(it.isMarked(real, ofLot(it.split(lot, 1)))).toBe(true);
+    expect(it.trySend("Mia", early)).toBe("LOT_RECALLED");
+    it.mustSend("Mia", it.acknowledgeOp(job, it.marksAdded(lot)));
+    const made = it.produce(job, 1);
+    it.spread();
+    expect(made.map((id) => it.isMarked(real, { kind: "unit", id }))).toEqual([true]);
     it.mustSend("Cert", { kind: "lot.block", lot: root, reason: REASON });
     expect(it.trySend("printer", it.produceOp(job, 1))).toBe("LOT_BLOCKED");
     it.mustSend("Mia", { kind: "job.abort", job });
@@ -101,15 +98,64 @@ describe("attacks", () => {
     it.expectInvariants();
   });
 
+  test("RC-13 RC-15 splitting and merging during a copy does not escape a block behind junk", () => {
+    const it = new RecallFixture(LARGE_BUDGETS);
+    const { root, lot } = it.certifiedLot();
+    const other = it.split(lot, 10);
+    it.flood("Sue", ofLot(lot), 3 * INHERITED_MARKS_MAX);
+    it.mustSend("Cert", { kind: "lot.block", lot: root, reason: REASON });
+    it.spread();
+    const split = (id: Id<"lot">, count: number) =>
+      idIn(it.sendAtOnce("Mia", it.splitOp(id, count)), "lot.split", "lot", "part");
+    const open = (id: Id<"lot">) => {
+      const op = it.openOp(it.stock(), { lot: id, qty: 1, reserve: 5 });
+      return it.sendAtOnce("Mia", { ...op, acknowledged: it.marksAdded(id) }).refusal?.code;
+    };
+    const child = split(lot, 60);
+    const merge = it.mergeOp(split(child, 20), split(child, 20));
+    const merged = idIn(it.sendAtOnce("Mia", merge), "lot.merged", "lot", "lot");
+    expect([other, child, merged].map(open)).toEqual(["LOT_BLOCKED", "RECALLS_PENDING", "RECALLS_PENDING"]);
+    it.spread();
+    expect([child, merged].map(open)).toEqual(["LOT_BLOCKED", "LOT_BLOCKED"]);
+    it.mustSend("Cert", { kind: "lot.unblock", lot: root });
+    it.spread();
+    expect(open(merged)).toBeUndefined();
+    it.expectInvariants();
+  });
+
+  test("RC-4 RC-13 withdrawing the marks that were copied first leaves a unit and its assembly affected", () => {
+    const it = new RecallFixture(LARGE_BUDGETS);
+    const [job, assembly] = [it.running(), it.liveUnit()];
+    const source = { kind: "job", id: job } as const;
+    const junk = Array.from({ length: INHERITED_MARKS_MAX }, () => it.recall("Mia", source));
+    it.recall("Ada", source);
+    const unit = must(it.produce(job, 1)[0], "a unit");
+    it.sendAtOnce("Mia", ...junk.map((recall) => ({ kind: "recall.withdraw", recall })));
+    const install = it.installOp(unit, assembly, INHERITED_MARKS_MAX);
+    expect(it.sendAtOnce("Mia", install).refusal).toBeUndefined();
+    expect([it.isAffected(unit), it.isAffected(assembly)]).toEqual([true, true]);
+    it.sendAtOnce("Mia", { kind: "unit.remove", unit });
+    expect(it.isAffected(assembly)).toBe(false);
+    it.spread();
+    it.expectInvariants();
+  });
+
+  test("RC-13 a transaction with 256 marked inputs leaves most marks to the timer", () => {
+    const it = new RecallFixture(LARGE_BUDGETS);
+    const lot = it.giveLot("Mia", 1_000);
+    it.flood("Sue", ofLot(lot), INHERITED_MARKS_MAX);
+    it.fanOut("Mia", lot, 256);
+    expect(it.ledger.lastCost).toBeLessThan(1_500);
+    it.spread();
+    it.expectInvariants();
+  });
+
   test("RC-13 a design's owner cannot stop a running job with recalls of the version or of the job", () => {
     const it = new RecallFixture();
     const job = it.running();
     it.flood("Ada", { kind: "version", id: it.version });
-    it.flood("Ada", { kind: "job", id: job }, DESIGNER_MARKS_MAX);
-    expect(it.trySend("Ada", it.recallOp({ kind: "job", id: job }))).toBe("RECALL_LIMIT");
+    it.flood("Ada", { kind: "job", id: job });
     expect(it.produce(job, 1).map((unit) => it.isAffected(unit))).toEqual([true]);
-    it.mustSend("Mia", { kind: "job.close", job });
-    expect(it.trySend("Ada", it.recallOp({ kind: "job", id: job }))).toBe("ok");
   });
 });
 
@@ -131,6 +177,21 @@ describe("charges", () => {
     expect(budgetLevel(it.view, budget, it.ledger.now) - before).toBe(levelOfBytes(budget, kib * 1_024));
   });
 
+  test("RC-13 the sender pays for the first 16 steps of a copy, and the issuers for the rest", () => {
+    const it = new RecallFixture();
+    const lot = it.giveLot("Mia", 100);
+    it.flood("Sue", ofLot(lot), INHERITED_MARKS_MAX + 128);
+    it.split(lot, 1);
+    const payers = Object.entries({ Mia: 64, Sue: 128 }).map(([name, kib]) => {
+      const budget = budgetOf(it.view, { account: it.ledger.id(name), by: "key" });
+      const before = budgetLevel(it.view, budget, it.after(SECOND));
+      return { budget, expected: before + levelOfBytes(budget, kib * 1_024) };
+    });
+    it.ledger.wait(SECOND);
+    for (const { budget, expected } of payers)
+      expect(budgetLevel(it.view, budget, it.ledger.now)).toBe(expected);
+  });
+
   test("RC-12 an issuer's debt does not delay its recall, but limits it to one new recall per hour", () => {
     const it = new RecallFixture();
     const lot = it.giveLot("Mia", 100);
@@ -149,12 +210,13 @@ describe("marked lots", () => {
   test("RC-14 a job uses a recalled lot only while its maker has acknowledged every recall", () => {
     const it = new RecallFixture();
     const lot = it.giveLot("Mia", 100);
-    const first = it.recall("Sue", ofLot(lot));
+    it.recall("Sue", ofLot(lot));
     const open = it.openOp(it.stock(), { lot });
-    expect(it.trySend("Mia", { ...open, acknowledged: [NO_RECALL] })).toBe("LOT_RECALLED");
-    const job = idIn(it.send("Mia", { ...open, acknowledged: [first] }), "job.opened", "job", "job");
+    expect(it.trySend("Mia", { ...open, acknowledged: 0 })).toBe("LOT_RECALLED");
+    const job = idIn(it.send("Mia", { ...open, acknowledged: 1 }), "job.opened", "job", "job");
     it.mustSend("printer", it.startOp(job), it.stepOp(job));
-    const acknowledge = it.acknowledgeOp(job, first, it.recall("Sue", ofLot(lot)));
+    it.recall("Sue", ofLot(lot));
+    const acknowledge = it.acknowledgeOp(job, 2);
     expect(it.trySend("printer", it.produceOp(job, 1))).toBe("LOT_RECALLED");
     expect(it.trySend("printer", acknowledge)).toBe("NOT_PERMITTED");
     it.mustSend("Mia", acknowledge);
@@ -167,14 +229,23 @@ describe("marked lots", () => {
     const { root, lot } = it.certifiedLot();
     const { unit } = it.madeFrom(lot);
     it.mustSend("Cert", { kind: "lot.block", lot: root, reason: REASON });
-    const [block, recall] = [must(it.view.get(lotBlocks, root), "a block"), it.recall("Sue", ofLot(root))];
-    const open = { ...it.openOp(it.stock(), { lot }), acknowledged: [block, recall] };
+    const block = must(it.view.get(lotBlocks, root), "a block");
+    it.recall("Sue", ofLot(root));
+    const open = { ...it.openOp(it.stock(), { lot }), acknowledged: 2 };
     expect(it.trySend("Mia", open)).toBe("LOT_BLOCKED");
-    expect(it.view.get(recallCounts, { kind: "unit", id: unit })).toEqual({ open: 2, blocks: 1, added: 2 });
+    expect(it.view.get(recallCounts, { kind: "unit", id: unit })).toMatchObject({
+      open: 2,
+      blocks: 1,
+      added: 2,
+    });
     expect(it.trySend("Cert", { kind: "recall.withdraw", recall: block })).toBe("WRONG_STATUS");
     it.mustSend("Cert", { kind: "lot.unblock", lot: root });
     expect(it.trySend("Mia", open)).toBe("ok");
-    expect(it.view.get(recallCounts, { kind: "unit", id: unit })).toEqual({ open: 1, blocks: 0, added: 2 });
+    expect(it.view.get(recallCounts, { kind: "unit", id: unit })).toMatchObject({
+      open: 1,
+      blocks: 0,
+      added: 2,
+    });
     it.expectInvariants();
   });
 });
@@ -220,12 +291,7 @@ function randomActions(it: RecallFixture, prng: Prng): readonly (() => unknown)[
   const issuers = ["Sue", "Mia", "Ada"];
   const make = () => {
     const id = lot();
-    const acknowledged = [
-      NO_RECALL,
-      ...marksOf(it.view, ofLot(id))
-        .slice(0, 15)
-        .map((mark) => mark.recall),
-    ];
+    const acknowledged = it.marksAdded(id);
     const receipt = send("Mia", { ...it.openOp(it.stock(), { lot: id, qty: 1, reserve: 5 }), acknowledged });
     if (receipt.refusal !== undefined) return;
     const job = idIn(receipt, "job.opened", "job", "job");
@@ -267,6 +333,7 @@ test.each(SEEDS)(
     const it = new RecallFixture(LARGE_BUDGETS);
     plantRole(it.ledger, "Mia", "supplier");
     it.recalled();
+    if (seed % 2 === 0) it.flood("Sue", ofLot(it.giveLot("Mia", 200)));
     const prng = new Prng(seed);
     const actions = randomActions(it, prng);
     for (let round = 0; round < 16; round++) {

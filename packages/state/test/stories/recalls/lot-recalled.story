@@ -12,8 +12,8 @@ when | who    | action                                                          
 +1 s | Mia    | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=6}] qty=1
                 ... settingsDigest=digest(settings) dueBy=due | LOT_RECALLED
 +1 s | Mia    | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=6}] qty=1
-                ... settingsDigest=digest(settings) dueBy=due acknowledged=[damp] -> job second | ok; recall.marked
-+1 s | Mia    | job.acknowledgeRecalls job=second recalls=[damp]                             | ok
+                ... settingsDigest=digest(settings) dueBy=due acknowledged=1 -> job second | ok; recall.marked
++1 s | Mia    | job.acknowledgeRecalls job=second marks=1                                    | ok
 =    | Mia    | unit.offer unit=b1 what=both to=Cy until=end                                 | ok
 +1 s | Cy     | unit.accept unit=b1 what=both                                                | RECALL_UNACKNOWLEDGED marks=1
 +1 s | Cy     | unit.accept unit=b1 what=both acknowledged=1                                 | ok

@@ -368,12 +368,9 @@ export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["o
     2,
     (world) => {
       const found = jobWith(world, (it) => it.status === "RUNNING");
-      const recalls = found && recallsOfLots(world, found[1].lots);
-      return (
-        found &&
-        recalls &&
-        world.by(found[1].maker, { kind: "job.acknowledgeRecalls", job: found[0], recalls })
-      );
+      const marks = found && recallsOfLots(world, found[1].lots);
+      if (found === undefined || marks === undefined) return undefined;
+      return world.by(found[1].maker, { kind: "job.acknowledgeRecalls", job: found[0], marks });
     },
   ],
   "job.close": [

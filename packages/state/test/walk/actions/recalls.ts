@@ -1,7 +1,7 @@
 import { bytesToHex, DAY, type Id, Nanos } from "@touchmark/core";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import type { recallsModule } from "../../../src/modules/recalls/module.ts";
-import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
 import { hasReachedUnit, isAffected, markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { certificates } from "../../../src/records/certificates.ts";
@@ -10,7 +10,6 @@ import { jobs } from "../../../src/records/fabrication.ts";
 import { lotProducers, lots } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
 import {
-  INHERITED_MARKS_MAX,
   type RecallSource,
   type Remedy,
   recallFunds,
@@ -34,11 +33,13 @@ export function acknowledgementOf(world: World, unit: Id<"unit">): { readonly ac
   return isAffected(view, unit) && world.chance(0.6) ? { acknowledged: markCountOf(view, unit) } : {};
 }
 
-/** The recalls of a job's lots, if it has any. They are sometimes missing. */
+/** The acknowledgement for a job's lots, if they have marks. It is sometimes missing. */
 export function recallsOfLots(world: World, used: readonly { readonly lot: Id<"lot"> }[]) {
-  const marks = used.flatMap(({ lot: id }) => marksOf(viewOf(world), { kind: "lot", id }));
-  const ids = marks.slice(0, INHERITED_MARKS_MAX).map((it) => it.recall);
-  return ids.length > 0 && world.chance(0.8) ? ids : undefined;
+  const marks = used.reduce(
+    (sum, { lot: id }) => sum + countsOf(viewOf(world), { kind: "lot", id }).added,
+    0,
+  );
+  return marks > 0 && world.chance(0.8) ? marks : undefined;
 }
 
 function openBy(

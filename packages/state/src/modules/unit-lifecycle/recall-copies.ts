@@ -1,0 +1,92 @@
+/** RC-13: an operation copies a bounded number of an input's marks, and the timer copies the rest. */
+import type { Id } from "@touchmark/core";
+import type { Context } from "../../engine/module.ts";
+import {
+  INHERITED_MARKS_MAX,
+  pendingCopies,
+  type RecallMark,
+  type RecallSubject,
+  recallCounts,
+  recallMarks,
+  recalls,
+  type SpreadTask,
+} from "../../records/recalls.ts";
+import { units } from "../../records/units.ts";
+import { applyRecall, countsOf, marksOf, updateUnitMark } from "./recall-marks.ts";
+import { addTask, changeQueue, chargeSteps, queueOf, TURN_STEPS_MAX } from "./recall-queue.ts";
+
+/** After this many quota units, a transaction copies only one mark of each input. */
+const COPY_COST_MAX = 500;
+
+type Copy = Extract<SpreadTask, { kind: "copy" }>;
+
+/** Recomputes `isPending` of the subject and of the assemblies above it. */
+export function updatePending(ctx: Context, subject: RecallSubject): void {
+  const unit = subject.kind === "unit" ? ctx.require(units, subject.id) : undefined;
+  const isPending =
+    ctx.get(pendingCopies, subject) !== undefined ||
+    (unit?.children ?? []).some((it) => countsOf(ctx, { kind: "unit", id: it.unit }).isPending);
+  const counts = countsOf(ctx, subject);
+  if (counts.isPending === isPending) return;
+  ctx.put(recallCounts, subject, { ...counts, isPending });
+  if (unit?.parent !== undefined) updatePending(ctx, { kind: "unit", id: unit.parent });
+}
+
+function changePendingCopies(ctx: Context, subject: RecallSubject, by: 1 | -1): void {
+  const count = (ctx.get(pendingCopies, subject) ?? 0) + by;
+  if (count > 0) ctx.put(pendingCopies, subject, count);
+  else ctx.remove(pendingCopies, subject);
+  updatePending(ctx, subject);
+}
+
+/** A copy from one unit to another is from a part to its assembly. */
+function assemblyOf({ from, to }: Copy): Id<"unit"> | undefined {
+  return from.kind === "unit" && to.kind === "unit" ? to.id : undefined;
+}
+
+/** An assembly gets its parts' later marks anyway (RC-5). All other inputs are older records, so no wait is circular. */
+function mustWait(ctx: Context, copy: Copy): boolean {
+  return assemblyOf(copy) === undefined && countsOf(ctx, copy.from).isPending;
+}
+
+function copyMark(ctx: Context, copy: Copy, { recall, isInPart }: RecallMark): void {
+  const assembly = assemblyOf(copy);
+  if (assembly !== undefined) updateUnitMark(ctx, recall, assembly);
+  else if (!isInPart) applyRecall(ctx, recall, copy.to);
+}
+
+/** Never refuses. It needs an acting participant, so a timer cannot call it. */
+export function copyMarks(ctx: Context, from: RecallSubject, to: RecallSubject): void {
+  const { open, isPending } = countsOf(ctx, from);
+  if (open === 0 && !isPending) return;
+  const copy: Copy = { kind: "copy", from, to, left: undefined };
+  const max = ctx.cost < COPY_COST_MAX ? INHERITED_MARKS_MAX : 1;
+  for (const mark of marksOf(ctx, from, max)) copyMark(ctx, copy, mark);
+  if (open > max || mustWait(ctx, copy)) {
+    changePendingCopies(ctx, to, 1);
+    addTask(ctx, ctx.acting, copy);
+  } else if (isPending) updatePending(ctx, to);
+}
+
+function copyStep(ctx: Context, copy: Copy, index: number, sender: Id<"acct">): void {
+  const mark = ctx.get(recallMarks, { subject: copy.from, index });
+  if (mark === undefined) return;
+  const { status, issuer } = ctx.require(recalls, mark.recall);
+  // Removing a mark here would stop its withdrawal from following the record's links.
+  if (status === "OPEN") copyMark(ctx, copy, mark);
+  // If the sender paid for every step, junk recalls could exhaust its budget.
+  const payer = index < INHERITED_MARKS_MAX ? sender : issuer;
+  const { copySteps } = queueOf(ctx, payer);
+  changeQueue(ctx, payer, { copySteps: copySteps + 1 });
+  chargeSteps(ctx, payer, copySteps, copySteps + 1);
+}
+
+/** Takes one turn. An unfinished copy moves to the end of the queue, so that the sender's own recalls can pass it. */
+export function advanceCopy(ctx: Context, copy: Copy, sender: Id<"acct">): void {
+  if (mustWait(ctx, copy)) return addTask(ctx, sender, copy);
+  const end = copy.left ?? countsOf(ctx, copy.from).open;
+  const left = Math.max(0, end - TURN_STEPS_MAX);
+  for (let index = end - 1; index >= left; index--) copyStep(ctx, copy, index, sender);
+  if (left > 0) addTask(ctx, sender, { ...copy, left });
+  else changePendingCopies(ctx, copy.to, -1);
+}
