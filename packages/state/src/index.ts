@@ -166,6 +166,8 @@ export {
 } from "./modules/identity/key-registry.ts";
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
 export { licenceCovers } from "./modules/licences/module.ts";
+export * from "./modules/materials/piece-tokens.ts";
+export * from "./modules/materials/positions.ts";
 export { meterReadingDigest, signedReadingFields } from "./modules/meters/reading-digest.ts";
 export { needsConsent } from "./modules/orders/financing.ts";
 export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";

@@ -9,9 +9,11 @@ import {
   Nanos,
   optional,
   Quantity,
+  text,
   trailing,
   tuple,
   type ValueOf,
+  variant,
 } from "@touchmark/core";
 import { keyspace, withProjection } from "../store/keyspace.ts";
 import { isAmong, recordParties } from "../store/visibility.ts";
@@ -26,6 +28,73 @@ export const PARENTS_MAX = 32;
 export const PARTS_MAX = 16;
 export const CERTIFICATES_MAX = 16;
 export const PRODUCERS_MAX = 16;
+
+export const PIECE_TREE_DEPTH = 16;
+export const PIECES_MAX = 2 ** PIECE_TREE_DEPTH;
+export const PIECE_SECRET_BYTES = 16;
+export const PAGE_PIECES = 256;
+export const POSITION_RANGES_MAX = 256;
+/** With these limits, a pattern's serial numbers have at most 64 bytes. */
+export const PATTERN_MAX = { prefix: 32, digits: 15, suffix: 16 } as const;
+
+export const piecePosition = integer(0, PIECES_MAX - 1);
+/** PC-1: pieces of one batch. Both ends of a range are included. */
+export const positionsSchema = list(
+  tuple({ first: piecePosition, last: piecePosition }),
+  0,
+  POSITION_RANGES_MAX,
+);
+export type Positions = ValueOf<typeof positionsSchema>;
+
+const piecesFields = {
+  /** PC-2: random. Every token derives from it. */
+  seed: digestSchema,
+  root: digestSchema,
+  serials: variant({
+    pattern: [
+      1,
+      {
+        prefix: text(0, PATTERN_MAX.prefix),
+        start: integer(0, 10 ** PATTERN_MAX.digits),
+        digits: integer(1, PATTERN_MAX.digits),
+        suffix: text(0, PATTERN_MAX.suffix),
+      },
+    ],
+    list: [2, { file: idSchema("file") }],
+  }),
+} as const;
+export const piecesSchema = tuple(piecesFields);
+export type Pieces = ValueOf<typeof piecesSchema>;
+export type SerialPattern = Extract<Pieces["serials"], { kind: "pattern" }>;
+
+/** By batch. */
+export const pieceSeeds = keyspace(
+  "pieceSeeds",
+  840,
+  lotId,
+  tuple({ ...piecesFields, maker: acct, count: integer(0, PIECES_MAX) }),
+  recordParties("The batch's maker", (member, it) => isAmong(member, [it.maker])),
+  "blinded",
+);
+
+/** Applies from `first` until the next place, or to the end of the page. */
+const piecePlace = tuple({
+  first: piecePosition,
+  /** The handle of the lot that holds the pieces, or held them last. */
+  lot: digestSchema,
+  status: choice(["IN_LOT", "CONSUMED", "LOST", "UNIT"]),
+});
+export type PiecePlace = ValueOf<typeof piecePlace>;
+
+/** PC-3: the key derives from the seed, and a node reveals it only for a valid token. */
+export const piecePages = keyspace(
+  "piecePages",
+  841,
+  digestSchema,
+  tuple({ batch: lotId, places: list(piecePlace, 1, PAGE_PIECES) }),
+  "label",
+);
+export const lotsByHandle = keyspace("lotsByHandle", 842, digestSchema, lotId, "operator", "blinded");
 
 export const priceSchema = optional(tuple({ currency: currencyCode, amount: Amount.schema }));
 export type Price = ValueOf<typeof priceSchema>;
@@ -122,9 +191,14 @@ export const lotProducers = keyspace(
 
 export const materialsManifest = {
   name: "materials",
-  keyspaces: [lots, publicLots, lotProducers],
+  keyspaces: [lots, publicLots, lotProducers, pieceSeeds, piecePages, lotsByHandle],
   commands: { lot: "Track lots of material" },
   refusals: {
+    PIECES_MISMATCH: [
+      3170,
+      "The pieces do not match the lot",
+      "Name pieces that are still in the lot, as many as the quantity.",
+    ],
     QUANTITY_ZERO: [300, "Quantity is zero", "Use a positive quantity."],
     QUANTITY_EXCEEDED: [301, "Quantity exceeds what is available", "Use a smaller quantity."],
     LOTS_MISMATCH: [302, "Lots are not compatible", "Use lots of the same class, unit and programme."],

@@ -1,0 +1,100 @@
+/** PC-1, PC-3: keeps each piece of a serialised batch in exactly one place. See docs/spec/modules/pieces.md. */
+import { equalBytes, type Id } from "@touchmark/core";
+import type { Context } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import {
+  lotsByHandle,
+  PAGE_PIECES,
+  PIECES_MAX,
+  type PiecePlace,
+  type Pieces,
+  POSITION_RANGES_MAX,
+  type Positions,
+  piecePages,
+  pieceSeeds,
+} from "../../records/materials.ts";
+import { lotHandle, piecePageKey } from "./piece-tokens.ts";
+import { countPositions, lowestPositions, subtractPositions, unitePositions } from "./positions.ts";
+
+/** The ranges of a lot in a shipment. The rest of POSITION_RANGES_MAX is left for the receiver's differences. */
+export const SHIPPED_RANGES_MAX = 64;
+
+/** Refuses with LIST_FULL. The lowest pieces can always be taken, because that adds no range. */
+export function requireFewRanges(positions: Positions, max = POSITION_RANGES_MAX): Positions {
+  check(positions.length <= max, "LIST_FULL", {
+    max,
+    reason: "the lot would have too many separate ranges of pieces: split it first",
+  });
+  return positions;
+}
+
+/**
+ * Divides a lot's positions into those that an operation takes, by default the lowest, and the rest. Both are
+ * undefined for a lot without serial numbers. Refuses with PIECES_MISMATCH.
+ */
+export function takePositions(
+  held: Positions | undefined,
+  quantity: number,
+  named: Positions | undefined,
+): { readonly taken: Positions | undefined; readonly left: Positions | undefined } {
+  if (held === undefined) {
+    check(named === undefined, "PIECES_MISMATCH", { reason: "the lot has no serial numbers" });
+    return { taken: undefined, left: undefined };
+  }
+  const taken = named === undefined ? lowestPositions(held, quantity) : unitePositions(named);
+  const count = countPositions(taken);
+  check(count === quantity, "PIECES_MISMATCH", { reason: `${count} pieces, but a quantity of ${quantity}` });
+  check(subtractPositions(taken, held).length === 0, "PIECES_MISMATCH", {
+    reason: "a piece is not in the lot",
+  });
+  return { taken, left: requireFewRanges(subtractPositions(held, taken)) };
+}
+
+/** Returns the positions of the batch's first lot. Refuses with QUANTITY_EXCEEDED. */
+export function serialiseBatch(ctx: Context, batch: Id<"lot">, count: number, pieces: Pieces): Positions {
+  check(count <= PIECES_MAX, "QUANTITY_EXCEEDED", { max: PIECES_MAX, quantity: count });
+  ctx.put(pieceSeeds, batch, { ...pieces, maker: ctx.acting, count });
+  const positions = [{ first: 0, last: count - 1 }];
+  movePieces(ctx, batch, positions, batch);
+  return positions;
+}
+
+/** Records that the pieces are now in `lot`, or how they left it. Does nothing without positions. */
+export function movePieces(
+  ctx: Context,
+  batch: Id<"lot"> | undefined,
+  positions: Positions | undefined,
+  lot: Id<"lot">,
+  status: PiecePlace["status"] = "IN_LOT",
+): void {
+  if (batch === undefined || positions === undefined) return;
+  const { hasher } = ctx.chain;
+  const { seed, count } = ctx.require(pieceSeeds, batch);
+  const handle = lotHandle(hasher, lot);
+  if (status === "IN_LOT") ctx.put(lotsByHandle, handle, lot);
+  for (const range of positions)
+    for (let first = range.first; first <= range.last; ) {
+      const pageEnd = Math.min(count, first - (first % PAGE_PIECES) + PAGE_PIECES);
+      const end = Math.min(pageEnd, range.last + 1);
+      const key = piecePageKey(hasher, seed, batch, first);
+      const before = ctx.get(piecePages, key)?.places ?? [];
+      const places = overwrite(before, { first, lot: handle, status }, end, pageEnd);
+      ctx.put(piecePages, key, { batch, places });
+      first = end;
+    }
+}
+
+/** Gives `place` to the positions from its first up to, but not including, `end`. */
+function overwrite(places: readonly PiecePlace[], place: PiecePlace, end: number, pageEnd: number) {
+  const resumed = end < pageEnd ? places.findLast((it) => it.first <= end) : undefined;
+  const all = [
+    ...places.filter((it) => it.first < place.first),
+    place,
+    ...(resumed === undefined ? [] : [{ ...resumed, first: end }]),
+    ...places.filter((it) => it.first > end),
+  ];
+  return all.filter((it, at) => {
+    const previous = all[at - 1];
+    return previous?.status !== it.status || !equalBytes(previous.lot, it.lot);
+  });
+}
