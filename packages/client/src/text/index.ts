@@ -20,11 +20,13 @@ export {
 export {
   formatMeasurement,
   formatTotals,
+  formatUnit,
   type Measurement,
   measurementIn,
   type NamedMeasurement,
   parseMeasurement,
   parseNamedMeasurement,
+  partUnitOf,
   quantityIn,
   storageUnitOf,
 } from "./measurements.ts";

@@ -3,7 +3,7 @@
  * a whole number and a unit name. Conversion is exact: a value is never rounded.
  */
 
-import { Quantity } from "@touchmark/core";
+import { Quantity, utf8ToBytes } from "@touchmark/core";
 import type { MeterValues } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 
@@ -31,9 +31,26 @@ const UNIT_FAMILIES: readonly Readonly<Record<string, number>>[] = [
   { Pa: 0, kPa: 3, bar: 5, MPa: 6, GPa: 9 },
 ];
 /** The units that output prefers, from the largest of each family to the smallest. */
-const DISPLAY_UNITS = ["mm", "kg", "g", "l", "ml", "C", "deg", "kN", "N", "MPa", "kPa"];
+const DISPLAY_UNITS = ["m", "mm", "kg", "g", "l", "ml", "C", "deg", "kN", "N", "MPa", "kPa"];
 
-const MEASUREMENT = /^([+-]?\d{1,20})(?:\.(\d{1,20}))? ?([A-Za-zµμ°%][\w%/]{0,15})?$/;
+/** The spellings that spreadsheets and ERP systems use. */
+const UNIT_SPELLINGS: readonly (readonly [RegExp, string])[] = [
+  [/^(pcs?|pieces?|ea|each|units?|stk|stück)$/i, "pcs"],
+  [/^(l|ltr|lit(re|er)s?)$/i, "l"],
+  [/^(ml|millilit(re|er)s?)$/i, "ml"],
+  [/^(m|met(re|er)s?)$/i, "m"],
+  [/^(cm|centimet(re|er)s?)$/i, "cm"],
+  [/^(mm|millimet(re|er)s?)$/i, "mm"],
+  [/^(kgs?|kilograms?)$/i, "kg"],
+  [/^(g|grams?)$/i, "g"],
+  [/^tonnes?$/i, "t"],
+];
+/** A unit outside the families is stored in millionths if it needs fractions, as in `ft/1e6`. */
+const MILLIONTHS = "/1e6";
+const MILLIONTH_DECIMALS = 6;
+const UNIT_BYTES_MAX = 16;
+
+const MEASUREMENT = /^([+-]?\d{1,20})(?:\.(\d{1,20}))? ?([\p{L}°%][\p{L}\p{N}_%/^]{0,15})?$/u;
 
 function familyOf(unit: string): Readonly<Record<string, number>> | undefined {
   return UNIT_FAMILIES.find((family) => Object.hasOwn(family, unit));
@@ -41,7 +58,9 @@ function familyOf(unit: string): Readonly<Record<string, number>> | undefined {
 
 /** The power of ten that converts `from` to `to`, or undefined if they have different dimensions. */
 function exponentBetween(from: string, to: string): number | undefined {
-  if (from === to) return 0;
+  // An operation can store any spelling, such as "each".
+  if (from === to || from === canonicalUnit(to)) return 0;
+  if (from + MILLIONTHS === to) return MILLIONTH_DECIMALS;
   const family = familyOf(from);
   if (family === undefined || family !== familyOf(to)) return undefined;
   return (family[from] ?? 0) - (family[to] ?? 0);
@@ -49,6 +68,8 @@ function exponentBetween(from: string, to: string): number | undefined {
 
 function canonicalUnit(unit: string): string {
   if (unit === "°") return "deg";
+  const spelled = UNIT_SPELLINGS.find(([pattern]) => pattern.test(unit));
+  if (spelled !== undefined) return spelled[1];
   return unit
     .replace(/^[µμ]/, "u")
     .replace(/^°/, "")
@@ -85,15 +106,36 @@ export function storageUnitOf(unit: string): string {
 }
 
 /**
+ * The unit in which a new part stores quantities that are written in `written`. Pieces, which are the default, are
+ * whole unless `isDivisible` is set. Throws MEASUREMENT_INVALID.
+ */
+export function partUnitOf(written: string, isDivisible = false): string {
+  const { unit } = parseMeasurement(`1 ${written.trim() || "pcs"}`);
+  if (familyOf(unit) !== undefined || (unit === "pcs" && !isDivisible)) return storageUnitOf(unit);
+  const scaled = wholeUnitOf(unit) + MILLIONTHS;
+  if (utf8ToBytes(scaled).length <= UNIT_BYTES_MAX) return scaled;
+  throw new ClientError("MEASUREMENT_INVALID", `"${written}"`, "the unit's name is too long");
+}
+
+function wholeUnitOf(unit: string): string {
+  return unit.endsWith(MILLIONTHS) ? unit.slice(0, -MILLIONTHS.length) : unit;
+}
+
+/** The unit that people use for stock that is stored in `unit`. */
+export function formatUnit(unit: string): string {
+  return ["m", "kg", "l"].find((it) => storageUnitOf(it) === unit) ?? wholeUnitOf(unit);
+}
+
+/**
  * Converts to a whole number of a record's unit. Only a count, such as `pcs`, may leave its unit out: `40`
  * could mean millimetres or micrometres. Throws MEASUREMENT_INVALID.
  */
 export function measurementIn(measurement: Measurement, unit: string): number {
   const family = familyOf(unit);
   const isCount = measurement.unit === "" && family === undefined;
-  const exponent = isCount ? 0 : exponentBetween(measurement.unit, unit);
+  const exponent = exponentBetween(isCount ? wholeUnitOf(unit) : measurement.unit, unit);
   if (exponent === undefined) {
-    const units = family === undefined ? unit : Object.keys(family).join(", ");
+    const units = family === undefined ? wholeUnitOf(unit) : Object.keys(family).join(", ");
     throw invalid(measurement, units === "" ? "expected no unit" : `expected the unit ${units}`);
   }
   const shift = exponent - measurement.decimals;
@@ -113,7 +155,8 @@ export function quantityIn(measurement: Measurement, unit: string): Quantity {
 
 /** Formats a record's value in a familiar unit, so that `parseMeasurement` reads it back exactly. */
 export function formatMeasurement(value: number, unit: string): string {
-  const choices = DISPLAY_UNITS.flatMap((name) => {
+  const names = unit.endsWith(MILLIONTHS) ? [wholeUnitOf(unit)] : DISPLAY_UNITS;
+  const choices = names.flatMap((name) => {
     const decimals = exponentBetween(name, unit);
     return decimals === undefined || decimals < 0 ? [] : [{ name, decimals }];
   });

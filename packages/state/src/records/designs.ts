@@ -7,6 +7,7 @@ import {
   boolean,
   Duration,
   digestSchema,
+  equalBytes,
   type Id,
   idSchema,
   integer,
@@ -20,6 +21,8 @@ import {
   trailing,
   tuple,
   type ValueOf,
+  variant,
+  where,
 } from "@touchmark/core";
 import {
   type Audience,
@@ -86,8 +89,8 @@ const design = tuple({
   seq: countSchema,
   /** The number of versions that can still be made. While there are any, the design is an open object. */
   current: countSchema,
-  /** D-12: set on the design of an unlisted part. */
-  status: trailing(choice(["UNLISTED"])),
+  /** D-12: set on the design of an unlisted part. PT-1: the design of a part only names its owner. */
+  status: trailing(choice(["UNLISTED", "PART"])),
 });
 export type Design = ValueOf<typeof design>;
 const designSpace: Keyspace<Id<"dsgn">, Design> = keyspace("designs", 81, designId, design, {
@@ -169,6 +172,33 @@ export const specificationFields = {
   characteristics: perCharacteristic(characteristic),
 } as const;
 
+export const PARTS_PER_OPERATION_MAX = 256;
+export const PART_SOURCES_MAX = 32;
+export const PART_NUMBER_BYTES_MAX = 100;
+export const PART_REVISION_BYTES_MAX = 16;
+export const PART_NAME_BYTES_MAX = 200;
+
+/** Whether people can type the text: it has no control characters, and no space at either end. */
+export function isPartText(value: string): boolean {
+  return !/^ | $|\p{Cc}/u.test(value);
+}
+
+const partNumber = where(text(1, PART_NUMBER_BYTES_MAX), isPartText);
+/** Empty if the owner does not use revisions. */
+const partRevision = where(text(0, PART_REVISION_BYTES_MAX), isPartText);
+
+export const partSchema = tuple({
+  number: partNumber,
+  revision: partRevision,
+  /** Empty if the part has no name, or a hidden one. */
+  name: where(text(0, PART_NAME_BYTES_MAX), isPartText),
+  /** Every quantity of the part is a whole number of this unit. */
+  unit: unitName,
+  /** F-15: the digest of the owner's confidential document that holds the name. */
+  hiddenName: trailing(digestSchema),
+});
+export type Part = ValueOf<typeof partSchema>;
+
 const version = tuple({
   design: designId,
   seq: countSchema,
@@ -206,11 +236,13 @@ const version = tuple({
   status: choice(["LIVE", "CONTESTED", "RETIRED", "UNLISTED"]),
   /** BM-1: set if the version has an entry in `bills`. */
   hasBill: trailing(boolean),
+  /** PT-1: set if the version is a part. */
+  part: trailing(partSchema),
 });
 export type Version = ValueOf<typeof version>;
 const versionSpace: Keyspace<Id<"vers">, Version> = keyspace("designVersions", 82, versionId, version, {
-  who: "The version's parties: its owner, authors and licensees, those that they order it from, and the recipient of an offer of the design",
-  includes: (member, { key }) => isVersionParty(member, key),
+  who: "The version's parties: its owner, authors and licensees, those that they order it from, and the recipient of an offer of the design. Also the companies with which a part is shared",
+  includes: (member, { key }) => canFindVersion(member, key),
   shared: {
     when: { public: IF_LISTED, label: "" },
     audience: (_, { value }) => (isListed(value) ? "public" : "label"),
@@ -245,7 +277,7 @@ export const versionReaders = keyspace(
   "blinded",
 );
 
-export function ownerOfVersion(state: StateView, id: Id<"vers">): Id<"acct"> | undefined {
+export function ownerOfVersion(state: Pick<StateView, "get">, id: Id<"vers">): Id<"acct"> | undefined {
   const record = state.get(designVersions, id);
   return record && state.get(designs, record.design)?.owner;
 }
@@ -264,6 +296,7 @@ export function isVersionParty(member: Member, id: Id<"vers"> | undefined): bool
     state.get(versionReaders, { version: id, reader }) === true;
   return (
     isAmong(member, [state.get(designs, record.design)?.owner, ...record.authors.map((it) => it.payee)]) ||
+    (record.part !== undefined && mayMakePart(state, id, member.id)) ||
     hasReader(member.id) ||
     (hasReader(undefined) && isMaker(member)) ||
     isAmong(member, [state.get(designOffers, record.design)?.to])
@@ -364,6 +397,90 @@ export const remixApprovals = keyspace(
   "blinded",
 );
 
+/** PT-1: finds a part by its number. Without a `revision`, the entry names the revision that was registered last. */
+export const partNumbers = keyspace(
+  "partNumbers",
+  810,
+  tuple({ owner: acct, number: partNumber, revision: optional(partRevision) }),
+  versionId,
+  {
+    who: "The owner, the part's other parties and the companies with which it is shared",
+    includes: (member, { key, value }) =>
+      isAmong(member, [key.owner]) || (value !== undefined && canFindVersion(member, value)),
+  },
+  "blinded",
+);
+
+/** PT-3: only `mayMake` makes the company a party, so a customer does not see the part's bill. */
+export const partShares = keyspace(
+  "partShares",
+  811,
+  tuple({ version: versionId, with: acct }),
+  tuple({ mayMake: boolean }),
+  {
+    who: "The part's owner and the company",
+    includes: (member, { key }) => isAmong(member, [key.with, ownerOfVersion(member.state, key.version)]),
+  },
+  "blinded",
+);
+
+/** An outside supplier is unverified text. */
+export const partSource = variant({
+  version: [1, { version: versionId }],
+  outside: [2, { supplier: where(text(1, PART_NUMBER_BYTES_MAX), isPartText), number: partNumber }],
+});
+export type PartSource = ValueOf<typeof partSource>;
+
+/** PT-4: where the owner buys a part. */
+export const partSources = keyspace(
+  "partSources",
+  812,
+  versionId,
+  list(partSource, 1, PART_SOURCES_MAX),
+  {
+    who: "The part's owner",
+    includes: (member, { key }) => isAmong(member, [ownerOfVersion(member.state, key)]),
+  },
+  "blinded",
+);
+
+/** PT-4: the owner's part for a supplier's version. */
+export const partMappings = keyspace(
+  "partMappings",
+  813,
+  tuple({ owner: acct, version: versionId }),
+  versionId,
+  keyParties("The owner", ({ owner }) => [owner]),
+  "blinded",
+);
+
+/** Whether the member is a party to the version, or the version is a part that was shared with it. */
+export function canFindVersion(member: Member, id: Id<"vers">): boolean {
+  return (
+    isVersionParty(member, id) ||
+    member.state.get(partShares, { version: id, with: member.id }) !== undefined
+  );
+}
+
+/** PT-3: whether the version is a part that the maker may make or import without a licence. */
+export function mayMakePart(state: Pick<StateView, "get">, id: Id<"vers">, maker: Id<"acct">): boolean {
+  const owner = state.get(designVersions, id)?.part && ownerOfVersion(state, id);
+  if (owner === undefined) return false;
+  return equalBytes(owner, maker) || state.get(partShares, { version: id, with: maker })?.mayMake === true;
+}
+
+export function mappedPart(
+  state: Pick<StateView, "get">,
+  owner: Id<"acct">,
+  supplierVersion: Id<"vers">,
+): Id<"vers"> | undefined {
+  return state.get(partMappings, { owner, version: supplierVersion });
+}
+
+export function unitOfVersion({ part }: Pick<Version, "part">): string {
+  return part?.unit ?? "pcs";
+}
+
 export const designsManifest = {
   name: "designs",
   keyspaces: [
@@ -376,8 +493,12 @@ export const designsManifest = {
     contests,
     lapsedContests,
     remixApprovals,
+    partNumbers,
+    partShares,
+    partSources,
+    partMappings,
   ],
-  commands: { design: "Register designs, versions and remixes" },
+  commands: { design: "Register designs, versions and remixes", part: "Register, share and map parts" },
   refusals: {
     CLAIM_TOO_RECENT: [400, "Claim is too recent", "Wait a second and register again."],
     INVALID_SHARES: [401, "Shares are invalid", "Divide 10,000 basis points among distinct payees."],
@@ -390,5 +511,16 @@ export const designsManifest = {
     ],
     LINEAGE_TOO_LARGE: [405, "Version has too many ancestors", "Use parents that have fewer ancestors."],
     CURRENCY_MISMATCH: [406, "Currency differs from the design version's", "Use the version's currency."],
+    PART_EXISTS: [
+      3100,
+      "You already have a part with this number and revision",
+      "Choose another number or revision.",
+    ],
+    PART_UNIT_MISMATCH: [3101, "The supplier's part has another unit", "Map a part that has the same unit."],
+    ALREADY_MAPPED: [
+      3102,
+      "The supplier's part is mapped to another of your parts",
+      "Remove that mapping first.",
+    ],
   },
 } as const satisfies Manifest;

@@ -67,7 +67,7 @@ import {
   takeHold,
 } from "../payments/money.ts";
 import { payAuthors, royaltiesPaid } from "./royalty-split.ts";
-import { adjustAvailableVersions } from "./versions.ts";
+import { adjustAvailableVersions, requireNotPart } from "./versions.ts";
 
 const contested = event(
   "design.contested",
@@ -230,6 +230,7 @@ export const contest = operation({
     const version = ctx.require(designVersions, id);
     check(version.status !== "CONTESTED", "WRONG_STATUS", { reason: "the version is already contested" });
     check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "the version is an unlisted part" });
+    requireNotPart(version);
     const { owner } = ctx.require(designs, version.design);
     requireIndependent(ctx, contester, owner);
     const lapses = ctx.get(lapsedContests, { version: id, contester }) ?? 0;

@@ -1,5 +1,6 @@
 import type { Module } from "../../engine/module.ts";
 import { appeal, contest, contestLapses, resolve } from "./contests.ts";
+import { mapParts, registerParts, shareParts, unmapPart } from "./parts.ts";
 import { accept, assign, confirmAuthorship, offer, rescind } from "./transfers.ts";
 import {
   addRepresentation,
@@ -32,6 +33,10 @@ export const designsModule = {
     "design.resolve": resolve,
     "design.appeal": appeal,
     "design.confirm": confirmAuthorship,
+    "part.register": registerParts,
+    "part.share": shareParts,
+    "part.map": mapParts,
+    "part.unmap": unmapPart,
   },
   timers: [claimLapses, offerExpires, contestLapses],
 } as const satisfies Module;

@@ -26,7 +26,7 @@ import { addDependent, closeObject, openObject, removeDependent } from "../ident
 import { checkTransferOffer, isSamePrice, payPrice } from "../materials/module.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
-import { offerExpires, offerLapsed, requireDesign, requireOwnDesign } from "./versions.ts";
+import { offerExpires, offerLapsed, requireDesign, requireNotPart, requireOwnDesign } from "./versions.ts";
 
 const shareAssigned = event(
   "design.shareAssigned",
@@ -65,6 +65,7 @@ export const offer = operation({
   objects: (fields) => [fields.design],
   run(ctx, { design: id, to, price, until }) {
     const design = requireOwnDesign(ctx, id);
+    requireNotPart(ctx.require(designVersions, design.head));
     checkTransferOffer(ctx, to, price, until);
     ctx.setTimer(offerExpires, until, { design: id });
     ctx.put(designOffers, id, { to, price, offeredAt: ctx.now, until });

@@ -22,6 +22,7 @@ import {
   text,
   trailing,
   tuple,
+  ZERO_DIGEST,
 } from "@touchmark/core";
 import { fromNow, requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
@@ -120,6 +121,26 @@ const remixApproved = event(
 const retired = event("design.retired", 407, { version: versionId }, versionParties("public"));
 export const offerLapsed = event("design.offerLapsed", 423, { design: designId }, designOwner);
 
+const ZERO = Amount.of(0);
+
+/** The fields of a private version that has no price, lineage or specification. */
+export const BLANK_VERSION = {
+  ...{ seq: 1, previous: undefined, representations: [] },
+  ...{
+    metaDigest: ZERO_DIGEST,
+    processDigest: undefined,
+    requiredSteps: [],
+    materials: [],
+    characteristics: [],
+  },
+  ...{ termsDigest: ZERO_DIGEST, confirmedAuthors: [], unconfirmedAuthors: [] },
+  ...{ parents: [], depth: 0, remixBps: 0, remixFloor: ZERO, minIn: ZERO, price: ZERO, priceSeq: 1 },
+  dismissals: 0,
+  wrongful: false,
+  policy: "private",
+  remix: "none",
+} as const satisfies Partial<Version>;
+
 const versionFields = {
   contentDigest: digestSchema,
   salt: digestSchema,
@@ -176,6 +197,7 @@ export const revise = operation({
   objects: ({ design, parents }) => [design, ...parents.map((it) => it.version)],
   run(ctx, { design, ...fields }) {
     const { head } = requireOwnDesign(ctx, design);
+    requireNotPart(ctx.require(designVersions, head));
     // D-13: a listed version leads to its design's record, which names the newest version.
     check(isListed(fields) || !isListedId(ctx, head), "WRONG_STATUS", {
       reason: "the design is listed, so a private version must be a new design",
@@ -274,6 +296,7 @@ function resolveParents(ctx: Context, { parents, currency }: VersionFields): Par
 function requireRemixable(ctx: Context, id: Id<"vers">): Version {
   const parent = ctx.require(designVersions, id);
   check(parent.status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
+  requireNotPart(parent);
   if (parent.remix === "open") return parent;
   const isOwn = equalBytes(ctx.require(designs, parent.design).owner, ctx.acting);
   const approval = { version: id, designer: ctx.acting };
@@ -294,6 +317,7 @@ export const reprice = operation({
   objects: (fields) => [fields.version],
   run(ctx, { version: id, price }) {
     const version = requireOwnVersion(ctx, id);
+    requireNotPart(version);
     const priceSeq = version.priceSeq + 1;
     const table = computePayoutTable(ctx, id, version, price);
     ctx.put(designVersions, id, { ...version, price, priceSeq, table });
@@ -356,7 +380,7 @@ export const retire = operation({
   run(ctx, { version: id }) {
     const version = requireOwnVersion(ctx, id);
     ctx.put(designVersions, id, { ...version, status: "RETIRED" });
-    adjustAvailableVersions(ctx, version.design, -1);
+    if (version.part === undefined) adjustAvailableVersions(ctx, version.design, -1);
     ctx.emit(retired, { version: id });
   },
 });
@@ -471,6 +495,11 @@ export function requireOwnDesign(ctx: Context, id: Id<"dsgn">): Design {
   requireActing(ctx, design.owner);
   check(ctx.get(designOffers, id) === undefined, "WRONG_STATUS", { reason: "the design is on offer" });
   return design;
+}
+
+/** PT-2: a part has no authorship or price, and its number belongs to its owner. */
+export function requireNotPart({ part }: Version): void {
+  check(part === undefined, "WRONG_STATUS", { reason: "the version is a part, not a design" });
 }
 
 function requireOwnVersion(ctx: Context, id: Id<"vers">): Version {

@@ -3,11 +3,11 @@
  * can name it. Passports prove its records to anyone with a label, so they say nothing about the file or its
  * owner. The community fund stands in as owner and author, which leaves nobody who could revise, sell or license it.
  */
-import { Amount, concatBytes, equalBytes, type Id, must, ZERO_DIGEST } from "@touchmark/core";
+import { Amount, concatBytes, equalBytes, type Id, must } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, chainDigest, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { BPS, designs, designVersions, type Version, versionId } from "../../records/designs.ts";
+import { BPS, designs, designVersions, versionId } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { attachments, fileId, files, firstRequests, partReaders } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
@@ -15,6 +15,7 @@ import type { Terms } from "../../records/orders.ts";
 import { currencies } from "../../records/payments.ts";
 import { staffActions, staffOf } from "../../records/staff.ts";
 import { named } from "../../store/visibility.ts";
+import { BLANK_VERSION } from "../designs/versions.ts";
 import { addDependent, requireCustomer } from "../identity/guards.ts";
 import { fundAccount } from "../payments/money.ts";
 import { requireOwnEncryptedFile } from "./permissions.ts";
@@ -26,26 +27,6 @@ const registered = event(
   { version: versionId, file: fileId, owner: acct },
   named("owner"),
 );
-
-const ZERO = Amount.of(0);
-
-const SAME_FOR_EVERY_PART = {
-  ...{ seq: 1, previous: undefined, mediaType: "application/octet-stream", representations: [] },
-  ...{
-    metaDigest: ZERO_DIGEST,
-    processDigest: undefined,
-    requiredSteps: [],
-    materials: [],
-    characteristics: [],
-  },
-  ...{ termsCode: "unlisted", termsDigest: ZERO_DIGEST, confirmedAuthors: [], unconfirmedAuthors: [] },
-  ...{ parents: [], depth: 0, remixBps: 0, remixFloor: ZERO, minIn: ZERO, price: ZERO, priceSeq: 1 },
-  dismissals: 0,
-  wrongful: false,
-  policy: "private",
-  remix: "none",
-  status: "UNLISTED",
-} as const satisfies Partial<Version>;
 
 /** D-12: an order gives the file to a maker. Staff need an approval to share any other file of their company (I-20). */
 function requireUploaderIfStaff(ctx: Context, record: Id<"file">): void {
@@ -81,10 +62,13 @@ export const registerPart = operation({
     addDependent(ctx, fund);
     ctx.put(designs, design, { owner: fund, head: version, seq: 1, current: 0, status: "UNLISTED" });
     ctx.put(designVersions, version, {
-      ...SAME_FOR_EVERY_PART,
+      ...BLANK_VERSION,
+      mediaType: "application/octet-stream",
+      termsCode: "unlisted",
+      status: "UNLISTED",
       ...{ design, contentDigest, currency, claimedAt: ctx.now },
       authors: [{ payee: fund, bps: BPS }],
-      table: [{ version, amount: ZERO }],
+      table: [{ version, amount: Amount.of(0) }],
     });
     const subject = { kind: "version", id: version } as const;
     ctx.put(attachments, subject, [{ role: "content", digest: contentDigest, file: id }]);
