@@ -127,5 +127,7 @@ taskStories("production", {
     expect(await story.run("unit show WHEEL-HUB-1 --as cy")).toMatch(
       /PASS, as the inspector states.*no defect/s,
     );
+    for (const command of ["unit list", "unit thread WHEEL-HUB-1"])
+      expect(await story.run(`${command} --as cy`)).toContain("PASS, as the inspector states");
   },
 });
