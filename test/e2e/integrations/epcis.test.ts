@@ -52,7 +52,7 @@ test("on a members-only node, a server has no private event of other participant
   for (const kind of [
     "order.placed",
     "order.statusChanged",
-    "job.produced",
+    "lot.consumed",
     "unit.made",
     "job.inspected",
     "unit.offered",

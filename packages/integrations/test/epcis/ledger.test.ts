@@ -29,7 +29,7 @@ test("identical ledger events in one millisecond get distinct ids, which are the
 
 test("an id does not depend on which private events the organisation may read", () => {
   const [maker, outsider] = [new TestRepository(), new TestRepository()];
-  maker.emit({ kind: "job.produced", job, units: 1, scrap: 0, consumed: [{ lot, quantity: 5 }] }, made);
+  maker.emit({ kind: "lot.consumed", job, lot, quantity: 5 }, made);
   outsider.emit({ kind: "transferred" }, made);
   expect(maker.values("transformationID")).toEqual(Array(2).fill(recordUri("job", job)));
   expect(outsider.values("eventID")).toEqual(maker.values("eventID").slice(1));

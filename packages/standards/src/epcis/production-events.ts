@@ -102,18 +102,15 @@ export const JOB_MAPPINGS: Mappings = {
       "touchmark:endTime": timestampOf(it.to),
       "touchmark:telemetry": digestUri(it.telemetryRoot),
     }),
-  "job.produced": (it, facts) =>
-    it.consumed.length === 0
-      ? undefined
-      : transformation(it.job, {
-          inputQuantityList: it.consumed.map((amount) => lotQuantity(facts, amount)),
-          ...step("commissioning"),
-          ...transactions(it),
-          "touchmark:consumed": it.consumed.map(({ lot, quantity }) => ({
-            "touchmark:record": recordUri("lot", lot),
-            "touchmark:quantity": quantity,
-          })),
-        }),
+  "lot.consumed": (it, facts) =>
+    transformation(it.job, {
+      inputQuantityList: [lotQuantity(facts, it)],
+      ...step("commissioning"),
+      ...transactions(it),
+      "touchmark:consumed": [
+        { "touchmark:record": recordUri("lot", it.lot), "touchmark:quantity": it.quantity },
+      ],
+    }),
   "unit.made": (it, facts) =>
     transformation(it.job, {
       outputEPCList: [epc(facts, "unit", it.unit)],

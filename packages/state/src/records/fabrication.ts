@@ -21,17 +21,23 @@ import { isListedId, payoutTable, REQUIRED_STEPS_MAX, versionId } from "./design
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { lotId } from "./materials.ts";
+import { lotId, lotQuantity } from "./materials.ts";
 import { orders } from "./orders.ts";
 import { passportKind } from "./units.ts";
 
 export const jobId = idSchema("job");
-const JOB_LOTS_MAX = 16;
+export const JOB_LOTS_MAX = 512;
+/** BA-2: the pieces of a design in one stock job. It keeps the counters of kits and licences far from overflow. */
+export const STOCK_PIECES_MAX = 10_000_000;
+/** The units of one operation, and of a job for an order or a test. */
 export const JOB_UNITS_MAX = 256;
 export const JOB_TYPES = ["order", "stock", "test"] as const;
 
-export const lotQuantities = list(tuple({ lot: lotId, quantity: Quantity.schema }), 0, JOB_LOTS_MAX);
+export const lotQuantities = list(lotQuantity, 0, JOB_LOTS_MAX);
 export type LotQuantities = ValueOf<typeof lotQuantities>;
+
+/** In the base unit of the job's version. */
+export const jobQuantity = integer(1, Number.MAX_SAFE_INTEGER);
 
 const job = tuple({
   maker: acct,
@@ -51,8 +57,8 @@ const job = tuple({
   machine: optional(idSchema("mach")),
   /** The quantity still reserved in each lot. */
   lots: list(tuple({ lot: lotId, reserved: Quantity.schema }), 0, JOB_LOTS_MAX),
-  qty: integer(1, JOB_UNITS_MAX),
-  made: integer(0, JOB_UNITS_MAX),
+  qty: jobQuantity,
+  made: countSchema,
   scrapped: countSchema,
   /** Stock jobs only: the hold that covers the royalties and kit fees of the units not yet made. */
   royaltyHold: optional(idSchema("hold")),
@@ -146,9 +152,14 @@ export const fabricationManifest = {
       "Measurements do not match the design",
       "Give one value per characteristic.",
     ],
+    SAMPLE_INVALID: [
+      3140,
+      "The counts do not fit the sample",
+      "The defective pieces cannot exceed the sample size, and the acceptance number must be below it.",
+    ],
     JOB_REQUIRED: [
       2400,
-      "Order needs a job on a registered machine",
+      "This needs a job on a registered machine",
       "See `reason` in the error details, and open a job with `job.open`.",
     ],
   },

@@ -16,7 +16,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { keyspace, withProjection } from "../store/keyspace.ts";
-import { isAmong, recordParties } from "../store/visibility.ts";
+import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { certificateId, className, programmeId, unitName } from "./certification.ts";
 import { choice, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
@@ -108,6 +108,12 @@ const recyclingFields = {
   recycledFrom: trailing(idSchema("unit")),
 } as const;
 
+/** Without `positions`, a serialised lot gives its lowest ones. */
+export const portionFields = { quantity: Quantity.schema, positions: trailing(positionsSchema) } as const;
+export const lotQuantity = tuple({ lot: lotId, ...portionFields });
+export type LotQuantity = ValueOf<typeof lotQuantity>;
+export type Portion = Omit<LotQuantity, "lot">;
+
 const lot = tuple({
   owner: acct,
   /** U-25: those who registered its material, if they had consented to be named. */
@@ -137,8 +143,13 @@ const lot = tuple({
   offer: optional(offer),
   /** B-2: also applies to an EXHAUSTED lot, whose material may be in units or in other lots. */
   isBlocked: boolean,
-  status: choice(["OPEN", "OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN"]),
+  status: choice(["OPEN", "OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN", "QUARANTINED", "IN_TRANSIT"]),
   ...recyclingFields,
+  /** BA-1: both are present for a lot of a part or design, and absent for raw material. */
+  version: trailing(idSchema("vers")),
+  batch: trailing(lotId),
+  /** The pieces that are left, if the batch is serialised. */
+  positions: portionFields.positions,
 });
 export type Lot = ValueOf<typeof lot>;
 
@@ -189,10 +200,81 @@ export const lotProducers = keyspace(
   "blinded",
 );
 
+/** The class of a batch that is not counted against a programme. */
+export const BATCH_CLASS = "batch";
+export const IMPORT_ROWS_MAX = 256;
+export const BATCH_NUMBER_BYTES_MAX = 64;
+/** Imported stock may have no number. */
+export const batchNumber = text(0, BATCH_NUMBER_BYTES_MAX);
+export const batchOrigin = choice(["machine", "declared", "imported"]);
+export const lotReference = text(1, 64);
+/** BA-4: the unverified name of a supplier outside the network. */
+export const supplierText = text(1, 100);
+
+const batch = tuple({
+  version: idSchema("vers"),
+  /** For imported stock, the company that imported it. */
+  maker: acct,
+  number: batchNumber,
+  /** The start of the day on which the ledger recorded the batch, in UTC. */
+  madeOn: Nanos.schema,
+  origin: batchOrigin,
+  /** BA-6: always the inspector's statement. */
+  verdict: choice(["NONE", "PASS", "FAIL"]),
+  passport: choice(["open", "restricted"]),
+  /** The Merkle root of the pieces, if the batch is serialised. */
+  root: optional(digestSchema),
+});
+export type Batch = ValueOf<typeof batch>;
+/** BA-1: keyed by the batch's first lot. Anyone with a label reads it, so it has no quantity or input. */
+export const batches = keyspace("batches", 830, lotId, batch, "label");
+
+/** Only imported stock of a part, without serial numbers, has no job. */
+const batchDetail = tuple({ job: optional(idSchema("job")), supplier: optional(supplierText) });
+export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
+  who: "The batch's maker",
+  includes: (member, { key }) => isAmong(member, [member.state.get(batches, key)?.maker]),
+  shared: {
+    when: { label: "if the passport is open" },
+    audience: (state, { key }) => (state.get(batches, key)?.passport === "open" ? "label" : undefined),
+  },
+});
+
+/** BA-1: the batches that a maker has made. The numbers of imported stock can repeat, so they are not here. */
+export const batchNumbers = keyspace(
+  "batchNumbers",
+  832,
+  tuple({ maker: acct, version: idSchema("vers"), number: batchNumber }),
+  lotId,
+  keyParties("The maker", (key) => [key.maker]),
+  "blinded",
+);
+
+/** BA-4: the lot that each reference has imported. */
+export const lotReferences = keyspace(
+  "lotReferences",
+  833,
+  tuple({ owner: acct, reference: lotReference }),
+  lotId,
+  keyParties("The importer", (key) => [key.owner]),
+  "blinded",
+);
+
 export const materialsManifest = {
   name: "materials",
-  keyspaces: [lots, publicLots, lotProducers, pieceSeeds, piecePages, lotsByHandle],
-  commands: { lot: "Track lots of material" },
+  keyspaces: [
+    lots,
+    publicLots,
+    lotProducers,
+    batches,
+    batchDetails,
+    batchNumbers,
+    lotReferences,
+    pieceSeeds,
+    piecePages,
+    lotsByHandle,
+  ],
+  commands: { lot: "Track lots of material", batch: "Declare and inspect batches" },
   refusals: {
     PIECES_MISMATCH: [
       3170,
@@ -201,7 +283,7 @@ export const materialsManifest = {
     ],
     QUANTITY_ZERO: [300, "Quantity is zero", "Use a positive quantity."],
     QUANTITY_EXCEEDED: [301, "Quantity exceeds what is available", "Use a smaller quantity."],
-    LOTS_MISMATCH: [302, "Lots are not compatible", "Use lots of the same class, unit and programme."],
+    LOTS_MISMATCH: [302, "Lots are not compatible", "Use lots of the same class, unit, programme and batch."],
     LOT_RESERVED: [303, "Part of the lot is reserved for a job", "Wait until the job ends."],
     LOT_ALREADY_USED: [304, "Cannot withdraw a lot that has been used", "Write it off with `lot.lose`."],
     TERMS_CHANGED: [

@@ -76,6 +76,9 @@ const GOODS: Area = {
 const WORKSHOP: Area = {
   reads: [
     "lots",
+    "lotReferences",
+    "batchDetails",
+    "batchNumbers",
     "machineConditions",
     "fileGrants",
     "fileRequests",
@@ -84,7 +87,7 @@ const WORKSHOP: Area = {
     "lotGtins",
     "gtinLots",
   ],
-  events: ["lot", "machine", "kit", "gtin", "service", "meter"],
+  events: ["lot", "batch", "machine", "kit", "gtin", "service", "meter"],
 };
 
 /** A buyer must know whether the company can pay, but needs no list of its payments. */
@@ -128,8 +131,18 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
         licence: ["take"],
         part: ["register", "map", "unmap"],
         file: ["register", "request", "challenge"],
-        job: ["declare", "open", "produce", "inspect", "acknowledgeRecalls", "close", "abort"],
-        lot: ["register", "split", "merge", "accept"],
+        job: [
+          "declare",
+          "open",
+          "produce",
+          "produceBatch",
+          "inspect",
+          "acknowledgeRecalls",
+          "close",
+          "abort",
+        ],
+        lot: ["register", "import", "split", "merge", "accept", "quarantine", "release"],
+        batch: ["declare", "inspect"],
         unit: ["install", "rework", "note"],
         seal: ["bind", "prove"],
         code: ["register"],

@@ -77,7 +77,7 @@ export async function validLedgerEvents(erp: Caller): Promise<readonly JsonObjec
   const events = (await erp.events()).filter(isLedgerEvent);
   expect(events.map((it) => it["eventID"])).toEqual([...new Set(events.map((it) => epcisEventHash(it)))]);
   expect(validateEpcisDocument(JSON.parse(documentOf(events)))).toEqual([]);
-  expect(events.find((it) => it["touchmark:event"] === "job.produced")).toMatchObject({
+  expect(events.find((it) => it["touchmark:event"] === "lot.consumed")).toMatchObject({
     inputQuantityList: [{ quantity: expect.any(Number), uom: "MGM" }],
   });
   expect((await erp.events("/events?perPage=7")).filter(isLedgerEvent)).toEqual(events);

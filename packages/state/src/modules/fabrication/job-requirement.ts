@@ -1,3 +1,4 @@
+import type { Id } from "@touchmark/core";
 import { designVersions } from "../../records/designs.ts";
 import { attachments, files } from "../../records/files.ts";
 import { licences } from "../../records/licences.ts";
@@ -16,13 +17,23 @@ export function jobRequirement(state: StateView, { purchase, terms, licence }: O
   // A job without lots would satisfy every standard for lots.
   if (terms.lotStandards.length > 0) return "the order requires certified material";
   // A client calls this with the entries that it has proven so far.
-  const { requiredSteps = [], materials = [] } = state.get(designVersions, terms.version) ?? {};
-  if (requiredSteps.length > 0) return "the design requires process steps that a machine records";
+  const { materials = [] } = state.get(designVersions, terms.version) ?? {};
   const isListed = materials.some((it) => lowerCase(it.class) === lowerCase(purchase.material));
   if (materials.length > 0 && !isListed) return "the design does not list the ordered material";
+  return machineRequirement(state, terms.version, licence);
+}
+
+/** J-7, BA-3: why only a machine may report that it made this version. */
+export function machineRequirement(
+  state: StateView,
+  version: Id<"vers">,
+  licence: Id<"licn"> | undefined,
+): string | undefined {
+  const { requiredSteps = [] } = state.get(designVersions, version) ?? {};
+  if (requiredSteps.length > 0) return "the design requires process steps that a machine records";
   if (licence !== undefined && state.get(licences, licence)?.machine !== undefined)
     return "the licence is for one machine";
-  const attached = state.get(attachments, { kind: "version", id: terms.version }) ?? [];
+  const attached = state.get(attachments, { kind: "version", id: version }) ?? [];
   const isRestricted = attached.some((it) => state.get(files, it.file)?.restriction !== undefined);
   return isRestricted ? "the design is restricted to certified machines" : undefined;
 }

@@ -15,7 +15,7 @@ import {
 import { extendThread } from "../../engine/digital-thread.ts";
 import { type Context, type EventDefinition, event, type TimerName } from "../../engine/module.ts";
 import { versionId } from "../../records/designs.ts";
-import { JOB_TYPES, type Job, jobId, jobs, lotQuantities } from "../../records/fabrication.ts";
+import { JOB_TYPES, type Job, jobId, jobs } from "../../records/fabrication.ts";
 import { choice, countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
@@ -25,7 +25,7 @@ import { postRoyalties } from "../designs/royalty-split.ts";
 import { adjustJobCount, closeObject } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
 import { releaseQuota } from "../licences/module.ts";
-import { lotReleased, releaseLot } from "../materials/module.ts";
+import { lotReleased, releaseLot } from "../materials/stock.ts";
 import { releaseHold } from "../payments/money.ts";
 import { partRemoved, removed, sealRetired, scrapped as unitScrapped } from "../unit-lifecycle/events.ts";
 import { voidUnit } from "../unit-lifecycle/transitions.ts";
@@ -73,7 +73,7 @@ export const stepRecorded = event(
 export const produced = event(
   "job.produced",
   703,
-  { job: jobId, units: countSchema, scrap: countSchema, consumed: lotQuantities },
+  { job: jobId, units: countSchema, scrap: countSchema },
   readersOf(jobs, "job"),
 );
 /** J-7: the only event of a job whose units the maker declared. */

@@ -1,6 +1,6 @@
 /**
- * Lots of material (B-1, B-2): registration, loss, withdrawal, splitting, merging, blocking, transfers
- * and reservations.
+ * Lots of material (B-1, B-2): registration, loss, withdrawal, splitting, merging, blocking, quarantine
+ * and transfers.
  */
 
 import {
@@ -18,9 +18,8 @@ import {
   Quantity,
 } from "@touchmark/core";
 import { includesId, isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
-import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
+import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/all.ts";
 import { className, type Programme, programmeId, programmes, unitName } from "../../records/certification.ts";
 import { BPS } from "../../records/designs.ts";
 import { acct } from "../../records/identity.ts";
@@ -34,98 +33,50 @@ import {
   PARTS_MAX,
   PRODUCERS_MAX,
   type Price,
+  portionFields,
   priceSchema,
 } from "../../records/materials.ts";
 import { currencies } from "../../records/payments.ts";
 import { lotBlocks } from "../../records/recalls.ts";
 import type { MaterialQuantity } from "../../records/remanufacture.ts";
-import { namingConsents } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
 import { requireOverseer } from "../certification/standing.ts";
-import { closeObject, openObject, requireNotClosed, requireRole } from "../identity/guards.ts";
+import { closeObject, requireNotClosed, requireRole } from "../identity/guards.ts";
 import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../unit-lifecycle/recall-events.ts";
 import { endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
+import { movePieces, requireFewRanges } from "./pieces.ts";
+import { unitePositions } from "./positions.ts";
 import { recycledBpsOf } from "./shares.ts";
+import {
+  addLot,
+  addQuantities,
+  changeOwner,
+  type LotAttributes,
+  lotQuarantined,
+  newProvenance,
+  offerExpires,
+  offerLapsed,
+  PIECE_CODES,
+  quarantineEnded,
+  quarantineLot,
+  removeFromLot,
+  requireLot,
+  requireLotDates,
+  requireOpenLot,
+  requireOwnLot,
+  requirePositiveQuantity,
+  SPLIT_EVENTS,
+  setLotStatus,
+  splitOff,
+  ZERO,
+} from "./stock.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));
-export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId }, readersOf(lots, "lot"));
-
-const offerExpires = timer({
-  name: "lot.offerExpires",
-  number: 300,
-  fields: { lot: lotId },
-  description: "Cancel an offer that was not accepted in time. The lot stays with its owner.",
-  events: [offerLapsed],
-  run(ctx, { lot: id }) {
-    lapseOffer(ctx, id, ctx.require(lots, id));
-  },
-});
-
-function lapseOffer(ctx: Context, id: Id<"lot">, lot: Lot): Lot {
-  const open: Lot = { ...lot, offer: undefined, status: "OPEN" };
-  ctx.put(lots, id, open);
-  ctx.emit(offerLapsed, { lot: id });
-  return open;
-}
-
-/**
- * Returns the lot, first cancelling its offer if that has expired and the timer is running late (L-11).
- * Callers must list `offerLapsed` in their events.
- */
-function requireLot(ctx: Context, id: Id<"lot">): Lot {
-  const lot = ctx.require(lots, id);
-  if (lot.offer === undefined || ctx.now <= lot.offer.until) return lot;
-  ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
-  return lapseOffer(ctx, id, lot);
-}
-
-function requireOwnLot(ctx: Context, id: Id<"lot">): Lot {
-  const lot = requireLot(ctx, id);
-  requireActing(ctx, lot.owner);
-  return lot;
-}
-
-function requireOpenLot(ctx: Context, id: Id<"lot">): Lot {
-  const lot = requireOwnLot(ctx, id);
-  if (lot.status !== "OPEN") refuse("WRONG_STATUS", { lot: id, status: lot.status, expected: "OPEN" });
-  return lot;
-}
-
-/** Writes a lot whose quantity has decreased, marking it EXHAUSTED if nothing is left. */
-function putReducedLot(ctx: Context, id: Id<"lot">, lot: Lot): void {
-  if (lot.left > 0) {
-    ctx.put(lots, id, lot);
-    return;
-  }
-  ctx.put(lots, id, { ...lot, status: "EXHAUSTED" });
-  closeObject(ctx, lot.owner);
-}
-
-function requirePositiveQuantity(quantity: Quantity): void {
-  if (quantity === 0) refuse("QUANTITY_ZERO");
-}
-
-function requireUnreserved(lot: Lot, quantity: Quantity): void {
-  const free = lot.left - lot.reserved;
-  if (quantity > free) refuse("QUANTITY_EXCEEDED", { free, quantity });
-}
-
-/** Adds two quantities. Refuses with OVERFLOW rather than lose precision. */
-function addQuantities(a: Quantity, b: Quantity): Quantity {
-  const sum = a + b;
-  return Quantity.is(sum) ? sum : refuse("OVERFLOW");
-}
-
-/** The caller must have checked that `b` does not exceed `a`. */
-function subtractQuantities(a: Quantity, b: Quantity): Quantity {
-  return Quantity.of(a - b);
-}
-
 const registrationFields = {
   class: className,
   unit: unitName,
@@ -141,12 +92,7 @@ export const lotRegistered = event(
   { lot: lotId, owner: acct, ...registrationFields },
   named("owner"),
 );
-const lotLost = event(
-  "lot.lost",
-  307,
-  { lot: lotId, owner: acct, quantity: Quantity.schema },
-  named("owner"),
-);
+const lotLost = event("lot.lost", 307, { lot: lotId, owner: acct, ...portionFields }, named("owner"));
 const lotWithdrawn = event(
   "lot.withdrawn",
   308,
@@ -169,12 +115,7 @@ export const register = operation({
     const owner = ctx.acting;
     requireRole(ctx, owner, "supplier");
     requirePositiveQuantity(quantity);
-    check(producedAt <= ctx.now, "DEADLINE_OUT_OF_BOUNDS", {
-      reason: "the production time is in the future",
-    });
-    check(bestBefore === undefined || producedAt < bestBefore, "DEADLINE_OUT_OF_BOUNDS", {
-      reason: "the best-before time is before production",
-    });
+    requireLotDates(ctx, fields);
     if (programme !== undefined) drawCapacity(ctx, programme, fields);
     const { class: materialClass, unit, digest } = fields;
     const description = { class: materialClass, unit, programme, producedAt, bestBefore, digest };
@@ -182,12 +123,6 @@ export const register = operation({
     ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
   },
 });
-
-function newProvenance(ctx: Context) {
-  const producers = [ctx.acting];
-  const suppliers = ctx.get(namingConsents, ctx.acting) === true ? producers : [];
-  return { producers, suppliers, parents: [], certificates: [], findings: [] };
-}
 
 /** RM-8: registers the material recovered from a unit. Emits `lotRegistered` and MARK_EVENTS. */
 export function addRecycledLot(
@@ -214,25 +149,22 @@ export function addRecycledLot(
 const lose = operation({
   name: "lot.lose",
   number: 306,
-  fields: { lot: lotId, quantity: Quantity.schema },
+  fields: { lot: lotId, ...portionFields },
   who: "The owner",
   description:
-    "Write off some of the unreserved quantity of a lot whose status is OPEN or BLOCKED. The programme's capacity is not restored.",
-  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
+    "Write off some of the unreserved quantity of a lot whose status is OPEN, BLOCKED or QUARANTINED. The programme's capacity is not restored.",
+  codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
   events: [lotLost, offerLapsed],
   objects: (fields) => [fields.lot],
-  run(ctx, { lot: id, quantity }) {
+  run(ctx, { lot: id, ...portion }) {
     const lot = requireOwnLot(ctx, id);
     // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
-    check(lot.status === "OPEN" || lot.status === "BLOCKED", "WRONG_STATUS", { expected: "OPEN or BLOCKED" });
-    requirePositiveQuantity(quantity);
-    requireUnreserved(lot, quantity);
-    putReducedLot(ctx, id, {
-      ...lot,
-      left: subtractQuantities(lot.left, quantity),
-      lost: addQuantities(lot.lost, quantity),
+    check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS", {
+      expected: "OPEN, BLOCKED or QUARANTINED",
     });
-    ctx.emit(lotLost, { lot: id, owner: lot.owner, quantity });
+    const positions = removeFromLot(ctx, id, lot, portion, "lost");
+    movePieces(ctx, lot.batch, positions, id, "LOST");
+    ctx.emit(lotLost, { lot: id, owner: lot.owner, quantity: portion.quantity, positions });
   },
 });
 
@@ -242,7 +174,7 @@ export const withdraw = operation({
   fields: { lot: lotId },
   who: "The participant that registered the lot",
   description:
-    "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no failed certificate. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
+    "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no failed certificate. A batch cannot be withdrawn. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
   codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
   events: [lotWithdrawn, offerLapsed],
   objects: (fields) => [fields.lot],
@@ -251,7 +183,7 @@ export const withdraw = operation({
     check(lot.reserved === 0, "LOT_RESERVED");
     // A lot that failed a test cannot be withdrawn, or the owner could register it again with a clean record.
     const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
-    check(isOriginal && lot.left === lot.registered, "LOT_ALREADY_USED");
+    check(isOriginal && lot.batch === undefined && lot.left === lot.registered, "LOT_ALREADY_USED");
     const age = durationBetween(lot.registeredAt, ctx.now);
     check(age <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
     const { programme, registered: quantity } = lot;
@@ -266,13 +198,6 @@ export const withdraw = operation({
 // certificates that all sources share, and every failed one (`findings`). All sources must have the same
 // programme, so its certifier can still block the result.
 
-/** Emitted once per part. */
-const lotSplit = event(
-  "lot.split",
-  301,
-  { lot: lotId, owner: acct, part: lotId, quantity: Quantity.schema },
-  named("owner"),
-);
 /** Emitted for the new lot, followed by one `lot.movedInto` per source lot. */
 const lotMerged = event(
   "lot.merged",
@@ -287,68 +212,20 @@ const lotMovedInto = event(
   readersOf(lots, "lot"),
 );
 
-const ZERO = Quantity.of(0);
-
-type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "lost";
-/** The fields that a new lot takes from its registration or its parents. */
-type LotAttributes = Omit<
-  Lot,
-  Quantities | "owner" | "registeredAt" | "transferred" | "offer" | "isBlocked" | "status"
-> & { readonly producers: readonly Id<"acct">[] };
-
-/** Creates an open lot owned by the acting participant, with all of `quantity` left. */
-function addLot(ctx: Context, quantity: Quantity, { producers, ...attributes }: LotAttributes): Id<"lot"> {
-  const owner = ctx.acting;
-  openObject(ctx, owner);
-  const lot = ctx.newId("lot");
-  ctx.put(lotProducers, lot, producers);
-  ctx.put(lots, lot, {
-    ...attributes,
-    owner,
-    registered: quantity,
-    left: quantity,
-    reserved: ZERO,
-    consumed: ZERO,
-    moved: ZERO,
-    lost: ZERO,
-    registeredAt: ctx.now,
-    transferred: false,
-    offer: undefined,
-    isBlocked: false,
-    status: "OPEN",
-  });
-  return lot;
-}
-
-function moveOut(ctx: Context, id: Id<"lot">, lot: Lot, quantity: Quantity): void {
-  putReducedLot(ctx, id, {
-    ...lot,
-    left: subtractQuantities(lot.left, quantity),
-    moved: addQuantities(lot.moved, quantity),
-  });
-}
-
 const split = operation({
   name: "lot.split",
   number: 301,
-  fields: { lot: lotId, quantities: list(Quantity.schema, 1, PARTS_MAX) },
+  fields: { lot: lotId, quantities: list(Quantity.schema, 1, PARTS_MAX), positions: portionFields.positions },
   who: "The owner",
   description:
-    "Split new lots off an OPEN lot. They inherit its programme, its recalls and its passed and failed certificates. The quantities must be positive and fit within the unreserved quantity.",
-  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
-  events: [lotSplit, markAdded, offerLapsed],
+    "Split new lots off an OPEN or QUARANTINED lot. They inherit its status, its programme, its recalls and its passed and failed certificates. The quantities must be positive and fit within the unreserved quantity. `positions` names the pieces of the first new lot.",
+  codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
+  events: [...SPLIT_EVENTS, offerLapsed],
   objects: (fields) => [fields.lot],
-  run(ctx, { lot: id, quantities }) {
-    const lot = requireOpenLot(ctx, id);
-    for (const quantity of quantities) requirePositiveQuantity(quantity);
-    const total = quantities.reduce(addQuantities, ZERO);
-    requireUnreserved(lot, total);
-    moveOut(ctx, id, lot, total);
-    const producers = ctx.require(lotProducers, id);
-    for (const quantity of quantities) {
-      const part = addLot(ctx, quantity, { ...lot, producers, parents: [id], recycledFrom: undefined });
-      ctx.emit(lotSplit, { lot: id, owner: ctx.acting, part, quantity });
-      linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: part });
+  run(ctx, { lot: id, quantities, positions }) {
+    if (requireOwnLot(ctx, id).status !== "QUARANTINED") requireOpenLot(ctx, id);
+    for (const [index, quantity] of quantities.entries()) {
+      splitOff(ctx, id, { quantity, positions: index === 0 ? positions : undefined });
     }
   },
 });
@@ -359,7 +236,7 @@ const merge = operation({
   fields: { lots: list(lotId, 2, PARENTS_MAX), digest: digestSchema },
   who: "The owner of all the lots",
   description:
-    "Merge OPEN, unreserved lots of the same class, unit and programme. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates.",
+    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates.",
   codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
   events: [lotMerged, lotMovedInto, markAdded, offerLapsed],
   objects: (fields) => fields.lots,
@@ -369,8 +246,9 @@ const merge = operation({
     const sources = parts.map((it) => ({ ...it.lot, producers: ctx.require(lotProducers, it.id) }));
     const attributes = mergeAttributes(ctx.acting, sources);
     const quantity = parts.reduce((sum, it) => addQuantities(sum, it.lot.left), ZERO);
-    for (const it of parts) moveOut(ctx, it.id, it.lot, it.lot.left);
+    for (const it of parts) removeFromLot(ctx, it.id, it.lot, { quantity: it.lot.left }, "moved");
     const lot = addLot(ctx, quantity, { ...attributes, parents: ids, digest });
+    movePieces(ctx, attributes.batch, attributes.positions, lot);
     ctx.emit(lotMerged, { lot, owner: ctx.acting, quantity, digest });
     for (const it of parts) ctx.emit(lotMovedInto, { lot: it.id, into: lot, quantity: it.lot.left });
     for (const id of ids) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
@@ -391,6 +269,10 @@ function mergeAttributes(
   const findings = parts.flatMap((it) => it.findings);
   const bestBeforeDates = parts.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]));
   return {
+    owner,
+    version: first.version,
+    batch: first.batch,
+    positions: first.positions && requireFewRanges(unitePositions(...parts.map((it) => it.positions ?? []))),
     class: first.class,
     unit: first.unit,
     programme: first.programme,
@@ -411,7 +293,8 @@ function mergeAttributes(
 
 function isSameMaterial(a: Lot, b: Lot): boolean {
   const isSameProgramme = a.programme === b.programme || isSameId(a.programme, b.programme);
-  return a.class === b.class && a.unit === b.unit && isSameProgramme;
+  const isSameBatch = a.batch === b.batch || isSameId(a.batch, b.batch);
+  return a.class === b.class && a.unit === b.unit && isSameProgramme && isSameBatch;
 }
 
 /** Returns the distinct ids, sorted. Refuses with LIST_FULL if there are more than `max`. */
@@ -465,7 +348,7 @@ const block = operation({
       ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
       ctx.emit(lotRescinded, { lot: id, by: ctx.acting, owner: lot.owner });
     }
-    const status = lot.left === 0 ? "EXHAUSTED" : "BLOCKED";
+    const status = lot.status === "OPEN" || lot.status === "OFFERED" ? "BLOCKED" : lot.status;
     ctx.put(lots, id, { ...lot, offer: undefined, isBlocked: true, status });
     ctx.emit(lotBlocked, { lot: id, by: ctx.acting, reason });
     ctx.put(lotBlocks, id, openRecall(ctx, { kind: "lot", id }, { ...BLOCK_NOTICE, notice: reason }));
@@ -485,7 +368,7 @@ const unblock = operation({
     const lot = requireLot(ctx, id);
     requireOverseer(ctx, programmeOf(ctx, lot));
     check(lot.isBlocked, "WRONG_STATUS", { reason: "the lot is not blocked" });
-    ctx.put(lots, id, { ...lot, isBlocked: false, status: lot.left === 0 ? "EXHAUSTED" : "OPEN" });
+    ctx.put(lots, id, { ...lot, isBlocked: false, status: lot.status === "BLOCKED" ? "OPEN" : lot.status });
     ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
     endRecall(ctx, ctx.require(lotBlocks, id), ctx.acting);
     ctx.remove(lotBlocks, id);
@@ -521,6 +404,8 @@ const offer = operation({
   run(ctx, { lot: id, to, price, until }) {
     const lot = requireOpenLot(ctx, id);
     check(lot.reserved === 0, "LOT_RESERVED");
+    // BA-1: the buyer's open passports would show this id, which leads to the name of the batch's maker.
+    check(!isSameId(lot.batch, id), "WRONG_STATUS", { reason: "split the goods off the batch's first lot" });
     checkTransferOffer(ctx, to, price, until);
     ctx.setTimer(offerExpires, until, { lot: id });
     ctx.put(lots, id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
@@ -571,10 +456,8 @@ export const accept = operation({
     requireActing(ctx, terms.to);
     check(quantity === lot.left && isSamePrice(price, terms.price), "TERMS_CHANGED");
     payPrice(ctx, from, price);
-    closeObject(ctx, from);
-    openObject(ctx, to);
     ctx.cancelTimer(offerExpires, terms.until, { lot: id });
-    ctx.put(lots, id, { ...lot, owner: to, transferred: true, offer: undefined, status: "OPEN" });
+    changeOwner(ctx, id, to);
     ctx.emit(lotAccepted, { lot: id, from, to, quantity, price });
   },
 });
@@ -598,59 +481,39 @@ const rescind = operation({
   },
 });
 
-// B-4: stock reservations for the fabrication module. A job reserves material, consumes from its reservation
-// and releases the rest, so two jobs can never use the same material.
+// BA-7: quarantine is the owner's own decision, so it does not spread.
 
-const stockFields = { lot: lotId, owner: acct, quantity: Quantity.schema } as const;
-export const lotReserved = event("lot.reserved", 311, stockFields, named("owner"));
-export const lotReleased = event("lot.released", 312, stockFields, named("owner"));
-export const lotConsumed = event("lot.consumed", 313, stockFields, named("owner"));
+const quarantine = operation({
+  name: "lot.quarantine",
+  number: 3140,
+  fields: { lot: lotId },
+  who: "The owner",
+  description:
+    "Put an OPEN lot in quarantine. It can be split or written off, but not merged, transferred or consumed, even by a job that has reserved it.",
+  events: [lotQuarantined, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot }) {
+    requireOpenLot(ctx, lot);
+    quarantineLot(ctx, lot);
+  },
+});
 
-/** The refusal codes that callers of these functions must declare. */
-export const STOCK_CODES: readonly RefusalCode[] = ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"];
-
-interface LotQuantity {
-  readonly lot: Id<"lot">;
-  readonly quantity: Quantity;
-}
-
-/** Reserves material from an open lot that belongs to `owner`. */
-export function reserveLot(
-  ctx: Context,
-  { lot: id, quantity, owner }: LotQuantity & { readonly owner: Id<"acct"> },
-): void {
-  const lot = requireLot(ctx, id);
-  check(equalBytes(lot.owner, owner), "NOT_YOURS");
-  check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
-  requirePositiveQuantity(quantity);
-  requireUnreserved(lot, quantity);
-  ctx.put(lots, id, { ...lot, reserved: addQuantities(lot.reserved, quantity) });
-  ctx.emit(lotReserved, { lot: id, owner, quantity });
-}
-
-/** Releases a reservation, even on a blocked lot, so that a timer that ends a job is never refused. */
-export function releaseLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
-  if (quantity === 0) return;
-  const lot = ctx.require(lots, id);
-  if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
-  ctx.put(lots, id, { ...lot, reserved: subtractQuantities(lot.reserved, quantity) });
-  ctx.emit(lotReleased, { lot: id, owner: lot.owner, quantity });
-}
-
-/** Consumes reserved material. Refuses if the lot is blocked. */
-export function consumeLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
-  const lot = ctx.require(lots, id);
-  check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
-  requirePositiveQuantity(quantity);
-  if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
-  putReducedLot(ctx, id, {
-    ...lot,
-    left: subtractQuantities(lot.left, quantity),
-    reserved: subtractQuantities(lot.reserved, quantity),
-    consumed: addQuantities(lot.consumed, quantity),
-  });
-  ctx.emit(lotConsumed, { lot: id, owner: lot.owner, quantity });
-}
+const release = operation({
+  name: "lot.release",
+  number: 3141,
+  fields: { lot: lotId },
+  who: "The owner",
+  description: "Release a lot from quarantine. Its recalls, its block and its batch's verdict remain.",
+  events: [quarantineEnded],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot }) {
+    const { owner, status } = ctx.require(lots, lot);
+    requireActing(ctx, owner);
+    check(status === "QUARANTINED", "WRONG_STATUS", { expected: "QUARANTINED" });
+    setLotStatus(ctx, lot, "OPEN");
+    ctx.emit(quarantineEnded, { lot, owner });
+  },
+});
 
 export const materialsModule = {
   name: "materials",
@@ -665,6 +528,8 @@ export const materialsModule = {
     "lot.withdraw": withdraw,
     "lot.block": block,
     "lot.unblock": unblock,
+    "lot.quarantine": quarantine,
+    "lot.release": release,
   },
   timers: [offerExpires],
 } as const satisfies Module;

@@ -28,9 +28,12 @@ function originOf(ctx: Context, subject: RecallSubject): Origin {
     case "version":
     case "product":
       return { producers: [designOwnerOf(ctx, subject.id)] };
-    case "lot":
-      ctx.require(lots, subject.id);
-      return { producers: ctx.require(lotProducers, subject.id) };
+    case "lot": {
+      const { version } = ctx.require(lots, subject.id);
+      const producers = ctx.require(lotProducers, subject.id);
+      if (version === undefined) return { producers };
+      return { producers: [...producers, designOwnerOf(ctx, version)], version };
+    }
     case "machine":
       return { producers: [ctx.require(machines, subject.id).owner] };
     case "job":

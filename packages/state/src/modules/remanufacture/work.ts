@@ -27,7 +27,7 @@ import { type WarrantyTerms, warrantyTermRange, warrantyTerms } from "../../reco
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { postRoyalties, royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
-import { compareMeasurements, measurements, requireCalibrated } from "../fabrication/module.ts";
+import { compareMeasurements, measurements, requireCalibrated } from "../fabrication/inspection.ts";
 import { isOwnBackup } from "../identity/arbiters.ts";
 import { requireIndependent, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
 import { addLicence, granted as licenceGranted } from "../licences/module.ts";

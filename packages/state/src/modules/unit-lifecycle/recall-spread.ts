@@ -117,7 +117,7 @@ function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index
   if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))
     return;
   // A version's marks apply to new units without a copy (RC-4), so its recall only passes through its jobs.
-  const isNew = from.kind === "version" || applyRecall(ctx, recall, to);
+  const isNew = (from.kind === "version" && to.kind === "job") || applyRecall(ctx, recall, to);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
   if (isNew || to.kind === "unit") followLater(ctx, recall, to);
 }

@@ -11,7 +11,7 @@ import {
   releaseLot,
   reserveLot,
   STOCK_CODES,
-} from "../../../src/modules/materials/module.ts";
+} from "../../../src/modules/materials/stock.ts";
 import { lotId } from "../../../src/records/materials.ts";
 
 const STOCK_EVENTS = [lotReserved, lotReleased, lotConsumed, offerLapsed];
@@ -45,7 +45,7 @@ const consume = operation({
   ...common,
   name: "workshop.consume",
   number: 60_003,
-  run: (ctx, { lot, quantity }) => consumeLot(ctx, { lot, quantity }),
+  run: (ctx, { lot, quantity }) => consumeLot(ctx, ctx.newId("job"), { lot, quantity }),
 });
 
 /** Releases a reservation from a timer, as a job's end does. Timers must never be refused. */

@@ -1,0 +1,265 @@
+/** The changes to lots that several modules make: creation, splitting, change of owner and reservations. */
+import { equalBytes, type Id, idSchema, Quantity } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
+import { type Context, event, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { acct } from "../../records/identity.ts";
+import {
+  type Lot,
+  type LotQuantity,
+  lotId,
+  lotProducers,
+  lots,
+  type Portion,
+  portionFields,
+} from "../../records/materials.ts";
+import { namingConsents } from "../../records/units.ts";
+import { named, readersOf } from "../../store/visibility.ts";
+import { closeObject, openObject } from "../identity/guards.ts";
+import { markAdded } from "../unit-lifecycle/recall-events.ts";
+import { linkInput } from "../unit-lifecycle/recalls.ts";
+import { movePieces, takePositions } from "./pieces.ts";
+
+export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId }, readersOf(lots, "lot"));
+
+export const offerExpires = timer({
+  name: "lot.offerExpires",
+  number: 300,
+  fields: { lot: lotId },
+  description: "Cancel an offer that was not accepted in time. The lot stays with its owner.",
+  events: [offerLapsed],
+  run(ctx, { lot: id }) {
+    lapseOffer(ctx, id, ctx.require(lots, id));
+  },
+});
+
+function lapseOffer(ctx: Context, id: Id<"lot">, lot: Lot): Lot {
+  const open: Lot = { ...lot, offer: undefined, status: "OPEN" };
+  ctx.put(lots, id, open);
+  ctx.emit(offerLapsed, { lot: id });
+  return open;
+}
+
+/**
+ * Returns the lot, first cancelling its offer if that has expired and the timer is running late (L-11).
+ * Callers must list `offerLapsed` in their events.
+ */
+export function requireLot(ctx: Context, id: Id<"lot">): Lot {
+  const lot = ctx.require(lots, id);
+  if (lot.offer === undefined || ctx.now <= lot.offer.until) return lot;
+  ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
+  return lapseOffer(ctx, id, lot);
+}
+
+export function requireOwnLot(ctx: Context, id: Id<"lot">): Lot {
+  const lot = requireLot(ctx, id);
+  requireActing(ctx, lot.owner);
+  return lot;
+}
+
+export function requireOpenLot(ctx: Context, id: Id<"lot">): Lot {
+  const lot = requireOwnLot(ctx, id);
+  if (lot.status !== "OPEN") refuse("WRONG_STATUS", { lot: id, status: lot.status, expected: "OPEN" });
+  return lot;
+}
+
+export function requirePositiveQuantity(quantity: Quantity): void {
+  if (quantity === 0) refuse("QUANTITY_ZERO");
+}
+
+export function requireLotDates(
+  ctx: Context,
+  { producedAt, bestBefore }: Pick<Lot, "producedAt" | "bestBefore">,
+): void {
+  check(producedAt <= ctx.now, "DEADLINE_OUT_OF_BOUNDS", {
+    reason: "the production time is in the future",
+  });
+  check(bestBefore === undefined || producedAt < bestBefore, "DEADLINE_OUT_OF_BOUNDS", {
+    reason: "the best-before time is before production",
+  });
+}
+
+function requireUnreserved(lot: Lot, quantity: Quantity): void {
+  const free = lot.left - lot.reserved;
+  if (quantity > free) refuse("QUANTITY_EXCEEDED", { free, quantity });
+}
+
+/** Adds two quantities. Refuses with OVERFLOW rather than lose precision. */
+export function addQuantities(a: Quantity, b: Quantity): Quantity {
+  const sum = a + b;
+  return Quantity.is(sum) ? sum : refuse("OVERFLOW");
+}
+
+/** The caller must have checked that `b` does not exceed `a`. */
+function subtractQuantities(a: Quantity, b: Quantity): Quantity {
+  return Quantity.of(a - b);
+}
+
+export function newProvenance(ctx: Context) {
+  const producers = [ctx.acting];
+  const suppliers = ctx.get(namingConsents, ctx.acting) === true ? producers : [];
+  return { owner: ctx.acting, producers, suppliers, parents: [], certificates: [], findings: [] };
+}
+
+export const ZERO = Quantity.of(0);
+
+type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "lost";
+/** The fields that a new lot takes from its registration or its parents. */
+export type LotAttributes = Omit<
+  Lot,
+  Quantities | "registeredAt" | "transferred" | "offer" | "isBlocked" | "status"
+> & { readonly status?: Lot["status"]; readonly producers: readonly Id<"acct">[] };
+
+/** Creates a lot with all of `quantity` left. */
+export function addLot(
+  ctx: Context,
+  quantity: Quantity,
+  { producers, ...attributes }: LotAttributes,
+  lot = ctx.newId("lot"),
+): Id<"lot"> {
+  openObject(ctx, attributes.owner);
+  ctx.put(lotProducers, lot, producers);
+  ctx.put(lots, lot, {
+    ...attributes,
+    registered: quantity,
+    left: quantity,
+    reserved: ZERO,
+    consumed: ZERO,
+    moved: ZERO,
+    lost: ZERO,
+    registeredAt: ctx.now,
+    transferred: false,
+    offer: undefined,
+    isBlocked: false,
+    status: attributes.status ?? "OPEN",
+  });
+  return lot;
+}
+
+/** Emitted once per part. */
+const lotSplit = event(
+  "lot.split",
+  301,
+  { lot: lotId, owner: acct, part: lotId, ...portionFields },
+  named("owner"),
+);
+
+/** The refusals of taking pieces from a serialised lot. */
+export const PIECE_CODES = ["PIECES_MISMATCH", "LIST_FULL"] as const;
+
+/** B-1: takes unreserved material out of a lot. Returns the positions of its pieces, if it is serialised. */
+export function removeFromLot(
+  ctx: Context,
+  id: Id<"lot">,
+  lot: Lot,
+  { quantity, positions }: Portion,
+  as: "consumed" | "moved" | "lost",
+): Lot["positions"] {
+  requirePositiveQuantity(quantity);
+  requireUnreserved(lot, quantity);
+  const { taken, left: rest } = takePositions(lot.positions, quantity, positions);
+  const left = subtractQuantities(lot.left, quantity);
+  const status = left === 0 ? "EXHAUSTED" : lot.status;
+  ctx.put(lots, id, { ...lot, left, [as]: addQuantities(lot[as], quantity), positions: rest, status });
+  if (left === 0) closeObject(ctx, lot.owner);
+  return taken;
+}
+
+export const SPLIT_EVENTS = [lotSplit, markAdded] as const;
+
+/** B-2: the new lot has its parent's owner and status. The caller checks the sender and the status. */
+export function splitOff(ctx: Context, id: Id<"lot">, portion: Portion): Id<"lot"> {
+  const lot = ctx.require(lots, id);
+  const { quantity } = portion;
+  const positions = removeFromLot(ctx, id, lot, portion, "moved");
+  const producers = ctx.require(lotProducers, id);
+  const part = addLot(ctx, quantity, {
+    ...lot,
+    producers,
+    parents: [id],
+    recycledFrom: undefined,
+    positions,
+  });
+  movePieces(ctx, lot.batch, positions, part);
+  ctx.emit(lotSplit, { lot: id, owner: lot.owner, part, quantity, positions });
+  linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: part });
+  return part;
+}
+
+type StockStatus = "OPEN" | "QUARANTINED" | "IN_TRANSIT";
+
+/** B-2: a lot that was blocked in quarantine or in transit becomes BLOCKED instead of OPEN. */
+export function setLotStatus(ctx: Context, id: Id<"lot">, status: StockStatus): void {
+  const lot = ctx.require(lots, id);
+  ctx.put(lots, id, { ...lot, status: status === "OPEN" && lot.isBlocked ? "BLOCKED" : status });
+}
+
+/** The lot must be unreserved, and not the first lot of a batch (BA-1). */
+export function changeOwner(ctx: Context, id: Id<"lot">, to: Id<"acct">, status: StockStatus = "OPEN"): void {
+  const lot = ctx.require(lots, id);
+  closeObject(ctx, lot.owner);
+  openObject(ctx, to);
+  ctx.put(lots, id, { ...lot, owner: to, transferred: true, offer: undefined });
+  setLotStatus(ctx, id, status);
+}
+
+const ownerFields = { lot: lotId, owner: acct } as const;
+export const lotQuarantined = event("lot.quarantined", 3140, ownerFields, named("owner"));
+export const quarantineEnded = event("lot.quarantineEnded", 3141, ownerFields, named("owner"));
+
+export function quarantineLot(ctx: Context, lot: Id<"lot">): void {
+  setLotStatus(ctx, lot, "QUARANTINED");
+  ctx.emit(lotQuarantined, { lot, owner: ctx.require(lots, lot).owner });
+}
+
+// B-4: stock reservations for the fabrication module. A job reserves material, consumes from its reservation
+// and releases the rest, so two jobs can never use the same material.
+
+const stockFields = { lot: lotId, owner: acct, quantity: Quantity.schema } as const;
+export const lotReserved = event("lot.reserved", 311, stockFields, named("owner"));
+export const lotReleased = event("lot.released", 312, stockFields, named("owner"));
+export const lotConsumed = event(
+  "lot.consumed",
+  313,
+  { ...stockFields, job: idSchema("job"), positions: portionFields.positions },
+  named("owner"),
+);
+
+/** The refusal codes that callers of these functions must declare. */
+export const STOCK_CODES: readonly RefusalCode[] = ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"];
+
+/** Reserves material from an open lot that belongs to `owner`. */
+export function reserveLot(
+  ctx: Context,
+  { lot: id, quantity, owner }: LotQuantity & { readonly owner: Id<"acct"> },
+): void {
+  const lot = requireLot(ctx, id);
+  check(equalBytes(lot.owner, owner), "NOT_YOURS");
+  check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
+  requirePositiveQuantity(quantity);
+  requireUnreserved(lot, quantity);
+  ctx.put(lots, id, { ...lot, reserved: addQuantities(lot.reserved, quantity) });
+  ctx.emit(lotReserved, { lot: id, owner, quantity });
+}
+
+/** Releases a reservation, even on a blocked lot, so that a timer that ends a job is never refused. */
+export function releaseLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
+  if (quantity === 0) return;
+  const lot = ctx.require(lots, id);
+  if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
+  ctx.put(lots, id, { ...lot, reserved: subtractQuantities(lot.reserved, quantity) });
+  ctx.emit(lotReleased, { lot: id, owner: lot.owner, quantity });
+}
+
+/** Consumes reserved material. Refuses if the lot is blocked or in quarantine. */
+export function consumeLot(ctx: Context, job: Id<"job">, { lot: id, ...portion }: LotQuantity): void {
+  const lot = ctx.require(lots, id);
+  const { quantity } = portion;
+  check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
+  if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
+  const released = { ...lot, reserved: subtractQuantities(lot.reserved, quantity) };
+  const positions = removeFromLot(ctx, id, released, portion, "consumed");
+  movePieces(ctx, lot.batch, positions, id, "CONSUMED");
+  ctx.emit(lotConsumed, { lot: id, owner: lot.owner, quantity, job, positions });
+}
