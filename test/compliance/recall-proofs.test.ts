@@ -41,6 +41,13 @@ const VALIDATORS = validatorsOf(1, 2, 3, 4);
 /** The result without proofs, followed by the codes of its reasons. These units have no seal. */
 async function check(unit: Id<"unit">, options: { readonly maxEntries?: number } = {}): Promise<string> {
   finishSpreading(it);
+  return await checkAtOnce(unit, options);
+}
+
+async function checkAtOnce(
+  unit: Id<"unit">,
+  options: { readonly maxEntries?: number } = {},
+): Promise<string> {
   const { engine, now } = it.ledger;
   const read: LightClient["read"] = (space, key) => {
     expect(["public", "label"]).toContain(space.visibility);
@@ -71,6 +78,14 @@ describe("the authenticity result", () => {
       "unverified",
       "recalled RECALLED",
     ]);
+  });
+
+  test("RC-13 a unit is reported as recalled while the ledger copies its marks", async () => {
+    const job = it.running();
+    it.flood("Mia", { kind: "job", id: job });
+    const unit = idIn(it.mustSend("printer", it.produceOp(job, 1)), "unit.made", "unit", "unit");
+    expect(await checkAtOnce(unit)).toContain("recalled RECALLS_PENDING");
+    expect(await check(unit)).not.toContain("RECALLS_PENDING");
   });
 
   test("N-314 a unit with more recalls than the check can read is still recalled", async () => {

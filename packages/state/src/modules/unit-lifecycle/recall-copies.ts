@@ -11,7 +11,7 @@ import {
   recalls,
   type SpreadTask,
 } from "../../records/recalls.ts";
-import { units } from "../../records/units.ts";
+import { installedParts, units } from "../../records/units.ts";
 import { applyRecall, countsOf, marksOf, updateUnitMark } from "./recall-marks.ts";
 import { addTask, changeQueue, chargeSteps, queueOf, TURN_STEPS_MAX } from "./recall-queue.ts";
 
@@ -23,9 +23,10 @@ type Copy = Extract<SpreadTask, { kind: "copy" }>;
 /** Recomputes `isPending` of the subject and of the assemblies above it. */
 export function updatePending(ctx: Context, subject: RecallSubject): void {
   const unit = subject.kind === "unit" ? ctx.require(units, subject.id) : undefined;
+  const parts = subject.kind === "unit" ? installedParts(ctx, subject.id) : [];
   const isPending =
     ctx.get(pendingCopies, subject) !== undefined ||
-    (unit?.children ?? []).some((it) => countsOf(ctx, { kind: "unit", id: it.unit }).isPending);
+    parts.some((it) => countsOf(ctx, { kind: "unit", id: it.unit }).isPending);
   const counts = countsOf(ctx, subject);
   if (counts.isPending === isPending) return;
   ctx.put(recallCounts, subject, { ...counts, isPending });
