@@ -1,6 +1,6 @@
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { invoices, receivables } from "@touchmark/state";
+import { invoicedOrderText, invoices, receivables } from "@touchmark/state";
 import { formatDeadline, participantName, resolvePreferred } from "@touchmark/tasks";
 import { type InvoicePage, isOwed, readInvoicePage } from "@touchmark/tasks/finance";
 import { command } from "../session/command.ts";
@@ -34,7 +34,7 @@ async function printInvoice(cli: Invocation, id: Id<"inv">, page: InvoicePage): 
   out.record({
     invoice: idToText("inv", id),
     status: invoice.status,
-    for: `${title}, order ${shortId("ordr", invoice.order)}`,
+    for: `${title}, order ${invoice.order ? shortId("ordr", invoice.order) : invoicedOrderText(invoice)}`,
     debtor: await participantName(client, invoice.debtor),
     "face value": await money(invoice.amount),
     "due date": formatDeadline(invoice.dueAt),

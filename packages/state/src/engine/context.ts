@@ -340,6 +340,10 @@ export class RunContext implements Context {
       this.staffEffects.push({ kind: "outflow", currency, amount: Amount.of(amount) });
   }
 
+  requireApproval(): void {
+    if (this.actor?.staffRole !== undefined) this.staffEffects.push({ kind: "unmeasured" });
+  }
+
   continueApproved(approval: ApprovalRequest, staffRole: StaffRole): void {
     this.actor = { ...must(this.actor, "the approver"), via: "delegation", staffRole, approval };
   }

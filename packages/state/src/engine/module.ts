@@ -149,6 +149,8 @@ export interface Context {
    * limit of a staff member who acts for `payer`.
    */
   countOutflow(payer: Id<"acct">, currency: string, amount: number): void;
+  /** I-21: a staff member needs an approval for this transaction, because no limit can measure what it gives away. */
+  requireApproval(): void;
   /** I-22: the rest of the transaction runs as this request, with the requester's role. */
   continueApproved(request: ApprovalRequest, role: StaffRole): void;
   /**

@@ -39,10 +39,11 @@ export const STAFF_CHECK: Pick<Operation, "name" | "codes"> = {
 /** What a staff member's operations have done so far. */
 export type StaffEffect =
   | ({ readonly kind: "outflow" } & Outflow)
+  | { readonly kind: "unmeasured" }
   | { readonly kind: "created"; readonly opIndex: number; readonly id: Uint8Array };
 
 /** The kinds of new record that get a list of actions. Other records get one when an operation names them. */
-export const TRACKED_ID_KINDS: readonly string[] = ["ordr", "rfq", "job", "file"];
+export const TRACKED_ID_KINDS: readonly string[] = ["ordr", "pord", "ship", "rfq", "job", "file"];
 
 /** The encoding of the operations in an approval request. The approval itself is one more operation. */
 export function requestedOperations(registry: Pick<Registry, "operationSchema">): Schema<readonly Named[]> {
@@ -59,7 +60,8 @@ export function finishStaffTransaction(
   const cost = totalOutflow(effects);
   if (approval === undefined) {
     const { requests } = STAFF_RIGHTS[must(staffRole, "the role of a staff member")];
-    const isAlone = !ops.some((op) => requests.includes(op.kind));
+    const isAlone =
+      !ops.some((op) => requests.includes(op.kind)) && !effects.some((it) => it.kind === "unmeasured");
     if (!isAlone || !chargeLimit(ctx, delegate, cost)) refuse("APPROVAL_NEEDED", { ...cost });
   } else {
     requireAsRequested(registry, approval, ops.slice(1), cost);

@@ -33,6 +33,7 @@ import { materialsModule } from "./materials/module.ts";
 import { metersModule } from "./meters/module.ts";
 import { ordersModule } from "./orders/module.ts";
 import { paymentsModule } from "./payments/module.ts";
+import { purchasingModule } from "./purchasing/module.ts";
 import { recallsModule } from "./recalls/module.ts";
 import { remanufactureModule } from "./remanufacture/module.ts";
 import { reviewsModule } from "./reviews/module.ts";
@@ -48,7 +49,7 @@ import { warrantiesModule } from "./warranties/module.ts";
  * identity, payments, unit-lifecycle, file-lifecycle, certification, materials, arbitration, designs, kits,
  * licences, files, reputation, job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units,
  * gtins, meters, seals, recalls, remanufacture, warranties, contracts, rewards, reviews, channels,
- * governance.
+ * purchasing, governance.
  *
  * The `-lifecycle` directories and `reputation` have no operations. They hold the transitions that several
  * modules trigger. Any module may import any file in `records/`.
@@ -79,6 +80,7 @@ export const MODULES = [
   channelsModule,
   gtinsModule,
   reviewsModule,
+  purchasingModule,
 ] as const;
 
 type KindsOf<Ops extends Readonly<Record<string, Operation>>> = {

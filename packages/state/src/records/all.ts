@@ -14,15 +14,15 @@ import { filesManifest } from "./files.ts";
 import { financeManifest } from "./finance.ts";
 import { arbitrationManifest, governanceManifest } from "./governance.ts";
 import { gtinsManifest } from "./gtins.ts";
-import { identityManifest, serversManifest } from "./identity.ts";
+import { identityManifest, messagesManifest, serversManifest } from "./identity.ts";
 import { kitsManifest } from "./kits.ts";
 import { licencesManifest } from "./licences.ts";
 import { type Entity, isLinked, type Manifest } from "./manifest.ts";
 import { materialsManifest } from "./materials.ts";
-import { messagesManifest } from "./messages.ts";
 import { metersManifest } from "./meters.ts";
 import { ordersManifest } from "./orders.ts";
 import { paymentsManifest } from "./payments.ts";
+import { purchasingManifest } from "./purchasing.ts";
 import { rateCardsManifest } from "./rate-cards.ts";
 import { recallsManifest } from "./recalls.ts";
 import { remanufactureManifest } from "./remanufacture.ts";
@@ -49,10 +49,10 @@ export * from "./identity.ts";
 export * from "./kits.ts";
 export * from "./licences.ts";
 export * from "./materials.ts";
-export * from "./messages.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";
 export * from "./payments.ts";
+export * from "./purchasing.ts";
 export * from "./rate-cards.ts";
 export * from "./recalls.ts";
 export * from "./remanufacture.ts";
@@ -98,6 +98,7 @@ const ALL = [
   rewardsManifest,
   channelsManifest,
   messagesManifest,
+  purchasingManifest,
 ] as const;
 
 type CodesOf<M> = M extends Manifest ? keyof M["refusals"] : never;

@@ -8,10 +8,13 @@ import {
   Duration,
   type Id,
   idSchema,
+  idToText,
   integer,
   list,
+  must,
   Nanos,
   optional,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -89,7 +92,7 @@ export const receivables = entity(
   { noun: "receivable", columns: ["status", "currency", "amount", "unpaid", "holder"], linkIndex: 39 },
 );
 
-export const invoiceOrigin = choice(["order", "advance", "recourse"]);
+export const invoiceOrigin = choice(["order", "advance", "recourse", "purchase"]);
 
 const invoice = tuple({
   debtor: acct,
@@ -97,7 +100,7 @@ const invoice = tuple({
   creditor: acct,
   /** Why the debt exists, and the order and design that it goes back to. */
   origin: invoiceOrigin,
-  order: idSchema("ordr"),
+  order: optional(idSchema("ordr")),
   version: versionId,
   currency: currencyCode,
   /** The face value, and how much of it has not been paid to holders or waived. */
@@ -122,8 +125,18 @@ const invoice = tuple({
   receivables: list(receivableId, 1, INVOICE_PARTS_MAX),
   /** WAIVED: nothing is owed, but at least one holder gave up its claim. */
   status: choice(["OPEN", "DEFAULTED", "PAID", "WAIVED"]),
+  /** PO-5: set instead of `order`. `version` is then the first part that was received. */
+  purchaseOrder: trailing(idSchema("pord")),
 });
 export type Invoice = ValueOf<typeof invoice>;
+
+/** The id of the order or purchase order that an invoice goes back to. */
+export function invoicedOrderText({ order, purchaseOrder }: Invoice): string {
+  return order === undefined
+    ? idToText("pord", must(purchaseOrder, "the invoice's purchase order"))
+    : idToText("ordr", order);
+}
+
 export const invoices = entity(
   keyspace(
     "invoices",

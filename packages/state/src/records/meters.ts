@@ -335,8 +335,8 @@ export const metersManifest = {
     METER_NOT_BOUND: [1201, "Unit has no meter device", "Have a certifier bind a device first."],
     READING_UNSIGNED: [
       1202,
-      "Reading is not signed by the unit's device",
-      "Sign the reading with the key that is bound to the unit.",
+      "Reading is not signed by the expected device",
+      "Sign the reading with the key that is bound to the unit or shipment.",
     ],
     METER_ROLLBACK: [
       1203,

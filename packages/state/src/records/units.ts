@@ -151,6 +151,8 @@ const unit = tuple({
   ),
   /** SC-12: the service contract that is offered or running for the unit. */
   contract: trailing(idSchema("ctrt")),
+  /** SH-1: set while the unit is in a shipment. */
+  isInTransit: trailing(boolean),
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

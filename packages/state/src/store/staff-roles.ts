@@ -29,8 +29,9 @@ const ORDERS: Area = {
   reads: [
     ...["accountUsage", "staffActions", "orders", "orderDocuments", "orderProposals", "orderOutcomes"],
     ...["orderBonuses", "subOrders", "arbiterDraws", "orderReviews"],
+    ...["purchaseOrders", "purchaseReferences", "shipments", "shipmentReferences"],
   ],
-  events: ["order", "arbiter", "review"],
+  events: ["order", "arbiter", "review", "purchase", "shipment"],
 };
 
 const BIDDING: Area = { reads: ["rfqs", "bids"], events: ["rfq"] };
@@ -101,7 +102,7 @@ const ACCOUNTS: Area = {
 const APPROVALS: Area = { reads: ["approvalRequests"], events: ["approval"] };
 
 const ASKING = verbs({ approval: ["request", "reject"] });
-const ORDER_CHANGES = verbs({ order: ["propose", "approve"] });
+const ORDER_CHANGES = verbs({ order: ["propose", "approve"], purchase: ["propose", "agree"] });
 
 export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
   buyer: {
@@ -110,6 +111,8 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
       ...verbs({
         order: ["buy", "place", "withdraw", "confirm", "dispute", "note"],
         offer: ["take"],
+        purchase: ["create", "cancel", "close", "receive"],
+        shipment: ["receive", "reportBreach"],
         rfq: ["publish", "choose", "cancel"],
         unit: ["accept", "note"],
         design: ["registerPart"],
@@ -128,6 +131,8 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
       ...verbs({
         order: ["accept", "decline", "leave", "leaveAfterCheck", "useLicence", "ship", "deliver", "note"],
         rfq: ["bid", "commit", "reveal"],
+        purchase: ["confirm", "cancel", "receive"],
+        shipment: ["despatch", "handOver", "receive", "reportBreach", "takeBack"],
         licence: ["take"],
         part: ["register", "map", "unmap"],
         file: ["register", "request", "challenge"],

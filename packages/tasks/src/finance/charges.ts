@@ -6,6 +6,7 @@ import type { Charge, LedgerParty } from "@touchmark/standards";
 import {
   bpsOf,
   type Invoice,
+  invoicedOrderText,
   invoices,
   type Order,
   type OrderOutcome,
@@ -25,6 +26,7 @@ type Settlement = Extract<OrderOutcome, { readonly kind: "settled" }>;
 const BPS_DECIMALS = 2;
 const ITEM_NAMES: Readonly<Record<Invoice["origin"], string>> = {
   order: "Maker's share of the order of",
+  purchase: "Goods received on a purchase order, including",
   advance: "Unpaid advance on the order of",
   recourse: "Recourse for an unpaid invoice for",
 };
@@ -53,9 +55,9 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
   const { amount, unpaid, pooled, origin } = invoice;
   const parts = await Promise.all(invoice.receivables.map((it) => getIfReadable(client, receivables, it)));
   const { isAssigned, payee } = holdersOf(invoice, parts);
-  const isSale = origin === "order";
+  const isSale = origin === "order" || origin === "purchase";
   // A later holder may not read the order, so the amounts come from the invoice alone.
-  const order = isSale ? await getIfReadable(client, orders, invoice.order) : undefined;
+  const order = isSale && invoice.order ? await getIfReadable(client, orders, invoice.order) : undefined;
   const isWaived =
     invoice.status === "WAIVED" ||
     amount - unpaid > invoice.paid ||
@@ -67,7 +69,7 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
   ];
   return {
     id: idToText("inv", id),
-    order: idToText("ordr", invoice.order),
+    order: invoicedOrderText(invoice),
     issuedAt: invoice.issuedAt,
     dueAt: invoice.dueAt,
     deliveredAt: order?.deliveredAt,
@@ -77,7 +79,7 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
     isFinancial: !isSale,
     item: {
       name: `${ITEM_NAMES[origin]} ${await versionTitle(client, invoice.version)}`,
-      version: isSale ? idToText("vers", invoice.version) : undefined,
+      version: origin === "order" ? idToText("vers", invoice.version) : undefined,
       quantity: 1,
     },
     currency: await client.currency(invoice.currency),

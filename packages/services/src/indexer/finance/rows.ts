@@ -1,5 +1,5 @@
 import { idToText } from "@touchmark/core";
-import { advances, invoices, receivables } from "@touchmark/state";
+import { advances, invoicedOrderText, invoices, receivables } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule, toMilliseconds } from "../row-rule.ts";
@@ -8,7 +8,7 @@ export const FINANCE_ROWS: readonly RowRule[] = [
   rowRule("inv", invoices, (invoice, { text }) => {
     const { version, pool, origin, currency, amount, unpaid, status } = invoice;
     const parties = { debtor: accountText(invoice.debtor), creditor: accountText(invoice.creditor) };
-    const source = { id: text, order_id: idToText("ordr", invoice.order), origin };
+    const source = { id: text, order_id: invoicedOrderText(invoice), origin };
     const row = {
       ...source,
       ...parties,

@@ -222,12 +222,21 @@ export const claimRecourse = operation({
     const receivable = ctx.require(receivables, id);
     const { invoice, holder, currency } = receivable;
     const pledge = requireFirstClaimant(ctx, receivable);
-    const { order, version, lateInterest, recourseUntil } = requireInDefault(ctx, receivable);
+    const { order, purchaseOrder, version, lateInterest, recourseUntil } = requireInDefault(ctx, receivable);
     const pledgor = pledge?.hasRecourse === true ? holder : undefined;
     const seller = pledge === undefined ? receivable.recourse : pledgor;
     if (seller === undefined || recourseUntil === undefined || ctx.now > recourseUntil) refuse("NO_RECOURSE");
     const [by, amount] = [ctx.acting, pledge?.owed ?? receivable.unpaid];
-    const debt = { debtor: seller, creditor: by, order, version, currency, amount, lateInterest };
+    const debt = {
+      debtor: seller,
+      creditor: by,
+      order,
+      purchaseOrder,
+      version,
+      currency,
+      amount,
+      lateInterest,
+    };
     const claim = issueInvoice(ctx, { ...debt, origin: "recourse" }, ctx.parameter("repaymentTerm"));
     const change = pledge === undefined ? { holder: seller, recourse: undefined } : { pledge: undefined };
     putReceivable(ctx, id, { ...receivable, ...change, offer: undefined });

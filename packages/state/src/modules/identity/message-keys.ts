@@ -1,8 +1,7 @@
 import { event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { countSchema, isUsableEncryptionKey } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { messageKeyFields, messageKeys, replacedMessageKeys } from "../../records/messages.ts";
+import { acct, messageKeyFields, messageKeys, replacedMessageKeys } from "../../records/identity.ts";
 import { requireNotClosed } from "./guards.ts";
 
 const messageKeySet = event(

@@ -26,7 +26,7 @@ export const invoiceIssued = event(
     creditor: acct,
     receivable: receivableId,
     origin: invoiceOrigin,
-    order: orderId,
+    order: optional(orderId),
     ...moneyFields,
     dueAt: Nanos.schema,
   },

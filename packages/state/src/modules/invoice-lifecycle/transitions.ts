@@ -1,5 +1,5 @@
 /** Issuing invoices and storing receivables. Orders, advances and recourse claims all create invoices. */
-import { Amount, addNanos, Duration, type Id } from "@touchmark/core";
+import { Amount, addNanos, Duration, durationToText, type Id } from "@touchmark/core";
 import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -9,6 +9,7 @@ import {
   type Invoice,
   invoiceId,
   invoices,
+  type PaymentTerms,
   type Receivable,
   receivables,
 } from "../../records/finance.ts";
@@ -22,7 +23,15 @@ const ZERO = Amount.of(0);
 
 type Debt = Pick<
   Invoice,
-  "debtor" | "creditor" | "origin" | "order" | "version" | "currency" | "amount" | "lateInterest"
+  | "debtor"
+  | "creditor"
+  | "origin"
+  | "order"
+  | "purchaseOrder"
+  | "version"
+  | "currency"
+  | "amount"
+  | "lateInterest"
 >;
 
 /**
@@ -31,7 +40,8 @@ type Debt = Pick<
  */
 export function issueInvoice(ctx: Context, debt: Debt, period: Duration): Id<"inv"> {
   const { debtor, creditor, origin, order, currency, amount } = debt;
-  ctx.countOutflow(debtor, currency, amount);
+  // PO-2: a purchase order was counted when it was placed.
+  if (origin !== "purchase") ctx.countOutflow(debtor, currency, amount);
   const [invoice, receivable] = [ctx.newId("inv"), ctx.newId("rcv")];
   const dueAt = addNanos(ctx.now, period);
   const balance = { unpaid: amount, interest: ZERO, paid: ZERO, status: "OPEN" } as const;
@@ -87,6 +97,14 @@ export function putReceivable(ctx: Context, id: Id<"rcv">, receivable: Receivabl
 export function requireCreditworthy(ctx: Context): void {
   requireOwnKey(ctx);
   requireNoDefault(ctx, ctx.acting);
+}
+
+export function checkPaymentTerms(ctx: Context, { period }: PaymentTerms): void {
+  const max = ctx.parameter("paymentPeriodMax");
+  check(period > 0n && period <= max, "DEADLINE_OUT_OF_BOUNDS", {
+    field: "paymentTerms",
+    max: durationToText(max),
+  });
 }
 
 export function requireNoDefault(ctx: Context, debtor: Id<"acct">): void {

@@ -50,7 +50,7 @@ import {
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
-import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
+import { checkPaymentTerms, requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
 import { granted, RESERVE_QUOTA_CODES, releaseQuota, reserveQuota } from "../licences/module.ts";
 import { HOLDING_CODES, multiplyAmount } from "../payments/money.ts";
 import {
@@ -168,12 +168,7 @@ export function checkConditions(
     min: durationToText(minWindow),
     max: durationToText(maxWindow),
   });
-  const period = terms.paymentTerms?.period;
-  const maxPeriod = ctx.parameter("paymentPeriodMax");
-  check(period === undefined || (period > 0n && period <= maxPeriod), "DEADLINE_OUT_OF_BOUNDS", {
-    field: "paymentTerms",
-    max: durationToText(maxPeriod),
-  });
+  if (terms.paymentTerms !== undefined) checkPaymentTerms(ctx, terms.paymentTerms);
   const deadline = finalDeadline(terms);
   if (ctx.now >= deadline) refuse("DEADLINE_PASSED");
   requireWithin(ctx, deadline, "deadlineMax");

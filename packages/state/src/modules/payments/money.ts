@@ -160,6 +160,20 @@ export function transfer(ctx: Context, { from, to, currency, amount }: Payment):
   credit(ctx, to, currency, amount);
 }
 
+/**
+ * PO-5: pays an amount that counted against the acting participant's limits when it committed to it. Returns
+ * false, and changes nothing, if the amount cannot be debited.
+ */
+export function payCommitment(ctx: Context, to: Id<"acct">, currency: string, amount: Amount): boolean {
+  const key = { account: ctx.acting, currency };
+  const balance = balanceAt(ctx, key);
+  const isBlocked = ctx.require(currencies, currency).paused || balance.frozen !== undefined;
+  if (isBlocked || balance.free < amount) return false;
+  putBalance(ctx, key, balance, { ...balance, free: Amount.of(balance.free - amount) });
+  credit(ctx, to, currency, amount);
+  return true;
+}
+
 function moveToHeld(ctx: Context, key: BalanceKey, amount: Amount): void {
   const balance = requireDebitable(ctx, key, amount);
   const free = Amount.of(balance.free - amount);

@@ -43,6 +43,7 @@ import {
 } from "../unit-lifecycle/later-life-events.ts";
 import {
   isHeldBy,
+  requireNotInTransit,
   requireOwnUnit,
   requireSellable,
   requireUnit,
@@ -232,6 +233,7 @@ export const refurbish = operation({
     check(unit.status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
     check(unit.flag === "none", "UNIT_FLAGGED");
     requireNoOffer(unit);
+    requireNotInTransit(unit);
     emitUnitEvent(ctx, refurbished, { unit: id, by: ctx.acting, work, digest });
     completeWork(ctx, id, work, warranty);
   },

@@ -93,12 +93,19 @@ export function requireSellable(unit: Unit): void {
   check(flag === "none", "UNIT_FLAGGED");
   check(lien === undefined, "UNIT_PLEDGED");
   requireNoContract(unit);
+  requireNotInTransit(unit);
+}
+
+/** SH-1: a shipped unit must stay as its receiver expects it. */
+export function requireNotInTransit({ isInTransit }: Unit): void {
+  check(isInTransit !== true, "WRONG_STATUS", { reason: "the unit is in a shipment" });
 }
 
 export function requireOwnUnit(ctx: Context, id: Id<"unit">, owner = ctx.acting): Unit {
   const unit = requireUnit(ctx, id);
   check(equalBytes(holdersOf(ctx, unit).owner, owner), "NOT_YOURS");
   check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
+  requireNotInTransit(unit);
   return unit;
 }
 

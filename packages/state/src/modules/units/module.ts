@@ -88,6 +88,7 @@ import {
   offerExpires,
   releasePart,
   releaseParts,
+  requireNotInTransit,
   requireOwnUnit,
   requireSellable,
   requireUnit,
@@ -138,6 +139,7 @@ const offer = operation({
     requireActing(ctx, transferorOf(unit, what));
     if (what === "both") requireActing(ctx, transferorOf(unit, "custody"));
     check(unit.offer === undefined, "WRONG_STATUS", { reason: "the unit is already on offer" });
+    requireNotInTransit(unit);
     if (what !== "custody" || price !== undefined) requireSellable(unit);
     else
       check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });

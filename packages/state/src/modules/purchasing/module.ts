@@ -1,0 +1,24 @@
+import type { Module } from "../../engine/module.ts";
+import { agree, cancel, close, confirm, create, propose } from "./orders.ts";
+import { receive, receiveOutside } from "./receipts.ts";
+import { despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
+
+/** Purchase orders and shipments. See docs/spec/modules/purchasing.md. */
+export const purchasingModule = {
+  name: "purchasing",
+  operations: {
+    "purchase.create": create,
+    "purchase.confirm": confirm,
+    "purchase.propose": propose,
+    "purchase.agree": agree,
+    "purchase.cancel": cancel,
+    "purchase.close": close,
+    "purchase.receive": receiveOutside,
+    "shipment.despatch": despatch,
+    "shipment.handOver": handOver,
+    "shipment.reportBreach": reportBreach,
+    "shipment.takeBack": takeBack,
+    "shipment.receive": receive,
+  },
+  timers: [],
+} as const satisfies Module;

@@ -1,0 +1,309 @@
+/** PO-1 to PO-6: purchase orders. See docs/spec/modules/purchasing.md. */
+import { Amount, equalBytes, type Id, list, optional, Quantity, tuple } from "@touchmark/core";
+import { isSameId, requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { designVersions } from "../../records/designs.ts";
+import { countSchema } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { currencies } from "../../records/payments.ts";
+import {
+  hiddenPricesSchema,
+  isPurchaseOpen,
+  lineAmount,
+  lineTermsFields,
+  PURCHASE_LINES_MAX,
+  type PurchaseChange,
+  type PurchaseLine,
+  type PurchaseOrder,
+  purchaseChange,
+  purchaseOrderId,
+  purchaseOrders,
+  purchaseReferences,
+  purchaseStatus,
+  purchaseTermsFields,
+  purchaseTotal,
+  tradeReference,
+} from "../../records/purchasing.ts";
+import { named } from "../../store/visibility.ts";
+import { closeObject, openObject, requireVerified } from "../identity/guards.ts";
+import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
+import { commitBuyer } from "./payment.ts";
+
+const ZERO = Quantity.of(0);
+
+const eventFields = { purchase: purchaseOrderId, buyer: acct, supplier: optional(acct) } as const;
+const PARTIES = named("buyer", "supplier");
+const created = event("purchase.created", 3240, { ...eventFields, reference: tradeReference }, PARTIES);
+const confirmed = event("purchase.confirmed", 3241, eventFields, PARTIES);
+const proposed = event("purchase.proposed", 3242, { ...eventFields, by: acct }, PARTIES);
+const proposalDropped = event("purchase.proposalDropped", 3243, { ...eventFields, by: acct }, PARTIES);
+const changed = event("purchase.changed", 3244, eventFields, PARTIES);
+export const purchaseEnded = event(
+  "purchase.ended",
+  3245,
+  { ...eventFields, status: purchaseStatus },
+  PARTIES,
+);
+
+function eventOf(purchase: Id<"pord">, { buyer, supplier }: PurchaseOrder) {
+  return { purchase, buyer, supplier };
+}
+
+const objects = (fields: { readonly purchase: Id<"pord"> }) => [fields.purchase];
+
+/** Returns an order of the acting buyer or supplier that has one of these statuses. */
+export function requirePurchase(
+  ctx: Context,
+  id: Id<"pord">,
+  ...expected: readonly PurchaseOrder["status"][]
+): PurchaseOrder {
+  const order = ctx.require(purchaseOrders, id);
+  const { buyer, supplier, status } = order;
+  requireActing(ctx, buyer, supplier);
+  check(expected.includes(status), "WRONG_STATUS", { status, expected: expected.join(" or ") });
+  return order;
+}
+
+function endPurchase(
+  ctx: Context,
+  id: Id<"pord">,
+  order: PurchaseOrder,
+  status: PurchaseOrder["status"],
+): void {
+  ctx.put(purchaseOrders, id, { ...order, proposal: undefined, status });
+  closeObject(ctx, order.buyer);
+  ctx.emit(purchaseEnded, { ...eventOf(id, order), status });
+}
+
+/** Writes the order, and completes it if every line has been received. */
+export function putPurchase(ctx: Context, id: Id<"pord">, order: PurchaseOrder): void {
+  const isComplete = isPurchaseOpen(order) && order.lines.every((it) => it.received === it.quantity);
+  if (isComplete) endPurchase(ctx, id, order, "COMPLETED");
+  else ctx.put(purchaseOrders, id, order);
+}
+
+/** PO-4: adds to a line's delivered quantities, which never exceed the ordered quantity. */
+export function withDelivery(
+  order: PurchaseOrder,
+  index: number,
+  added: { readonly inTransit: number; readonly received: number },
+): PurchaseOrder {
+  const line = order.lines[index] ?? refuse("LINE_MISMATCH");
+  const inTransit = line.inTransit + added.inTransit;
+  const received = line.received + added.received;
+  requireOrdered(line, inTransit + received);
+  const delivered = { inTransit: Quantity.of(inTransit), received: Quantity.of(received) };
+  return { ...order, lines: order.lines.with(index, { ...line, ...delivered }) };
+}
+
+function requireOrdered({ version, quantity }: PurchaseLine, delivered: number): void {
+  check(delivered <= quantity, "LINE_EXCEEDED", { version, ordered: quantity });
+}
+
+function checkTerm(condition: boolean, reason: string): void {
+  check(condition, "PURCHASE_TERMS", { reason });
+}
+
+function checkLines(ctx: Context, { lines, payment, hiddenPrices }: PurchaseOrder): void {
+  const isPaidOutside = payment.kind === "outside";
+  checkTerm(isPaidOutside || hiddenPrices === undefined, "hidden prices need payment outside the ledger");
+  for (const line of lines) {
+    ctx.require(designVersions, line.version);
+    if (line.price === undefined)
+      checkTerm(isPaidOutside, "payment on the ledger needs a price on every line");
+    else checkTerm(hiddenPrices === undefined, "a line shows a price although prices are hidden");
+    requireOrdered(line, line.inTransit + line.received);
+  }
+  check(Amount.is(purchaseTotal(lines)), "OVERFLOW");
+}
+
+function checkSupplier(
+  ctx: Context,
+  { buyer, supplier, outsideSupplier, payment, lines }: PurchaseOrder,
+): void {
+  checkTerm((supplier === undefined) !== (outsideSupplier === undefined), "name exactly one supplier");
+  if (supplier === undefined) {
+    checkTerm(payment.kind === "outside", "an outside supplier is paid outside the ledger");
+    return;
+  }
+  check(!equalBytes(buyer, supplier), "SAME_PARTY");
+  requireVerified(ctx, supplier);
+  checkTerm(
+    lines.every((it) => it.received === 0),
+    "only an outside supplier's order can start as received",
+  );
+}
+
+export const create = operation({
+  name: "purchase.create",
+  number: 3240,
+  fields: {
+    ...purchaseTermsFields,
+    hiddenPrices: hiddenPricesSchema,
+    lines: list(tuple({ ...lineTermsFields, received: Quantity.schema }), 1, PURCHASE_LINES_MAX),
+  },
+  who: "A verified participant, as the buyer",
+  description:
+    "Place a purchase order. Payment on the ledger needs your own key or a staff member within its limit, and no invoice in default. An order with an outside supplier is confirmed at once, and can start with received quantities.",
+  codes: ["REFERENCE_USED", "PURCHASE_TERMS", "LINE_EXCEEDED", "QUANTITY_ZERO", "SAME_PARTY", "IN_DEFAULT"],
+  events: [created, purchaseEnded],
+  run(ctx, { reference, supplier, outsideSupplier, currency, payment, hiddenPrices, lines }) {
+    const buyer = ctx.acting;
+    requireVerified(ctx, buyer);
+    check(ctx.get(purchaseReferences, { buyer, reference }) === undefined, "REFERENCE_USED", { reference });
+    for (const line of lines) check(line.quantity > 0, "QUANTITY_ZERO");
+    const order: PurchaseOrder = {
+      ...{ buyer, reference, supplier, outsideSupplier, currency, payment, hiddenPrices },
+      lines: lines.map((it) => ({ ...it, inTransit: ZERO })),
+      placedAt: ctx.now,
+      revision: 0,
+      proposal: undefined,
+      status: supplier === undefined ? "CONFIRMED" : "PLACED",
+    };
+    checkSupplier(ctx, order);
+    checkLines(ctx, order);
+    if (payment.kind !== "outside") ctx.require(currencies, currency);
+    if (payment.kind === "invoice") checkPaymentTerms(ctx, payment.terms);
+    commitBuyer(ctx, order, purchaseTotal(lines));
+    // PO-1: nothing is counted against the supplier, so unwanted orders cost it nothing.
+    openObject(ctx, buyer);
+    const id = ctx.newId("pord");
+    ctx.put(purchaseReferences, { buyer, reference }, id);
+    ctx.emit(created, { ...eventOf(id, order), reference });
+    putPurchase(ctx, id, order);
+  },
+});
+
+export const confirm = operation({
+  name: "purchase.confirm",
+  number: 3241,
+  fields: { purchase: purchaseOrderId },
+  who: "The supplier",
+  description: "Confirm a purchase order as it was placed. A proposed change stays open.",
+  events: [confirmed],
+  objects,
+  run(ctx, { purchase: id }) {
+    const order = requirePurchase(ctx, id, "PLACED");
+    requireActing(ctx, order.supplier);
+    ctx.put(purchaseOrders, id, { ...order, status: "CONFIRMED" });
+    ctx.emit(confirmed, eventOf(id, order));
+  },
+});
+
+/** PO-3: the order after a change. Shipments refer to lines by index, so a line keeps its place and its part. */
+function withChange(ctx: Context, order: PurchaseOrder, change: PurchaseChange): PurchaseOrder {
+  checkTerm(change.lines.length >= order.lines.length, "to remove a line, set its quantity to zero");
+  const lines = change.lines.map((terms, index) => {
+    const before = order.lines[index];
+    if (before === undefined) return { ...terms, inTransit: ZERO, received: ZERO };
+    checkTerm(equalBytes(terms.version, before.version), "a line's part cannot change");
+    const isSamePrice =
+      terms.price?.amount === before.price?.amount && terms.price?.per === before.price?.per;
+    checkTerm(
+      isSamePrice || before.inTransit + before.received === 0,
+      "a line with deliveries keeps its price",
+    );
+    return { ...before, ...terms };
+  });
+  const after: PurchaseOrder = { ...order, ...change, lines, proposal: undefined, status: "CONFIRMED" };
+  checkLines(ctx, after);
+  return after;
+}
+
+/** PO-2: the cost of added quantities and higher prices. A reduction offsets neither, as it also removes goods. */
+export function raisedAmount(order: PurchaseOrder, { lines }: PurchaseChange): number {
+  return lines.reduce((sum, { price, quantity }, index) => {
+    const before = order.lines[index];
+    const committed = lineAmount(before?.price, Math.min(quantity, before?.quantity ?? 0));
+    return sum + Math.max(0, lineAmount(price, quantity) - committed);
+  }, 0);
+}
+
+const CHANGE_CODES = ["TERMS_CHANGED", "PURCHASE_TERMS", "LINE_EXCEEDED", "IN_DEFAULT"] as const;
+
+export const propose = operation({
+  name: "purchase.propose",
+  number: 3242,
+  fields: { purchase: purchaseOrderId, revision: countSchema, change: optional(purchaseChange) },
+  who: "The buyer or the supplier",
+  description:
+    "Propose new lines for the current `revision` of an open purchase order, replacing any earlier proposal. Without `change`, withdraw or reject the proposal. With an outside supplier, the change applies at once.",
+  codes: CHANGE_CODES,
+  events: [proposed, proposalDropped, changed, purchaseEnded],
+  objects,
+  run(ctx, { purchase: id, revision, change }) {
+    const before = requirePurchase(ctx, id, "PLACED", "CONFIRMED");
+    check(revision === before.revision, "TERMS_CHANGED");
+    const order = { ...before, revision: revision + 1 };
+    const by = ctx.acting;
+    if (change === undefined) {
+      check(order.proposal !== undefined, "WRONG_STATUS", { reason: "no change is proposed" });
+      ctx.put(purchaseOrders, id, { ...order, proposal: undefined });
+      ctx.emit(proposalDropped, { ...eventOf(id, order), by });
+      return;
+    }
+    const after = withChange(ctx, order, change);
+    if (equalBytes(by, order.buyer)) commitBuyer(ctx, order, raisedAmount(order, change));
+    if (order.supplier === undefined) {
+      ctx.emit(changed, eventOf(id, order));
+      putPurchase(ctx, id, after);
+      return;
+    }
+    ctx.put(purchaseOrders, id, { ...order, proposal: { by, change } });
+    ctx.emit(proposed, { ...eventOf(id, order), by });
+  },
+});
+
+export const agree = operation({
+  name: "purchase.agree",
+  number: 3243,
+  fields: { purchase: purchaseOrderId, revision: countSchema },
+  who: "The party that did not propose the change",
+  description:
+    "Agree to the change that is proposed in the order's current `revision`. This also confirms the order.",
+  codes: CHANGE_CODES,
+  events: [changed, purchaseEnded],
+  objects,
+  run(ctx, { purchase: id, revision }) {
+    const order = requirePurchase(ctx, id, "PLACED", "CONFIRMED");
+    const { by, change } = order.proposal ?? refuse("WRONG_STATUS", { reason: "no change is proposed" });
+    check(!isSameId(by, ctx.acting), "NOT_YOURS");
+    check(revision === order.revision, "TERMS_CHANGED");
+    const after = withChange(ctx, order, change);
+    const raised = raisedAmount(order, change);
+    if (equalBytes(ctx.acting, order.buyer)) commitBuyer(ctx, order, raised);
+    else if (raised > 0 && order.payment.kind !== "outside") requireNoDefault(ctx, order.buyer);
+    ctx.emit(changed, eventOf(id, order));
+    putPurchase(ctx, id, { ...after, revision: revision + 1 });
+  },
+});
+
+export const cancel = operation({
+  name: "purchase.cancel",
+  number: 3244,
+  fields: { purchase: purchaseOrderId },
+  who: "The buyer or the supplier",
+  description: "Withdraw or decline a purchase order that is not confirmed.",
+  events: [purchaseEnded],
+  alwaysAllowed: true,
+  objects,
+  run(ctx, { purchase: id }) {
+    endPurchase(ctx, id, requirePurchase(ctx, id, "PLACED"), "CANCELLED");
+  },
+});
+
+export const close = operation({
+  name: "purchase.close",
+  number: 3245,
+  fields: { purchase: purchaseOrderId },
+  who: "The buyer or the supplier",
+  description:
+    "Close a confirmed purchase order, so that nothing more is despatched. Shipments in transit can still be received, and are paid as agreed.",
+  events: [purchaseEnded],
+  alwaysAllowed: true,
+  objects,
+  run(ctx, { purchase: id }) {
+    endPurchase(ctx, id, requirePurchase(ctx, id, "CONFIRMED"), "CLOSED");
+  },
+});

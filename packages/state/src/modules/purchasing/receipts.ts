@@ -1,0 +1,255 @@
+/** SH-3, PO-6: receiving goods. Ownership and payment change in one step, once for each shipment. */
+import {
+  Amount,
+  boolean,
+  type Id,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { requireActing, requireDistinct } from "../../engine/checks.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { mayMakePart } from "../../records/designs.ts";
+import { acct } from "../../records/identity.ts";
+import { batchNumber, lotId, lots, positionsSchema } from "../../records/materials.ts";
+import {
+  itemIndex,
+  itemReceiptFields,
+  lineIndex,
+  PURCHASE_LINES_MAX,
+  type PurchaseOrder,
+  purchaseOrderId,
+  purchaseOrders,
+  purchaseTotal,
+  SHIPMENT_ITEMS_MAX,
+  type Shipment,
+  type ShipmentItem,
+  shipmentId,
+  shipmentItemFields,
+  shipments,
+  shortfallFields,
+} from "../../records/purchasing.ts";
+import { recallAcknowledgement } from "../../records/recalls.ts";
+import { units } from "../../records/units.ts";
+import { named } from "../../store/visibility.ts";
+import { IMPORT_EVENTS, importLot } from "../fabrication/batches.ts";
+import { closeObject } from "../identity/guards.ts";
+import { invoiceIssued } from "../invoice-lifecycle/events.ts";
+import { takePositions } from "../materials/pieces.ts";
+import { changeOwner, PIECE_CODES, SPLIT_EVENTS, splitOff } from "../materials/stock.ts";
+import { transferred } from "../payments/transfers.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
+import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
+import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
+import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
+import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
+import { purchaseEnded, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
+import { payForReceipt } from "./payment.ts";
+import {
+  eventOf,
+  requireShipment,
+  SHIPMENT_READERS,
+  shipmentEventFields,
+  unlockGoods,
+  withShipmentEnded,
+} from "./shipments.ts";
+
+/** Follows one `shipment.itemReceived` for each item. */
+const received = event(
+  "shipment.received",
+  3225,
+  { ...shipmentEventFields, purchase: optional(purchaseOrderId) },
+  SHIPMENT_READERS,
+);
+const itemReceived = event(
+  "shipment.itemReceived",
+  3226,
+  { ...shipmentEventFields, item: itemIndex, ...shipmentItemFields, ...itemReceiptFields },
+  named("sender", "receiver"),
+);
+
+const difference = tuple({
+  item: itemIndex,
+  ...shortfallFields,
+  /** The pieces that are not accepted. */
+  positions: optional(positionsSchema),
+  /** For a recalled unit that is accepted. */
+  acknowledged: recallAcknowledgement,
+});
+export type ReceiptDifference = ValueOf<typeof difference>;
+
+const ZERO = Quantity.of(0);
+const NO_DIFFERENCE = { missing: ZERO, damaged: ZERO, rejected: ZERO, positions: undefined } as const;
+type Difference = Omit<ReceiptDifference, "item">;
+
+function acceptUnit(
+  ctx: Context,
+  { sender, receiver }: Shipment,
+  id: Id<"unit">,
+  { acknowledged }: Difference,
+): void {
+  const unit = ctx.require(units, id);
+  check(unit.flag === "none", "UNIT_FLAGGED", { unit: id });
+  requireAcknowledged(ctx, id, acknowledged);
+  changeUnit(ctx, id, { owner: receiver, custodian: receiver });
+  emitUnitEvent(ctx, unitAccepted, { unit: id, what: "both", from: sender, to: receiver, price: undefined });
+  startWarrantyOnSale(ctx, id, unit);
+}
+
+/** Returns the receiver's lot. */
+function acceptLot(
+  ctx: Context,
+  { receiver, breach }: Shipment,
+  shipped: Id<"lot">,
+  quantity: Quantity,
+  { positions }: Difference,
+): Id<"lot"> {
+  const lot = ctx.require(lots, shipped);
+  check(!lot.isBlocked, "WRONG_STATUS", { lot: shipped, reason: "a blocked lot must be rejected" });
+  const { left } = takePositions(lot.positions, Quantity.of(lot.left - quantity), positions);
+  const id = quantity === lot.left ? shipped : splitOff(ctx, shipped, { quantity, positions: left });
+  changeOwner(ctx, id, receiver, breach === undefined ? "OPEN" : "QUARANTINED");
+  return id;
+}
+
+function receiveItem(
+  ctx: Context,
+  shipment: Shipment,
+  { goods, quantity }: ShipmentItem,
+  found: Difference,
+): NonNullable<ShipmentItem["receipt"]> {
+  const { missing, damaged, rejected } = found;
+  const shortfall = missing + damaged + rejected;
+  check(shortfall <= quantity, "QUANTITY_EXCEEDED", {
+    reason: "the differences exceed the shipped quantity",
+  });
+  const accepted = Quantity.of(quantity - shortfall);
+  const receipt = { accepted, missing, damaged, rejected, lot: undefined };
+  // Missing and damaged goods must not count as usable stock until the sender has checked them.
+  unlockGoods(ctx, goods, missing + damaged > 0 || shipment.breach !== undefined);
+  if (accepted === 0) return receipt;
+  if (goods.kind === "lot") return { ...receipt, lot: acceptLot(ctx, shipment, goods.id, accepted, found) };
+  acceptUnit(ctx, shipment, goods.id, found);
+  return receipt;
+}
+
+function receivedTotal({ lines }: PurchaseOrder): number {
+  return purchaseTotal(lines.map((it) => ({ ...it, quantity: it.received })));
+}
+
+function bookReceipt(ctx: Context, id: Id<"pord">, items: readonly ShipmentItem[]): void {
+  const before = ctx.require(purchaseOrders, id);
+  const after = withShipmentEnded(before, items);
+  // PO-5: rounding each line's cumulative amount makes the total independent of how deliveries are split.
+  const amount = Amount.of(receivedTotal(after) - receivedTotal(before));
+  const version = items.find((it) => it.receipt?.accepted !== 0)?.version;
+  if (version !== undefined) payForReceipt(ctx, id, version, after, amount);
+  putPurchase(ctx, id, after);
+}
+
+export const receive = operation({
+  name: "shipment.receive",
+  number: 3224,
+  fields: {
+    shipment: shipmentId,
+    differences: list(difference, 0, SHIPMENT_ITEMS_MAX),
+    isBreachAcknowledged: boolean,
+  },
+  who: "The receiver",
+  description:
+    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. Accepting goods after a breach needs `isBreachAcknowledged`, and lots then arrive in quarantine.",
+  codes: [
+    "QUANTITY_EXCEEDED",
+    ...PIECE_CODES,
+    "BREACH_UNACKNOWLEDGED",
+    "RECALL_UNACKNOWLEDGED",
+    "UNIT_FLAGGED",
+  ],
+  events: [
+    received,
+    itemReceived,
+    ...SPLIT_EVENTS,
+    unitAccepted,
+    recallAcknowledged,
+    warrantyStarted,
+    transferred,
+    invoiceIssued,
+    purchaseEnded,
+  ],
+  objects: (fields) => [fields.shipment],
+  run(ctx, { shipment: id, differences, isBreachAcknowledged }) {
+    const shipment = requireShipment(ctx, id);
+    const { sender, receiver, order, breach } = shipment;
+    requireActing(ctx, receiver);
+    requireDistinct(differences.map((it) => it.item));
+    for (const { item } of differences) check(item < shipment.items.length, "NOT_FOUND", { item });
+    // This comes first, so that a sender at its limit of open objects can still have a lot split.
+    closeObject(ctx, sender);
+    const byItem = new Map(differences.map((it) => [it.item, it]));
+    const items = shipment.items.map((it, item) => ({
+      ...it,
+      receipt: receiveItem(ctx, shipment, it, byItem.get(item) ?? NO_DIFFERENCE),
+    }));
+    if (breach !== undefined && items.some((it) => it.receipt.accepted > 0))
+      check(isBreachAcknowledged, "BREACH_UNACKNOWLEDGED");
+    ctx.put(shipments, id, { ...shipment, items, endedAt: ctx.now, status: "RECEIVED" });
+    for (const [item, { receipt, ...sent }] of items.entries())
+      ctx.emit(itemReceived, { ...eventOf(id, shipment), item, ...sent, ...receipt });
+    ctx.emit(received, { ...eventOf(id, shipment), purchase: order });
+    if (order !== undefined) bookReceipt(ctx, order, items);
+  },
+});
+
+const deliveryFields = { line: lineIndex, quantity: Quantity.schema } as const;
+const lineReceived = event(
+  "purchase.received",
+  3246,
+  { purchase: purchaseOrderId, buyer: acct, ...deliveryFields, lot: lotId },
+  named("buyer"),
+);
+
+const PLAIN_IMPORT = {
+  licence: undefined,
+  maxPerUnit: undefined,
+  pieces: undefined,
+  reference: undefined,
+  producedAt: undefined,
+  isQuarantined: false,
+} as const;
+
+export const receiveOutside = operation({
+  name: "purchase.receive",
+  number: 3246,
+  fields: {
+    purchase: purchaseOrderId,
+    deliveries: list(
+      tuple({ ...deliveryFields, number: batchNumber, bestBefore: optional(Nanos.schema) }),
+      1,
+      PURCHASE_LINES_MAX,
+    ),
+  },
+  who: "The buyer",
+  description:
+    "Receive goods from a supplier outside the network. Each delivery is imported as a batch with this `number`, as in `lot.import`. The part must be yours, or shared with you for making.",
+  codes: ["LINE_MISMATCH", "LINE_EXCEEDED", "QUANTITY_ZERO", "JOB_REQUIRED"],
+  events: [lineReceived, ...IMPORT_EVENTS, purchaseEnded],
+  objects: (fields) => [fields.purchase],
+  run(ctx, { purchase: id, deliveries }) {
+    let order = requirePurchase(ctx, id, "CONFIRMED");
+    const { buyer, outsideSupplier: supplier } = order;
+    check(supplier !== undefined, "WRONG_STATUS", { reason: "a member delivers by shipment" });
+    for (const { line, quantity, number, bestBefore } of deliveries) {
+      const { version } = order.lines[line] ?? refuse("LINE_MISMATCH");
+      check(mayMakePart(ctx, version, buyer), "NOT_YOURS", { reason: "you may not import this part" });
+      order = withDelivery(order, line, { inTransit: 0, received: quantity });
+      const lot = importLot(ctx, { ...PLAIN_IMPORT, version, quantity, number, supplier, bestBefore });
+      ctx.emit(lineReceived, { purchase: id, buyer, line, quantity, lot });
+    }
+    putPurchase(ctx, id, order);
+  },
+});

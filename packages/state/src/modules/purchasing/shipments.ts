@@ -1,0 +1,319 @@
+/** SH-1, SH-2, SH-4, SH-5: a shipment until its receipt. The goods stay the sender's, but cannot be used. */
+import {
+  binary,
+  type Digest,
+  encode,
+  equalBytes,
+  type Id,
+  list,
+  must,
+  optional,
+  Quantity,
+  SIGNATURE_BYTES,
+  type TupleOf,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
+import { type ChainHasher, type Context, chainDigest, event, operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { acct, keys } from "../../records/identity.ts";
+import { lotId, lots, portionFields } from "../../records/materials.ts";
+import {
+  itemIndex,
+  lineIndex,
+  loggerReadingFields,
+  type PurchaseOrder,
+  purchaseOrderId,
+  purchaseOrders,
+  SHIPMENT_CARRIERS_MAX,
+  SHIPMENT_ITEMS_MAX,
+  type Shipment,
+  type ShipmentItem,
+  shipmentId,
+  shipmentItemFields,
+  shipmentParties,
+  shipmentReferences,
+  shipments,
+  shipmentTermsFields,
+  tradeReference,
+} from "../../records/purchasing.ts";
+import { unitId } from "../../records/units.ts";
+import { named, readersOf } from "../../store/visibility.ts";
+import { requireOwnFile } from "../files/permissions.ts";
+import { closeObject, openObject, requireRole, requireVerified } from "../identity/guards.ts";
+import { requireFewRanges, SHIPPED_RANGES_MAX } from "../materials/pieces.ts";
+import {
+  offerLapsed as lotOfferLapsed,
+  PIECE_CODES,
+  requireOpenLot,
+  SPLIT_EVENTS,
+  STOCK_CODES,
+  setLotStatus,
+  splitOff,
+} from "../materials/stock.ts";
+import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
+import { offerLapsed } from "../unit-lifecycle/events.ts";
+import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
+import { requirePurchase, withDelivery } from "./orders.ts";
+
+export const shipmentEventFields = { shipment: shipmentId, sender: acct, receiver: acct } as const;
+export const SHIPMENT_READERS = readersOf(shipments, "shipment");
+
+/** Follows one `shipment.itemDespatched` for each item. */
+const despatched = event(
+  "shipment.despatched",
+  3220,
+  { ...shipmentEventFields, reference: tradeReference, purchase: optional(purchaseOrderId) },
+  SHIPMENT_READERS,
+);
+const itemDespatched = event(
+  "shipment.itemDespatched",
+  3221,
+  { ...shipmentEventFields, item: itemIndex, ...shipmentItemFields },
+  named("sender", "receiver"),
+);
+const handedOver = event(
+  "shipment.handedOver",
+  3222,
+  { ...shipmentEventFields, from: acct, carrier: acct },
+  SHIPMENT_READERS,
+);
+const breached = event(
+  "shipment.breached",
+  3223,
+  { ...shipmentEventFields, ...loggerReadingFields },
+  SHIPMENT_READERS,
+);
+const takenBack = event("shipment.takenBack", 3224, shipmentEventFields, SHIPMENT_READERS);
+
+export function eventOf(shipment: Id<"ship">, { sender, receiver }: Shipment) {
+  return { shipment, sender, receiver };
+}
+
+const objects = (fields: { readonly shipment: Id<"ship"> }) => [fields.shipment];
+
+/** Returns a shipment that has not ended, and to which the acting participant is a party. */
+export function requireShipment(ctx: Context, id: Id<"ship">): Shipment {
+  const shipment = ctx.require(shipments, id);
+  requireActing(ctx, ...shipmentParties(shipment));
+  check(shipment.endedAt === undefined, "WRONG_STATUS", { status: shipment.status });
+  return shipment;
+}
+
+const despatchItem = variant({
+  lot: [1, { lot: lotId, line: optional(lineIndex), ...portionFields }],
+  unit: [2, { unit: unitId, line: optional(lineIndex) }],
+});
+export type DespatchItem = ValueOf<typeof despatchItem>;
+
+function lockGoods(ctx: Context, item: DespatchItem): Omit<ShipmentItem, "receipt"> {
+  const { line } = item;
+  if (item.kind === "lot") {
+    const { version, unit } = requireOpenLot(ctx, item.lot);
+    // Even a whole lot is split, because its record shows what the sender has used and sold to others.
+    const id = splitOff(ctx, item.lot, item);
+    requireFewRanges(ctx.require(lots, id).positions ?? [], SHIPPED_RANGES_MAX);
+    setLotStatus(ctx, id, "IN_TRANSIT");
+    return { goods: { kind: "lot", id }, version, quantity: item.quantity, unit, line };
+  }
+  const unit = requireOwnUnit(ctx, item.unit);
+  requireActing(ctx, unit.custodian);
+  requireSellable(unit);
+  check(unit.offer === undefined, "WRONG_STATUS", { reason: "the unit is on offer" });
+  changeUnit(ctx, item.unit, { isInTransit: true });
+  return {
+    goods: { kind: "unit", id: item.unit },
+    version: unit.version,
+    quantity: Quantity.of(1),
+    unit: "pcs",
+    line,
+  };
+}
+
+/** PO-4: every item of a shipment for an order fills one of its lines. */
+function bookDespatch(ctx: Context, { order: id, receiver, items }: Shipment): void {
+  if (id === undefined) {
+    check(
+      items.every((it) => it.line === undefined),
+      "LINE_MISMATCH",
+      { reason: "the shipment names no order" },
+    );
+    ctx.requireApproval();
+    return;
+  }
+  let order = requirePurchase(ctx, id, "CONFIRMED");
+  requireActing(ctx, order.supplier);
+  check(equalBytes(receiver, order.buyer), "LINE_MISMATCH", { reason: "the receiver is not the buyer" });
+  for (const [item, { line, version, quantity }] of items.entries()) {
+    check(line !== undefined && isSameId(version, order.lines[line]?.version), "LINE_MISMATCH", { item });
+    order = withDelivery(order, line, { inTransit: quantity, received: 0 });
+  }
+  ctx.put(purchaseOrders, id, order);
+}
+
+function checkLogger(ctx: Context, { key, limits }: NonNullable<Shipment["logger"]>): void {
+  // A participant, session or machine key would let a person sign readings.
+  check(ctx.get(keys, key) === undefined, "KEY_USED");
+  check(ctx.chain.isRegistrableKey("ed25519", key), "KEY_INVALID");
+  requireDistinct(limits.map((it) => it.measure));
+}
+
+export const despatch = operation({
+  name: "shipment.despatch",
+  number: 3220,
+  fields: { ...shipmentTermsFields, items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX) },
+  who: "The verified owner of the goods. For a purchase order, its supplier",
+  description:
+    "Send quantities of OPEN lots, and units that you hold and could sell, to a verified participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line.",
+  codes: [
+    "REFERENCE_USED",
+    "SAME_PARTY",
+    "LINE_MISMATCH",
+    "LINE_EXCEEDED",
+    ...PIECE_CODES,
+    ...STOCK_CODES,
+    ...SELLABLE_CODES,
+  ],
+  events: [despatched, itemDespatched, ...SPLIT_EVENTS, lotOfferLapsed, offerLapsed],
+  objects: ({ order, items }) => [
+    ...(order === undefined ? [] : [order]),
+    ...items.map((it) => (it.kind === "lot" ? it.lot : it.unit)),
+  ],
+  run(ctx, { reference, receiver, order, packingList, ssccs, logger, until, items }) {
+    const sender = ctx.acting;
+    check(!equalBytes(sender, receiver), "SAME_PARTY");
+    for (const party of [sender, receiver]) requireVerified(ctx, party);
+    check(ctx.get(shipmentReferences, { sender, reference }) === undefined, "REFERENCE_USED", { reference });
+    check(until > ctx.now, "DEADLINE_PASSED");
+    requireWithin(ctx, until, "deadlineMax");
+    requireDistinct(ssccs);
+    if (packingList !== undefined) requireOwnFile(ctx, packingList);
+    if (logger !== undefined) checkLogger(ctx, logger);
+    const id = ctx.newId("ship");
+    const locked = items.map((it) => lockGoods(ctx, it));
+    const shipment: Shipment = {
+      ...{ sender, reference, receiver, order, packingList, ssccs, logger, until },
+      items: locked.map((it) => ({ ...it, receipt: undefined })),
+      despatchedAt: ctx.now,
+      handovers: [],
+      breach: undefined,
+      endedAt: undefined,
+      status: "IN_TRANSIT",
+    };
+    bookDespatch(ctx, shipment);
+    // This also keeps the sender's account open for its payment.
+    openObject(ctx, sender);
+    ctx.put(shipments, id, shipment);
+    ctx.put(shipmentReferences, { sender, reference }, id);
+    for (const [item, it] of locked.entries())
+      ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
+    ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
+  },
+});
+
+export const handOver = operation({
+  name: "shipment.handOver",
+  number: 3221,
+  fields: { shipment: shipmentId, carrier: acct },
+  who: "The latest carrier, or the sender if there is none",
+  description: "Record that you have handed the shipment to a carrier, which can then read it.",
+  codes: ["SAME_PARTY", "LIST_FULL"],
+  events: [handedOver],
+  objects,
+  run(ctx, { shipment: id, carrier }) {
+    const shipment = requireShipment(ctx, id);
+    const { handovers, sender } = shipment;
+    const from = handovers.at(-1)?.carrier ?? sender;
+    requireActing(ctx, from);
+    check(!equalBytes(from, carrier), "SAME_PARTY");
+    requireRole(ctx, carrier, "carrier");
+    check(handovers.length < SHIPMENT_CARRIERS_MAX, "LIST_FULL", { max: SHIPMENT_CARRIERS_MAX });
+    ctx.put(shipments, id, { ...shipment, handovers: [...handovers, { carrier, at: ctx.now }] });
+    ctx.emit(handedOver, { ...eventOf(id, shipment), from, carrier });
+  },
+});
+
+const readingFields = { shipment: shipmentId, ...loggerReadingFields } as const;
+const readingSchema = tuple(readingFields);
+
+/** SH-5: the message that a logger signs. It is valid for one shipment on one chain. */
+export function loggerReadingDigest(chain: ChainHasher, reading: TupleOf<typeof readingFields>): Digest {
+  return chainDigest(chain, "logger-reading", encode(readingSchema, reading));
+}
+
+export const reportBreach = operation({
+  name: "shipment.reportBreach",
+  number: 3222,
+  fields: { ...readingFields, signature: binary(SIGNATURE_BYTES) },
+  who: "The sender, the receiver or a carrier",
+  description:
+    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The shipment goes into quarantine, and the receiver decides whether to accept it.",
+  codes: ["READING_UNSIGNED", "NOT_A_BREACH"],
+  events: [breached],
+  alwaysAllowed: true,
+  objects,
+  run(ctx, reading) {
+    const { shipment: id, measure, value, at, signature } = reading;
+    const shipment = requireShipment(ctx, id);
+    check(shipment.breach === undefined, "WRONG_STATUS", { reason: "a breach is already on record" });
+    const { key, limits } =
+      shipment.logger ?? refuse("NOT_A_BREACH", { reason: "the shipment has no logger" });
+    const message = loggerReadingDigest(ctx.chain, reading);
+    check(
+      ctx.chain.verifier.verify({ algorithm: "ed25519", publicKey: key, message, signature }),
+      "READING_UNSIGNED",
+    );
+    const isOutside = limits.some((it) => it.measure === measure && (value < it.min || value > it.max));
+    check(isOutside && at >= shipment.despatchedAt, "NOT_A_BREACH");
+    requireWithin(ctx, at, "skew");
+    const breach = { measure, value, at };
+    ctx.put(shipments, id, { ...shipment, breach, status: "QUARANTINED" });
+    ctx.emit(breached, { ...eventOf(id, shipment), ...breach });
+  },
+});
+
+export function unlockGoods(ctx: Context, goods: ShipmentItem["goods"], isSuspect: boolean): void {
+  if (goods.kind === "unit") changeUnit(ctx, goods.id, { isInTransit: undefined });
+  else setLotStatus(ctx, goods.id, isSuspect ? "QUARANTINED" : "OPEN");
+}
+
+export const takeBack = operation({
+  name: "shipment.takeBack",
+  number: 3223,
+  fields: { shipment: shipmentId },
+  who: "The sender",
+  description:
+    "End a shipment that was not received by its deadline. The goods can be used again. After a breach, its lots are in quarantine.",
+  events: [takenBack],
+  alwaysAllowed: true,
+  objects,
+  run(ctx, { shipment: id }) {
+    const shipment = requireShipment(ctx, id);
+    const { sender, until, items, breach } = shipment;
+    requireActing(ctx, sender);
+    check(ctx.now > until, "WRONG_STATUS", { reason: "the shipment's deadline has not passed", until });
+    for (const { goods } of items) unlockGoods(ctx, goods, breach !== undefined);
+    if (shipment.order !== undefined)
+      ctx.put(
+        purchaseOrders,
+        shipment.order,
+        withShipmentEnded(ctx.require(purchaseOrders, shipment.order), items),
+      );
+    closeObject(ctx, sender);
+    ctx.put(shipments, id, { ...shipment, endedAt: ctx.now, status: "TAKEN_BACK" });
+    ctx.emit(takenBack, eventOf(id, shipment));
+  },
+});
+
+/** PO-4: quantities that were not accepted can be despatched again. */
+export function withShipmentEnded(before: PurchaseOrder, items: readonly ShipmentItem[]): PurchaseOrder {
+  let order = before;
+  for (const { line, quantity, receipt } of items)
+    order = withDelivery(order, must(line, "the item's line"), {
+      inTransit: -quantity,
+      received: receipt?.accepted ?? 0,
+    });
+  return order;
+}
