@@ -33,6 +33,7 @@ export * from "./endpoints/light.ts";
 export * from "./endpoints/messages.ts";
 export * from "./endpoints/meta.ts";
 export * from "./endpoints/node.ts";
+export * from "./endpoints/parts.ts";
 export * from "./endpoints/payments.ts";
 export * from "./endpoints/production.ts";
 export * from "./endpoints/proofs.ts";

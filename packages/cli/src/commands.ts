@@ -25,6 +25,7 @@ const DOMAIN_COMMANDS: Readonly<Partial<Record<DomainName, () => Promise<DomainC
   files: () => import("./files/index.ts"),
   governance: () => import("./governance/index.ts"),
   designs: () => import("./designs/index.ts"),
+  parts: () => import("./parts/index.ts"),
   trade: () => import("./trade/index.ts"),
   shop: () => import("./shop/index.ts"),
   messages: () => import("./messages/index.ts"),

@@ -19,6 +19,7 @@ export const DOMAINS = {
   governance: domain("Governance", ["governance"], () => import("./governance/index.ts")),
   certification: domain("Certification", ["certification"], () => import("./certification/index.ts")),
   designs: domain("Designs", ["design"], () => import("./designs/index.ts")),
+  parts: domain("Parts", ["part"], () => import("./parts/index.ts")),
   trade: domain("Orders and quotes", ["order", "trade"], () => import("./trade/index.ts")),
   shop: domain("Shop", ["shop"], () => import("./shop/index.ts")),
   messages: domain("Messages", ["message"], () => import("./messages/index.ts")),

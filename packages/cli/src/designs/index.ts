@@ -13,6 +13,7 @@ import { parseId } from "../terminal/flags.ts";
 import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
 import { formatGeometry, pageJson, pageLines, royaltyLines } from "./design-page.ts";
+import { showPart } from "../parts/index.ts";
 
 interface PublishFlags {
   readonly description?: string;
@@ -53,7 +54,8 @@ const showCommand = command("design show <design>", {
     "Give a title, or the id of a design or a version. Everything but the warnings is verified against the genesis.",
   examples: ['design show "Wheel hub"'],
 }).onRead(async (cli, name: string) => {
-  const { id } = await resolveVersion(cli.client, name);
+  const { id, record } = await resolveVersion(cli.client, name);
+  if (record.part !== undefined) return await showPart(cli, id);
   const page = await readDesignPage(cli.client, id);
   const { io, isJson } = cli.session;
   const confidential = await confidentialValues(cli, page.files.find((it) => it.role === "listing")?.file);

@@ -15,6 +15,7 @@ export const TOP_LEVEL = {
     file: "Stored files and their readers",
   },
   "Making and servicing": {
+    part: "Part numbers, bills and suppliers",
     production: "Machines, lots, jobs, the agent and the gateway",
     unit: "Products, their passports, seals and labels",
     certification: "Standards, programmes, audits and certificates",

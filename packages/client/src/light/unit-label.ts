@@ -4,6 +4,7 @@ import { encode } from "uqr";
 import { UNLISTED_PART_TITLE } from "../files/catalogue/metadata.ts";
 import { shortId } from "../text/short-id.ts";
 import type { PassportDesign, Product } from "./passport-product.ts";
+import { partLabel } from "../text/part-label.ts";
 
 export interface UnitLabel {
   /** The address in the QR code. See `passportUrl`. */
@@ -40,6 +41,8 @@ function pageUrl(base: string, id: string): string {
 }
 
 export function designTitle({ id, record, metadata }: PassportDesign): string {
+  const { part } = record;
+  if (part !== undefined) return part.name === "" || part.name === part.number ? partLabel(part) : `${partLabel(part)} ${part.name}`;
   return metadata?.title ?? (record.status === "UNLISTED" ? UNLISTED_PART_TITLE : shortId("vers", id));
 }
 

@@ -52,3 +52,4 @@ export {
 } from "./state-entries.ts";
 export { printable, shellQuote } from "./terminal-text.ts";
 export { durationInWords, exactTimeText, TIME_FORMAT, timeFromText, timeToText } from "./time-text.ts";
+export { partLabel } from "./part-label.ts";

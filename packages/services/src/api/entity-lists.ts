@@ -127,6 +127,8 @@ export async function entityPage(
     record !== undefined &&
     // D-12: an unlisted part is found only by its id.
     statusOf(record) !== "UNLISTED" &&
+    // PT-1: a part's design record only names its owner.
+    statusOf(record) !== "PART" &&
     (status === undefined || statusOf(record) === status) &&
     viewer.canList(entity, id, record) &&
     (mentions === undefined || idsIn(entity.value.shape, record).some((it) => equalBytes(it.id, mentions)));

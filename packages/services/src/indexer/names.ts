@@ -33,7 +33,7 @@ const RANGE_ROWS_MAX = 5_000;
 interface Matching {
   /** Subqueries for the first ids that match. */
   readonly ranges: readonly Condition[];
-  /** Whether the record `r` with the metadata `m` matches. */
+  /** Whether the record `r` with the metadata `m` and the part `p` matches. */
   readonly test: Condition;
 }
 
@@ -70,9 +70,13 @@ function matching(kind: string, text: string, isPrefix: boolean): Matching {
   const named = "SELECT id FROM records WHERE name_key = ? AND kind = ? ORDER BY first_height DESC";
   const titled = `SELECT o.id FROM metadata t CROSS JOIN versions w CROSS JOIN records o
     WHERE t.title_key = ? AND w.meta_digest = t.digest AND o.version = w.id AND o.kind = ?`;
+  const numbered = ["number_key", "label_key"].map(
+    (column) => `SELECT o.id FROM (SELECT id FROM parts WHERE ${column} = ? LIMIT ${RANGE_ROWS_MAX}) w
+      CROSS JOIN records o WHERE o.version = w.id AND o.kind = ?`,
+  );
   return {
-    ranges: [range(named, key, kind), range(titled, key, kind)],
-    test: ["? IN (r.name_key, m.title_key)", key],
+    ranges: [named, titled, ...numbered].map((it) => range(it, key, kind)),
+    test: ["? IN (r.name_key, m.title_key, p.number_key, p.label_key)", key],
   };
 }
 
@@ -121,6 +125,7 @@ export async function findNames(
     `SELECT r.id, r.name, m.title, r.first_height, r.first_position, v.design, v.seq, v.is_available
      FROM records r
      LEFT JOIN versions v ON v.id = r.version LEFT JOIN metadata m ON m.digest = v.meta_digest
+     LEFT JOIN parts p ON p.id = r.version
      WHERE r.id IN (${ids}) AND ${matches}
      ORDER BY ${hasParty("r.id")} DESC, ${NEWEST_FIRST} LIMIT ?`,
     [

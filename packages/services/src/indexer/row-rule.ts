@@ -10,6 +10,7 @@ export type NewRow = Readonly<Record<string, SqlValue>>;
 /** The tables that hold the details of a record, each with the column that names the record. */
 export const DETAIL_TABLES = [
   ["versions", "id"],
+  ["parts", "id"],
   ["bill_lines", "assembly"],
   ["orders", "id"],
   ["contracts", "id"],

@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 11;
+export const SCHEMA_VERSION = 12;
 
 /** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
 export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
@@ -23,6 +23,8 @@ const TABLES = {
     is_available INTEGER NOT NULL, is_listed INTEGER NOT NULL`,
   bill_lines:
     "assembly TEXT NOT NULL, part TEXT NOT NULL, qty INTEGER NOT NULL, PRIMARY KEY (assembly, part)",
+  parts: `id TEXT PRIMARY KEY, owner TEXT NOT NULL, number_key TEXT NOT NULL, label_key TEXT NOT NULL,
+    sort_key TEXT NOT NULL, words TEXT NOT NULL`,
   metadata: `digest TEXT PRIMARY KEY, status TEXT NOT NULL, attempts INTEGER NOT NULL, retry_at INTEGER NOT NULL,
     title TEXT, title_key TEXT, tags TEXT, format TEXT, description TEXT`,
   designs: `number INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, version TEXT NOT NULL, owner TEXT NOT NULL,
@@ -110,6 +112,9 @@ const INDEXES = {
   versions_by_design: "versions (design, is_listed, is_available, seq)",
   versions_by_metadata: "versions (meta_digest)",
   bills_by_part: "bill_lines (part, assembly)",
+  parts_by_owner: "parts (owner, sort_key)",
+  parts_by_number: "parts (number_key)",
+  parts_by_label: "parts (label_key)",
   metadata_by_title: "metadata (title_key)",
   metadata_to_retry: "metadata (retry_at) WHERE status = 'missing'",
   designs_by_title: "designs (title_key, number)",

@@ -27,7 +27,7 @@ import { field } from "../fields/field.ts";
 import { readConfidential, storeConfidential } from "../files/confidential.ts";
 import { documentDigest } from "../files/documents.ts";
 import { storeFile } from "../files/store-file.ts";
-import { requireOwnDesign, requireOwnVersion } from "../records/design-lookup.ts";
+import { requireNotPart, requireOwnDesign, requireOwnVersion } from "../records/design-lookup.ts";
 import { readMetadata, versionFiles } from "../records/design-metadata.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -120,6 +120,7 @@ export const reviseDesign = task({
     ...DESIGN_OPTIONS,
   },
   async execute(client, input, run) {
+    await requireNotPart(client, input.version);
     const { design } = await client.require(designVersions, input.version);
     // A resumed run may already have made its own version the newest.
     const head = await run.remember("previous", async () => (await requireOwnDesign(client, design)).head);

@@ -9,7 +9,7 @@ import { type RecordOptions, record } from "./records.ts";
 export function versionField(options: Omit<RecordOptions<"vers", Version>, "find"> = {}): Field<Id<"vers">> {
   const base = record(designVersions, {
     label: "Design",
-    hint: "The design's title, or the id of the design or of a version",
+    hint: "The design's title, a part number, or the id of a design or version",
     ...options,
     find: (text, { client }, where) => resolveVersion(client, text, { where }),
   });
@@ -17,4 +17,14 @@ export function versionField(options: Omit<RecordOptions<"vers", Version>, "find
     { ...base.kind, argument: "design", display: (id, { client }) => quotedTitle(client, id) },
     base.options,
   );
+}
+
+/** Like `versionField`, for a task that usually takes a part. */
+export function partField(options: Omit<RecordOptions<"vers", Version>, "find"> = {}): Field<Id<"vers">> {
+  const base = versionField({
+    label: "Part",
+    hint: "Your part's NUMBER or NUMBER@REVISION, another company's as COMPANY/NUMBER, or an id",
+    ...options,
+  });
+  return new Field<Id<"vers">>({ ...base.kind, argument: "part" }, base.options);
 }

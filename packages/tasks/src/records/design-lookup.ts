@@ -8,8 +8,9 @@ import { suggest } from "../runtime/task.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
 import { findMine, findRelated } from "./related.ts";
+import { findPart } from "./part-lookup.ts";
 
-/** Finds a version by its title or id. A design's id, or the title of a retired design, gives its newest version. */
+/** Finds a version by its part number, title or id. A design's id, or the title of a retired design, gives its newest version. */
 export async function resolveVersion(
   client: TaskClient,
   text: string,
@@ -20,6 +21,9 @@ export async function resolveVersion(
     record: await client.require(designVersions, head),
   });
   if (text.startsWith("dsgn1")) return headOf(await resolve(client, designs, text));
+  // Anyone can publish a design under any title, so a part number comes first.
+  const part = text.startsWith("vers1") ? undefined : await findPart(client, text);
+  if (part !== undefined) return { id: part, record: await client.require(designVersions, part) };
   try {
     return await resolve(client, designVersions, text, preference);
   } catch (error) {
@@ -52,6 +56,12 @@ export async function findOwnVersions(client: TaskClient): Promise<readonly Foun
 
 export async function quotedTitle(client: TaskClient, id: Id<"vers">): Promise<string> {
   return JSON.stringify(await versionTitle(client, id));
+}
+
+/** PT-2: refuses a part before a task uploads a file or asks for money. */
+export async function requireNotPart(client: TaskClient, id: Id<"vers">): Promise<void> {
+  if ((await client.require(designVersions, id)).part === undefined) return;
+  throw new InputError(`${await quotedTitle(client, id)} is a part, not a design`, "A part has no design file, price or authorship.", "WRONG_STATUS", { fix: suggest("part.show", idToText("vers", id)) });
 }
 
 /** Requires the caller to own the design, and the design not to be on offer (D-5). */

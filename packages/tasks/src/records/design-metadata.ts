@@ -10,7 +10,7 @@ import {
   UNLISTED_PART_TITLE,
 } from "@touchmark/client/files";
 import { readAttachment } from "@touchmark/client/light";
-import { shortId } from "@touchmark/client/text";
+import { partLabel, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, isRejection } from "@touchmark/core";
 import { type Attachment, attachments, designVersions } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
@@ -65,11 +65,13 @@ export async function readImage(client: CatalogueReader, image: Attachment): Pro
   return bytes && (await imageBlob(shortId("file", image.file), bytes));
 }
 
-/** A version's verified title, if it has one. All unlisted parts have the same. */
+/** A version's verified title or part number, if it has one. All unlisted parts have the same. */
 export async function findVersionTitle(client: CatalogueReader, id: Id<"vers">): Promise<string | undefined> {
   const metadata = await readMetadata(client, id);
   if (metadata !== undefined) return metadata.title;
-  return (await client.get(designVersions, id))?.status === "UNLISTED" ? UNLISTED_PART_TITLE : undefined;
+  const version = await client.get(designVersions, id);
+  if (version?.part !== undefined) return partLabel(version.part);
+  return version?.status === "UNLISTED" ? UNLISTED_PART_TITLE : undefined;
 }
 
 /** A version's verified title, or its short id if it has none. */

@@ -23,7 +23,7 @@ import {
   receivables,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
-import { isNamedKind, recordName } from "./record-names.ts";
+import { isNamed, isNamedKind } from "./record-names.ts";
 
 export interface Found<Kind extends IdKind, V> {
   readonly id: Id<Kind>;
@@ -75,7 +75,7 @@ export async function resolve<Kind extends IdKind, V>(
   throw new InputError(
     `no ${entity.noun} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
     matches.length === 0
-      ? `Check the spelling, or ${isDesign ? "search the catalogue" : `list the ${entity.path}`}.`
+      ? `Check the spelling, or ${isDesign ? "search the catalogue. A part of another company must be shared with you, and is written COMPANY/NUMBER@REVISION" : `list the ${entity.path}`}.`
       : `These match the name, but do not fit this task:\n${await listChoices(client, entity, matches)}`,
     "NOT_FOUND",
     { fix: matches.length === 0 && isDesign ? { task: "search", record: text } : undefined },
@@ -159,7 +159,7 @@ export async function candidates<Kind extends IdKind, V>(
     });
     if (record === undefined) continue;
     const isNameChecked = isNamedKind(kind) && !idText.startsWith(text);
-    if (!isNameChecked || (await recordName(client, kind, id, record))?.toLowerCase() === text.toLowerCase())
+    if (!isNameChecked || (await isNamed(client, kind, id, record, text)))
       found.push({ id, record });
   }
   return found;

@@ -1,6 +1,6 @@
 /** The proven name of a record. */
 import { type Id, toId } from "@touchmark/core";
-import {
+import { designVersions,
   channels,
   designs,
   disclosures,
@@ -13,6 +13,7 @@ import {
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { findVersionTitle } from "./design-metadata.ts";
+import { partLabel } from "@touchmark/client/text";
 
 /** The fields that name a record, for the kinds that have a name of their own. */
 const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
@@ -67,6 +68,16 @@ export async function recordName(
   if (!isTitledKind(kind)) return undefined;
   const version = await versionOf(client, kind, id, record);
   return version instanceof Uint8Array ? await findVersionTitle(client, toId("vers", version)) : undefined;
+}
+
+/** Whether the text is the record's name, or the number of the part that the record is for. */
+export async function isNamed(client: TaskClient, kind: string, id: Uint8Array, record: unknown, text: string): Promise<boolean> {
+  const matches = (name: string | undefined) => name?.toLowerCase() === text.toLowerCase();
+  if (matches(await recordName(client, kind, id, record))) return true;
+  const version = await versionOf(client, kind, id, record);
+  if (!(version instanceof Uint8Array)) return false;
+  const { part } = await client.require(designVersions, toId("vers", version));
+  return part !== undefined && [part.number, partLabel(part)].some(matches);
 }
 
 async function disclosureName(client: TaskClient, id: Id<"dscl">): Promise<string> {

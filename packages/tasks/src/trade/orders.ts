@@ -70,6 +70,7 @@ import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { type OrderPayout, plannedPayouts } from "./payouts.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
+import { hasPartConsent } from "../records/part-lookup.ts";
 
 const DEFAULT_DUE_DAYS = 14n;
 const DEFAULT_ACCEPT_DAYS = 3n;
@@ -188,7 +189,8 @@ export async function needsLicenceGrant(
   order?: Id<"ordr">,
 ): Promise<boolean> {
   const { policy } = await client.require(designVersions, deal.version);
-  return policy === "private" && (await usableLicence(client, order, deal, deal.qty)) === undefined;
+  if (policy !== "private" || (await hasPartConsent(client, deal.version, deal.maker))) return false;
+  return (await usableLicence(client, order, deal, deal.qty)) === undefined;
 }
 
 /** Any change makes the order a new request, which the maker may reject even if its offer is firm. */
@@ -342,7 +344,7 @@ async function confirmAcceptance(client: TaskClient, terms: Terms, hasLicence: b
 /** What a maker without a licence should know before it commits. */
 export async function licenceNotes(client: TaskClient, id: Id<"vers">): Promise<readonly string[]> {
   const { policy, design } = await client.require(designVersions, id);
-  if (policy !== "private") return [];
+  if (policy !== "private" || (await hasPartConsent(client, id, await client.me()))) return [];
   const owner = await participantName(client, (await client.require(designs, design)).owner);
   return [
     `${await versionTitle(client, id)} is private. You cannot start until ${owner} grants you a licence.`,

@@ -6,6 +6,7 @@ import { entityOfId, entityOfKind, isAccessError } from "@touchmark/client/text"
 import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxid } from "@touchmark/core";
 import { currencies, isCurrencyCode } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import { findPart } from "../records/part-lookup.ts";
 
 export type LookupResult =
   | { readonly kind: "block"; readonly height: Height }
@@ -56,17 +57,20 @@ async function byName({ api, signal }: TaskClient, kind: IdKind, text: string) {
   return items.filter((it) => entityOfId(it.id) !== undefined).map((it) => record(it.id));
 }
 
-/** The versions with exactly this title, including the caller's private ones, and the listed ones with these words. Not proven. */
+/** The versions with exactly this part number or title, including the caller's private ones, and the listed ones with these words. Not proven. */
 export async function findVersions(
-  { api, signal }: TaskClient,
+  client: TaskClient,
   q: string,
   limit: number,
 ): Promise<readonly string[]> {
-  const [named, found] = await Promise.all([
+  const { api, signal } = client;
+  const [part, named, found] = await Promise.all([
+    findPart(client, q),
     q === "" ? { items: [] } : api.call(searchNames, { kind: "vers", q, signal }),
     api.call(searchDesigns, { q, limit, signal }),
   ]);
   const ids = [...named.items.map((it) => it.id), ...found.items.map((it) => idToText("vers", it.version))];
+  if (part !== undefined) ids.unshift(idToText("vers", part));
   return [...new Set(ids)].filter((it) => entityOfId(it)?.kind === "vers").slice(0, limit);
 }
 

@@ -45,6 +45,7 @@ import { Offers, OrderCard, OtherWaysToOrder, RoyaltyCard, useOffers } from "./d
 import type { DesignView } from "./design-view.ts";
 import { Gallery } from "./gallery.tsx";
 import { PolicyBadge } from "./policies.tsx";
+import { PartPage } from "../parts/part-page.tsx";
 
 const BACK = { href: "/", label: "Shop" };
 /** The notices about authorship have the buttons of the other two. */
@@ -64,6 +65,7 @@ export function DesignPage() {
     [idText],
   );
   const view = valueOfLoad(load);
+  if (view?.page.version.part) return <PartPage key={view.idText} id={view.id} part={view.page.version.part} />;
   if (view?.page.version.status === "UNLISTED")
     return (
       <Page title={UNLISTED_PART_TITLE} back={BACK}>

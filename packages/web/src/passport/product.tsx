@@ -89,7 +89,7 @@ function Picture({ product, source }: { readonly product: Product; readonly sour
 
 export function ProductCard({ site: { Model }, passport: { source, authenticity }, product }: ProductProps) {
   const { unit, design, maker } = product;
-  const isCustom = design.record.status === "UNLISTED";
+  const isPart = design.record.status === "UNLISTED" || design.record.part !== undefined;
   const isBlocked = authenticity.reasons.some((it) => it.code === "LOT_BLOCKED");
   const isCompromised = authenticity.result === "suspected clone" || authenticity.result === "tampered";
   return (
@@ -107,14 +107,14 @@ export function ProductCard({ site: { Model }, passport: { source, authenticity 
             ))}
             <ConditionBadges product={product} />
           </div>
-          {design.metadata === undefined && !isCustom && (
+          {design.metadata === undefined && !isPart && (
             <p class="muted small">The design's title is not available.</p>
           )}
         </div>
         <Details
           items={[
             ["Made by", <Party party={maker} />],
-            ["Designed by", !isCustom && <Parties parties={design.designers} />],
+            ["Designed by", !isPart && <Parties parties={design.designers} />],
             ["Serial number", unit.serial],
           ]}
         />
@@ -127,6 +127,7 @@ export function ProductCard({ site: { Model }, passport: { source, authenticity 
 export function Origin({ product }: { readonly product: Product }) {
   const { id, unit, gtin, madeAt, design, lineage, machine, isRestricted } = product;
   const { metadata, record } = design;
+  const isDesign = record.status !== "UNLISTED" && record.part === undefined;
   return (
     <Card title="Design and production">
       {metadata?.description && <p class="prose small">{metadata.description}</p>}
@@ -141,13 +142,13 @@ export function Origin({ product }: { readonly product: Product }) {
           ["GS1 serial number", gtin?.serial === unit.serial ? undefined : gtin?.serial],
           [
             "Design",
-            record.status !== "UNLISTED" && (
+            isDesign && (
               <>
                 Version {record.seq} <Dispute record={record} />
               </>
             ),
           ],
-          ["Licence", record.status !== "UNLISTED" && record.termsCode],
+          ["Licence", isDesign && record.termsCode],
           [
             "Machine",
             machine === undefined ? (

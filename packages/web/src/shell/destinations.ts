@@ -17,6 +17,7 @@ import {
   Calculator,
   CircleUser,
   ClipboardList,
+  Cog,
   EyeOff,
   Factory,
   Files,
@@ -123,6 +124,7 @@ export const GROUPS: Readonly<Record<string, readonly Destination[]>> = {
       icon: PencilRuler,
       shownTo: ["designer"],
     },
+    { href: "/parts", label: "Parts", icon: Cog, shownTo: ["maker", "supplier"] },
     { href: "/workshop/rate-card", label: "Rate card", icon: Calculator, shownTo: ["maker"] },
     {
       href: "/workshop",

@@ -58,6 +58,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/workshop/jobs": async () => (await import("../production/jobs-page.tsx")).JobsPage,
   "/recalls": async () => (await import("../recalls/recalls-page.tsx")).RecallsPage,
   "/recalls/:recall": async () => (await import("../recalls/recall-page.tsx")).RecallPage,
+  "/parts": async () => (await import("../parts/parts-page.tsx")).PartsPage,
   "/rewards": async () => (await import("../rewards/rewards-page.tsx")).RewardsPage,
   "/rewards/new": async () => (await import("../rewards/new-reward-page.tsx")).NewRewardPage,
   "/rewards/:reward": async () => (await import("../rewards/reward-page.tsx")).RewardPage,

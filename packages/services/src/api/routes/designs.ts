@@ -1,12 +1,13 @@
-import { getBill, getDesignOffer, listAssemblies, PAGE_MAX, Problem, searchDesigns } from "@touchmark/api";
+import { listParts, getBill, getDesignOffer, listAssemblies, PAGE_MAX, Problem, searchDesigns } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import { bills, designOffers, designVersions } from "@touchmark/state";
+import { partSources, bills, designOffers, designVersions } from "@touchmark/state";
 import { numberIn, textIn } from "../../indexer/database.ts";
 import { findDesigns } from "../../indexer/designs/search.ts";
 import { storedId } from "../../indexer/ids.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
+import { findParts } from "../../indexer/parts/search.ts";
 
 export const DESIGN_ROUTES: readonly Route[] = [
   route(searchDesigns, async (service, { query }) => findDesigns(await currentIndex(service), query)),
@@ -32,6 +33,10 @@ export const DESIGN_ROUTES: readonly Route[] = [
     }).flat();
     const last = found.length > limit ? found[limit - 1] : undefined;
     return { items: found.slice(0, limit), next: last && idToText("vers", last.version) };
+  }),
+  route(listParts, async (service, { path: { id }, query, viewer }) => {
+    viewer.requireSelf(id, (it) => it.reads.includes(partSources.name));
+    return await findParts(await currentIndex(service), service.chain.view, id, query);
   }),
   route(getDesignOffer, ({ chain: { view } }, { path: { id }, viewer }) => {
     const record = view.get(designOffers, id);

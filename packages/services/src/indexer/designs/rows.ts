@@ -12,13 +12,14 @@ import {
 } from "@touchmark/state";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule } from "../row-rule.ts";
+import { partRow } from "../parts/search.ts";
 
 export const DESIGN_ROWS: readonly RowRule[] = [
   rowRule("dsgn", designs, ({ head }, { state, id }) => ({
     version: head,
     parties: { offer: state.get(designOffers, id)?.to },
   })),
-  rowRule("vers", designVersions, ({ design, seq, metaDigest, status, policy }, { state, id, text }) => {
+  rowRule("vers", designVersions, ({ design, seq, metaDigest, status, policy, part }, { state, id, text }) => {
     const related = [{ kind: "dsgn", id: design }] as const;
     // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
     if (status === "UNLISTED") return { version: id, related };
@@ -34,7 +35,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
       },
       held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
       details: {
-        versions: [{ ...row, is_available: Number(isAvailable), is_listed: Number(isListed({ policy })) }],
+        ...(part === undefined ? { versions: [{ ...row, is_available: Number(isAvailable), is_listed: Number(isListed({ policy })) }] } : { parts: [partRow(state, id, part)] }),
         bill_lines: (state.get(bills, id)?.lines ?? []).map(({ version, qty }) => ({
           assembly: text,
           part: idToText("vers", version),

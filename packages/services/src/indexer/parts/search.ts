@@ -1,0 +1,56 @@
+/** Lists and searches one company's parts. */
+import type { ListedPart, Page } from "@touchmark/api";
+import { partLabel } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { designVersions, ownerOfVersion, type Part, partSources, type StateView } from "@touchmark/state";
+import { type Sql, textIn } from "../database.ts";
+import { accountText, storedId } from "../ids.ts";
+import type { NewRow } from "../row-rule.ts";
+import { nameKey } from "../terms.ts";
+
+/** A part number is searched for any substring, which no index supports. One page examines this many parts. */
+const EXAMINED_MAX = 10_000;
+
+export function partRow(state: StateView, id: Id<"vers">, part: Part): NewRow {
+  const owner = ownerOfVersion(state, id);
+  const supplied = (state.get(partSources, id) ?? []).map((it) =>
+    it.kind === "outside" ? it.number : state.get(designVersions, it.version)?.part?.number,
+  );
+  const text = idToText("vers", id);
+  return {
+    id: text,
+    owner: owner && accountText(owner),
+    number_key: nameKey(part.number),
+    label_key: nameKey(partLabel(part)),
+    sort_key: nameKey([part.number, part.revision, text].join("\t")),
+    words: nameKey([partLabel(part), part.name, ...supplied].join(" ")),
+  };
+}
+
+interface PartQuery {
+  readonly q: string | undefined;
+  readonly after: Id<"vers"> | undefined;
+  readonly limit: number;
+}
+
+export async function findParts(sql: Sql, state: StateView, company: Id<"acct">, { q = "", after, limit }: PartQuery): Promise<Page<ListedPart>> {
+  const owner = accountText(company);
+  const remaining = `FROM parts WHERE owner = ?
+    AND sort_key > COALESCE((SELECT sort_key FROM parts WHERE id = ? AND owner = ?), '')`;
+  const start = [owner, after === undefined ? "" : idToText("vers", after), owner];
+  const words = new Set(nameKey(q).match(/[^\s\p{Cc}]+/gu));
+  const patterns = Array.from(words, (it) => `%${it.replaceAll(/[!%_]/g, "!$&")}%`);
+  const [end] = words.size === 0 ? [] : await sql.query(`SELECT id, sort_key ${remaining} ORDER BY sort_key LIMIT 1 OFFSET ${EXAMINED_MAX - 1}`, start);
+  const rows = await sql.query(
+    `SELECT id ${remaining} ${end ? "AND sort_key <= ?" : ""}
+     ${"AND words LIKE ? ESCAPE '!' ".repeat(patterns.length)} ORDER BY sort_key LIMIT ?`,
+    [...start, ...(end ? [textIn(end, "sort_key")] : []), ...patterns, limit + 1],
+  );
+  const items = rows.slice(0, limit).flatMap((row) => {
+    const version = storedId("vers", textIn(row, "id"));
+    const record = state.get(designVersions, version);
+    return record?.part ? [{ version, part: record.part, isRetired: record.status === "RETIRED" }] : [];
+  });
+  const last = rows.length > limit ? rows[limit - 1] : end;
+  return { items, next: last && textIn(last, "id") };
+}

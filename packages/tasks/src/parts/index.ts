@@ -1,0 +1,3 @@
+export * from "./part-page.ts";
+export * from "./registration.ts";
+export * from "./sharing.ts";

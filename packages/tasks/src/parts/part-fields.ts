@@ -1,0 +1,29 @@
+/** The fields that the tasks of this domain share. */
+import { InputError } from "@touchmark/client";
+import { type Id, idToText, utf8Length } from "@touchmark/core";
+import { isPartText } from "@touchmark/state";
+import { isOwner } from "../designs/design-fields.ts";
+import { field } from "../fields/field.ts";
+import { partField } from "../fields/version.ts";
+import { suggest, type TaskReport } from "../runtime/task.ts";
+
+export const OWN_PART = partField({
+  hint: "The part's NUMBER, NUMBER@REVISION or id",
+  where: (it, viewer) => it.part !== undefined && isOwner(it, viewer),
+}).positional();
+
+export function partTextField(label: string, hint: string, bytesMax: number) {
+  return field.parsed<string>(label, hint, {
+    parse(entry) {
+      const text = entry.trim();
+      if (text !== "" && isPartText(text) && utf8Length(text) <= bytesMax) return text;
+      throw new InputError(`invalid ${label.toLowerCase()} ${JSON.stringify(entry)}`, `Write one line of 1 to ${bytesMax} bytes.`);
+    },
+    display: (it) => it,
+  });
+}
+
+export function partReport(id: Id<"vers">, message: string): TaskReport {
+  const version = idToText("vers", id);
+  return { message, fields: { version }, next: [suggest("part.show", version)] };
+}

@@ -1,0 +1,115 @@
+/** PT-1: registers parts and their revisions. */
+import { InputError, op } from "@touchmark/client";
+import { partLabel, partUnitOf } from "@touchmark/client/text";
+import { encode, type Id, must } from "@touchmark/core";
+import { currencies, PART_NAME_BYTES_MAX, PART_NUMBER_BYTES_MAX, PART_REVISION_BYTES_MAX, PARTS_PER_OPERATION_MAX, type Part, partSchema } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { readConfidential, storeConfidential } from "../files/confidential.ts";
+import { quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { type Run, storageName } from "../runtime/run.ts";
+import { task } from "../runtime/task.ts";
+import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
+import { readPartPage, requirePart } from "./part-page.ts";
+
+/** Leaves space for the rest of a 64 KiB transaction. */
+const PARTS_BYTES_MAX = 60_000;
+
+interface RegistrationOptions {
+  /** A part has no price, so the default is the network's first currency. */
+  readonly currency?: string | undefined;
+  /** Moves the names into one confidential document. */
+  readonly hidesNames?: boolean | undefined;
+}
+
+async function hideNames(client: TaskClient, run: Run, parts: readonly Part[]): Promise<readonly Part[]> {
+  const names = Object.fromEntries(parts.map((it) => [partLabel(it), it.name]));
+  const { digest } = await storeConfidential(client, run, names, []);
+  return parts.map((it) => ({ ...it, name: "", hiddenName: digest }));
+}
+
+async function defaultCurrency(client: TaskClient): Promise<string> {
+  const { items } = await client.api.list(currencies, { limit: 1, signal: client.signal });
+  return (await client.currency(items[0]?.id)).code;
+}
+
+/** Registers any number of parts, as steps of `run`. Returns their versions in the same order. */
+export async function registerParts(client: TaskClient, run: Run, parts: readonly Part[], options: RegistrationOptions = {}): Promise<readonly Id<"vers">[]> {
+  const currency = options.currency ?? (await defaultCurrency(client));
+  const stored = options.hidesNames === true ? await hideNames(client, run, parts) : parts;
+  const largest = stored.reduce((max, it) => Math.max(max, encode(partSchema, it).length), 1);
+  const batchSize = Math.min(PARTS_PER_OPERATION_MAX, Math.floor(PARTS_BYTES_MAX / largest));
+  const versions: Id<"vers">[] = [];
+  for (const batch of batchesOf(stored, batchSize)) {
+    const receipt = await run.submit(`register parts ${storageName(batch)}`, () => op("part.register", { parts: batch, currency }));
+    versions.push(...receipt.eventsOf("part.registered").map((it) => it.version));
+  }
+  return versions;
+}
+
+const REVISION = partTextField("Revision", "The revision's name, such as B", PART_REVISION_BYTES_MAX);
+const NAME = partTextField("Name", "What the part is", PART_NAME_BYTES_MAX).optional();
+
+export const createPart = task({
+  name: "part.create",
+  title: "New part",
+  summary: "Register a part under your own number",
+  details: "A part needs no file and is not listed in the shop. Its number, name and unit cannot change.",
+  examples: ['BRK-100 --revision A --name "Shelf bracket" --as mia', "PAINT-RED --unit litres --as mia"],
+  input: {
+    number: partTextField("Part number", "Your own number, such as BRK-100", PART_NUMBER_BYTES_MAX).positional(),
+    revision: REVISION.optional(),
+    name: NAME,
+    unit: field.text("Unit", "The unit of its quantities, such as pcs, kg, m or litres").default("pcs"),
+    isDivisible: field.flag("Divisible", "Allow stock in fractions of a piece").flag("divisible"),
+    hidesName: field.flag("Hide the name", "Encrypt the name, so that validators cannot read it").flag("hide-name"),
+    currency: field.currency("For warranty and remanufacturing fees. The default is the network's first").optional(),
+  },
+  async execute(client, { number, revision = "", name = "", currency, ...input }, run) {
+    const part = { number, revision, name, unit: partUnitOf(input.unit, input.isDivisible) };
+    const [version] = await registerParts(client, run, [part], { currency, hidesNames: input.hidesName && name !== "" });
+    return { version: must(version, "the new part") };
+  },
+  report: async ({ client, result: { version } }) => partReport(version, `Registered the part ${await quotedTitle(client, version)}.`),
+});
+
+async function nameOf(client: TaskClient, part: Part, file: Id<"file"> | undefined): Promise<string> {
+  if (part.hiddenName === undefined) return part.name;
+  const name = file && (await readConfidential(client, file))[partLabel(part)];
+  if (name === undefined) throw new InputError("the part's hidden name cannot be read", "Enter the name.");
+  return name;
+}
+
+export const revisePart = task({
+  name: "part.revise",
+  title: "New revision",
+  summary: "Register a new revision of your part",
+  details: "The revision keeps the unit, the bill and, by default, the name. Share and map it again where needed. The part number alone then refers to this revision.",
+  examples: ["BRK-100 B --as mia"],
+  input: { part: OWN_PART, revision: REVISION.positional(), name: NAME },
+  async execute(client, input, run) {
+    const { part, version: previous, nameFile } = await readPartPage(client, input.part);
+    await requireOwnDesign(client, previous.design);
+    const revised = { ...part, revision: input.revision, name: input.name ?? (await nameOf(client, part, nameFile)) };
+    const options = { currency: previous.currency, hidesNames: part.hiddenName !== undefined };
+    const version = must((await registerParts(client, run, [revised], options))[0], "the new revision");
+    return { version };
+  },
+  report: async ({ client, result: { version } }) => partReport(version, `Registered the revision ${await quotedTitle(client, version)}.`),
+});
+
+export const retirePart = task({
+  name: "part.retire",
+  title: "Retire",
+  summary: "Stop new production of a revision of your part",
+  examples: ["BRK-100@A --as mia"],
+  input: { part: OWN_PART },
+  execute: (client, { part: version }, run) =>
+    run.submitOnly(async () => {
+      const notes = ["This cannot be undone. Existing stock and orders are not affected."];
+      await client.confirm({ title: `Retire ${partLabel(await requirePart(client, version))}`, lines: [], notes });
+      return op("design.retire", { version });
+    }),
+  report: ({ shown }) => `Retired ${shown.part}.`,
+});

@@ -1,0 +1,62 @@
+/** PT-3, PT-4: connects a company's parts with its customers and suppliers. */
+import { InputError, op } from "@touchmark/client";
+import { PART_NUMBER_BYTES_MAX, PARTS_PER_OPERATION_MAX, type PartSource } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { partField } from "../fields/version.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import type { Values } from "../runtime/field.ts";
+import { task } from "../runtime/task.ts";
+import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
+import { describeSource } from "./part-page.ts";
+
+export const sharePart = task({
+  name: "part.share",
+  title: "Share",
+  summary: "Let another company find your parts, and optionally make them",
+  details: "To withdraw the consent to make a part, share it again without that consent.",
+  examples: ["BRK-100 --with max --may-make --as mia"],
+  input: {
+    parts: OWN_PART.list(),
+    with: field.participant("Company", "A customer, or a supplier that makes the parts for you"),
+    mayMake: field.flag("May make", "The company may also read their bills, make them and import stock of them"),
+  },
+  async execute(_, { parts, ...terms }, run) {
+    for (const [at, versions] of batchesOf(parts, PARTS_PER_OPERATION_MAX).entries())
+      await run.submit(`share ${at}`, () => op("part.share", { versions, ...terms }));
+  },
+  report: ({ input, shown }) => `${shown.with} can find ${input.mayMake ? "and make" : "but not make"} ${shown.parts}.`,
+});
+
+const MAPPING = {
+  part: OWN_PART,
+  to: partField({ label: "Supplier's part", hint: "A member's part, as COMPANY/NUMBER or an id" }).optional(),
+  supplier: partTextField("Outside supplier", "The name of a supplier that is not a member", PART_NUMBER_BYTES_MAX).optional(),
+  number: partTextField("Outside number", "That supplier's number for the part", PART_NUMBER_BYTES_MAX).optional(),
+};
+
+function sourceOf({ to, supplier, number }: Values<typeof MAPPING>): PartSource {
+  if (to !== undefined && supplier === undefined && number === undefined) return { kind: "version", version: to };
+  if (to === undefined && supplier !== undefined && number !== undefined) return { kind: "outside", supplier, number };
+  throw new InputError("a mapping needs exactly one source", "Enter either a member's part, or an outside supplier and its number.");
+}
+
+export const mapPart = task({
+  name: "part.map",
+  title: "Add a supplier",
+  summary: "Record which supplier's part you buy as your own part",
+  details: "Lots of a member's part then count as your part in your bills.",
+  examples: ["SCREW-M4 --to sue/S-4012 --as mia", 'SCREW-M4 --supplier "Bolt & Co" --number 77-104 --as mia'],
+  input: MAPPING,
+  execute: (_, input, run) => run.submitOnly(() => op("part.map", { mappings: [{ version: input.part, source: sourceOf(input) }] })),
+  report: async ({ client, input, shown }) => partReport(input.part, `You buy ${shown.part} as ${await describeSource(client, sourceOf(input))}.`),
+});
+
+export const unmapPart = task({
+  name: "part.unmap",
+  title: "Remove a supplier",
+  summary: "Remove a mapping from your part to a supplier's part",
+  examples: ["SCREW-M4 --to sue/S-4012 --as mia"],
+  input: MAPPING,
+  execute: (_, input, run) => run.submitOnly(() => op("part.unmap", { version: input.part, source: sourceOf(input) })),
+  report: "Removed the mapping.",
+});
