@@ -66,8 +66,6 @@ const PUBLIC_LISTS = [
   "currencies",
   "standards",
   "accreditations",
-  "designs",
-  "versions",
   "kits",
   "rate-cards",
   "recalls",
@@ -94,6 +92,7 @@ function idsOf(world: World, path: string): readonly string[] {
   return must(world.ids.get(path), path);
 }
 
+/** Ids differ between runs, so the expected result must hold for every record in the list. */
 function firstOf(world: World, path: string): string {
   return must(idsOf(world, path)[0], `a record in ${path}`);
 }
@@ -106,7 +105,8 @@ function atHeights({ height }: World, path: string): readonly string[] {
 async function entityCases(world: World): Promise<readonly (readonly [string, Case])[]> {
   const linked = [
     ...["cy", "mia", "moe"].map((it) => world.account(it)),
-    ...["orders", "rfqs", "bids", "versions", "units"].map((it) => firstOf(world, it)),
+    ...["orders", "rfqs", "bids", "units"].map((it) => firstOf(world, it)),
+    world.ordered.version,
   ];
   const bothRoutes = (name: string, id: string, party: string, [list, record]: readonly [Row, Row]) => {
     const path = `/v1/${name}`;
@@ -135,6 +135,8 @@ async function entityCases(world: World): Promise<readonly (readonly [string, Ca
   );
   return [
     ...PUBLIC_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [ANYONE, ANYONE])),
+    ...bothRoutes("designs", world.ordered.design, "cy", [ANYONE, ANYONE]),
+    ...bothRoutes("versions", world.ordered.version, "cy", [ANYONE, ANYONE]),
     ...MEMBER_LISTS.flatMap((name) => bothRoutes(name, firstOf(world, name), "cy", [MEMBERS, MEMBERS])),
     ...(await Promise.all(restricted)).flat(),
     ...bothRoutes("certificates", must(certificate, "a certificate"), "cy", [FILTERED, ANYONE]),
@@ -183,7 +185,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
   const paid = await world.get(OPERATOR, `/v1/transactions/${bytesToHex(txid)}`);
   const paymentHeight = (paid.json as { height: number }).height;
   const heights = Array.from({ length: world.height }, (_, at) => at + 1);
-  const [design] = await world.list("designs", "ben");
+  const { design, version } = world.ordered;
   const [unit] = await world.list("units", "cy");
   const order = must((await world.list("orders", "ivo"))[0], "an order");
   const encrypted = `/v1/files/${world.encrypted.file}`;
@@ -247,7 +249,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       }),
     ],
     ["GET /v1/participants/{id}/parts", caseOf(PARTY_KEY, `/v1/participants/${world.account("cy")}/parts`, { evidence: "items" })],
-    ["GET /v1/search/designs", caseOf(ANYONE, "/v1/search/designs", { evidence: must(design, "a design") })],
+    ["GET /v1/search/designs", caseOf(ANYONE, "/v1/search/designs", { evidence: design })],
     ...["holds", "movements", "earnings"].map((name): readonly [string, Case] => {
       const pathOf = (party: string) => `/v1/balances/${world.account(party)}/${name}`;
       const more = ["ben", "mia", "moe", "ivo"].map(pathOf);
@@ -338,11 +340,8 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       "GET /v1/rfqs/{id}/best-price",
       caseOf(PARTY_RECORD, `/v1/rfqs/${firstOf(world, "rfqs")}/best-price`, { party: "max" }),
     ],
-    ["GET /v1/versions/{id}/bill", caseOf(MEMBERS, `/v1/versions/${firstOf(world, "versions")}/bill`)],
-    [
-      "GET /v1/versions/{id}/assemblies",
-      caseOf(MEMBERS, `/v1/versions/${firstOf(world, "versions")}/assemblies`),
-    ],
+    ["GET /v1/versions/{id}/bill", caseOf(MEMBERS, `/v1/versions/${version}/bill`)],
+    ["GET /v1/versions/{id}/assemblies", caseOf(MEMBERS, `/v1/versions/${version}/assemblies`)],
     [
       "GET /v1/orders/{id}/sub-orders",
       caseOf(PARTY_RECORD, `/v1/orders/${firstOf(world, "orders")}/sub-orders`),

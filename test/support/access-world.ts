@@ -15,6 +15,7 @@ import {
   type Id,
   type IdKind,
   idFromText,
+  idToText,
   isRejection,
   must,
   Nanos,
@@ -70,6 +71,8 @@ export class World {
   payment: SignedTransaction | undefined;
   /** An encrypted file that only Cy may read, and Cy's request for its key. */
   encrypted = { file: "", request: "" };
+  /** Ben's listed design, which Cy ordered. The first design in a list may be a private one. */
+  ordered = { design: "", version: "" };
   chainId = "";
   height = 0;
   private readonly devnet: WorldDevnet;
@@ -95,6 +98,7 @@ export class World {
       const { json } = await this.get(ANONYMOUS, `/v1/participants/${bytesToHex(signer.publicKey)}`);
       this.accounts.set(name, (json as { id: string }).id);
     }
+    await this.findOrderedDesign(api);
     await this.addEncryptedFile();
     await this.addMissingRecords(api);
     for (const { path } of ENTITIES.filter(hasColumns)) this.ids.set(path, await this.list(path));
@@ -155,6 +159,13 @@ export class World {
       if (end.test(text)) break;
     }
     return [...text.matchAll(/^data: (.*)\n/gm)].map(([, data = ""]) => JSON.parse(data));
+  }
+
+  private async findOrderedDesign(api: Api): Promise<void> {
+    const { terms } = must((await api.list(orders)).items[0], "an order").record;
+    const version = idToText("vers", terms.version);
+    const { json } = await this.get(OPERATOR, `/v1/versions/${version}`);
+    this.ordered = { design: (json as { record: { design: string } }).record.design, version };
   }
 
   private async addEncryptedFile(): Promise<void> {
@@ -286,7 +297,7 @@ export class World {
       firm: false,
     };
     await send("mia", op("offer.publish", { ...offer, unitPrice: Amount.of(900), leadTime: HOUR, until }));
-    const design = idOf("dsgn", must((await this.list("designs", "ben"))[0], "Ben's design"));
+    const design = idOf("dsgn", this.ordered.design);
     const [cy, bob] = [idOf("acct", this.account("cy")), idOf("acct", this.account("bob"))];
     await send(
       "ben",

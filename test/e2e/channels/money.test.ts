@@ -196,7 +196,8 @@ test("a vote to remove a member is recorded once", async () => {
 });
 
 test("members close the channel and divide its pool, also without its nodes", async () => {
-  await succeeds("governance proposal create set payoutAgreementTerm 1s --as operator-0 -y");
+  // The closure fixes its deadlines, so the proposal must have executed by then.
+  await succeeds("governance proposal create set payoutAgreementTerm 1s --wait --as operator-0 -y");
   await succeeds("pay transfer max 10 --channel supply --as mia -y");
   await fails("channel close supply --request --as mia -y", "Try again after");
   await fails("channel settle supply --by-deposits --as mia -y", "is OPEN, not CLOSED");
@@ -257,7 +258,7 @@ async function openSilentChannel(anchorTimeout: Duration): Promise<string> {
 }
 
 test("one member closes a channel that never anchors, and the arbiter divides its pool", async () => {
-  await succeeds("governance proposal create set channelGrace 1s --as operator-0 -y");
+  await succeeds("governance proposal create set channelGrace 1s --wait --as operator-0 -y");
   const show = () => succeeds("channel show silent --as arbiter");
   // The command compares deadlines with the time of the last block, and an idle chain makes one block a minute.
   const showAfterBlock = () => succeeds("pay transfer max 0.01 --as mia -y").then(show);
