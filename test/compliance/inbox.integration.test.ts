@@ -168,6 +168,8 @@ const CASES: readonly Case[] = [
   ["staff", "delegation=boss", ["Otto staff.accept Cy"]],
   ["staff", "approval=second", ["Cy approval.decide second", "Otto approval.decide second"]],
   ["staff", undefined, []],
+  ["auditors", "auditor.accepted", ["Aud auditor.accept Mia @10 d"]],
+  ["auditors", "DEADLINE_PASSED", []],
   [
     "veto",
     "proposal.passed",

@@ -92,6 +92,7 @@ export const INBOX_ACTIONS = [
   "file.answer",
   "file.release",
   "staff.accept",
+  "auditor.accept",
   "approval.decide",
 ] as const;
 export type InboxAction = (typeof INBOX_ACTIONS)[number];

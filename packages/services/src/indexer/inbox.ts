@@ -51,7 +51,13 @@ import { contestEntries, designEntries } from "./designs/inbox.ts";
 import { fileEntries, requestEntries } from "./files/inbox.ts";
 import { advanceEntries, invoiceEntries, receivableEntries } from "./finance/inbox.ts";
 import { proposalEntries } from "./governance/inbox.ts";
-import { accountEntries, applicantEntries, approvalEntries, delegationEntries } from "./identity/inbox.ts";
+import {
+  accountEntries,
+  applicantEntries,
+  approvalEntries,
+  auditorEntries,
+  delegationEntries,
+} from "./identity/inbox.ts";
 import { accountText } from "./ids.ts";
 import { type InboxContext, type InboxEntry, isMe } from "./inbox-rule.ts";
 import { holdEntries } from "./payments/inbox.ts";
@@ -190,6 +196,9 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   await inbox.apply("hold", holds, { party, roles: ["owner"] }, holdEntries);
   await inbox.apply("acct", participants, { party, roles: ["delegates"] }, (ctx, _, id) =>
     delegationEntries(ctx, id),
+  );
+  await inbox.apply("acct", participants, { party, roles: ["auditor"] }, (ctx, _, id) =>
+    auditorEntries(ctx, id),
   );
 }
 

@@ -45,7 +45,7 @@ export interface Specifics {
   /** The design version whose title also names the record. */
   readonly version?: Id<"vers"> | undefined;
   /** Parties that the record does not name itself, by role. */
-  readonly parties?: Readonly<Record<string, Id<"acct"> | undefined>>;
+  readonly parties?: Readonly<Record<string, Id<"acct"> | readonly Id<"acct">[] | undefined>>;
   /** The holds that the record manages. Emptied ones may be included. */
   readonly held?: { readonly [Purpose in HoldPurpose]?: Id<"hold"> | undefined };
   readonly details?: Details;

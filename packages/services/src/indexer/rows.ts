@@ -85,8 +85,8 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
   const specifics = SPECIFICS.get(kind)?.(state, id, text) ?? {};
   const { name, version, held, details, related = [] } = specifics;
   const parties = partiesIn(entity.value.shape, record);
-  for (const [role, party] of Object.entries(specifics.parties ?? {}))
-    if (party !== undefined) parties.push({ participant: accountText(party), role });
+  for (const [role, named = []] of Object.entries(specifics.parties ?? {}))
+    for (const party of [named].flat()) parties.push({ participant: accountText(party), role });
   const status = fieldOf(record, "status");
   return {
     status: typeof status === "string" ? status : undefined,

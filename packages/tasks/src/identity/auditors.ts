@@ -82,6 +82,7 @@ export const acceptAuditorAccess = task({
   summary: "Accept the read access that a company has given you",
   examples: ["sue --as ben"],
   input: { company: companyField },
+  inbox: ["auditor.accept"],
   execute: (_, input, run) => run.submitOnly(() => op("auditor.accept", input)),
   report: ({ shown }) => `You can now read the records that ${shown.company} has chosen.`,
 });

@@ -89,6 +89,7 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
   "channel.claim": ["Claim your balance in a closed channel", "channel.show"],
   "channel.rule": ["Divide the pool of a closed channel", "channel.show"],
   "delegation.accept": ["Accept a delegation"],
+  "auditor.accept": ["Accept read access as a company's auditor"],
   "staff.accept": ["Accept an invitation to work for a company"],
   "approval.decide": ["Approve or reject a staff member's request"],
   "participant.verify": ["Verify a participant that registered itself"],

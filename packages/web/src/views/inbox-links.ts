@@ -25,6 +25,7 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
   "warranty.rule": "/warranties",
   "file.rekey": "/files",
   "staff.accept": "/account/staff",
+  "auditor.accept": "/account/staff",
   "approval.decide": "/account/staff",
   "participant.object": "/account",
   "participant.verify": "/registrar",

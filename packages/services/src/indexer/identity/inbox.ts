@@ -1,6 +1,12 @@
 /** Inbox rules for participants and delegations. */
 import { equalBytes, type Id } from "@touchmark/core";
-import { type ApprovalRequest, delegations, isIndependent, type Participant } from "@touchmark/state";
+import {
+  type ApprovalRequest,
+  auditorGrants,
+  delegations,
+  isIndependent,
+  type Participant,
+} from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry } from "../inbox-rule.ts";
 
 /** For the participant's own record. */
@@ -22,6 +28,11 @@ export function* delegationEntries(ctx: InboxContext, from: Id<"acct">): Iterabl
       delegation.until,
       "The offer expires.",
     );
+}
+
+export function* auditorEntries(ctx: InboxContext, company: Id<"acct">): Iterable<InboxEntry> {
+  const grant = ctx.get(auditorGrants, { company, auditor: ctx.acting });
+  if (grant?.accepted === false) yield entry("auditor.accept", grant.until, "The offer expires.");
 }
 
 /** For the company and its approvers. */
