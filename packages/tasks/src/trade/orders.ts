@@ -9,7 +9,6 @@ import {
   escrowTotal,
   type FileRequest,
   fileRequests,
-  files,
   finalDeadline,
   jobs,
   type Licence,
@@ -20,6 +19,7 @@ import {
   offers,
   orders,
   orderTotal,
+  releasesMaker,
   royaltiesAndKitFee,
   type Terms,
 } from "@touchmark/state";
@@ -412,18 +412,16 @@ export async function licenseOrder(
   return licence;
 }
 
-/** F-7: the maker's request for a file of the order whose challenge an arbiter upheld after the commitment. */
-async function findUpheldChallenge(
-  client: TaskClient,
-  { terms, placedAt, committedAt = placedAt }: Order,
-): Promise<Id<"freq"> | undefined> {
-  const isUpheld = (it: FileRequest) =>
-    it.status === "REFUNDED" && equalBytes(it.requester, terms.maker) && it.statusAt > committedAt;
-  const maker = idToText("acct", terms.maker);
-  for (const { id, record } of await findRelated(client, fileRequests, maker, isUpheld)) {
-    const subject = (await client.require(files, record.file)).attachedTo?.id;
-    if ([terms.version, terms.kit].some((it) => it && subject && equalBytes(it, subject))) return id;
-  }
+/** F-7, F-14: the maker's refunded request that lets it leave the order. */
+async function findReleasingRequest(client: TaskClient, order: Order): Promise<Id<"freq"> | undefined> {
+  if (order.committedAt === undefined) return undefined;
+  const { maker } = order.terms;
+  const isRefunded = (it: FileRequest) => it.status === "REFUNDED" && equalBytes(it.requester, maker);
+  for (const { id, record } of await findRelated(client, fileRequests, idToText("acct", maker), isRefunded))
+    if (
+      await withProvenState(client, (state) => releasesMaker(state, order, record), { isDenialAbsent: true })
+    )
+      return id;
   return undefined;
 }
 
@@ -438,14 +436,14 @@ export const leaveOrder = task({
   inbox: ["order.leave"],
   input: {
     order: orderField(ORDER_ACTIONS.leave, {
-      where: async (it, { client }) => (await findUpheldChallenge(client, it)) !== undefined,
+      where: async (it, { client }) => (await findReleasingRequest(client, it)) !== undefined,
     }).positional(),
   },
   execute: (client, { order: id }, run) =>
     run.submitOnly(async () => {
       const order = await requireOrderFor(client, id, ORDER_ACTIONS.leave);
       const { terms } = order;
-      const request = await findUpheldChallenge(client, order);
+      const request = await findReleasingRequest(client, order);
       if (request === undefined)
         throw new InputError(
           "no arbiter has upheld a challenge of this order's files since you accepted it",
