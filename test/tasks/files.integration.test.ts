@@ -36,28 +36,32 @@ async function releaseThroughLyingNode(story: Story, request: string) {
 }
 
 taskStories("files", {
-  async "N-861 an owner starts no release late, but repeats one that a node has withheld"(story) {
+  async "N-861 attack: a licensee pays for a withheld release, although the owner has lost its local state"(
+    story,
+  ) {
     await story.run(
       'design create hub.stl --title "Wheel hub" --price 1 --access-fee 5 --without-custodians --as ada',
     );
     await story.failure(`${DOWNLOAD} mia`);
     const ada = await story.as("ada");
-    const { id: request } = await resolve(ada, fileRequests, await waitingRequest(story, "ada"));
-    const [stop, store] = [new AbortController(), memoryStore()];
+    const { id: request, record } = await resolve(ada, fileRequests, await waitingRequest(story, "ada"));
+    const stop = new AbortController();
     const withheld = new TaskClient({
       ...ada.options,
-      store,
+      store: memoryStore(),
       signal: stop.signal,
-      onSigned: () => stop.abort(),
+      onSigned(ops) {
+        if (ops.some((it) => it.kind === "file.release")) stop.abort();
+      },
     });
     await expect(files.releaseFileKey(withheld, { request })).rejects.toMatchObject({
       code: "OUTCOME_PENDING",
     });
+    // Mia has the key now, and tries to take her request out of Ada's inbox.
+    const licence = must(record.reason.kind === "licence" ? record.reason.licence : undefined, "a licence");
+    await (await story.as("mia")).submit("hide", licence, () => op("licence.revoke", { licence }));
     story.advance("451s");
-    await expect(files.releaseFileKey(ada, { request })).rejects.toThrow("no longer waits");
-    const onSigned = vi.fn();
-    await files.releaseFileKey(new TaskClient({ ...ada.options, store, onSigned }), { request });
-    expect(onSigned).toHaveBeenCalledOnce();
+    await story.run("production agent --until-idle --as ada");
     expect((await ada.require(fileRequests, request)).status).toBe("PENDING");
   },
 
@@ -118,7 +122,10 @@ taskStories("files", {
     await story.failure(`${DOWNLOAD} mia`);
     const ada = await story.as("ada");
     const { id } = await resolve(ada, fileRequests, await waitingRequest(story, "ada"));
-    await ada.submit("cheat", id, () => op("file.release", { request: id, encrypted: new Uint8Array(64) }));
+    await ada.submit("cheat", id, () => [
+      op("file.accept", { request: id }),
+      op("file.release", { request: id, encrypted: new Uint8Array(64) }),
+    ]);
     expect(await story.failure(`${DOWNLOAD} mia`)).toMatch(/ada released an invalid key.*file challenge/s);
     const { request = "" } = await story.example(files.challengeFile);
     const arbiter = await drawnArbiter(story, request);

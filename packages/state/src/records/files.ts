@@ -443,16 +443,16 @@ const fileRequest = tuple({
     "WAITING",
     "RELEASED",
   ]),
+  /** F-14: the digest of the stored bytes whose key the owner has agreed to release. */
+  accepted: trailing(digestSchema),
   /** F-14: the owner's answer, and the digest of the stored bytes at that time. It never changes. */
   released: trailing(tuple({ digest: digestSchema, encrypted: releasedKey })),
 });
 export type FileRequest = ValueOf<typeof fileRequest>;
 
-const RELEASE_MARGIN_DIVISOR = 4n;
-
-/** N-861: an owner keeps the last quarter of the wait for repeating a release that a node has withheld. */
-export function releaseDeadline({ at, statusAt }: FileRequest): Nanos {
-  return Nanos.of(statusAt - (statusAt - at) / RELEASE_MARGIN_DIVISOR);
+/** F-14: an acceptance does not cover the new key of a file that was encrypted again. */
+export function isRequestAccepted({ accepted }: FileRequest, { digest }: FileRecord): boolean {
+  return accepted !== undefined && equalBytes(accepted, digest);
 }
 
 /** F-5: requests are never deleted, because they are the file's access log. */

@@ -168,16 +168,20 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
       it.code("Mia", it.requestOp());
     },
   },
-  "file.release": {
-    ok: (it) => it.release(it.makeDirect().request()),
-    NOT_YOURS: (it) => it.release(it.makeDirect().request(), "Mia"),
-    WRONG_STATUS: (it) => it.release(it.request()),
+  "file.accept": {
+    ok: (it) => it.code("Ada", { kind: "file.accept", request: it.makeDirect().request() }),
+    NOT_YOURS: (it) => it.code("Mia", { kind: "file.accept", request: it.makeDirect().request() }),
+    WRONG_STATUS: (it) => it.code("Ada", { kind: "file.accept", request: it.request() }),
     NOT_ENTITLED: (it) => {
-      it.ledger.send("Ada", { kind: "file.setFee", file: it.file, fee: undefined });
       const request = it.makeDirect().request();
       it.restrictedRequest();
-      it.release(request);
+      it.code("Ada", { kind: "file.accept", request });
     },
+  },
+  "file.release": {
+    ok: (it) => it.release(it.acceptRequest(it.makeDirect().request())),
+    NOT_YOURS: (it) => it.release(it.makeDirect().request(), "Mia"),
+    WRONG_STATUS: (it) => it.release(it.makeDirect().request()),
   },
   "design.registerPart": {
     CUSTODIANS_FIXED: (it) =>

@@ -58,23 +58,18 @@ async function renewShares(client: TaskClient, log: Log, text: string): Promise<
 }
 
 /** N-861: a node only suggests the request. Its recipient and its entitlement are proven. */
-async function answerRequest(client: TaskClient, log: Log, text: string, open: Set<string>): Promise<void> {
+async function answerRequest(client: TaskClient, log: Log, text: string): Promise<void> {
   const request = idFromText("freq", text);
   if (isRejection(request)) return;
   const { status, reason, requester } = await client.require(fileRequests, request);
-  open.delete(text);
   if (status !== "WAITING") return;
   if (!["licence", "grant", "owner"].includes(reason.kind))
     throw new Declined("only you can release a key to an arbiter");
-  open.add(text);
   await releaseFileKey(client, { request });
-  open.delete(text);
   log("release", `Released a file's key to ${await participantName(client, requester)}`);
 }
 
 export class Agent {
-  /** N-861: a reader that got the key from a withheld release can take its request out of the inbox. */
-  private readonly openReleases = new Set<string>();
   private readonly client: TaskClient;
   private readonly maker: Maker | undefined;
   private readonly onEvent: AgentOptions["onEvent"];
@@ -147,7 +142,6 @@ export class Agent {
           if (won !== undefined) await this.visitOrder(won);
         });
     }
-    const releases = new Set(this.openReleases);
     for (const { action, record } of await this.suggestions()) {
       const [rfq, order] = [idFromText("rfq", record), idFromText("ordr", record)];
       if (!isRejection(order)) await this.visitOrder(order);
@@ -155,10 +149,9 @@ export class Agent {
         await this.trade(record, record, (ctx) => considerRfq(ctx, rfq));
       else if (action === "file.rekey")
         await this.attempt(record, record, (log) => renewShares(client, log, record));
-      else if (action === "file.release") releases.add(record);
+      else if (action === "file.release")
+        await this.attempt(record, record, (log) => answerRequest(client, log, record));
     }
-    for (const record of releases)
-      await this.attempt(record, record, (log) => answerRequest(client, log, record, this.openReleases));
     for (const task of this.setbacks.keys()) if (!this.visited.has(task)) this.setbacks.delete(task);
   }
 

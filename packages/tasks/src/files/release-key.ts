@@ -4,24 +4,22 @@ import { InputError, op } from "@touchmark/client";
 import { encryptReleasedKey } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, type Id } from "@touchmark/core";
-import { awaitsRelease, type FileRequest, fileRequests, files, releaseDeadline } from "@touchmark/state";
+import { awaitsRelease, fileRequests, files, isRequestAccepted } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import type { BuildStep } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import { bindingOf, keyFromOwnCopy, noOwnCopyError } from "./file-key.ts";
 import { isOwnEncrypted, ownEncryptedFile } from "./manage-file.ts";
 
-const STEP = "release";
-
-async function requireAwaited(client: TaskClient, id: Id<"freq">, record: FileRequest): Promise<void> {
+async function requireAwaited(client: TaskClient, id: Id<"freq">): Promise<void> {
+  const record = await client.require(fileRequests, id);
   const isAwaited = await withProvenState(client, (state) => awaitsRelease(state, record, client.now()));
-  if (isAwaited && client.now() <= releaseDeadline(record)) return;
+  if (isAwaited) return;
   throw new InputError(
     `${shortId("freq", id)} no longer waits for the key`,
-    "It was answered, too little of its time is left, or the reader has lost its access.",
+    "It was answered, its time has ended, or the reader has lost its access.",
     "WRONG_STATUS",
   );
 }
@@ -44,39 +42,33 @@ export const releaseFileKey = task({
   },
   inbox: ["file.release"],
   async execute(client, { request }, run) {
-    let disclosure: string | undefined;
-    const build: BuildStep = async () => {
-      const record = await client.require(fileRequests, request);
-      const file = await ownEncryptedFile(client, record.file);
-      const key = await keyFromOwnCopy(client, file);
-      if (key === undefined) throw noOwnCopyError(file);
-      await client.confirm({
+    const record = await client.require(fileRequests, request);
+    const file = await ownEncryptedFile(client, record.file);
+    const key = await keyFromOwnCopy(client, file);
+    if (key === undefined) throw noOwnCopyError(file);
+    const confirm = async () =>
+      client.confirm({
         title: `Release the key of ${shortId("file", file.id)} to ${await participantName(client, record.requester)}`,
         lines: [{ label: "Reason for the request", value: record.reason.kind }],
         notes: ["The reader keeps the key. This cannot be undone."],
       });
+    // A node can pass a release to the reader and withhold it. An accepted request then stays in the inbox.
+    const wasAccepted = isRequestAccepted(record, file.record);
+    if (!wasAccepted)
+      await run.submit(`accept ${bytesToHex(file.record.digest)}`, async () => {
+        await requireAwaited(client, request);
+        await confirm();
+        return op("file.accept", { request });
+      });
+    return await run.submit("release", async () => {
+      if (wasAccepted) await confirm();
       const encrypted = encryptReleasedKey(key, bindingOf(client, file), record.recipient);
-      const name = `release ${bytesToHex(request)} ${bytesToHex(encrypted)}`;
-      // Once a node has seen these bytes, holding them back would only cost the owner its fee.
-      const isDisclosed = (await client.secret(name)) !== undefined;
       // Even a refused transaction discloses `encrypted`, so the ledger's own check would come too late.
       return async () => {
-        if (!isDisclosed) await requireAwaited(client, request, record);
-        disclosure = name;
+        await requireAwaited(client, request);
         return op("file.release", { request, encrypted });
       };
-    };
-    try {
-      return await run.submit(STEP, build);
-    } catch (error) {
-      if (disclosure !== undefined && (await run.isSigned(STEP))) {
-        await client.keepSecret(disclosure, () => request);
-        client.warn(
-          "The reader may already have the key. Repeat the release through another node before the request ends, or any access fee is refunded.",
-        );
-      }
-      throw error;
-    }
+    });
   },
   report: "Released the key.",
 });

@@ -11,7 +11,6 @@ import {
   files,
   hasFileGrant,
   participants,
-  releaseDeadline,
   safeShareCount,
 } from "@touchmark/state";
 import { drawEntries } from "../arbiter-draws.ts";
@@ -37,11 +36,7 @@ export function* requestEntries(
     yield about("file", file, entry("file.check", statusAt, "The owner receives your access fee."));
   const awaited = awaitsRelease(ctx, request, ctx.now) ? ctx.get(files, file) : undefined;
   if (awaited !== undefined && isMe(ctx, fileOwner(ctx, awaited)))
-    yield entry(
-      "file.release",
-      releaseDeadline(request),
-      "The request ends, and any access fee is refunded.",
-    );
+    yield entry("file.release", statusAt, "The request ends, and any access fee is refunded.");
 }
 
 /**

@@ -2,7 +2,7 @@ import type { Module } from "../../engine/module.ts";
 import { setKey } from "./custody.ts";
 import { reportMissing } from "./expiry.ts";
 import { grant, restrict, revoke, setFee } from "./permissions.ts";
-import { challenge, release, request, requestEnds, rule } from "./requests.ts";
+import { accept, challenge, release, request, requestEnds, rule } from "./requests.ts";
 import { attach, register, registerTelemetry, rekey, remove, replace } from "./storage.ts";
 import { registerPart } from "./unlisted-parts.ts";
 
@@ -22,6 +22,7 @@ export const filesModule = {
     "file.restrict": restrict,
     "file.setFee": setFee,
     "file.request": request,
+    "file.accept": accept,
     "file.release": release,
     "file.challenge": challenge,
     "file.rule": rule,

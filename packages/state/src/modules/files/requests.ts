@@ -4,7 +4,7 @@
  *   first request under a licence → PENDING → challenge → CHALLENGED → upheld → REFUNDED
  *                                   PENDING or CHALLENGED → dismissed, or no action in time → CONFIRMED
  *   any other request → OPEN → EXPIRED
- *   for a direct file (F-14): WAITING → release → PENDING if it is a first request, and otherwise RELEASED
+ *   for a direct file (F-14): WAITING → accept, release → PENDING for a first request, and otherwise RELEASED
  *                             WAITING → no release in time → REFUNDED, or otherwise EXPIRED
  *
  * The ledger cannot tell whether a file decrypts, so a wrong key needs an arbiter's ruling. A request is one
@@ -30,6 +30,7 @@ import {
   files,
   firstRequests,
   isPartFile,
+  isRequestAccepted,
   releasedKey,
 } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
@@ -72,6 +73,7 @@ const ending = { ...about, fee: accessFee, digest: optional(digestSchema) } as c
 const confirmed = event("file.accessConfirmed", 1112, { ...ending, payee: acct }, readers);
 const refunded = event("file.accessRefunded", 1113, ending, readers);
 const expired = event("file.requestExpired", 1114, about, readers);
+const accepted = event("file.requestAccepted", 1115, about, readers);
 const keyReleased = event("file.keyReleased", 790, about, readers);
 
 export const requestEnds = timer({
@@ -231,24 +233,49 @@ function leaveStatus(ctx: Context, id: Id<"freq">, record: FileRequest, status: 
   ctx.cancelTimer(requestEnds, record.statusAt, { request: id });
 }
 
+/** F-14: a release discloses the key even if it never executes, so the ledger records the owner's decision first. */
+export const accept = operation({
+  name: "file.accept",
+  number: 1113,
+  fields: { request: fileRequestId },
+  who: "The file's owner",
+  description:
+    "Agree to a request for a file without custodians, within the `challengeTerm` parameter. The requester must still be entitled. The first acceptance restarts that period. Send `file.release` only after this operation is final.",
+  codes: ["NOT_ENTITLED"],
+  events: [accepted],
+  objects: (fields) => [fields.request],
+  run(ctx, { request: id }) {
+    const record = ctx.require(fileRequests, id);
+    const { file, requester, reason } = record;
+    const { digest } = requireOwnFile(ctx, file);
+    leaveStatus(ctx, id, record, "WAITING");
+    check(awaitsRelease(ctx, record, ctx.now), "NOT_ENTITLED", { reason: reason.kind });
+    // An owner could otherwise keep the fee on hold for ever.
+    const statusAt = record.accepted === undefined ? fromNow(ctx, "challengeTerm") : record.statusAt;
+    ctx.put(fileRequests, id, { ...record, accepted: digest, statusAt });
+    ctx.setTimer(requestEnds, statusAt, { request: id });
+    ctx.emit(accepted, { request: id, file, requester });
+  },
+});
+
 export const release = operation({
   name: "file.release",
   number: 790,
   fields: { request: fileRequestId, encrypted: releasedKey },
   who: "The file's owner",
   description:
-    "Answer a request for a file without custodians, within the `challengeTerm` parameter. `encrypted` is the file's key, encrypted to the request's recipient. A requester that has paid no fee must still be entitled. The challenge period of a first request starts now.",
-  codes: ["NOT_ENTITLED"],
+    "Answer a request that you have accepted with `file.accept`, within the `challengeTerm` parameter. `encrypted` is the file's key, encrypted to the request's recipient. The challenge period of a first request starts now.",
   events: [keyReleased],
   objects: (fields) => [fields.request],
   run(ctx, { request: id, encrypted }) {
     const waiting = ctx.require(fileRequests, id);
-    const { file, requester, reason } = waiting;
-    const record = { ...waiting, released: { digest: requireOwnFile(ctx, file).digest, encrypted } };
+    const { file, requester } = waiting;
+    const stored = requireOwnFile(ctx, file);
+    const record = { ...waiting, released: { digest: stored.digest, encrypted } };
     leaveStatus(ctx, id, waiting, "WAITING");
-    // A refused release can still disclose the key, so a requester must not get its fee back by causing a refusal.
-    if (waiting.hold === undefined)
-      check(awaitsRelease(ctx, waiting, ctx.now), "NOT_ENTITLED", { reason: reason.kind });
+    check(isRequestAccepted(waiting, stored), "WRONG_STATUS", {
+      reason: "you have not accepted the request",
+    });
     if (isFirstRequest(ctx, id, record)) {
       const statusAt = fromNow(ctx, "challengeTerm");
       ctx.put(fileRequests, id, { ...record, statusAt, status: "PENDING" });

@@ -71,6 +71,11 @@ export class FileFixture extends RoyaltyFixture {
     return this;
   }
 
+  acceptRequest(request: Id<"freq">): Id<"freq"> {
+    this.ledger.send("Ada", { kind: "file.accept", request });
+    return request;
+  }
+
   release(request: Id<"freq">, by = "Ada"): string {
     return this.code(by, { kind: "file.release", request, encrypted: new Uint8Array(64) });
   }

@@ -252,12 +252,12 @@ test("F-13 a rekey neither gives a direct file custodians, nor pretends that a s
 test("F-14 the challenge period starts at the release, which cannot be changed, and later requests are free", () => {
   const fixture = new FileFixture().makeDirect();
   const { ledger } = fixture;
-  const first = fixture.request();
+  const first = fixture.acceptRequest(fixture.request());
   ledger.wait(2n * DAY);
   expect([fixture.release(first), fixture.release(first)]).toEqual(["ok", "WRONG_STATUS"]);
   const requests = [first, fixture.request(), fixture.request()] as const;
   const states = () => requests.map((it) => ledger.view.get(fileRequests, it)?.status);
-  fixture.release(requests[1]);
+  fixture.release(fixture.acceptRequest(requests[1]));
   ledger.wait(2n * DAY);
   expect(states()).toEqual(["PENDING", "RELEASED", "WAITING"]);
   ledger.wait(2n * DAY);
@@ -268,11 +268,31 @@ test("F-14 the challenge period starts at the release, which cannot be changed, 
 test("F-14 attack: a licensee that ends its licence just before the release still pays the fee", () => {
   const fixture = new FileFixture().makeDirect();
   const { ledger, licence } = fixture;
-  const request = fixture.request();
+  const request = fixture.acceptRequest(fixture.request());
   ledger.send("Mia", { kind: "licence.revoke", licence });
   fixture.release(request);
   ledger.wait(4n * DAY);
   expect(ledger.view.get(fileRequests, request)?.status).toBe("CONFIRMED");
+});
+
+test("F-14 attack: an owner that only accepts earns no fee, and delays the refund only once", () => {
+  const fixture = new FileFixture().makeDirect();
+  const { ledger } = fixture;
+  const request = fixture.request();
+  ledger.wait(2n * DAY);
+  for (const status of ["WAITING", "REFUNDED"]) {
+    fixture.acceptRequest(request);
+    ledger.wait(2n * DAY);
+    expect(ledger.view.get(fileRequests, request)?.status).toBe(status);
+  }
+});
+
+test("F-14 attack: a former licensee's accepted request does not get the key of new bytes", () => {
+  const fixture = new FileFixture().makeDirect();
+  const request = fixture.acceptRequest(fixture.request());
+  fixture.ledger.send("Mia", { kind: "licence.revoke", licence: fixture.licence });
+  expect(fixture.makeDirect().release(request)).toBe("WRONG_STATUS");
+  expect(fixture.code("Ada", { kind: "file.accept", request })).toBe("NOT_ENTITLED");
 });
 
 test("F-14 attack: a maker cannot leave an order with a request that it hid from the owner by ending its licence", () => {

@@ -43,5 +43,6 @@ when  | who    | action                                                         
       | expect | balance Mia EUR free=1600 held=400                                               |
 # Ada earns the fee only by releasing the key. The ledger accepts any 64 bytes, so a signature stands in for it.
 +1 s  | Mia    | file.request file=plan reason={licence licence=five} recipient=key(laptop) fee={currency=EUR amount=300} -> freq again | ok
++1 s  | Ada    | file.accept request=again                                                        | ok; file.requestAccepted requester=Mia
 +1 s  | Ada    | file.release request=again encrypted=possession(machine, press, Mia)              | ok; file.keyReleased requester=Mia
 @45 d | clock  | waits                                                                            | runs file.requestEnds; file.accessConfirmed payee=Ada

@@ -20,6 +20,7 @@ import {
   fileOwner,
   fileRequests,
   files,
+  isRequestAccepted,
   subjectOwner,
 } from "../../../src/records/files.ts";
 import { machines } from "../../../src/records/identity.ts";
@@ -133,9 +134,17 @@ function request(world: World): WalkAction | undefined {
   return world.by(requester, { kind: "file.request", file, reason, recipient: world.prng.bytes(32), fee });
 }
 
-function release(world: World, [id, { file }]: Entry<Id<"freq">, FileRequest>): WalkAction {
-  const owner = fileOwner(viewOf(world), must(world.find(files, file), "a file"));
+/** Accepts the request, or releases the key if it is accepted. */
+function answer(world: World, [id, record]: Entry<Id<"freq">, FileRequest>): WalkAction {
+  const file = must(world.find(files, record.file), "a file");
+  const owner = fileOwner(viewOf(world), file);
+  if (!isRequestAccepted(record, file)) return world.by(owner, { kind: "file.accept", request: id });
   return world.by(owner, { kind: "file.release", request: id, encrypted: world.prng.bytes(64) });
+}
+
+function answerWaiting(world: World): WalkAction | undefined {
+  const found = world.pickLikely(fileRequests, (it) => it.status === "WAITING");
+  return found && answer(world, found);
 }
 
 /** The next step from a maker's request to its leaving the order. */
@@ -146,7 +155,7 @@ function challengeStep(
 ): WalkAction | undefined {
   const { file, requester, challenge, status } = record;
   const digest = world.digest();
-  if (status === "WAITING") return release(world, [id, record]);
+  if (status === "WAITING") return answer(world, [id, record]);
   if (status === "REFUNDED") return world.by(requester, { kind: "order.leave", order, request: id });
   if (challenge === undefined) return world.by(requester, { kind: "file.challenge", request: id, digest });
   if (challenge.arbiter === undefined) return undefined;
@@ -286,13 +295,8 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> 
     }),
   ],
   "file.request": [4, request],
-  "file.release": [
-    3,
-    (world) => {
-      const found = world.pickLikely(fileRequests, (it) => it.status === "WAITING");
-      return found && release(world, found);
-    },
-  ],
+  "file.accept": [3, answerWaiting],
+  "file.release": [3, answerWaiting],
   "file.challenge": [
     4,
     (world) => {
