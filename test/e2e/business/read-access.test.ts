@@ -194,7 +194,8 @@ test("L-32 guessing amounts against every digest from the crawl succeeds only wi
 });
 
 test("the CLI shows a design's offer to its parties only, and explains why an RFQ has no best price", async () => {
-  const [[design = ""], [rfq = ""]] = await Promise.all([world.list("designs", "ben"), world.list("rfqs")]);
+  const { design } = world.ordered;
+  const [rfq = ""] = await world.list("rfqs");
   const offer = (as: string) => devnet.attempt(`design sale show ${design} --as ${as} --json`);
   expect(await offer("ben")).toMatchObject({ code: 0, out: expect.stringContaining(`${DESIGN_PRICE}`) });
   const denied = await offer(RIVAL);
