@@ -42,5 +42,6 @@ export * from "./endpoints/records.ts";
 export * from "./endpoints/service.ts";
 export * from "./endpoints/trade.ts";
 export * from "./endpoints/transactions.ts";
+export * from "./endpoints/units.ts";
 export { type ContractStep, firstClaim, nextContractStep } from "./next-steps.ts";
 export { openApi } from "./openapi.ts";

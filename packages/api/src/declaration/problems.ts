@@ -82,6 +82,11 @@ const API_PROBLEMS = {
   ],
   HEADERS_TOO_LARGE: [431, "Request headers too large", "Send fewer or shorter headers."],
   REQUEST_TIMEOUT: [408, "Request timed out", "Retry. The whole request must arrive within 30 seconds."],
+  PIECE_NOT_FOUND: [
+    404,
+    "No piece has this label",
+    "Scan the label again. If this persists, do not accept the item as genuine.",
+  ],
   RECORD_NOT_FOUND: [
     404,
     "Record not found",

@@ -15,10 +15,16 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { stateProof, THREAD_LINK_FIELDS, threadEventSchema } from "@touchmark/state";
+import {
+  pieceSiblings,
+  serialText,
+  stateProof,
+  THREAD_LINK_FIELDS,
+  threadEventSchema,
+} from "@touchmark/state";
 import { BYTES_TYPE, get, jsonResponse } from "../declaration/endpoint.ts";
 import { afterOffset, nextCursor, PAGE_MAX, pageLimit } from "../declaration/pages.ts";
-import { hexParameter, idParameter, integerParameter } from "../declaration/parameters.ts";
+import { hexParameter, idParameter, integerParameter, requiredText } from "../declaration/parameters.ts";
 
 export const SET_CHANGES_PAGE = 64;
 export const PROOF_KEY_MIN = 3;
@@ -90,6 +96,24 @@ export const getThread = get("/v1/units/{id}/thread", {
   },
   response: jsonResponse("A page of events.", threadResponse),
   problems: ["RECORD_NOT_FOUND"],
+});
+
+export const pieceProof = tuple({
+  serial: serialText,
+  siblings: pieceSiblings,
+  /** The key of the piece's entry in `piecePages`, and the lot that it names. */
+  page: digestSchema,
+  lot: idSchema("lot"),
+});
+export type PieceProof = ValueOf<typeof pieceProof>;
+
+export const getPiece = get("/v1/pieces/{token}", {
+  visibility: "public",
+  description:
+    "Returns the serial number of a piece with its proof against the batch's root, and the key of the state entry that proves its current lot. The token is the only credential.",
+  parameters: { token: requiredText("The token on the piece's label.", /^piece1[0-9a-z]{67}$/) },
+  response: jsonResponse("The proof.", pieceProof),
+  problems: ["PIECE_NOT_FOUND", "FILE_UNAVAILABLE"],
 });
 
 export const getFileContent = get("/v1/files/{id}/content", {

@@ -2,18 +2,21 @@
 import { ApiError, ClientError } from "@touchmark/client";
 import {
   type Authenticity,
+  designTitle,
   FAULT_TEXT,
   isOnlyUnavailable,
   isOnlyUnsealed,
   isPrivatePerson,
   isTap,
+  ORIGIN_TEXT,
+  type Passport,
   PRIVATE_CUSTOMER,
   unitGtin,
   unlessRestricted,
 } from "@touchmark/client/light";
-import { shortId } from "@touchmark/client/text";
+import { shortId, timeToText } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { participants } from "@touchmark/state";
+import { type Batch, participants } from "@touchmark/state";
 import { participantName, readUnitUsage, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { describeFailure, describeQuality } from "@touchmark/tasks/production";
 import type { Session } from "../session/session.ts";
@@ -29,7 +32,7 @@ export function authenticityJson(authenticity: Authenticity): Row {
     checked,
     recalls: recalls.map((it) => ({
       recall: idToText("rcll", it.id),
-      unit: idToText("unit", it.unit),
+      unit: unit && idToText("unit", it.unit),
       reason: it.record.reason,
       isInPart: it.isInPart,
       remedy: it.remedy?.kind,
@@ -135,6 +138,38 @@ export async function printAuthenticity(
   out.record(isJson ? { authenticity: authenticityJson(authenticity), ...fields } : fields);
   out.note(...(Object.keys(fields).length > 0 ? [""] : []), ...scopeLines(authenticity));
   requireGenuine(authenticity);
+}
+
+export function batchFields(batch: Batch | undefined): Row {
+  if (batch === undefined) return {};
+  return {
+    batch: batch.number,
+    "made on": timeToText(batch.madeOn).split("T")[0],
+    evidence: ORIGIN_TEXT[batch.origin],
+  };
+}
+
+/** Prints the passport of a batch, or of a piece that is not a unit. */
+export function printBatchItem(
+  { out, isJson }: Pick<Session, "out" | "isJson">,
+  { authenticity, product }: Passport,
+): void {
+  const fields = product?.batchItem && {
+    serial: "piece" in product.batchItem.subject ? product.unit.serial : undefined,
+    product: designTitle(product.design),
+    maker: product.maker.name,
+    ...batchFields(product.batch),
+    passport: product.unit.passport,
+    inspection: describeQuality(product.unit),
+    machine: product.machine?.model,
+    materials: product.materials.map((it) => it.record.class).join(", ") || undefined,
+    certificates:
+      product.certificates.map((it) => `${it.standard} ${it.record.verdict} (${it.status})`).join(", ") ||
+      undefined,
+  };
+  out.note(...authenticityLines(authenticity));
+  out.record({ ...(isJson && { authenticity: authenticityJson(authenticity) }), ...fields });
+  out.note("", ...scopeLines(authenticity));
 }
 
 const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], string>>> = {

@@ -2,8 +2,11 @@
 
 import { ignoreDenial } from "@touchmark/client";
 import {
+  type Authenticity,
   type AuthenticitySubject,
+  NodePassportSource,
   parseSubject,
+  readPassport,
   readUnitLinks,
   unlessRestricted,
   verifyAuthenticity,
@@ -11,6 +14,7 @@ import {
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import {
+  batches,
   type PublicUnit,
   publicUnits,
   type Unit,
@@ -18,7 +22,7 @@ import {
   unitDetails,
   units,
 } from "@touchmark/state";
-import { readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
+import { readUnitUsage, resolveBatchLabel, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
 import { describeFailure, describeQuality, findConfidentialResults } from "@touchmark/tasks/production";
 import { usageFields } from "@touchmark/tasks/service";
 import {
@@ -36,15 +40,30 @@ import { formatTime, type Row } from "../terminal/output.ts";
 import {
   authenticityJson,
   authenticityLines,
+  batchFields,
   gtinText,
   passportName,
   printAuthenticity,
+  printBatchItem,
+  requireGenuine,
 } from "./authenticity-output.ts";
 import { ThreadFormatter } from "./thread-formatter.ts";
 
 async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
   if (text.startsWith("seal1")) return { seal: (await resolveSeal(cli.client, text)).id };
   return { unit: (await findUnit(cli, text, flags)).id };
+}
+
+/** Prints the passport and returns its result, if the text is the label of a batch or of a piece that is not a unit. */
+async function showBatchItem(
+  { client, session }: Invocation,
+  text: string,
+): Promise<Authenticity | undefined> {
+  const subject = await resolveBatchLabel(client, text);
+  const passport = subject && (await readPassport(new NodePassportSource(client.api, client.light), subject));
+  if (passport === undefined || passport.authenticity.unit !== undefined) return undefined;
+  printBatchItem(session, passport);
+  return passport.authenticity;
 }
 
 async function unitFields(
@@ -74,6 +93,7 @@ async function unitFields(
     gtin: await gtinText(client, id),
     design: await versionTitle(client, unit.version),
     maker: await nameOf(unit.maker),
+    ...batchFields(unit.batch && (await client.get(batches, unit.batch))),
     passport: unit.passport,
     status: unit.status,
     inspection: describeQuality(unit),
@@ -105,6 +125,8 @@ const showCommand = command("unit show <unit>", {
   examples: ["unit show WHEEL-HUB-1"],
   flags: [makerOption()],
 }).onRead(async (cli, text: string, flags: UnitFlags) => {
+  const item = await showBatchItem(cli, text);
+  if (item !== undefined) return item.checked.length === 0 ? requireGenuine(item) : undefined;
   const { id, record } = await findUnit(cli, text, flags);
   const full = await cli.client.get(units, id).catch(ignoreDenial);
   const details = full ? undefined : await unlessRestricted(record, cli.client.get(unitDetails, id));
@@ -133,7 +155,7 @@ const showCommand = command("unit show <unit>", {
 const verifyCommand = command("unit verify <unit>", {
   summary: "Verify a unit's records",
   details:
-    "Checks its seals, flags, parts and material against a genesis (see --trust). A unit id or a seal id needs no key. The unit's parties can also give its serial number. It does not check the item itself, as `unit seal scan` does. Exits with code 11 unless the records are sound and the unit has an active seal. For a channel's unit, pass the id or the .json proof file of its disclosure.",
+    "Checks its seals, flags, parts and material against a genesis (see --trust). A unit id, a seal id, or the label of a piece or batch needs no key. The unit's parties can also give its serial number. It does not check the item itself, as `unit seal scan` does. Exits with code 11 unless the records are sound and the unit has an active seal. For a channel's unit, pass the id or the .json proof file of its disclosure.",
   examples: ["unit verify WHEEL-HUB-1", "unit verify WHEEL-HUB-1 --maker mia --trust genesis.json"],
   flags: [makerOption()],
 }).onSession(async (session, text: string, flags: UnitFlags) => {
@@ -145,6 +167,8 @@ const verifyCommand = command("unit verify <unit>", {
   if (exact !== undefined && (await session.trusted()) === undefined)
     return await printAuthenticity(session, undefined, await verifyAuthenticity(undefined, exact));
   await withInvocation(session, {}, async (cli) => {
+    const item = await showBatchItem(cli, text);
+    if (item !== undefined) return requireGenuine(item);
     const subject = exact ?? (await findSubject(cli, text, flags));
     await printAuthenticity(session, cli.client, await verifyAuthenticity(cli.client.light, subject));
   });

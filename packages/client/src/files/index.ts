@@ -91,6 +91,7 @@ export {
   type FileSource,
   readAllBytes,
 } from "./file-source.ts";
+export { decryptSerials, encryptSerials } from "./serial-list.ts";
 export { memorySpool, type Spool } from "./spool.ts";
 export type { StoredFile, TransferOptions } from "./transfer.ts";
 export { type UploadOptions, uploadFile } from "./upload.ts";

@@ -8,12 +8,14 @@ import {
   type CallInput,
   type Endpoint,
   getFileContent,
+  getPiece,
   getProof,
   getThread,
   JSON_TYPE,
   type JsonResponse,
   listSetChanges,
   type Parameters,
+  type PieceProof,
   type ProofResponse,
   type SetChangesResponse,
   type ThreadResponse,
@@ -28,6 +30,7 @@ import {
   isRejection,
   type Schema,
 } from "@touchmark/core";
+import { type PieceToken, tokenToText } from "@touchmark/state";
 import { ApiError, ClientError, parseProblemDetails } from "../errors.ts";
 import { discard, type FetchResponse } from "./authorizer.ts";
 
@@ -144,6 +147,11 @@ export class LightApi {
     const result = await this.call(getThread, { id: unit, after, limit, signal });
     if (!equalBytes(result.unit, unit)) throw this.malformed("got a different unit");
     return result;
+  }
+
+  /** Returns the unverified proof of a piece. Use `readPassport` to verify it. */
+  piece(token: PieceToken): Promise<PieceProof> {
+    return this.call(getPiece, { token: tokenToText(token) });
   }
 
   /** Opens a file's unverified bytes from an offset. Use `downloadFile` to verify them. */

@@ -10,6 +10,7 @@ import {
   type PublicUnit,
   publicSeals,
   publicUnits,
+  type RecallSubject,
   recallBacklog,
   recalls,
   remedies,
@@ -17,10 +18,12 @@ import {
   SINGLETON_KEY,
   sealSlots,
   subjectsOfUnit,
+  tokenToText,
 } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import type { LightClient, Proven } from "./light-client.ts";
+import { type BatchItem, type BatchSubject, batchSubjectIn } from "./pieces.ts";
 import { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
 
 /** If several results apply, the earliest in this list counts. */
@@ -52,6 +55,11 @@ const REASONS = {
   SEAL_RETIRED: ["unverified", "The seal is retired and no longer identifies a unit."],
   SEAL_REMOVED: ["unverified", "A seal was retired, and no new seal has been activated in its slot."],
   END_OF_LIFE: ["unverified", "The unit was scrapped or retired, so it should not be in use."],
+  PIECE_CONSUMED: [
+    "unverified",
+    "The piece was used in another product, so it should not be sold on its own.",
+  ],
+  PIECE_LOST: ["unverified", "The piece was written off, so it should not be in use."],
   TEST_UNIT: ["unverified", "The unit was made as a test, so it should not be in use."],
   NOT_FOUND: ["unverified", "The ledger has no such record."],
   CHALLENGE_FAILED: ["unverified", "There is no proof that the ledger accepted the chip's response."],
@@ -87,7 +95,7 @@ export interface Authenticity {
   readonly backlogSince: Nanos | undefined;
   readonly checked: readonly string[];
   readonly notChecked: readonly string[];
-  /** Undefined if the subject is a seal whose unit is unknown. */
+  /** Undefined for a batch, a piece that is not a unit, and a seal whose unit is unknown. */
   readonly unit: Id<"unit"> | undefined;
   /** The proven records of the unit and, if the subject is a seal, of that seal. */
   readonly unitRecord: PublicUnit | undefined;
@@ -122,7 +130,17 @@ export function parseSubject(id: string): AuthenticitySubject | undefined {
   return isRejection(seal) ? undefined : { seal };
 }
 
-export function subjectToText(subject: AuthenticitySubject): string {
+/** Anything that has a passport. */
+export type PassportSubject = AuthenticitySubject | BatchSubject;
+
+/** Like `parseSubject`, but also accepts the token of a piece and the id of a batch. */
+export function parsePassportSubject(id: string): PassportSubject | undefined {
+  return /^\w+$/.test(id) ? (parseSubject(id) ?? batchSubjectIn(id)) : undefined;
+}
+
+export function subjectToText(subject: PassportSubject): string {
+  if ("piece" in subject) return tokenToText(subject.piece);
+  if ("batch" in subject) return idToText("lot", subject.batch);
   return "unit" in subject ? idToText("unit", subject.unit) : idToText("seal", subject.seal);
 }
 
@@ -151,6 +169,17 @@ export async function verifyAuthenticity(
   return check.report();
 }
 
+/** PC-6: checks a piece or a batch. `item` is undefined if it was not found or not proven. */
+export async function verifyBatchItem(
+  light: ProvenReader,
+  subject: BatchSubject,
+  item: BatchItem | undefined,
+): Promise<Authenticity> {
+  const check = new AuthenticityCheck(light, subject, { maxEntries: ENTRIES_MAX, timer: systemTimer });
+  await check.run(item);
+  return check.report();
+}
+
 /** The result after a further record of the unit failed verification. A more serious result remains. */
 export function withUnprovenRecord(
   before: Authenticity,
@@ -158,7 +187,7 @@ export function withUnprovenRecord(
   failure: NodeFailure,
 ): Authenticity {
   const reasons = [
-    ...before.reasons.filter((it) => it.code !== "NOT_PROVEN"),
+    ...before.reasons.filter((it) => it.code !== "NOT_PROVEN" && it.code !== "NOT_FOUND"),
     reasonOfFailure(subject, failure),
   ];
   const result = before.result === "genuine" ? "unverified" : before.result;
@@ -169,7 +198,7 @@ export type NodeFailure = ClientError | ApiError;
 
 /** N-711: whether the node lacks a record, as opposed to serving one that fails verification. */
 export function isUnavailableError({ code }: NodeFailure): boolean {
-  return ["THREAD_UNAVAILABLE", "SET_CHANGES_PRUNED", "DATA_DAMAGED"].includes(code);
+  return ["THREAD_UNAVAILABLE", "FILE_UNAVAILABLE", "SET_CHANGES_PRUNED", "DATA_DAMAGED"].includes(code);
 }
 
 function reasonOfFailure(subject: string, failure: NodeFailure): AuthenticityReason {
@@ -193,7 +222,7 @@ class CheckStopped extends Error {}
 
 class AuthenticityCheck {
   private readonly light: ProvenReader | undefined;
-  private readonly subject: AuthenticitySubject;
+  private readonly subject: PassportSubject;
   private readonly challenge: ChipChallenge | undefined;
   private readonly options: Required<AuthenticityOptions>;
   private readonly reasons: AuthenticityReason[] = [];
@@ -212,7 +241,7 @@ class AuthenticityCheck {
 
   constructor(
     light: ProvenReader | undefined,
-    subject: AuthenticitySubject,
+    subject: PassportSubject,
     options: Required<AuthenticityOptions>,
   ) {
     this.light = light;
@@ -222,18 +251,19 @@ class AuthenticityCheck {
     this.retries = new BusyRetries(options.timer);
   }
 
-  async run(): Promise<void> {
+  async run(item?: BatchItem): Promise<void> {
     const { subject, challenge } = this;
     if (challenge?.kind === "failed") this.add("CHALLENGE_FAILED", this.subjectId, challenge.detail);
     if (challenge?.kind === "replayed") this.add("TAP_REPLAYED", this.subjectId);
     try {
+      if ("piece" in subject || "batch" in subject) return await this.checkBatchItem(item);
       if ("seal" in subject) this.sealRecord = await this.checkSeal(subject.seal);
       this.unit = "unit" in subject ? subject.unit : this.sealRecord?.unit;
       if (this.unit === undefined) return;
       const record = await this.checkUnit(this.unit);
       this.unitRecord = record;
       await this.checkAssemblies(record, idToText("unit", this.unit));
-      await this.checkRecalls(this.unit, record);
+      await this.checkRecalls(this.unit, record, subjectsOfUnit(this.unit, record));
       this.isComplete = true;
     } catch (error) {
       const isNodeFailure = error instanceof ClientError || error instanceof ApiError;
@@ -274,6 +304,13 @@ class AuthenticityCheck {
 
   private checked(isPresent: boolean): readonly string[] {
     if (!this.isComplete) return [];
+    if ("batch" in this.subject)
+      return ["Recalls and blocks of the whole batch, and of what it was made from"];
+    if ("piece" in this.subject)
+      return [
+        "That the label belongs to this batch, and whether the piece was used up or written off",
+        "Recalls and blocks of the piece's current lot, and of what it was made from",
+      ];
     const presence = isTap(this.challenge)
       ? "Presence: the seal's tag produced this link, and nobody used it or a later one before"
       : "Presence: the seal's chip answered a new challenge";
@@ -296,12 +333,24 @@ class AuthenticityCheck {
       ...(this.backlogSince === undefined
         ? []
         : ["Recalls that are still spreading and have not reached this unit"]),
+      ...("batch" in this.subject ? ["Recalls of only a part of the batch"] : []),
       ...(this.hasUnsealedParts ? ["Identity of the parts without a seal"] : []),
       ...(sealsWithoutCounter > 0
         ? [`Cloning and tampering of seals without a counter: ${sealsWithoutCounter}`]
         : []),
       "Quality: inspection results and certificates",
     ];
+  }
+
+  private async checkBatchItem(item: BatchItem | undefined): Promise<void> {
+    const { id, unit, lot, status } = item ?? this.stop("NOT_FOUND", this.subjectId);
+    if (status === "CONSUMED" || status === "LOST") this.add(`PIECE_${status}`, this.subjectId);
+    this.add("NO_SEAL", this.subjectId);
+    await this.checkRecalls(id, unit, [
+      { kind: "lot", id: lot },
+      { kind: "version", id: unit.version },
+    ]);
+    this.isComplete = true;
   }
 
   private async checkUnit(id: Id<"unit">): Promise<PublicUnit> {
@@ -351,9 +400,13 @@ class AuthenticityCheck {
     await this.checkAssemblies(assembly, name);
   }
 
-  private async checkRecalls(unit: Id<"unit">, record: PublicUnit): Promise<void> {
+  private async checkRecalls(
+    unit: Id<"unit">,
+    record: PublicUnit,
+    subjects: readonly RecallSubject[],
+  ): Promise<void> {
     const onPending = () => this.add("RECALLS_PENDING", idToText("unit", unit));
-    for (const subject of subjectsOfUnit(unit, record))
+    for (const subject of subjects)
       for await (const recall of openRecallsOn(this.readerInOrder(), subject, onPending)) {
         const name = idToText("rcll", recall.id);
         const isMarked = subject.kind === "unit" || this.recalls.has(name);

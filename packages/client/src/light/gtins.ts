@@ -18,9 +18,10 @@ import {
   type UnitGtin,
   unitGtins,
 } from "@touchmark/state";
-import { InputError, ignoreDenial } from "../errors.ts";
+import { ApiError, InputError, ignoreDenial } from "../errors.ts";
 import type { DigitalLink } from "../text/digital-link.ts";
 import { provenName } from "./participant-names.ts";
+import { type BatchSubject, batchOf, batchSubjectIn, type PieceSource, proveBatchItem } from "./pieces.ts";
 import { openRecallsOn } from "./recalls.ts";
 
 /** Proven reads, such as those of a `TaskClient`. */
@@ -71,6 +72,25 @@ export async function findLotByGtin(
   const lot = await source.get(gtinLots, { gtin, batch }).catch(ignoreDenial);
   const assignment = lot && (await lotGtin(source, lot));
   return assignment?.gtin === gtin && assignment.batch === batch ? lot : undefined;
+}
+
+/** PC-8: the batch or piece that a link's token names, if the link's GTIN and numbers are its own. */
+export async function findBatchByGtin(
+  source: PieceSource,
+  link: DigitalLink,
+): Promise<BatchSubject | undefined> {
+  const subject = batchSubjectIn(link.token ?? "");
+  if (subject === undefined) return undefined;
+  const get: GtinSource["get"] = async (space, key) => (await source.read(space, key)).value;
+  const assignment = await lotGtin({ get }, batchOf(subject)).catch(ignoreDenial);
+  if (assignment?.gtin !== link.gtin || (link.batch ?? assignment.batch) !== assignment.batch)
+    return undefined;
+  const item = await proveBatchItem(source, subject).catch((error: unknown) => {
+    if (error instanceof ApiError && error.code === "PIECE_NOT_FOUND") return undefined;
+    throw error;
+  });
+  const serial = "piece" in subject ? item?.unit.serial : undefined;
+  return item !== undefined && link.serial === serial ? subject : undefined;
 }
 
 /** The confirmed company prefix that a GTIN-14 belongs to. */

@@ -14,7 +14,9 @@ export {
   isTap,
   isUnavailableError,
   type NodeFailure,
+  type PassportSubject,
   type ProvenReader,
+  parsePassportSubject,
   parseSubject,
   subjectToText,
   verifyAuthenticity,
@@ -56,6 +58,7 @@ export {
   withCurrentStatus,
 } from "./disclosure/verification.ts";
 export {
+  findBatchByGtin,
   findCompanyPrefix,
   findLotByGtin,
   findUnitByGtin,
@@ -116,6 +119,7 @@ export type {
 } from "./passport-product.ts";
 export { exportPassport, PassportProof } from "./passport-proof.ts";
 export { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
+export { type BatchSubject, batchSubjectIn, ORIGIN_TEXT } from "./pieces.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";
@@ -158,8 +162,10 @@ export {
   disclosureUrl,
   labelOf,
   labelSvg,
+  pageUrl,
   passportUrl,
   qrPath,
+  subjectUrl,
   type UnitLabel,
 } from "./unit-label.ts";
 export {

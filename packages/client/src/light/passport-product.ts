@@ -14,6 +14,9 @@ import {
   type Attachment,
   accreditations,
   attachments,
+  type Batch,
+  batchDetails,
+  batches,
   type Certificate,
   type CertificateStatus,
   type Characteristic,
@@ -62,6 +65,7 @@ import { unitGtin } from "./gtins.ts";
 import { type LaterLife, readLaterLife } from "./later-life.ts";
 import { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
+import type { BatchItem } from "./pieces.ts";
 import type { UnitRecall } from "./recalls.ts";
 import { readUnitLinks, shownParts, unlessRestricted } from "./unit-access.ts";
 import { EVENTS_WITH_TOTALS, type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
@@ -164,6 +168,10 @@ export interface PassportUsage extends Usage {
 export interface Product {
   readonly id: Id<"unit">;
   readonly unit: PublicUnit;
+  /** Set for a batch, a piece, and a unit that was a piece. */
+  readonly batch: Batch | undefined;
+  /** Set if the product is not a unit. `id` and `unit` are then this item's. */
+  readonly batchItem: BatchItem | undefined;
   /** U-23: the production is withheld. For a non-party, so are the history, usage, parts and time of day. */
   readonly isRestricted: boolean;
   readonly gtin: UnitGtin | undefined;
@@ -201,6 +209,7 @@ export interface Product {
 
 /** These limits bound the number of proofs for a unit with a long history. */
 const LIMITS = {
+  materials: 64,
   certificates: 48,
   inspections: 8,
   recalls: 16,
@@ -223,7 +232,8 @@ const PARTY_FIELDS: readonly string[] = [
 const NO_USAGE: Usage = { plan: undefined, chain: [NO_UNIT_USAGE], meters: [], faults: [] };
 const NO_LATER_LIFE = { label: undefined, work: [], warranties: [], recycledContent: [] };
 
-interface ProductRequest {
+export interface ProductRequest {
+  readonly batchItem?: BatchItem;
   readonly id: Id<"unit">;
   readonly unit: PublicUnit;
   /** Undefined if the reader gets only the restricted passport. */
@@ -260,9 +270,9 @@ class ProductReader {
   private readonly get = async <K, V>(space: Keyspace<K, V>, key: K) =>
     (await this.source.read(space, key)).value;
 
-  async read({ id, asParty }: ProductRequest, recalled: readonly UnitRecall[]): Promise<Product> {
+  async read({ id, asParty, batchItem }: ProductRequest, recalled: readonly UnitRecall[]): Promise<Product> {
     const { unit, details, items, get } = this;
-    const job = details && (await unlessRestricted(unit, this.require(publicJobs, details.job)));
+    const { job, ...production } = await this.production(asParty);
     const allParts = details?.parts ?? [];
     const links =
       details && asParty
@@ -297,7 +307,11 @@ class ProductReader {
       this.lineage(),
       this.party(unit.maker),
       job?.machine && this.require(publicMachines, job.machine),
-      this.materialsAndCertificates(id, job?.lots ?? []),
+      this.materialsAndCertificates(
+        id,
+        batchItem?.lot ?? unit.batch,
+        this.limit("materials", job?.lots ?? []),
+      ),
       this.inspections(),
       this.usage(id),
       details ? readLaterLife(get, (it) => this.party(it), id) : NO_LATER_LIFE,
@@ -311,7 +325,7 @@ class ProductReader {
     ]);
     const origin = {
       gtin,
-      madeAt: items[0]?.time ?? unit.madeOn,
+      madeAt: unit.batch ? unit.madeOn : (items[0]?.time ?? unit.madeOn),
       design,
       lineage,
       maker,
@@ -322,7 +336,8 @@ class ProductReader {
     return {
       id,
       unit,
-      isRestricted: job === undefined,
+      batchItem,
+      ...production,
       ...origin,
       ...quality,
       parts,
@@ -333,6 +348,18 @@ class ProductReader {
       timeline,
       truncated: Object.keys(LIMITS).filter((it) => this.truncated.has(it)),
     };
+  }
+
+  private async production(asParty: boolean) {
+    const { unit, details } = this;
+    const batch = unit.batch && (await this.require(batches, unit.batch));
+    const origin =
+      unit.batch && (unit.passport === "open" || asParty)
+        ? await unlessRestricted(unit, this.get(batchDetails, unit.batch))
+        : undefined;
+    const id = details?.job ?? origin?.job;
+    const job = id && (await unlessRestricted(unit, this.require(publicJobs, id)));
+    return { batch, job, isRestricted: job === undefined && unit.passport === "restricted" };
   }
 
   private async design(id: Id<"vers">): Promise<PassportDesign> {
@@ -372,12 +399,17 @@ class ProductReader {
     return await Promise.all(found.map((id) => this.design(id)));
   }
 
-  private async materialsAndCertificates(unit: Id<"unit">, lots: readonly Id<"lot">[]) {
-    const [ofVersion, ...materials] = await Promise.all([
+  private async materialsAndCertificates(
+    unit: Id<"unit">,
+    ownLot: Id<"lot"> | undefined,
+    lots: readonly Id<"lot">[],
+  ) {
+    const [ofVersion, ofLot, ...materials] = await Promise.all([
       this.get(versionCertificates, this.unit.version),
+      ownLot && this.get(publicLots, ownLot),
       ...lots.map((id) => this.material(id)),
     ]);
-    const records = [ofVersion, ...materials.map((it) => it.record)].filter((it) => it !== undefined);
+    const records = [ofVersion, ofLot, ...materials.map((it) => it.record)].filter((it) => it !== undefined);
     const own = this.details
       ? this.eventsOf("unit.certified").map((it) => it.certificate)
       : ((await this.get(unitCertificates, unit)) ?? []);

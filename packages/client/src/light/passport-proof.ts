@@ -3,7 +3,14 @@
  * proofs, the digital thread, catalogue files, and the validator set changes since genesis.
  */
 
-import { type ProofResponse, proofResponse, type ThreadEntry, threadEntry } from "@touchmark/api";
+import {
+  type PieceProof,
+  type ProofResponse,
+  pieceProof,
+  proofResponse,
+  type ThreadEntry,
+  threadEntry,
+} from "@touchmark/api";
 import { setChange } from "@touchmark/consensus";
 import {
   binary,
@@ -19,6 +26,7 @@ import {
   type Schema,
   text,
   toJson,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -27,10 +35,11 @@ import {
   isPassportEvent,
   type Keyspace,
   type LedgerHeader,
+  type PieceToken,
   storeKey,
   unitDetails,
 } from "@touchmark/state";
-import { type AuthenticitySubject, parseSubject, subjectToText } from "./authenticity.ts";
+import { type PassportSubject, parsePassportSubject, subjectToText } from "./authenticity.ts";
 import { type ProvenThread, verifyThread } from "./digital-thread.ts";
 import { HEAD_KEY, LightClient, type LightOptions, PORTABLE_CRYPTO, type Proven } from "./light-client.ts";
 import { readPassport } from "./passport.ts";
@@ -50,11 +59,12 @@ const ITEMS_MAX = 100_000;
 const header = tuple({
   format: text(1, 64),
   chainId: text(1, 64),
-  /** The id of the unit or the seal. */
+  /** The id of the unit, seal or batch, or the token of the piece. */
   subject: text(1, 128),
   /** The ledger head before the first entry was read, and after the last. */
   first: proofResponse,
   last: proofResponse,
+  piece: trailing(pieceProof),
 });
 
 /** Each item is parsed separately, because the codec limits the size that one schema can describe (W-1). */
@@ -70,7 +80,7 @@ const fileBytes = binary(0, FILE_BYTES_MAX);
 export async function exportPassport(
   api: PassportApi,
   trusted: TrustPoint,
-  subject: AuthenticitySubject,
+  subject: PassportSubject,
   options: LightOptions = {},
 ): Promise<Json> {
   const heads: ProofResponse[] = [];
@@ -98,7 +108,7 @@ export async function exportPassport(
   // A node in public mode also discloses owners and prices, which do not belong in a file that is passed on.
   const thread = source.items.map((it) => (isPassportEvent(it.kind) ? it : { ...it, disclosed: undefined }));
   return {
-    header: toJson(header, fields),
+    header: toJson(header, { ...fields, piece: source.pieceProof }),
     changes: changes.map((it) => toJson(setChange, it)),
     entries: [...entries.values()].map((it) => toJson(proofResponse, it)),
     thread: thread.map((it) => toJson(threadEntry, it)),
@@ -109,6 +119,13 @@ export async function exportPassport(
 class RecordingSource extends NodePassportSource {
   items: readonly ThreadEntry[] = [];
   readonly downloads = new Set<Uint8Array>();
+
+  pieceProof: PieceProof | undefined;
+
+  override async piece(token: PieceToken): Promise<PieceProof> {
+    this.pieceProof = await super.piece(token);
+    return this.pieceProof;
+  }
 
   override async thread(unit: Id<"unit">): Promise<ProvenThread> {
     const thread = await super.thread(unit);
@@ -147,7 +164,8 @@ function parseContents(json: unknown): ProofContents {
 /** A verified passport proof. It describes the ledger at `time`, however long ago that is. */
 export class PassportProof implements PassportSource {
   readonly chain: PassportSource["chain"];
-  readonly subject: AuthenticitySubject;
+  readonly subject: PassportSubject;
+  private readonly pieceProof: PieceProof | undefined;
   private readonly head: LedgerHeader;
   private readonly entries: ReadonlyMap<string, ProofResponse>;
   private readonly items: readonly ThreadEntry[];
@@ -155,8 +173,9 @@ export class PassportProof implements PassportSource {
 
   /** Takes the parsed JSON of a proof file. Throws UNPROVEN unless every entry in it verifies. */
   constructor(trusted: TrustPoint, json: unknown, crypto: LightCrypto = PORTABLE_CRYPTO) {
-    const { format, chainId, subject, first, last, changes, entries, thread, files } = parseContents(json);
-    const parsed = parseSubject(subject);
+    const { format, chainId, subject, first, last, changes, entries, thread, files, piece } =
+      parseContents(json);
+    const parsed = parsePassportSubject(subject);
     if (format !== FORMAT || parsed === undefined) throw unproven(`its format is not ${FORMAT}`);
     if (chainId !== trusted.chainId)
       throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
@@ -169,6 +188,7 @@ export class PassportProof implements PassportSource {
     this.subject = parsed;
     this.entries = new Map(entries.map((it) => [bytesToHex(it.key), it]));
     this.items = thread;
+    this.pieceProof = piece;
     this.files = new Map(files.map((it) => [bytesToHex(crypto.hasher.sha256(it)), it]));
   }
 
@@ -190,6 +210,10 @@ export class PassportProof implements PassportSource {
     )
       throw unproven("the events do not match the unit's hash");
     return { unit, height, items };
+  }
+
+  piece(): Promise<PieceProof> {
+    return this.pieceProof ? Promise.resolve(this.pieceProof) : Promise.reject(unproven("it has no piece"));
   }
 
   file({ digest }: Attachment, bytesMax: number): Promise<Uint8Array | undefined> {

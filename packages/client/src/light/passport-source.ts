@@ -1,15 +1,24 @@
 /** The proven data behind a passport. It comes from a node, or from a proof file (passport-proof.ts). */
+
+import type { PieceProof } from "@touchmark/api";
 import { bytesToHex, type Id } from "@touchmark/core";
-import { type Attachment, type Keyspace, type LedgerHeader, storeKey, unitDetails } from "@touchmark/state";
+import {
+  type Attachment,
+  type Keyspace,
+  type LedgerHeader,
+  type PieceToken,
+  storeKey,
+  unitDetails,
+} from "@touchmark/state";
 import { ApiError } from "../errors.ts";
 import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import type { LightApi } from "../http/light-api.ts";
 import { readAttachment } from "./attachments.ts";
 import { type ProvenThread, readThread } from "./digital-thread.ts";
 import type { LightClient, Proven } from "./light-client.ts";
+import type { PieceSource } from "./pieces.ts";
 
-export interface PassportSource {
-  readonly chain: LightClient["chain"];
+export interface PassportSource extends PieceSource {
   /** Returns the same entry every time, so that all parts of a passport agree. */
   read<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>>;
   thread(unit: Id<"unit">): Promise<ProvenThread>;
@@ -17,7 +26,7 @@ export interface PassportSource {
   file(attachment: Pick<Attachment, "file" | "digest">, bytesMax: number): Promise<Uint8Array | undefined>;
 }
 
-export type PassportApi = Pick<LightApi, "url" | "proof" | "setChanges" | "thread" | "fileContent">;
+export type PassportApi = Pick<LightApi, "url" | "proof" | "setChanges" | "thread" | "piece" | "fileContent">;
 
 /** Reads one passport through an untrusted node. It caches entries, so use a new instance to read again. */
 export class NodePassportSource implements PassportSource {
@@ -70,6 +79,10 @@ export class NodePassportSource implements PassportSource {
     const bytes = this.files.get(key) ?? download();
     this.files.set(key, bytes);
     return bytes;
+  }
+
+  piece(token: PieceToken): Promise<PieceProof> {
+    return this.retry(() => this.api.piece(token));
   }
 
   private prove(key: Uint8Array): Promise<Proven<Uint8Array>> {

@@ -1,4 +1,4 @@
-/** Reads a unit's passport. Either everything in it is proven, or it shows no product at all. */
+/** Reads the passport of a unit, a piece or a batch. Either everything in it is proven, or it shows no product at all. */
 import { durationBetween, type Id, MINUTE } from "@touchmark/core";
 import { CHALLENGE_EVENTS, type Keyspace, publicSeals, publicUnits, sealSlots } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
@@ -6,14 +6,17 @@ import {
   type Authenticity,
   type AuthenticitySubject,
   type NodeFailure,
+  type PassportSubject,
   type ProvenReader,
   subjectToText,
   verifyAuthenticity,
+  verifyBatchItem,
   withUnprovenRecord,
 } from "./authenticity.ts";
 import type { ReadOptions } from "./light-client.ts";
-import { type Product, readProduct } from "./passport-product.ts";
+import { type Product, type ProductRequest, readProduct } from "./passport-product.ts";
 import type { PassportSource } from "./passport-source.ts";
+import { proveBatchItem } from "./pieces.ts";
 import { unlessRestricted } from "./unit-access.ts";
 
 export interface Passport {
@@ -40,28 +43,39 @@ const PRESENCE_AGE_MAX = 5n * MINUTE;
 /** A node that fails or lies gives a passport with a `failure`, not an exception. */
 export async function readPassport(
   source: PassportSource,
-  subject: AuthenticitySubject,
-  { onResult, asParty = false }: PassportOptions = {},
+  subject: PassportSubject,
+  options: PassportOptions = {},
 ): Promise<Passport> {
+  const { onResult, asParty = false } = options;
   let failure: NodeFailure | undefined;
   const record = (error: unknown): undefined => {
     if (!(error instanceof ClientError || error instanceof ApiError)) throw error;
     failure ??= error;
   };
-  const history = await readHistory(source, subject, asParty).catch(record);
   // The check also runs after a failure, because a proven clone is worse than an unproven record.
-  const read: ProvenReader["read"] = (space, key, options) =>
-    readSince(source, space, key, options).catch((error: unknown) => {
+  const read: ProvenReader["read"] = (space, key, since) =>
+    readSince(source, space, key, since).catch((error: unknown) => {
       record(error);
       throw error;
     });
-  const authenticity = await verifyAuthenticity({ read }, history?.subject ?? withoutPresence(subject));
-  if (authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND"))
-    return { authenticity, product: undefined, failure: undefined };
+  let authenticity: Authenticity;
+  let request: Omit<ProductRequest, "asParty"> | undefined;
+  if ("piece" in subject || "batch" in subject) {
+    const item = await proveBatchItem(source, subject).catch(record);
+    if (item !== undefined && !("lot" in item)) return await readPassport(source, { unit: item.id }, options);
+    authenticity = await verifyBatchItem({ read }, subject, item);
+    request = item && { id: item.id, unit: item.unit, thread: undefined, batchItem: item };
+  } else {
+    const history = await readHistory(source, subject, asParty).catch(record);
+    authenticity = await verifyAuthenticity({ read }, history?.subject ?? withoutPresence(subject));
+    if (authenticity.unitRecord === undefined && authenticity.reasons.some((it) => it.code === "NOT_FOUND"))
+      return { authenticity, product: undefined, failure: undefined };
+    request = history?.item;
+  }
   let product: Product | undefined;
-  if (failure === undefined && history?.item !== undefined) {
+  if (failure === undefined && request !== undefined) {
     onResult?.(authenticity);
-    product = await readProduct(source, { ...history.item, asParty }, authenticity.recalls).catch(record);
+    product = await readProduct(source, { ...request, asParty }, authenticity.recalls).catch(record);
   }
   if (failure === undefined) return { authenticity, product, failure };
   const id = subjectToText(subject);

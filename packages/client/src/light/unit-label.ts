@@ -3,6 +3,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { encode } from "uqr";
 import { UNLISTED_PART_TITLE } from "../files/catalogue/metadata.ts";
 import { shortId } from "../text/short-id.ts";
+import { type PassportSubject, subjectToText } from "./authenticity.ts";
 import type { PassportDesign, Product } from "./passport-product.ts";
 import { partLabel } from "../text/part-label.ts";
 
@@ -36,7 +37,12 @@ export function disclosureUrl(base: string, disclosure: Id<"dscl">): string {
   return pageUrl(base, idToText("dscl", disclosure));
 }
 
-function pageUrl(base: string, id: string): string {
+/** Like `passportUrl`, for anything that has a passport. */
+export function subjectUrl(base: string, subject: PassportSubject): string {
+  return pageUrl(base, subjectToText(subject));
+}
+
+export function pageUrl(base: string, id: string): string {
   return base.endsWith(".html") ? `${base}#${id}` : `${base.replace(/\/$/, "")}/p/${id}`;
 }
 

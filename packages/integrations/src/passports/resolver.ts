@@ -1,11 +1,14 @@
 /** Resolves GS1 Digital Links with proven, anonymous reads. */
 import {
+  findBatchByGtin,
   findCompanyPrefix,
   findLotByGtin,
   findUnitByGtin,
+  NodePassportSource,
   parseDisclosureId,
-  parseSubject,
+  parsePassportSubject,
   passportUrl,
+  subjectUrl,
 } from "@touchmark/client/light";
 import { type DigitalLink, parseDigitalLinkPath } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
@@ -64,11 +67,11 @@ export class Resolver {
     // With this route, one address serves the labels of units with and without a GTIN.
     addPublicRoute(server, "/p/:id", (call) => {
       const id = call.param("id");
-      if (parseSubject(id) === undefined && parseDisclosureId(id) === undefined)
+      if (parsePassportSubject(id) === undefined && parseDisclosureId(id) === undefined)
         throw new HttpError(
           400,
           "ID_INVALID",
-          "The path must have the id of a unit, a seal or a disclosure.",
+          "The path must have the id of a unit, a piece, a batch, a seal or a disclosure.",
         );
       return redirect(call, `${nodeUrl}/p/${id}`);
     });
@@ -98,7 +101,7 @@ export class Resolver {
   /** Most specific first. */
   private async contextsOf(client: TaskClient, link: DigitalLink): Promise<readonly LinkContext[]> {
     const { gtin, batch } = link;
-    const unit = await this.unitContext(client, link);
+    const unit = (await this.batchContext(client, link)) ?? (await this.unitContext(client, link));
     const isUnverified = link.serial !== undefined && unit === undefined;
     const lot = batch === undefined || isUnverified ? undefined : await this.lotContext(client, gtin, batch);
     const found = [unit, lot, await this.productContext(client, gtin, isUnverified)].filter(
@@ -120,6 +123,19 @@ export class Resolver {
         { linkType: "dpp", href, title: "Product passport", mediaType: "text/html", language: "en" },
         ...(await this.documents.linksOf(client, unit)),
       ],
+    } satisfies LinkContext;
+  }
+
+  /** For a batch or one of its pieces. */
+  private async batchContext({ api, light }: TaskClient, link: DigitalLink) {
+    const { gtin, batch, serial } = link;
+    const subject = await findBatchByGtin(new NodePassportSource(api, light), link);
+    if (subject === undefined) return undefined;
+    const href = subjectUrl(this.server.settings.nodeUrl, subject);
+    return {
+      anchor: this.uriOf({ gtin, batch, serial }),
+      description: `GTIN ${gtin}, ${serial === undefined ? "one batch" : `serial number ${serial}`}`,
+      links: [{ linkType: "dpp", href, title: "Product passport", mediaType: "text/html", language: "en" }],
     } satisfies LinkContext;
   }
 

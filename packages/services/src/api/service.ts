@@ -88,7 +88,7 @@ export class Service {
   readonly salts: SecretHolder;
   readonly shares: ShareRelay;
   readonly received = new ReceivedTransactions();
-  private readonly hasher: Hasher;
+  readonly hasher: Hasher;
   private readonly expired = new Set<string>();
   /** The number of transactions that each address waits for. */
   private readonly awaited = new Map<string, number>();

@@ -5,7 +5,7 @@ import { canRead, isAmong, keyParties, recordParties } from "../store/visibility
 import { versionId } from "./designs.ts";
 import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
-import { lotId, lotProducers, lots } from "./materials.ts";
+import { batches, lotId, lotProducers, lots } from "./materials.ts";
 import { isUnitParty, namingConsents, unitId } from "./units.ts";
 
 const GTIN_DIGITS = 14;
@@ -126,11 +126,15 @@ export const lotGtins = keyspace("lotGtins", 505, lotId, lotGtin, {
   includes: (member, { key, value }) =>
     isAmong(member, [value?.brand, ...(member.state.get(lotProducers, key) ?? [])]) ||
     canRead(member, lots, key),
-  // U-25: a GTIN names its brand.
+  // U-25: a GTIN names its brand. A batch's label shows the GTIN anyway (PC-8).
   shared: {
-    when: { label: "if the brand has consented to be named" },
-    audience: (state, { value }) =>
-      value === undefined || state.get(namingConsents, value.brand) === true ? "label" : undefined,
+    when: { label: "if the brand has consented to be named, or the lot is the first of a batch" },
+    audience: (state, { key, value }) =>
+      value === undefined ||
+      state.get(batches, key) !== undefined ||
+      state.get(namingConsents, value.brand) === true
+        ? "label"
+        : undefined,
   },
 });
 export const gtinLots = keyspace(

@@ -18,7 +18,7 @@ import {
 import { keyspace, withProjection } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { certificateId, className, programmeId, unitName } from "./certification.ts";
-import { choice, currencyCode } from "./fields.ts";
+import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -67,12 +67,30 @@ export const piecesSchema = tuple(piecesFields);
 export type Pieces = ValueOf<typeof piecesSchema>;
 export type SerialPattern = Extract<Pieces["serials"], { kind: "pattern" }>;
 
+export const pieceSiblings = list(digestSchema, PIECE_TREE_DEPTH, PIECE_TREE_DEPTH);
+
+/** PC-7: the highest ranges of numbers that a maker's patterns have used. Only clients check them. */
+export const serialRanges = keyspace(
+  "serialRanges",
+  843,
+  tuple({ maker: acct, prefix: text(0, PATTERN_MAX.prefix), suffix: text(0, PATTERN_MAX.suffix) }),
+  list(tuple({ first: countSchema, last: countSchema }), 0, POSITION_RANGES_MAX),
+  keyParties("The maker", (key) => [key.maker]),
+  "blinded",
+);
+
+/** PC-2: the files that cannot be removed, because the passports of a batch need them. */
+export const serialLists = keyspace("serialLists", 844, idSchema("file"), boolean, "operator", "blinded");
+
+const serialisedBatch = tuple({ ...piecesFields, maker: acct, count: integer(0, PIECES_MAX) });
+export type SerialisedBatch = ValueOf<typeof serialisedBatch>;
+
 /** By batch. */
 export const pieceSeeds = keyspace(
   "pieceSeeds",
   840,
   lotId,
-  tuple({ ...piecesFields, maker: acct, count: integer(0, PIECES_MAX) }),
+  serialisedBatch,
   recordParties("The batch's maker", (member, it) => isAmong(member, [it.maker])),
   "blinded",
 );
@@ -273,8 +291,14 @@ export const materialsManifest = {
     pieceSeeds,
     piecePages,
     lotsByHandle,
+    serialRanges,
+    serialLists,
   ],
-  commands: { lot: "Track lots of material", batch: "Declare and inspect batches" },
+  commands: {
+    lot: "Track lots of material",
+    batch: "Declare and inspect batches",
+    piece: "Convert pieces of a batch to units",
+  },
   refusals: {
     PIECES_MISMATCH: [
       3170,

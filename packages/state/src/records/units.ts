@@ -37,7 +37,8 @@ export const FINGERPRINTS_MAX = 4;
 export const UNIT_SEALS_MAX = 8;
 export const AUTHORISATIONS_MAX = 8;
 export const slotName = text(1, 32);
-export const serialText = text(1, 64);
+export const SERIAL_BYTES_MAX = 64;
+export const serialText = text(1, SERIAL_BYTES_MAX);
 /** J-5: a defect that an inspector observed, such as a crack. */
 export const defectText = text(1, 128);
 
@@ -68,6 +69,8 @@ const publicFields = {
   serial: serialText,
   /** The start of the day, in UTC. The exact time would identify the transaction. */
   madeOn: Nanos.schema,
+  /** PC-4: set if the unit was a piece of this batch. */
+  batch: optional(idSchema("lot")),
   isTest: boolean,
   quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
   /** F-15: whether the latest verdict is the inspector's statement, which the ledger could not check. */

@@ -7,5 +7,6 @@ export { requireUsableMaterial, unacknowledgedRecalls } from "./lot-recalls.ts";
 export * from "./lots.ts";
 export * from "./machines.ts";
 export * from "./order-production.ts";
+export * from "./pieces.ts";
 export * from "./qif-import.ts";
 export * from "./serials.ts";

@@ -1,4 +1,13 @@
-/** The default serial numbers of units. */
+/** The default serial numbers of units, and the serial numbers of a batch's pieces. */
+import { InputError } from "@touchmark/client";
+import { utf8Length } from "@touchmark/core";
+import {
+  PATTERN_MAX,
+  PIECES_MAX,
+  patternSerial,
+  SERIAL_BYTES_MAX,
+  type SerialPattern,
+} from "@touchmark/state";
 
 /** Leaves room for a hyphen and a number in a serial number of 64 bytes. */
 const PREFIX_CHARACTERS_MAX = 40;
@@ -33,4 +42,63 @@ export async function nextSerials(
   for (let number = free; serials.length < count; number++)
     if (!(await isUsed(`${prefix}-${number}`))) serials.push(`${prefix}-${number}`);
   return serials;
+}
+
+/** The last number in a serial number, with the text before and after it. */
+const NUMBERED = /^(.*?)(\d{1,15})(\D*)$/s;
+
+function patternFrom(serial: string): SerialPattern | undefined {
+  const [, prefix = "", number, suffix = ""] =
+    (serial.length <= SERIAL_BYTES_MAX && NUMBERED.exec(serial)) || [];
+  if (number === undefined) return undefined;
+  return { kind: "pattern", prefix, start: Number(number), digits: number.length, suffix };
+}
+
+/** The pattern that gives exactly these serial numbers, if the ledger can store one. */
+export function patternOf(serials: readonly string[]): SerialPattern | undefined {
+  const pattern = patternFrom(serials[0] ?? "");
+  if (pattern === undefined) return undefined;
+  const fits =
+    utf8Length(pattern.prefix) <= PATTERN_MAX.prefix && utf8Length(pattern.suffix) <= PATTERN_MAX.suffix;
+  return fits && serials.every((it, at) => it === patternSerial(pattern, at)) ? pattern : undefined;
+}
+
+/** Replaces each range, such as `SN-001..SN-500`, with its serial numbers. */
+export function expandSerials(texts: readonly string[]): readonly string[] {
+  return texts.flatMap((text) => {
+    const [first = "", last, ...more] = text.split("..");
+    if (last === undefined) return [text];
+    const [from, to] = [patternFrom(first), patternFrom(last)];
+    const count = from && to && more.length === 0 ? to.start - from.start + 1 : 0;
+    if (from !== undefined && count >= 1 && count <= PIECES_MAX && patternSerial(from, count - 1) === last)
+      return Array.from({ length: count }, (_, at) => patternSerial(from, at));
+    throw new InputError(
+      `invalid range of serial numbers ${JSON.stringify(text)}`,
+      `Write the first and the last in full, as in SN-001..SN-500. A range has at most ${PIECES_MAX} pieces.`,
+    );
+  });
+}
+
+/** PC-7: throws unless one batch can have these serial numbers. */
+export function checkSerials(serials: readonly string[]): void {
+  if (serials.length === 0 || serials.length > PIECES_MAX)
+    throw new InputError(
+      `got ${serials.length} serial numbers`,
+      `A serialised batch has 1 to ${PIECES_MAX} pieces.`,
+    );
+  const seen = new Set<string>();
+  for (const serial of serials) {
+    if (!/^[^\p{Cc}\p{Cf}\p{Cs}]+$/u.test(serial) || utf8Length(serial) > SERIAL_BYTES_MAX)
+      throw new InputError(
+        `invalid serial number ${JSON.stringify(serial)}`,
+        `Use 1 to ${SERIAL_BYTES_MAX} bytes of printable text.`,
+      );
+    if (seen.has(serial))
+      throw new InputError(
+        `the serial number ${serial} occurs twice`,
+        "Give each piece its own serial number.",
+        "DUPLICATE",
+      );
+    seen.add(serial);
+  }
 }

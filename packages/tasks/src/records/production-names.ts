@@ -1,7 +1,14 @@
 /** Finds standards, units, lots and seals by their public records. */
 
 import { InputError, ignoreDenial } from "@touchmark/client";
-import { followDigitalLink, UnitNotLinked } from "@touchmark/client/light";
+import {
+  type BatchSubject,
+  batchSubjectIn,
+  findBatchByGtin,
+  followDigitalLink,
+  NodePassportSource,
+  UnitNotLinked,
+} from "@touchmark/client/light";
 import { digitalLinkIn } from "@touchmark/client/text";
 import { equalBytes, type Id, idFromText, idToText, isRejection, utf8Length } from "@touchmark/core";
 import {
@@ -12,17 +19,18 @@ import {
   publicLots,
   publicSeals,
   publicUnits,
+  SERIAL_BYTES_MAX,
   standardCodes,
   standards,
   type UnitDetails,
   unitDetails,
+  unitOfPiece,
   unitSerials,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
 
 const CODE_BYTES_MAX = 32;
-const SERIAL_BYTES_MAX = 64;
 
 /** A code refers to the standard's latest edition. */
 export async function resolveStandard(client: TaskClient, text: string) {
@@ -54,8 +62,27 @@ function needsFullId(noun: string) {
   };
 }
 
-/** Replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
-async function replaceDigitalLink(client: TaskClient, text: string): Promise<string> {
+/** The piece or batch that a scanned label names. Undefined for any other text. */
+export async function resolveBatchLabel(
+  { api, light }: TaskClient,
+  text: string,
+): Promise<BatchSubject | undefined> {
+  const link = digitalLinkIn(text);
+  return link ? await findBatchByGtin(new NodePassportSource(api, light), link) : batchSubjectIn(text);
+}
+
+/** Replaces a Digital Link or a piece's label with the id of its unit. Any other text is returned unchanged. */
+async function replaceLabel(client: TaskClient, text: string): Promise<string> {
+  const label = await resolveBatchLabel(client, text);
+  if (label !== undefined && "piece" in label) {
+    const id = unitOfPiece(client.hasher, label.piece);
+    if (await client.get(publicUnits, id)) return idToText("unit", id);
+    throw new InputError(
+      "this piece is not a unit",
+      "The owner of its lot must convert it to a unit first.",
+      "WRONG_STATUS",
+    );
+  }
   const link = /^https?:\/\//.test(text) && digitalLinkIn(text);
   if (!link) return text;
   const unit = await followDigitalLink(client.light.chain, client, link).catch((error: unknown) => {
@@ -75,7 +102,7 @@ export async function resolveUnit(
   { maker, ...preference }: UnitPreference = {},
 ): Promise<Found<"unit", PublicUnit>> {
   if (maker === undefined)
-    return await resolve(client, namedUnits, await replaceDigitalLink(client, text), preference).catch(
+    return await resolve(client, namedUnits, await replaceLabel(client, text), preference).catch(
       needsFullId("unit"),
     );
   const label = idFromText("unit", text);

@@ -1,6 +1,6 @@
 /** Passports that need sign-in are pages of the app: those of a channel, and the full ones for a unit's parties. */
 import "../passport/passport.css";
-import { type AuthenticitySubject, parseDisclosureId } from "@touchmark/client/light";
+import { type PassportSubject, parseDisclosureId } from "@touchmark/client/light";
 import { idToText } from "@touchmark/core";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
@@ -14,7 +14,7 @@ import { PassportPage } from "../passport/passport-page.tsx";
 import type { Site } from "../passport/site.ts";
 import { DisclosePrompt } from "./disclose-prompt.tsx";
 
-function Passport({ subject }: { readonly subject: AuthenticitySubject }) {
+function Passport({ subject }: { readonly subject: PassportSubject }) {
   const { api } = useClient();
   const request = useMemo(() => ({ subject, nodes: [api], asParty: true }), [subject, api]);
   const site: Site = {

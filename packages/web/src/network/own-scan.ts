@@ -4,9 +4,9 @@
  */
 import {
   type Authenticity,
-  type AuthenticitySubject,
   type ChipChallenge,
-  parseSubject,
+  type PassportSubject,
+  parsePassportSubject,
 } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
 
@@ -32,9 +32,9 @@ function takeOwnScan(seal: Id<"seal">): ChipChallenge | undefined {
 }
 
 /** Parses the id in a passport's address, and adds this tab's challenge of that seal. */
-export function subjectWithOwnScan(text: string): AuthenticitySubject | undefined {
-  const subject = parseSubject(text);
-  if (subject === undefined || "unit" in subject) return subject;
+export function subjectWithOwnScan(text: string): PassportSubject | undefined {
+  const subject = parsePassportSubject(text);
+  if (subject === undefined || !("seal" in subject)) return subject;
   const challenge = takeOwnScan(subject.seal);
   return challenge === undefined ? subject : { ...subject, challenge };
 }

@@ -1,6 +1,5 @@
 /** The label, the printed certificate and the proof file. */
-import { exportPassport, labelOf, labelSvg, type Product } from "@touchmark/client/light";
-import { idToText } from "@touchmark/core";
+import { exportPassport, labelOf, labelSvg, type Product, subjectToText } from "@touchmark/client/light";
 import { Download, FileCheck, Printer } from "lucide-preact";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -18,6 +17,8 @@ export interface ProductProps {
 }
 
 function labelFor({ site, product }: ProductProps): string | undefined {
+  // The labels of batches and pieces are printed in bulk, from their lot.
+  if (product.batchItem !== undefined) return undefined;
   const url = site.publicUrlOf(product);
   return url && labelSvg(labelOf(product, url));
 }
@@ -92,7 +93,7 @@ export function CertificateHeading(props: ProductProps) {
     <div class="certificate-heading print-only">
       <div class="stack-tight">
         <p class="product-title">Product certificate</p>
-        <code>{idToText("unit", props.product.id)}</code>
+        <code>{subjectToText(props.product.batchItem?.subject ?? { unit: props.product.id })}</code>
         <p class="small">
           The ledger's records on {time !== undefined && <Time value={time} />}. Paper can be forged, and
           records can change. Open the passport to verify them.

@@ -1,4 +1,4 @@
-import { parseDisclosureId, parseSubject } from "@touchmark/client/light";
+import { parseDisclosureId, parsePassportSubject } from "@touchmark/client/light";
 import { digitalLinkIn } from "@touchmark/client/text";
 import { digitalLinkPath } from "@touchmark/standards";
 import { useState } from "preact/hooks";
@@ -22,7 +22,7 @@ export function IdLookup({
     const id = text.trim().split(/[/#]/).at(-1) ?? "";
     const gtin = digitalLinkIn(text);
     if (gtin !== undefined) onOpen(digitalLinkPath(gtin));
-    else if (parseSubject(id) !== undefined || parseDisclosureId(id) !== undefined) onOpen(id);
+    else if (parsePassportSubject(id) !== undefined || parseDisclosureId(id) !== undefined) onOpen(id);
     else setError("This is not the id of a unit, a seal or a disclosure. Check it for typing errors.");
   };
   return (
@@ -36,7 +36,7 @@ export function IdLookup({
       <Form submitLabel="Open the passport" onSubmit={submit}>
         <TextField
           label="Unit or seal id"
-          hint="It starts with unit1 or seal1, or with dscl1 for a private channel's record. You can also paste a passport's link or a GS1 Digital Link."
+          hint="It starts with unit1, piece1, lot1 or seal1, or with dscl1 for a private channel's record. You can also paste a passport's link or a GS1 Digital Link."
           value={text}
           onChange={setText}
           error={error}

@@ -1,5 +1,5 @@
 /** N-613: submits the tap in the page's address. The address itself proves nothing. */
-import type { AuthenticitySubject } from "@touchmark/client/light";
+import type { PassportSubject } from "@touchmark/client/light";
 import { network } from "../network/network.ts";
 import { tagPageOf, takeReservation, tapInAddress } from "../network/tap-address.ts";
 
@@ -9,13 +9,11 @@ async function untilVisible(): Promise<void> {
     await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
 }
 
-export async function withOwnTap(
-  subject: AuthenticitySubject | undefined,
-): Promise<AuthenticitySubject | undefined> {
+export async function withOwnTap(subject: PassportSubject | undefined): Promise<PassportSubject | undefined> {
   // A new fragment does not load the page again, which would leave the earlier result on display.
   addEventListener("hashchange", () => tapInAddress() !== undefined && location.reload());
   const url = tapInAddress();
-  if (url === undefined || subject === undefined || "unit" in subject) return subject;
+  if (url === undefined || subject === undefined || !("seal" in subject)) return subject;
   const { seal } = subject;
   await untilVisible();
   if (takeReservation(seal)) {

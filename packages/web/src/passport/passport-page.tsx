@@ -89,10 +89,12 @@ function ProductSections(props: ProductProps) {
           <Origin product={product} />
           <Usage product={product} />
           <Condition product={product} />
-          {!isRestricted && <Inspections product={product} />}
+          {!isRestricted && (!product.batch || product.inspections.length > 0) && (
+            <Inspections product={product} />
+          )}
           {!isRestricted && <Materials product={product} />}
           <Certificates product={product} />
-          <Seals product={product} />
+          {!product.batchItem && <Seals product={product} />}
           <ScratchCode product={product} />
           <Parts site={site} product={product} canLink={passport.api !== undefined} />
         </div>
@@ -108,6 +110,7 @@ function ProductSections(props: ProductProps) {
           {product.timeline.length > 0 && <Timeline events={product.timeline} />}
           {passport.api &&
             site.partyHrefOf &&
+            !product.batchItem &&
             (product.timeline.length === 0 ||
               product.hiddenParts > 0 ||
               product.unit.status === "INSTALLED") && (

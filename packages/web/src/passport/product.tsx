@@ -1,7 +1,13 @@
 /** What the product is, and where it comes from. */
 
 import { IMAGE_BYTES_MAX, imageBlob } from "@touchmark/client/files";
-import { designTitle, type PassportSource, type Product, type RelatedUnit } from "@touchmark/client/light";
+import {
+  designTitle,
+  ORIGIN_TEXT,
+  type PassportSource,
+  type Product,
+  type RelatedUnit,
+} from "@touchmark/client/light";
 import { shortId, timeToText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { Box } from "lucide-preact";
@@ -89,6 +95,7 @@ function Picture({ product, source }: { readonly product: Product; readonly sour
 
 export function ProductCard({ site: { Model }, passport: { source, authenticity }, product }: ProductProps) {
   const { unit, design, maker } = product;
+  const isBatch = product.batchItem !== undefined && "batch" in product.batchItem.subject;
   const isPart = design.record.status === "UNLISTED" || design.record.part !== undefined;
   const isBlocked = authenticity.reasons.some((it) => it.code === "LOT_BLOCKED");
   const isCompromised = authenticity.result === "suspected clone" || authenticity.result === "tampered";
@@ -115,7 +122,8 @@ export function ProductCard({ site: { Model }, passport: { source, authenticity 
           items={[
             ["Made by", <Party party={maker} />],
             ["Designed by", !isPart && <Parties parties={design.designers} />],
-            ["Serial number", unit.serial],
+            ["Serial number", !isBatch && unit.serial],
+            ["Batch", product.batch?.number],
           ]}
         />
         {Model && <Model product={product} source={source} />}
@@ -125,7 +133,7 @@ export function ProductCard({ site: { Model }, passport: { source, authenticity 
 }
 
 export function Origin({ product }: { readonly product: Product }) {
-  const { id, unit, gtin, madeAt, design, lineage, machine, isRestricted } = product;
+  const { id, unit, gtin, madeAt, design, lineage, machine, isRestricted, batch, batchItem } = product;
   const { metadata, record } = design;
   const isDesign = record.status !== "UNLISTED" && record.part === undefined;
   return (
@@ -135,9 +143,14 @@ export function Origin({ product }: { readonly product: Product }) {
         items={[
           [
             "Made on",
-            isRestricted ? timeToText(unit.madeOn).split("T")[0] : <Time value={madeAt ?? unit.madeOn} />,
+            isRestricted || batch ? (
+              timeToText(unit.madeOn).split("T")[0]
+            ) : (
+              <Time value={madeAt ?? unit.madeOn} />
+            ),
           ],
           ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
+          ["Evidence", batch && ORIGIN_TEXT[batch.origin]],
           ["GTIN", gtin?.gtin],
           ["GS1 serial number", gtin?.serial === unit.serial ? undefined : gtin?.serial],
           [
@@ -152,7 +165,9 @@ export function Origin({ product }: { readonly product: Product }) {
           [
             "Machine",
             machine === undefined ? (
-              !isRestricted && "Not recorded. The maker declared this item as made, without machine records."
+              !isRestricted &&
+              !batch &&
+              "Not recorded. The maker declared this item as made, without machine records."
             ) : (
               <>
                 {machine.model} <span class="muted">({machine.serial})</span>
@@ -178,7 +193,7 @@ export function Origin({ product }: { readonly product: Product }) {
         <summary>Details</summary>
         <Details
           items={[
-            ["Unit id", <Copyable text={idToText("unit", id)} shown={shortId("unit", id)} />],
+            ["Unit id", !batchItem && <Copyable text={idToText("unit", id)} shown={shortId("unit", id)} />],
             ["Design id", <code>{shortId("vers", design.id)}</code>],
             ["Seal id", lines(product.seals.map((it) => <code>{shortId("seal", it.id)}</code>))],
           ]}

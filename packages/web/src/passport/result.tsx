@@ -50,6 +50,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   UNPROVEN,
   FILE_CORRUPT: UNPROVEN,
   RESPONSE_MALFORMED: UNPROVEN,
+  PIECE_NOT_FOUND: "The node knows no piece with this label.",
   STALE: "The node's records are out of date, or the clock of this device is wrong.",
   TRUST_EXPIRED:
     "This page's list of validators has expired, so the page cannot check any item. Ask its publisher for a new page, and check the date on this device.",

@@ -1,6 +1,6 @@
 /** The static passport. `touchmark unit passport-page` puts this script and its configuration in one file. */
 import {
-  parseSubject,
+  parsePassportSubject,
   STATIC_CONFIG_ID,
   type StaticPassportConfig,
   staticPassportConfig,
@@ -40,7 +40,7 @@ function StaticPassport({ config }: { readonly config: StaticPassportConfig }) {
     addEventListener("hashchange", follow);
     return () => removeEventListener("hashchange", follow);
   }, []);
-  const subject = useMemo(() => parseSubject(id) ?? digitalLinkIn(id), [id]);
+  const subject = useMemo(() => parsePassportSubject(id) ?? digitalLinkIn(id), [id]);
   const chooseNode = (url: string): void => {
     setNodes([url]);
     setFile(undefined);

@@ -1,13 +1,15 @@
 import { ApiError, ClientError, InputError, LightApi } from "@touchmark/client";
 import {
   type Authenticity,
-  type AuthenticitySubject,
+  batchSubjectIn,
+  findBatchByGtin,
   followDigitalLink,
   LightClient,
   NodePassportSource,
   type Passport,
   PassportProof,
   type PassportSource,
+  type PassportSubject,
   readPassport,
   subjectToText,
   type TrustPoint,
@@ -16,7 +18,7 @@ import type { DigitalLink } from "@touchmark/client/text";
 import { useEffect, useState } from "preact/hooks";
 
 /** What the page's address names. */
-export type PassportTarget = AuthenticitySubject | DigitalLink;
+export type PassportTarget = PassportSubject | DigitalLink;
 
 export type PassportRequest =
   /** The nodes are tried in order until one proves the passport. */
@@ -29,7 +31,7 @@ export type PassportRequest =
   | { readonly file: File; readonly expected: PassportTarget | undefined };
 
 export interface OpenedPassport extends Passport {
-  readonly subject: AuthenticitySubject;
+  readonly subject: PassportSubject;
   readonly source: PassportSource;
   /** Undefined for a proof file. */
   readonly api: LightApi | undefined;
@@ -50,7 +52,9 @@ export async function readProofFile(file: File): Promise<unknown> {
   return await new Response(file).json().catch(() => Promise.reject(invalid()));
 }
 
-function isTarget(expected: PassportTarget, subject: AuthenticitySubject, { product }: Passport): boolean {
+function isTarget(expected: PassportTarget, subject: PassportSubject, { product }: Passport): boolean {
+  if ("gtin" in expected && batchSubjectIn(expected.token ?? ""))
+    return expected.token === subjectToText(subject);
   if ("gtin" in expected)
     return product?.gtin?.gtin === expected.gtin && product.gtin.serial === expected.serial;
   const subjects = [subject, ...(product === undefined ? [] : [{ unit: product.id }])];
@@ -58,15 +62,17 @@ function isTarget(expected: PassportTarget, subject: AuthenticitySubject, { prod
 }
 
 /** The ledger proves which unit a Digital Link names, so a node cannot show another unit's passport. */
-async function subjectOf(source: PassportSource, target: PassportTarget): Promise<AuthenticitySubject> {
+async function subjectOf(source: PassportSource, target: PassportTarget): Promise<PassportSubject> {
   if (!("gtin" in target)) return target;
-  return {
-    unit: await followDigitalLink(
-      source.chain,
-      { get: async (space, key) => (await source.read(space, key)).value },
-      target,
-    ),
-  };
+  return (
+    (await findBatchByGtin(source, target)) ?? {
+      unit: await followDigitalLink(
+        source.chain,
+        { get: async (space, key) => (await source.read(space, key)).value },
+        target,
+      ),
+    }
+  );
 }
 
 async function openFile(trusted: TrustPoint, file: File, expected: PassportTarget | undefined) {

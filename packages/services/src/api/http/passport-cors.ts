@@ -3,12 +3,12 @@
  * that the user opens could then read a node on a private network. Such a request therefore gets only public
  * data, even from a node in public mode.
  */
-import { getFileContent, getProof, getThread, listSetChanges } from "@touchmark/api";
+import { getFileContent, getPiece, getProof, getThread, listSetChanges } from "@touchmark/api";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Route } from "../router.ts";
 
 const PASSPORT_PATHS: ReadonlySet<string> = new Set(
-  [getProof, listSetChanges, getThread, getFileContent].map((it) => it.path),
+  [getProof, listSetChanges, getThread, getPiece, getFileContent].map((it) => it.path),
 );
 const ALLOW_ORIGIN = "access-control-allow-origin";
 

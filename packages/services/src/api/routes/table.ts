@@ -16,6 +16,7 @@ import { IDENTITY_ROUTES } from "./identity.ts";
 import { MESSAGE_ROUTES } from "./messages.ts";
 import { NODE_ROUTES } from "./node.ts";
 import { PAYMENT_ROUTES } from "./payments.ts";
+import { PIECE_ROUTES } from "./pieces.ts";
 import { PRODUCTION_ROUTES } from "./production.ts";
 import { PROOF_ROUTES } from "./proofs.ts";
 import { RECALL_ROUTES } from "./recalls.ts";
@@ -41,6 +42,7 @@ export const ROUTES: readonly Route[] = [
   ...DESIGN_ROUTES,
   ...TRADE_ROUTES,
   ...UNIT_ROUTES,
+  ...PIECE_ROUTES,
   ...PRODUCTION_ROUTES,
   ...SERVICE_ROUTES,
   ...RECALL_ROUTES,

@@ -71,6 +71,7 @@ import { made as unitMade } from "../unit-lifecycle/events.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { acknowledgeMarks, linkJob, MARKED_LOT_CODES } from "../unit-lifecycle/recalls.ts";
 import { declareBatch, importStock, produceBatch } from "./batches.ts";
+import { convertPiece } from "./conversion.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
 import { jobRequirement } from "./job-requirement.ts";
 import { checkDeclaredMass } from "./mass-balance.ts";
@@ -419,6 +420,7 @@ export const fabricationModule = {
     "job.produce": produce,
     "job.declare": declare,
     "job.produceBatch": produceBatch,
+    "piece.convert": convertPiece,
     "batch.declare": declareBatch,
     "lot.import": importStock,
     "batch.inspect": inspectBatch,

@@ -27,11 +27,11 @@ export function createUnit(
   ctx: Context,
   id: Id<"job">,
   job: Job,
-  { serial, ...submitted }: NewUnit,
+  { serial, ...submitted }: NewUnit & Partial<Unit>,
+  unit = ctx.newId("unit"),
 ): Id<"unit"> {
   const { maker, order, version, kit } = job;
   check(ctx.get(unitSerials, { maker, serial }) === undefined, "DUPLICATE", { serial });
-  const unit = ctx.newId("unit");
   ctx.put(unitSerials, { maker, serial }, unit);
   const design = ctx.require(designVersions, version);
   addUnit(ctx, unit, {
@@ -45,7 +45,7 @@ export function createUnit(
     kit,
     maker,
     serial,
-    ...submitted,
+    batch: undefined,
     owner: maker,
     custodian: maker,
     quality: "NONE",
@@ -68,6 +68,7 @@ export function createUnit(
     offer: undefined,
     ...EMPTY_THREAD,
     ...INITIAL_UNIT_STATE[job.type],
+    ...submitted,
   });
   emitUnitEvent(ctx, unitMade, { unit, job: id, order, version, maker, serial });
   linkNewUnit(ctx, unit, id, version);

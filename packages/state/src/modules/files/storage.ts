@@ -44,6 +44,7 @@ import {
 } from "../../records/files.ts";
 import { acct, limitFor } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
+import { serialLists } from "../../records/materials.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { keepGrantees } from "../file-lifecycle/grants.ts";
 import { addCustomerStorage, chargeCustomerStorage } from "../identity/customer-limits.ts";
@@ -174,6 +175,7 @@ export function removeUnusedFile(ctx: Context, id: Id<"file">, file: FileRecord)
   if (attachedTo !== undefined && isPartFile(ctx, file)) ctx.remove(attachments, attachedTo);
   const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
   check(isAttached !== true && ctx.get(fileRequestCounts, id) === undefined, "FILE_IN_USE");
+  check(ctx.get(serialLists, id) === undefined, "FILE_IN_USE");
   requireNoDisputedOrder(ctx, attachedTo);
   removeFile(ctx, id, file);
 }

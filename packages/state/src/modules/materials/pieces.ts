@@ -1,7 +1,9 @@
 /** PC-1, PC-3: keeps each piece of a serialised batch in exactly one place. See docs/spec/modules/pieces.md. */
 import { equalBytes, type Id } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { files } from "../../records/files.ts";
 import {
   lotsByHandle,
   PAGE_PIECES,
@@ -12,7 +14,10 @@ import {
   type Positions,
   piecePages,
   pieceSeeds,
+  serialLists,
+  serialRanges,
 } from "../../records/materials.ts";
+import { SERIAL_BYTES_MAX } from "../../records/units.ts";
 import { lotHandle, piecePageKey } from "./piece-tokens.ts";
 import { countPositions, lowestPositions, subtractPositions, unitePositions } from "./positions.ts";
 
@@ -54,9 +59,33 @@ export function takePositions(
 export function serialiseBatch(ctx: Context, batch: Id<"lot">, count: number, pieces: Pieces): Positions {
   check(count <= PIECES_MAX, "QUANTITY_EXCEEDED", { max: PIECES_MAX, quantity: count });
   ctx.put(pieceSeeds, batch, { ...pieces, maker: ctx.acting, count });
+  recordSerials(ctx, pieces, count);
   const positions = [{ first: 0, last: count - 1 }];
   movePieces(ctx, batch, positions, batch);
   return positions;
+}
+
+/** The authentication tag of an encrypted list. */
+const LIST_TAG_BYTES = 16;
+
+function recordSerials(ctx: Context, { serials }: Pieces, count: number): void {
+  if (serials.kind === "pattern") {
+    const { prefix, suffix, start } = serials;
+    const key = { maker: ctx.acting, prefix, suffix };
+    const used = unitePositions(ctx.get(serialRanges, key) ?? [], [
+      { first: start, last: start + count - 1 },
+    ]);
+    ctx.put(serialRanges, key, used.slice(-POSITION_RANGES_MAX));
+    return;
+  }
+  const { registrant, status, size } = ctx.require(files, serials.file);
+  requireActing(ctx, registrant);
+  check(status === "LIVE", "WRONG_STATUS", { reason: "the list of serial numbers was removed" });
+  // Nodes read the whole file to prove one piece.
+  check(size <= count * (SERIAL_BYTES_MAX + 1) + LIST_TAG_BYTES, "QUANTITY_EXCEEDED", {
+    reason: "the list of serial numbers is too large for the batch",
+  });
+  ctx.put(serialLists, serials.file, true);
 }
 
 /** Records that the pieces are now in `lot`, or how they left it. Does nothing without positions. */

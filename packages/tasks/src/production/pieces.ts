@@ -1,0 +1,197 @@
+/** The pieces of serialised batches: their serial numbers, their labels, and their conversion to units. */
+import { getLotPieces } from "@touchmark/api";
+import { InputError, ignoreDenial, op } from "@touchmark/client";
+import { bytesSource, encryptSerials } from "@touchmark/client/files";
+import { batchSubjectIn, pageUrl } from "@touchmark/client/light";
+import {
+  bytesToHex,
+  DIGEST_BYTES,
+  equalBytes,
+  type Id,
+  idToText,
+  must,
+  toDigest,
+  utf8ToBytes,
+} from "@touchmark/core";
+import {
+  batches,
+  lots,
+  type Pieces,
+  type PieceToken,
+  PieceTree,
+  type Positions,
+  parseToken,
+  patternSerial,
+  type SerialPattern,
+  serialRanges,
+  tokenToText,
+  toPositions,
+  unitSerials,
+  verifyPieces,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { storeFile } from "../files/store-file.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { checkSerials, expandSerials, patternOf } from "./serials.ts";
+
+/** Pass its value to `expandSerials` or `positionsOf`. */
+export function serialsField(hint = "A serial number, or a range such as SN-001..SN-500") {
+  return field.text("Serial numbers", hint).list().flag("serial");
+}
+
+/** PC-7: compares a pattern with the maker's earlier patterns, and the first serial number with its units. */
+async function findUsedSerial(
+  client: TaskClient,
+  serials: readonly string[],
+  pattern: SerialPattern | undefined,
+) {
+  const [maker, serial] = [await client.me(), must(serials[0], "a serial number")];
+  if (await client.get(unitSerials, { maker, serial }).catch(ignoreDenial)) return serial;
+  if (pattern === undefined) return undefined;
+  const { prefix, suffix, start } = pattern;
+  const used = await client.get(serialRanges, { maker, prefix, suffix }).catch(ignoreDenial);
+  const overlap = used?.find((it) => it.last >= start && it.first < start + serials.length);
+  return overlap && patternSerial(pattern, Math.max(0, overlap.first - start));
+}
+
+/** The `pieces` of a new batch. Serial numbers that follow no pattern are stored as a file, in a step of `run`. */
+export async function preparePieces(
+  client: TaskClient,
+  run: Run,
+  serials: readonly string[],
+): Promise<Pieces> {
+  const { hasher } = client;
+  checkSerials(serials);
+  const pattern = patternOf(serials);
+  const name = `seed ${bytesToHex(hasher.sha256(utf8ToBytes(serials.join("\n"))))}`;
+  // A resumed run skips the check, which would find its own batch.
+  const saved = await run.remember(name, async () => {
+    const used = await findUsedSerial(client, serials, pattern);
+    if (used === undefined) return crypto.getRandomValues(new Uint8Array(DIGEST_BYTES));
+    throw new InputError(
+      `you have already used the serial number ${used}`,
+      "Use new serial numbers.",
+      "DUPLICATE",
+    );
+  });
+  const seed = toDigest(saved);
+  const { root } = new PieceTree(hasher, seed, serials);
+  if (pattern !== undefined) return { seed, root, serials: pattern };
+  const source = bytesSource(await encryptSerials(hasher, seed, serials));
+  const { id: file } = await storeFile(client, { source, name: "the serial numbers", isPublic: true }, run);
+  return { seed, root, serials: { kind: "list", file } };
+}
+
+/** The pieces that are in the lot, verified against the batch's root. */
+async function readPieces(client: TaskClient, id: Id<"lot">) {
+  const { batch, positions } = await client.require(lots, id);
+  const root = batch && (await client.get(batches, batch))?.root;
+  if (batch === undefined || positions === undefined || root === undefined)
+    throw new InputError(
+      "the lot has no serial numbers",
+      "Choose a lot of a serialised batch.",
+      "PIECES_MISMATCH",
+    );
+  const found: (PieceToken & { readonly serial: string })[] = [];
+  for (const { first, last } of positions)
+    for (let from = first; from <= last; ) {
+      const slice = await client.api.call(getLotPieces, { id, from, signal: client.signal });
+      if (slice.first !== from || !verifyPieces(client.hasher, root, slice))
+        throw client.light.unproven("the pieces do not match the lot");
+      for (const piece of slice.pieces.slice(0, last - from + 1))
+        found.push({ ...piece, batch, position: from++ });
+    }
+  return found;
+}
+
+export interface LotPiece {
+  readonly position: number;
+  readonly serial: string;
+  readonly token: string;
+  readonly url: string;
+}
+
+/** `base` is the URL of a node, a resolver or a static passport. */
+export async function piecesOfLot(
+  client: TaskClient,
+  lot: Id<"lot">,
+  base = client.api.url,
+): Promise<readonly LotPiece[]> {
+  return (await readPieces(client, lot)).map((piece) => {
+    const token = tokenToText(piece);
+    return { position: piece.position, serial: piece.serial, token, url: pageUrl(base, token) };
+  });
+}
+
+/** Each text is a serial number, a range of them, or a scanned label. */
+async function findPieces(client: TaskClient, lot: Id<"lot">, texts: readonly string[]) {
+  const pieces = await readPieces(client, lot);
+  const bySerial = new Map(pieces.map((it) => [it.serial, it]));
+  const byLabel = (text: string) => {
+    const label = batchSubjectIn(text);
+    if (label === undefined || !("piece" in label)) return undefined;
+    return pieces.find(
+      (it) => it.position === label.piece.position && equalBytes(it.secret, label.piece.secret),
+    );
+  };
+  return expandSerials(texts).map((text) => {
+    const piece = bySerial.get(text) ?? byLabel(text);
+    if (piece !== undefined) return piece;
+    throw new InputError(
+      `the lot has no piece ${JSON.stringify(text)}`,
+      "Check the serial number. The piece may be in another lot, used up, or already a unit.",
+      "PIECES_MISMATCH",
+    );
+  });
+}
+
+export async function positionsOf(
+  client: TaskClient,
+  lot: Id<"lot">,
+  serials: readonly string[],
+): Promise<Positions> {
+  return toPositions((await findPieces(client, lot, serials)).map((it) => it.position));
+}
+
+/** Returns the units. */
+export const convertPieces = task({
+  name: "production.lot.convert",
+  title: "Convert pieces to units",
+  summary: "Turn pieces of a serialised batch into units",
+  details:
+    "A piece must be a unit before it can be sealed, installed, serviced or sold on its own. Its label stays valid.",
+  examples: ["B-200 --serial PIN-002 --as mia"],
+  input: {
+    lot: field
+      .record(lots, {
+        hint: "The lot that holds the pieces, by its batch number or id",
+        where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN" && it.positions !== undefined,
+      })
+      .positional(),
+    serials: serialsField("A serial number, a range such as SN-001..SN-005, or a scanned label"),
+  },
+  async execute(client, { lot, serials }, run) {
+    // A resumed run would no longer find the converted pieces in the lot.
+    const saved = await run.remember("pieces", async () =>
+      utf8ToBytes((await findPieces(client, lot, serials)).map(tokenToText).join(" ")),
+    );
+    const conversionOf = async (text: string) => {
+      const token = must(parseToken(text), "a saved token");
+      const { serial, siblings } = await client.api.piece(token);
+      return op("piece.convert", { lot, position: token.position, serial, siblings });
+    };
+    const units: Id<"unit">[] = [];
+    for (const tokens of batchesOf([...new Set(new TextDecoder().decode(saved).split(" "))])) {
+      const receipt = await run.submit(`convert ${tokens[0]}`, () => Promise.all(tokens.map(conversionOf)));
+      units.push(...receipt.eventsOf("unit.made").map((it) => it.unit));
+    }
+    return units;
+  },
+  report: ({ result }) => ({
+    message: result.length === 1 ? "The piece is now a unit." : `The ${result.length} pieces are now units.`,
+    next: result.slice(0, 1).map((it) => suggest("unit.show", idToText("unit", it))),
+  }),
+});
