@@ -27,6 +27,7 @@ const DOMAIN_COMMANDS: Readonly<Partial<Record<DomainName, () => Promise<DomainC
   designs: () => import("./designs/index.ts"),
   parts: () => import("./parts/index.ts"),
   trade: () => import("./trade/index.ts"),
+  purchasing: () => import("./purchasing/index.ts"),
   shop: () => import("./shop/index.ts"),
   messages: () => import("./messages/index.ts"),
   production: () => import("./production/index.ts"),

@@ -184,7 +184,6 @@ export {
   priceCoversDues,
   royaltiesAndKitFee,
 } from "./modules/orders/terms.ts";
-export { raisedAmount } from "./modules/purchasing/orders.ts";
 export type { ReceiptDifference } from "./modules/purchasing/receipts.ts";
 export { type DespatchItem, loggerReadingDigest } from "./modules/purchasing/shipments.ts";
 export { findTradeGaps, TRADE_GAP_CODES, type TradeGap, tradeGap } from "./modules/readiness.ts";

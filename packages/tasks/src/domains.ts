@@ -21,6 +21,11 @@ export const DOMAINS = {
   designs: domain("Designs", ["design"], () => import("./designs/index.ts")),
   parts: domain("Parts", ["part"], () => import("./parts/index.ts")),
   trade: domain("Orders and quotes", ["order", "trade"], () => import("./trade/index.ts")),
+  purchasing: domain(
+    "Purchase orders and shipments",
+    ["purchase", "shipment"],
+    () => import("./purchasing/index.ts"),
+  ),
   shop: domain("Shop", ["shop"], () => import("./shop/index.ts")),
   messages: domain("Messages", ["message"], () => import("./messages/index.ts")),
   production: domain("Production", ["production", "unit"], () => import("./production/index.ts")),

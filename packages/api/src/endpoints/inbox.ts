@@ -94,6 +94,11 @@ export const INBOX_ACTIONS = [
   "staff.accept",
   "auditor.accept",
   "approval.decide",
+  "purchase.confirm",
+  "purchase.agree",
+  "purchase.despatch",
+  "shipment.receive",
+  "shipment.takeBack",
 ] as const;
 export type InboxAction = (typeof INBOX_ACTIONS)[number];
 

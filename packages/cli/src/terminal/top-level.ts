@@ -9,6 +9,8 @@ export const TOP_LEVEL = {
     message: "Encrypted messages",
     design: "Designs, kits and licences",
     order: "Orders, from escrow to settlement",
+    purchase: "Purchase orders between companies",
+    shipment: "Despatch and receive lots and units",
     trade: "Offers, requests for quotes, bids and contracts",
     pay: "Balances, payments, holds and currencies",
     finance: "Invoices, receivables, advances and rewards",

@@ -34,11 +34,13 @@ import {
   participants,
   programmes,
   proposals,
+  purchaseOrders,
   receivables,
   rewardClaims,
   rfqs,
   SINGLETON_KEY,
   seals,
+  shipments,
   staffOf,
   units,
   warrantyClaims,
@@ -62,6 +64,7 @@ import { accountText } from "./ids.ts";
 import { type InboxContext, type InboxEntry, isMe } from "./inbox-rule.ts";
 import { holdEntries } from "./payments/inbox.ts";
 import { jobEntries, lotEntries, machineEntries } from "./production/inbox.ts";
+import { purchaseEntries, shipmentEntries } from "./purchasing/inbox.ts";
 import { recallEntries } from "./recalls/inbox.ts";
 import { findRecords, type Present, type RecordQuery } from "./records.ts";
 import { rewardClaimEntries } from "./rewards/inbox.ts";
@@ -202,6 +205,16 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   );
 }
 
+/** Any business can send unconfirmed orders and shipments, so those come last. */
+async function addPurchasing(inbox: Collector): Promise<void> {
+  const party = inbox.ctx.acting;
+  const statuses = ["IN_TRANSIT", "QUARANTINED"];
+  await inbox.apply("pord", purchaseOrders, { party, statuses: ["CONFIRMED"] }, purchaseEntries);
+  await inbox.apply("ship", shipments, { party, roles: ["sender"], statuses }, shipmentEntries);
+  await inbox.apply("ship", shipments, { party, roles: ["receiver"], statuses }, shipmentEntries);
+  await inbox.apply("pord", purchaseOrders, { party, statuses: ["PLACED"] }, purchaseEntries);
+}
+
 async function addApprovals(inbox: Collector): Promise<void> {
   const { ctx } = inbox;
   const approvesFor = (company: Id<"acct">) =>
@@ -281,6 +294,7 @@ export async function collectInbox(
   inbox.add("acct", participant, recalls?.entries ?? []);
   // Anyone can publish RFQs and proposals, so they must not push the participant's own entries past the limit.
   inbox.items.sort(byDeadline);
+  await addPurchasing(inbox);
   await addOpenRecords(inbox, me);
   const items = inbox.items.slice(0, INBOX_ITEMS_MAX).sort(byDeadline);
   const rows = await queryEach(sql, NAMES, [...new Set(items.map((it) => it.record))]);

@@ -13,6 +13,7 @@ import { IDENTITY_ROWS } from "./identity/rows.ts";
 import { accountText, indexedEntities } from "./ids.ts";
 import { PAYMENT_ROWS } from "./payments/rows.ts";
 import { PRODUCTION_ROWS } from "./production/rows.ts";
+import { PURCHASING_ROWS } from "./purchasing/rows.ts";
 import { RECALL_ROWS } from "./recalls/rows.ts";
 import { REWARD_ROWS } from "./rewards/rows.ts";
 import type { NewRow, Reference, Specifics } from "./row-rule.ts";
@@ -42,6 +43,7 @@ const SPECIFICS = new Map([
   ...IDENTITY_ROWS,
   ...PAYMENT_ROWS,
   ...PRODUCTION_ROWS,
+  ...PURCHASING_ROWS,
   ...RECALL_ROWS,
   ...REWARD_ROWS,
   ...SERVICE_ROWS,

@@ -55,6 +55,8 @@ const ENTITIES = {
   invoices: "inv",
   receivables: "rcv",
   advances: "advn",
+  purchases: "pord",
+  shipments: "ship",
   approvals: "aprq",
   jobs: "job",
   units: "unit",

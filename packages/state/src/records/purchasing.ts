@@ -36,9 +36,10 @@ export const SHIPMENT_ITEMS_MAX = 256;
 export const SHIPMENT_PALLETS_MAX = 256;
 export const SHIPMENT_CARRIERS_MAX = 8;
 export const SHIPMENT_LIMITS_MAX = 4;
+export const TRADE_REFERENCE_BYTES_MAX = 64;
 
 /** A company's own number for a purchase order or a shipment. */
-export const tradeReference = text(1, 64);
+export const tradeReference = text(1, TRADE_REFERENCE_BYTES_MAX);
 export const lineIndex = integer(0, PURCHASE_LINES_MAX - 1);
 export const itemIndex = integer(0, SHIPMENT_ITEMS_MAX - 1);
 
@@ -117,7 +118,7 @@ export const purchaseOrders = entity(
   {
     noun: "purchase",
     path: "purchases",
-    columns: ["reference", "status", "buyer", "supplier"],
+    columns: ["reference", "status", "buyer", "supplier", "outsideSupplier"],
     linkIndex: 85,
   },
 );

@@ -1,8 +1,11 @@
 /** The proven name of a record. */
+
+import { partLabel } from "@touchmark/client/text";
 import { type Id, toId } from "@touchmark/core";
-import { designVersions,
+import {
   channels,
   designs,
+  designVersions,
   disclosures,
   invoices,
   kits,
@@ -13,7 +16,6 @@ import { designVersions,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { findVersionTitle } from "./design-metadata.ts";
-import { partLabel } from "@touchmark/client/text";
 
 /** The fields that name a record, for the kinds that have a name of their own. */
 const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
@@ -26,6 +28,8 @@ const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
   ["prog", "class"],
   ["rwrd", "name"],
   ["chan", "name"],
+  ["pord", "reference"],
+  ["ship", "reference"],
 ]);
 
 /** These kinds are named by the title of their design version. */
@@ -71,7 +75,13 @@ export async function recordName(
 }
 
 /** Whether the text is the record's name, or the number of the part that the record is for. */
-export async function isNamed(client: TaskClient, kind: string, id: Uint8Array, record: unknown, text: string): Promise<boolean> {
+export async function isNamed(
+  client: TaskClient,
+  kind: string,
+  id: Uint8Array,
+  record: unknown,
+  text: string,
+): Promise<boolean> {
   const matches = (name: string | undefined) => name?.toLowerCase() === text.toLowerCase();
   if (matches(await recordName(client, kind, id, record))) return true;
   const version = await versionOf(client, kind, id, record);

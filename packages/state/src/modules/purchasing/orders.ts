@@ -212,7 +212,7 @@ function withChange(ctx: Context, order: PurchaseOrder, change: PurchaseChange):
 }
 
 /** PO-2: the cost of added quantities and higher prices. A reduction offsets neither, as it also removes goods. */
-export function raisedAmount(order: PurchaseOrder, { lines }: PurchaseChange): number {
+function raisedAmount(order: PurchaseOrder, { lines }: PurchaseChange): number {
   return lines.reduce((sum, { price, quantity }, index) => {
     const before = order.lines[index];
     const committed = lineAmount(before?.price, Math.min(quantity, before?.quantity ?? 0));

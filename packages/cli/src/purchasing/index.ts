@@ -1,0 +1,4 @@
+import { commands } from "../session/command.ts";
+import { addPurchaseShow } from "./purchase-show.ts";
+
+export const addCommands = commands(addPurchaseShow);

@@ -1,0 +1,30 @@
+import { idToText } from "@touchmark/core";
+import { isPurchaseOpen, purchaseOrders } from "@touchmark/state";
+import { resolvePreferred } from "@touchmark/tasks";
+import { readPurchasePage } from "@touchmark/tasks/purchasing";
+import { command } from "../session/command.ts";
+import { recordJson } from "../terminal/output.ts";
+
+const COLUMNS = ["line", "part", "quantity", "price", "amount", "due"];
+
+export const addPurchaseShow = command("purchase show <purchase>", {
+  summary: "Show a purchase order, and what has been delivered",
+  examples: ["purchase show PO-1001 --as mia"],
+  argument: "The buyer's reference, or the order's id",
+}).onRead(async ({ client, out, session }, name: string) => {
+  const { id } = await resolvePreferred(client, purchaseOrders, name, isPurchaseOpen);
+  const { order, buyer, supplier, payment, rows, total, proposal } = await readPurchasePage(client, id);
+  if (session.isJson)
+    return out.record({ ...recordJson(purchaseOrders, { id, record: order }), isProven: true });
+  const { reference, status } = order;
+  const prices = order.hiddenPrices && "hidden from validators";
+  out.record({ purchase: idToText("pord", id), reference, status, buyer, supplier, total, prices });
+  out.note("");
+  out.list([...COLUMNS, "in transit", "received"], rows, "");
+  if (proposal !== undefined) {
+    out.note("", `${proposal.by} proposes these lines (total: ${proposal.total}):`);
+    out.list(COLUMNS, proposal.rows, "");
+  }
+  out.note("", payment, "");
+  out.verification(true);
+});

@@ -1,0 +1,33 @@
+/** Inbox rules for purchase orders and shipments. No entry has a deadline, because none ends by itself. */
+import type { PurchaseOrder, Shipment } from "@touchmark/state";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
+
+export function* purchaseEntries(
+  ctx: InboxContext,
+  { supplier, status, proposal, lines }: PurchaseOrder,
+): Iterable<InboxEntry> {
+  if (proposal !== undefined && !isMe(ctx, proposal.by))
+    yield entry("purchase.agree", undefined, "The order stays as it is.");
+  if (!isMe(ctx, supplier)) return;
+  if (status === "PLACED" && proposal === undefined)
+    yield entry("purchase.confirm", undefined, "Nothing can be despatched.");
+  const open = lines.filter((it) => it.inTransit + it.received < it.quantity);
+  if (status !== "CONFIRMED" || open.length === 0) return;
+  const isLate = open.some((it) => it.dueAt < ctx.now);
+  yield entry("purchase.despatch", undefined, isLate ? "The delivery is overdue." : "The order stays open.");
+}
+
+export function* shipmentEntries(
+  ctx: InboxContext,
+  { sender, receiver, until, breach, endedAt }: Shipment,
+): Iterable<InboxEntry> {
+  if (endedAt !== undefined) return;
+  if (isMe(ctx, receiver))
+    yield entry(
+      "shipment.receive",
+      undefined,
+      breach ? "The goods stay in quarantine, because a limit was breached." : "The goods stay the sender's.",
+    );
+  if (isMe(ctx, sender) && ctx.now > until)
+    yield entry("shipment.takeBack", undefined, "The goods cannot be used.");
+}

@@ -1,0 +1,11 @@
+import { purchaseOrders, shipments } from "@touchmark/state";
+import { type RowRule, rowRule } from "../row-rule.ts";
+
+export const PURCHASING_ROWS: readonly RowRule[] = [
+  rowRule("pord", purchaseOrders, ({ reference }) => ({ name: reference })),
+  // Taking a shipment back changes its lots without naming them in an event.
+  rowRule("ship", shipments, ({ reference, items, status }) => ({
+    name: reference,
+    related: status === "TAKEN_BACK" ? items.map((it) => it.goods) : [],
+  })),
+];

@@ -1,0 +1,109 @@
+/** Unit prices, which can be fractions of a cent, in any currency, and hidden from validators. */
+import { InputError } from "@touchmark/client";
+import {
+  type CurrencyFormat,
+  formatDecimal,
+  formatMeasurement,
+  formatMoney,
+  formatUnit,
+  parseMeasurement,
+  quantityIn,
+} from "@touchmark/client/text";
+import { Amount, type Id } from "@touchmark/core";
+import {
+  currencies,
+  isCurrencyCode,
+  type LineTerms,
+  type PurchaseChange,
+  type UnitPrice,
+} from "@touchmark/state";
+import { findConfidential, readConfidential, storeConfidential } from "../files/confidential.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
+
+const OUTSIDE_DECIMALS = 2;
+
+/** Also accepts a currency that the ledger does not have, for an order that is paid outside it. */
+export async function purchaseCurrency(
+  client: TaskClient,
+  text: string | undefined,
+): Promise<CurrencyFormat> {
+  const code = text?.toUpperCase() ?? "";
+  const isOutside = isCurrencyCode(code) && (await client.get(currencies, code)) === undefined;
+  return isOutside ? { code, decimals: OUTSIDE_DECIMALS } : await client.currency(text);
+}
+
+/** How many base units make up one piece, kilogram, metre or litre. */
+function baseUnitsOf(unit: string): number {
+  return quantityIn({ ...parseMeasurement("1"), unit: formatUnit(unit) }, unit);
+}
+
+/** Parses the price of one `formatUnit(unit)`, such as "0.0042", without rounding. */
+export function parseUnitPrice(text: string, { decimals }: CurrencyFormat, unit: string): UnitPrice {
+  const [, whole, written = ""] = /^(\d{1,15})(?:\.(\d{1,15}))?$/.exec(text) ?? [];
+  const fraction = written.replace(/0+$/, "").padEnd(decimals, "0");
+  const amount = whole === undefined ? Number.NaN : Number(whole + fraction);
+  const per = baseUnitsOf(unit) * 10 ** (fraction.length - decimals);
+  if (Amount.is(amount) && Number.isSafeInteger(per)) return { amount, per };
+  throw new InputError(
+    `invalid price ${JSON.stringify(text)}`,
+    "Write a number such as 12.50 or 0.0042, without a currency.",
+  );
+}
+
+/** For example "0.0042 EUR" or "12.50 EUR per kg". */
+export function formatUnitPrice({ amount, per }: UnitPrice, currency: CurrencyFormat, unit: string): string {
+  const zeros = /^1(0*)$/.exec(`${per / baseUnitsOf(unit)}`)?.[1];
+  if (zeros === undefined) return `${formatMoney(amount, currency)} per ${formatMeasurement(per, unit)}`;
+  const price = `${formatDecimal(amount, currency.decimals + zeros.length)} ${currency.code}`;
+  return formatUnit(unit) === "pcs" ? price : `${price} per ${formatUnit(unit)}`;
+}
+
+function priceName(index: number): string {
+  return `line ${index + 1}`;
+}
+
+/** Moves the prices into a document that only the caller and `reader` can open, as steps of `run`. */
+export async function hidePrices(
+  client: TaskClient,
+  run: Run,
+  lines: readonly LineTerms[],
+  reader: Id<"acct"> | undefined,
+): Promise<PurchaseChange> {
+  const entries = lines.map(({ price }, index) => [
+    priceName(index),
+    price ? `${price.amount}/${price.per}` : "",
+  ]);
+  const { digest } = await storeConfidential(
+    client,
+    run,
+    Object.fromEntries(entries),
+    reader ? [reader] : [],
+  );
+  return {
+    lines: lines.map((it) => ({ ...it, price: undefined })),
+    hiddenPrices: { registrant: await client.me(), digest },
+  };
+}
+
+/** The lines with their prices. Throws if these are hidden and the caller cannot read them. */
+export async function pricedLines(
+  client: TaskClient,
+  { lines, hiddenPrices }: PurchaseChange,
+): Promise<readonly LineTerms[]> {
+  if (hiddenPrices === undefined) return lines;
+  const file = await findConfidential(client, hiddenPrices.registrant, hiddenPrices.digest);
+  if (file === undefined)
+    throw new InputError(
+      "you cannot read the order's hidden prices",
+      "Ask their author to share the document.",
+      "NOT_FOUND",
+    );
+  const values = await readConfidential(client, file);
+  return lines.map((line, index) => {
+    const [, amount, per] =
+      /^(\d{1,16})\/([1-9]\d{0,15})$/.exec(values[priceName(index)] ?? "")?.map(Number) ?? [];
+    const isValid = amount !== undefined && per !== undefined && Amount.is(amount);
+    return { ...line, price: isValid ? { amount, per } : undefined };
+  });
+}

@@ -1,0 +1,363 @@
+/** Placing, confirming, changing and ending purchase orders. */
+import { InputError, op } from "@touchmark/client";
+import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
+import {
+  BATCH_NUMBER_BYTES_MAX,
+  isPurchaseOpen,
+  type LineTerms,
+  type Op,
+  type PurchaseChange,
+  type PurchaseOrder,
+  purchaseOrders,
+  TRADE_REFERENCE_BYTES_MAX,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { participantName } from "../records/names.ts";
+import type { Summary, TaskClient } from "../runtime/client.ts";
+import type { Field, Viewer } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { describeCredit } from "../trade/order-summary.ts";
+import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
+import { hidePrices, pricedLines, purchaseCurrency } from "./prices.ts";
+import { findLine, type LineInput, linesField, purchaseField } from "./purchase-fields.ts";
+import { describePurchasePayment, readableLines, summaryOfLines, supplierName } from "./purchase-page.ts";
+
+const fixes = {
+  WRONG_STATUS: "purchase.show",
+  TERMS_CHANGED: "purchase.show",
+  LINE_EXCEEDED: "purchase.show",
+};
+
+function isParty({ buyer, supplier }: PurchaseOrder, { isMe }: Viewer): boolean {
+  return isMe(buyer) || isMe(supplier);
+}
+
+interface Draft extends Pick<PurchaseOrder, "currency" | "payment"> {
+  readonly title: string;
+  readonly lines: readonly LineTerms[];
+}
+
+async function summaryOf(
+  client: TaskClient,
+  { title, lines, currency, payment }: Draft,
+  ...notes: string[]
+): Promise<Summary> {
+  return {
+    title,
+    lines: await summaryOfLines(client, lines, currency),
+    notes: [describePurchasePayment(payment), ...notes],
+  };
+}
+
+/** Confirms the draft and submits it. With `hiding`, the prices are first stored for its reader. */
+async function submitDraft(
+  client: TaskClient,
+  run: Run,
+  draft: Draft,
+  hiding: { readonly reader: Id<"acct"> | undefined } | undefined,
+  build: (terms: PurchaseChange) => Op,
+) {
+  if (hiding === undefined)
+    return await run.submitOnly(async () => {
+      await client.confirm(await summaryOf(client, draft));
+      return build({ lines: draft.lines, hiddenPrices: undefined });
+    });
+  if (!(await run.hasEffects()))
+    await client.confirmNow(await summaryOf(client, draft, "Validators cannot read the prices."));
+  const terms = await hidePrices(client, run, draft.lines, hiding.reader);
+  return await run.submit("order", async () => build(terms));
+}
+
+const supplierField = field.participant("Supplier", "A member of the network").optional().flag("from");
+const currencyField = field
+  .text("Currency", "Needed if the network has several. Any code, such as EUR, for payment outside")
+  .optional();
+
+export const createPurchase = task({
+  name: "purchase.create",
+  title: "Place a purchase order",
+  summary: "Order parts from a supplier, without escrow",
+  details:
+    "A price is for one piece, kilogram, metre or litre. Your own part number orders the supplier's part that you have mapped it to.",
+  examples: [
+    'PO-1001 --from sue --line "R-100=5000 at 0.0042" --payment invoice --as mia',
+    'PO-1002 --outside-supplier "Acme Ltd" --line "R-100=800 at 0.01 by 14d" --currency USD --as mia',
+  ],
+  input: {
+    reference: field
+      .text("Reference", "Your own number for the order, such as PO-1001", {
+        bytesMax: TRADE_REFERENCE_BYTES_MAX,
+      })
+      .positional(),
+    supplier: supplierField,
+    lines: linesField('PART=QUANTITY, then optionally "at PRICE" and "by DATE"', async (context) => ({
+      supplier: await context.valueOf(supplierField),
+      currency: await context.valueOf(currencyField),
+      lines: [],
+    })),
+    due: field.deadline("Due date", "For the lines that have no date").default("30d"),
+    payment: field
+      .choice("Payment", "Outside the ledger, at each receipt, or by invoice", [
+        "outside",
+        "receipt",
+        "invoice",
+      ])
+      .default("outside"),
+    paymentPeriod: field
+      .duration("Payment period", "For an invoice, the time from receipt until it is due")
+      .default("30d"),
+    currency: currencyField,
+    outsideSupplier: field.text("Outside supplier", "The name of a supplier that is not a member").optional(),
+    hidesPrices: field
+      .flag("Hide prices", "Keep the prices from validators")
+      .flag("hide-prices")
+      .onlyIf("payment", "outside"),
+  },
+  async execute(client, input, run) {
+    const { reference, supplier, outsideSupplier } = input;
+    if ((supplier === undefined) === (outsideSupplier === undefined))
+      throw new InputError(
+        "the order needs exactly one supplier",
+        "Name either a member or an outside supplier.",
+      );
+    const terms = { period: input.paymentPeriod, lateInterest: DEFAULT_LATE_INTEREST };
+    const payment = input.payment === "invoice" ? { kind: input.payment, terms } : { kind: input.payment };
+    const { code: currency } = await (payment.kind === "outside"
+      ? purchaseCurrency(client, input.currency)
+      : client.currency(input.currency));
+    const lines = input.lines.map(({ version, quantity, price, due = input.due }) => ({
+      version,
+      quantity,
+      price,
+      dueAt: client.after(due),
+    }));
+    const draft = { title: `Order from ${await supplierName(client, input)}`, lines, currency, payment };
+    const hiding = input.hidesPrices ? { reader: supplier } : undefined;
+    const receipt = await submitDraft(client, run, draft, hiding, (it) =>
+      op("purchase.create", {
+        reference,
+        supplier,
+        outsideSupplier,
+        currency,
+        payment,
+        hiddenPrices: it.hiddenPrices,
+        lines: it.lines.map((line) => ({ ...line, received: Quantity.of(0) })),
+      }),
+    );
+    return { purchase: receipt.event("purchase.created").purchase };
+  },
+  report({ input, shown, result }) {
+    const purchase = idToText("pord", result.purchase);
+    const next =
+      input.supplier === undefined
+        ? suggest("purchase.receive", purchase)
+        : { ...suggest("purchase.confirm", purchase), by: shown.supplier };
+    return { message: `Placed purchase order ${input.reference}.`, fields: { purchase }, next: [next] };
+  },
+});
+
+export const confirmPurchase = task({
+  name: "purchase.confirm",
+  title: "Confirm the purchase order",
+  summary: "Confirm a purchase order, as its supplier",
+  examples: ["PO-1001 --as sue"],
+  input: {
+    purchase: purchaseField((it, { isMe }) => isMe(it.supplier) && it.status === "PLACED").positional(),
+  },
+  inbox: ["purchase.confirm"],
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const order = await client.require(purchaseOrders, input.purchase);
+      const title = `Confirm ${order.reference} from ${await participantName(client, order.buyer)}`;
+      const draft = { ...order, title, lines: await readableLines(client, order) };
+      await client.confirm(
+        await summaryOf(client, draft, `No money is in escrow. ${await describeCredit(client, order.buyer)}`),
+      );
+      return op("purchase.confirm", input);
+    }),
+  fixes,
+  report: ({ shown }) => `Confirmed purchase order ${shown.purchase}.`,
+});
+
+function linesOf(purchase: Field<Id<"pord">>, hint: string) {
+  return linesField(
+    hint,
+    async (context) => await context.client.require(purchaseOrders, await context.valueOf(purchase)),
+  );
+}
+
+async function changedLines(
+  client: TaskClient,
+  order: PurchaseOrder,
+  changes: readonly LineInput[],
+): Promise<readonly LineTerms[]> {
+  const lines = (await pricedLines(client, order)).map(({ version, quantity, dueAt, price }) => ({
+    version,
+    quantity,
+    dueAt,
+    price,
+  }));
+  const latest = lines.map((it) => it.dueAt).reduce((a, b) => (a > b ? a : b));
+  for (const change of changes) {
+    const index = findLine(order, change) ?? lines.length;
+    const before = lines[index];
+    const { version, quantity, price = before?.price, due = { at: before?.dueAt ?? latest } } = change;
+    lines[index] = { version, quantity, price, dueAt: client.after(due) };
+  }
+  return lines;
+}
+
+const openPurchase = purchaseField((it, viewer) => isParty(it, viewer) && isPurchaseOpen(it)).positional();
+
+export const changePurchase = task({
+  name: "purchase.change",
+  title: "Propose a change",
+  summary: "Propose other quantities, prices or dates for a purchase order",
+  details:
+    'Anything that you leave out stays as it is. A new part adds a line, and a quantity of 0 cancels one. If several lines have the same part, write "line 2=QUANTITY".',
+  examples: ['PO-1001 --line "R-100=6000 by 45d" --as mia'],
+  input: {
+    purchase: openPurchase,
+    lines: linesOf(openPurchase, 'PART=QUANTITY, then optionally "at PRICE" and "by DATE"'),
+  },
+  async execute(client, { purchase, lines }, run) {
+    const order = await client.require(purchaseOrders, purchase);
+    const { buyer, supplier, reference, revision } = order;
+    const draft = { ...order, title: `Change ${reference}`, lines: await changedLines(client, order, lines) };
+    const reader = equalBytes(await client.me(), buyer) ? supplier : buyer;
+    await submitDraft(client, run, draft, order.hiddenPrices && { reader }, (change) =>
+      op("purchase.propose", { purchase, revision, change }),
+    );
+    return { other: reader };
+  },
+  fixes,
+  async report({ client, input, shown, result }) {
+    if (result.other === undefined) return `Changed purchase order ${shown.purchase}.`;
+    const by = await participantName(client, result.other);
+    return {
+      message: `Proposed the change to ${by}.`,
+      next: [{ ...suggest("purchase.accept-change", idToText("pord", input.purchase)), by }],
+    };
+  },
+});
+
+export const acceptPurchaseChange = task({
+  name: "purchase.accept-change",
+  title: "Accept the change",
+  summary: "Agree to the other party's change of a purchase order",
+  examples: ["PO-1001 --as sue"],
+  input: {
+    purchase: purchaseField(
+      (it, viewer) => isParty(it, viewer) && it.proposal !== undefined && !viewer.isMe(it.proposal.by),
+    ).positional(),
+  },
+  inbox: ["purchase.agree"],
+  execute: (client, { purchase }, run) =>
+    run.submitOnly(async () => {
+      const order = await client.require(purchaseOrders, purchase);
+      const lines = await pricedLines(client, order.proposal?.change ?? order);
+      await client.confirm(await summaryOf(client, { ...order, title: `Change ${order.reference}`, lines }));
+      return op("purchase.agree", { purchase, revision: order.revision });
+    }),
+  fixes,
+  report: ({ shown }) => `Changed purchase order ${shown.purchase}.`,
+});
+
+export const rejectPurchaseChange = task({
+  name: "purchase.reject-change",
+  title: "Drop the change",
+  summary: "Reject a proposed change of a purchase order, or withdraw your own",
+  examples: ["PO-1001 --as mia"],
+  input: {
+    purchase: purchaseField((it, viewer) => isParty(it, viewer) && it.proposal !== undefined).positional(),
+  },
+  inbox: ["purchase.agree"],
+  execute: (client, { purchase }, run) =>
+    run.submitOnly(async () => {
+      const { revision } = await client.require(purchaseOrders, purchase);
+      return op("purchase.propose", { purchase, revision, change: undefined });
+    }),
+  fixes,
+  report: ({ shown }) => `Purchase order ${shown.purchase} stays as it was.`,
+});
+
+export const cancelPurchase = task({
+  name: "purchase.cancel",
+  title: "Cancel the purchase order",
+  summary: "Withdraw or decline a purchase order that is not confirmed",
+  examples: ["PO-1003 --as mia"],
+  input: {
+    purchase: purchaseField((it, viewer) => isParty(it, viewer) && it.status === "PLACED").positional(),
+  },
+  inbox: ["purchase.confirm"],
+  execute: (_, input, run) => run.submitOnly(() => op("purchase.cancel", input)),
+  fixes,
+  report: ({ shown }) => `Cancelled purchase order ${shown.purchase}.`,
+});
+
+export const closePurchase = task({
+  name: "purchase.close",
+  title: "Close the purchase order",
+  summary: "End a confirmed purchase order before everything is delivered",
+  details: "Shipments in transit can still be received, and are paid as agreed.",
+  examples: ["PO-1001 --as mia"],
+  input: {
+    purchase: purchaseField((it, viewer) => isParty(it, viewer) && it.status === "CONFIRMED").positional(),
+  },
+  execute: (_, input, run) => run.submitOnly(() => op("purchase.close", input)),
+  fixes,
+  report: ({ shown }) => `Closed purchase order ${shown.purchase}.`,
+});
+
+const outsidePurchase = purchaseField(
+  (it, { isMe }) => isMe(it.buyer) && it.supplier === undefined && isPurchaseOpen(it),
+).positional();
+
+function deliveriesOf(order: PurchaseOrder, named: readonly LineInput[] | undefined) {
+  if (named === undefined)
+    return order.lines
+      .map((it, line) => ({ line, quantity: Quantity.of(it.quantity - it.received) }))
+      .filter((it) => it.quantity > 0);
+  return named.map((it) => {
+    if (it.price !== undefined || it.due !== undefined)
+      throw new InputError("a delivery has no price or date", "Write only PART=QUANTITY.");
+    const line = findLine(order, it);
+    if (line !== undefined) return { line, quantity: it.quantity };
+    throw new InputError(`a delivered part is not on ${order.reference}`, "Add it to the order first.");
+  });
+}
+
+export const receivePurchase = task({
+  name: "purchase.receive",
+  title: "Receive the goods",
+  summary: "Add a delivery from a supplier outside the network to your stock",
+  examples: ["PO-1002 --line R-100=300 --batch A-77 --as mia"],
+  input: {
+    purchase: outsidePurchase,
+    lines: linesOf(outsidePurchase, "PART=QUANTITY. Default: everything that is still open").optional(),
+    batch: field
+      .text("Batch number", "The supplier's batch number", { bytesMax: BATCH_NUMBER_BYTES_MAX })
+      .optional(),
+    bestBefore: field.deadline("Best before").optional(),
+  },
+  async execute(client, { purchase, lines, batch = "", bestBefore }, run) {
+    const receipt = await run.submitOnly(async () => {
+      const order = await client.require(purchaseOrders, purchase);
+      const goods = {
+        number: batch,
+        bestBefore: bestBefore === undefined ? undefined : client.after(bestBefore),
+      };
+      const deliveries = deliveriesOf(order, lines).map((it) => ({ ...it, ...goods }));
+      if (deliveries.length === 0)
+        throw new InputError(`all of ${order.reference} has been received`, "", "WRONG_STATUS");
+      return op("purchase.receive", { purchase, deliveries });
+    });
+    return { lots: receipt.eventsOf("purchase.received").map((it) => it.lot) };
+  },
+  fixes,
+  report: ({ shown, result }) => ({
+    message: `Added the delivery for ${shown.purchase} to your stock.`,
+    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
+  }),
+});
