@@ -45,7 +45,7 @@ export class Orders {
       ...{ ...CONTENT, mediaType: "model/stl", metaDigest: ZERO_DIGEST, processDigest: undefined },
       ...{ policy: "open", termsCode: "CC0-1.0", termsDigest: ZERO_DIGEST, requiredSteps: [] },
       ...{ parents: [], remix: "none", remixBps: 0, remixFloor: NOTHING },
-      ...{ currency: CURRENCY, price: NOTHING, materials: [], characteristics: [] },
+      ...{ currency: CURRENCY, price: NOTHING, characteristics: [] },
       authors: [{ payee: idOf("designer"), bps: 10_000 }],
     });
     const claim = op("design.claim", { claim: proofs.claim(idOf("designer"), CONTENT) });

@@ -74,7 +74,7 @@ taskStories("recalls", {
     expect(await story.run("production lot trace PVDF --as mia")).toMatch(/90g +max.*HOSE-CLAMP-1 +mia +cy/s);
 
     const start = 'production job start "Hose clamp" --stock --machine mia-printer --as mia';
-    expect(await story.failure(start)).toContain("none of your usable lots");
+    expect(await story.failure(start)).toContain("the job needs at least");
     expect(await story.failure(`${start} --lot PVDF`)).toContain("is recalled (Brittle)");
     await story.run(`${start} --lot PVDF --acknowledge-recall`);
 

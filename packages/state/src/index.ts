@@ -120,6 +120,15 @@ export {
 export { StateTree } from "./merkle/tree.ts";
 export { KEYSPACE_DEFINITIONS, MODULES, type Op, registry, setCustomModules } from "./modules/all.ts";
 export {
+  acceptedBy,
+  matchBill,
+  materialsOf,
+  maximumOf,
+  minimumOf,
+  type Supply,
+  suppliedBy,
+} from "./modules/bills/matching.ts";
+export {
   type CertificateStatus,
   certificateStatus,
   certificateStatusOf,

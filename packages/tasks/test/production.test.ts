@@ -1,18 +1,25 @@
 import { parseNamedMeasurement } from "@touchmark/client/text";
-import { Quantity, toId } from "@touchmark/core";
+import { Nanos, Quantity, toId } from "@touchmark/core";
+import { materialLine, partLine } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
 import { compareWithTolerances } from "../src/production/inspections.ts";
-import { planConsumption, planReservations } from "../src/production/job-materials.ts";
+import { planConsumption, planReservations, type Stock } from "../src/production/job-materials.ts";
 import { nextSerials, serialPrefixOf } from "../src/production/serials.ts";
 
-const PLA = [{ class: "PLA", unit: "mg", min: Quantity.of(40_000), max: Quantity.of(60_000) }];
+const PLA = [
+  {
+    ...materialLine({ class: "PLA", unit: "mg", min: Quantity.of(40_000), max: Quantity.of(60_000) }),
+    name: "PLA",
+    unit: "mg",
+  },
+];
 
 function stock(number: number, grams: number, material = "PLA") {
   return {
     lot: toId("lot", new Uint8Array(20).fill(number)),
     class: material,
     unit: "mg",
-    available: grams * 1_000,
+    quantity: grams * 1_000,
   };
 }
 
@@ -21,13 +28,18 @@ function gramsOf(quantities: ReturnType<typeof planReservations>) {
 }
 
 describe("material for a job", () => {
-  const reserve = (owned: ReturnType<typeof stock>[], chosen: typeof owned = []) =>
+  const reserve = (owned: Stock[], chosen: typeof owned = []) =>
     gramsOf(planReservations(PLA, 3, { owned, chosen }));
   const consume = (grams: number, ...used: string[]) =>
     gramsOf(planConsumption(PLA, 3, { reserved: [stock(1, grams)], used: used.map(parseNamedMeasurement) }));
 
-  test("the only lot that covers the minimum is reserved, up to the maximum", () => {
-    expect(reserve([stock(1, 119), stock(2, 500), stock(3, 500, "ABS")])).toEqual([[2, 180]]);
+  test("the lots that expire first are reserved, up to the maximum", () => {
+    const expiring = (number: number, at: bigint) => ({ ...stock(number, 50), bestBefore: Nanos.of(at) });
+    expect(reserve([stock(4, 500, "ABS"), stock(1, 500), expiring(2, 9n), expiring(3, 8n)])).toEqual([
+      [3, 50],
+      [2, 50],
+      [1, 80],
+    ]);
     expect(reserve([stock(1, 120)])).toEqual([[1, 120]]);
   });
 
@@ -56,8 +68,21 @@ describe("material for a job", () => {
     ]);
   });
 
-  test("several lots, too little material and an unlisted material are errors", () => {
-    expect(() => reserve([stock(1, 500), stock(2, 500)])).toThrow("2 lots of PLA fit");
+  test("a substitute fills only the gap, an optional line needs a named lot, and all shortages are listed", () => {
+    const part = (number: number) => toId("vers", new Uint8Array(20).fill(number));
+    const line = (number: number) => ({ ...partLine(part(number), 10_000), name: `P${number}`, unit: "mg" });
+    const lot = (number: number, grams: number) => ({ ...stock(number, grams), version: part(number) });
+    const item = { kind: "version", version: part(1), substitutes: [part(2)] } as const;
+    const lines = [{ ...line(1), item }, line(1), { ...line(3), isOptional: true }];
+    const owned = [lot(2, 99), lot(1, 14), lot(3, 99)];
+    const plan = (...chosen: Stock[]) => gramsOf(planReservations(lines, 1, { owned, chosen })).join(" ");
+    expect([plan(), plan(lot(3, 99))]).toEqual(["1,14 2,6", "3,10 1,14 2,6"]);
+    expect(() => planReservations([line(1), line(4), line(1)], 1, { owned, chosen: [] })).toThrow(
+      "10g of P4 (10g missing), 20g of P1 (6g missing)",
+    );
+  });
+
+  test("too little material and an unlisted material are errors", () => {
     expect(() => reserve([stock(1, 119)])).toThrow("needs at least 120g of PLA");
     expect(() => reserve([], [stock(1, 500, "ABS")])).toThrow("does not list ABS");
   });
@@ -72,7 +97,7 @@ describe("material for a job", () => {
 
   test("consumption outside the range or above the reservation is an error", () => {
     expect(() => consume(180, "PLA=50g")).toThrow("allows 120g to 180g");
-    expect(() => consume(130, "PLA=131g")).toThrow("has 130g of PLA reserved");
+    expect(() => consume(130, "PLA=131g")).toThrow("131g of PLA (1g missing)");
     expect(() => consume(180, "ABS=150g")).toThrow('does not list the material "ABS"');
   });
 });

@@ -21,14 +21,14 @@ when | who     | action | result
 =    | Aud     | machine.calibrate machine=gauge standard=iso until=@365 d digest=digest(report)
 =    | Ada     | design.register contentDigest=digest(bracket) salt=digest(salt) mediaType=model/3mf metaDigest=digest(meta)
                  ... requiredSteps=[] policy=open termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ada bps=10000}]
-                 ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100 materials=[{class=PA12 unit=mg min=1 max=90}]
+                 ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100 bill=[{item={class class=PA12 unit=mg} min=1 max=90 per=1 isOptional=false isInstalled=false}]
                  ... characteristics=[{code=D1 nominal=100 lower=95 upper=105 unit=um}] -> dsgn brackets, vers bracket
 
 # A private design, and an offer that only businesses may read.
 +1 s | Mia     | design.register contentDigest=digest(<valve~pump>) salt=digest(secret salt) mediaType=model/3mf
                  ... metaDigest=digest(<valve~pump>) requiredSteps=[] policy=private termsCode=TM-1 termsDigest=digest(terms)
                  ... authors=[{payee=Mia bps=10000}] parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=<71~72>
-                 ... materials=[] characteristics=[{code=D1 nominal=<500~501> lower=490 upper=510 unit=um}] -> dsgn secrets, vers secret
+                 ... characteristics=[{code=D1 nominal=<500~501> lower=490 upper=510 unit=um}] -> dsgn secrets, vers secret
 =    | Mia     | offer.publish unitPrice=<901~902> leadTime=30 d qty=9 firm=no until=@20 d machineModel=P400 region=""
                  ... agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
                  ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]

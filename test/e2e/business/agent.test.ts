@@ -4,7 +4,7 @@ import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
 import { Api, ApiError } from "@touchmark/client";
 import { Amount, DAY, Duration, type Id, idToText, must, SECOND } from "@touchmark/core";
 import { publishProduct } from "@touchmark/devnet";
-import { numberOfKey, orders, rfqs } from "@touchmark/state";
+import { installedLine, numberOfKey, orders, rfqs } from "@touchmark/state";
 import { memoryStore } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { repriceDesign } from "@touchmark/tasks/designs";
@@ -153,9 +153,9 @@ test("an agent makes a part itself if its RFQ ends without a bid, and a node tha
     { title: "Pin", needed: 2, installed: 2, subOrders: [{ details: undefined }] },
   ]);
   expect(await cy.api.call(getBill, { id: version })).toEqual({
-    items: [{ version: part, qty: 2 }],
+    items: expect.arrayContaining([installedLine({ version: part, qty: 2 })]),
   });
-  expect((await cy.api.call(listAssemblies, { id: part })).items).toEqual([{ version, qty: 2 }]);
+  expect((await cy.api.call(listAssemblies, { id: part })).items).toEqual([{ version }]);
   expect((await cy.api.call(listSubOrders, { id })).items).toMatchObject([{ version: part }]);
   await expect((await actors.as("max")).api.call(listSubOrders, { id })).rejects.toMatchObject({
     status: 404,

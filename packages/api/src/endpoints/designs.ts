@@ -1,6 +1,6 @@
 /** The catalogue, bills of materials and offers of designs. */
-import { Amount, idSchema, integer, list, optional, tuple, type ValueOf } from "@touchmark/core";
-import { BILL_PARTS_MAX, bills, currencyCode, designOffers } from "@touchmark/state";
+import { Amount, idSchema, list, optional, tuple, type ValueOf } from "@touchmark/core";
+import { billLines, bills, currencyCode, designOffers } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
@@ -86,26 +86,23 @@ export const searchDesigns = get("/v1/search/designs", {
   problems: INDEX_PROBLEMS,
 });
 
-const billLine = tuple({ version: idSchema("vers"), qty: integer(1, BILL_PARTS_MAX) });
-
-export const billResponse = tuple({ items: list(billLine, 0, BILL_PARTS_MAX) });
+export const billResponse = tuple({ items: billLines });
 
 export const getBill = get("/v1/versions/{id}/bill", {
   visibility: visibilityOf(bills),
   description:
-    "Lists the parts that are installed in each unit of a version. Bought-in parts are among the version's materials.",
+    "Lists the materials and parts of a version. Each line takes `min` to `max` of its item for every `per` of output.",
   parameters: { id: idParameter("vers") },
   response: jsonResponse("The lines of the bill of materials, if there is one.", billResponse),
   problems: ["RECORD_NOT_FOUND"],
 });
 
-/** `version` is an assembly, and `qty` the number of the part in each of its units. */
-export const assembliesResponse = pageOf(billLine);
+export const assembliesResponse = pageOf(tuple({ version: idSchema("vers") }));
 
 export const listAssemblies = get("/v1/versions/{id}/assemblies", {
   visibility: visibilityOf(bills),
   description:
-    "Lists the versions whose bill of materials names this version as a direct part. In members mode, the first 1,000 are examined for bills that the caller may read.",
+    "Lists the versions whose bill of materials names this version as a direct part or a substitute. In members mode, the first 1,000 are examined for bills that the caller may read.",
   parameters: { id: idParameter("vers") },
   query: { after: afterId("vers"), limit: pageLimit },
   response: pageResponse(assembliesResponse),

@@ -2,9 +2,10 @@
 import { type DesignMetadata, formatRange, formatShare } from "@touchmark/client/files";
 import { formatSize, shortId } from "@touchmark/client/text";
 import { bytesToHex, type Id, idToText, toJson } from "@touchmark/core";
-import { designOffers, designVersions, standards } from "@touchmark/state";
+import { designOffers, designVersions, standards, versionsOfLine } from "@touchmark/state";
 import { formatDeadline, participantName, type TaskClient } from "@touchmark/tasks";
 import { type DesignPage, describeContest } from "@touchmark/tasks/designs";
+import { lineQuantityText } from "@touchmark/tasks/trade";
 import type { Row } from "../terminal/output.ts";
 
 type Section = readonly [label: string, lines: readonly (string | undefined)[]];
@@ -120,9 +121,12 @@ export async function pageLines(
     ...(await termsSections(client, page)),
     [
       "Parts",
-      (page.bill?.parts ?? []).map((it) => `${it.qty} × ${it.title} (${shortId("vers", it.version)})`),
+      page.bill.parts.map((it) => {
+        const ids = versionsOfLine(it).map((part) => shortId("vers", part));
+        return `${lineQuantityText(it)} × ${it.name} (${ids.join(" or ")})`;
+      }),
     ],
-    ["Materials", version.materials.map((it) => `${it.class} ${formatRange(it.min, it.max, it.unit)}`)],
+    ["Materials", page.bill.materials.map((it) => `${it.class} ${formatRange(it.min, it.max, it.unit)}`)],
     [
       "Tolerances",
       version.characteristics.map((it) => `${it.code} ${formatRange(it.lower, it.upper, it.unit)}`),
@@ -156,7 +160,11 @@ export function pageJson(id: Id<"vers">, page: DesignPage): Row {
       file: idToText("file", it.file),
       digest: bytesToHex(it.digest),
     })),
-    parts: page.bill?.parts.map((it) => ({ ...it, version: idToText("vers", it.version) })),
+    parts: page.bill.parts.map((it) => ({
+      ...it,
+      item: undefined,
+      versions: versionsOfLine(it).map((part) => idToText("vers", part)),
+    })),
     accessFee: page.content?.fee,
     ancestors: page.ancestors.map((it) => ({
       ...it,

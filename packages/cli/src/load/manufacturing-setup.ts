@@ -137,7 +137,7 @@ class Setup {
       ...{ mediaType: "model/stl", metaDigest: randomDigest(), processDigest: undefined, requiredSteps: [] },
       ...{ policy: "open", termsCode: "CC0-1.0", termsDigest: randomDigest() },
       ...{ parents: [], remix: "none", remixBps: 0, remixFloor: free },
-      ...{ currency: this.options.currency, price: free, materials: [], characteristics: CHARACTERISTICS },
+      ...{ currency: this.options.currency, price: free, characteristics: CHARACTERISTICS },
       authors: [{ payee: designer.id, bps: 10_000 }],
     });
     // The operation creates the design first, and then its version.

@@ -37,7 +37,6 @@ export {
   dimensionOutside,
   formatRange,
   formatShare,
-  type Material,
   PIECES,
   parseMaterial,
   parseShare,

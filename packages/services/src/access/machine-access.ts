@@ -4,8 +4,9 @@
  */
 
 import { listShares, recordPathOf } from "@touchmark/api";
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, Nanos } from "@touchmark/core";
 import {
+  bills,
   budgetUsage,
   type FileRecord,
   fileCustody,
@@ -14,6 +15,8 @@ import {
   files,
   firstRequests,
   isEvent,
+  isListedId,
+  isVersionParty,
   jobAcknowledgements,
   jobs,
   type Keyspace,
@@ -23,6 +26,8 @@ import {
   machineStorageUsage,
   machines,
   type Named,
+  openJobCounts,
+  partMappings,
   routeOf,
   type StateView,
   stateUsage,
@@ -75,6 +80,19 @@ function canReadExisting<K, V>(machine: MachineReader, space: Keyspace<K, V>, ke
   return machineCanRead(machine, space, key, machine.state.get(space, key));
 }
 
+function hasOpenJob({ id, state }: MachineReader): boolean {
+  return state.get(openJobCounts, id) !== undefined;
+}
+
+/** No index leads from a version to a machine's jobs. A machine has no clock here, so roles count as expired. */
+function mayNeedBill(machine: MachineReader, version: Id<"vers">): boolean {
+  const { owner: id, state } = machine;
+  return (
+    hasOpenJob(machine) &&
+    (isListedId(state, version) || isVersionParty({ id, state, now: Nanos.max }, version))
+  );
+}
+
 const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
   rule(machines, ({ id }, key) => isSame(key, id)),
   rule(machineConditions, (it, key) => isOwn(it, key.machine, key.owner)),
@@ -82,6 +100,8 @@ const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
   rule(jobAcknowledgements, (it, { job }) => canReadExisting(it, jobs, job)),
   // `job.produce` needs the lots of a job, and no index leads from a lot to its jobs.
   rule(lots, ({ owner }, _, lot) => lot !== undefined && isSame(lot.owner, owner) && lot.reserved > 0),
+  rule(bills, (it, version, bill) => bill === undefined || mayNeedBill(it, version)),
+  rule(partMappings, (it, { owner }) => isSame(owner, it.owner) && hasOpenJob(it)),
   rule(unitSerials, ({ owner }, key) => isSame(key.maker, owner)),
   rule(licences, (it, _, licence) => isOwn(it, licence?.machine ?? it.id, licence?.grantee)),
   rule(files, (it, _, file) => file?.attachedTo !== undefined || isOwnFile(it, file)),

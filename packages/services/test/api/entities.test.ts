@@ -22,7 +22,7 @@ function designOf(builder: ChainBuilder, designer: "Ada" | "Ben", text: string):
       parents: [],
     },
     ...{ remix: "none", remixBps: 0, remixFloor: Amount.of(0), currency: "EUR", price: Amount.of(5) },
-    ...{ materials: [], characteristics: [] },
+    ...{ characteristics: [] },
   };
 }
 

@@ -18,7 +18,7 @@ function versionOf(builder: ChainBuilder): Op {
     },
     ...{ requiredSteps: [], policy: "open", termsCode: "TM-1", termsDigest: digestOf("terms") },
     ...{ authors: [{ payee: builder.idOf("Ada"), bps: 10_000 }], parents: [], remix: "none", remixBps: 0 },
-    ...{ remixFloor: Amount.of(0), currency: "EUR", price: Amount.of(5), materials: [], characteristics: [] },
+    ...{ remixFloor: Amount.of(0), currency: "EUR", price: Amount.of(5), characteristics: [] },
   };
 }
 

@@ -37,7 +37,7 @@ import type { Overlay } from "../store/overlay.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
-import { meteredChain, WORK, WorkMeter } from "./limits/work-meter.ts";
+import { meteredChain, STEPS_PER_POINT, WORK, WorkMeter } from "./limits/work-meter.ts";
 import {
   type Chain,
   type Context,
@@ -314,6 +314,10 @@ export class RunContext implements Context {
     const refusal = this.runHandler({ name, codes: [] }, () => refund(this, timer), []);
     this.declaredEvents = declaredEvents;
     return refusal === undefined || refuse("HANDLER_FAULT");
+  }
+
+  chargeSteps(steps: number): void {
+    this.work.charge(Math.floor(steps / STEPS_PER_POINT));
   }
 
   parameter<Name extends ParameterName>(name: Name): ParameterValue<Name> {

@@ -128,6 +128,8 @@ export interface Context {
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void;
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void;
 
+  /** L-9: charges for the steps of a search in memory, which no read or write accounts for. */
+  chargeSteps(steps: number): void;
   /** W-10: returns a new deterministic id. */
   newId<Kind extends IdKind>(kind: Kind): Id<Kind>;
   /** The event must be listed in the `events` of the running operation or timer. */

@@ -1,44 +1,123 @@
 /**
- * Bills of materials and sub-orders. A bill lists the parts that must be installed in each unit of a design
- * version. A sub-order buys some of those parts for an order. See docs/spec/modules/bills.md.
+ * Bills of materials and sub-orders. A bill lists the materials and parts that go into a version. A sub-order
+ * buys installed parts for an order. See docs/spec/modules/bills.md.
  */
-import { idSchema, integer, list, optional, tuple, type ValueOf } from "@touchmark/core";
+import {
+  boolean,
+  encode,
+  type Id,
+  idSchema,
+  integer,
+  list,
+  optional,
+  Quantity,
+  type Schema,
+  tuple,
+  type ValueOf,
+  variant,
+  where,
+} from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { isListedId, isMaker, isVersionParty, versionId } from "./designs.ts";
+import { isAmong } from "../store/visibility.ts";
+import { className, unitName } from "./certification.ts";
+import { isListedId, isMaker, isVersionParty, type Material, ownerOfVersion, versionId } from "./designs.ts";
 import { countSchema } from "./fields.ts";
 import type { Manifest } from "./manifest.ts";
 import { orderId, orderReaders } from "./orders.ts";
-import { ASSEMBLY_DEPTH_MAX, MADE_CHILDREN_MAX } from "./units.ts";
+import { MADE_CHILDREN_MAX } from "./units.ts";
 
 /** A unit must be able to hold all of its parts before it is paid for. */
 export const BILL_PARTS_MAX = MADE_CHILDREN_MAX;
-/** The distinct versions at all levels of a bill. An order's deadline examines each of them. */
-export const BILL_VERSIONS_MAX = 64;
+export const BILL_LINES_MAX = 256;
+export const SUBSTITUTES_MAX = 16;
+/** A bill is one state entry. This is enough for 256 lines with two substitutes each, and usually three. */
+const BILL_BYTES_MAX = 30_000;
+/** BM-5: the most parts that an order's deadline examines. */
+export const WATCHED_PARTS_MAX = 64;
 export const SUB_ORDERS_MAX = 64;
 
-export const billLines = list(
-  tuple({ version: versionId, qty: integer(1, BILL_PARTS_MAX) }),
-  1,
-  BILL_PARTS_MAX,
-);
-export type BillLines = ValueOf<typeof billLines>;
+const billLine = tuple({
+  item: variant({
+    class: [1, { class: className, unit: unitName }],
+    version: [2, { version: versionId, substitutes: list(versionId, 0, SUBSTITUTES_MAX) }],
+  }),
+  /** `per` base units of output take `min` to `max` base units of the item. */
+  min: Quantity.schema,
+  max: Quantity.schema,
+  per: integer(1, Quantity.max),
+  /** The minimum is not enforced. */
+  isOptional: boolean,
+  /** Met by installed units instead of lots. */
+  isInstalled: boolean,
+});
+export type BillLine = ValueOf<typeof billLine>;
+export type BillLines = readonly BillLine[];
+
+const lineList = list(billLine, 0, BILL_LINES_MAX);
+export const billLines: Schema<BillLines> = {
+  ...where(lineList, (lines) => encode(lineList, lines).length <= BILL_BYTES_MAX),
+  maxBytes: BILL_BYTES_MAX,
+};
+
+const REQUIRED_FROM_LOTS = { per: 1, isOptional: false, isInstalled: false } as const;
+
+export function materialLine({ class: name, unit, min, max }: Material): BillLine {
+  return { item: { kind: "class", class: name, unit }, min, max, ...REQUIRED_FROM_LOTS };
+}
+
+export function partLine(version: Id<"vers">, qty: number): BillLine {
+  const exact = Quantity.of(qty);
+  return {
+    item: { kind: "version", version, substitutes: [] },
+    min: exact,
+    max: exact,
+    ...REQUIRED_FROM_LOTS,
+  };
+}
+
+export interface PartCount {
+  readonly version: Id<"vers">;
+  readonly qty: number;
+}
+
+export function installedLine({ version, qty }: PartCount): BillLine {
+  return { ...partLine(version, qty), isInstalled: true };
+}
+
+/** The line's version, and then its substitutes. */
+export function versionsOfLine({ item }: BillLine): readonly Id<"vers">[] {
+  return item.kind === "version" ? [item.version, ...item.substitutes] : [];
+}
 
 const bill = tuple({
-  /** The direct parts of one unit. */
   lines: billLines,
-  /** Levels of parts in a complete unit. */
-  height: integer(1, ASSEMBLY_DEPTH_MAX),
-  /** BM-5: the parts at all levels, each with its price revision when this bill was registered. */
-  versions: list(tuple({ version: versionId, priceSeq: countSchema }), 1, BILL_VERSIONS_MAX),
+  /**
+   * BM-5: the required parts, each with its price revision when the bill was set. Absent if there are too many,
+   * or if one of them requires parts itself.
+   */
+  watched: optional(list(tuple({ version: versionId, priceSeq: countSchema }), 0, WATCHED_PARTS_MAX)),
 });
 export type Bill = ValueOf<typeof bill>;
 
-/** BM-1: written once, with its version. Any maker may make a listed version, and needs the bill to set a price. */
+/** BM-1: any maker may make a listed version, and needs the bill to set a price. */
 export const bills = keyspace("bills", 340, versionId, bill, {
   who: "The version's parties and, if it is listed, its buyers and every maker",
   includes: (member, { key, value }) =>
     value === undefined || isVersionParty(member, key) || (isListedId(member.state, key) && isMaker(member)),
 });
+
+/** BM-7: the parts whose bill can no longer change. */
+export const fixedBills = keyspace(
+  "fixedBills",
+  820,
+  versionId,
+  boolean,
+  {
+    who: "The part's owner",
+    includes: (member, { key }) => isAmong(member, [ownerOfVersion(member.state, key)]),
+  },
+  "blinded",
+);
 
 /** An RFQ gets its `order` when it is awarded. An order that was placed directly has no `rfq`. */
 export const subOrder = tuple({
@@ -53,13 +132,23 @@ export const subOrders = keyspace("subOrders", 341, orderId, list(subOrder, 1, S
 
 export const billsManifest = {
   name: "bills",
-  keyspaces: [bills, subOrders],
+  keyspaces: [bills, fixedBills, subOrders],
   commands: {},
   refusals: {
     BILL_TOO_LARGE: [
       1800,
       "Bill of materials is too large",
-      "Use fewer parts or levels. See `limit` and `max` in the error details.",
+      "Install at most `max` units. Take the other parts from lots, or group them into subassemblies.",
+    ],
+    BILL_LINE_INVALID: [
+      3120,
+      "A line of the bill is invalid",
+      "Correct the line. See `line` and `reason` in the error details.",
+    ],
+    BILL_FIXED: [
+      3121,
+      "A job or an order already relies on the part's bill",
+      "Register a new revision of the part, and set its bill.",
     ],
     NOT_IN_BILL: [
       1801,

@@ -138,6 +138,8 @@ const versionMaterial = tuple({
   min: Quantity.schema,
   max: Quantity.schema,
 });
+export type Material = ValueOf<typeof versionMaterial>;
+
 /** A measured property and its tolerance, for example 10000 (9950 to 10050) with `unit` "um". */
 export const characteristic = tuple({
   code: text(1, 32),
@@ -167,10 +169,6 @@ export const termsFields = {
   authors: list(author, 1, AUTHORS_MAX),
 } as const;
 export const remixFields = { remix: remixSchema, remixBps: bps, remixFloor: Amount.schema } as const;
-export const specificationFields = {
-  materials: list(versionMaterial, 0, VERSION_MATERIALS_MAX),
-  characteristics: perCharacteristic(characteristic),
-} as const;
 
 export const PARTS_PER_OPERATION_MAX = 256;
 export const PART_SOURCES_MAX = 32;
@@ -227,14 +225,16 @@ const version = tuple({
   table: payoutTable,
   /** Number of ancestor generations. */
   depth: integer(0, DEPTH_MAX),
-  ...specificationFields,
+  /** BM-1: a public summary of the bill's first material classes. Empty unless the version is listed. */
+  materials: list(versionMaterial, 0, VERSION_MATERIALS_MAX),
+  characteristics: perCharacteristic(characteristic),
   /** Number of dismissed contests. Each doubles the bond required for the next contest. */
   dismissals: countSchema,
   /** Set when an upheld contest takes effect. The rightful author may then register the same content. */
   wrongful: boolean,
   /** D-12: UNLISTED marks a buyer's own part, and never changes. */
   status: choice(["LIVE", "CONTESTED", "RETIRED", "UNLISTED"]),
-  /** BM-1: set if the version has an entry in `bills`. */
+  /** BM-1: set if the bill has lines that installed units meet. */
   hasBill: trailing(boolean),
   /** PT-1: set if the version is a part. */
   part: trailing(partSchema),
@@ -457,8 +457,7 @@ export const partMappings = keyspace(
 /** Whether the member is a party to the version, or the version is a part that was shared with it. */
 export function canFindVersion(member: Member, id: Id<"vers">): boolean {
   return (
-    isVersionParty(member, id) ||
-    member.state.get(partShares, { version: id, with: member.id }) !== undefined
+    isVersionParty(member, id) || member.state.get(partShares, { version: id, with: member.id }) !== undefined
   );
 }
 

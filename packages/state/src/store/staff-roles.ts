@@ -50,6 +50,7 @@ const GOODS: Area = {
       "designVersions",
       "contentDigests",
       "bills",
+      "fixedBills",
       "kits",
       "certificates",
       "offers",

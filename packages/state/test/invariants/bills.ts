@@ -1,6 +1,6 @@
 /** State invariants of bills of materials and sub-orders (BM-1 to BM-4). */
 import { bytesToHex, type Id } from "@touchmark/core";
-import { type Bill, bills, subOrders } from "../../src/records/bills.ts";
+import { type BillLines, bills, subOrders, versionsOfLine } from "../../src/records/bills.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { orders } from "../../src/records/orders.ts";
 import { rfqs } from "../../src/records/rfqs.ts";
@@ -12,27 +12,30 @@ function hexOf(id: Uint8Array | undefined): string {
   return id === undefined ? "none" : bytesToHex(id);
 }
 
-function* billFaults(view: StateView, id: Id<"vers">, { lines, height, versions }: Bill): Iterable<string> {
-  const levels: (readonly Id<"vers">[])[] = [];
-  for (let level = lines.map((it) => it.version); level.length > 0 && levels.length <= height; ) {
-    levels.push(level);
-    level = level.flatMap((it) => view.get(bills, it)?.lines.map((line) => line.version) ?? []);
-  }
-  const sorted = (ids: readonly Id<"vers">[]) => [...new Set(ids.map(hexOf))].sort().join();
-  if (view.get(designVersions, id)?.hasBill !== true) yield "its version does not name it";
-  if (levels.length !== height) yield `height ${height} does not match its parts`;
-  if (sorted(levels.flat()) !== sorted(versions.map((it) => it.version)))
-    yield "its versions do not match its parts";
+function installedLines(view: StateView, version: Id<"vers"> | undefined): BillLines {
+  return (version && view.get(bills, version))?.lines.filter((it) => it.isInstalled) ?? [];
 }
 
-/** Whether the unit has exactly the versions of its bill. */
+/** Tries every assignment of the parts to the lines. */
+function canAssign(
+  lines: BillLines,
+  [part, ...rest]: readonly string[],
+  assigned: readonly number[] = [],
+): boolean {
+  const count = (line: number) => assigned.filter((it) => it === line).length;
+  if (part === undefined) return lines.every((it, at) => it.isOptional || count(at) >= it.min);
+  return lines.some(
+    (it, at) =>
+      count(at) < it.max &&
+      versionsOfLine(it).map(hexOf).includes(part) &&
+      canAssign(lines, rest, [...assigned, at]),
+  );
+}
+
 function hasItsParts(view: StateView, id: Id<"unit">): boolean {
-  const unit = view.get(units, id);
-  const lines = unit && view.get(bills, unit.version)?.lines;
-  if (unit === undefined || lines === undefined) return true;
-  const wanted = lines.flatMap(({ version, qty }) => new Array<string>(qty).fill(hexOf(version)));
+  const lines = installedLines(view, view.get(units, id)?.version);
   const found = installedParts(view, id).map((it) => hexOf(view.get(units, it.unit)?.version));
-  return wanted.sort().join() === found.sort().join();
+  return lines.length === 0 || canAssign(lines, found);
 }
 
 function* linkFaults(reader: Reader): Iterable<string> {
@@ -58,17 +61,18 @@ function* linkFaults(reader: Reader): Iterable<string> {
 export function billViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);
   const violations = [...linkFaults(reader)];
-  for (const [id, bill] of readAll(reader, bills))
-    violations.push(...[...billFaults(view, id, bill)].map((it) => `bill ${hexOf(id)}: ${it}`));
+  for (const [id, { hasBill }] of readAll(reader, designVersions))
+    if ((hasBill === true) !== installedLines(view, id).length > 0)
+      violations.push(`version ${hexOf(id)}: hasBill does not match its bill`);
   for (const [id, { terms, hasBill, shippedAt, until, units: made }] of readAll(reader, orders)) {
-    if ((hasBill === true) !== (view.get(bills, terms.version) !== undefined))
+    if ((hasBill === true) !== installedLines(view, terms.version).length > 0)
       violations.push(`order ${hexOf(id)}: hasBill does not match its version`);
     if (shippedAt !== undefined && until !== undefined && !made.every((it) => hasItsParts(view, it)))
       violations.push(`order ${hexOf(id)}: in delivery without its parts`);
   }
   for (const [id, { parent }] of readAll(reader, units)) {
     const assembly = parent && view.get(units, parent);
-    if (assembly && view.get(bills, assembly.version) !== undefined && !hasItsParts(view, id))
+    if (installedLines(view, assembly?.version).length > 0 && !hasItsParts(view, id))
       violations.push(`unit ${hexOf(id)}: installed without its own parts`);
   }
   return violations;

@@ -1,8 +1,9 @@
+import { installedLine } from "../../src/records/bills.ts";
 import { BillFixture, type SubOrderKind } from "../modules/bills/bill-fixture.ts";
 import { type Case, casesOf } from "./cases.ts";
 
 function tooLarge({ hub, clip }: BillFixture) {
-  return { bill: [hub, clip].map((version) => ({ version, qty: 9 })) };
+  return { bill: [hub, clip].map((version) => installedLine({ version, qty: 9 })) };
 }
 
 function subOrderCases(kind: SubOrderKind) {

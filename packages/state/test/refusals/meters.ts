@@ -1,6 +1,6 @@
 import { DAY, Duration, HOUR, type Id, toId } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
-import { bills } from "../../src/records/bills.ts";
+import { bills, installedLine } from "../../src/records/bills.ts";
 import { files } from "../../src/records/files.ts";
 import { ASSEMBLY_DEPTH_MAX, CHILDREN_MAX, type Unit, units } from "../../src/records/units.ts";
 import { NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";
@@ -161,9 +161,8 @@ const SERVICING = casesOf(setUp, {
       const version = it.design();
       const [part, into] = [it.make(version), it.make(version)];
       it.ledger.plant(bills, version, {
-        lines: [{ version, qty: 1 }],
-        height: 1,
-        versions: [{ version, priceSeq: 1 }],
+        lines: [installedLine({ version, qty: 1 })],
+        watched: undefined,
       });
       installDuringService(it, part, into);
     },

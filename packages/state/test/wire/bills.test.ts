@@ -6,16 +6,13 @@ import { sampleId } from "./samples/sample.ts";
 
 const ID = `c414${"09".repeat(20)}`;
 const parent = sampleId("ordr", 9);
-const bill = [{ version: sampleId("vers", 9), qty: 2 }];
 
 // An RFQ has an absent `bonus` before its `parent`.
 test.each([
-  ["design.register", { bill }, `9192${ID}02`],
-  ["design.revise", { bill }, `9192${ID}02`],
   ["order.place", { parent }, ID],
   ["offer.take", { parent }, ID],
   ["rfq.publish", { bonus: undefined, parent }, `c0${ID}`],
-])("BM-1 BM-4 the trailing field of %s is encoded last", (kind, fields, suffix) => {
+])("BM-4 the trailing field of %s is encoded last", (kind, fields, suffix) => {
   const sample = must(
     SAMPLES.flatMap((it) => it.operations).find((it) => it.kind === kind),
     "a sample",

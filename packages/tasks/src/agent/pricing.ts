@@ -3,15 +3,17 @@
 import { shortId } from "@touchmark/client/text";
 import { Amount, bytesToKey, type Id } from "@touchmark/core";
 import {
-  type BillLines,
   BPS,
   bills,
   designVersions,
+  materialsOf,
+  type PartCount,
   royaltyPerUnit,
   type Terms,
   type Version,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import { partsToInstall } from "../trade/bills.ts";
 import type { AgentPolicy } from "./policy.ts";
 
 /** The terms of an agent's own RFQs, as parts of the highest price. */
@@ -64,13 +66,17 @@ function materialCost({ pricing }: Prices, { materials }: Version): number {
   }, 0);
 }
 
+/** The most versions, at all levels of a bill, that the agent reads for one estimate. */
+const VERSIONS_MAX = 128;
+
 /** Throws `Declined` if the agent cannot make the design or get its parts. */
 export async function estimate(client: Reader, policy: Prices, root: Id<"vers">): Promise<Estimate> {
   const { currency, pricing, sourcing } = policy;
   const fundBps = await client.parameter("fundBps");
   // A version can occur many times in the levels of a bill.
   const known = new Map<string, Estimate>();
-  const planPart = async ({ version, qty }: BillLines[number]): Promise<PartPlan> => {
+  let visited = 0;
+  const planPart = async ({ version, qty }: PartCount): Promise<PartPlan> => {
     const { record, cost, parts } = known.get(bytesToKey(version)) ?? (await estimateOf(version));
     const name = `the part ${shortId("vers", version)}`;
     if (record.status === "RETIRED") throw new Declined(`${name} is retired`);
@@ -88,11 +94,15 @@ export async function estimate(client: Reader, policy: Prices, root: Id<"vers">)
     const record = await client.require(designVersions, id);
     const name = `the design ${shortId("vers", id)}`;
     if (record.policy === "private") throw new Declined(`${name} is private`);
-    const bill = record.hasBill ? await client.get(bills, id) : undefined;
-    if (bill === undefined && record.materials.length === 0)
-      throw new Declined(`${name} lists no materials, so its cost is unknown`);
+    if (++visited > VERSIONS_MAX) throw new Declined(`the bill has more than ${VERSIONS_MAX} versions`);
+    const lines = (await client.get(bills, id))?.lines ?? [];
+    if (lines.length === 0) throw new Declined(`${name} lists no materials, so its cost is unknown`);
+    if (lines.some((it) => it.item.kind === "version" && !it.isInstalled))
+      throw new Declined(`${name} takes parts from lots, so its cost is unknown`);
+    if (materialsOf(lines).length > record.materials.length)
+      throw new Declined(`${name} has too many materials`);
     const parts: PartPlan[] = [];
-    for (const line of bill?.lines ?? []) parts.push(await planPart(line));
+    for (const part of partsToInstall(lines)) parts.push(await planPart(part));
     const partsCost = parts.reduce((sum, it) => sum + it.qty * it.budget, 0);
     const result = { record, parts, cost: pricing.perUnit + materialCost(policy, record) + partsCost };
     known.set(bytesToKey(id), result);

@@ -2,9 +2,9 @@
 
 import { formatMeasurement, shortId } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
-import { type Job, machines, openJobCounts, type Version } from "@touchmark/state";
+import { type Job, machines, materialLine, openJobCounts, type Version } from "@touchmark/state";
 import { finishJob } from "../production/job-finish.ts";
-import { usableLots } from "../production/job-plans.ts";
+import { usableLots } from "../production/job-lots.ts";
 import { closeJob, startJob } from "../production/jobs.ts";
 import type { Found } from "../records/names.ts";
 import { describeGoods } from "../trade/order-summary.ts";
@@ -24,10 +24,7 @@ export async function chooseLots(
   const needs = batches.flatMap(({ record, qty }) =>
     record.materials.map((it) => ({ ...it, total: it.max * qty })),
   );
-  const owned = await usableLots(
-    client,
-    batches.flatMap((it) => it.record.materials),
-  );
+  const owned = await usableLots(client, needs.map(materialLine));
   const chosen = new Set<Id<"lot">>();
   for (const { class: name, unit } of needs) {
     const isSame = (it: { readonly class: string; readonly unit: string }) =>

@@ -35,13 +35,15 @@ import {
 import {
   type Attachment,
   AUTHORS_MAX,
+  BILL_LINES_MAX,
   BILL_PARTS_MAX,
   type BillLines,
   BPS,
   CHARACTERISTICS_MAX,
   type FileRecord,
+  installedLine,
+  materialLine,
   REQUIRED_STEPS_MAX,
-  VERSION_MATERIALS_MAX,
   VERSION_PARENTS_MAX,
   type Version,
 } from "@touchmark/state";
@@ -55,6 +57,8 @@ export interface DraftInput extends DesignOptions {
   readonly currency: string;
   /** Carried over from the previous version's design file. */
   readonly restriction?: FileRecord["restriction"];
+  /** The lines of the previous version's bill that `materials` and `parts` do not replace. */
+  readonly keptLines?: BillLines | undefined;
 }
 
 /** The limit of the ledger's schemas for the names of materials, characteristics and steps. */
@@ -204,7 +208,7 @@ function fieldsOf(
   checkNames(
     "material",
     materials.map((it) => it.class),
-    VERSION_MATERIALS_MAX,
+    BILL_LINES_MAX,
   );
   checkNames(
     "tolerance",
@@ -219,7 +223,7 @@ function fieldsOf(
   );
   return {
     ...digests,
-    bill: billOf(input.parts ?? []),
+    bill: billOf(input),
     mediaType: file.mediaType ?? mediaTypeOf(file.name),
     processDigest: undefined,
     termsDigest: digests.termsDigest ?? ZERO_DIGEST,
@@ -228,11 +232,11 @@ function fieldsOf(
     remix: input.remix ?? (policy === "private" ? "none" : "open"),
     remixBps: input.remixBps ?? (price === 0 ? 0 : REMIX_BPS_DEFAULT),
     remixFloor: input.remixFloor ?? Amount.of(0),
-    ...{ policy, currency, price, materials, characteristics, requiredSteps: steps },
+    ...{ policy, currency, price, characteristics, requiredSteps: steps },
   };
 }
 
-function billOf(parts: BillLines): BillLines | undefined {
+function billOf({ materials = [], parts = [], keptLines = [] }: DraftInput): BillLines | undefined {
   checkCount(
     "part",
     parts.reduce((sum, it) => sum + it.qty, 0),
@@ -243,7 +247,9 @@ function billOf(parts: BillLines): BillLines | undefined {
     parts.map((it) => it.version),
     BILL_PARTS_MAX,
   );
-  return parts.length === 0 ? undefined : parts;
+  const lines = [...keptLines, ...materials.map(materialLine), ...parts.map(installedLine)];
+  checkCount("bill line", lines.length, BILL_LINES_MAX);
+  return lines.length === 0 ? undefined : lines;
 }
 
 function checkIds(noun: string, ids: readonly Uint8Array[], max: number): void {

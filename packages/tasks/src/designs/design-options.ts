@@ -5,13 +5,18 @@ import {
   type FileInput,
   formatShare,
   LENGTH_UNITS,
-  type Material,
   parseMaterial,
   parseShare,
   parseTolerances,
 } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
-import { BILL_PARTS_MAX, type BillLines, designVersions, type Version } from "@touchmark/state";
+import {
+  BILL_PARTS_MAX,
+  designVersions,
+  type Material,
+  type PartCount,
+  type Version,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId, lookUpParticipant } from "../fields/records.ts";
 import { WITHOUT_CUSTODIANS } from "../files/store-file.ts";
@@ -74,7 +79,7 @@ const parent = field.parsed<RemixParent>(
   },
 );
 
-const part = field.parsed<BillLines[number]>(
+const part = field.parsed<PartCount>(
   "Parts",
   'A design that is installed in each unit, such as "Wheel hub=2". A bought-in part is a material, such as bearing=2pcs',
   {

@@ -39,7 +39,7 @@ export interface DesignPage {
   /** The record of the design file, with its fee and restriction. */
   readonly content: FileRecord | undefined;
   readonly ancestors: readonly DesignAncestor[];
-  readonly bill: BillOfMaterials | undefined;
+  readonly bill: BillOfMaterials;
   readonly royalties: readonly Royalty[];
   readonly offer: Awaited<ReturnType<typeof pendingDesignOffer>>;
   readonly contest: (Contest & ContestDocuments) | undefined;

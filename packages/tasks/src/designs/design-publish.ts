@@ -279,8 +279,9 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
     remix: input.remix ?? previous.remix,
     remixBps: input.remixBps ?? previous.remixBps,
     remixFloor: input.remixFloor ?? kept("remix minimum", previous.remixFloor),
-    materials: input.materials ?? previous.materials,
-    parts: input.parts ?? (previous.hasBill ? (await client.get(bills, id))?.lines : undefined),
+    keptLines: (await client.get(bills, id))?.lines.filter(
+      ({ item }) => (item.kind === "class" ? input.materials : input.parts) === undefined,
+    ),
     tolerances: input.tolerances ?? previous.characteristics,
     steps: input.steps ?? previous.requiredSteps,
   };

@@ -1,7 +1,7 @@
 export * from "./inspections.ts";
 export * from "./job-finish.ts";
+export { readLotLines, stockLots } from "./job-lots.ts";
 export { materialKindsOf } from "./job-materials.ts";
-export { stockLots } from "./job-plans.ts";
 export * from "./jobs.ts";
 export { requireUsableMaterial, unacknowledgedRecalls } from "./lot-recalls.ts";
 export * from "./lots.ts";

@@ -24,7 +24,7 @@ import type { StepReceipt } from "../runtime/receipt.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob } from "./job-fields.ts";
-import { planConsumption, type Stock } from "./job-materials.ts";
+import { lotsToConsume } from "./job-lots.ts";
 import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 import { nextSerials, serialPrefixOf } from "./serials.ts";
 
@@ -127,12 +127,9 @@ async function planProduction(client: TaskClient, input: Output): Promise<readon
   const { job: id, scrap = 0, used = [], shelfLife } = input;
   const job = await requireJob(client, id, ["RUNNING"]);
   const serials = await serialsFor(client, input, job);
-  const { materials } = await client.require(designVersions, job.version);
-  const reserved: Stock[] = [];
-  for (const { lot, reserved: available } of job.lots)
-    if (available > 0) reserved.push({ ...(await client.require(lots, lot)), lot, available });
+  const reserved = job.lots.map((it) => ({ lot: it.lot, quantity: it.reserved }));
   const pieces = serials.length + scrap;
-  const consumed = planConsumption(materials, pieces, { reserved, used });
+  const consumed = await lotsToConsume(client, job.version, pieces, reserved, used);
   const bestBefore = shelfLife === undefined ? undefined : client.after(shelfLife);
   const units = serials.map((serial) => ({ serial, fingerprints: [], bestBefore }));
   // Closing a test job scraps its units, which must be inspected first.

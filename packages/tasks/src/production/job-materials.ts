@@ -1,108 +1,179 @@
 /** Which lots a job reserves, and how much of them its units consume. */
 
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, type NamedMeasurement, quantityIn, shortId } from "@touchmark/client/text";
+import { formatMeasurement, type NamedMeasurement, quantityIn } from "@touchmark/client/text";
 import { type Id, Quantity } from "@touchmark/core";
-import type { Lot, LotQuantities, Version } from "@touchmark/state";
-import { onlyChoice } from "../records/related.ts";
+import {
+  acceptedBy,
+  type Lot,
+  type LotQuantities,
+  matchBill,
+  maximumOf,
+  minimumOf,
+  type Supply,
+  suppliedBy,
+} from "@touchmark/state";
+import type { NamedLine } from "../records/bill-lines.ts";
 
-type Material = Version["materials"][number];
-type MaterialKind = Pick<Material, "class" | "unit">;
+type MaterialKind = Pick<Lot, "class" | "unit">;
 
 /** A quantity of a lot that a job can draw on. */
-export interface Stock extends Pick<Lot, "class" | "unit"> {
-  readonly lot: Id<"lot">;
-  readonly available: number;
-}
+export type Stock = Supply &
+  MaterialKind &
+  Partial<Pick<Lot, "bestBefore" | "producedAt">> & { readonly lot: Id<"lot"> };
+
+type Target = (line: NamedLine) => bigint;
 
 function isOf(material: MaterialKind, stock: MaterialKind): boolean {
   return stock.class === material.class && stock.unit === material.unit;
 }
 
 function totalOf(stocks: readonly Stock[]): number {
-  return stocks.reduce((sum, it) => sum + it.available, 0);
+  return stocks.reduce((sum, it) => sum + it.quantity, 0);
 }
 
 /** Takes up to `wanted` from the stocks, in order. */
 function draw(stocks: readonly Stock[], wanted: number): LotQuantities {
   let left = wanted;
-  return stocks.flatMap(({ lot, available }) => {
+  return stocks.flatMap(({ lot, quantity: available }) => {
     const quantity = Quantity.of(Math.min(available, left));
     left -= quantity;
     return quantity === 0 ? [] : [{ lot, quantity }];
   });
 }
 
-/**
- * Reserves the design's maximum for `pieces`, or what there is if that covers the minimum. It uses the chosen
- * lots of a material, or else the only owned lot that is large enough. A design without materials sets no
- * maximum, so all that is available in the chosen lots is reserved.
- */
-export function planReservations(
-  materials: readonly Material[],
-  pieces: number,
-  { chosen, owned }: { readonly chosen: readonly Stock[]; readonly owned: readonly Stock[] },
-): LotQuantities {
-  if (materials.length === 0) return draw(chosen, Number.POSITIVE_INFINITY);
-  const unlisted = chosen.find((stock) => !materials.some((it) => isOf(it, stock)));
-  if (unlisted !== undefined)
-    throw new InputError(
-      `the design does not list ${unlisted.class} in ${unlisted.unit} as a material`,
-      `Leave out that lot. The design lists: ${materials.map((it) => `${it.class} in ${it.unit}`).join(", ")}.`,
-      "MATERIAL_MISMATCH",
-    );
-  return materials.flatMap((material) => {
-    const { class: name, unit, min, max } = material;
-    const given = chosen.filter((it) => isOf(material, it));
-    const fitting = owned.filter(
-      (it) => isOf(material, it) && it.available > 0 && it.available >= min * pieces,
-    );
-    const describe = (it: Stock) => `${shortId("lot", it.lot)}  ${formatMeasurement(it.available, unit)}`;
-    const only =
-      given.length > 0
-        ? undefined
-        : onlyChoice(fitting, { plural: `lots of ${name}`, by: "its id" }, describe);
-    const stocks = only === undefined ? given : [only];
-    if (totalOf(stocks) >= min * pieces) return draw(stocks, max * pieces);
-    const needed = `the job needs at least ${formatMeasurement(min * pieces, unit)} of ${name}`;
-    throw new InputError(
-      `${needed}, but ${given.length > 0 ? `the lots have ${formatMeasurement(totalOf(given), unit)}` : "none of your usable lots has that much"}`,
-      "Choose several lots, or ask a supplier to transfer more material to you. A recalled lot is used only if you name it.",
-      "QUANTITY_EXCEEDED",
-    );
-  });
+function sumOf(lines: readonly NamedLine[], target: Target): number {
+  return lines.reduce((sum, it) => sum + Number(target(it)), 0);
 }
 
-/** Consumes the `used` total of each material. The default is the middle of the design's range. */
-export function planConsumption(
-  materials: readonly Material[],
-  pieces: number,
-  { reserved, used }: { readonly reserved: readonly Stock[]; readonly used: readonly NamedMeasurement[] },
+function namesOf(lines: readonly NamedLine[]): string {
+  return [...new Set(lines.map((it) => `${it.name} in ${it.unit}`))].join(", ");
+}
+
+/** Takes what each line needs, and then what it wants. Throws one error that lists every shortage. */
+function allocate(
+  lines: readonly NamedLine[],
+  stocks: readonly Stock[],
+  needed: Target,
+  wanted: Target,
+  advice: string,
 ): LotQuantities {
-  if (materials.length === 0) return planUnlistedConsumption(pieces, reserved, used);
-  const unknown = used.find(({ name }) => !materials.some((it) => it.class === name));
-  if (unknown !== undefined)
+  const match = matchBill(lines, stocks, [needed, wanted]);
+  const shortages = new Map<string, string>();
+  const short = match.lines.filter((it) => it.filled < needed(it.line));
+  for (const { name, unit } of short.map((it) => it.line)) {
+    const isSame = (line: NamedLine) => line.name === name && line.unit === unit;
+    const missing = short
+      .filter((it) => isSame(it.line))
+      .reduce((sum, it) => sum + Number(needed(it.line) - it.filled), 0);
+    const total = formatMeasurement(sumOf(lines.filter(isSame), needed), unit);
+    shortages.set(`${name} ${unit}`, `${total} of ${name} (${formatMeasurement(missing, unit)} missing)`);
+  }
+  if (shortages.size > 0)
     throw new InputError(
-      `the design does not list the material ${JSON.stringify(unknown.name)}`,
-      `Its materials are: ${materials.map((it) => it.class).join(", ")}.`,
+      `the job needs at least ${[...shortages.values()].join(", ")}`,
+      advice,
+      "QUANTITY_EXCEEDED",
+    );
+  return match.supplies
+    .filter((it) => it.taken > 0)
+    .map((it) => ({ lot: it.supply.lot, quantity: Quantity.of(it.taken) }));
+}
+
+/** Parts come before their substitutes. Then the earliest expiry comes first, and then the oldest lot. */
+function inOrderOfUse(lines: readonly NamedLine[], stocks: readonly Stock[]): readonly Stock[] {
+  const isPreferred = acceptedBy(lines.map((it) => ({ ...it, item: { ...it.item, substitutes: [] } })));
+  const expiry = (it: Stock) => Number(it.bestBefore ?? Number.MAX_VALUE);
+  return stocks.toSorted(
+    (a, b) =>
+      Number(isPreferred(b)) - Number(isPreferred(a)) ||
+      expiry(a) - expiry(b) ||
+      Number(a.producedAt ?? 0) - Number(b.producedAt ?? 0),
+  );
+}
+
+/**
+ * Reserves the bill's maximum for `output`, or what there is if that covers the minimum. Owned lots are added only
+ * for the required lines that no chosen lot matches. Without lines there is no maximum, so all that is available in
+ * the chosen lots is reserved.
+ */
+export function planReservations(
+  lines: readonly NamedLine[],
+  output: number,
+  { chosen, owned }: { readonly chosen: readonly Stock[]; readonly owned: readonly Stock[] },
+): LotQuantities {
+  if (lines.length === 0) return draw(chosen, Number.POSITIVE_INFINITY);
+  const isInBill = acceptedBy(lines);
+  const unlisted = chosen.find((it) => !isInBill(it));
+  if (unlisted !== undefined)
+    throw new InputError(
+      `the bill does not list ${unlisted.class} in ${unlisted.unit}`,
+      `Leave out that lot. The bill lists: ${namesOf(lines)}.`,
       "MATERIAL_MISMATCH",
     );
-  return materials.flatMap((material) => {
-    const { class: name, unit } = material;
-    const [min, max] = [material.min * pieces, material.max * pieces];
-    const stocks = reserved.filter((it) => isOf(material, it));
-    const given = used.find((it) => it.name === name)?.measurement;
-    const middle = Math.max(min, Math.min(Math.floor((min + max) / 2), totalOf(stocks)));
-    const total = given === undefined ? middle : quantityIn(given, unit);
+  const hasChoice = suppliedBy(chosen);
+  const open = lines.filter((it) => !it.isOptional && !hasChoice(it));
+  return allocate(
+    [...lines.filter(hasChoice), ...open],
+    [...chosen, ...inOrderOfUse(open, owned.filter(acceptedBy(open)))],
+    (it) => minimumOf(it, output),
+    (it) => maximumOf(it, output),
+    "Get more stock, name further lots, or make less. Lots that are recalled, expired or in quarantine are never chosen for you.",
+  );
+}
+
+/** Divides each `used` total among the lines that have its name. */
+function statedTotals(lines: readonly NamedLine[], output: number, used: readonly NamedMeasurement[]) {
+  const totals = new Map<NamedLine, bigint>();
+  for (const { name, measurement } of used) {
+    const unit = lines.find((it) => it.name === name)?.unit;
+    if (unit === undefined)
+      throw new InputError(
+        `the bill does not list the material ${JSON.stringify(name)}`,
+        `It lists: ${namesOf(lines)}.`,
+        "MATERIAL_MISMATCH",
+      );
+    const named = lines.filter((it) => it.name === name && it.unit === unit);
+    const min = sumOf(named, (it) => minimumOf(it, output));
+    const max = sumOf(named, (it) => maximumOf(it, output));
+    const total = quantityIn(measurement, unit);
     const text = (value: number) => formatMeasurement(value, unit);
     if (total < min || total > max)
       throw new InputError(
-        `the design allows ${text(min)} to ${text(max)} of ${name} for this many pieces, not ${text(total)}`,
+        `the bill allows ${text(min)} to ${text(max)} of ${name} for this many pieces, not ${text(total)}`,
         "Give the total that was used for all pieces, and count the failed pieces as scrap.",
         "MASS_OUT_OF_BOUNDS",
       );
-    return drawReserved(material, stocks, total);
-  });
+    let left = total - min;
+    for (const line of named) {
+      const extra = Math.min(left, Number(maximumOf(line, output) - minimumOf(line, output)));
+      totals.set(line, minimumOf(line, output) + BigInt(extra));
+      left -= extra;
+    }
+  }
+  return totals;
+}
+
+const RESERVE_MORE =
+  "Record fewer pieces. Next time, reserve material for spare pieces when you start the job.";
+
+/** Consumes the `used` total of each material. The default is the middle of each line's range. */
+export function planConsumption(
+  lines: readonly NamedLine[],
+  output: number,
+  { reserved, used }: { readonly reserved: readonly Stock[]; readonly used: readonly NamedMeasurement[] },
+): LotQuantities {
+  if (lines.length === 0) return planUnlistedConsumption(output, reserved, used);
+  const stated = statedTotals(lines, output, used);
+  const middle: Target = (it) =>
+    (minimumOf({ ...it, isOptional: false }, output) + maximumOf(it, output)) / 2n;
+  return allocate(
+    lines,
+    reserved,
+    (it) => stated.get(it) ?? minimumOf(it, output),
+    (it) => stated.get(it) ?? middle(it),
+    RESERVE_MORE,
+  );
 }
 
 function drawReserved(
@@ -113,7 +184,7 @@ function drawReserved(
   if (total <= totalOf(stocks)) return draw(stocks, total);
   throw new InputError(
     `the job has ${formatMeasurement(totalOf(stocks), unit)} of ${name} reserved, not ${formatMeasurement(total, unit)}`,
-    "Record fewer pieces. Next time, reserve material for spare pieces when you start the job.",
+    RESERVE_MORE,
     "QUANTITY_EXCEEDED",
   );
 }

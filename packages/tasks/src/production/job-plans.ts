@@ -21,22 +21,21 @@ import {
   kitSettings,
   kits,
   type Licence,
-  type Lot,
   type LotQuantities,
   licences,
   lots,
   type Machine,
   machines,
+  materialsOf,
   PASSPORT_KINDS,
   standards,
-  type Version,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField } from "../fields/production.ts";
 import { dueLines } from "../payments/sales.ts";
-import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
+import { readBillLines } from "../records/bill-lines.ts";
+import { requireOwnRole } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import type { Found } from "../records/names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
@@ -44,8 +43,8 @@ import { suggest } from "../runtime/task.ts";
 import { requireOrderFor } from "../trade/order-checks.ts";
 import { unplannedUnits } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
-import { planReservations, type Stock } from "./job-materials.ts";
-import { acknowledgeLotField, acknowledgeLots, isLotMarked } from "./lot-recalls.ts";
+import { lotsToReserve } from "./job-lots.ts";
+import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
 import { ownLotField } from "./lots.ts";
 
 export const JOB_OPTIONS = {
@@ -76,7 +75,7 @@ export const JOB_OPTIONS = {
     .under("Machine and material"),
   lots: ownLotField(["OPEN"], {
     label: "Lots",
-    hint: "A lot to use. Leave it out for your only one that fits each material. If the design lists no materials, all of the lot is reserved",
+    hint: "A lot to use. Leave it out for the lots that expire first. If the design lists no materials, all of the lot is reserved",
   })
     .list()
     .optional()
@@ -115,7 +114,7 @@ const DIGEST_BYTES = 32;
 async function chooseMachine(
   client: TaskClient,
   id: Id<"mach"> | undefined,
-  { materials }: Version,
+  version: Id<"vers">,
   model: string | undefined,
 ): Promise<Id<"mach">> {
   const me = await client.me();
@@ -129,6 +128,7 @@ async function chooseMachine(
       ? await findMine(client, machines, fits)
       : [{ id, record: await client.require(machines, id) }];
   const fitting = owned.filter((it) => fits(it.record));
+  const materials = materialsOf(await readBillLines(client, version));
   const tagged = fitting.filter(({ record }) =>
     materials.every((it) => record.tags.includes(`material:${it.class}`)),
   );
@@ -147,48 +147,8 @@ async function chooseMachine(
   );
 }
 
-export type StockLot = Found<"lot", Lot> & {
-  /** Also true for blocked material. Only the maker may choose such a lot. */
-  readonly isRecalled: boolean;
-};
-
-/** The caller's open lots of these materials. A design without materials can use any. */
-export async function stockLots(
-  client: TaskClient,
-  materials: Version["materials"],
-): Promise<readonly StockLot[]> {
-  const isUsable = (it: Lot, me: Id<"acct">) =>
-    equalBytes(it.owner, me) &&
-    it.status === "OPEN" &&
-    (materials.length === 0 ||
-      materials.some((material) => material.class === it.class && material.unit === it.unit)) &&
-    (it.bestBefore === undefined || it.bestBefore > client.now());
-  const stock: StockLot[] = [];
-  for (const it of await findMine(client, lots, isUsable))
-    stock.push({ ...it, isRecalled: await isLotMarked(client, it.id) });
-  return stock;
-}
-
-/** The lots that may be chosen automatically. */
-export async function usableLots(
-  client: TaskClient,
-  materials: Version["materials"],
-): Promise<readonly StockLot[]> {
-  return (await stockLots(client, materials)).filter((it) => !it.isRecalled);
-}
-
-async function reserveMaterial(client: TaskClient, input: JobOptions, { materials }: Version, qty: number) {
-  const stockOf = (lot: Id<"lot">, it: Lot): Stock => ({ ...it, lot, available: it.left - it.reserved });
-  const chosen: Stock[] = [];
-  for (const id of input.lots ?? []) {
-    const record = await client.require(lots, id);
-    await requireActingAs(client, [record.owner], `use lot ${shortId("lot", id)}`);
-    requireStatus(`lot ${shortId("lot", id)}`, record.status, ["OPEN"], "Choose another lot.");
-    chosen.push(stockOf(id, record));
-  }
-  const usable = materials.length === 0 ? [] : await usableLots(client, materials);
-  const owned = usable.map(({ id, record }) => stockOf(id, record));
-  return planReservations(materials, qty + (input.spare ?? 0), { chosen, owned });
+function reserveMaterial(client: TaskClient, input: JobOptions, version: Id<"vers">, qty: number) {
+  return lotsToReserve(client, version, qty + (input.spare ?? 0), input.lots);
 }
 
 /** A digest that no kit has. Anyone could publish a kit for a fixed one, and charge its fee. */
@@ -227,17 +187,16 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
       "QUANTITY_EXCEEDED",
       { fix: missing === 0 ? suggest("production.job.finish", idToText("ordr", id)) : undefined },
     );
-  const version = await client.require(designVersions, terms.version);
   const kit = terms.kit && (await client.require(kits, terms.kit));
   const licence = order.licence && (await client.require(licences, order.licence));
   const latest = client.after(Duration.of((await client.parameter("deadlineMax")) / 2n));
   const failsAt = addNanos(terms.dueAt, terms.lateMax);
   const defaultDue = failsAt < latest ? failsAt : latest;
-  const reserved = await reserveMaterial(client, input, version, qty);
+  const reserved = await reserveMaterial(client, input, terms.version, qty);
   if (terms.releaseCertificates) await warnOfUncertified(client, reserved, terms.lotStandards);
   return {
     purpose: { kind: "order", order: id },
-    machine: await chooseMachine(client, input.machine ?? licence?.machine, version, kit?.machineModel),
+    machine: await chooseMachine(client, input.machine ?? licence?.machine, terms.version, kit?.machineModel),
     lots: reserved,
     acknowledged: await acknowledgeLots(client, reserved, input.acknowledgeRecall),
     qty,
@@ -275,7 +234,7 @@ async function planWithoutOrder(
     kind === "stock" ? await client.get(kitSettings, { version: id, settingsDigest }) : undefined;
   const record = published && (await client.require(kits, published));
   const kit = published && record?.status === "LIVE" ? { id: published, ...record } : undefined;
-  const machine = await chooseMachine(client, input.machine, version, kit?.machineModel);
+  const machine = await chooseMachine(client, input.machine, id, kit?.machineModel);
   const covers = (it: Licence) =>
     equalBytes(it.machine ?? machine, machine) &&
     (kind === "test" ? it.testLeft : it.quota - it.used - it.reserved) >= qty;
@@ -288,7 +247,7 @@ async function planWithoutOrder(
       "Ask its owner to grant you one.",
       "LICENCE_GRANT_REQUIRED",
     );
-  const reserved = await reserveMaterial(client, input, version, qty);
+  const reserved = await reserveMaterial(client, input, id, qty);
   const acknowledged = await acknowledgeLots(client, reserved, input.acknowledgeRecall);
   const lines =
     kind === "test" ? [] : await dueLines(client, { ...version, fee: kit?.fee ?? Amount.of(0) }, qty);

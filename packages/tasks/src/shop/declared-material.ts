@@ -2,10 +2,10 @@
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { Quantity } from "@touchmark/core";
-import { designVersions, type Lot, lots } from "@touchmark/state";
+import { designVersions, type Lot, lots, materialLine } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
-import { type StockLot, stockLots } from "../production/job-plans.ts";
+import { type StockLot, stockLots } from "../production/job-lots.ts";
 import { acknowledgeLotField } from "../production/lot-recalls.ts";
 import { ownLotField } from "../production/lots.ts";
 import type { Found } from "../records/names.ts";
@@ -36,7 +36,7 @@ export async function lotsForPurchase(
   const { materials } = await client.require(designVersions, terms.version);
   const fits = (it: Lot) =>
     it.left > it.reserved && it.class.toLowerCase() === purchase.material.toLowerCase();
-  return (await stockLots(client, materials))
+  return (await stockLots(client, materials.map(materialLine)))
     .filter((it) => fits(it.record))
     .toSorted((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
 }

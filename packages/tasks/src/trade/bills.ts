@@ -4,24 +4,35 @@ import { listAssemblies } from "@touchmark/api";
 import { type FieldsOf, InputError, ignoreDenial, op } from "@touchmark/client";
 import { PIECES } from "@touchmark/client/files";
 import { readUnitLinks } from "@touchmark/client/light";
-import { shortId } from "@touchmark/client/text";
+import { formatMeasurement, shortId } from "@touchmark/client/text";
 import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  acceptedBy,
+  type BillLine,
   type BillLines,
   bills,
   designVersions,
+  isListed,
+  type Material,
+  matchBill,
+  materialsOf,
+  minimumOf,
   type Order,
   orders,
+  type PartCount,
   type PublicUnit,
   type Rfq,
   rfqs,
   type SubOrder,
   subOrders,
+  suppliedBy,
   type Unit,
   type UnitDetails,
   units,
+  versionsOfLine,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { detailedUnits, namedUnits } from "../records/production-names.ts";
@@ -40,22 +51,53 @@ export interface BillPart {
 }
 
 export interface BillOfMaterials {
-  readonly parts: readonly BillPart[];
-  /** BM-6: the materials that are counted in pieces. A job consumes them from lots. */
-  readonly boughtIn: readonly { readonly name: string; readonly qty: number }[];
+  /** The lines that name a version. Empty unless the caller may read the bill. */
+  readonly parts: readonly NamedLine[];
+  readonly materials: readonly Material[];
 }
 
-/** Undefined if the version lists no parts that the caller may read. */
-export async function readBill(client: TaskClient, id: Id<"vers">): Promise<BillOfMaterials | undefined> {
-  const { materials, hasBill } = await client.require(designVersions, id);
-  const bill = hasBill ? await client.get(bills, id).catch(ignoreDenial) : undefined;
-  const boughtIn = materials
-    .filter((it) => it.unit === PIECES && it.min === it.max)
-    .map((it) => ({ name: it.class, qty: it.max }));
-  const parts = await Promise.all(
-    (bill?.lines ?? []).map(async (it) => ({ ...it, title: await versionTitle(client, it.version) })),
+export async function readBill(client: TaskClient, id: Id<"vers">): Promise<BillOfMaterials> {
+  const version = await client.require(designVersions, id);
+  // The public summary is enough for the shop's simple designs.
+  const bill =
+    version.hasBill || !isListed(version) ? await client.get(bills, id).catch(ignoreDenial) : undefined;
+  if (bill === undefined) return { parts: [], materials: version.materials };
+  const parts = await nameLines(
+    client,
+    bill.lines.filter((it) => it.item.kind === "version"),
   );
-  return parts.length + boughtIn.length === 0 ? undefined : { parts, boughtIn };
+  return { parts, materials: materialsOf(bill.lines) };
+}
+
+/** For example "2", or "1m to 1.2m per 10 (optional)". */
+export function lineQuantityText({ min, max, per, unit, isOptional }: NamedLine): string {
+  const bounds = [...new Set([min, max])].map((it) =>
+    unit === PIECES ? `${it}` : formatMeasurement(it, unit),
+  );
+  return `${bounds.join(" to ")}${per === 1 ? "" : ` per ${per}`}${isOptional ? " (optional)" : ""}`;
+}
+
+function totalsByVersion(counts: readonly PartCount[]): readonly PartCount[] {
+  const totals = new Map<string, PartCount>();
+  for (const { version, qty } of counts)
+    totals.set(bytesToHex(version), { version, qty: qty + (totals.get(bytesToHex(version))?.qty ?? 0) });
+  return [...totals.values()];
+}
+
+function stillNeeded(line: BillLine, filled: bigint): readonly PartCount[] {
+  const qty = Number(minimumOf(line, 1) - filled);
+  return line.isInstalled && line.item.kind === "version" && qty > 0
+    ? [{ version: line.item.version, qty }]
+    : [];
+}
+
+/** The parts that one unit needs if no substitute is used. */
+export function partsToInstall(lines: BillLines): readonly PartCount[] {
+  return totalsByVersion(lines.flatMap((it) => stillNeeded(it, 0n)));
+}
+
+async function installedLinesOf(client: TaskClient, { hasBill, terms }: Order): Promise<BillLines> {
+  return hasBill ? (await readBillLines(client, terms.version)).filter((it) => it.isInstalled) : [];
 }
 
 /** Up to `limit` versions that have this one as a part. Each is proven, but a node can omit some. */
@@ -69,8 +111,7 @@ export async function findAssemblies(
     .catch(ignoreDenial);
   const found: Id<"vers">[] = [];
   for (const { version } of page?.items.slice(0, limit) ?? [])
-    if ((await client.get(bills, version))?.lines.some((it) => equalBytes(it.version, part)))
-      found.push(version);
+    if ((await client.get(bills, version))?.lines.some(suppliedBy([{ version: part }]))) found.push(version);
   return found;
 }
 
@@ -138,13 +179,13 @@ export interface OrderPart extends BillPart {
   readonly subOrders: readonly (SubOrder & { readonly details: SubOrderDetails | undefined })[];
 }
 
-/** One entry for each line of the order's bill. Empty if its design has no bill that the caller may read. */
+/** One entry for each part that the order requires. Empty if its design has no bill that the caller may read. */
 export async function readOrderParts(
   client: TaskClient,
   { id, record: order }: Found<"ordr", Order>,
 ): Promise<readonly OrderPart[]> {
-  const lines = order.hasBill && (await getIfReadable(client, bills, order.terms.version))?.lines;
-  if (!lines) return [];
+  const lines = partsToInstall(await installedLinesOf(client, order));
+  if (lines.length === 0) return [];
   const [entries = [], assemblies] = await Promise.all([
     client.get(subOrders, id),
     readAssemblies(client, order.units),
@@ -180,6 +221,9 @@ export async function checkSubOrder(
 ): Promise<void> {
   if (parent === undefined) return;
   const record = await requireOrderFor(client, parent, { by: ["maker"], in: IN_PRODUCTION });
+  const lines = (await installedLinesOf(client, record)).filter(suppliedBy([{ version }]));
+  // The messages below do not describe lines that leave the maker a choice.
+  if (lines.some((it) => versionsOfLine(it).length > 1 || minimumOf(it, 1) < it.max)) return;
   const parts = await readOrderParts(client, { id: parent, record });
   const part = parts.find((it) => equalBytes(it.version, version));
   const name = shortId("ordr", parent);
@@ -215,8 +259,8 @@ async function availableParts(
   lines: BillLines,
 ) {
   const me = await client.me();
-  const fits = (it: Unit) =>
-    isUsablePart(it, me) && lines.some((line) => equalBytes(line.version, it.version));
+  const isInBill = acceptedBy(lines);
+  const fits = (it: Unit) => isUsablePart(it, me) && isInBill(it);
   if (parts !== undefined) {
     const given: Found<"unit", Unit>[] = [];
     for (const id of parts) given.push({ id, record: await client.require(units, id) });
@@ -229,9 +273,39 @@ async function availableParts(
 }
 
 /** For example `2.1` for the first part of the bill's second line. */
-function freeSlots({ parts: children }: UnitDetails, line: number, count: number): readonly string[] {
-  const names = Array.from({ length: count + children.length }, (_, at) => `${line + 1}.${at + 1}`);
-  return names.filter((name) => !children.some((it) => it.slot === name)).slice(0, count);
+function takeSlot(used: Set<string>, line: number): string {
+  let number = 1;
+  while (used.has(`${line + 1}.${number}`)) number++;
+  const slot = `${line + 1}.${number}`;
+  used.add(slot);
+  return slot;
+}
+
+/** Completes the assemblies in turn. Their installed parts count first. */
+function planInstalls(
+  lines: BillLines,
+  assemblies: readonly AssemblyState[],
+  available: readonly Found<"unit", Unit>[],
+) {
+  const supplyOf = (version: Id<"vers">, id?: Id<"unit">) => ({ id, version, quantity: 1 });
+  const stock = new Set(available.map((it) => supplyOf(it.record.version, it.id)));
+  const installs: FieldsOf<"unit.install">[] = [];
+  const lacking: PartCount[] = [];
+  for (const { id: into, record, parts } of assemblies) {
+    const match = matchBill(
+      lines,
+      [...parts.map((it) => supplyOf(it.version)), ...stock],
+      [(it) => minimumOf(it, 1)],
+    );
+    const slots = new Set(record.parts.map((it) => it.slot));
+    for (const { supply, taken } of match.supplies) {
+      if (supply.id === undefined || taken === 0) continue;
+      stock.delete(supply);
+      installs.push({ unit: supply.id, into, slot: takeSlot(slots, lines.findIndex(suppliedBy([supply]))) });
+    }
+    lacking.push(...match.lines.flatMap((it) => stillNeeded(it.line, it.filled)));
+  }
+  return { installs, lacking: totalsByVersion(lacking) };
 }
 
 export const assembleOrder = task({
@@ -255,8 +329,8 @@ export const assembleOrder = task({
   async execute(client, input, run) {
     if (await run.hasEffects()) client.reportResumed();
     const order = await requireOrderFor(client, input.order, ORDER_ACTIONS.assemble);
-    const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
-    if (!lines)
+    const lines = await installedLinesOf(client, order);
+    if (lines.length === 0)
       throw new InputError(
         "the order's design has no bill of materials",
         "You can still install a single part.",
@@ -265,25 +339,9 @@ export const assembleOrder = task({
       );
     const assemblies = await readAssemblies(client, order.units);
     const available = await availableParts(client, input.order, input.parts, lines);
-    const installs: FieldsOf<"unit.install">[] = [];
+    const { installs, lacking } = planInstalls(lines, assemblies, available);
     const missing: BillPart[] = [];
-    for (const [line, { version, qty }] of lines.entries()) {
-      const stock = available.filter((it) => equalBytes(it.record.version, version));
-      const places = assemblies.flatMap((it) =>
-        freeSlots(it.record, line, Math.max(0, qty - countOf(version, it))).map((slot) => ({
-          into: it.id,
-          slot,
-        })),
-      );
-      for (const [at, place] of places.entries())
-        if (stock[at] !== undefined) installs.push({ unit: stock[at].id, ...place });
-      if (stock.length < places.length)
-        missing.push({
-          version,
-          title: await versionTitle(client, version),
-          qty: places.length - stock.length,
-        });
-    }
+    for (const it of lacking) missing.push({ ...it, title: await versionTitle(client, it.version) });
     // A step is named after its parts, because a resumed run has other parts left.
     for (const batch of batchesOf(installs))
       await run.submit(`install ${batch.map((it) => bytesToHex(it.unit))}`, () =>
@@ -307,11 +365,11 @@ export const assembleOrder = task({
 
 /** BM-2: throws unless every unit of the order has the parts of its bill. */
 export async function requireAssembled(client: TaskClient, id: Id<"ordr">, order: Order): Promise<void> {
-  const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
-  const incomplete = lines && (await readAssemblies(client, order.units)).find((it) => !it.isComplete);
+  const incomplete =
+    order.hasBill && (await readAssemblies(client, order.units)).find((it) => !it.isComplete);
   if (!incomplete) return;
   const counts = await Promise.all(
-    lines.map(
+    partsToInstall(await installedLinesOf(client, order)).map(
       async ({ version, qty }) =>
         `${countOf(version, incomplete)} of ${qty} × ${await versionTitle(client, version)}`,
     ),

@@ -270,7 +270,7 @@ function About({ page: { metadata, files } }: DesignView) {
   );
 }
 
-function Specification({ id, idText, page: { version, metadata } }: DesignView) {
+function Specification({ id, idText, page: { version, metadata, bill } }: DesignView) {
   const certificates = valueOfLoad(
     useRead((client) => validCertificates(client, { kind: "version", id }, "Design"), [idText]),
   );
@@ -299,7 +299,7 @@ function Specification({ id, idText, page: { version, metadata } }: DesignView) 
         ...geometryDetails(metadata?.geometry),
         [
           "Material per unit",
-          lines(version.materials.map((it) => `${it.class}: ${formatRange(it.min, it.max, it.unit)}`)),
+          lines(bill.materials.map((it) => `${it.class}: ${formatRange(it.min, it.max, it.unit)}`)),
         ],
         [
           "Tolerances",

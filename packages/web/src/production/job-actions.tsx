@@ -1,7 +1,7 @@
 /** Starts, finishes or ends a job that is open. */
 
 import { idToText } from "@touchmark/core";
-import { designVersions, type Job, lots, machines, type Version } from "@touchmark/state";
+import { designVersions, type Job, lots, machines, materialsOf } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
 import {
   acknowledgeJobRecalls,
@@ -10,6 +10,7 @@ import {
   finishJob,
   machineOfJob,
   materialKindsOf,
+  readLotLines,
   startJob,
   unacknowledgedRecalls,
 } from "@touchmark/tasks/production";
@@ -76,7 +77,7 @@ function NextJobAction({ job, small, machine, version }: JobProps & JobContext) 
         if (needsKey && !isHeld) return <LoadMachineKey machine={machine} small={small} />;
         if (status === "RUNNING")
           return (
-            <Read inline key={made} read={(client) => usedFieldsOf(client, job.record, version)}>
+            <Read inline key={made} read={(client) => usedFieldsOf(client, job.record)}>
               {(fields) => <FinishJob {...{ job, style, fields }} />}
             </Read>
           );
@@ -95,13 +96,10 @@ interface FinishJobProps extends Pick<JobProps, "job"> {
   readonly style: ButtonStyle;
 }
 
-async function usedFieldsOf(
-  client: TaskClient,
-  job: Job,
-  { materials }: Version,
-): Promise<readonly Quantity[]> {
-  if (materials.length > 0)
-    return materials.map(({ class: name, unit, min, max }) => ({
+async function usedFieldsOf(client: TaskClient, job: Job): Promise<readonly Quantity[]> {
+  const lines = await readLotLines(client, job.version);
+  if (lines.length > 0)
+    return materialsOf(lines).map(({ class: name, unit, min, max }) => ({
       name,
       label: `Total ${name} used (optional)`,
       hint: `The design allows ${quantityText(min, unit)} to ${quantityText(max, unit)} for each piece. If you leave this empty, the middle of that range is recorded.`,

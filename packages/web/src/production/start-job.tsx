@@ -3,12 +3,13 @@
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { kits, type Lot } from "@touchmark/state";
+import { kits, type Lot, materialsOf } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
 import {
   createJob,
   materialKindsOf,
   type OrderProduction,
+  readLotLines,
   startJob,
   stockLots,
 } from "@touchmark/tasks/production";
@@ -28,10 +29,13 @@ interface StartJobProps {
   readonly qty: number;
 }
 
-async function readResources(client: TaskClient, { order, version }: OrderProduction) {
+async function readResources(client: TaskClient, { order }: OrderProduction) {
+  const lines = await readLotLines(client, order.terms.version);
+  const materials = materialsOf(lines);
   const [owned, lots, kit] = await Promise.all([
     ownFabricators(client),
-    stockLots(client, version.materials),
+    // The task chooses the lots of parts itself.
+    lines.length > 0 && materials.length === 0 ? [] : stockLots(client, lines),
     order.terms.kit && client.require(kits, order.terms.kit),
   ]);
   const fitting = owned.filter(({ record }) => kit === undefined || record.model === kit.machineModel);
@@ -41,6 +45,7 @@ async function readResources(client: TaskClient, { order, version }: OrderProduc
   return {
     machines: machines.sort((a, b) => Number(b.hasKey) - Number(a.hasKey)),
     lots: lots.filter((it) => freeIn(it) > 0).sort((a, b) => freeIn(b) - freeIn(a)),
+    materials,
     model: kit?.machineModel,
   };
 }
@@ -60,7 +65,7 @@ export function StartJob(props: StartJobProps) {
 }
 
 function StartJobIfEquipped(props: StartJobProps & Resources) {
-  const { machines, lots, model, production } = props;
+  const { machines, lots, model, materials } = props;
   const [first] = machines;
   if (first === undefined)
     return (
@@ -71,9 +76,7 @@ function StartJobIfEquipped(props: StartJobProps & Resources) {
         <a href="/workshop">Register one in your workshop.</a>
       </Notice>
     );
-  const lacking = production.version.materials.find(
-    (it) => it.min > 0 && !lots.some(({ record }) => record.class === it.class),
-  );
+  const lacking = materials.find((it) => it.min > 0 && !lots.some(({ record }) => record.class === it.class));
   if (lacking !== undefined)
     return (
       <Notice tone="warning" title={`You have no ${lacking.class} in stock`}>
@@ -84,14 +87,13 @@ function StartJobIfEquipped(props: StartJobProps & Resources) {
 }
 
 function StartJobForm(props: StartJobProps & Resources & { readonly first: Resources["machines"][number] }) {
-  const { order, production, machines, lots, first } = props;
-  const { materials } = production.version;
+  const { order, materials, machines, lots, first } = props;
   const [machineId, setMachineId] = useState("");
   const [ticks, setTicks] = useState<Readonly<Record<string, boolean>>>({});
   const machine = machines.find((it) => idToText("mach", it.id) === machineId) ?? first;
   const isChosen = (lot: Found<"lot", Lot>) =>
     ticks[idToText("lot", lot.id)] ??
-    (materials.length > 0 &&
+    (materials.some((it) => it.class === lot.record.class) &&
       lots.find((it) => !it.isRecalled && it.record.class === lot.record.class) === lot);
   const unchosen = materials.find(
     (it) => it.min > 0 && !lots.some((lot) => isChosen(lot) && lot.record.class === it.class),

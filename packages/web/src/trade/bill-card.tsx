@@ -1,7 +1,9 @@
 /** A design's parts, and the assemblies that use it as a part. */
 
+import { PIECES } from "@touchmark/client/files";
 import { type Id, idToText } from "@touchmark/core";
-import { type BillOfMaterials, findAssemblies } from "@touchmark/tasks/trade";
+import { versionsOfLine } from "@touchmark/state";
+import { type BillOfMaterials, findAssemblies, lineQuantityText } from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -16,7 +18,7 @@ interface Line {
   readonly key: string;
   readonly part: ComponentChildren;
   readonly source: string;
-  readonly qty: number;
+  readonly qty: string;
 }
 
 const COLUMNS: readonly Column<Line>[] = [
@@ -25,32 +27,35 @@ const COLUMNS: readonly Column<Line>[] = [
   { header: "Per unit", number: true, cell: (it) => it.qty },
 ];
 
-function linesOf({ parts, boughtIn }: BillOfMaterials): readonly Line[] {
+function linesOf({ parts, materials }: BillOfMaterials): readonly Line[] {
+  const boughtIn = materials.filter((it) => it.unit === PIECES && it.min === it.max);
   return [
-    ...parts.map(({ version, qty }) => ({
-      ...{ key: idToText("vers", version), qty, source: "Made and installed" },
-      part: <DesignLink version={version} />,
+    ...parts.map((line, number) => ({
+      key: `line ${number}`,
+      qty: lineQuantityText(line),
+      source: line.isInstalled ? "Made and installed" : "From stock",
+      part: versionsOfLine(line).map((it, at) => [at > 0 && " or ", <DesignLink version={it} />]),
     })),
-    ...boughtIn.map(({ name, qty }) => ({ key: name, qty, source: "Bought in", part: <bdi>{name}</bdi> })),
+    ...boughtIn.map(({ class: name, max }) => ({
+      key: `class ${name}`,
+      qty: `${max}`,
+      source: "Bought in",
+      part: <bdi>{name}</bdi>,
+    })),
   ];
 }
 
-export function BillCard({
-  id,
-  bill,
-}: {
-  readonly id: Id<"vers">;
-  readonly bill: BillOfMaterials | undefined;
-}) {
+export function BillCard({ id, bill }: { readonly id: Id<"vers">; readonly bill: BillOfMaterials }) {
   const load = useRead((client) => findAssemblies(client, id, ASSEMBLIES_SHOWN_MAX), [idToText("vers", id)]);
   const usedIn = lines((valueOfLoad(load) ?? []).map((it) => <DesignLink version={it} />));
-  if (bill === undefined && !usedIn) return null;
+  const rows = linesOf(bill);
+  if (rows.length === 0 && !usedIn) return null;
   return (
     <Card
       title="Bill of materials"
-      description={bill && "An order ships only when each unit has these parts."}
+      description={rows.length > 0 ? "Each unit needs these parts." : undefined}
     >
-      {bill && <Table label="Parts" columns={COLUMNS} rows={linesOf(bill)} keyOf={(it) => it.key} />}
+      {rows.length > 0 && <Table label="Parts" columns={COLUMNS} rows={rows} keyOf={(it) => it.key} />}
       {usedIn && <Details items={[["A part of", usedIn]]} />}
     </Card>
   );

@@ -1,6 +1,6 @@
 /** The text forms of a version's materials, tolerances and shares, such as `PLA=40g..60g` and `12.5%`. */
 import { Quantity } from "@touchmark/core";
-import { BPS, type Characteristic, type Version } from "@touchmark/state";
+import { BPS, type Characteristic, type Material } from "@touchmark/state";
 import { InputError } from "../../errors.ts";
 import {
   formatMeasurement,
@@ -9,8 +9,6 @@ import {
   storageUnitOf,
 } from "../../text/measurements.ts";
 import type { Dimensions } from "./measurements.ts";
-
-export type Material = Version["materials"][number];
 
 /** A characteristic whose nominal value may be left to the model's dimension of the same name. */
 export type Tolerance = Characteristic | { readonly code: keyof Dimensions; readonly micrometres: number };

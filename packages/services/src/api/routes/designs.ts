@@ -2,7 +2,7 @@ import { listParts, getBill, getDesignOffer, listAssemblies, PAGE_MAX, Problem, 
 import { idToText } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { partSources, bills, designOffers, designVersions } from "@touchmark/state";
-import { numberIn, textIn } from "../../indexer/database.ts";
+import { textIn } from "../../indexer/database.ts";
 import { findDesigns } from "../../indexer/designs/search.ts";
 import { storedId } from "../../indexer/ids.ts";
 import { currentIndex } from "../index-access.ts";
@@ -22,14 +22,14 @@ export const DESIGN_ROUTES: readonly Route[] = [
     const start = after === undefined ? "" : idToText("vers", after);
     // A participant's rows do not depend on the cursor, so pages neither count hidden assemblies nor locate their ids.
     const rows = await sql.query(
-      "SELECT assembly, qty FROM bill_lines WHERE part = ? AND assembly > ? ORDER BY assembly LIMIT ?",
+      "SELECT assembly FROM bill_lines WHERE part = ? AND assembly > ? ORDER BY assembly LIMIT ?",
       [idToText("vers", id), ...(viewer.seesEverything ? [start, limit + 1] : ["", PAGE_MAX])],
     );
     const found = Array.from(new ReadBudget().take(rows), (it) => {
       const version = storedId("vers", textIn(it, "assembly"));
       const isVisible =
         viewer.seesEverything || viewer.canSeeEntry(bills, version, service.chain.view.get(bills, version));
-      return isVisible && textIn(it, "assembly") > start ? [{ version, qty: numberIn(it, "qty") }] : [];
+      return isVisible && textIn(it, "assembly") > start ? [{ version }] : [];
     }).flat();
     const last = found.length > limit ? found[limit - 1] : undefined;
     return { items: found.slice(0, limit), next: last && idToText("vers", last.version) };

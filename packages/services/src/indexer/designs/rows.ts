@@ -1,5 +1,6 @@
 import { bytesToHex, idToText } from "@touchmark/core";
 import {
+  type Bill,
   bills,
   contests,
   designOffers,
@@ -9,10 +10,16 @@ import {
   kits,
   licences,
   subjectOwner,
+  versionsOfLine,
 } from "@touchmark/state";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule } from "../row-rule.ts";
 import { partRow } from "../parts/search.ts";
+
+function billRows(assembly: string, bill: Bill | undefined) {
+  const parts = new Set(bill?.lines.flatMap(versionsOfLine).map((it) => idToText("vers", it)));
+  return [...parts].map((part) => ({ assembly, part }));
+}
 
 export const DESIGN_ROWS: readonly RowRule[] = [
   rowRule("dsgn", designs, ({ head }, { state, id }) => ({
@@ -36,11 +43,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
       held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
       details: {
         ...(part === undefined ? { versions: [{ ...row, is_available: Number(isAvailable), is_listed: Number(isListed({ policy })) }] } : { parts: [partRow(state, id, part)] }),
-        bill_lines: (state.get(bills, id)?.lines ?? []).map(({ version, qty }) => ({
-          assembly: text,
-          part: idToText("vers", version),
-          qty,
-        })),
+        bill_lines: billRows(text, state.get(bills, id)),
       },
       related,
     };

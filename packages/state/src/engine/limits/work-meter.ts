@@ -25,6 +25,9 @@ export const WORK = {
 /** The bytes that add one point. */
 const BYTES_PER_POINT = { read: 128, write: 32, hash: 128, transaction: 32 } as const;
 
+/** The steps of a search in memory that add one point. */
+export const STEPS_PER_POINT = 8;
+
 /** A transfer takes just under one quota unit. */
 const POINTS_PER_UNIT = 64;
 

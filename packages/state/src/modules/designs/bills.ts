@@ -1,40 +1,77 @@
-/** BM-1: a version's bill of materials. It is fixed at registration, so an order always knows what it requires. */
+/** BM-1: validates and stores a version's bill of materials. No check reads below the bills of its direct parts. */
 import { bytesToKey, type Id } from "@touchmark/core";
-import { requireDistinct } from "../../engine/checks.ts";
+import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { BILL_PARTS_MAX, BILL_VERSIONS_MAX, type BillLines, bills } from "../../records/bills.ts";
-import { designVersions } from "../../records/designs.ts";
-import { ASSEMBLY_DEPTH_MAX } from "../../records/units.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import {
+  BILL_PARTS_MAX,
+  type Bill,
+  type BillLine,
+  type BillLines,
+  bills,
+  fixedBills,
+  versionsOfLine,
+  WATCHED_PARTS_MAX,
+} from "../../records/bills.ts";
+import { designVersions, isListed, unitOfVersion, VERSION_MATERIALS_MAX } from "../../records/designs.ts";
+import { materialsOf, minimumOf } from "../bills/matching.ts";
 
-function requireAtMost(limit: string, count: number, max: number): void {
-  check(count <= max, "BILL_TOO_LARGE", { limit, max });
-}
+export const BILL_CODES: readonly RefusalCode[] = ["INVALID_BOUNDS", "BILL_LINE_INVALID", "BILL_TOO_LARGE"];
 
-/**
- * A bill that no unit could meet would cost a maker its bond, so the limits are those of `unit.install`. Call
- * this before the version is stored: every part is then older than its assembly, which rules out cycles.
- */
-export function addBill(ctx: Context, id: Id<"vers">, lines: BillLines): void {
-  requireDistinct(lines.map((it) => bytesToKey(it.version)));
-  requireAtMost(
-    "parts",
-    lines.reduce((sum, it) => sum + it.qty, 0),
-    BILL_PARTS_MAX,
-  );
-  const nested = lines.flatMap((it) => ctx.get(bills, it.version) ?? []);
-  const height = 1 + Math.max(0, ...nested.map((it) => it.height));
-  requireAtMost("levels", height, ASSEMBLY_DEPTH_MAX);
-  // The map keeps the order of the lines, which comes from the operation.
-  const ids = new Map(
-    [...lines, ...nested.flatMap((it) => it.versions)].map((it) => [bytesToKey(it.version), it.version]),
-  );
-  requireAtMost("versions", ids.size, BILL_VERSIONS_MAX);
-  const versions = [...ids.values()].map((version) => {
-    const { status, priceSeq } = ctx.require(designVersions, version);
+function checkLine(ctx: Context, id: Id<"vers">, line: BillLine, number: number): void {
+  const requireValid = (isValid: boolean, reason: string) =>
+    check(isValid, "BILL_LINE_INVALID", { line: number, reason });
+  check(line.min <= line.max && line.max > 0, "INVALID_BOUNDS", { line: number });
+  const ids = versionsOfLine(line);
+  requireValid(!includesId(ids, id), "a part cannot contain itself");
+  const parts = ids.map((it) => ctx.require(designVersions, it));
+  for (const { status } of parts) {
     check(status !== "RETIRED", "WRONG_STATUS", { reason: "a part of the bill is retired" });
     check(status !== "UNLISTED", "WRONG_STATUS", { reason: "a part of the bill is unlisted" });
-    return { version, priceSeq };
+  }
+  const measures = new Set(parts.map(unitOfVersion));
+  requireValid(measures.size <= 1, "a substitute must have the same unit as its part");
+  if (!line.isInstalled) return;
+  const isCounted = measures.has("pcs") && unitOfVersion(ctx.require(designVersions, id)) === "pcs";
+  requireValid(
+    isCounted && line.per === 1,
+    "only whole pieces of a part can be installed, and only in a piece",
+  );
+}
+
+function requiredParts(lines: BillLines): readonly Id<"vers">[] {
+  const ids = lines.flatMap((it) =>
+    it.item.kind === "version" && minimumOf(it, 1) > 0n ? [it.item.version] : [],
+  );
+  // The map keeps the order of the lines.
+  return [...new Map(ids.map((it) => [bytesToKey(it), it])).values()];
+}
+
+function watchedParts(ctx: Context, lines: BillLines): Bill["watched"] {
+  const parts = requiredParts(lines);
+  const hasParts = (id: Id<"vers">) => requiredParts(ctx.get(bills, id)?.lines ?? []).length > 0;
+  if (parts.length > WATCHED_PARTS_MAX || parts.some(hasParts)) return undefined;
+  return parts.map((version) => ({ version, priceSeq: ctx.require(designVersions, version).priceSeq }));
+}
+
+/** Replaces the bill of a stored version, and its summary in the version's record. */
+export function storeBill(ctx: Context, id: Id<"vers">, lines: BillLines): void {
+  for (const [at, line] of lines.entries()) checkLine(ctx, id, line, at + 1);
+  // A bill that no unit could meet would cost a maker its bond, so the limit is that of `unit.install`.
+  const installed = lines.filter((it) => it.isInstalled).reduce((sum, it) => sum + it.max, 0);
+  check(installed <= BILL_PARTS_MAX, "BILL_TOO_LARGE", { max: BILL_PARTS_MAX });
+  if (lines.length > 0) ctx.put(bills, id, { lines, watched: watchedParts(ctx, lines) });
+  else if (ctx.get(bills, id) !== undefined) ctx.remove(bills, id);
+  const version = ctx.require(designVersions, id);
+  ctx.put(designVersions, id, {
+    ...version,
+    materials: isListed(version) ? materialsOf(lines).slice(0, VERSION_MATERIALS_MAX) : [],
+    hasBill: installed > 0 ? true : undefined,
   });
-  ctx.put(bills, id, { lines, height, versions });
+}
+
+/** BM-7: call this when a job or a price starts to rely on the bill. A design's bill never changes anyway. */
+export function fixBill(ctx: Context, id: Id<"vers">): void {
+  if (ctx.require(designVersions, id).part !== undefined) ctx.put(fixedBills, id, true);
 }

@@ -1,6 +1,6 @@
 import type { Module } from "../../engine/module.ts";
 import { appeal, contest, contestLapses, resolve } from "./contests.ts";
-import { mapParts, registerParts, shareParts, unmapPart } from "./parts.ts";
+import { mapParts, registerParts, setBill, shareParts, unmapPart } from "./parts.ts";
 import { accept, assign, confirmAuthorship, offer, rescind } from "./transfers.ts";
 import {
   addRepresentation,
@@ -34,6 +34,7 @@ export const designsModule = {
     "design.appeal": appeal,
     "design.confirm": confirmAuthorship,
     "part.register": registerParts,
+    "part.setBill": setBill,
     "part.share": shareParts,
     "part.map": mapParts,
     "part.unmap": unmapPart,

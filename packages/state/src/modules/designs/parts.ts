@@ -3,6 +3,7 @@ import { Amount, boolean, encode, equalBytes, type Id, list, tuple, ZERO_DIGEST 
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { billLines, fixedBills } from "../../records/bills.ts";
 import {
   BPS,
   designs,
@@ -26,6 +27,7 @@ import { acct, hasRole } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
 import { changeUsage, requireNotClosed, requireVerified } from "../identity/guards.ts";
+import { BILL_CODES, storeBill } from "./bills.ts";
 import { BLANK_VERSION } from "./versions.ts";
 
 const ownedPart = { version: versionId, owner: acct } as const;
@@ -173,5 +175,25 @@ export const unmapPart = operation({
     else ctx.put(partSources, version, rest);
     if (source.kind === "version") ctx.remove(partMappings, { owner, version: source.version });
     ctx.emit(unmapped, { version, owner });
+  },
+});
+
+const billSet = event("part.billSet", 3120, ownedPart, named("owner"));
+
+export const setBill = operation({
+  name: "part.setBill",
+  number: 3120,
+  fields: { version: versionId, lines: billLines },
+  who: "The part's owner",
+  description:
+    "Replace a part's bill of materials with up to 256 lines. This is possible until the part's first job, escrow order, offer or RFQ.",
+  codes: [...BILL_CODES, "BILL_FIXED"],
+  events: [billSet],
+  objects: (fields) => [fields.version],
+  run(ctx, { version, lines }) {
+    requireOwnedPart(ctx, version);
+    check(ctx.get(fixedBills, version) === undefined, "BILL_FIXED");
+    storeBill(ctx, version, lines);
+    ctx.emit(billSet, { version, owner: ctx.acting });
   },
 });

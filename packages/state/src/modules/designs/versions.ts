@@ -29,13 +29,14 @@ import { type ChainHasher, type Context, chainDigest, event, operation, timer } 
 import { check } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import { billLines } from "../../records/bills.ts";
+import { billLines, bills, versionsOfLine } from "../../records/bills.ts";
 import {
   AUTHORS_MAX,
   author,
   BPS,
   bps,
   CLAIM_AGE_MIN,
+  characteristic,
   claims,
   contentDigests,
   contests,
@@ -49,11 +50,11 @@ import {
   isListedId,
   isVersionParty,
   ownerOfVersion,
+  perCharacteristic,
   policySchema,
   REPRESENTATIONS_MAX,
   remixApprovals,
   remixFields,
-  specificationFields,
   termsFields,
   VERSION_PARENTS_MAX,
   type Version,
@@ -69,7 +70,7 @@ import type { StateView } from "../../store/keyspace.ts";
 import { isAmong, named } from "../../store/visibility.ts";
 import { addDependent, closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { addAmounts } from "../payments/money.ts";
-import { addBill } from "./bills.ts";
+import { BILL_CODES, storeBill } from "./bills.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
 
 const priceFields = { currency: currencyCode, price: Amount.schema } as const;
@@ -150,22 +151,21 @@ const versionFields = {
   ...remixFields,
   currency: currencyCode,
   price: Amount.schema,
-  ...specificationFields,
+  characteristics: perCharacteristic(characteristic),
   bill: trailing(billLines),
 } as const;
 type VersionFields = TupleOf<typeof versionFields>;
 
 const VERSION_PRECONDITIONS =
-  "Requires the designer role and a `design.claim` for the content that is more than one second old. Author shares must total 10,000 basis points, and `price` must cover what the version's ancestors charge. `bill` lists the parts that each unit needs before it can ship.";
+  "Requires the designer role and a `design.claim` for the content that is more than one second old. Author shares must total 10,000 basis points, and `price` must cover what the version's ancestors charge. `bill` lists the materials and parts of each unit.";
 const VERSION_CODES: readonly RefusalCode[] = [
   "CLAIM_TOO_RECENT",
   "INVALID_SHARES",
-  "INVALID_BOUNDS",
   "REMIX_REFUSED",
   "CURRENCY_MISMATCH",
   "PARENT_TERMS_UNMET",
   "LINEAGE_TOO_LARGE",
-  "BILL_TOO_LARGE",
+  ...BILL_CODES,
 ];
 
 export const register = operation({
@@ -210,7 +210,6 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
   const owner = ctx.acting;
   requireRole(ctx, owner, "designer");
   checkSpecification(fields);
-  if (fields.bill !== undefined) addBill(ctx, id, fields.bill);
   const { salt, contentDigest, price, currency, remixFloor } = fields;
   ctx.require(currencies, currency);
   const claimedAt = consumeClaim(ctx, id, { contentDigest, salt });
@@ -232,9 +231,10 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
     priceSeq: 1,
     dismissals: 0,
     wrongful: false,
-    hasBill: fields.bill && true,
+    materials: [],
     status: "LIVE",
   });
+  if (fields.bill !== undefined) storeBill(ctx, id, fields.bill);
   const ids = parents.map((it) => it.version);
   const summary = { design, version: id, seq, owner, contentDigest, policy: fields.policy, authors };
   ctx.emit(registered, { ...summary, parents: ids, currency, price });
@@ -243,18 +243,16 @@ function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: Ve
 function submittedFields(fields: VersionFields) {
   const { contentDigest, mediaType, metaDigest, processDigest, requiredSteps } = fields;
   const { policy, termsCode, termsDigest, remix, remixBps, remixFloor } = fields;
-  const { currency, price, materials, characteristics } = fields;
+  const { currency, price, characteristics } = fields;
   const content = { contentDigest, mediaType, metaDigest, processDigest, requiredSteps };
   const terms = { policy, termsCode, termsDigest, remix, remixBps, remixFloor, currency, price };
-  return { ...content, ...terms, materials, characteristics };
+  return { ...content, ...terms, characteristics };
 }
 
-function checkSpecification({ requiredSteps, materials, characteristics }: VersionFields): void {
-  for (const names of [requiredSteps, materials.map((it) => it.class), characteristics.map((it) => it.code)])
-    requireDistinct(names);
-  const isBounded = materials.every((it) => it.min <= it.max && it.max > 0);
+function checkSpecification({ requiredSteps, characteristics }: VersionFields): void {
+  for (const names of [requiredSteps, characteristics.map((it) => it.code)]) requireDistinct(names);
   const isMeasurable = characteristics.every((it) => it.lower <= it.nominal && it.nominal <= it.upper);
-  check(isBounded && isMeasurable, "INVALID_BOUNDS");
+  check(isMeasurable, "INVALID_BOUNDS");
 }
 
 /** Validates the shares, sorts the authors by id, and keeps their accounts open for royalties (I-12). */
@@ -521,7 +519,7 @@ export function shareVersion(
   const record = ctx.require(designVersions, version);
   if (record.status === "UNLISTED") return;
   const isShared = isListed(record)
-    ? record.hasBill
+    ? ctx.get(bills, version)?.lines.some((it) => versionsOfLine(it).length > 0)
     : isVersionParty({ id: buyer, state: ctx, now: ctx.now }, version);
   if (isShared !== true) return;
   const others = [buyer, terms.inspector, terms.arbiter, terms.backupArbiter].filter(

@@ -2,32 +2,40 @@
 import type { Id } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
-import { designVersions, type Version } from "../../records/designs.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { type BillLines, bills } from "../../records/bills.ts";
+import { mappedPart, ownerOfVersion } from "../../records/designs.ts";
 import type { LotQuantities } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
+import { acceptedBy, findImbalance, type Supply, suppliedBy } from "../bills/matching.ts";
+import { fixBill } from "../designs/bills.ts";
 
-function ownLots(ctx: Context, quantities: LotQuantities) {
+function lotLines(ctx: Context, version: Id<"vers">): BillLines {
+  return ctx.get(bills, version)?.lines.filter((it) => !it.isInstalled) ?? [];
+}
+
+function ownSupplies(ctx: Context, version: Id<"vers">, quantities: LotQuantities): readonly Supply[] {
+  const billOwner = ownerOfVersion(ctx, version);
   return quantities.map(({ lot, quantity }) => {
     const record = ctx.require(lots, lot);
     requireActing(ctx, record.owner);
-    return { ...record, quantity };
+    const mapped = billOwner && record.version && mappedPart(ctx, billOwner, record.version);
+    return { class: record.class, unit: record.unit, version: record.version, mapped, quantity };
   });
 }
 
-/** Every new job calls this, even if it has no lots. */
+/** Every new job calls this, even if it has no lots, because it also fixes the bill (BM-7). */
 export function requireLotsInBill(ctx: Context, version: Id<"vers">, reserved: LotQuantities): void {
-  const { materials } = ctx.require(designVersions, version);
-  for (const lot of ownLots(ctx, reserved)) {
-    const isMaterial = materials.some((it) => it.class === lot.class && it.unit === lot.unit);
-    // J-1: a recall of a lot must also reach the units of designs that list no materials.
-    check(isMaterial || materials.length === 0, "MATERIAL_MISMATCH");
-  }
+  const supplies = ownSupplies(ctx, version, reserved);
+  const lines = lotLines(ctx, version);
+  // J-1: a recall of a lot must also reach the units of designs that list no materials.
+  check(lines.length === 0 || supplies.every(acceptedBy(lines)), "MATERIAL_MISMATCH");
+  fixBill(ctx, version);
 }
 
-/** Requires the consumption to be within the bill's bounds for `output` base units, including scrap. */
+/** BM-6: requires the consumption to be within the bill's bounds for `output` base units, including scrap. */
 export function checkMass(ctx: Context, version: Id<"vers">, consumed: LotQuantities, output: number): void {
-  checkBounds(ctx, ctx.require(designVersions, version).materials, consumed, output);
+  checkBounds(ctx, lotLines(ctx, version), ownSupplies(ctx, version, consumed), output);
 }
 
 /** J-7: the bounds apply only to the materials that the maker records. */
@@ -37,27 +45,12 @@ export function checkDeclaredMass(
   consumed: LotQuantities,
   output: number,
 ): void {
-  const recorded = ownLots(ctx, consumed).map((it) => it.class);
-  const { materials } = ctx.require(designVersions, version);
-  checkBounds(
-    ctx,
-    materials.filter((it) => recorded.includes(it.class)),
-    consumed,
-    output,
-  );
+  const supplies = ownSupplies(ctx, version, consumed);
+  checkBounds(ctx, lotLines(ctx, version).filter(suppliedBy(supplies)), supplies, output);
 }
 
-function checkBounds(
-  ctx: Context,
-  materials: Version["materials"],
-  consumed: LotQuantities,
-  output: number,
-): void {
-  const consumedLots = ownLots(ctx, consumed);
-  for (const { class: name, unit, min, max } of materials) {
-    const matching = consumedLots.filter((it) => it.class === name && it.unit === unit);
-    const sum = matching.reduce((total, it) => total + BigInt(it.quantity), 0n);
-    const isWithin = sum >= BigInt(min) * BigInt(output) && sum <= BigInt(max) * BigInt(output);
-    check(isWithin, "MASS_OUT_OF_BOUNDS", { class: name, sum });
-  }
+function checkBounds(ctx: Context, lines: BillLines, supplies: readonly Supply[], output: number): void {
+  if (lines.length === 0) return;
+  const imbalance = findImbalance(lines, supplies, output, (steps) => ctx.chargeSteps(steps));
+  if (imbalance !== undefined) refuse("MASS_OUT_OF_BOUNDS", { imbalance });
 }

@@ -340,7 +340,7 @@ export const produce = operation({
     const count = newUnits.length;
     recordProduction(ctx, id, job, { quantity: count, scrap, consumed });
     const ids = newUnits.map((unit) => createUnit(ctx, id, job, unit));
-    recordMaterialShares(ctx, version, { units: ids, scrap, consumed });
+    recordMaterialShares(ctx, job.version, { units: ids, scrap, consumed });
     if (job.type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
     if (count > 0) unitsMade(ctx, job.order, ids);
   },

@@ -1,10 +1,12 @@
 /** Each unit's share of the material that its batch consumed (RM-7), and recycled content (RM-9). */
 import { type Id, Quantity } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
-import type { Version } from "../../records/designs.ts";
+import { bills } from "../../records/bills.ts";
+import { VERSION_MATERIALS_MAX } from "../../records/designs.ts";
 import type { LotQuantities } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
 import { recycledContent, unitMaterials } from "../../records/remanufacture.ts";
+import { materialsOf } from "../bills/matching.ts";
 
 interface Portion {
   readonly quantity: Quantity;
@@ -29,14 +31,15 @@ interface Batch {
 }
 
 /** RM-7: divides the consumed material equally among the units and the scrap, rounding down. */
-export function recordMaterialShares(ctx: Context, { materials }: Version, batch: Batch): void {
+export function recordMaterialShares(ctx: Context, version: Id<"vers">, batch: Batch): void {
   const { units, scrap, consumed } = batch;
   if (units.length === 0 || consumed.length === 0) return;
   const portions = consumed.map(({ lot, quantity }) => ({ ...ctx.require(lots, lot), quantity }));
+  const materials = materialsOf(ctx.get(bills, version)?.lines ?? []).slice(0, VERSION_MATERIALS_MAX);
   const shares = materials.map(({ class: name, unit }) => {
     const matching = portions.filter((it) => it.class === name && it.unit === unit);
-    // The design's maximum per piece bounds the quotient.
-    const quantity = Quantity.of(Number(totalOf(matching) / BigInt(units.length + scrap)));
+    const share = Number(totalOf(matching) / BigInt(units.length + scrap));
+    const quantity = Quantity.of(Math.min(share, Quantity.max));
     return { class: name, in: unit, quantity, bps: recycledBpsOf(matching) };
   });
   const recycled = shares.flatMap(({ class: name, bps }) =>

@@ -8,6 +8,7 @@ import { bills, SUB_ORDERS_MAX, type SubOrder, subOrders } from "../../records/b
 import { designs, designVersions } from "../../records/designs.ts";
 import { type Order, orderId, orders } from "../../records/orders.ts";
 import { rfqs } from "../../records/rfqs.ts";
+import { suppliedBy } from "../bills/matching.ts";
 import { isIndependent } from "../identity/guards.ts";
 import { endJob } from "../job-lifecycle/transitions.ts";
 import { isLicenceFree } from "../licences/module.ts";
@@ -37,12 +38,13 @@ export function addSubOrder(ctx: Context, parent: Id<"ordr"> | undefined, entry:
   const { terms } = requireOwnOrder(ctx, parent, "ACCEPTED", "MAKING", "READY");
   requireActing(ctx, terms.maker);
   const isSamePart = (it: { readonly version: Id<"vers"> }) => equalBytes(it.version, entry.version);
-  const line = ctx.get(bills, terms.version)?.lines.find(isSamePart);
-  check(line !== undefined, "NOT_IN_BILL");
+  const lines = (ctx.get(bills, terms.version)?.lines ?? []).filter(suppliedBy([entry]));
+  const perUnit = lines.filter((it) => it.isInstalled).reduce((sum, it) => sum + it.max, 0);
+  check(perUnit > 0, "NOT_IN_BILL");
   const earlier = ctx.get(subOrders, parent) ?? [];
   check(earlier.length < SUB_ORDERS_MAX, "LIST_FULL", { max: SUB_ORDERS_MAX });
   const open = earlier.filter(isSamePart).reduce((sum, it) => sum + openQuantity(ctx, it), 0);
-  const left = Math.max(0, line.qty * terms.qty - open);
+  const left = Math.max(0, perUnit * terms.qty - open);
   check(openQuantity(ctx, entry) <= left, "PARTS_ALREADY_ORDERED", { left });
   ctx.put(subOrders, parent, [...earlier, entry]);
 }
@@ -64,9 +66,12 @@ export function lacksParts(ctx: Pick<Context, "get" | "require">, order: Order):
  * buyer or its friend, and would then gain the maker's bond (ADR 63).
  */
 export function mayBeDeniedParts(ctx: Context, order: Order): boolean {
-  const { terms, hasBill, status } = order;
-  if (hasBill !== true || (status === "READY" && !lacksParts(ctx, order))) return false;
-  return ctx.require(bills, terms.version).versions.some(({ version, priceSeq }) => {
+  const { terms, status } = order;
+  const bill = ctx.get(bills, terms.version);
+  if (bill === undefined || (status === "READY" && !lacksParts(ctx, order))) return false;
+  // The ledger does not examine a deep or long bill, so the arbiter must.
+  if (bill.watched === undefined) return true;
+  return bill.watched.some(({ version, priceSeq }) => {
     const part = ctx.require(designVersions, version);
     if (part.status === "LIVE" && part.priceSeq === priceSeq && isLicenceFree(part)) return false;
     return isIndependent(ctx, ctx.require(designs, part.design).owner, terms.maker, ctx.now);

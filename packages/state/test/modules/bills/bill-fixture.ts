@@ -2,7 +2,7 @@ import { DAY, Duration, HOUR, type Id, must, toId, ZERO_DIGEST } from "@touchmar
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { type BillLines, SUB_ORDERS_MAX, subOrders } from "../../../src/records/bills.ts";
+import { installedLine, type PartCount, SUB_ORDERS_MAX, subOrders } from "../../../src/records/bills.ts";
 import { type Order, orders } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
 import { billViolations } from "../../invariants/bills.ts";
@@ -60,8 +60,8 @@ export class BillFixture extends DesignFixture {
     return this.register("Ben", { policy: "open", ...draft });
   }
 
-  assembly(bill: BillLines): Id<"vers"> {
-    return this.register("Ada", { policy: "open", bill });
+  assembly(parts: readonly PartCount[]): Id<"vers"> {
+    return this.register("Ada", { policy: "open", bill: parts.map(installedLine) });
   }
 
   agreement(version: Id<"vers">, qty: number, changes: Partial<Agreement> = {}): Agreement {

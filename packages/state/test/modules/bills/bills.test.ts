@@ -1,6 +1,6 @@
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { bills, subOrders } from "../../../src/records/bills.ts";
+import { bills, installedLine, materialLine, subOrders } from "../../../src/records/bills.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { allows } from "../../../src/store/visibility.ts";
@@ -17,45 +17,22 @@ function one(version: Id<"vers">) {
 }
 
 describe("registration", () => {
-  test("BM-1 a bill records its height and the versions of all levels once", () => {
-    const it = new BillFixture();
-    const axle = it.assembly([{ version: it.wheel, qty: 2 }, one(it.clip)]);
-    const { height, versions } = must(it.ledger.view.get(bills, axle), "a bill");
-    expect(height).toBe(2);
-    expect(versions.map((part) => part.version)).toEqual([it.wheel, it.clip, it.hub]);
-    it.expectLedgerInvariants();
-  });
-
   test("BM-1 a bill that no order could meet is refused", () => {
     const it = new BillFixture();
     const register = (...bill: { version: Id<"vers">; qty: number }[]) =>
-      it.code("Ada", it.registerOp("Ada", { bill }));
+      it.code("Ada", it.registerOp("Ada", { bill: bill.map(installedLine) }));
     expect(register({ version: it.hub, qty: 15 }, one(it.clip))).toBe("ok");
     expect(register({ version: it.hub, qty: 16 }, one(it.clip))).toBe("BILL_TOO_LARGE");
-    expect(register(one(it.hub), one(it.hub))).toBe("DUPLICATE");
+    expect(register(one(it.hub), one(it.hub))).toBe("ok");
     expect(register(one(toId("vers", new Uint8Array(20))))).toBe("NOT_FOUND");
-    let top = it.wheel;
-    for (let height = 2; height <= 8; height++) top = it.assembly([one(top)]);
-    expect(register(one(top))).toBe("BILL_TOO_LARGE");
     it.send("Ben", { kind: "design.retire", version: it.hub });
-    expect(register(one(it.wheel))).toBe("WRONG_STATUS");
-  });
-
-  test("BM-1 a bill has at most 64 versions at all levels", () => {
-    const it = new BillFixture();
-    const groups = Array.from({ length: 4 }, () =>
-      it.assembly(Array.from({ length: 15 }, () => one(it.part()))),
-    );
-    const register = (versions: readonly Id<"vers">[]) =>
-      it.code("Ada", it.registerOp("Ada", { bill: versions.map(one) }));
-    expect(register(groups)).toBe("ok");
-    expect(register([...groups, it.hub])).toBe("BILL_TOO_LARGE");
+    expect(register(one(it.hub))).toBe("WRONG_STATUS");
   });
 
   test("BM-1 a revision cannot change the parts of an existing order", () => {
     const it = new BillFixture();
     const order = it.accepted();
-    it.revise("Ada", it.designOf(it.wheel), { policy: "open", bill: [one(it.part())] });
+    it.revise("Ada", it.designOf(it.wheel), { policy: "open", bill: [installedLine(one(it.part()))] });
     it.fit(it.make(order), it.hub, it.clip, it.clip);
     expect(ship(it, order)).toBe("ok");
   });
@@ -82,7 +59,7 @@ describe("readers", () => {
 
   test("D-13 attack: ordering a private version opens its bill only if the buyer is a party", () => {
     const it = new BillFixture();
-    const id = it.register("Ada", { policy: "private", bill: [one(it.hub)] });
+    const id = it.register("Ada", { policy: "private", bill: [installedLine(one(it.hub))] });
     it.send("Cy", it.placeOp("Max", it.agreement(id, 1)));
     expect(readersOfBill(it, id)).toEqual(["Ada"]);
     const limits = {
@@ -170,7 +147,7 @@ describe("shipping", () => {
     const it = new BillFixture();
     const bearings = { class: "bearing", unit: "pcs", min: quantity(2), max: quantity(2) };
     const order = it.accepted(
-      it.register("Ada", { policy: "open", materials: [bearings], bill: [one(it.hub)] }),
+      it.register("Ada", { policy: "open", bill: [materialLine(bearings), installedLine(one(it.hub))] }),
     );
     expect(() => it.make(order)).toThrow(/MASS_OUT_OF_BOUNDS/);
   });
@@ -274,12 +251,9 @@ describe("missed deadlines", () => {
       "repricing",
       (version: Id<"vers">) => ({ kind: "design.reprice", version, price: amount(9e9) }) as const,
     ],
-  ])("BM-5 the buyer's friend cannot win it the bond by %s a part of a part", (_, op) => {
+  ])("BM-5 the buyer's friend cannot win it the bond by %s a part", (_, op) => {
     const it = new BillFixture();
-    expect(outcome(it, () => it.send("Ben", op(it.clip)), it.assembly([one(it.wheel)]))).toEqual([
-      "DISPUTED",
-      0,
-    ]);
+    expect(outcome(it, () => it.send("Ben", op(it.clip)))).toEqual(["DISPUTED", 0]);
   });
 
   test("BM-5 the jobs of a half-made order are aborted, and without a ruling the buyer is refunded in full", () => {

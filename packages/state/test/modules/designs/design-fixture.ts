@@ -83,7 +83,6 @@ export class DesignFixture {
       remix: "open",
       remixBps: 0,
       currency: "EUR",
-      materials: [],
       characteristics: [],
       ...draft,
       contentDigest,

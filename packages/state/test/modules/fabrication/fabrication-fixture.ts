@@ -7,6 +7,7 @@ import { MODULES } from "../../../src/modules/all.ts";
 import { fabricationModule } from "../../../src/modules/fabrication/module.ts";
 import { ordersModule } from "../../../src/modules/orders/module.ts";
 import { unitsModule } from "../../../src/modules/units/module.ts";
+import { bills, materialLine } from "../../../src/records/bills.ts";
 import { designs, designVersions, type Version } from "../../../src/records/designs.ts";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
@@ -69,6 +70,8 @@ export class FabricationFixture extends CertificationWorld {
     const design = idOf("dsgn", "bracket");
     const ada = this.ledger.id("Ada");
     const price = Amount.of(100);
+    const { materials = [{ class: "PA12", unit: "mg", min: quantity(4), max: quantity(6) }] } = changes;
+    this.ledger.plant(bills, this.version, { lines: materials.map(materialLine), watched: [] });
     this.ledger.plant(designVersions, this.version, {
       design,
       seq: 1,
@@ -94,7 +97,7 @@ export class FabricationFixture extends CertificationWorld {
       priceSeq: 1,
       table: [{ version: this.version, amount: price }],
       depth: 0,
-      materials: [{ class: "PA12", unit: "mg", min: quantity(4), max: quantity(6) }],
+      materials,
       characteristics: [{ code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" }],
       dismissals: 0,
       wrongful: false,

@@ -1,6 +1,7 @@
 import { bytesToHex, DAY, encode, type Id, must, SECOND, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
+import { installedLine } from "../../../src/records/bills.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { attachments, fileCustody, files } from "../../../src/records/files.ts";
 import { licences } from "../../../src/records/licences.ts";
@@ -36,7 +37,7 @@ function registration(it: PurchaseFixture) {
     ...{ ...content, mediaType: "model/stl", metaDigest: ZERO_DIGEST, requiredSteps: [], policy: "open" },
     ...{ termsCode: "CC0", termsDigest: ZERO_DIGEST, authors: [{ payee: it.ledger.id("Ada"), bps: 10_000 }] },
     ...{ parents: [], remix: "open", remixBps: 0, remixFloor: 0, currency: "EUR", price: 0 },
-    ...{ materials: [], characteristics: [] },
+    ...{ characteristics: [] },
   };
 }
 
@@ -88,7 +89,7 @@ test("D-12 a part cannot become a product, earn money or be contested", () => {
     it.code("Mia", { kind: "licence.take", version, quota: 1, until }),
     it.code("Ben", { kind: "design.contest", version, bond: 1_000, reason: ZERO_DIGEST }),
     it.code("Ada", { ...design, parents: [{ version, bps: 0 }] }),
-    it.code("Ada", { ...design, bill: [{ version, qty: 1 }] }),
+    it.code("Ada", { ...design, bill: [installedLine({ version, qty: 1 })] }),
   ]).toEqual([...Array(3).fill("NOT_YOURS"), ...Array(5).fill("WRONG_STATUS")]);
 });
 

@@ -13,7 +13,7 @@ when  | who    | action                                                         
 +1 s  | Ada    | design.revise design=brackets contentDigest=digest(lighter bracket) salt=digest(fourth)
                  ... mediaType=model/3mf metaDigest=digest(meta) requiredSteps=[] policy=licensed termsCode=TM-1
                  ... termsDigest=digest(terms) authors=[{payee=Ada bps=10000}] parents=[] remix=none remixBps=0 remixFloor=0
-                 ... currency=EUR price=210 materials=[] characteristics=[] -> vers lighter
+                 ... currency=EUR price=210 characteristics=[] -> vers lighter
                  ... | ok; design.registered design=brackets seq=2
 +1 s  | Ada    | design.retire version=d1                                         | ok; design.retired version=d1
       | expect | design brackets head=lighter seq=2 current=1                     |

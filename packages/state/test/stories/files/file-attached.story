@@ -10,10 +10,10 @@ when  | who    | action                                                         
 =     | Ben    | design.claim claim=claim(Ben, stronger bracket, second)                          | ok
 +2 s  | Ada    | design.register contentDigest=digest(bracket) salt=digest(first) mediaType=model/3mf metaDigest=digest(meta)
                  ... requiredSteps=[] policy=licensed termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ada bps=10000}] parents=[]
-                 ... remix=none remixBps=0 remixFloor=0 currency=EUR price=199 materials=[] characteristics=[] -> dsgn brackets, vers d1 | ok
+                 ... remix=none remixBps=0 remixFloor=0 currency=EUR price=199 characteristics=[] -> dsgn brackets, vers d1 | ok
 =     | Ben    | design.register contentDigest=digest(stronger bracket) salt=digest(second) mediaType=model/3mf metaDigest=digest(meta)
                  ... requiredSteps=[] policy=private termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ben bps=10000}] parents=[]
-                 ... remix=none remixBps=0 remixFloor=0 currency=EUR price=199 materials=[] characteristics=[] -> dsgn strong, vers d2 | ok
+                 ... remix=none remixBps=0 remixFloor=0 currency=EUR price=199 characteristics=[] -> dsgn strong, vers d2 | ok
 +1 s  | Std    | custodian.setKey key=key(Std box)                                                | ok; custodian.keySet custodian=Std
 =     | Aud    | custodian.setKey key=key(Aud box)                                                | ok
 +1 s  | Ada    | file.register size=5000 mediaType=model/3mf digest=digest(ciphertext) encryption={plainDigest=digest(bracket) threshold=2

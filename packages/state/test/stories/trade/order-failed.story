@@ -8,7 +8,7 @@ when | who                      | action                                        
 +1 s | Ada                      | design.claim claim=claim(Ada, bracket, salt)    | ok
 +2 s | Ada                      | design.register contentDigest=digest(bracket) salt=digest(salt) mediaType=model/3mf metaDigest=digest(meta)
                                   ... requiredSteps=[] policy=open termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ada bps=10000}]
-                                  ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100 materials=[] characteristics=[]
+                                  ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100 characteristics=[]
                                   ... -> dsgn brackets, vers bracket | ok
 +1 s | Mia                      | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(printer)
                                   ... proof=possession(machine, printer, Mia) -> mach printer | ok

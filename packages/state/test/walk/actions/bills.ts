@@ -1,6 +1,6 @@
 /** Bills and sub-orders have no operations of their own. These functions add their fields to other actions. */
 import { Amount, bytesToHex, DAY, type Id } from "@touchmark/core";
-import { type BillLines, bills } from "../../../src/records/bills.ts";
+import { type BillLines, bills, installedLine, type PartCount } from "../../../src/records/bills.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { offers, orders } from "../../../src/records/orders.ts";
@@ -14,21 +14,23 @@ import { rfqActions } from "./rfqs.ts";
 const assemblyWalks = new WeakSet<World>();
 
 /** Fields of a new version. In a walk about assemblies, most versions are free and simple to make. */
-export function drawAssembly(world: World) {
-  if (!assemblyWalks.has(world)) return { bill: world.chance(0.1) ? drawBill(world) : undefined };
+export function drawAssembly(world: World, materials: BillLines) {
+  if (!assemblyWalks.has(world))
+    return { bill: [...materials, ...(world.chance(0.1) ? drawBill(world) : [])] };
   const simple = {
     policy: "open",
-    materials: [],
     requiredSteps: [],
     parents: [],
     price: Amount.of(0),
   } as const;
-  return { ...(world.chance(0.9) && simple), bill: world.chance(0.6) ? drawBill(world) : undefined };
+  const isPlain = world.chance(0.9);
+  const parts = world.chance(0.6) ? drawBill(world) : [];
+  return isPlain ? { ...simple, bill: parts } : { bill: [...materials, ...parts] };
 }
 
 /** Parts that need neither a licence nor material are preferred, so that a walk can make them. */
-function drawBill(world: World): BillLines | undefined {
-  const lines = new Map<string, BillLines[number]>();
+function drawBill(world: World): BillLines {
+  const lines = new Map<string, PartCount>();
   const isLarge = world.chance(0.15);
   for (let left = isLarge ? 3 : world.pick([1, 1, 2]); left > 0; left--) {
     const simple = world.pickMatching(designVersions, (it) => it.status === "LIVE" && isSimple(it));
@@ -37,7 +39,13 @@ function drawBill(world: World): BillLines | undefined {
     if (version !== undefined)
       lines.set(bytesToHex(version), { version, qty: isLarge ? 9 : world.pick([1, 1, 2]) });
   }
-  return lines.size === 0 ? undefined : [...lines.values()];
+  return [...lines.values()].map(installedLine);
+}
+
+function partsOf(world: World, version: Id<"vers">): readonly PartCount[] {
+  return (world.find(bills, version)?.lines ?? []).flatMap(({ item, max, isInstalled }) =>
+    isInstalled && item.kind === "version" ? [{ version: item.version, qty: max }] : [],
+  );
 }
 
 function isSimple({
@@ -102,7 +110,7 @@ function addPart(world: World, into: Id<"unit">, { version, owner }: Unit): Walk
   const children = installedParts({ get: (space, key) => world.find(space, key) }, into);
   const count = (of: Id<"vers">) =>
     children.filter((it) => isSame(world.find(units, it.unit)?.version, of)).length;
-  const line = world.find(bills, version)?.lines.find((it) => count(it.version) < it.qty);
+  const line = partsOf(world, version).find((it) => count(it.version) < it.qty);
   if (line === undefined || owner === undefined) return undefined;
   const part = world.pickMatching(units, (it) => isSame(it.version, line.version) && isFree(it, owner));
   if (part === undefined) return makeForStock(world, owner, line.version);
@@ -141,7 +149,7 @@ function subOrder(world: World): WalkAction | undefined {
   const [parent, { terms, status }] = found;
   if (status === "PLACED")
     return world.by(terms.maker, { kind: "order.accept", order: parent, licence: undefined });
-  const lines = world.chance(0.7) ? world.find(bills, terms.version)?.lines : undefined;
+  const lines = world.chance(0.7) ? partsOf(world, terms.version) : undefined;
   const { version } = world.pick<{ readonly version: Id<"vers"> }>(lines ?? [terms]);
   const [offer] =
     world.pickMatching(offers, (it) => it.status === "OPEN" && isSame(it.agreement.version, version)) ?? [];
@@ -156,12 +164,12 @@ export function advanceAssembly(world: World): WalkAction | undefined {
   assemblyWalks.add(world);
   if (world.chance(0.4)) return subOrder(world);
   const hasBill = (it: Unit) =>
-    it.owner !== undefined && it.status !== "SCRAPPED" && world.find(bills, it.version) !== undefined;
+    it.owner !== undefined && it.status !== "SCRAPPED" && partsOf(world, it.version).length > 0;
   const found =
     world.pickMatching(units, (it) => hasBill(it) && it.status === "MADE") ??
     world.pickMatching(units, hasBill);
   if (found !== undefined && world.chance(0.8)) return addPart(world, ...found);
   const [version] =
-    world.pickMatching(designVersions, (it, id) => isSimple(it) && world.find(bills, id) !== undefined) ?? [];
+    world.pickMatching(designVersions, (it, id) => isSimple(it) && partsOf(world, id).length > 0) ?? [];
   return version && makeForStock(world, world.withRole("maker"), version);
 }

@@ -3,6 +3,7 @@ import type { Op } from "../../../src/modules/all.ts";
 import { minContestBond } from "../../../src/modules/designs/contests.ts";
 import type { designsModule } from "../../../src/modules/designs/module.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
+import { type BillLine, materialLine } from "../../../src/records/bills.ts";
 import {
   CLAIM_AGE_MIN,
   claims,
@@ -88,16 +89,21 @@ function drawParents(world: World): Registration["parents"] {
 
 const SIZE = { code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" };
 
-function drawMaterial(world: World): Registration["materials"][number] {
+function drawMaterial(world: World): BillLine {
   const min = world.prng.between(1, 5);
-  return { class: world.pick(CLASSES), unit: UNIT, min: Quantity.of(min), max: Quantity.of(min + 2) };
+  return materialLine({
+    class: world.pick(CLASSES),
+    unit: UNIT,
+    min: Quantity.of(min),
+    max: Quantity.of(min + 2),
+  });
 }
 
 function drawVersion(world: World, by: Id<"acct">, content: Content): Registration {
   const parents = drawParents(world);
   const [first] = parents;
   const parent = first && world.find(designVersions, first.version);
-  return {
+  const fields: Registration = {
     ...content,
     mediaType: "model/3mf",
     metaDigest: world.digest(),
@@ -113,10 +119,10 @@ function drawVersion(world: World, by: Id<"acct">, content: Content): Registrati
     remixFloor: world.amountUpTo(world.pick([1, 5])),
     currency: parent?.currency ?? world.currency(),
     price: world.amountUpTo(world.pick([10, 500, 500, 99_991])),
-    materials: world.chance(0.5) ? [] : [drawMaterial(world)],
+    bill: world.chance(0.5) ? [] : [drawMaterial(world)],
     characteristics: world.chance(0.4) ? [] : [SIZE],
-    ...drawAssembly(world),
   };
+  return { ...fields, ...drawAssembly(world, fields.bill ?? []) };
 }
 
 function register(world: World): WalkAction | undefined {

@@ -1,5 +1,7 @@
 import { DAY, type Digest, type Id, must, Quantity, toDigest } from "@touchmark/core";
+import { materialsOf } from "../../../src/modules/bills/matching.ts";
 import type { fabricationModule } from "../../../src/modules/fabrication/module.ts";
+import { bills } from "../../../src/records/bills.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { CHARACTERISTICS_MAX, designVersions, type Version } from "../../../src/records/designs.ts";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
@@ -114,7 +116,7 @@ function orderPlan(world: World): Plan | undefined {
   const found = world.pickLikely(orders, (it) => needsUnits(world, it));
   if (found === undefined) return undefined;
   const [order, { terms }] = found;
-  const version = must(world.find(designVersions, terms.version), "an order's version");
+  const version = versionOf(world, terms.version);
   const missing = missingUnits(world, found[1]);
   const qty = Math.min(Math.max(world.chance(0.7) ? missing : world.near(missing), 1), 256);
   const kit = terms.kit && world.find(kits, terms.kit);
@@ -222,8 +224,10 @@ function jobWith(world: World, matches: (it: Job) => boolean): Entry<Id<"job">, 
   return world.pickLikely(jobs, (it) => world.now <= it.dueBy && matches(it));
 }
 
+/** A private version has no summary of its materials, so they come from the bill. */
 function versionOf(world: World, id: Id<"vers">): Version {
-  return must(world.find(designVersions, id), "a version");
+  const materials = materialsOf(world.find(bills, id)?.lines ?? []);
+  return { ...must(world.find(designVersions, id), "a version"), materials };
 }
 
 /** Builds an operation signed with the key of the job's machine. */

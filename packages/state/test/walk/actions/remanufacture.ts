@@ -1,5 +1,6 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, Quantity } from "@touchmark/core";
 import type { remanufactureModule } from "../../../src/modules/remanufacture/module.ts";
+import { materialLine } from "../../../src/records/bills.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
@@ -47,7 +48,13 @@ function publishStockDesign(world: World): WalkAction | undefined {
   } as const;
   return {
     ...drawn,
-    op: { ...drawn.op, ...terms, parents: [], bill: undefined, materials, currency: stockCurrency(world) },
+    op: {
+      ...drawn.op,
+      ...terms,
+      parents: [],
+      bill: materials.map(materialLine),
+      currency: stockCurrency(world),
+    },
   };
 }
 

@@ -385,7 +385,7 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
     "fabrication-mass",
     withOperation(produce, (ctx, fields) =>
       produce.run(
-        withAlteredReads(ctx, designVersions, (it) => ({ ...it, materials: [] })),
+        withAlteredReads(ctx, bills, () => undefined),
         fields,
       ),
     ),

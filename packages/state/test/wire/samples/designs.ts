@@ -1,4 +1,5 @@
 import { Amount, Quantity } from "@touchmark/core";
+import { materialLine, partLine } from "../../../src/records/bills.ts";
 import { SAMPLE_AMOUNT, SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
 
 const [ada, ben, cy] = [sampleId("acct", 1), sampleId("acct", 2), sampleId("acct", 3)];
@@ -30,7 +31,7 @@ const versionFields = {
   remixFloor: Amount.of(50),
   currency,
   price: SAMPLE_AMOUNT,
-  materials: [{ class: "PA12", unit: "mg", min: Quantity.of(400_000), max: Quantity.of(600_000) }],
+  bill: [materialLine({ class: "PA12", unit: "mg", min: Quantity.of(400_000), max: Quantity.of(600_000) })],
   characteristics: [{ code: "D1", nominal: 10_000, lower: 9_950, upper: 10_050, unit: "um" }],
 };
 const subject = { kind: "version", id: version };
@@ -42,6 +43,7 @@ export const designSamples: Samples = {
     { kind: "design.revise", design, ...versionFields, parents: [], processDigest: undefined },
     { kind: "design.reprice", version, price: SAMPLE_AMOUNT },
     { kind: "design.addRepresentation", version, digest, salt },
+    { kind: "part.setBill", version, lines: [partLine(version, 2)] },
     { kind: "design.approveRemix", version, designer: ben },
     { kind: "design.assign", version, to: cy },
     { kind: "design.offer", design, to: cy, price, until },
@@ -83,6 +85,7 @@ export const designSamples: Samples = {
     },
     { kind: "design.repriced", version, currency, price: SAMPLE_AMOUNT, priceSeq: 2 },
     { kind: "design.representationAdded", version, digest },
+    { kind: "part.billSet", version, owner: ben },
     { kind: "design.remixApproved", version, designer: ben },
     { kind: "design.shareAssigned", version, from: ada, to: cy, bps: 3_333 },
     { kind: "design.retired", version },

@@ -5,6 +5,7 @@
 import type { Receipt } from "../../../../src/engine/receipt.ts";
 import type { Named } from "../../../../src/engine/registry.ts";
 import type { Op } from "../../../../src/modules/all.ts";
+import type { BillLines } from "../../../../src/records/bills.ts";
 import { show } from "../encoding.ts";
 
 const CODES = ["BILL_TOO_LARGE", "NOT_IN_BILL", "PARTS_ALREADY_ORDERED", "SUBASSEMBLY_INCOMPLETE"];
@@ -49,7 +50,7 @@ export class BillModel {
 
   private expectedRefusal(op: Op): string | undefined {
     if (op.kind === "design.register" || op.kind === "design.revise")
-      return op.bill !== undefined && this.isTooLarge(expand(op.bill)) ? "BILL_TOO_LARGE" : undefined;
+      return expand(op.bill).length > 16 ? "BILL_TOO_LARGE" : undefined;
     if (op.kind === "order.place" || op.kind === "rfq.publish")
       return this.subOrderRefusal(op.parent, show(op.agreement.version), op.agreement.qty);
     if (op.kind === "offer.take")
@@ -61,13 +62,6 @@ export class BillModel {
     if (op.kind !== "order.ship") return undefined;
     const made = [...this.units].filter(([, it]) => it.order === show(op.order)).map(([id]) => id);
     return this.partsRefusal(made, "RELEASE_UNMET");
-  }
-
-  private isTooLarge(parts: readonly string[]): boolean {
-    const below = (level: readonly string[]) => [...new Set(level.flatMap((it) => this.bills.get(it) ?? []))];
-    const levels = [parts];
-    for (let next = below(parts); next.length > 0; next = below(next)) levels.push(next);
-    return parts.length > 16 || levels.length > 8 || new Set(levels.flat()).size > 64;
   }
 
   private subOrderRefusal(id: Uint8Array | undefined, version: string | undefined, qty: number) {
@@ -113,8 +107,8 @@ export class BillModel {
       const parentOf = (op: { readonly parent?: Uint8Array | undefined } | undefined) =>
         op?.parent && show(op.parent);
       if (event.kind === "design.registered") {
-        const bill = registrations.shift()?.bill;
-        if (bill !== undefined) this.bills.set(show(event["version"]), expand(bill));
+        const bill = expand(registrations.shift()?.bill);
+        if (bill.length > 0) this.bills.set(show(event["version"]), bill);
       } else if (event.kind === "offer.published") this.deals.set(show(event["offer"]), deal(undefined));
       else if (event.kind === "rfq.published")
         this.deals.set(show(event["rfq"]), deal(parentOf(requests.shift())));
@@ -153,6 +147,9 @@ export class BillModel {
   }
 }
 
-function expand(lines: readonly { readonly version: Uint8Array; readonly qty: number }[]): readonly string[] {
-  return lines.flatMap(({ version, qty }) => new Array<string>(qty).fill(show(version)));
+/** The walk's installed lines are exact, and have no substitutes. */
+function expand(lines: BillLines = []): readonly string[] {
+  return lines.flatMap(({ item, max, isInstalled }) =>
+    isInstalled && item.kind === "version" ? new Array<string>(max).fill(show(item.version)) : [],
+  );
 }

@@ -65,7 +65,11 @@ function addVersion(ctx: OracleContext, op: OpOf<"design.register" | "design.rev
       minimum: parentMinimum > ownMinimum ? parentMinimum : ownMinimum,
       authors: sortedByPayee(authors),
       table: new Map(rows),
-      materials: op.materials.map((it) => ({ ...it, min: BigInt(it.min), max: BigInt(it.max) })),
+      materials: (op.bill ?? []).flatMap(({ item, min, max }) =>
+        item.kind === "class"
+          ? [{ class: item.class, unit: item.unit, min: BigInt(min), max: BigInt(max) }]
+          : [],
+      ),
     });
   };
 }

@@ -1,0 +1,118 @@
+/** Reads the bill and the stock from which a job's lots are chosen. */
+import { type NamedMeasurement, shortId } from "@touchmark/client/text";
+import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
+import {
+  acceptedBy,
+  type BillLines,
+  designs,
+  designVersions,
+  type Lot,
+  type LotQuantities,
+  lots,
+  partLine,
+  partMappings,
+  partSources,
+  versionsOfLine,
+} from "@touchmark/state";
+import { type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
+import { requireActingAs, requireStatus } from "../records/checks.ts";
+import type { Found } from "../records/names.ts";
+import { findMine } from "../records/related.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { planConsumption, planReservations, type Stock } from "./job-materials.ts";
+import { isLotMarked } from "./lot-recalls.ts";
+
+export type StockLot = Found<"lot", Lot> & {
+  /** Also true for blocked material. Only the maker may choose such a lot. */
+  readonly isRecalled: boolean;
+};
+
+/** The lines of the version's bill that lots meet. */
+export async function readLotLines(client: TaskClient, version: Id<"vers">): Promise<readonly NamedLine[]> {
+  const lines = await readBillLines(client, version);
+  return await nameLines(
+    client,
+    lines.filter((it) => !it.isInstalled),
+  );
+}
+
+/** The caller's open, unexpired lots that these lines accept. Without lines, a job can use any. */
+export async function stockLots(client: TaskClient, lines: BillLines): Promise<readonly StockLot[]> {
+  const isInBill = acceptedBy(lines);
+  const isUsable = (it: Lot, me: Id<"acct">) =>
+    equalBytes(it.owner, me) &&
+    it.status === "OPEN" &&
+    (lines.length === 0 || isInBill(it)) &&
+    (it.bestBefore === undefined || it.bestBefore > client.now());
+  const stock: StockLot[] = [];
+  for (const it of await findMine(client, lots, isUsable))
+    stock.push({ ...it, isRecalled: await isLotMarked(client, it.id) });
+  return stock;
+}
+
+/** The lots that may be chosen automatically. They include the suppliers' versions of the caller's parts. */
+export async function usableLots(client: TaskClient, lines: BillLines): Promise<readonly StockLot[]> {
+  if (lines.length === 0) return [];
+  const wanted = [...lines];
+  for (const part of lines.flatMap(versionsOfLine))
+    for (const source of (await getIfReadable(client, partSources, part)) ?? [])
+      if (source.kind === "version") wanted.push(partLine(source.version, 1));
+  return (await stockLots(client, wanted)).filter((it) => !it.isRecalled);
+}
+
+/** Adds the parts that the lots stand for in this version's bill. Only the bill's owner can read its mappings. */
+async function withMappings(
+  client: TaskClient,
+  id: Id<"vers">,
+  stocks: readonly Stock[],
+): Promise<readonly Stock[]> {
+  if (stocks.every((it) => it.version === undefined)) return stocks;
+  const { owner } = await client.require(designs, (await client.require(designVersions, id)).design);
+  const parts = new Map<string, Id<"vers"> | undefined>();
+  for (const { version } of stocks)
+    if (version !== undefined && !parts.has(bytesToKey(version)))
+      parts.set(bytesToKey(version), await getIfReadable(client, partMappings, { owner, version }));
+  return stocks.map((it) => ({ ...it, mapped: it.version && parts.get(bytesToKey(it.version)) }));
+}
+
+function freeStock({ id, record }: Found<"lot", Lot>): Stock {
+  return { ...record, lot: id, quantity: record.left - record.reserved };
+}
+
+/** The lots for `output` base units of a version: the named ones, and the caller's stock for the other lines. */
+export async function lotsToReserve(
+  client: TaskClient,
+  version: Id<"vers">,
+  output: number,
+  named: readonly Id<"lot">[] = [],
+): Promise<LotQuantities> {
+  const chosen: Stock[] = [];
+  for (const id of named) {
+    const record = await client.require(lots, id);
+    await requireActingAs(client, [record.owner], `use lot ${shortId("lot", id)}`);
+    requireStatus(`lot ${shortId("lot", id)}`, record.status, ["OPEN"], "Choose another lot.");
+    chosen.push(freeStock({ id, record }));
+  }
+  const lines = await readLotLines(client, version);
+  const owned = (await usableLots(client, lines)).map(freeStock);
+  return planReservations(lines, output, {
+    chosen: await withMappings(client, version, chosen),
+    owned: await withMappings(client, version, owned),
+  });
+}
+
+/** How much of the reserved lots `output` base units of a version consume. */
+export async function lotsToConsume(
+  client: TaskClient,
+  version: Id<"vers">,
+  output: number,
+  reserved: LotQuantities,
+  used: readonly NamedMeasurement[] = [],
+): Promise<LotQuantities> {
+  const stocks: Stock[] = [];
+  for (const { lot, quantity } of reserved)
+    if (quantity > 0) stocks.push({ ...(await client.require(lots, lot)), lot, quantity });
+  const lines = await readLotLines(client, version);
+  return planConsumption(lines, output, { reserved: await withMappings(client, version, stocks), used });
+}
