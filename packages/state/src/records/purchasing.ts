@@ -10,13 +10,14 @@ import {
   optional,
   Quantity,
   text,
+  trailing,
   tuple,
   type ValueOf,
   variant,
   where,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { canRead, isAmong, recordParties } from "../store/visibility.ts";
+import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { unitName } from "./certification.ts";
 import { versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
@@ -145,6 +146,43 @@ export function isSscc(digits: string): boolean {
   return /^\d{18}$/.test(digits) && digits.endsWith(`${gtinCheckDigit(digits.slice(0, -1))}`);
 }
 
+/** SSCCs are recorded in blocks that share their first 15 digits, so that many cases need few entries. */
+export const SSCC_BLOCK_DIGITS = 15;
+export const SSCC_BLOCK_SIZE = 100;
+export const SSCC_BLOCKS_MAX = 256;
+const ssccBlock = where(text(SSCC_BLOCK_DIGITS, SSCC_BLOCK_DIGITS), (it) => /^\d+$/.test(it));
+const ssccNumbers = list(integer(0, SSCC_BLOCK_SIZE - 1), 1, SSCC_BLOCK_SIZE);
+export const ssccBlocksSchema = list(tuple({ block: ssccBlock, numbers: ssccNumbers }), 0, SSCC_BLOCKS_MAX);
+export type SsccBlocks = ValueOf<typeof ssccBlocksSchema>;
+
+/** The blocks are in the order of their first codes. */
+export function toSsccBlocks(ssccs: readonly string[]): SsccBlocks {
+  const blocks = new Map<string, number[]>();
+  for (const sscc of ssccs) {
+    const block = sscc.slice(0, SSCC_BLOCK_DIGITS);
+    blocks.set(block, [...(blocks.get(block) ?? []), Number(sscc.slice(SSCC_BLOCK_DIGITS, -1))]);
+  }
+  return [...blocks].map(([block, numbers]) => ({ block, numbers }));
+}
+
+export function ssccOf(block: string, number: number): string {
+  const digits = block + `${number}`.padStart(2, "0");
+  return `${digits}${gtinCheckDigit(digits)}`;
+}
+
+/** SH-9: kept for each sender, so that nobody can probe or use up another company's codes. */
+export const usedSsccs = keyspace(
+  "usedSsccs",
+  860,
+  tuple({ sender: acct, block: ssccBlock }),
+  ssccNumbers,
+  keyParties("The sender", ({ sender }) => [sender]),
+  "blinded",
+);
+
+/** Decrypts the packing list, so that every reader of the shipment can open it without a grant. */
+export const packingKeySchema = trailing(digestSchema);
+
 /** Names a measured quantity and its unit, as in "temperature C". */
 const measureName = text(1, 32);
 
@@ -204,6 +242,7 @@ const shipment = tuple({
   breach: optional(tuple(loggerReadingFields)),
   endedAt: optional(Nanos.schema),
   status: choice(["IN_TRANSIT", "QUARANTINED", "RECEIVED", "TAKEN_BACK"]),
+  packingKey: packingKeySchema,
 });
 export type Shipment = ValueOf<typeof shipment>;
 
@@ -238,7 +277,7 @@ export const shipmentReferences = keyspace(
 
 export const purchasingManifest = {
   name: "purchasing",
-  keyspaces: [purchaseOrders, purchaseReferences, shipments, shipmentReferences],
+  keyspaces: [purchaseOrders, purchaseReferences, shipments, shipmentReferences, usedSsccs],
   commands: {
     purchase: "Order parts from a supplier, without escrow",
     shipment: "Despatch and receive lots and units",
@@ -265,6 +304,7 @@ export const purchasingManifest = {
       "The shipment's logger has reported a breach",
       "Check the breach, then acknowledge it or reject the goods.",
     ],
+    SSCC_USED: [3255, "You have already used this SSCC", "Give each pallet and case a new code."],
     NOT_A_BREACH: [
       3245,
       "The reading shows no breach of the shipment's limits",

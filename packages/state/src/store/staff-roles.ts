@@ -29,7 +29,7 @@ const ORDERS: Area = {
   reads: [
     ...["accountUsage", "staffActions", "orders", "orderDocuments", "orderProposals", "orderOutcomes"],
     ...["orderBonuses", "subOrders", "arbiterDraws", "orderReviews"],
-    ...["purchaseOrders", "purchaseReferences", "shipments", "shipmentReferences"],
+    ...["purchaseOrders", "purchaseReferences", "shipments", "shipmentReferences", "usedSsccs"],
   ],
   events: ["order", "arbiter", "review", "purchase", "shipment"],
 };

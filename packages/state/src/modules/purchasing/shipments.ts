@@ -11,6 +11,7 @@ import {
   Quantity,
   SIGNATURE_BYTES,
   type TupleOf,
+  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -25,19 +26,25 @@ import {
   lineIndex,
   loggerReadingFields,
   type PurchaseOrder,
+  packingKeySchema,
   purchaseOrderId,
   purchaseOrders,
   SHIPMENT_CARRIERS_MAX,
   SHIPMENT_ITEMS_MAX,
   type Shipment,
   type ShipmentItem,
+  type SsccBlocks,
   shipmentId,
   shipmentItemFields,
   shipmentParties,
   shipmentReferences,
   shipments,
   shipmentTermsFields,
+  ssccBlocksSchema,
+  ssccOf,
+  toSsccBlocks,
   tradeReference,
+  usedSsccs,
 } from "../../records/purchasing.ts";
 import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
@@ -160,15 +167,34 @@ function checkLogger(ctx: Context, { key, limits }: NonNullable<Shipment["logger
   requireDistinct(limits.map((it) => it.measure));
 }
 
+/** SH-9: a sender uses each SSCC once. */
+function recordSsccs(ctx: Context, blocks: SsccBlocks): void {
+  for (const { block, numbers } of blocks) {
+    const key = { sender: ctx.acting, block };
+    const used = [...(ctx.get(usedSsccs, key) ?? [])];
+    for (const number of numbers) {
+      if (used.includes(number)) refuse("SSCC_USED", { sscc: ssccOf(block, number) });
+      used.push(number);
+    }
+    ctx.put(usedSsccs, key, used);
+  }
+}
+
 export const despatch = operation({
   name: "shipment.despatch",
   number: 3220,
-  fields: { ...shipmentTermsFields, items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX) },
+  fields: {
+    ...shipmentTermsFields,
+    items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
+    packingKey: packingKeySchema,
+    caseCodes: trailing(ssccBlocksSchema),
+  },
   who: "The verified owner of the goods. For a purchase order, its supplier",
   description:
     "Send quantities of OPEN lots, and units that you hold and could sell, to a verified participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line.",
   codes: [
     "REFERENCE_USED",
+    "SSCC_USED",
     "SAME_PARTY",
     "LINE_MISMATCH",
     "LINE_EXCEEDED",
@@ -181,7 +207,10 @@ export const despatch = operation({
     ...(order === undefined ? [] : [order]),
     ...items.map((it) => (it.kind === "lot" ? it.lot : it.unit)),
   ],
-  run(ctx, { reference, receiver, order, packingList, ssccs, logger, until, items }) {
+  run(
+    ctx,
+    { reference, receiver, order, packingList, ssccs, logger, until, items, packingKey, caseCodes = [] },
+  ) {
     const sender = ctx.acting;
     check(!equalBytes(sender, receiver), "SAME_PARTY");
     for (const party of [sender, receiver]) requireVerified(ctx, party);
@@ -189,12 +218,13 @@ export const despatch = operation({
     check(until > ctx.now, "DEADLINE_PASSED");
     requireWithin(ctx, until, "deadlineMax");
     requireDistinct(ssccs);
+    recordSsccs(ctx, [...toSsccBlocks(ssccs), ...caseCodes]);
     if (packingList !== undefined) requireOwnFile(ctx, packingList);
     if (logger !== undefined) checkLogger(ctx, logger);
     const id = ctx.newId("ship");
     const locked = items.map((it) => lockGoods(ctx, it));
     const shipment: Shipment = {
-      ...{ sender, reference, receiver, order, packingList, ssccs, logger, until },
+      ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey },
       items: locked.map((it) => ({ ...it, receipt: undefined })),
       despatchedAt: ctx.now,
       handovers: [],

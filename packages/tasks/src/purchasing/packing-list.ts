@@ -1,0 +1,182 @@
+/** The packing list: what the sender says each pallet and case holds. Its key is in the shipment's record. */
+import { InputError } from "@touchmark/client";
+import { bytesSource, downloadFile, type FileInput, readAllBytes } from "@touchmark/client/files";
+import {
+  type Digest,
+  decode,
+  encode,
+  idSchema,
+  integer,
+  isRejection,
+  list,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+  variant,
+  where,
+} from "@touchmark/core";
+import {
+  countPositions,
+  isSscc,
+  itemIndex,
+  PATTERN_MAX,
+  PIECES_MAX,
+  type Positions,
+  positionsSchema,
+  SHIPMENT_ITEMS_MAX,
+  SHIPMENT_PALLETS_MAX,
+  type Shipment,
+  subtractPositions,
+} from "@touchmark/state";
+import { liveFile } from "../files/fetch-file.ts";
+import type { TaskClient } from "../runtime/client.ts";
+
+export const CASES_MAX = 10_000;
+const FILE_BYTES_MAX = 16 * 1024 * 1024;
+const TEXT_BYTES_MAX = 1_024;
+/** Each key encrypts only one list, so the nonce can be fixed. An interrupted upload then resumes with the same bytes. */
+const CIPHER = { name: "AES-GCM", iv: new Uint8Array(12) };
+
+const label = text(0, TEXT_BYTES_MAX);
+
+const packedItem = tuple({
+  /** The part number, title or material. */
+  description: label,
+  /** The batch number, which may be empty. */
+  batch: label,
+  batchId: optional(idSchema("lot")),
+  positions: optional(positionsSchema),
+  serials: variant({
+    pattern: [
+      1,
+      {
+        prefix: label,
+        start: integer(0, 10 ** PATTERN_MAX.digits),
+        digits: integer(1, PATTERN_MAX.digits),
+        suffix: label,
+      },
+    ],
+    /** One for each position, or the serial number of a unit. */
+    list: [2, { values: list(label, 0, PIECES_MAX) }],
+  }),
+});
+export type PackedItem = ValueOf<typeof packedItem>;
+
+const content = tuple({
+  item: itemIndex,
+  quantity: integer(1, Number.MAX_SAFE_INTEGER),
+  positions: optional(positionsSchema),
+});
+/** Some or all of one of the shipment's items. */
+export type Content = ValueOf<typeof content>;
+
+const packageFields = {
+  sscc: where(text(18, 18), isSscc),
+  contents: list(content, 1, SHIPMENT_ITEMS_MAX),
+} as const;
+/** An outermost package. Its contents include those of its cases. */
+const pallet = tuple({ ...packageFields, cases: list(tuple(packageFields), 0, CASES_MAX) });
+export type Pallet = ValueOf<typeof pallet>;
+
+export const packingListSchema = tuple({
+  items: list(packedItem, 1, SHIPMENT_ITEMS_MAX),
+  pallets: list(pallet, 0, SHIPMENT_PALLETS_MAX),
+});
+export type PackingList = ValueOf<typeof packingListSchema>;
+
+export function contentsOf(
+  items: readonly { readonly quantity: number; readonly positions: Positions | undefined }[],
+): Content[] {
+  return items.map(({ quantity, positions }, item) => ({ item, quantity, positions }));
+}
+
+/** What is left of `whole` without `parts`. Undefined if they overlap, or are not all in it. */
+export function subtractContents(
+  whole: readonly Content[],
+  parts: readonly Content[],
+): Content[] | undefined {
+  const left = new Map(whole.map((it) => [it.item, it]));
+  if (left.size < whole.length) return undefined;
+  for (const { item, quantity, positions = [] } of parts) {
+    const held = left.get(item);
+    if (held === undefined || quantity > held.quantity) return undefined;
+    const rest = held.positions && subtractPositions(held.positions, positions);
+    if (countPositions(positions) !== (rest ? quantity : 0) || positions.some((it) => it.first > it.last))
+      return undefined;
+    if (rest && countPositions(rest) !== held.quantity - quantity) return undefined;
+    left.set(item, { item, quantity: held.quantity - quantity, positions: rest });
+  }
+  return [...left.values()].filter((it) => it.quantity > 0);
+}
+
+function mismatch(problem: string): InputError {
+  return new InputError(
+    `the packing list ${problem}`,
+    "Check the goods against the shipment's items instead, and tell the sender.",
+    "FILE_MISMATCH",
+  );
+}
+
+/** Throws unless the pallets hold exactly the shipment's items, with each piece and each code once. */
+export function checkPackingList(
+  { items, pallets }: PackingList,
+  shipment: { readonly ssccs: readonly string[]; readonly items: readonly { readonly quantity: number }[] },
+): void {
+  const all = contentsOf(
+    shipment.items.map(({ quantity }, at) => ({ quantity, positions: items[at]?.positions })),
+  );
+  if (items.length !== all.length || subtractContents(all, all) === undefined)
+    throw mismatch("has other items than the shipment");
+  if (pallets.map((it) => it.sscc).join() !== shipment.ssccs.join())
+    throw mismatch("has other pallets than the shipment");
+  const codes = pallets.flatMap((it) => [it, ...it.cases]).map((it) => it.sscc);
+  if (codes.length - pallets.length > CASES_MAX) throw mismatch(`has more than ${CASES_MAX} cases`);
+  if (new Set(codes).size < codes.length) throw mismatch("repeats an SSCC");
+  if (
+    pallets.length > 0 &&
+    subtractContents(
+      all,
+      pallets.flatMap((it) => it.contents),
+    )?.length !== 0
+  )
+    throw mismatch("does not add up to the shipment's items");
+  for (const { sscc, contents, cases } of pallets)
+    if (
+      subtractContents(
+        contents,
+        cases.flatMap((it) => it.contents),
+      ) === undefined
+    )
+      throw mismatch(`has cases that do not match pallet ${sscc}`);
+}
+
+async function applyCipher(use: "encrypt" | "decrypt", key: Digest, bytes: Uint8Array): Promise<Uint8Array> {
+  const imported = await crypto.subtle.importKey("raw", new Uint8Array(key), CIPHER.name, false, [use]);
+  return new Uint8Array(await crypto.subtle[use](CIPHER, imported, new Uint8Array(bytes)));
+}
+
+export async function encryptPackingList(packing: PackingList, key: Digest): Promise<FileInput> {
+  const bytes = await applyCipher("encrypt", key, encode(packingListSchema, packing));
+  if (bytes.length > FILE_BYTES_MAX)
+    throw new InputError("the packing list is too large", "Split the shipment.");
+  return { source: bytesSource(bytes), name: "the packing list", mediaType: "application/octet-stream" };
+}
+
+/** Downloads and checks the shipment's packing list, if it has one. It signs nothing. */
+export async function readPackingList(
+  client: TaskClient,
+  shipment: Shipment,
+): Promise<PackingList | undefined> {
+  const { packingList: id, packingKey } = shipment;
+  if (id === undefined || packingKey === undefined) return undefined;
+  const { digest, size } = (await liveFile(client, id)).record;
+  if (size > FILE_BYTES_MAX) throw mismatch("is too large");
+  const { api, hasher, signal } = client;
+  const stored = await readAllBytes(downloadFile(api, { id, digest, size }, { hasher, signal }));
+  const bytes = await applyCipher("decrypt", packingKey, stored).catch(() => undefined);
+  const packing = bytes && decode(packingListSchema, bytes);
+  if (packing === undefined || isRejection(packing)) throw mismatch("cannot be decoded");
+  checkPackingList(packing, shipment);
+  return packing;
+}
