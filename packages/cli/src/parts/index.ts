@@ -1,7 +1,7 @@
 import { formatUnit, partLabel } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { participantName, resolveVersion, searchParts, versionTitle, warningLines } from "@touchmark/tasks";
-import { readPartPage } from "@touchmark/tasks/parts";
+import { describeBill, readPartPage } from "@touchmark/tasks/parts";
 import { confidentialValues } from "../files/confidential.ts";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -59,4 +59,16 @@ const showCommand = command("part show <part>", {
   argument: PART_ARGUMENT,
 }).onRead(async (cli, name: string) => showPart(cli, (await resolveVersion(cli.client, name)).id));
 
-export const addCommands = commands(listCommand, showCommand);
+const billCommand = command("part bill show <part>", {
+  summary: "Show what goes into a part",
+  examples: ["part bill show BRK-100 --as mia"],
+  argument: PART_ARGUMENT,
+  csv: true,
+}).onRead(async ({ client, out }, name: string) => {
+  const lines = await describeBill(client, (await resolveVersion(client, name)).id);
+  const rows = lines.map((it) => ({ ...it, version: it.version && out.id("vers", it.version) }));
+  out.list(["line", "item", "quantity", "per", "notes"], rows, "The part has no bill.", { csvColumns: ["version"] });
+  out.verification(true);
+});
+
+export const addCommands = commands(listCommand, showCommand, billCommand);

@@ -1,3 +1,4 @@
+export * from "./bill.ts";
 export * from "./part-page.ts";
 export * from "./registration.ts";
 export * from "./sharing.ts";

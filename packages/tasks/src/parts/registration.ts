@@ -2,7 +2,7 @@
 import { InputError, op } from "@touchmark/client";
 import { partLabel, partUnitOf } from "@touchmark/client/text";
 import { encode, type Id, must } from "@touchmark/core";
-import { currencies, PART_NAME_BYTES_MAX, PART_NUMBER_BYTES_MAX, PART_REVISION_BYTES_MAX, PARTS_PER_OPERATION_MAX, type Part, partSchema } from "@touchmark/state";
+import { designVersions, versionsOfLine, bills, currencies, PART_NAME_BYTES_MAX, PART_NUMBER_BYTES_MAX, PART_REVISION_BYTES_MAX, PARTS_PER_OPERATION_MAX, type Part, partSchema } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { readConfidential, storeConfidential } from "../files/confidential.ts";
 import { quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
@@ -81,19 +81,30 @@ async function nameOf(client: TaskClient, part: Part, file: Id<"file"> | undefin
   return name;
 }
 
+/** The ledger would refuse a bill with a retired part only after the revision has been registered. */
+async function billToCopy(client: TaskClient, id: Id<"vers">) {
+  const bill = await client.get(bills, id);
+  for (const part of bill?.lines.flatMap(versionsOfLine) ?? [])
+    if ((await client.require(designVersions, part)).status === "RETIRED")
+      throw new InputError(`the bill contains ${await quotedTitle(client, part)}, which is retired`, "Start the revision without a bill, and then set one.", "WRONG_STATUS");
+  return bill;
+}
+
 export const revisePart = task({
   name: "part.revise",
   title: "New revision",
   summary: "Register a new revision of your part",
-  details: "The revision keeps the unit, the bill and, by default, the name. Share and map it again where needed. The part number alone then refers to this revision.",
+  details: "The revision keeps the unit and, by default, the name and the bill. Share and map it again where needed. The part number alone then refers to this revision.",
   examples: ["BRK-100 B --as mia"],
-  input: { part: OWN_PART, revision: REVISION.positional(), name: NAME },
+  input: { part: OWN_PART, revision: REVISION.positional(), name: NAME, omitsBill: field.flag("Start without a bill", "Do not copy the bill").flag("without-bill") },
   async execute(client, input, run) {
     const { part, version: previous, nameFile } = await readPartPage(client, input.part);
     await requireOwnDesign(client, previous.design);
+    const bill = input.omitsBill ? undefined : await billToCopy(client, input.part);
     const revised = { ...part, revision: input.revision, name: input.name ?? (await nameOf(client, part, nameFile)) };
     const options = { currency: previous.currency, hidesNames: part.hiddenName !== undefined };
     const version = must((await registerParts(client, run, [revised], options))[0], "the new revision");
+    if (bill !== undefined) await run.submit("copy bill", () => op("part.setBill", { version, lines: bill.lines }));
     return { version };
   },
   report: async ({ client, result: { version } }) => partReport(version, `Registered the revision ${await quotedTitle(client, version)}.`),

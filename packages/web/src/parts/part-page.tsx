@@ -12,13 +12,27 @@ import { Card } from "../ui/card.tsx";
 import { Details, lines } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
+import { ignoreDenial } from "@touchmark/client";
+import { type Column, Table } from "../ui/tables/table.tsx";
 
 const TASKS = tasksIn(partTasks);
+
+const BILL_COLUMNS: readonly Column<partTasks.BillRow>[] = [
+  { header: "Item", cell: ({ version, item }) => (version ? <a href={`/designs/${idToText("vers", version)}`}>{item}</a> : item) },
+  { header: "Quantity", number: true, cell: (it) => it.quantity },
+  { header: "Per", number: true, cell: (it) => it.per },
+  { header: "Notes", cell: (it) => it.notes },
+];
 
 /** The page of a version that is a part. */
 export function PartPage({ id, part }: { readonly id: Id<"vers">; readonly part: Part }) {
   const idText = idToText("vers", id);
   const load = useRead((client) => partTasks.readPartPage(client, id), [idText]);
+  const bill = useRead((client) => partTasks.describeBill(client, id).catch(ignoreDenial), [idText]);
+  const reload = (): void => {
+    load.reload();
+    bill.reload();
+  };
   return (
     <Page title={partLabel(part)} description={part.name} back={{ href: "/parts", label: "Parts" }}>
       <Loaded load={load}>
@@ -36,11 +50,16 @@ export function PartPage({ id, part }: { readonly id: Id<"vers">; readonly part:
               ]}
             />
             <div class="row">
-              <RecordTasks tasks={TASKS} entity={designVersions} id={id} record={version} onDone={load.reload} />
+              <RecordTasks tasks={TASKS} entity={designVersions} id={id} record={version} onDone={reload} />
             </div>
           </Card>
         )}
       </Loaded>
+      <Card title="Bill of materials">
+        <Loaded load={bill}>
+          {(rows) => <Table label="Bill of materials" columns={BILL_COLUMNS} rows={rows ?? []} keyOf={(it) => it.line} empty="There is no bill that you may read." />}
+        </Loaded>
+      </Card>
     </Page>
   );
 }

@@ -335,6 +335,7 @@ export const addRepresentation = operation({
   objects: (fields) => [fields.version],
   run(ctx, { version: id, digest, salt }) {
     const version = requireOwnVersion(ctx, id);
+    requireNotPart(version);
     const { representations } = version;
     check(representations.length < REPRESENTATIONS_MAX, "LIST_FULL");
     // Requiring a claim stops an attacker from copying the digest out of someone's pending registration and

@@ -14,6 +14,7 @@ const authors = [
   { payee: ada, bps: 3_333 },
   { payee: ben, bps: 6_667 },
 ];
+const part = { number: "BRK-100", revision: "A", name: "Bracket", unit: "pcs" };
 const versionFields = {
   contentDigest: digest,
   salt,
@@ -44,6 +45,10 @@ export const designSamples: Samples = {
     { kind: "design.reprice", version, price: SAMPLE_AMOUNT },
     { kind: "design.addRepresentation", version, digest, salt },
     { kind: "part.setBill", version, lines: [partLine(version, 2)] },
+    { kind: "part.register", parts: [part, { ...part, name: "", hiddenName: digest }], currency },
+    { kind: "part.share", versions: [version], with: ben, mayMake: true },
+    { kind: "part.map", mappings: [{ version, source: { kind: "version", version: parent } }] },
+    { kind: "part.unmap", version, source: { kind: "outside", supplier: "Bolt & Co", number: "77-104" } },
     { kind: "design.approveRemix", version, designer: ben },
     { kind: "design.assign", version, to: cy },
     { kind: "design.offer", design, to: cy, price, until },
@@ -86,6 +91,10 @@ export const designSamples: Samples = {
     { kind: "design.repriced", version, currency, price: SAMPLE_AMOUNT, priceSeq: 2 },
     { kind: "design.representationAdded", version, digest },
     { kind: "part.billSet", version, owner: ben },
+    { kind: "part.registered", version, owner: ada },
+    { kind: "part.shared", version, owner: ada, with: ben, mayMake: true },
+    { kind: "part.mapped", version, owner: ada },
+    { kind: "part.unmapped", version, owner: ada },
     { kind: "design.remixApproved", version, designer: ben },
     { kind: "design.shareAssigned", version, from: ada, to: cy, bps: 3_333 },
     { kind: "design.retired", version },

@@ -1,0 +1,114 @@
+/** Sets and describes a part's bill of materials. */
+import { InputError, op } from "@touchmark/client";
+import { formatRange, parseMaterial } from "@touchmark/client/files";
+import { formatMeasurement, formatUnit, measurementIn, parseMeasurement, quantityIn } from "@touchmark/client/text";
+import { type Id, idToText, must, Quantity } from "@touchmark/core";
+import { BILL_LINES_MAX, type BillLine, bills, designVersions, materialLine, SUBSTITUTES_MAX, unitOfVersion, versionsOfLine } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { measurementField } from "../fields/production.ts";
+import { resolveVersion } from "../records/design-lookup.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { OWN_PART } from "./part-fields.ts";
+import { requirePart } from "./part-page.ts";
+
+function invalidLine(text: string): InputError {
+  return new InputError(
+    `invalid line ${JSON.stringify(text)}`,
+    `Write a part and a quantity, as in SCREW-M4=4 or PAINT=0.2l..0.3l. Add up to ${SUBSTITUTES_MAX} substitutes as in SCREW-M4|SCREW-M4A=4.`,
+  );
+}
+
+/** The ledger stores whole numbers, so 0.25 pieces for each piece become 25 for each 100. */
+function boundsOf(range: readonly string[], unit: string, per: number) {
+  const amounts = range.map(parseMeasurement);
+  const decimals = Math.max(...amounts.map((it) => it.decimals));
+  const scaled = amounts.map((it) => measurementIn({ ...it, digits: it.digits * 10n ** BigInt(decimals) }, unit));
+  const scale = 10 ** decimals;
+  const divisor = scaled.every((it) => it % scale === 0) ? scale : 1;
+  const [min, max = min] = scaled.map((it) => it / divisor);
+  return { min, max, per: per * (scale / divisor) };
+}
+
+async function parseLine(client: TaskClient, text: string, output: number): Promise<BillLine> {
+  const [, names, range] = /^(.+)=([^=]+)$/.exec(text) ?? [];
+  if (names === undefined || range === undefined) throw invalidLine(text);
+  const [first, ...others] = await Promise.all(names.split("|").map((it) => resolveVersion(client, it.trim())));
+  const { id: version, record } = must(first, "the line's part");
+  const amounts = range.split("..");
+  const { min, max, per } = boundsOf(amounts, unitOfVersion(record), output);
+  const isBounded = amounts.length <= 2 && others.length <= SUBSTITUTES_MAX && Quantity.is(per);
+  if (!isBounded || !Quantity.is(min) || !Quantity.is(max) || min > max || max === 0) throw invalidLine(text);
+  const item = { kind: "version", version, substitutes: others.map((it) => it.id) } as const;
+  return { item, min, max, per, isOptional: false, isInstalled: false };
+}
+
+function linesField(label: string, hint: string) {
+  return field.text(label, hint).list().optional();
+}
+
+export const setBill = task({
+  name: "part.bill.set",
+  title: "Set the bill",
+  summary: "Replace the list of what goes into your part",
+  details: "A line is PART=QUANTITY. It can have substitutes and a range, as in RED|PINK=0.2l..0.3l. The bill can change until a job or an escrow order uses the part.",
+  examples: ["BRK-100 SCREW-M4=4 PAINT-RED=0.25l --material steel=90g..110g --as mia"],
+  input: {
+    part: OWN_PART,
+    lines: linesField("Parts", "Parts that are taken from stock, such as SCREW-M4=4").positional(),
+    optional: linesField("Optional parts", "Parts that a job may leave out"),
+    installed: linesField("Installed parts", "Parts that are installed as units with serial numbers"),
+    materials: linesField("Materials", "Classes of material, such as steel=90g..110g").flag("material"),
+    per: measurementField("Output", "The quantity that the lines make. The default is 1 piece, kg, m or l").optional(),
+  },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { unit } = await requirePart(client, input.part);
+      const per = quantityIn(input.per ?? { digits: 1n, decimals: 0, unit: formatUnit(unit) }, unit);
+      const lines: BillLine[] = [];
+      for (const it of input.lines ?? []) lines.push(await parseLine(client, it, per));
+      for (const it of input.optional ?? []) lines.push({ ...(await parseLine(client, it, per)), isOptional: true });
+      for (const it of input.installed ?? []) lines.push({ ...(await parseLine(client, it, per)), isInstalled: true });
+      for (const it of input.materials ?? []) lines.push({ ...materialLine(parseMaterial(it)), per });
+      if (lines.length > BILL_LINES_MAX)
+        throw new InputError(`the bill has ${lines.length} lines, and the limit is ${BILL_LINES_MAX}`, "Group some parts into a subassembly.");
+      if (lines.length === 0) await client.confirm({ title: "Remove every line of the bill", lines: [] });
+      return op("part.setBill", { version: input.part, lines });
+    }),
+  report: ({ input, shown }) => ({
+    message: `Set the bill of ${shown.part}.`,
+    next: [suggest("part.bill.show", idToText("vers", input.part))],
+  }),
+});
+
+export interface BillRow {
+  readonly line: number;
+  /** Absent for a class of material. */
+  readonly version: Id<"vers"> | undefined;
+  readonly item: string;
+  readonly quantity: string;
+  readonly per: string;
+  readonly notes: string;
+}
+
+/** The proven lines of a bill, as text. */
+export async function describeBill(client: TaskClient, id: Id<"vers">): Promise<readonly BillRow[]> {
+  const unitOf = async (it: Id<"vers">) => unitOfVersion(await client.require(designVersions, it));
+  const [bill, outputUnit] = await Promise.all([client.get(bills, id), unitOf(id)]);
+  const describe = async (line: BillLine, at: number): Promise<BillRow> => {
+    const { item, min, max } = line;
+    const versions = versionsOfLine(line);
+    const [title = "", ...substitutes] = await Promise.all(versions.map((it) => versionTitle(client, it)));
+    const notes = [line.isOptional && "optional", line.isInstalled && "installed", ...substitutes.map((it) => `or ${it}`)];
+    return {
+      line: at + 1,
+      version: versions[0],
+      item: item.kind === "class" ? item.class : title,
+      quantity: formatRange(min, max, item.kind === "class" ? item.unit : await unitOf(item.version)),
+      per: formatMeasurement(line.per, outputUnit),
+      notes: notes.filter(Boolean).join(", "),
+    };
+  };
+  return await Promise.all((bill?.lines ?? []).map(describe));
+}

@@ -1,0 +1,59 @@
+import { listParts } from "@touchmark/api";
+import { searchParts } from "@touchmark/tasks";
+import * as parts from "@touchmark/tasks/parts";
+import { lookUp } from "@touchmark/tasks/views";
+import { expect } from "vitest";
+import { type Story, taskStories } from "./support/story.ts";
+
+async function errorOf(story: Story, line: string): Promise<string> {
+  return (await story.attempt(line)).err;
+}
+
+taskStories("parts", {
+  async "a company describes, revises and shares a part, and a contract maker makes it"(story) {
+    await story.example(parts.createPart);
+    await story.run("part create SCREW-M4 --as mia");
+    await story.run("part create PAINT-RED --unit litres --as mia");
+    await story.example(parts.setBill);
+    const { version } = await story.example(parts.revisePart);
+    expect(await story.run("part bill show BRK-100@B --as mia")).toMatch(/PAINT-RED +250ml +1pcs/);
+    expect(await story.run("design show BRK-100@A --as mia")).toMatch(/newest.* BRK-100@B/i);
+    expect(await lookUp(await story.as("mia"), "BRK-100")).toEqual([{ kind: "record", id: version }]);
+    expect(await errorOf(story, "design revise BRK-100 hub.stl --as mia")).toContain("a part, not a design");
+    await story.example(parts.retirePart);
+
+    await story.run("part create S-4012 --as sue");
+    await story.run("part share S-4012 --with mia --as sue");
+    await story.example(parts.mapPart);
+    expect(await story.run("part list 4012 --as mia")).toContain("SCREW-M4");
+    await story.example(parts.unmapPart);
+
+    await story.run('part bill set BRK-100 --optional "SCREW-M4|sue/S-4012=0.25" --as mia');
+    expect(await errorOf(story, "part show mia/BRK-100 --as max")).toContain("must be shared with you");
+    await story.example(parts.sharePart);
+    expect(await story.run("part bill show mia/BRK-100 --as max")).toMatch(/25pcs +100pcs +optional, or S-4012/);
+    await story.run("production job start mia/BRK-100 --stock --as max");
+    await story.run("production job finish BRK-100 --as max");
+
+    await story.run("order create mia/BRK-100 --maker max --qty 1 --unit-price 5 --due 14d --as mia");
+    expect(await story.run("order accept BRK-100 --as max")).not.toContain("licence");
+    await story.run("production job start BRK-100 --as max");
+  },
+
+  async "only the owner reads a hidden name, also after a revision, and lists its parts in pages"(story) {
+    await story.interrupted('part create X/1@2 --name "Secret valve" --hide-name --as mia');
+    const { version } = await story.interrupted("part revise X/1@2 B --as mia");
+    expect(await story.run("part show X/1@2@B --as mia")).toContain("Secret valve");
+    expect(await story.run(`part show ${version} --as max`)).toContain("(hidden)");
+
+    const [mia, max] = [await story.as("mia"), await story.as("max")];
+    const numbers = Array.from({ length: 300 }, (_, at) => `R_${1_000 + at}`);
+    const resistors = numbers.map((number) => ({ number, revision: "", name: "Resistor 1%", unit: "pcs" }));
+    await mia.run("register resistors", [], (run) => parts.registerParts(mia, run, resistors));
+    const first = await searchParts(mia, "r_ 1%", 200);
+    const rest = await searchParts(mia, "r_ 1%", 200, first.next);
+    expect([...first.items, ...rest.items].map((it) => it.part.number)).toEqual(numbers);
+    expect((await searchParts(mia, "r%0", 10)).items).toEqual([]);
+    await expect(max.api.call(listParts, { id: await mia.me() })).rejects.toMatchObject({ status: 403 });
+  },
+});
