@@ -3,12 +3,30 @@ import {
   formatMeasurement,
   measurementIn,
   parseMeasurement,
+  partUnitOf,
   storageUnitOf,
 } from "../src/text/measurements.ts";
 
 const convert = (text: string, unit: string): number => measurementIn(parseMeasurement(text), unit);
 
 describe("measurements", () => {
+  it.each([
+    ["", "12 each", 12, "12pcs"],
+    ["Litres", "0.25 litres", 250_000, "250ml"],
+    ["m", "37.4904 m", 37_490_400, "37.4904m"],
+    ["ft", "2.5", 2_500_000, "2.5ft"],
+    ["m²", "0.000001 m²", 1, "0.000001m²"],
+  ])("a part in %j stores %s exactly, and reads its own output", (written, text, stored, shown) => {
+    const unit = partUnitOf(written);
+    expect([convert(text, unit), convert(shown, unit)]).toEqual([stored, stored]);
+    expect(formatMeasurement(stored, unit)).toBe(shown);
+  });
+
+  it("only a divisible part has fractions of a piece", () => {
+    expect(convert("0.5", partUnitOf("pcs", true))).toBe(500_000);
+    expect(() => convert("0.5", partUnitOf("pcs"))).toThrow("smallest step");
+  });
+
   it.each([
     ["40.02mm", "um", 40_020],
     ["1.005 kg", "mg", 1_005_000],

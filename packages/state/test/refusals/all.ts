@@ -27,6 +27,7 @@ import { SEALS } from "./seals.ts";
 import { STAFF } from "./staff.ts";
 import { UNITS } from "./units.ts";
 import { WARRANTIES } from "./warranties.ts";
+import { PARTS } from "./parts.ts";
 
 /** Add a new module's cases here. */
 export const CASES: readonly Case[] = [
@@ -37,6 +38,7 @@ export const CASES: readonly Case[] = [
   ...CERTIFICATION,
   ...MATERIALS,
   ...DESIGNS,
+  ...PARTS,
   ...LICENCES,
   ...REMANUFACTURE,
   ...WARRANTIES,

@@ -2,7 +2,7 @@ import { PART_SOURCES_MAX } from "../../src/records/designs.ts";
 import { PartFixture, registerPartsOp } from "../modules/designs/part-fixture.ts";
 import { casesOf, close, dropRoles } from "./cases.ts";
 
-export const PART_CASES = casesOf((options) => new PartFixture(options), {
+export const PARTS = casesOf((options) => new PartFixture(options), {
   "part.register": {
     ok: (it) => it.part("Mia"),
     PART_EXISTS: (it) => it.code("Mia", registerPartsOp({}, {})),

@@ -296,6 +296,7 @@ export const addDesignFile = task({
   examples: ['"Wheel hub" hub.step --as ada'],
   input: { version: ownDesignField(), file: DESIGN_FILE },
   async execute(client, { version: id, file }, run) {
+    await requireNotPart(client, id);
     await client.readModel(file);
     const digest = await documentDigest(file);
     const version = await client.require(designVersions, id);

@@ -8,6 +8,7 @@ import type { Values } from "../runtime/field.ts";
 import { task } from "../runtime/task.ts";
 import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
 import { describeSource } from "./part-page.ts";
+import { type Id } from "@touchmark/core";
 
 export const sharePart = task({
   name: "part.share",
@@ -27,17 +28,25 @@ export const sharePart = task({
   report: ({ input, shown }) => `${shown.with} can find ${input.mayMake ? "and make" : "but not make"} ${shown.parts}.`,
 });
 
+const OUTSIDE = partTextField("Outside supplier", "The supplier's name, if it is not a member", PART_NUMBER_BYTES_MAX).optional();
+const OUTSIDE_NUMBER = partTextField("Supplier's part", "", PART_NUMBER_BYTES_MAX);
+
 const MAPPING = {
   part: OWN_PART,
-  to: partField({ label: "Supplier's part", hint: "A member's part, as COMPANY/NUMBER or an id" }).optional(),
-  supplier: partTextField("Outside supplier", "The name of a supplier that is not a member", PART_NUMBER_BYTES_MAX).optional(),
-  number: partTextField("Outside number", "That supplier's number for the part", PART_NUMBER_BYTES_MAX).optional(),
+  to: field.parsed<Id<"vers"> | string>("Supplier's part", "A member's COMPANY/NUMBER, or the outside supplier's number", {
+    argument: "part",
+    async parse(text, context) {
+      const { kind } = (await context.valueOf(OUTSIDE)) === undefined ? partField() : OUTSIDE_NUMBER;
+      return await kind.parse([text], context);
+    },
+  }),
+  outside: OUTSIDE,
 };
 
-function sourceOf({ to, supplier, number }: Values<typeof MAPPING>): PartSource {
-  if (to !== undefined && supplier === undefined && number === undefined) return { kind: "version", version: to };
-  if (to === undefined && supplier !== undefined && number !== undefined) return { kind: "outside", supplier, number };
-  throw new InputError("a mapping needs exactly one source", "Enter either a member's part, or an outside supplier and its number.");
+function sourceOf({ to, outside }: Values<typeof MAPPING>): PartSource {
+  if (typeof to !== "string") return { kind: "version", version: to };
+  if (outside !== undefined) return { kind: "outside", supplier: outside, number: to };
+  throw new InputError("an outside number needs its supplier", "Give the supplier's name, or a version's id.");
 }
 
 export const mapPart = task({
@@ -45,7 +54,7 @@ export const mapPart = task({
   title: "Add a supplier",
   summary: "Record which supplier's part you buy as your own part",
   details: "Lots of a member's part then count as your part in your bills.",
-  examples: ["SCREW-M4 --to sue/S-4012 --as mia", 'SCREW-M4 --supplier "Bolt & Co" --number 77-104 --as mia'],
+  examples: ["SCREW-M4 --to sue/S-4012 --as mia", 'SCREW-M4 --to 77-104 --outside "Bolt & Co" --as mia'],
   input: MAPPING,
   execute: (_, input, run) => run.submitOnly(() => op("part.map", { mappings: [{ version: input.part, source: sourceOf(input) }] })),
   report: async ({ client, input, shown }) => partReport(input.part, `You buy ${shown.part} as ${await describeSource(client, sourceOf(input))}.`),

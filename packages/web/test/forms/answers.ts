@@ -90,6 +90,7 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
     "Order or design": subject ?? "Gear",
     "design: Parts": `${vers}=2`,
     "Parts to install": `rotor=${unit}`,
+    "Supplier's part": vers,
     "Remix of": vers,
     Subject: subject,
     "Unit or seal": seal,

@@ -6,6 +6,7 @@ import { usageOf } from "../../../src/records/identity.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { allowsListing } from "../../../src/store/visibility.ts";
 import { amount } from "../../support/money.ts";
+import { SALT } from "./design-fixture.ts";
 import { PartFixture, registerPartsOp } from "./part-fixture.ts";
 
 function readersOf<K, V>({ ledger }: PartFixture, space: Keyspace<K, V>, key: K): readonly string[] {
@@ -40,6 +41,7 @@ test("PT-2 a part can be retired, but not priced, revised with a file, remixed, 
     it.code("Ada", it.reviseOp("Ada", design)),
     it.code("Ada", it.registerOp("Ada", { parents: [{ version, bps: 0 }] })),
     it.code("Ada", { kind: "design.offer", design, to: it.ledger.id("Mia"), price: undefined, until: it.after(DAY) }),
+    it.code("Ada", { kind: "design.addRepresentation", version, digest: it.claim("Ada"), salt: SALT }),
     it.code("Cy", it.contestOp(version)),
   ];
   expect(new Set(codes)).toEqual(new Set(["WRONG_STATUS"]));
