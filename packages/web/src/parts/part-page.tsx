@@ -49,7 +49,7 @@ export function PartPage({ id, part }: { readonly id: Id<"vers">; readonly part:
                 ["Id", <CopyableId kind="vers" id={id} />],
               ]}
             />
-            <div class="row task-buttons">
+            <div class="row">
               <RecordTasks tasks={TASKS} entity={designVersions} id={id} record={version} onDone={reload} />
             </div>
           </Card>
