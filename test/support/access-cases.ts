@@ -248,7 +248,10 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
         }),
       }),
     ],
-    ["GET /v1/participants/{id}/parts", caseOf(PARTY_KEY, `/v1/participants/${world.account("cy")}/parts`, { evidence: "items" })],
+    [
+      "GET /v1/participants/{id}/parts",
+      caseOf(PARTY_KEY, `/v1/participants/${world.account("cy")}/parts`, { evidence: "items" }),
+    ],
     ["GET /v1/search/designs", caseOf(ANYONE, "/v1/search/designs", { evidence: design })],
     ...["holds", "movements", "earnings"].map((name): readonly [string, Case] => {
       const pathOf = (party: string) => `/v1/balances/${world.account(party)}/${name}`;

@@ -31,7 +31,9 @@ taskStories("parts", {
     await story.run('part bill set BRK-100 --optional "SCREW-M4|sue/S-4012=0.25" --as mia');
     expect(await errorOf(story, "part show mia/BRK-100 --as max")).toContain("must be shared with you");
     await story.example(parts.sharePart);
-    expect(await story.run("part bill show mia/BRK-100 --as max")).toMatch(/25pcs +100pcs +optional, or S-4012/);
+    expect(await story.run("part bill show mia/BRK-100 --as max")).toMatch(
+      /25pcs +100pcs +optional, or S-4012/,
+    );
     await story.run("production job start mia/BRK-100 --stock --as max");
     await story.run("production job finish BRK-100 --as max");
 

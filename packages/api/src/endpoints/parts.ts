@@ -2,7 +2,14 @@
 import { boolean, tuple, type ValueOf } from "@touchmark/core";
 import { partSchema, partSources, versionId } from "@touchmark/state";
 import { get, visibilityOf } from "../declaration/endpoint.ts";
-import { afterId, INDEX_PROBLEMS, pageLimit, pageOf, pageResponse, SEARCH_TEXT } from "../declaration/pages.ts";
+import {
+  afterId,
+  INDEX_PROBLEMS,
+  pageLimit,
+  pageOf,
+  pageResponse,
+  SEARCH_TEXT,
+} from "../declaration/pages.ts";
 import { idParameter, textParameter, writtenAs } from "../declaration/parameters.ts";
 
 const listedPart = tuple({ version: versionId, part: partSchema, isRetired: boolean });
@@ -15,7 +22,10 @@ export const listParts = get("/v1/participants/{id}/parts", {
   parameters: { id: idParameter("acct") },
   query: {
     q: writtenAs(
-      textParameter("Words that must all occur within the part's number, its name or its suppliers' numbers.", SEARCH_TEXT),
+      textParameter(
+        "Words that must all occur within the part's number, its name or its suppliers' numbers.",
+        SEARCH_TEXT,
+      ),
       (words: string) => words.toWellFormed() || undefined,
     ),
     after: afterId("vers"),

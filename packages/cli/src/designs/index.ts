@@ -5,6 +5,7 @@ import { type AnyTask, type Entries, performTask, resolveVersion, warningLines }
 import { createDesign, readDesignPage, reviseDesign } from "@touchmark/tasks/designs";
 import { Option } from "commander";
 import { confidentialValues } from "../files/confidential.ts";
+import { showPart } from "../parts/index.ts";
 import { type AddCommands, command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { taskCommand } from "../session/task-command.ts";
@@ -13,7 +14,6 @@ import { parseId } from "../terminal/flags.ts";
 import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
 import { formatGeometry, pageJson, pageLines, royaltyLines } from "./design-page.ts";
-import { showPart } from "../parts/index.ts";
 
 interface PublishFlags {
   readonly description?: string;

@@ -67,7 +67,9 @@ const billCommand = command("part bill show <part>", {
 }).onRead(async ({ client, out }, name: string) => {
   const lines = await describeBill(client, (await resolveVersion(client, name)).id);
   const rows = lines.map((it) => ({ ...it, version: it.version && out.id("vers", it.version) }));
-  out.list(["line", "item", "quantity", "per", "notes"], rows, "The part has no bill.", { csvColumns: ["version"] });
+  out.list(["line", "item", "quantity", "per", "notes"], rows, "The part has no bill.", {
+    csvColumns: ["version"],
+  });
   out.verification(true);
 });
 

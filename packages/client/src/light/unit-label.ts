@@ -2,10 +2,10 @@
 import { type Id, idToText } from "@touchmark/core";
 import { encode } from "uqr";
 import { UNLISTED_PART_TITLE } from "../files/catalogue/metadata.ts";
+import { partLabel } from "../text/part-label.ts";
 import { shortId } from "../text/short-id.ts";
 import { type PassportSubject, subjectToText } from "./authenticity.ts";
 import type { PassportDesign, Product } from "./passport-product.ts";
-import { partLabel } from "../text/part-label.ts";
 
 export interface UnitLabel {
   /** The address in the QR code. See `passportUrl`. */
@@ -48,7 +48,10 @@ export function pageUrl(base: string, id: string): string {
 
 export function designTitle({ id, record, metadata }: PassportDesign): string {
   const { part } = record;
-  if (part !== undefined) return part.name === "" || part.name === part.number ? partLabel(part) : `${partLabel(part)} ${part.name}`;
+  if (part !== undefined)
+    return part.name === "" || part.name === part.number
+      ? partLabel(part)
+      : `${partLabel(part)} ${part.name}`;
   return metadata?.title ?? (record.status === "UNLISTED" ? UNLISTED_PART_TITLE : shortId("vers", id));
 }
 

@@ -40,6 +40,7 @@ export {
   opFromTexts,
 } from "./operation-text.ts";
 export { formatParameter, parseParameter } from "./parameter-text.ts";
+export { partLabel } from "./part-label.ts";
 export { looksLikeHandle, participantLabel } from "./participant-label.ts";
 export { entityOfId, entityOfKind, isAccessError, type Units, unitsOf } from "./record-fields.ts";
 export { shortId, shortIdText } from "./short-id.ts";
@@ -52,4 +53,3 @@ export {
 } from "./state-entries.ts";
 export { printable, shellQuote } from "./terminal-text.ts";
 export { durationInWords, exactTimeText, TIME_FORMAT, timeFromText, timeToText } from "./time-text.ts";
-export { partLabel } from "./part-label.ts";

@@ -15,7 +15,8 @@ test("a search of 50,000 parts examines 10,000 for each page, and misses none at
   onTestFinished(() => database.close());
   const sql: Sql = {
     dialect: "sqlite",
-    query: async (statement, values = []) => database.prepare(statement).all(...values.map((it) => it ?? null)) as Row[],
+    query: async (statement, values = []) =>
+      database.prepare(statement).all(...values.map((it) => it ?? null)) as Row[],
   };
   await createTables(sql);
   const fixture = new PartFixture();

@@ -34,7 +34,8 @@ function* checkDesigns(reader: Reader): Iterable<string> {
   for (const [id, version] of readAll(reader, designVersions)) {
     const name = bytesToKey(version.design);
     seqs.set(name, (seqs.get(name) ?? 0) + 1);
-    if (version.part === undefined && isAvailable(view, id, version)) current.set(name, (current.get(name) ?? 0) + 1);
+    if (version.part === undefined && isAvailable(view, id, version))
+      current.set(name, (current.get(name) ?? 0) + 1);
   }
   for (const [id, design] of readAll(reader, designs)) {
     const name = `design ${bytesToHex(id)}`;
@@ -121,7 +122,10 @@ function* checkContentIndex(reader: Reader): Iterable<string> {
     if (!digests.some((it) => equalBytes(it, digest)))
       yield `content ${bytesToHex(digest)}: not listed by the version it points to`;
   }
-  for (const [id, { contentDigest, representations, wrongful, status, part }] of readAll(reader, designVersions)) {
+  for (const [id, { contentDigest, representations, wrongful, status, part }] of readAll(
+    reader,
+    designVersions,
+  )) {
     // D-12, PT-1: a part claims no content.
     if (status === "UNLISTED" || part !== undefined) {
       if (view.get(contentDigests, contentDigest) !== undefined)

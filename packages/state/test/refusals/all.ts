@@ -16,6 +16,7 @@ import { MATERIALS } from "./materials.ts";
 import { METERS } from "./meters.ts";
 import { ORDERS } from "./orders.ts";
 import { PARTICIPANTS } from "./participants.ts";
+import { PARTS } from "./parts.ts";
 import { PAYMENTS } from "./payments.ts";
 import { PURCHASES } from "./purchases.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
@@ -27,7 +28,6 @@ import { SEALS } from "./seals.ts";
 import { STAFF } from "./staff.ts";
 import { UNITS } from "./units.ts";
 import { WARRANTIES } from "./warranties.ts";
-import { PARTS } from "./parts.ts";
 
 /** Add a new module's cases here. */
 export const CASES: readonly Case[] = [

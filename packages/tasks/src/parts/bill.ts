@@ -1,9 +1,24 @@
 /** Sets and describes a part's bill of materials. */
 import { InputError, op } from "@touchmark/client";
 import { formatRange, parseMaterial } from "@touchmark/client/files";
-import { formatMeasurement, formatUnit, measurementIn, parseMeasurement, quantityIn } from "@touchmark/client/text";
+import {
+  formatMeasurement,
+  formatUnit,
+  measurementIn,
+  parseMeasurement,
+  quantityIn,
+} from "@touchmark/client/text";
 import { type Id, idToText, must, Quantity } from "@touchmark/core";
-import { BILL_LINES_MAX, type BillLine, bills, designVersions, materialLine, SUBSTITUTES_MAX, unitOfVersion, versionsOfLine } from "@touchmark/state";
+import {
+  BILL_LINES_MAX,
+  type BillLine,
+  bills,
+  designVersions,
+  materialLine,
+  SUBSTITUTES_MAX,
+  unitOfVersion,
+  versionsOfLine,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
@@ -24,7 +39,9 @@ function invalidLine(text: string): InputError {
 function boundsOf(range: readonly string[], unit: string, per: number) {
   const amounts = range.map(parseMeasurement);
   const decimals = Math.max(...amounts.map((it) => it.decimals));
-  const scaled = amounts.map((it) => measurementIn({ ...it, digits: it.digits * 10n ** BigInt(decimals) }, unit));
+  const scaled = amounts.map((it) =>
+    measurementIn({ ...it, digits: it.digits * 10n ** BigInt(decimals) }, unit),
+  );
   const scale = 10 ** decimals;
   const divisor = scaled.every((it) => it % scale === 0) ? scale : 1;
   const [min, max = min] = scaled.map((it) => it / divisor);
@@ -34,7 +51,9 @@ function boundsOf(range: readonly string[], unit: string, per: number) {
 async function parseLine(client: TaskClient, text: string, output: number): Promise<BillLine> {
   const [, names, range] = /^(.+)=([^=]+)$/.exec(text) ?? [];
   if (names === undefined || range === undefined) throw invalidLine(text);
-  const [first, ...others] = await Promise.all(names.split("|").map((it) => resolveVersion(client, it.trim())));
+  const [first, ...others] = await Promise.all(
+    names.split("|").map((it) => resolveVersion(client, it.trim())),
+  );
   const { id: version, record } = must(first, "the line's part");
   const amounts = range.split("..");
   const { min, max, per } = boundsOf(amounts, unitOfVersion(record), output);
@@ -52,7 +71,8 @@ export const setBill = task({
   name: "part.bill.set",
   title: "Set the bill",
   summary: "Replace the list of what goes into your part",
-  details: "A line is PART=QUANTITY. It can have substitutes and a range, as in RED|PINK=0.2l..0.3l. The bill can change until a job or an escrow order uses the part.",
+  details:
+    "A line is PART=QUANTITY. It can have substitutes and a range, as in RED|PINK=0.2l..0.3l. The bill can change until a job or an escrow order uses the part.",
   examples: ["BRK-100 SCREW-M4=4 PAINT-RED=0.25l --material steel=90g..110g --as mia"],
   input: {
     part: OWN_PART,
@@ -60,7 +80,10 @@ export const setBill = task({
     optional: linesField("Optional parts", "Parts that a job may leave out"),
     installed: linesField("Installed parts", "Parts that are installed as units with serial numbers"),
     materials: linesField("Materials", "Classes of material, such as steel=90g..110g").flag("material"),
-    per: measurementField("Output", "The quantity that the lines make. The default is 1 piece, kg, m or l").optional(),
+    per: measurementField(
+      "Output",
+      "The quantity that the lines make. The default is 1 piece, kg, m or l",
+    ).optional(),
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
@@ -68,11 +91,16 @@ export const setBill = task({
       const per = quantityIn(input.per ?? { digits: 1n, decimals: 0, unit: formatUnit(unit) }, unit);
       const lines: BillLine[] = [];
       for (const it of input.lines ?? []) lines.push(await parseLine(client, it, per));
-      for (const it of input.optional ?? []) lines.push({ ...(await parseLine(client, it, per)), isOptional: true });
-      for (const it of input.installed ?? []) lines.push({ ...(await parseLine(client, it, per)), isInstalled: true });
+      for (const it of input.optional ?? [])
+        lines.push({ ...(await parseLine(client, it, per)), isOptional: true });
+      for (const it of input.installed ?? [])
+        lines.push({ ...(await parseLine(client, it, per)), isInstalled: true });
       for (const it of input.materials ?? []) lines.push({ ...materialLine(parseMaterial(it)), per });
       if (lines.length > BILL_LINES_MAX)
-        throw new InputError(`the bill has ${lines.length} lines, and the limit is ${BILL_LINES_MAX}`, "Group some parts into a subassembly.");
+        throw new InputError(
+          `the bill has ${lines.length} lines, and the limit is ${BILL_LINES_MAX}`,
+          "Group some parts into a subassembly.",
+        );
       if (lines.length === 0) await client.confirm({ title: "Remove every line of the bill", lines: [] });
       return op("part.setBill", { version: input.part, lines });
     }),
@@ -100,7 +128,11 @@ export async function describeBill(client: TaskClient, id: Id<"vers">): Promise<
     const { item, min, max } = line;
     const versions = versionsOfLine(line);
     const [title = "", ...substitutes] = await Promise.all(versions.map((it) => versionTitle(client, it)));
-    const notes = [line.isOptional && "optional", line.isInstalled && "installed", ...substitutes.map((it) => `or ${it}`)];
+    const notes = [
+      line.isOptional && "optional",
+      line.isInstalled && "installed",
+      ...substitutes.map((it) => `or ${it}`),
+    ];
     return {
       line: at + 1,
       version: versions[0],

@@ -17,7 +17,10 @@ export function partTextField(label: string, hint: string, bytesMax: number) {
     parse(entry) {
       const text = entry.trim();
       if (text !== "" && isPartText(text) && utf8Length(text) <= bytesMax) return text;
-      throw new InputError(`invalid ${label.toLowerCase()} ${JSON.stringify(entry)}`, `Write one line of 1 to ${bytesMax} bytes.`);
+      throw new InputError(
+        `invalid ${label.toLowerCase()} ${JSON.stringify(entry)}`,
+        `Write one line of 1 to ${bytesMax} bytes.`,
+      );
     },
     display: (it) => it,
   });

@@ -1,6 +1,13 @@
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
-import { designs, designVersions, type Part, type PartSource, partNumbers, partSources } from "@touchmark/state";
+import {
+  designs,
+  designVersions,
+  type Part,
+  type PartSource,
+  partNumbers,
+  partSources,
+} from "@touchmark/state";
 import { ownerOf } from "../designs/design-fields.ts";
 import { findConfidential } from "../files/confidential.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
@@ -12,7 +19,12 @@ import { suggest } from "../runtime/task.ts";
 export async function requirePart(client: TaskClient, id: Id<"vers">): Promise<Part> {
   const { part } = await client.require(designVersions, id);
   if (part !== undefined) return part;
-  throw new InputError(`${await quotedTitle(client, id)} is a design, not a part`, "Enter a part number.", "WRONG_STATUS", { fix: suggest("design.show", idToText("vers", id)) });
+  throw new InputError(
+    `${await quotedTitle(client, id)} is a design, not a part`,
+    "Enter a part number.",
+    "WRONG_STATUS",
+    { fix: suggest("design.show", idToText("vers", id)) },
+  );
 }
 
 export async function describeSource(client: TaskClient, source: PartSource): Promise<string> {

@@ -2,7 +2,18 @@
 import { InputError, op } from "@touchmark/client";
 import { partLabel, partUnitOf } from "@touchmark/client/text";
 import { encode, type Id, must } from "@touchmark/core";
-import { designVersions, versionsOfLine, bills, currencies, PART_NAME_BYTES_MAX, PART_NUMBER_BYTES_MAX, PART_REVISION_BYTES_MAX, PARTS_PER_OPERATION_MAX, type Part, partSchema } from "@touchmark/state";
+import {
+  bills,
+  currencies,
+  designVersions,
+  PART_NAME_BYTES_MAX,
+  PART_NUMBER_BYTES_MAX,
+  PART_REVISION_BYTES_MAX,
+  PARTS_PER_OPERATION_MAX,
+  type Part,
+  partSchema,
+  versionsOfLine,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { readConfidential, storeConfidential } from "../files/confidential.ts";
 import { quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
@@ -35,14 +46,21 @@ async function defaultCurrency(client: TaskClient): Promise<string> {
 }
 
 /** Registers any number of parts, as steps of `run`. Returns their versions in the same order. */
-export async function registerParts(client: TaskClient, run: Run, parts: readonly Part[], options: RegistrationOptions = {}): Promise<readonly Id<"vers">[]> {
+export async function registerParts(
+  client: TaskClient,
+  run: Run,
+  parts: readonly Part[],
+  options: RegistrationOptions = {},
+): Promise<readonly Id<"vers">[]> {
   const currency = options.currency ?? (await defaultCurrency(client));
   const stored = options.hidesNames === true ? await hideNames(client, run, parts) : parts;
   const largest = stored.reduce((max, it) => Math.max(max, encode(partSchema, it).length), 1);
   const batchSize = Math.min(PARTS_PER_OPERATION_MAX, Math.floor(PARTS_BYTES_MAX / largest));
   const versions: Id<"vers">[] = [];
   for (const batch of batchesOf(stored, batchSize)) {
-    const receipt = await run.submit(`register parts ${storageName(batch)}`, () => op("part.register", { parts: batch, currency }));
+    const receipt = await run.submit(`register parts ${storageName(batch)}`, () =>
+      op("part.register", { parts: batch, currency }),
+    );
     versions.push(...receipt.eventsOf("part.registered").map((it) => it.version));
   }
   return versions;
@@ -58,20 +76,32 @@ export const createPart = task({
   details: "A part needs no file and is not listed in the shop. Its number, name and unit cannot change.",
   examples: ['BRK-100 --revision A --name "Shelf bracket" --as mia', "PAINT-RED --unit litres --as mia"],
   input: {
-    number: partTextField("Part number", "Your own number, such as BRK-100", PART_NUMBER_BYTES_MAX).positional(),
+    number: partTextField(
+      "Part number",
+      "Your own number, such as BRK-100",
+      PART_NUMBER_BYTES_MAX,
+    ).positional(),
     revision: REVISION.optional(),
     name: NAME,
     unit: field.text("Unit", "The unit of its quantities, such as pcs, kg, m or litres").default("pcs"),
     isDivisible: field.flag("Divisible", "Allow stock in fractions of a piece").flag("divisible"),
-    hidesName: field.flag("Hide the name", "Encrypt the name, so that validators cannot read it").flag("hide-name"),
-    currency: field.currency("For warranty and remanufacturing fees. The default is the network's first").optional(),
+    hidesName: field
+      .flag("Hide the name", "Encrypt the name, so that validators cannot read it")
+      .flag("hide-name"),
+    currency: field
+      .currency("For warranty and remanufacturing fees. The default is the network's first")
+      .optional(),
   },
   async execute(client, { number, revision = "", name = "", currency, ...input }, run) {
     const part = { number, revision, name, unit: partUnitOf(input.unit, input.isDivisible) };
-    const [version] = await registerParts(client, run, [part], { currency, hidesNames: input.hidesName && name !== "" });
+    const [version] = await registerParts(client, run, [part], {
+      currency,
+      hidesNames: input.hidesName && name !== "",
+    });
     return { version: must(version, "the new part") };
   },
-  report: async ({ client, result: { version } }) => partReport(version, `Registered the part ${await quotedTitle(client, version)}.`),
+  report: async ({ client, result: { version } }) =>
+    partReport(version, `Registered the part ${await quotedTitle(client, version)}.`),
 });
 
 async function nameOf(client: TaskClient, part: Part, file: Id<"file"> | undefined): Promise<string> {
@@ -86,7 +116,11 @@ async function billToCopy(client: TaskClient, id: Id<"vers">) {
   const bill = await client.get(bills, id);
   for (const part of bill?.lines.flatMap(versionsOfLine) ?? [])
     if ((await client.require(designVersions, part)).status === "RETIRED")
-      throw new InputError(`the bill contains ${await quotedTitle(client, part)}, which is retired`, "Start the revision without a bill, and then set one.", "WRONG_STATUS");
+      throw new InputError(
+        `the bill contains ${await quotedTitle(client, part)}, which is retired`,
+        "Start the revision without a bill, and then set one.",
+        "WRONG_STATUS",
+      );
   return bill;
 }
 
@@ -94,20 +128,32 @@ export const revisePart = task({
   name: "part.revise",
   title: "New revision",
   summary: "Register a new revision of your part",
-  details: "The revision keeps the unit and, by default, the name and the bill. Share and map it again where needed. The part number alone then refers to this revision.",
+  details:
+    "The revision keeps the unit and, by default, the name and the bill. Share and map it again where needed. The part number alone then refers to this revision.",
   examples: ["BRK-100 B --as mia"],
-  input: { part: OWN_PART, revision: REVISION.positional(), name: NAME, omitsBill: field.flag("Start without a bill", "Do not copy the bill").flag("without-bill") },
+  input: {
+    part: OWN_PART,
+    revision: REVISION.positional(),
+    name: NAME,
+    omitsBill: field.flag("Start without a bill", "Do not copy the bill").flag("without-bill"),
+  },
   async execute(client, input, run) {
     const { part, version: previous, nameFile } = await readPartPage(client, input.part);
     await requireOwnDesign(client, previous.design);
     const bill = input.omitsBill ? undefined : await billToCopy(client, input.part);
-    const revised = { ...part, revision: input.revision, name: input.name ?? (await nameOf(client, part, nameFile)) };
+    const revised = {
+      ...part,
+      revision: input.revision,
+      name: input.name ?? (await nameOf(client, part, nameFile)),
+    };
     const options = { currency: previous.currency, hidesNames: part.hiddenName !== undefined };
     const version = must((await registerParts(client, run, [revised], options))[0], "the new revision");
-    if (bill !== undefined) await run.submit("copy bill", () => op("part.setBill", { version, lines: bill.lines }));
+    if (bill !== undefined)
+      await run.submit("copy bill", () => op("part.setBill", { version, lines: bill.lines }));
     return { version };
   },
-  report: async ({ client, result: { version } }) => partReport(version, `Registered the revision ${await quotedTitle(client, version)}.`),
+  report: async ({ client, result: { version } }) =>
+    partReport(version, `Registered the revision ${await quotedTitle(client, version)}.`),
 });
 
 export const retirePart = task({
@@ -119,7 +165,11 @@ export const retirePart = task({
   execute: (client, { part: version }, run) =>
     run.submitOnly(async () => {
       const notes = ["This cannot be undone. Existing stock and orders are not affected."];
-      await client.confirm({ title: `Retire ${partLabel(await requirePart(client, version))}`, lines: [], notes });
+      await client.confirm({
+        title: `Retire ${partLabel(await requirePart(client, version))}`,
+        lines: [],
+        notes,
+      });
       return op("design.retire", { version });
     }),
   report: ({ shown }) => `Retired ${shown.part}.`,

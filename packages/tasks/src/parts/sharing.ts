@@ -1,5 +1,6 @@
 /** PT-3, PT-4: connects a company's parts with its customers and suppliers. */
 import { InputError, op } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { PART_NUMBER_BYTES_MAX, PARTS_PER_OPERATION_MAX, type PartSource } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";
@@ -8,7 +9,6 @@ import type { Values } from "../runtime/field.ts";
 import { task } from "../runtime/task.ts";
 import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
 import { describeSource } from "./part-page.ts";
-import { type Id } from "@touchmark/core";
 
 export const sharePart = task({
   name: "part.share",
@@ -19,34 +19,49 @@ export const sharePart = task({
   input: {
     parts: OWN_PART.list(),
     with: field.participant("Company", "A customer, or a supplier that makes the parts for you"),
-    mayMake: field.flag("May make", "The company may also read their bills, make them and import stock of them"),
+    mayMake: field.flag(
+      "May make",
+      "The company may also read their bills, make them and import stock of them",
+    ),
   },
   async execute(_, { parts, ...terms }, run) {
     for (const [at, versions] of batchesOf(parts, PARTS_PER_OPERATION_MAX).entries())
       await run.submit(`share ${at}`, () => op("part.share", { versions, ...terms }));
   },
-  report: ({ input, shown }) => `${shown.with} can find ${input.mayMake ? "and make" : "but not make"} ${shown.parts}.`,
+  report: ({ input, shown }) =>
+    `${shown.with} can find ${input.mayMake ? "and make" : "but not make"} ${shown.parts}.`,
 });
 
-const OUTSIDE = partTextField("Outside supplier", "The supplier's name, if it is not a member", PART_NUMBER_BYTES_MAX).optional();
+const OUTSIDE = partTextField(
+  "Outside supplier",
+  "The supplier's name, if it is not a member",
+  PART_NUMBER_BYTES_MAX,
+).optional();
 const OUTSIDE_NUMBER = partTextField("Supplier's part", "", PART_NUMBER_BYTES_MAX);
 
 const MAPPING = {
   part: OWN_PART,
-  to: field.parsed<Id<"vers"> | string>("Supplier's part", "A member's COMPANY/NUMBER, or the outside supplier's number", {
-    argument: "part",
-    async parse(text, context) {
-      const { kind } = (await context.valueOf(OUTSIDE)) === undefined ? partField() : OUTSIDE_NUMBER;
-      return await kind.parse([text], context);
+  to: field.parsed<Id<"vers"> | string>(
+    "Supplier's part",
+    "A member's COMPANY/NUMBER, or the outside supplier's number",
+    {
+      argument: "part",
+      async parse(text, context) {
+        const { kind } = (await context.valueOf(OUTSIDE)) === undefined ? partField() : OUTSIDE_NUMBER;
+        return await kind.parse([text], context);
+      },
     },
-  }),
+  ),
   outside: OUTSIDE,
 };
 
 function sourceOf({ to, outside }: Values<typeof MAPPING>): PartSource {
   if (typeof to !== "string") return { kind: "version", version: to };
   if (outside !== undefined) return { kind: "outside", supplier: outside, number: to };
-  throw new InputError("an outside number needs its supplier", "Give the supplier's name, or a version's id.");
+  throw new InputError(
+    "an outside number needs its supplier",
+    "Give the supplier's name, or a version's id.",
+  );
 }
 
 export const mapPart = task({
@@ -56,8 +71,10 @@ export const mapPart = task({
   details: "Lots of a member's part then count as your part in your bills.",
   examples: ["SCREW-M4 --to sue/S-4012 --as mia", 'SCREW-M4 --to 77-104 --outside "Bolt & Co" --as mia'],
   input: MAPPING,
-  execute: (_, input, run) => run.submitOnly(() => op("part.map", { mappings: [{ version: input.part, source: sourceOf(input) }] })),
-  report: async ({ client, input, shown }) => partReport(input.part, `You buy ${shown.part} as ${await describeSource(client, sourceOf(input))}.`),
+  execute: (_, input, run) =>
+    run.submitOnly(() => op("part.map", { mappings: [{ version: input.part, source: sourceOf(input) }] })),
+  report: async ({ client, input, shown }) =>
+    partReport(input.part, `You buy ${shown.part} as ${await describeSource(client, sourceOf(input))}.`),
 });
 
 export const unmapPart = task({
@@ -66,6 +83,7 @@ export const unmapPart = task({
   summary: "Remove a mapping from your part to a supplier's part",
   examples: ["SCREW-M4 --to sue/S-4012 --as mia"],
   input: MAPPING,
-  execute: (_, input, run) => run.submitOnly(() => op("part.unmap", { version: input.part, source: sourceOf(input) })),
+  execute: (_, input, run) =>
+    run.submitOnly(() => op("part.unmap", { version: input.part, source: sourceOf(input) })),
   report: "Removed the mapping.",
 });

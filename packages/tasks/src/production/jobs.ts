@@ -28,7 +28,8 @@ async function contentOf(client: TaskClient, version: Id<"vers">, content: Diges
   const { contentDigest, representations, part } = await client.require(designVersions, version);
   if (content === undefined) return contentDigest;
   if ([contentDigest, ...representations].some((it) => equalBytes(it, content))) return content;
-  if (part !== undefined) throw new InputError("a part has no design file", "Leave out the file.", "CONTENT_MISMATCH");
+  if (part !== undefined)
+    throw new InputError("a part has no design file", "Leave out the file.", "CONTENT_MISMATCH");
   if (await isPartContent(client, version, content)) return contentDigest;
   throw new InputError(
     "the file is not the design's registered file",

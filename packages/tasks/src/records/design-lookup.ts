@@ -7,8 +7,8 @@ import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
-import { findMine, findRelated } from "./related.ts";
 import { findPart } from "./part-lookup.ts";
+import { findMine, findRelated } from "./related.ts";
 
 /** Finds a version by its part number, title or id. A design's id, or the title of a retired design, gives its newest version. */
 export async function resolveVersion(
@@ -61,7 +61,12 @@ export async function quotedTitle(client: TaskClient, id: Id<"vers">): Promise<s
 /** PT-2: refuses a part before a task uploads a file or asks for money. */
 export async function requireNotPart(client: TaskClient, id: Id<"vers">): Promise<void> {
   if ((await client.require(designVersions, id)).part === undefined) return;
-  throw new InputError(`${await quotedTitle(client, id)} is a part, not a design`, "A part has no design file, price or authorship.", "WRONG_STATUS", { fix: suggest("part.show", idToText("vers", id)) });
+  throw new InputError(
+    `${await quotedTitle(client, id)} is a part, not a design`,
+    "A part has no design file, price or authorship.",
+    "WRONG_STATUS",
+    { fix: suggest("part.show", idToText("vers", id)) },
+  );
 }
 
 /** Requires the caller to own the design, and the design not to be on offer (D-5). */

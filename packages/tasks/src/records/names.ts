@@ -159,8 +159,7 @@ export async function candidates<Kind extends IdKind, V>(
     });
     if (record === undefined) continue;
     const isNameChecked = isNamedKind(kind) && !idText.startsWith(text);
-    if (!isNameChecked || (await isNamed(client, kind, id, record, text)))
-      found.push({ id, record });
+    if (!isNameChecked || (await isNamed(client, kind, id, record, text))) found.push({ id, record });
   }
   return found;
 }

@@ -2,13 +2,23 @@
 import { type ListedPart, listParts, PAGE_MAX, type Page } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, utf8Length } from "@touchmark/core";
-import { designs, designVersions, isPartText, PART_NUMBER_BYTES_MAX, PART_REVISION_BYTES_MAX, partNumbers, partShares } from "@touchmark/state";
+import {
+  designs,
+  designVersions,
+  isPartText,
+  PART_NUMBER_BYTES_MAX,
+  PART_REVISION_BYTES_MAX,
+  partNumbers,
+  partShares,
+} from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { resolveParticipant } from "./names.ts";
 
 async function readNumber(client: TaskClient, owner: Id<"acct">, number: string, revision?: string) {
-  const fits = (text: string, bytesMax: number) => isPartText(text) && text.isWellFormed() && utf8Length(text) <= bytesMax;
-  const isValid = number !== "" && fits(number, PART_NUMBER_BYTES_MAX) && fits(revision ?? "", PART_REVISION_BYTES_MAX);
+  const fits = (text: string, bytesMax: number) =>
+    isPartText(text) && text.isWellFormed() && utf8Length(text) <= bytesMax;
+  const isValid =
+    number !== "" && fits(number, PART_NUMBER_BYTES_MAX) && fits(revision ?? "", PART_REVISION_BYTES_MAX);
   return isValid ? await client.get(partNumbers, { owner, number, revision }).catch(ignoreDenial) : undefined;
 }
 
@@ -35,12 +45,21 @@ export async function findPart(client: TaskClient, text: string): Promise<Id<"ve
 }
 
 /** The caller's parts that contain these words, by number. Not proven. */
-export async function searchParts(client: TaskClient, q: string, limit: number, after?: string): Promise<Page<ListedPart>> {
+export async function searchParts(
+  client: TaskClient,
+  q: string,
+  limit: number,
+  after?: string,
+): Promise<Page<ListedPart>> {
   const query = { id: await client.me(), q, signal: client.signal };
   const items: ListedPart[] = [];
   let next = after;
   do {
-    const page = await client.api.call(listParts, { ...query, after: next, limit: Math.min(PAGE_MAX, limit - items.length) });
+    const page = await client.api.call(listParts, {
+      ...query,
+      after: next,
+      limit: Math.min(PAGE_MAX, limit - items.length),
+    });
     items.push(...page.items);
     next = page.next;
   } while (next !== undefined && items.length < limit);
@@ -48,7 +67,11 @@ export async function searchParts(client: TaskClient, q: string, limit: number, 
 }
 
 /** PT-3: whether the version is a part that the maker owns or has the consent to make. */
-export async function hasPartConsent(client: TaskClient, version: Id<"vers">, maker: Id<"acct">): Promise<boolean> {
+export async function hasPartConsent(
+  client: TaskClient,
+  version: Id<"vers">,
+  maker: Id<"acct">,
+): Promise<boolean> {
   const { part, design } = await client.require(designVersions, version);
   if (part === undefined) return false;
   if (equalBytes((await client.require(designs, design)).owner, maker)) return true;

@@ -28,6 +28,7 @@ import { storeDocuments } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
+import { hasPartConsent } from "../records/part-lookup.ts";
 import { findRelated } from "../records/related.ts";
 import type { Deadline, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
@@ -70,7 +71,6 @@ import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { type OrderPayout, plannedPayouts } from "./payouts.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
-import { hasPartConsent } from "../records/part-lookup.ts";
 
 const DEFAULT_DUE_DAYS = 14n;
 const DEFAULT_ACCEPT_DAYS = 3n;

@@ -5,8 +5,8 @@ import { ApiError } from "@touchmark/client";
 import { entityOfId, entityOfKind, isAccessError } from "@touchmark/client/text";
 import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxid } from "@touchmark/core";
 import { currencies, isCurrencyCode } from "@touchmark/state";
-import type { TaskClient } from "../runtime/client.ts";
 import { findPart } from "../records/part-lookup.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 export type LookupResult =
   | { readonly kind: "block"; readonly height: Height }
@@ -58,11 +58,7 @@ async function byName({ api, signal }: TaskClient, kind: IdKind, text: string) {
 }
 
 /** The versions with exactly this part number or title, including the caller's private ones, and the listed ones with these words. Not proven. */
-export async function findVersions(
-  client: TaskClient,
-  q: string,
-  limit: number,
-): Promise<readonly string[]> {
+export async function findVersions(client: TaskClient, q: string, limit: number): Promise<readonly string[]> {
   const { api, signal } = client;
   const [part, named, found] = await Promise.all([
     findPart(client, q),

@@ -16,6 +16,7 @@ import { useRoute } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
 import { readModelInWorker } from "../models/examine-model.ts";
 import { valueOfLoad } from "../network/use-load.ts";
+import { PartPage } from "../parts/part-page.tsx";
 import { Confidential } from "../records/confidential.tsx";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
@@ -45,7 +46,6 @@ import { Offers, OrderCard, OtherWaysToOrder, RoyaltyCard, useOffers } from "./d
 import type { DesignView } from "./design-view.ts";
 import { Gallery } from "./gallery.tsx";
 import { PolicyBadge } from "./policies.tsx";
-import { PartPage } from "../parts/part-page.tsx";
 
 const BACK = { href: "/", label: "Shop" };
 /** The notices about authorship have the buttons of the other two. */
@@ -65,7 +65,8 @@ export function DesignPage() {
     [idText],
   );
   const view = valueOfLoad(load);
-  if (view?.page.version.part) return <PartPage key={view.idText} id={view.id} part={view.page.version.part} />;
+  if (view?.page.version.part)
+    return <PartPage key={view.idText} id={view.id} part={view.page.version.part} />;
   if (view?.page.version.status === "UNLISTED")
     return (
       <Page title={UNLISTED_PART_TITLE} back={BACK}>

@@ -1,3 +1,4 @@
+import { ignoreDenial } from "@touchmark/client";
 import { formatUnit, partLabel } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { designVersions, type Part } from "@touchmark/state";
@@ -12,13 +13,16 @@ import { Card } from "../ui/card.tsx";
 import { Details, lines } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { ignoreDenial } from "@touchmark/client";
 import { type Column, Table } from "../ui/tables/table.tsx";
 
 const TASKS = tasksIn(partTasks);
 
 const BILL_COLUMNS: readonly Column<partTasks.BillRow>[] = [
-  { header: "Item", cell: ({ version, item }) => (version ? <a href={`/designs/${idToText("vers", version)}`}>{item}</a> : item) },
+  {
+    header: "Item",
+    cell: ({ version, item }) =>
+      version ? <a href={`/designs/${idToText("vers", version)}`}>{item}</a> : item,
+  },
   { header: "Quantity", number: true, cell: (it) => it.quantity },
   { header: "Per", number: true, cell: (it) => it.per },
   { header: "Notes", cell: (it) => it.notes },
@@ -40,7 +44,12 @@ export function PartPage({ id, part }: { readonly id: Id<"vers">; readonly part:
           <Card title="Part" actions={<WarningBadges of={idText} />}>
             <Details
               items={[
-                ["Name", nameFile && <Confidential label="Show the name" find={() => nameFile} only={partLabel(part)} />],
+                [
+                  "Name",
+                  nameFile && (
+                    <Confidential label="Show the name" find={() => nameFile} only={partLabel(part)} />
+                  ),
+                ],
                 ["Owner", <ParticipantLink id={owner} />],
                 ["Unit", formatUnit(part.unit)],
                 ["Status", version.status === "RETIRED" ? "Retired" : "Live"],
@@ -57,7 +66,15 @@ export function PartPage({ id, part }: { readonly id: Id<"vers">; readonly part:
       </Loaded>
       <Card title="Bill of materials">
         <Loaded load={bill}>
-          {(rows) => <Table label="Bill of materials" columns={BILL_COLUMNS} rows={rows ?? []} keyOf={(it) => it.line} empty="There is no bill that you may read." />}
+          {(rows) => (
+            <Table
+              label="Bill of materials"
+              columns={BILL_COLUMNS}
+              rows={rows ?? []}
+              keyOf={(it) => it.line}
+              empty="There is no bill that you may read."
+            />
+          )}
         </Loaded>
       </Card>
     </Page>

@@ -21,7 +21,11 @@ const PARTS_PER_PAGE = 50;
 const COLUMNS: readonly Column<ListedPart>[] = [
   {
     header: "Number",
-    cell: ({ version, part }) => <a href={`/designs/${idToText("vers", version)}`}><bdi>{partLabel(part)}</bdi></a>,
+    cell: ({ version, part }) => (
+      <a href={`/designs/${idToText("vers", version)}`}>
+        <bdi>{partLabel(part)}</bdi>
+      </a>
+    ),
   },
   { header: "Name", cell: ({ part }) => <bdi>{part.hiddenName ? "(hidden)" : part.name}</bdi> },
   { header: "Unit", wideOnly: true, cell: ({ part }) => formatUnit(part.unit) },
@@ -40,7 +44,8 @@ function PartList() {
   const client = useClient();
   const { query, url } = useSearchQuery();
   const { submit, text } = useSearchForm();
-  const search = (after: string | undefined, limit = PAGE_MAX) => searchParts(client, query["q"] ?? "", limit, after);
+  const search = (after: string | undefined, limit = PAGE_MAX) =>
+    searchParts(client, query["q"] ?? "", limit, after);
   const found = useLoad(() => search(query["after"], PARTS_PER_PAGE), [client, url]);
   return (
     <Card title="Your parts" actions={<TaskButton task={createPart} icon={Plus} onDone={found.reload} />}>
@@ -50,7 +55,14 @@ function PartList() {
       <Loaded load={found}>
         {({ items, next }) => (
           <>
-            <Table label="Parts" columns={COLUMNS} rows={items} allRows={search} keyOf={(it) => idToText("vers", it.version)} empty={<Empty icon={Cog} title="No parts to show" />} />
+            <Table
+              label="Parts"
+              columns={COLUMNS}
+              rows={items}
+              allRows={search}
+              keyOf={(it) => idToText("vers", it.version)}
+              empty={<Empty icon={Cog} title="No parts to show" />}
+            />
             <Pager next={next} />
           </>
         )}

@@ -33,14 +33,25 @@ interface PartQuery {
   readonly limit: number;
 }
 
-export async function findParts(sql: Sql, state: StateView, company: Id<"acct">, { q = "", after, limit }: PartQuery): Promise<Page<ListedPart>> {
+export async function findParts(
+  sql: Sql,
+  state: StateView,
+  company: Id<"acct">,
+  { q = "", after, limit }: PartQuery,
+): Promise<Page<ListedPart>> {
   const owner = accountText(company);
   const remaining = `FROM parts WHERE owner = ?
     AND sort_key > COALESCE((SELECT sort_key FROM parts WHERE id = ? AND owner = ?), '')`;
   const start = [owner, after === undefined ? "" : idToText("vers", after), owner];
   const words = new Set(nameKey(q).match(/[^\s\p{Cc}]+/gu));
   const patterns = Array.from(words, (it) => `%${it.replaceAll(/[!%_]/g, "!$&")}%`);
-  const [end] = words.size === 0 ? [] : await sql.query(`SELECT id, sort_key ${remaining} ORDER BY sort_key LIMIT 1 OFFSET ${EXAMINED_MAX - 1}`, start);
+  const [end] =
+    words.size === 0
+      ? []
+      : await sql.query(
+          `SELECT id, sort_key ${remaining} ORDER BY sort_key LIMIT 1 OFFSET ${EXAMINED_MAX - 1}`,
+          start,
+        );
   const rows = await sql.query(
     `SELECT id ${remaining} ${end ? "AND sort_key <= ?" : ""}
      ${"AND words LIKE ? ESCAPE '!' ".repeat(patterns.length)} ORDER BY sort_key LIMIT ?`,

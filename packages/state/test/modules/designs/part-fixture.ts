@@ -18,7 +18,10 @@ export class PartFixture extends DesignFixture {
   }
 
   map(by: string, version: Id<"vers">, supplied: Id<"vers">): string {
-    return this.code(by, { kind: "part.map", mappings: [{ version, source: { kind: "version", version: supplied } }] });
+    return this.code(by, {
+      kind: "part.map",
+      mappings: [{ version, source: { kind: "version", version: supplied } }],
+    });
   }
 
   unmap(by: string, version: Id<"vers">, supplied: Id<"vers">): string {

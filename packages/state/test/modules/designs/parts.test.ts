@@ -1,7 +1,15 @@
 import { DAY } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { bills, partLine } from "../../../src/records/bills.ts";
-import { designVersions, mappedPart, mayMakePart, PARTS_PER_OPERATION_MAX, partMappings, partNumbers, partSources } from "../../../src/records/designs.ts";
+import {
+  designVersions,
+  mappedPart,
+  mayMakePart,
+  PARTS_PER_OPERATION_MAX,
+  partMappings,
+  partNumbers,
+  partSources,
+} from "../../../src/records/designs.ts";
 import { usageOf } from "../../../src/records/identity.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { allowsListing } from "../../../src/store/visibility.ts";
@@ -12,7 +20,9 @@ import { PartFixture, registerPartsOp } from "./part-fixture.ts";
 function readersOf<K, V>({ ledger }: PartFixture, space: Keyspace<K, V>, key: K): readonly string[] {
   const { view: state, now } = ledger;
   const entry = { key, value: state.get(space, key) };
-  return ["Mia", "Max", "Ada"].filter((it) => allowsListing(space.visibility, { id: ledger.id(it), state, now, isBusiness: true }, entry));
+  return ["Mia", "Max", "Ada"].filter((it) =>
+    allowsListing(space.visibility, { id: ledger.id(it), state, now, isBusiness: true }, entry),
+  );
 }
 
 test("PT-1 a number and revision are unique for their owner, and the number alone gives the newest", () => {
@@ -20,7 +30,8 @@ test("PT-1 a number and revision are unique for their owner, and the number alon
   const [first, second] = [it.part("Mia"), it.part("Mia", { revision: "B" })];
   expect(it.code("Mia", registerPartsOp({ revision: "B" }))).toBe("PART_EXISTS");
   expect(it.code("Max", registerPartsOp({ revision: "B" }))).toBe("ok");
-  const find = (revision?: string) => it.ledger.view.get(partNumbers, { owner: it.ledger.id("Mia"), number: "P-1", revision });
+  const find = (revision?: string) =>
+    it.ledger.view.get(partNumbers, { owner: it.ledger.id("Mia"), number: "P-1", revision });
   expect([find(""), find("B"), find()]).toEqual([first, second, second]);
   it.expectInvariants();
 });
@@ -40,7 +51,13 @@ test("PT-2 a part can be retired, but not priced, revised with a file, remixed, 
     it.code("Ada", { kind: "design.reprice", version, price: amount(5) }),
     it.code("Ada", it.reviseOp("Ada", design)),
     it.code("Ada", it.registerOp("Ada", { parents: [{ version, bps: 0 }] })),
-    it.code("Ada", { kind: "design.offer", design, to: it.ledger.id("Mia"), price: undefined, until: it.after(DAY) }),
+    it.code("Ada", {
+      kind: "design.offer",
+      design,
+      to: it.ledger.id("Mia"),
+      price: undefined,
+      until: it.after(DAY),
+    }),
     it.code("Ada", { kind: "design.addRepresentation", version, digest: it.claim("Ada"), salt: SALT }),
     it.code("Cy", it.contestOp(version)),
   ];
