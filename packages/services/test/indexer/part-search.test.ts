@@ -1,4 +1,4 @@
-import { DatabaseSync } from "node:sqlite";
+import { Sqlite } from "@touchmark/client/native";
 import { type Id, must } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { PartFixture } from "../../../state/test/modules/designs/part-fixture.ts";
@@ -11,7 +11,7 @@ const FILLERS = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n 
   INSERT INTO parts SELECT i, ?, '', '', printf('%05d', i), 'screw' FROM n WHERE i % 10000 > 0`;
 
 test("a search of 50,000 parts examines 10,000 for each page, and misses none at the end of a page", async () => {
-  const database = new DatabaseSync(":memory:");
+  const database = new Sqlite(":memory:");
   onTestFinished(() => database.close());
   const sql: Sql = {
     dialect: "sqlite",
