@@ -1,23 +1,21 @@
-import { Sqlite } from "@touchmark/client/native";
+import { join } from "node:path";
 import { type Id, must } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
+import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { PartFixture } from "../../../state/test/modules/designs/part-fixture.ts";
-import { insert, type Row, type Sql } from "../../src/indexer/database.ts";
+import { insert } from "../../src/indexer/database.ts";
 import { accountText, storedId } from "../../src/indexer/ids.ts";
 import { findParts, partRow } from "../../src/indexer/parts/search.ts";
 import { createTables } from "../../src/indexer/schema.ts";
+import { openSqlite } from "../../src/indexer/sqlite.ts";
 
 const FILLERS = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 49999)
   INSERT INTO parts SELECT i, ?, '', '', printf('%05d', i), 'screw' FROM n WHERE i % 10000 > 0`;
 
 test("a search of 50,000 parts examines 10,000 for each page, and misses none at the end of a page", async () => {
-  const database = new Sqlite(":memory:");
+  const database = openSqlite(join(temporaryDirectory(), "index.db"), 21_000);
   onTestFinished(() => database.close());
-  const sql: Sql = {
-    dialect: "sqlite",
-    query: async (statement, values = []) =>
-      database.prepare(statement).all(...values.map((it) => it ?? null)) as Row[],
-  };
+  const sql = database.writer;
   await createTables(sql);
   const fixture = new PartFixture();
   const owner = fixture.ledger.id("Mia");
@@ -30,7 +28,11 @@ test("a search of 50,000 parts examines 10,000 for each page, and misses none at
   const pages: string[] = [];
   let after: Id<"vers"> | undefined;
   do {
-    const { items, next } = await findParts(sql, fixture.ledger.view, owner, { q: "VALV", after, limit: 20 });
+    const { items, next } = await findParts(database.limitedReader, fixture.ledger.view, owner, {
+      q: "VALV",
+      after,
+      limit: 20,
+    });
     pages.push(items.map((it) => it.part.number).join());
     after = next === undefined ? undefined : storedId("vers", next);
   } while (after !== undefined);

@@ -12,9 +12,9 @@ import {
   subjectOwner,
   versionsOfLine,
 } from "@touchmark/state";
+import { partRow } from "../parts/search.ts";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule } from "../row-rule.ts";
-import { partRow } from "../parts/search.ts";
 
 function billRows(assembly: string, bill: Bill | undefined) {
   const parts = new Set(bill?.lines.flatMap(versionsOfLine).map((it) => idToText("vers", it)));
@@ -26,7 +26,8 @@ export const DESIGN_ROWS: readonly RowRule[] = [
     version: head,
     parties: { offer: state.get(designOffers, id)?.to },
   })),
-  rowRule("vers", designVersions, ({ design, seq, metaDigest, status, policy, part }, { state, id, text }) => {
+  rowRule("vers", designVersions, (version, { state, id, text }) => {
+    const { design, seq, metaDigest, status, policy, part } = version;
     const related = [{ kind: "dsgn", id: design }] as const;
     // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
     if (status === "UNLISTED") return { version: id, related };
@@ -42,7 +43,13 @@ export const DESIGN_ROWS: readonly RowRule[] = [
       },
       held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
       details: {
-        ...(part === undefined ? { versions: [{ ...row, is_available: Number(isAvailable), is_listed: Number(isListed({ policy })) }] } : { parts: [partRow(state, id, part)] }),
+        ...(part === undefined
+          ? {
+              versions: [
+                { ...row, is_available: Number(isAvailable), is_listed: Number(isListed({ policy })) },
+              ],
+            }
+          : { parts: [partRow(state, id, part)] }),
         bill_lines: billRows(text, state.get(bills, id)),
       },
       related,
