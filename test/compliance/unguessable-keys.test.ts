@@ -63,9 +63,9 @@ const REVIEWED: Readonly<Record<string, readonly string[]>> = {
     ...["recent", "timerQueues", "timerPages", "parkedTimers", "spreadTurns"],
     ...["openProposals", "memberVotes", "evidence", "storageLimits"],
   ],
+  "prices depend on proven absence, and the key is the id of a version": ["bills"],
   "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters"],
   "its existence and its changes follow from a shared record": [
-    "bills",
     "fileCustody",
     "firstKits",
     "recallSources",

@@ -1,9 +1,14 @@
-import { installedLine } from "../../src/records/bills.ts";
+import { installedLine, partLine } from "../../src/records/bills.ts";
+import { Quantity } from "@touchmark/core";
 import { BillFixture, type SubOrderKind } from "../modules/bills/bill-fixture.ts";
 import { type Case, casesOf } from "./cases.ts";
 
 function tooLarge({ hub, clip }: BillFixture) {
   return { bill: [hub, clip].map((version) => installedLine({ version, qty: 9 })) };
+}
+
+function invalid({ hub }: BillFixture) {
+  return { bill: [{ ...installedLine({ version: hub, qty: 1 }), per: 2 }] };
 }
 
 function subOrderCases(kind: SubOrderKind) {
@@ -20,8 +25,20 @@ function subOrderCases(kind: SubOrderKind) {
 }
 
 export const BILLS: readonly Case[] = casesOf((options) => new BillFixture(options), {
-  "design.register": { BILL_TOO_LARGE: (it) => it.code("Ada", it.registerOp("Ada", tooLarge(it))) },
+  "design.register": { BILL_LINE_INVALID: (it) => it.code("Ada", it.registerOp("Ada", invalid(it))),BILL_TOO_LARGE: (it) => it.code("Ada", it.registerOp("Ada", tooLarge(it))) },
+  "part.setBill": {
+    ok: (it) => it.setBill(it.numberedPart(), [partLine(it.hub, 1)]),
+    INVALID_BOUNDS: (it) => it.setBill(it.numberedPart(), [{ ...partLine(it.hub, 1), min: Quantity.of(2) }]),
+    BILL_LINE_INVALID: (it) => it.setBill(it.numberedPart(), invalid(it).bill),
+    BILL_TOO_LARGE: (it) => it.setBill(it.numberedPart(), tooLarge(it).bill),
+    BILL_FIXED: (it) => {
+      const part = it.numberedPart();
+      it.stock(part);
+      it.setBill(part, []);
+    },
+  },
   "design.revise": {
+    BILL_LINE_INVALID: (it) => it.code("Ada", it.reviseOp("Ada", it.designOf(it.wheel), invalid(it))),
     BILL_TOO_LARGE: (it) => it.code("Ada", it.reviseOp("Ada", it.designOf(it.wheel), tooLarge(it))),
   },
   "order.place": subOrderCases("order.place"),

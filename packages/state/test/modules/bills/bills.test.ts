@@ -1,6 +1,7 @@
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
+import { codeOf } from "../../support/ledger.ts";
 import { describe, expect, test } from "vitest";
-import { bills, installedLine, materialLine, subOrders } from "../../../src/records/bills.ts";
+import { bills, installedLine, materialLine, subOrders, partLine } from "../../../src/records/bills.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { allows } from "../../../src/store/visibility.ts";
@@ -29,12 +30,61 @@ describe("registration", () => {
     expect(register(one(it.hub))).toBe("WRONG_STATUS");
   });
 
+  test("BM-1 only a listed version's record shows its material classes", () => {
+    const it = new BillFixture();
+    const pla = { class: "PLA", unit: "mg", min: quantity(2), max: quantity(3) };
+    const bill = [materialLine(pla), partLine(it.hub, 1), materialLine(pla)];
+    expect(it.version(it.part({ bill })).materials).toEqual([{ ...pla, min: 4, max: 6 }]);
+    expect(it.version(it.part({ bill, policy: "private" })).materials).toEqual([]);
+  });
+
   test("BM-1 a revision cannot change the parts of an existing order", () => {
     const it = new BillFixture();
     const order = it.accepted();
     it.revise("Ada", it.designOf(it.wheel), { policy: "open", bill: [installedLine(one(it.part()))] });
     it.fit(it.make(order), it.hub, it.clip, it.clip);
     expect(ship(it, order)).toBe("ok");
+  });
+});
+
+describe("bills of parts", () => {
+  test("BM-7 only the owner sets a bill, and only that of a part", () => {
+    const it = new BillFixture();
+    const [board, lines] = [it.numberedPart(), [installedLine(one(it.hub))]];
+    expect([it.setBill(board, lines, "Max"), it.setBill(it.wheel, lines, "Ada")]).toEqual(["NOT_YOURS", "WRONG_STATUS"]);
+    expect([it.setBill(board, lines), it.setBill(board, [])]).toEqual(["ok", "ok"]);
+    expect(it.ledger.view.get(bills, board)).toBeUndefined();
+    it.expectLedgerInvariants();
+  });
+
+  test("BM-7 attack: the buyer cannot add lines once a maker may have priced the part", () => {
+    const it = new BillFixture();
+    const board = it.numberedPart();
+    it.send("Mia", it.placeOp("Max", it.agreement(board, 1)));
+    expect(it.setBill(board, [partLine(it.hub, 1)])).toBe("BILL_FIXED");
+  });
+
+  test("BM-1 a bill takes 256 lines, but not its own part or a substitute in another unit", () => {
+    const it = new BillFixture();
+    const board = it.numberedPart();
+    const hubOr = (...substitutes: Id<"vers">[]) => ({ ...partLine(it.hub, 1), item: { kind: "version", version: it.hub, substitutes } }) as const;
+    expect(it.setBill(board, Array.from({ length: 256 }, () => hubOr(it.clip, it.wheel)))).toBe("ok");
+    expect(it.setBill(board, [hubOr(board)])).toBe("BILL_LINE_INVALID");
+    expect(it.setBill(board, [hubOr(it.numberedPart("Mia", "mg"))])).toBe("BILL_LINE_INVALID");
+  });
+
+  test("BM-6 a supplier's lot meets a line only after the bill's owner has mapped it", () => {
+    const it = new BillFixture();
+    const [board, own, theirs] = [it.numberedPart(), it.numberedPart(), it.numberedPart("Max")];
+    it.send("Max", { kind: "part.share", versions: [theirs], with: it.ledger.id("Mia"), mayMake: true });
+    const batch = { kind: "batch.declare", number: "B1", scrap: 0 };
+    const lot = idIn(it.ledger.send("Mia", { ...batch, version: theirs, quantity: 99, consumed: [] }), "batch.made", "lot", "lot");
+    it.setBill(board, [partLine(own, 2), partLine(own, 1)]);
+    const make = (used: number) => codeOf(it.ledger.send("Mia", { ...batch, number: "B2", version: board, quantity: 10, consumed: [{ lot, quantity: used }] }));
+    expect(make(30)).toBe("MATERIAL_MISMATCH");
+    it.send("Mia", { kind: "part.map", mappings: [{ version: own, source: { kind: "version", version: theirs } }] });
+    expect([29, 31, 30].map(make)).toEqual(["MASS_OUT_OF_BOUNDS", "MASS_OUT_OF_BOUNDS", "ok"]);
+    expect(it.setBill(board, [])).toBe("BILL_FIXED");
   });
 });
 
@@ -112,6 +162,19 @@ describe("shipping", () => {
     it.send("Mia", { kind: "unit.remove", unit: failed });
     it.fit(wheel, it.hub);
     expect(ship(it, order)).toBe("ok");
+  });
+
+  test("BM-2 a substitute meets only one line, and an optional part can be left out", () => {
+    const it = new BillFixture();
+    const clip = installedLine(one(it.clip));
+    const item = { kind: "version", version: it.hub, substitutes: [it.clip] } as const;
+    const order = it.accepted(it.part({ bill: [{ ...clip, isOptional: true }, { ...clip, item }, clip] }));
+    const unit = it.make(order);
+    it.fit(unit, it.clip);
+    expect(ship(it, order)).toBe("RELEASE_UNMET");
+    it.fit(unit, it.clip);
+    expect(ship(it, order)).toBe("ok");
+    it.expectLedgerInvariants();
   });
 
   test("BM-2 every unit of the order needs its parts, and they cannot be taken out during delivery", () => {
@@ -254,6 +317,13 @@ describe("missed deadlines", () => {
   ])("BM-5 the buyer's friend cannot win it the bond by %s a part", (_, op) => {
     const it = new BillFixture();
     expect(outcome(it, () => it.send("Ben", op(it.clip)))).toEqual(["DISPUTED", 0]);
+  });
+
+  test("BM-5 attack: withholding a part of a part, or a part that comes in lots, does not win the bond", () => {
+    const it = new BillFixture();
+    const retire = (version: Id<"vers">) => () => it.send("Ben", { kind: "design.retire", version });
+    expect(outcome(it, retire(it.clip), it.assembly([one(it.wheel)]))).toEqual(["DISPUTED", 0]);
+    expect(outcome(it, retire(it.hub), it.part({ bill: [partLine(it.hub, 1)] }))[0]).toBe("DISPUTED");
   });
 
   test("BM-5 the jobs of a half-made order are aborted, and without a ruling the buyer is refunded in full", () => {
