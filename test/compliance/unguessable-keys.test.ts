@@ -65,11 +65,7 @@ const REVIEWED: Readonly<Record<string, readonly string[]>> = {
   ],
   "prices depend on proven absence, and the key is the id of a version": ["bills"],
   "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters"],
-  "its existence and its changes follow from a shared record": [
-    "fileCustody",
-    "firstKits",
-    "recallSources",
-  ],
+  "its existence and its changes follow from a shared record": ["fileCustody", "firstKits", "recallSources"],
 };
 
 /** Whether every key of this shape has such an id. */

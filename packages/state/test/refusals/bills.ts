@@ -1,5 +1,5 @@
-import { installedLine, partLine } from "../../src/records/bills.ts";
 import { Quantity } from "@touchmark/core";
+import { installedLine, partLine } from "../../src/records/bills.ts";
 import { BillFixture, type SubOrderKind } from "../modules/bills/bill-fixture.ts";
 import { type Case, casesOf } from "./cases.ts";
 
@@ -25,7 +25,10 @@ function subOrderCases(kind: SubOrderKind) {
 }
 
 export const BILLS: readonly Case[] = casesOf((options) => new BillFixture(options), {
-  "design.register": { BILL_LINE_INVALID: (it) => it.code("Ada", it.registerOp("Ada", invalid(it))),BILL_TOO_LARGE: (it) => it.code("Ada", it.registerOp("Ada", tooLarge(it))) },
+  "design.register": {
+    BILL_LINE_INVALID: (it) => it.code("Ada", it.registerOp("Ada", invalid(it))),
+    BILL_TOO_LARGE: (it) => it.code("Ada", it.registerOp("Ada", tooLarge(it))),
+  },
   "part.setBill": {
     ok: (it) => it.setBill(it.numberedPart(), [partLine(it.hub, 1)]),
     INVALID_BOUNDS: (it) => it.setBill(it.numberedPart(), [{ ...partLine(it.hub, 1), min: Quantity.of(2) }]),

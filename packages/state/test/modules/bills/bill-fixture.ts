@@ -2,7 +2,13 @@ import { DAY, Duration, HOUR, type Id, must, toId, ZERO_DIGEST } from "@touchmar
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { installedLine, type PartCount, SUB_ORDERS_MAX, subOrders, type BillLines } from "../../../src/records/bills.ts";
+import {
+  type BillLines,
+  installedLine,
+  type PartCount,
+  SUB_ORDERS_MAX,
+  subOrders,
+} from "../../../src/records/bills.ts";
 import { type Order, orders } from "../../../src/records/orders.ts";
 import { units } from "../../../src/records/units.ts";
 import { billViolations } from "../../invariants/bills.ts";
@@ -63,7 +69,12 @@ export class BillFixture extends DesignFixture {
   /** A version with a part number, whose bill can still be set. */
   numberedPart(owner = "Mia", unit = "pcs"): Id<"vers"> {
     const parts = [{ number: `P-${this.serials++}`, revision: "", name: "", unit }];
-    return idIn(this.send(owner, { kind: "part.register", parts, currency: "EUR" }), "part.registered", "vers", "version");
+    return idIn(
+      this.send(owner, { kind: "part.register", parts, currency: "EUR" }),
+      "part.registered",
+      "vers",
+      "version",
+    );
   }
 
   setBill(version: Id<"vers">, lines: BillLines, by = "Mia"): string {

@@ -1,10 +1,10 @@
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
-import { codeOf } from "../../support/ledger.ts";
 import { describe, expect, test } from "vitest";
-import { bills, installedLine, materialLine, subOrders, partLine } from "../../../src/records/bills.ts";
+import { bills, installedLine, materialLine, partLine, subOrders } from "../../../src/records/bills.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { allows } from "../../../src/store/visibility.ts";
+import { codeOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { idIn, plantRole, quantity } from "../certification/world.ts";
 import { BillFixture, BOND } from "./bill-fixture.ts";
@@ -51,7 +51,10 @@ describe("bills of parts", () => {
   test("BM-7 only the owner sets a bill, and only that of a part", () => {
     const it = new BillFixture();
     const [board, lines] = [it.numberedPart(), [installedLine(one(it.hub))]];
-    expect([it.setBill(board, lines, "Max"), it.setBill(it.wheel, lines, "Ada")]).toEqual(["NOT_YOURS", "WRONG_STATUS"]);
+    expect([it.setBill(board, lines, "Max"), it.setBill(it.wheel, lines, "Ada")]).toEqual([
+      "NOT_YOURS",
+      "WRONG_STATUS",
+    ]);
     expect([it.setBill(board, lines), it.setBill(board, [])]).toEqual(["ok", "ok"]);
     expect(it.ledger.view.get(bills, board)).toBeUndefined();
     it.expectLedgerInvariants();
@@ -67,8 +70,14 @@ describe("bills of parts", () => {
   test("BM-1 a bill takes 256 lines, but not its own part or a substitute in another unit", () => {
     const it = new BillFixture();
     const board = it.numberedPart();
-    const hubOr = (...substitutes: Id<"vers">[]) => ({ ...partLine(it.hub, 1), item: { kind: "version", version: it.hub, substitutes } }) as const;
-    expect(it.setBill(board, Array.from({ length: 256 }, () => hubOr(it.clip, it.wheel)))).toBe("ok");
+    const hubOr = (...substitutes: Id<"vers">[]) =>
+      ({ ...partLine(it.hub, 1), item: { kind: "version", version: it.hub, substitutes } }) as const;
+    expect(
+      it.setBill(
+        board,
+        Array.from({ length: 256 }, () => hubOr(it.clip, it.wheel)),
+      ),
+    ).toBe("ok");
     expect(it.setBill(board, [hubOr(board)])).toBe("BILL_LINE_INVALID");
     expect(it.setBill(board, [hubOr(it.numberedPart("Mia", "mg"))])).toBe("BILL_LINE_INVALID");
   });
@@ -78,11 +87,28 @@ describe("bills of parts", () => {
     const [board, own, theirs] = [it.numberedPart(), it.numberedPart(), it.numberedPart("Max")];
     it.send("Max", { kind: "part.share", versions: [theirs], with: it.ledger.id("Mia"), mayMake: true });
     const batch = { kind: "batch.declare", number: "B1", scrap: 0 };
-    const lot = idIn(it.ledger.send("Mia", { ...batch, version: theirs, quantity: 99, consumed: [] }), "batch.made", "lot", "lot");
+    const lot = idIn(
+      it.ledger.send("Mia", { ...batch, version: theirs, quantity: 99, consumed: [] }),
+      "batch.made",
+      "lot",
+      "lot",
+    );
     it.setBill(board, [partLine(own, 2), partLine(own, 1)]);
-    const make = (used: number) => codeOf(it.ledger.send("Mia", { ...batch, number: "B2", version: board, quantity: 10, consumed: [{ lot, quantity: used }] }));
+    const make = (used: number) =>
+      codeOf(
+        it.ledger.send("Mia", {
+          ...batch,
+          number: "B2",
+          version: board,
+          quantity: 10,
+          consumed: [{ lot, quantity: used }],
+        }),
+      );
     expect(make(30)).toBe("MATERIAL_MISMATCH");
-    it.send("Mia", { kind: "part.map", mappings: [{ version: own, source: { kind: "version", version: theirs } }] });
+    it.send("Mia", {
+      kind: "part.map",
+      mappings: [{ version: own, source: { kind: "version", version: theirs } }],
+    });
     expect([29, 31, 30].map(make)).toEqual(["MASS_OUT_OF_BOUNDS", "MASS_OUT_OF_BOUNDS", "ok"]);
     expect(it.setBill(board, [])).toBe("BILL_FIXED");
   });
