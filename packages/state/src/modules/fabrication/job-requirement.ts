@@ -1,9 +1,11 @@
 import type { Id } from "@touchmark/core";
+import { bills } from "../../records/bills.ts";
 import { designVersions } from "../../records/designs.ts";
 import { attachments, files } from "../../records/files.ts";
 import { licences } from "../../records/licences.ts";
 import type { Order } from "../../records/orders.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { materialsOf } from "../bills/matching.ts";
 
 /** Only ASCII letters, because the case of other letters depends on the runtime's version of Unicode. */
 function lowerCase(text: string): string {
@@ -17,7 +19,7 @@ export function jobRequirement(state: StateView, { purchase, terms, licence }: O
   // A job without lots would satisfy every standard for lots.
   if (terms.lotStandards.length > 0) return "the order requires certified material";
   // A client calls this with the entries that it has proven so far.
-  const { materials = [] } = state.get(designVersions, terms.version) ?? {};
+  const materials = materialsOf(state.get(bills, terms.version)?.lines ?? []);
   const isListed = materials.some((it) => lowerCase(it.class) === lowerCase(purchase.material));
   if (materials.length > 0 && !isListed) return "the design does not list the ordered material";
   return machineRequirement(state, terms.version, licence);
