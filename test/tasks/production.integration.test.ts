@@ -57,6 +57,30 @@ taskStories("production", {
     await story.example(production.unblockLot, { lot1k3v9x2mq: lot });
   },
 
+  async "batches are declared, made on a machine, imported, inspected and recalled by their number"(story) {
+    await story.run("part create SPACER-8 --as mia");
+    await story.example(production.createBatch);
+    expect(await story.example(production.inspectBatch)).toMatchObject({ verdict: "PASS" });
+    await story.example(production.quarantineLot);
+    await story.example(production.importLot);
+    const stock = (filter: string) => story.json(`production stock ${filter} --as mia`);
+    expect(await stock("--status QUARANTINED")).toMatchObject([
+      { item: "SPACER-8", batch: "B-2031", left: "500pcs" },
+    ]);
+    await story.example(production.releaseLot);
+    await story.run("production lot write-off B-2031 2 --serial SP-0007..SP-0008 --as mia");
+    await story.run("production lot transfer B-2031 --to max --as mia");
+
+    await story.run("part create RACK --as mia");
+    await story.run("part set-bill RACK SPACER-8=4 --as mia");
+    await story.run("production batch create RACK 100 --number R-1 --as mia");
+    await story.run("production job start RACK --stock --qty 300 --as mia");
+    await story.run("production batch create RACK 300 --number R-2 --job RACK --as mia");
+    expect(await stock("--batch a-77")).toMatchObject([{ left: "400pcs" }]);
+    await story.run("service recall create --lot A-77 --reason Brittle --as mia");
+    expect(await story.run("production stock --part RACK --as mia")).toMatch(/recalled.*recalled/is);
+  },
+
   async "jobs make and inspect the units of an order, and a stock job pays its royalty once"(story) {
     await story.run(
       'design create hub.stl --title "Wheel hub" --price 1.00 --policy open --step print --tolerance width=40mm+-0.1mm --as ada',

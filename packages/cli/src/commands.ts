@@ -54,6 +54,7 @@ const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
   },
   production: async (program, { sessionOf }) => {
     (await import("./views/search.ts")).addTraceCommand(program, sessionOf);
+    (await import("./views/stock.ts")).addStockCommand(program, sessionOf);
   },
   integrations: async (program, { sessionOf }) => {
     (await import("./integrations/integrations.ts")).addIntegrationCommands(program, sessionOf);

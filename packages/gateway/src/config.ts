@@ -4,6 +4,7 @@ import { ConfigSection } from "@touchmark/client";
 import { SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
 import { INPUT_TYPES } from "./input-types.ts";
 import type { Input } from "./machine-data/input.ts";
+import { readBatchRule } from "./rules/batches.ts";
 import { readConditionRule, reportedConditions } from "./rules/conditions.ts";
 import { type MeterRule, readMeterRule } from "./rules/meters.ts";
 import type { Rule } from "./rules/rule.ts";
@@ -67,16 +68,19 @@ async function readInput(section: ConfigSection): Promise<InputConfig> {
   const steps = readStepRule(section, input.steps);
   const meters = section.sections("meters").map(readMeterRule);
   const [conditions, unitConditions] = [section.sections("conditions"), section.sections("unit-conditions")];
+  const batches = section.has("batches") ? [readBatchRule(section.section("batches"))] : [];
   const rules = [
     ...(steps === undefined ? [] : [steps]),
     reportedConditions,
     ...conditions.map(readConditionRule),
     ...meters.map((it) => it.rule),
+    ...batches.map((it) => it.rule),
     ...unitConditions.map(readUnitConditionRule),
   ];
   const observations = [
     steps === undefined ? [] : (section.section("steps").texts("state") ?? []),
     ...[...conditions, ...unitConditions].map((it) => [it.text("observation") ?? it.missing("observation")]),
+    ...batches.map((it) => [it.counter]),
     ...meters.flatMap((it) => it.observations.map((observation) => [observation])),
   ].filter((it) => it.length > 0);
   requireDistinct(conditions, "code");

@@ -273,3 +273,13 @@ test("malformed input is kept within limits, and the rest of its batch counts", 
   expect(listMalformed(database)).toHaveLength(1_000);
   expect(listMalformed(database).at(-1)?.data).toHaveLength(65_536);
 });
+
+test("a counter's pieces form batches that end at their size, after a pause and at a reset", async () => {
+  const { feed, events } = await openIntake("batches: { counter: parts, size: 100, idle: 1m, prefix: M- }");
+  const counted = (seconds: number, total: number) => observed(seconds, "parts", total);
+  feed(counted(1, 5_000), counted(2, 5_060));
+  feed(counted(1, 5_000), counted(3, 5_104), counted(4, 5_110));
+  feed(counted(100, 5_113), counted(101, 0), counted(102, 100));
+  expect(events().map((it) => it.kind === "batch" && it.pieces)).toEqual([104, 6, 3, 100]);
+  expect(events()[0]).toMatchObject({ period: [2, 3], number: expect.stringMatching(/^M-\d{8}T\d{6}/) });
+});

@@ -65,6 +65,7 @@ const STATE_TABLES = [
     "machine_tags",
     "qualifications",
     "lot_parents",
+    "stock",
     "job_lots",
     "file_custody",
     "custody_counts",

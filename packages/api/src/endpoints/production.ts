@@ -1,15 +1,18 @@
 import { boolean, idSchema, list, optional, Quantity, text, tuple, type ValueOf } from "@touchmark/core";
-import { className, lots, serialText, unitName } from "@touchmark/state";
+import { batchNumber, className, lots, serialText, unitName } from "@touchmark/state";
 import { get, visibilityOf } from "../declaration/endpoint.ts";
 import {
+  afterId,
   afterUnit,
   INDEX_PROBLEMS,
   pageResponse,
   SEARCH_PAGE_MAX,
+  SEARCH_TEXT,
   searchLimit,
   searchLine,
+  searchPageOf,
 } from "../declaration/pages.ts";
-import { idParameter } from "../declaration/parameters.ts";
+import { choiceParameter, idParameter, optionalId, textParameter } from "../declaration/parameters.ts";
 
 export const TRACE_LOTS_MAX = 1_000;
 
@@ -52,5 +55,25 @@ export const traceLot = get("/v1/lots/{id}/trace", {
   parameters: { id: idParameter("lot") },
   query: { after: afterUnit, limit: searchLimit },
   response: pageResponse(lotTrace),
+  problems: INDEX_PROBLEMS,
+});
+
+export const STOCK_STATUSES = ["ANY", "OPEN", "OFFERED", "IN_TRANSIT", "QUARANTINED", "BLOCKED"] as const;
+
+const stockLot = tuple({ id: idSchema("lot"), record: lots.value, number: optional(batchNumber) });
+
+export const listStock = get("/v1/stock", {
+  visibility: visibilityOf(lots),
+  description:
+    "Lists the lots that a company has in stock, by id, with their batch numbers. In members mode, only the company, its staff and its auditors can read the list.",
+  query: {
+    owner: idParameter("acct"),
+    part: optionalId("vers", "Only lots of this version."),
+    batch: textParameter("Only this batch number, or this class of raw material, in any case.", SEARCH_TEXT),
+    status: choiceParameter("Only lots with this status.", STOCK_STATUSES, "ANY"),
+    after: afterId("lot"),
+    limit: searchLimit,
+  },
+  response: pageResponse(searchPageOf(stockLot)),
   problems: INDEX_PROBLEMS,
 });

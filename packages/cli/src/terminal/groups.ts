@@ -35,6 +35,7 @@ const NOUN_GROUPS: readonly string[] = [
   "participant session",
   "pay",
   "pay currency",
+  "production batch",
   "production job",
   "production lot",
   "production machine",

@@ -136,7 +136,7 @@ function checkFilters(flags: SearchFlags, words: readonly string[]): void {
 }
 
 /** Reads pages until it has `limitText` items. `hasMore` is true if the node may have further results. */
-async function readPages<T>(
+export async function readPages<T>(
   limitText: string,
   read: (page: { readonly after: string | undefined; readonly limit: number }) => Promise<Page<T>>,
 ): Promise<{ readonly items: readonly T[]; readonly hasMore: boolean }> {
@@ -151,7 +151,7 @@ async function readPages<T>(
   return { items, hasMore: after !== undefined };
 }
 
-function noteEnd(
+export function noteEnd(
   { out }: Invocation,
   { items, hasMore }: { readonly items: readonly unknown[]; readonly hasMore: boolean },
 ): void {

@@ -12,7 +12,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { METER_TOTAL_MAX, METERS } from "@touchmark/state";
+import { batchNumber, jobQuantity, METER_TOTAL_MAX, METERS } from "@touchmark/state";
 
 /** The ledger's limits, in bytes of UTF-8. */
 export const STEP_NAME_BYTES_MAX = 32;
@@ -66,6 +66,7 @@ export const eventBody = variant({
       max: measure,
     },
   ],
+  batch: [6, { ...jobFields, number: batchNumber, pieces: jobQuantity }],
 });
 export type EventBody = ValueOf<typeof eventBody>;
 export type BodyOf<Kind extends EventBody["kind"]> = Extract<EventBody, { readonly kind: Kind }>;
@@ -76,6 +77,8 @@ export function describeEvent(body: EventBody): string {
       return "job start";
     case "step":
       return `${body.outcome} step${body.name === undefined ? "" : ` ${body.name}`}`;
+    case "batch":
+      return `batch ${body.number} of ${body.pieces} pieces`;
     case "condition":
       return `condition ${body.code}: ${body.level}`;
     case "reading":

@@ -57,7 +57,7 @@ export async function assignJob(
   client: TaskClient,
   machine: Id<"mach">,
   event: QueuedEvent,
-  { job: reported, isImported }: BodyOf<"jobStart" | "step">,
+  { job: reported, isImported }: BodyOf<"jobStart" | "step" | "batch">,
 ): Promise<MachineJob> {
   if (event.job !== undefined) return await namedJob(client, machine, event.job);
   if (reported !== undefined) {

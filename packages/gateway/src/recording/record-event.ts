@@ -3,10 +3,11 @@ import { InputError, op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
-import { type Digest, type Id, idToText } from "@touchmark/core";
-import { designVersions, fileDigests, type Op } from "@touchmark/state";
+import { type Digest, type Id, idToText, Quantity } from "@touchmark/core";
+import { designVersions, fileDigests, type Op, unitOfVersion } from "@touchmark/state";
 import { getIfReadable, type Run, type TaskClient } from "@touchmark/tasks";
 import { storeFile } from "@touchmark/tasks/files";
+import { consumptionOfBatch } from "@touchmark/tasks/production";
 import { parseMeter, signReading } from "@touchmark/tasks/service";
 import { type BodyOf, STEP_NAME_BYTES_MAX, truncate } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
@@ -27,7 +28,10 @@ export interface Recording {
   readonly telemetry: Uint8Array | undefined;
 }
 
-async function startedJob(recording: Recording, body: BodyOf<"jobStart" | "step">): Promise<MachineJob> {
+async function startedJob(
+  recording: Recording,
+  body: BodyOf<"jobStart" | "step" | "batch">,
+): Promise<MachineJob> {
   const { client, run, machine, event } = recording;
   const job = await assignJob(client, machine, event, body);
   if (job.status === "OPEN")
@@ -87,6 +91,28 @@ async function stepOp(recording: Recording, body: BodyOf<"step">): Promise<Op> {
   return op("job.step", { job: job.id, step, paramsDigest: body.paramsDigest, telemetryRoot, from, to });
 }
 
+async function batchOp(recording: Recording, body: BodyOf<"batch">): Promise<Op> {
+  const { client } = recording;
+  const job = await startedJob(recording, body);
+  const isCounted = unitOfVersion(await client.require(designVersions, job.version)) === "pcs";
+  if (!isCounted || body.pieces > job.qty - job.made)
+    throw new InputError(
+      `${shortId("job", job.id)} does not have ${body.pieces} pieces left to make`,
+      "Choose another job with `touchmark production gateway retry EVENT --job JOB`.",
+      "QUANTITY_EXCEEDED",
+    );
+  return op("job.produceBatch", {
+    job: job.id,
+    number: body.number,
+    quantity: Quantity.of(body.pieces),
+    scrap: Quantity.of(0),
+    consumed: await consumptionOfBatch(client, job, body.pieces),
+    bestBefore: undefined,
+    pieces: undefined,
+    programme: undefined,
+  });
+}
+
 async function readingOp({ client, meterKeys, event }: Recording, body: BodyOf<"reading">): Promise<Op> {
   const { unit } = body;
   const device = meterKeys.get(idToText("unit", unit));
@@ -99,11 +125,16 @@ async function readingOp({ client, meterKeys, event }: Recording, body: BodyOf<"
   return op("meter.submit", await signReading(client.chainId, device, { unit, at: event.to, values }));
 }
 
-async function opOf(recording: Recording, body: BodyOf<"step" | "reading" | "condition" | "unitCondition">) {
+async function opOf(
+  recording: Recording,
+  body: BodyOf<"step" | "batch" | "reading" | "condition" | "unitCondition">,
+) {
   const { from, to } = recording.event;
   switch (body.kind) {
     case "step":
       return await stepOp(recording, body);
+    case "batch":
+      return await batchOp(recording, body);
     case "reading":
       return await readingOp(recording, body);
     case "condition": {

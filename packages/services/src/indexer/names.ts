@@ -4,6 +4,7 @@ import { NAMES_MAX, type NamesResponse } from "@touchmark/api";
 import { equalBytes, type Id, toId } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import {
+  batches,
   listAudienceOf,
   lotProducers,
   lots,
@@ -146,7 +147,10 @@ export async function findNames(
     kind === "lot" && isResponsibleFor(state, viewer.participant, storedId("lot", textIn(row, "id")));
   const visible = Array.from(new ReadBudget().take(rows), (it) => (isVisible(it) ? [it] : [])).flat();
   const current = kind === "vers" && !isPrefix ? currentVersions(visible) : visible;
-  const items = [...new Set([...current, ...rows.filter(isResponsible)])]
+  const responsible = rows.filter(isResponsible);
+  // The many lots that were split off a batch have its number, and must not hide the batch itself.
+  const ownBatches = responsible.filter((it) => state.get(batches, storedId("lot", textIn(it, "id"))));
+  const items = [...new Set([...ownBatches, ...current, ...responsible])]
     .slice(0, NAMES_MAX)
     .sort((a, b) => by("first_height", a, b) || by("first_position", a, b))
     .map((it) => ({ id: textIn(it, "id"), name: textIn(it, "name") || textIn(it, "title") || entity.noun }));

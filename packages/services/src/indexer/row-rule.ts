@@ -22,6 +22,7 @@ export const DETAIL_TABLES = [
   ["machine_tags", "machine"],
   ["qualifications", "id"],
   ["lot_parents", "lot"],
+  ["stock", "id"],
   ["job_lots", "job"],
   ["units", "id"],
   ["recall_marks", "subject"],

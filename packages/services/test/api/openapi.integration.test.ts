@@ -198,6 +198,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
         404,
       ),
     ),
+    get("/v1/stock", `/v1/stock?owner=${ada}`),
     get("/v1/diversions", `/v1/diversions?participant=${ada}`),
     get("/v1/custody", `/v1/custody?without=${idToText("acct", toId("acct", new Uint8Array(20)))}`),
     get("/v1/search/makers", "/v1/search/makers?process=fdm&region=EU"),

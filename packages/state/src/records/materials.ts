@@ -225,9 +225,11 @@ export const BATCH_NUMBER_BYTES_MAX = 64;
 /** Imported stock may have no number. */
 export const batchNumber = text(0, BATCH_NUMBER_BYTES_MAX);
 export const batchOrigin = choice(["machine", "declared", "imported"]);
-export const lotReference = text(1, 64);
+export const LOT_REFERENCE_BYTES_MAX = 64;
+export const lotReference = text(1, LOT_REFERENCE_BYTES_MAX);
+export const SUPPLIER_BYTES_MAX = 100;
 /** BA-4: the unverified name of a supplier outside the network. */
-export const supplierText = text(1, 100);
+export const supplierText = text(1, SUPPLIER_BYTES_MAX);
 
 const batch = tuple({
   version: idSchema("vers"),

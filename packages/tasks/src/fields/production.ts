@@ -1,12 +1,16 @@
 /** The fields for machines, standards, lots and measurements, which several domains take. */
+
+import { InputError } from "@touchmark/client";
 import {
   type Measurement,
   type NamedMeasurement,
   parseMeasurement,
   parseNamedMeasurement,
 } from "@touchmark/client/text";
-import { type Machine, machines, type Standard, standards } from "@touchmark/state";
-import { resolveStandard } from "../records/production-names.ts";
+import { equalBytes } from "@touchmark/core";
+import { batches, lots, type Machine, machines, type Standard, standards } from "@touchmark/state";
+import { resolveAnyLot, resolveStandard } from "../records/production-names.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { field } from "./field.ts";
 import type { RecordOptions } from "./records.ts";
 
@@ -27,6 +31,21 @@ export function standardField(options: RecordOptions<"stnd", Standard> = {}) {
     find: (text, { client }) => resolveStandard(client, text),
     display: async (id, { client }) => (await client.require(standards, id)).code,
     ...options,
+  });
+}
+
+/** The value is the id of the batch's first lot. Any lot of the batch that the caller holds leads to it. */
+export function batchField() {
+  return field.record(lots, {
+    label: "Batch",
+    hint: "The batch's number or id",
+    where: (it, { isMe }, id) => isMe(it.owner) && it.batch !== undefined && equalBytes(it.batch, id),
+    async find(text, { client }) {
+      const { id } = await resolveAnyLot(client, text);
+      const batch = (await getIfReadable(client, lots, id))?.batch ?? id;
+      if ((await client.get(batches, batch)) !== undefined) return { id: batch };
+      throw new InputError(`${text} is not a batch`, "Give the number or the id of a batch.", "NOT_FOUND");
+    },
   });
 }
 

@@ -1,3 +1,4 @@
+export * from "./batches.ts";
 export * from "./inspections.ts";
 export * from "./job-finish.ts";
 export { readLotLines, stockLots } from "./job-lots.ts";

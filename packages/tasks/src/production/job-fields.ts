@@ -41,32 +41,41 @@ async function jobOfOrder(
   return onlyChoice(fitting, { plural: "jobs", by: "its id" }, (id) => shortId("job", id));
 }
 
-/** A machine finds only its own jobs by title. */
+const JOB_HINT = "The title of the job's design, the job's id, or its order's id";
+
 export function jobField(statuses: Statuses, fits: (job: Job) => boolean = () => true) {
+  return ownJobField(statuses, { fits }).positional();
+}
+
+interface JobFieldOptions {
+  readonly hint?: string;
+  readonly fits?: (job: Job) => boolean;
+}
+
+/** A machine finds only its own jobs by title. */
+export function ownJobField(statuses: Statuses, { hint = JOB_HINT, fits = () => true }: JobFieldOptions) {
   const that = `of yours that is ${statuses.join(" or ")}`;
-  return field
-    .record(jobs, {
-      hint: "The title of the job's design, the job's id, or its order's id",
-      where: (it, { isMe }) => isMe(it.maker) && statuses.includes(it.status) && fits(it),
-      async find(text, { client }, isPreferred) {
-        if (text.startsWith("ordr1")) {
-          const id = await jobOfOrder(client, (await resolve(client, orders, text)).record, isPreferred);
-          if (id !== undefined) return { id };
-          throw new InputError(`the order has no job ${that}`, "", "NOT_FOUND", {
-            fix: suggest("production.job.start", text),
-          });
-        }
-        const [me, machine] = [await client.me(), await actingMachine(client)];
-        const where = (it: Job, id: Id<"job">) =>
-          equalBytes(it.maker, me) &&
-          it.machine !== undefined &&
-          equalBytes(it.machine, machine ?? it.machine) &&
-          UNFINISHED.includes(it.status) &&
-          isPreferred(it, id);
-        return await resolve(client, jobs, text, { where, that });
-      },
-    })
-    .positional();
+  return field.record(jobs, {
+    hint,
+    where: (it, { isMe }) => isMe(it.maker) && statuses.includes(it.status) && fits(it),
+    async find(text, { client }, isPreferred) {
+      if (text.startsWith("ordr1")) {
+        const id = await jobOfOrder(client, (await resolve(client, orders, text)).record, isPreferred);
+        if (id !== undefined) return { id };
+        throw new InputError(`the order has no job ${that}`, "", "NOT_FOUND", {
+          fix: suggest("production.job.start", text),
+        });
+      }
+      const [me, machine] = [await client.me(), await actingMachine(client)];
+      const where = (it: Job, id: Id<"job">) =>
+        equalBytes(it.maker, me) &&
+        it.machine !== undefined &&
+        equalBytes(it.machine, machine ?? it.machine) &&
+        UNFINISHED.includes(it.status) &&
+        isPreferred(it, id);
+      return await resolve(client, jobs, text, { where, that });
+    },
+  });
 }
 
 const isOpen = (job: Job) => job.status === "OPEN";

@@ -21,6 +21,7 @@ import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Input, Values } from "../runtime/field.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob } from "./job-fields.ts";
@@ -43,6 +44,20 @@ async function stepOp(
   const [none, to] = [await documentDigest(undefined), client.now()];
   const digests = { paramsDigest: params ?? none, telemetryRoot: telemetry ?? none };
   return op("job.step", { job, step, ...digests, from: Nanos.of(to - (took ?? 0n)), to });
+}
+
+/** Records the required steps that the machine has not reported, with its key. */
+export async function recordMissingSteps(client: TaskClient, run: Run, job: Id<"job">): Promise<void> {
+  const record = await client.require(jobs, job);
+  const { version, stepsDone } = record;
+  const missing = (await client.require(designVersions, version)).requiredSteps.filter(
+    (it) => !stepsDone.includes(it),
+  );
+  if (missing.length === 0) return;
+  const signer = await machineSigner(client, machineOfJob(record));
+  await run.submit("steps", () => Promise.all(missing.map((step) => stepOp(client, { job, step }))), {
+    signer,
+  });
 }
 
 export const recordStep = task({
@@ -101,6 +116,17 @@ async function serialsFor(client: TaskClient, input: Output, { maker, version, q
       `the job has ${qty - made} left to make, not ${count}`,
       "Record fewer units.",
       "QUANTITY_EXCEEDED",
+    );
+  if (count > JOB_UNITS_MAX)
+    throw new InputError(
+      `at most ${JOB_UNITS_MAX} units can be recorded at once`,
+      "Record a batch instead.",
+      "QUANTITY_EXCEEDED",
+      {
+        fix: suggest("production.batch.create", idToText("vers", version), {
+          job: idToText("job", input.job),
+        }),
+      },
     );
   const isUsed = async (serial: string) => (await client.get(unitSerials, { maker, serial })) !== undefined;
   if (input.serials === undefined)
@@ -190,16 +216,7 @@ export const finishJob = task({
     const { job } = input;
     const receipt = await run.submit("produce", async () => {
       const ops = await planProduction(client, input);
-      const record = await client.require(jobs, job);
-      const { version, stepsDone } = record;
-      const missing = (await client.require(designVersions, version)).requiredSteps.filter(
-        (it) => !stepsDone.includes(it),
-      );
-      if (missing.length === 0) return ops;
-      const signer = await machineSigner(client, machineOfJob(record));
-      await run.submit("steps", () => Promise.all(missing.map((step) => stepOp(client, { job, step }))), {
-        signer,
-      });
+      await recordMissingSteps(client, run, job);
       return ops;
     });
     return {

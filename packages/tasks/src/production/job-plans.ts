@@ -2,7 +2,7 @@
 
 import type { FieldsOf } from "@touchmark/client";
 import { InputError } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
+import { parseMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import {
   Amount,
   addNanos,
@@ -17,7 +17,6 @@ import {
 import {
   certificates,
   designVersions,
-  JOB_UNITS_MAX,
   kitSettings,
   kits,
   type Licence,
@@ -28,10 +27,12 @@ import {
   machines,
   materialsOf,
   PASSPORT_KINDS,
+  STOCK_PIECES_MAX,
   standards,
+  unitOfVersion,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { machineField } from "../fields/production.ts";
+import { machineField, measurementField } from "../fields/production.ts";
 import { dueLines } from "../payments/sales.ts";
 import { readBillLines } from "../records/bill-lines.ts";
 import { requireOwnRole } from "../records/checks.ts";
@@ -57,10 +58,14 @@ export const JOB_OPTIONS = {
     )
     .optional(),
   qty: field
-    .integer("Units to make", "Leave it out for what the order still needs, or 1", 1, JOB_UNITS_MAX)
+    .integer("Units to make", "Leave it out for what the order still needs, or 1", 1, STOCK_PIECES_MAX)
     .optional(),
+  amount: measurementField("Amount to make", "For a part that is not counted in pieces, such as 25kg")
+    .optional()
+    .under("Details")
+    .onlyIf("type", "stock"),
   spare: field
-    .integer("Spare pieces", "Also reserve material for this many failed pieces", 0, JOB_UNITS_MAX)
+    .integer("Spare pieces", "Also reserve material for this many failed pieces", 0, STOCK_PIECES_MAX)
     .optional(),
   passport: field
     .choice(
@@ -221,25 +226,25 @@ async function findLicence(client: TaskClient, version: Id<"vers">, covers: (lic
   return found.toSorted((a, b) => Number(a.record.until - b.record.until))[0]?.id;
 }
 
-async function planWithoutOrder(
+interface LicenceNeed {
+  readonly kind: "stock" | "test";
+  readonly qty: number;
+  readonly machine?: Id<"mach">;
+}
+
+/** The ledger checks a part's consent, which replaces a licence. */
+export async function chooseLicence(
   client: TaskClient,
-  input: JobOptions,
-  kind: "stock" | "test",
   id: Id<"vers">,
-): Promise<JobPlan> {
-  await requireOwnRole(client, "maker");
-  const { qty = 1, settings: settingsDigest = unpublishedSettings(), due = DEFAULT_DUE } = input;
+  { kind, qty, machine }: LicenceNeed,
+  chosen?: Id<"licn">,
+) {
   const version = await client.require(designVersions, id);
-  const published =
-    kind === "stock" ? await client.get(kitSettings, { version: id, settingsDigest }) : undefined;
-  const record = published && (await client.require(kits, published));
-  const kit = published && record?.status === "LIVE" ? { id: published, ...record } : undefined;
-  const machine = await chooseMachine(client, input.machine, id, kit?.machineModel);
   const covers = (it: Licence) =>
-    equalBytes(it.machine ?? machine, machine) &&
+    (it.machine === undefined || (machine !== undefined && equalBytes(it.machine, machine))) &&
     (kind === "test" ? it.testLeft : it.quota - it.used - it.reserved) >= qty;
-  const needsLicence = version.policy !== "open";
-  const licence = needsLicence ? (input.licence ?? (await findLicence(client, id, covers))) : undefined;
+  const needsLicence = version.policy !== "open" && version.part === undefined;
+  const licence = needsLicence ? (chosen ?? (await findLicence(client, id, covers))) : undefined;
   const takesLicence = needsLicence && licence === undefined;
   if (takesLicence && (kind === "test" || version.policy !== "licensed"))
     throw new InputError(
@@ -247,6 +252,25 @@ async function planWithoutOrder(
       "Ask its owner to grant you one.",
       "LICENCE_GRANT_REQUIRED",
     );
+  return { licence, takesLicence };
+}
+
+async function planWithoutOrder(
+  client: TaskClient,
+  input: JobOptions,
+  kind: "stock" | "test",
+  id: Id<"vers">,
+): Promise<JobPlan> {
+  const { settings: settingsDigest = unpublishedSettings(), due = DEFAULT_DUE } = input;
+  const version = await client.require(designVersions, id);
+  if (version.part === undefined) await requireOwnRole(client, "maker");
+  const qty = quantityIn(input.amount ?? parseMeasurement(`${input.qty ?? 1}`), unitOfVersion(version));
+  const published =
+    kind === "stock" ? await client.get(kitSettings, { version: id, settingsDigest }) : undefined;
+  const record = published && (await client.require(kits, published));
+  const kit = published && record?.status === "LIVE" ? { id: published, ...record } : undefined;
+  const machine = await chooseMachine(client, input.machine, id, kit?.machineModel);
+  const { licence, takesLicence } = await chooseLicence(client, id, { kind, qty, machine }, input.licence);
   const reserved = await reserveMaterial(client, input, id, qty);
   const acknowledged = await acknowledgeLots(client, reserved, input.acknowledgeRecall);
   const lines =

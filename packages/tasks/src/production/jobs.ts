@@ -1,9 +1,17 @@
 /** Production jobs, from their creation to their end. */
 
 import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
+import { formatMeasurement, shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText } from "@touchmark/core";
-import { contentDigestOf, designVersions, files, jobs, machines, orders } from "@touchmark/state";
+import {
+  contentDigestOf,
+  designVersions,
+  files,
+  jobs,
+  machines,
+  orders,
+  unitOfVersion,
+} from "@touchmark/state";
 import { versionFiles, versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
@@ -27,6 +35,7 @@ async function isPartContent(client: TaskClient, version: Id<"vers">, content: D
 async function contentOf(client: TaskClient, version: Id<"vers">, content: Digest | undefined) {
   const { contentDigest, representations, part } = await client.require(designVersions, version);
   if (content === undefined) return contentDigest;
+  if (part !== undefined) return content;
   if ([contentDigest, ...representations].some((it) => equalBytes(it, content))) return content;
   if (part !== undefined)
     throw new InputError("a part has no design file", "Leave out the file.", "CONTENT_MISMATCH");
@@ -73,8 +82,10 @@ async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: 
   const record = await client.require(jobs, id);
   const { qty, version, lots: reserved } = record;
   const [{ serial }, job] = [await client.require(machines, machineOfJob(record)), idToText("job", id)];
+  const unit = unitOfVersion(await client.require(designVersions, version));
+  const amount = unit === "pcs" ? `${qty} ×` : `${formatMeasurement(qty, unit)} of`;
   return {
-    message: `${past} a job for ${qty} × ${await versionTitle(client, version)} on ${serial}.`,
+    message: `${past} a job for ${amount} ${await versionTitle(client, version)} on ${serial}.`,
     fields: { job, ...(reserved.length > 0 && { lots: reserved.map((it) => idToText("lot", it.lot)) }) },
     next: [suggest(next, job)],
   };

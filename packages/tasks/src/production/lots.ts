@@ -3,7 +3,15 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId, storageUnitOf, timeFromText } from "@touchmark/client/text";
 import { addNanos, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
-import { type Lot, lots, type PublicLot, programmes, standards, usedCapacity } from "@touchmark/state";
+import {
+  batches,
+  type Lot,
+  lots,
+  type PublicLot,
+  programmes,
+  standards,
+  usedCapacity,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
 import type { RecordOptions } from "../fields/records.ts";
@@ -11,6 +19,7 @@ import { TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { confirmPurchase } from "../payments/sales.ts";
+import { versionTitle } from "../records/design-metadata.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
@@ -19,6 +28,19 @@ import type { TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { positionsOf, serialsField } from "./pieces.ts";
+
+export const LOT_DATE_FIELDS = {
+  // The time stays as text, so that a relative time is the same request in a retry.
+  produced: field
+    .text("Produced", "When it was produced, such as 2026-03-31. Leave it out for now")
+    .optional()
+    .under("Details"),
+  shelfLife: field
+    .duration("Shelf life", "How long after production it may be used")
+    .optional()
+    .under("Details"),
+};
 
 const LOT_FIELDS = {
   material: field.text("Material", "For example PLA").positional(),
@@ -35,15 +57,7 @@ const LOT_FIELDS = {
     )
     .optional()
     .under("Details"),
-  // The time stays as text, so that a relative time is the same request in a retry.
-  produced: field
-    .text("Produced", "When it was produced, such as 2026-03-31. Leave it out for now")
-    .optional()
-    .under("Details"),
-  shelfLife: field
-    .duration("Shelf life", "How long after production it may be used")
-    .optional()
-    .under("Details"),
+  ...LOT_DATE_FIELDS,
   document: field
     .file("Document", "For example a certificate of analysis. Only you can read it until you share it")
     .optional()
@@ -65,7 +79,7 @@ async function programmeFor(client: TaskClient, { material, programme }: Values<
   );
 }
 
-async function productionTime(client: TaskClient, text: string | undefined): Promise<Nanos> {
+export async function productionTime(client: TaskClient, text: string | undefined): Promise<Nanos> {
   if (text === undefined) return (await client.light.readHead()).header.time;
   const time = timeFromText(text, Date.now());
   if (time !== undefined) return time;
@@ -75,9 +89,9 @@ async function productionTime(client: TaskClient, text: string | undefined): Pro
   );
 }
 
-async function describe(client: TaskClient, id: Id<"lot">): Promise<string> {
-  const { left, unit, class: material } = await client.require(lots, id);
-  return `${formatMeasurement(left, unit)} of ${material}`;
+export async function describeLot(client: TaskClient, id: Id<"lot">): Promise<string> {
+  const { left, unit, version, class: material } = await client.require(lots, id);
+  return `${formatMeasurement(left, unit)} of ${version === undefined ? material : await versionTitle(client, version)}`;
 }
 
 export const createLot = task({
@@ -110,7 +124,7 @@ export const createLot = task({
     return { lot, programme, file };
   },
   report: async ({ client, result: { lot, programme, ...stored } }) => ({
-    message: `Registered ${await describe(client, lot)}${programme === undefined ? ", without a programme" : ""}.`,
+    message: `Registered ${await describeLot(client, lot)}${programme === undefined ? ", without a programme" : ""}.`,
     fields: {
       lot: idToText("lot", lot),
       programme: programme && idToText("prog", programme),
@@ -120,7 +134,7 @@ export const createLot = task({
   }),
 });
 
-const hint = "The lot's material or id";
+const hint = "The lot's material, batch number, part number or id";
 const fixes = { WRONG_STATUS: "production.lot.show" };
 
 export function ownLotField(statuses: readonly Lot["status"][], options: RecordOptions<"lot", Lot> = {}) {
@@ -147,14 +161,23 @@ function requireFree({ left, reserved, unit }: Lot, quantity: number): void {
   );
 }
 
+const piecesField = serialsField(
+  "The pieces, such as SN-001..SN-005. Leave it out for the first ones",
+).optional();
+
+async function namedPositions(client: TaskClient, lot: Id<"lot">, serials: readonly string[] | undefined) {
+  return serials && (await positionsOf(client, lot, serials));
+}
+
 export const splitLot = task({
   name: "production.lot.split",
   title: "Split the lot",
   summary: "Split new lots off a lot",
   examples: ["ABS 5kg 2.5kg --as sue"],
   input: {
-    lot: openLotField,
+    lot: ownLotField(["OPEN", "QUARANTINED"]).positional(),
     quantities: measurementField("Quantities", "The size of each new lot, such as 5kg").list().positional(),
+    serials: piecesField,
   },
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
@@ -164,12 +187,16 @@ export const splitLot = task({
         record,
         quantities.reduce((sum: number, it) => sum + it, 0),
       );
-      return op("lot.split", { lot: input.lot, quantities });
+      return op("lot.split", {
+        lot: input.lot,
+        quantities,
+        positions: await namedPositions(client, input.lot, input.serials),
+      });
     });
     return { lots: receipt.eventsOf("lot.split").map((it) => it.part) };
   },
   report: async ({ client, input, result }) => ({
-    message: `Split the lot. It has ${await describe(client, input.lot)} left.`,
+    message: `Split the lot. It has ${await describeLot(client, input.lot)} left.`,
     fields: { lots: result.lots.map((it) => idToText("lot", it)) },
   }),
   fixes,
@@ -214,7 +241,7 @@ export const mergeLots = task({
     return { lot: receipt.event("lot.merged").lot, file };
   },
   report: async ({ client, input, result }) => ({
-    message: `Merged ${input.lots.length} lots into ${await describe(client, result.lot)}.`,
+    message: `Merged ${input.lots.length} lots into ${await describeLot(client, result.lot)}.`,
     fields: { lot: idToText("lot", result.lot), ...fileOutput(result) },
   }),
 });
@@ -225,17 +252,22 @@ export const writeOffLot = task({
   summary: "Write off material that was lost, spoiled or destroyed",
   examples: ["ABS 250g --as sue"],
   input: {
-    lot: ownLotField(["OPEN", "BLOCKED"]).positional(),
+    lot: ownLotField(["OPEN", "BLOCKED", "QUARANTINED"]).positional(),
     quantity: measurementField("Quantity", "A number and its unit, such as 250g").positional(),
+    serials: piecesField,
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const record = await client.require(lots, input.lot);
       const quantity = quantityIn(input.quantity, record.unit);
       requireFree(record, quantity);
-      return op("lot.lose", { lot: input.lot, quantity });
+      return op("lot.lose", {
+        lot: input.lot,
+        quantity,
+        positions: await namedPositions(client, input.lot, input.serials),
+      });
     }),
-  report: async ({ client, input }) => `The lot has ${await describe(client, input.lot)} left.`,
+  report: async ({ client, input }) => `The lot has ${await describeLot(client, input.lot)} left.`,
   fixes,
 });
 
@@ -263,11 +295,10 @@ export const transferLot = task({
         throw new InputError("the lot is already yours", "Choose another recipient.");
       return offered;
     };
-    const split =
-      quantity &&
-      (await run.submit("split", async () =>
-        op("lot.split", { lot: input.lot, quantities: [await check()] }),
-      ));
+    // BA-1: the first lot of a batch stays with its maker.
+    const isSplit = quantity !== undefined || (await client.get(batches, input.lot)) !== undefined;
+    const splitOp = async () => op("lot.split", { lot: input.lot, quantities: [await check()] });
+    const split = isSplit ? await run.submit("split", splitOp) : undefined;
     const lot = split?.event("lot.split").part ?? input.lot;
     await run.submit("offer", async () => {
       if (split === undefined) await check();
@@ -276,7 +307,7 @@ export const transferLot = task({
     return { lot };
   },
   report: async ({ client, shown, result: { lot } }) => ({
-    message: `Offered ${await describe(client, lot)} to ${shown.to}.`,
+    message: `Offered ${await describeLot(client, lot)} to ${shown.to}.`,
     fields: { lot: idToText("lot", lot) },
     next: [{ ...suggest("production.lot.accept", idToText("lot", lot)), by: shown.to }],
   }),
@@ -292,12 +323,12 @@ export const acceptLot = task({
   inbox: ["lot.accept"],
   execute: (client, { lot }, run) =>
     run.submitOnly(async () => {
-      const { offer, owner, left, unit, class: material } = await client.require(lots, lot);
+      const { offer, owner, left } = await client.require(lots, lot);
       for (const it of await warningLines(client.api, [idToText("lot", lot)])) client.warn(it);
-      await confirmPurchase(client, `${formatMeasurement(left, unit)} of ${material}`, owner, offer?.price);
+      await confirmPurchase(client, await describeLot(client, lot), owner, offer?.price);
       return op("lot.accept", { lot, quantity: left, price: offer?.price });
     }),
-  report: async ({ client, input }) => `You now own ${await describe(client, input.lot)}.`,
+  report: async ({ client, input }) => `You now own ${await describeLot(client, input.lot)}.`,
 });
 
 export const rejectLot = task({
@@ -321,6 +352,28 @@ export const cancelLotTransfer = task({
   report: "Cancelled the offer.",
 });
 
+export const quarantineLot = task({
+  name: "production.lot.quarantine",
+  title: "Put in quarantine",
+  summary: "Stop a lot from being used or shipped until you release it",
+  examples: ["B-2031 --as mia"],
+  input: { lot: openLotField },
+  execute: (_, input, run) => run.submitOnly(() => op("lot.quarantine", input)),
+  report: async ({ client, input }) => `Put ${await describeLot(client, input.lot)} in quarantine.`,
+  fixes,
+});
+
+export const releaseLot = task({
+  name: "production.lot.release",
+  title: "Release",
+  summary: "Release a lot from quarantine",
+  examples: ["B-2031 --as mia"],
+  input: { lot: ownLotField(["QUARANTINED"]).positional() },
+  execute: (_, input, run) => run.submitOnly(() => op("lot.release", input)),
+  report: async ({ client, input }) => `Released ${await describeLot(client, input.lot)}.`,
+  fixes,
+});
+
 function isUnused({ status, parents, transferred, left, registered, reserved }: Lot): boolean {
   return status === "OPEN" && parents.length === 0 && !transferred && left - reserved === registered;
 }
@@ -331,7 +384,12 @@ export const cancelLot = task({
   summary: "Cancel an unused lot that you registered by mistake",
   examples: ["ABS --as sue"],
   input: {
-    lot: field.record(lots, { hint, where: (it, { isMe }) => isMe(it.owner) && isUnused(it) }).positional(),
+    lot: field
+      .record(lots, {
+        hint,
+        where: (it, { isMe }) => isMe(it.owner) && it.batch === undefined && isUnused(it),
+      })
+      .positional(),
   },
   execute: (_, input, run) => run.submitOnly(() => op("lot.withdraw", input)),
   report: "Cancelled the lot.",

@@ -28,6 +28,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
+import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
@@ -45,7 +46,7 @@ async function describeRecallSource(client: TaskClient, source: RecallSource): P
     case "job":
       return `job ${shortId("job", source.id)}`;
     case "lot":
-      return `lot ${shortId("lot", source.id)} (${(await client.get(publicLots, source.id))?.class})`;
+      return `lot ${shortId("lot", source.id)} (${await recordName(client, "lot", source.id, await client.get(publicLots, source.id))})`;
     case "machine": {
       const serial = (await client.get(publicMachines, source.id))?.serial;
       return `the output of ${serial} from ${timeToText(source.from)} to ${timeToText(source.to)}`;
@@ -92,7 +93,7 @@ function timeField(label: string, hint: string, ofDay: "start" | "end") {
 const SOURCE_FIELDS = {
   lot: field
     .record(lots, {
-      hint: "A lot that you supplied, by its id or material",
+      hint: "A lot that you supplied, by its id, material or batch number",
       find: (text, { client }) => resolveAnyLot(client, text),
     })
     .optional(),

@@ -3,6 +3,7 @@
 import { partLabel } from "@touchmark/client/text";
 import { type Id, toId } from "@touchmark/core";
 import {
+  batches,
   channels,
   designs,
   designVersions,
@@ -63,7 +64,8 @@ export async function recordName(
   id: Uint8Array,
   record: unknown,
 ): Promise<string | undefined> {
-  const name = fieldOf(record, NAME_FIELDS.get(kind) ?? "");
+  const number = kind === "lot" ? await batchName(client, id, record) : undefined;
+  const name = number ?? fieldOf(record, NAME_FIELDS.get(kind) ?? "");
   if (typeof name === "string") return name;
   const unit = kind === "ctrt" ? fieldOf(fieldOf(record, "terms"), "unit") : undefined;
   if (unit instanceof Uint8Array) return (await client.get(publicUnits, toId("unit", unit)))?.serial;
@@ -88,6 +90,13 @@ export async function isNamed(
   if (!(version instanceof Uint8Array)) return false;
   const { part } = await client.require(designVersions, toId("vers", version));
   return part !== undefined && [part.number, partLabel(part)].some(matches);
+}
+
+/** A lot's public record names no batch, so only a first lot has one. */
+async function batchName(client: TaskClient, id: Uint8Array, lot: unknown): Promise<string | undefined> {
+  const key = fieldOf(lot, "owner") === undefined ? id : fieldOf(lot, "batch");
+  const batch = key instanceof Uint8Array ? await client.get(batches, toId("lot", key)) : undefined;
+  return batch?.number || undefined;
 }
 
 async function disclosureName(client: TaskClient, id: Id<"dscl">): Promise<string> {

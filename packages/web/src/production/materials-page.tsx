@@ -1,18 +1,20 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { type Lot, lots } from "@touchmark/state";
-import type { Found } from "@touchmark/tasks";
+import { lots } from "@touchmark/state";
 import {
   acceptLot,
   cancelLotTransfer,
+  createBatch,
   createLot,
+  importLot,
   mergeLots,
   rejectLot,
+  releaseLot,
   transferLot,
 } from "@touchmark/tasks/production";
 import { Layers, Plus } from "lucide-preact";
 import type { Me } from "../account/account.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { isMe, useProven } from "../records/own-records.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
@@ -25,20 +27,28 @@ import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { dateOf } from "../ui/time.tsx";
 import { OfferPrice, quantityText } from "../units/labels.tsx";
 import { RowTasks } from "./row-tasks.tsx";
+import { type StockRow as Row, StockList } from "./stock-list.tsx";
 import { Workshop } from "./workshop.tsx";
-
-type Row = Found<"lot", Lot>;
 
 export function MaterialsPage() {
   return <Workshop>{(me) => <Materials me={me} />}</Workshop>;
 }
 
 const LOT_COLUMN: Column<Row> = {
-  header: "Material",
-  cell: ({ id, record }) => (
+  header: "Item",
+  cell: ({ id, record, number }) => (
     <TwoLines
-      first={`${quantityText(record.left, record.unit)} of ${record.class}`}
-      second={<a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a>}
+      first={
+        <>
+          {quantityText(record.left, record.unit)} of{" "}
+          {record.version ? <DesignTitle version={record.version} /> : record.class}
+        </>
+      }
+      second={
+        <a href={`/explorer/records/${idToText("lot", id)}`}>
+          {number ? `Batch ${number}` : shortId("lot", id)}
+        </a>
+      }
     />
   ),
 };
@@ -54,7 +64,7 @@ const STOCK_COLUMNS: readonly Column<Row>[] = [
   {
     header: "Actions",
     number: true,
-    cell: (row) => <RowTasks {...row} entity={lots} main={[transferLot, cancelLotTransfer]} />,
+    cell: (row) => <RowTasks {...row} entity={lots} main={[transferLot, cancelLotTransfer, releaseLot]} />,
   },
 ];
 
@@ -78,54 +88,57 @@ const keyOf = ({ id }: Row) => idToText("lot", id);
 function Materials({ me }: { readonly me: Me }) {
   const isSupplier = me.roles.includes("supplier");
   const empty = (
-    <Empty icon={Layers} title="No material in stock">
+    <Empty icon={Layers} title="No stock found">
       {isSupplier
         ? "Register a lot, then transfer it to a maker."
         : "When a supplier offers you a lot, you can accept it here."}
     </Empty>
   );
-  const fits = (it: Lot) =>
-    (isMe(me, it.owner) || isMe(me, it.offer?.to)) && it.left > 0 && it.status !== "WITHDRAWN";
   return (
-    <Loaded load={useProven(lots, me, fits)}>
-      {(rows) => {
-        const offered = rows.filter(({ record }) => isMe(me, record.offer?.to));
-        const stock = rows
-          .filter(({ record }) => isMe(me, record.owner))
-          .sort((a, b) => Number(b.record.registeredAt - a.record.registeredAt));
-        return (
-          <>
-            {offered.length > 0 && (
-              <Card title="Offered to you">
-                <PagedTable label="Offered lots" columns={OFFERED_COLUMNS} rows={offered} keyOf={keyOf} />
-              </Card>
-            )}
-            <Card
-              title="Material lots"
-              description="Each unit's passport names the lots that it was made from."
-              actions={
-                <>
-                  {stock.length > 1 && <TaskButton task={mergeLots} />}
-                  {isSupplier && <TaskButton task={createLot} icon={Plus} variant="primary" />}
-                </>
-              }
-            >
-              <PagedTable
-                label="Your lots"
-                columns={STOCK_COLUMNS}
-                rows={stock}
-                keyOf={keyOf}
-                empty={empty}
-              />
+    <>
+      <Loaded load={useProven(lots, me, (it) => isMe(me, it.offer?.to))}>
+        {(offered) =>
+          offered.length > 0 && (
+            <Card title="Offered to you">
+              <PagedTable label="Offered lots" columns={OFFERED_COLUMNS} rows={offered} keyOf={keyOf} />
             </Card>
+          )
+        }
+      </Loaded>
+      <Card
+        title="Stock"
+        description="Your lots of material and batches of parts."
+        actions={
+          <>
+            <TaskButton task={mergeLots} />
+            <TaskButton task={importLot} />
+            <TaskButton task={createBatch} />
+            {isSupplier && <TaskButton task={createLot} icon={Plus} variant="primary" />}
           </>
-        );
-      }}
-    </Loaded>
+        }
+      >
+        <StockList me={me}>
+          {(rows) => (
+            <PagedTable label="Your lots" columns={STOCK_COLUMNS} rows={rows} keyOf={keyOf} empty={empty} />
+          )}
+        </StockList>
+      </Card>
+    </>
   );
 }
 
-function LotStatus({ id, record: { offer, bestBefore, reserved, unit } }: Row) {
+function LotStatus({ id, record: { offer, bestBefore, reserved, unit, status } }: Row) {
+  if (status === "QUARANTINED" || status === "IN_TRANSIT")
+    return (
+      <>
+        {status === "QUARANTINED" ? (
+          <Badge tone="warning">In quarantine</Badge>
+        ) : (
+          <Badge tone="info">In transit</Badge>
+        )}
+        <WarningBadges of={idToText("lot", id)} />
+      </>
+    );
   const isExpired = bestBefore !== undefined && dateOf(bestBefore) <= new Date();
   const stock = isExpired ? <Badge tone="warning">Expired</Badge> : <Badge tone="success">In stock</Badge>;
   return (

@@ -1,11 +1,24 @@
-import { traceLot } from "@touchmark/api";
-import { jobs, lots, units } from "@touchmark/state";
+import { listStock, traceLot } from "@touchmark/api";
+import { batches, jobs, lots, units } from "@touchmark/state";
 import { relatedLots, unitsOfLot } from "../../indexer/production/lot-trace.ts";
+import { findStock } from "../../indexer/production/stock.ts";
 import { describeLots, scopeOf, withCustomers } from "../../indexer/production/trading-partners.ts";
-import { currentIndex } from "../index-access.ts";
+import { currentIndex, indexFor } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
+  route(listStock, async (service, { query: { owner, ...query }, viewer }) => {
+    const sql = await indexFor(service, viewer, owner, (it) => it.reads.includes(lots.name));
+    const page = await findStock(sql, owner, query);
+    const state = service.chain.view;
+    const items = page.items.flatMap((id) => {
+      const record = state.get(lots, id);
+      // The lot may have been sold since it was indexed.
+      if (record === undefined || !viewer.canSeeEntry(lots, id, record)) return [];
+      return [{ id, record, number: record.batch && state.get(batches, record.batch)?.number }];
+    });
+    return { items, next: page.next };
+  }),
   route(traceLot, async (service, { path: { id }, query, viewer }) => {
     const sql = await currentIndex(service);
     const state = service.chain.view;

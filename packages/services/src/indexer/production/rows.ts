@@ -1,8 +1,22 @@
 import { idToText } from "@touchmark/core";
-import { jobs, lots, machines, participants } from "@touchmark/state";
+import { batches, jobs, type Lot, lots, machines, participants, type StateView } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import { lotMarkRows } from "../mark-rows.ts";
 import { orderParties, type RowRule, rowRule } from "../row-rule.ts";
+import { nameKey } from "../terms.ts";
+
+/** The batch number, or else the material. */
+function lotName(state: StateView, lot: Lot): string {
+  const batch = lot.batch && state.get(batches, lot.batch);
+  return batch?.number || lot.class;
+}
+
+function stockRows(state: StateView, id: string, lot: Lot) {
+  const { owner, status } = lot;
+  if (status === "EXHAUSTED" || status === "WITHDRAWN") return [];
+  const version = lot.version === undefined ? null : idToText("vers", lot.version);
+  return [{ id, owner: accountText(owner), version, name_key: nameKey(lotName(state, lot)), status }];
+}
 
 export const PRODUCTION_ROWS: readonly RowRule[] = [
   rowRule(
@@ -21,9 +35,11 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
     },
   ),
   rowRule("lot", lots, (lot, { state, id, text }) => ({
-    name: lot.class,
+    name: lotName(state, lot),
+    version: lot.version,
     details: {
       lot_parents: lot.parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
+      stock: stockRows(state, text, lot),
       ...lotMarkRows(state, id, lot),
     },
   })),

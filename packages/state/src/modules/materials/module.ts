@@ -223,7 +223,8 @@ const split = operation({
   events: [...SPLIT_EVENTS, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, quantities, positions }) {
-    if (requireOwnLot(ctx, id).status !== "QUARANTINED") requireOpenLot(ctx, id);
+    const { status, isBlocked } = requireOwnLot(ctx, id);
+    if (status !== "QUARANTINED" || isBlocked) requireOpenLot(ctx, id);
     for (const [index, quantity] of quantities.entries()) {
       splitOff(ctx, id, { quantity, positions: index === 0 ? positions : undefined });
     }

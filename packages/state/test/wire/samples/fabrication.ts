@@ -21,6 +21,10 @@ const step = {
 };
 const purpose = { kind: "stock", version, kit, licence, maxPerUnit: 350 };
 const made = { serial: "BR-0001", fingerprints: [digest], bestBefore: SAMPLE_TIME };
+const terms = { version, licence, maxPerUnit: 350 };
+const batch = { quantity: 500, number: "B-1", bestBefore: SAMPLE_TIME, pieces: undefined };
+const output = { ...batch, scrap: 3, consumed: lots, programme: sampleId("prog", 11) };
+const sample = { size: 50, defective: 1, acceptanceNumber: 2 };
 const end = { job, made: 3, scrapped: 1 };
 const opened = { order, version, kit, machine, qty: 3, settingsDigest, dueBy };
 
@@ -38,6 +42,29 @@ export const fabricationSamples: Samples = {
       digest,
       standard: sampleId("stnd", 10),
     },
+    { kind: "job.produceBatch", job, ...output },
+    { kind: "batch.declare", ...terms, ...output, passport: "open" },
+    {
+      kind: "lot.import",
+      rows: [
+        {
+          ...terms,
+          ...batch,
+          reference: "7",
+          supplier: "Acme",
+          producedAt: SAMPLE_TIME,
+          isQuarantined: true,
+        },
+      ],
+    },
+    {
+      kind: "batch.inspect",
+      batch: lot,
+      result: { kind: "counted", sample },
+      instrument: machine,
+      standard: undefined,
+      digest,
+    },
     { kind: "job.close", job },
     { kind: "job.abort", job },
     { kind: "job.declare", order, serials: ["S-1", "S-2"] },
@@ -47,7 +74,28 @@ export const fabricationSamples: Samples = {
     { kind: "job.opened", job, maker, type: "order", ...opened },
     { kind: "job.started", job, machine, content },
     { kind: "job.stepRecorded", job, machine, ...step },
-    { kind: "job.produced", job, units: 3, scrap: 1, consumed: lots },
+    { kind: "job.produced", job, units: 3, scrap: 1 },
+    {
+      kind: "batch.made",
+      lot,
+      maker,
+      version,
+      job,
+      number: "B-1",
+      quantity: 500,
+      origin: "imported",
+      supplier: "Acme",
+    },
+    {
+      kind: "batch.inspected",
+      lot,
+      maker,
+      inspector: maker,
+      instrument: machine,
+      verdict: "PASS",
+      sample,
+      digest,
+    },
     {
       kind: "job.inspected",
       job,

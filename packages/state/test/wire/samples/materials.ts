@@ -31,6 +31,8 @@ export const materialsSamples: Samples = {
     { kind: "lot.withdraw", lot },
     { kind: "lot.block", lot, reason },
     { kind: "lot.unblock", lot },
+    { kind: "lot.quarantine", lot },
+    { kind: "lot.release", lot },
   ],
   timers: [{ kind: "lot.offerExpires", lot }],
   events: [
@@ -48,6 +50,8 @@ export const materialsSamples: Samples = {
     { kind: "lot.unblocked", lot, by: sue },
     { kind: "lot.reserved", lot, owner: sue, quantity },
     { kind: "lot.released", lot, owner: sue, quantity },
-    { kind: "lot.consumed", lot, owner: sue, quantity },
+    { kind: "lot.consumed", lot, owner: sue, quantity, job: sampleId("job", 6) },
+    { kind: "lot.quarantined", lot, owner: sue },
+    { kind: "lot.quarantineEnded", lot, owner: sue },
   ],
 };

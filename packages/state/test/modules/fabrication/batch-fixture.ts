@@ -1,0 +1,66 @@
+import { type Id, must } from "@touchmark/core";
+import type { Named } from "../../../src/engine/registry.ts";
+import type { Version } from "../../../src/records/designs.ts";
+import { type Batch, batches, type Lot, lots } from "../../../src/records/materials.ts";
+import { digestOf } from "../../support/parties.ts";
+import { idIn } from "../certification/world.ts";
+import { RecallFixture } from "../recalls/recall-fixture.ts";
+
+type Changes = Readonly<Record<string, unknown>>;
+
+/** Ada's design needs no process step here, so Mia can declare it. Its royalty is 100. */
+export class BatchFixture extends RecallFixture {
+  override plantVersion(changes: Partial<Version>): void {
+    super.plantVersion({ requiredSteps: [], ...changes });
+  }
+
+  part(owner = "Mia", unit = "pcs"): Id<"vers"> {
+    const parts = [{ number: this.serial(), revision: "", name: "", unit }];
+    return idIn(
+      this.mustSend(owner, { kind: "part.register", parts, currency: "EUR" }),
+      "part.registered",
+      "vers",
+      "version",
+    );
+  }
+
+  /** Two pieces of the design, from 10 mg of PA12. */
+  declareBatchOp(changes: Changes = {}, lot = this.giveLot("Mia", 100)): Named {
+    const output = { quantity: 2, scrap: 0, number: this.serial(), consumed: [{ lot, quantity: 10 }] };
+    return { kind: "batch.declare", version: this.version, ...output, ...changes };
+  }
+
+  produceBatchOp(job = this.running(), changes: Changes = {}): Named {
+    const { lot } = must(this.job(job).lots[0], "a lot");
+    return { ...this.declareBatchOp(changes, lot), kind: "job.produceBatch", job };
+  }
+
+  importOp(changes: Changes = {}): Named {
+    return {
+      kind: "lot.import",
+      rows: [{ version: this.version, quantity: 2, number: "", isQuarantined: false, ...changes }],
+    };
+  }
+
+  make(op = this.declareBatchOp(), by = "Mia"): Id<"lot"> {
+    return idIn(this.mustSend(by, op), "batch.made", "lot", "lot");
+  }
+
+  /** 1,000 pieces of a new part of Mia's. */
+  imported(changes: Changes = {}): Id<"lot"> {
+    return this.make(this.importOp({ version: this.part(), quantity: 1_000, ...changes }));
+  }
+
+  sampleOp(batch: Id<"lot">, defective = 0, changes: Changes = {}): Named {
+    const result = { kind: "counted", sample: { size: 20, defective, acceptanceNumber: 1 } };
+    return { kind: "batch.inspect", batch, result, digest: digestOf("report"), ...changes };
+  }
+
+  lot(id: Id<"lot">): Lot {
+    return must(this.view.get(lots, id), "a lot");
+  }
+
+  batch(id: Id<"lot">): Batch {
+    return must(this.view.get(batches, id), "a batch");
+  }
+}

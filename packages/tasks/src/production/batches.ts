@@ -1,0 +1,307 @@
+/** Batches: making them, importing them and inspecting them by sample. */
+
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { formatMeasurement, type Measurement, measurementIn, quantityIn } from "@touchmark/client/text";
+import { Amount, addNanos, DAY, Duration, equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
+import {
+  BATCH_NUMBER_BYTES_MAX,
+  batches,
+  batchNumbers,
+  designVersions,
+  type Job,
+  LOT_REFERENCE_BYTES_MAX,
+  lotReferences,
+  lots,
+  programmes,
+  SUPPLIER_BYTES_MAX,
+  unitOfVersion,
+} from "@touchmark/state";
+import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
+import { field } from "../fields/field.ts";
+import { batchField, machineField, measurementField, measurementsField } from "../fields/production.ts";
+import { partField } from "../fields/version.ts";
+import { submitWithDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
+import { dueLines } from "../payments/sales.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { chooseInstrument } from "./inspections.ts";
+import { ownJobField, requireJob } from "./job-fields.ts";
+import { recordMissingSteps } from "./job-finish.ts";
+import { lotsToConsume, lotsToReserve } from "./job-lots.ts";
+import { chooseLicence, JOB_OPTIONS } from "./job-plans.ts";
+import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
+import { describeLot, LOT_DATE_FIELDS, ownLotField, productionTime } from "./lots.ts";
+import { actingMachine } from "./machines.ts";
+import { expandSerials, preparePieces, serialsField } from "./pieces.ts";
+
+/** A licence that is taken for one batch is used at once. */
+const LICENCE_TERM = Duration.of(DAY);
+const SAMPLE_SIZE_MAX = 1_000_000;
+
+const GOODS_FIELDS = {
+  version: partField().positional(),
+  quantity: measurementField("Quantity", "A number of pieces, or an amount such as 25kg").positional(),
+  serials: serialsField().optional().flag("serials"),
+};
+type Goods = Values<typeof GOODS_FIELDS>;
+
+const numberField = field.text("Batch number", "For example B-2031", { bytesMax: BATCH_NUMBER_BYTES_MAX });
+
+async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
+  const unit = unitOfVersion(await client.require(designVersions, input.version));
+  const quantity = quantityIn(input.quantity, unit);
+  const serials = input.serials && expandSerials(input.serials);
+  if (serials !== undefined && (unit !== "pcs" || serials.length !== quantity))
+    throw new InputError(
+      `${serials.length} serial numbers do not fit a quantity of ${formatMeasurement(quantity, unit)}`,
+      "Give one serial number for each piece.",
+    );
+  return { unit, quantity, pieces: serials && (await preparePieces(client, run, serials)) };
+}
+
+/** Asks before royalties are paid, and takes a licence if the design needs one. */
+async function agreeTerms(client: TaskClient, run: Run, version: Id<"vers">, qty: number) {
+  const record = await client.require(designVersions, version);
+  const { licence, takesLicence } = await chooseLicence(client, version, { kind: "stock", qty });
+  const lines = await dueLines(client, { ...record, fee: Amount.of(0) }, qty);
+  const title = `Pay the royalties of ${qty} × ${await versionTitle(client, version)}`;
+  if (lines.length > 0) await client.confirm({ title, lines });
+  const terms = { version, licence, maxPerUnit: record.price };
+  if (!takesLicence) return terms;
+  // The step is new in each attempt. A later attempt finds this licence, unless it has been used up.
+  const until = client.after(LICENCE_TERM);
+  const taken = await run.submit(`licence ${until}`, () =>
+    op("licence.take", { version, order: undefined, quota: qty, until }),
+  );
+  return { ...terms, licence: taken.event("licence.granted").licence };
+}
+
+const BATCH_FIELDS = {
+  ...GOODS_FIELDS,
+  number: numberField,
+  job: ownJobField(["RUNNING"], {
+    hint: "The running stock job that made it. Leave it out to declare the batch without a machine",
+  }).optional(),
+  scrap: measurementField("Scrap", "The quantity that failed, besides the batch")
+    .optional()
+    .under("Material"),
+  lots: ownLotField(["OPEN"], {
+    label: "Lots",
+    hint: "A lot that was used. Leave it out to choose lots by the bill",
+  })
+    .list()
+    .optional()
+    .flag("lot")
+    .under("Material"),
+  used: measurementsField(
+    "Material used",
+    "The total of a material or part, such as PLA=150g. Leave it out to follow the bill",
+  )
+    .flag("used")
+    .under("Material"),
+  acknowledgeRecall: acknowledgeLotField.under("Material"),
+  programme: field
+    .record(programmes, { hint: "A programme of yours whose capacity the batch uses" })
+    .optional()
+    .under("Details"),
+  shelfLife: LOT_DATE_FIELDS.shelfLife,
+  passport: JOB_OPTIONS.passport,
+};
+type BatchInput = Values<typeof BATCH_FIELDS>;
+type BatchOutput = Omit<FieldsOf<"job.produceBatch">, "job" | "consumed">;
+
+function scrapIn(scrap: Measurement | undefined, unit: string): Quantity {
+  return scrap === undefined || measurementIn(scrap, unit) === 0 ? Quantity.of(0) : quantityIn(scrap, unit);
+}
+
+/** The material that a batch takes from its job's reservations. `output` includes the scrap. */
+export function consumptionOfBatch(client: TaskClient, job: Job, output: number, used?: BatchInput["used"]) {
+  const reserved = job.lots.map((it) => ({ lot: it.lot, quantity: it.reserved }));
+  return lotsToConsume(client, job.version, output, reserved, used);
+}
+
+async function produceOps(
+  client: TaskClient,
+  run: Run,
+  id: Id<"job">,
+  input: BatchInput,
+  output: BatchOutput,
+) {
+  const job = await requireJob(client, id, ["RUNNING"]);
+  if (!equalBytes(job.version, input.version))
+    throw new InputError(
+      `the job makes ${await versionTitle(client, job.version)}`,
+      "Choose a job for this part.",
+    );
+  if (input.lots !== undefined || input.passport !== undefined || input.acknowledgeRecall)
+    throw new InputError(
+      "the job already has its lots, passport and acknowledged recalls",
+      "Leave them out.",
+    );
+  const consumed = await consumptionOfBatch(client, job, output.quantity + output.scrap, input.used);
+  await recordMissingSteps(client, run, id);
+  const closes = job.made + output.quantity === job.qty && !(await actingMachine(client));
+  return [
+    op("job.produceBatch", { job: id, ...output, consumed }),
+    ...(closes ? [op("job.close", { job: id })] : []),
+  ];
+}
+
+async function declareOp(client: TaskClient, run: Run, input: BatchInput, output: BatchOutput) {
+  const { version, passport } = input;
+  const total = output.quantity + output.scrap;
+  const available = await lotsToReserve(client, version, total, input.lots);
+  const consumed = await lotsToConsume(client, version, total, available, input.used);
+  const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeRecall);
+  const terms = await agreeTerms(client, run, version, output.quantity);
+  return op("batch.declare", { ...terms, ...output, consumed, passport, acknowledged });
+}
+
+export const createBatch = task({
+  name: "production.batch.create",
+  title: "Record a batch",
+  summary: "Record a batch of a part or design that you made",
+  details:
+    "The batch consumes the lots that its bill needs, and becomes a lot in your stock. Without a job, its passport says that you declared it.",
+  examples: [
+    "SPACER-8 500 --number B-2031 --serials SP-0001..SP-0500 --as mia",
+    "SPACER-8 1000 --number B-2032 --job job1k3v9x2mq --as mia",
+  ],
+  input: BATCH_FIELDS,
+  async execute(client, input, run) {
+    const { version, number, programme, job, shelfLife } = input;
+    const { unit, ...goods } = await prepareGoods(client, run, input);
+    const receipt = await run.submit("batch", async () => {
+      if (await getIfReadable(client, batchNumbers, { maker: await client.me(), version, number }))
+        throw new InputError(
+          `you have already made batch ${number} of this part`,
+          "Choose another number.",
+          "DUPLICATE",
+        );
+      const bestBefore = shelfLife === undefined ? undefined : client.after(shelfLife);
+      const output = { ...goods, number, programme, bestBefore, scrap: scrapIn(input.scrap, unit) };
+      return await (job === undefined
+        ? declareOp(client, run, input, output)
+        : produceOps(client, run, job, input, output));
+    });
+    return { lot: receipt.event("batch.made").lot, made: formatMeasurement(goods.quantity, unit) };
+  },
+  report: async ({ client, input, result }) => ({
+    message: `Made batch ${input.number}: ${result.made} of ${await versionTitle(client, input.version)}.`,
+    fields: { lot: idToText("lot", result.lot) },
+    next: [suggest("production.batch.inspect", idToText("lot", result.lot))],
+  }),
+});
+
+export const importLot = task({
+  name: "production.lot.import",
+  title: "Import stock",
+  summary: "Record opening stock, or goods from outside the network",
+  details: "Another company's part needs its consent. A design needs the licence and royalties of making it.",
+  examples: ['SPACER-8 2000 --number A-77 --supplier "Acme Fasteners" --reference STOCK-1 --as mia'],
+  input: {
+    ...GOODS_FIELDS,
+    number: numberField.optional(),
+    supplier: field
+      .text("Supplier", "Its name, which nobody verifies", { bytesMax: SUPPLIER_BYTES_MAX })
+      .optional(),
+    reference: field
+      .text("Reference", "Your own id for this stock. Importing it again changes nothing", {
+        bytesMax: LOT_REFERENCE_BYTES_MAX,
+      })
+      .optional(),
+    ...LOT_DATE_FIELDS,
+  },
+  async execute(client, input, run) {
+    const { version, number = "", supplier, reference, shelfLife } = input;
+    const { quantity, pieces } = await prepareGoods(client, run, input);
+    const key = { owner: await client.me(), reference: reference ?? "" };
+    const receipt = await run.submit("import", async () => {
+      const producedAt = await productionTime(client, input.produced);
+      const bestBefore = shelfLife === undefined ? undefined : addNanos(producedAt, shelfLife);
+      const isRepeated = reference !== undefined && (await client.get(lotReferences, key)) !== undefined;
+      const terms = isRepeated
+        ? { version, licence: undefined, maxPerUnit: Amount.of(0) }
+        : await agreeTerms(client, run, version, quantity);
+      const row = { ...terms, quantity, pieces, number, supplier, reference, producedAt, bestBefore };
+      return op("lot.import", { rows: [{ ...row, isQuarantined: false }] });
+    });
+    const [made] = receipt.eventsOf("batch.made");
+    return { lot: made?.lot ?? (await client.require(lotReferences, key)), isNew: made !== undefined };
+  },
+  report: async ({ client, result: { lot, isNew } }) => ({
+    message: isNew ? `Imported ${await describeLot(client, lot)}.` : "This stock was imported before.",
+    fields: { lot: idToText("lot", lot) },
+  }),
+});
+
+export const inspectBatch = task({
+  name: "production.batch.inspect",
+  title: "Inspect a sample",
+  summary: "Give a batch a verdict from a sample",
+  details:
+    "A failure is final, and puts the batch's first lot in quarantine. To warn customers, recall the batch.",
+  examples: ["B-2031 --sample 50 --defective 1 --accept 2 --as mia"],
+  input: {
+    batch: batchField().positional(),
+    sample: field.integer("Sample size", "How many pieces you inspected", 1, SAMPLE_SIZE_MAX),
+    defective: field.integer("Defective pieces", "How many of them failed", 0, SAMPLE_SIZE_MAX).default("0"),
+    accept: field
+      .integer(
+        "Acceptance number",
+        "The most defective pieces with which the batch passes",
+        0,
+        SAMPLE_SIZE_MAX,
+      )
+      .default("0"),
+    isConfidential: field
+      .flag("Keep the counts from the validators", "The ledger records only the verdict")
+      .flag("confidential"),
+    document: field.file("Report", "It is stored encrypted, for you and the maker").optional(),
+    instrument: machineField({
+      label: "Instrument",
+      hint: "For a design with tolerances. Leave it out for your only calibrated one",
+    })
+      .optional()
+      .under("Instrument"),
+    standard: accreditedStandardField,
+  },
+  async execute(client, input, run) {
+    const { batch, sample: size, defective, accept: acceptanceNumber } = input;
+    const verdict = defective <= acceptanceNumber ? "PASS" : "FAIL";
+    const { file } = await submitWithDocument(client, run, input.document, async (digest) => {
+      const { maker, version, number } = await client.require(batches, batch);
+      const made = (await getIfReadable(client, lots, batch))?.registered ?? size;
+      if (size > made)
+        throw new InputError(`the batch has only ${made} pieces`, "Use a smaller sample size.");
+      if (defective > size || acceptanceNumber >= size)
+        throw new InputError(
+          `the counts do not fit a sample of ${size}`,
+          "Check the defective pieces and the acceptance number.",
+          "SAMPLE_INVALID",
+        );
+      const { characteristics } = await client.require(designVersions, version);
+      const instrument =
+        characteristics.length > 0 ? await chooseInstrument(client, input.instrument) : input.instrument;
+      const isMaker = equalBytes(maker, await client.me());
+      const standard = isMaker ? undefined : await accreditedStandard(client, ["lab"], input.standard);
+      if (verdict === "FAIL")
+        await client.confirm({ title: `Fail batch ${number}`, lines: [], notes: ["This cannot be undone."] });
+      const result = input.isConfidential
+        ? ({ kind: "stated", verdict } as const)
+        : ({ kind: "counted", sample: { size, defective, acceptanceNumber } } as const);
+      return { readers: [maker], ops: op("batch.inspect", { batch, result, instrument, standard, digest }) };
+    });
+    return { verdict, file };
+  },
+  report: ({ result }) => ({
+    message:
+      result.verdict === "PASS" ? "The batch passed." : "The batch failed. Its first lot is in quarantine.",
+    fields: { verdict: result.verdict, ...fileOutput(result) },
+  }),
+});
