@@ -38,12 +38,9 @@ export const POSITION_RANGES_MAX = 256;
 export const PATTERN_MAX = { prefix: 32, digits: 15, suffix: 16 } as const;
 
 export const piecePosition = integer(0, PIECES_MAX - 1);
+const positionRange = tuple({ first: piecePosition, last: piecePosition });
 /** PC-1: pieces of one batch. Both ends of a range are included. */
-export const positionsSchema = list(
-  tuple({ first: piecePosition, last: piecePosition }),
-  0,
-  POSITION_RANGES_MAX,
-);
+export const positionsSchema = list(positionRange, 0, POSITION_RANGES_MAX);
 export type Positions = ValueOf<typeof positionsSchema>;
 
 const piecesFields = {
@@ -128,7 +125,13 @@ const recyclingFields = {
 
 /** Without `positions`, a serialised lot gives its lowest ones. */
 export const portionFields = { quantity: Quantity.schema, positions: trailing(positionsSchema) } as const;
-export const lotQuantity = tuple({ lot: lotId, ...portionFields });
+/** The ranges that a job can name in each of its hundreds of lots. */
+const CONSUMED_RANGES_MAX = 16;
+export const lotQuantity = tuple({
+  lot: lotId,
+  quantity: Quantity.schema,
+  positions: trailing(list(positionRange, 0, CONSUMED_RANGES_MAX)),
+});
 export type LotQuantity = ValueOf<typeof lotQuantity>;
 export type Portion = Omit<LotQuantity, "lot">;
 

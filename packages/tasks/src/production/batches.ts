@@ -37,7 +37,8 @@ import { chooseLicence, JOB_OPTIONS } from "./job-plans.ts";
 import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
 import { describeLot, LOT_DATE_FIELDS, ownLotField, productionTime } from "./lots.ts";
 import { actingMachine } from "./machines.ts";
-import { expandSerials, preparePieces, serialsField } from "./pieces.ts";
+import { preparePieces, serialsField } from "./pieces.ts";
+import { expandSerials } from "./serials.ts";
 
 /** A licence that is taken for one batch is used at once. */
 const LICENCE_TERM = Duration.of(DAY);

@@ -37,6 +37,7 @@ import { dueLines } from "../payments/sales.ts";
 import { readBillLines } from "../records/bill-lines.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
+import { hasPartConsent } from "../records/part-lookup.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
@@ -232,7 +233,7 @@ interface LicenceNeed {
   readonly machine?: Id<"mach">;
 }
 
-/** The ledger checks a part's consent, which replaces a licence. */
+/** The consent of a part's owner replaces a licence. */
 export async function chooseLicence(
   client: TaskClient,
   id: Id<"vers">,
@@ -243,13 +244,13 @@ export async function chooseLicence(
   const covers = (it: Licence) =>
     (it.machine === undefined || (machine !== undefined && equalBytes(it.machine, machine))) &&
     (kind === "test" ? it.testLeft : it.quota - it.used - it.reserved) >= qty;
-  const needsLicence = version.policy !== "open" && version.part === undefined;
+  const needsLicence = version.policy !== "open" && !(await hasPartConsent(client, id, await client.me()));
   const licence = needsLicence ? (chosen ?? (await findLicence(client, id, covers))) : undefined;
   const takesLicence = needsLicence && licence === undefined;
   if (takesLicence && (kind === "test" || version.policy !== "licensed"))
     throw new InputError(
       `you have no licence for ${qty} ${kind === "test" ? "test units" : "units"} of this design`,
-      "Ask its owner to grant you one.",
+      version.part ? "Ask the part's owner to let you make it." : "Ask its owner to grant you one.",
       "LICENCE_GRANT_REQUIRED",
     );
   return { licence, takesLicence };

@@ -3,13 +3,13 @@ import { batches, jobs, lots, units } from "@touchmark/state";
 import { relatedLots, unitsOfLot } from "../../indexer/production/lot-trace.ts";
 import { findStock } from "../../indexer/production/stock.ts";
 import { describeLots, scopeOf, withCustomers } from "../../indexer/production/trading-partners.ts";
-import { currentIndex, indexFor } from "../index-access.ts";
+import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
   route(listStock, async (service, { query: { owner, ...query }, viewer }) => {
-    const sql = await indexFor(service, viewer, owner, (it) => it.reads.includes(lots.name));
-    const page = await findStock(sql, owner, query);
+    viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
+    const page = await findStock(await currentIndex(service), owner, query);
     const state = service.chain.view;
     const items = page.items.flatMap((id) => {
       const record = state.get(lots, id);
