@@ -1,5 +1,5 @@
 A part's bill can be set until the part is first made
-rules: BM-6 BM-7
+rules: BM-6, BM-7
 participants: Mia maker
 
 when | who | action | result
