@@ -21,7 +21,7 @@ when | who     | action | result
 =    | Aud     | machine.calibrate machine=gauge standard=iso until=@365 d digest=digest(report)
 =    | Ada     | design.register contentDigest=digest(bracket) salt=digest(salt) mediaType=model/3mf metaDigest=digest(meta)
                  ... requiredSteps=[] policy=open termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ada bps=10000}]
-                 ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100 bill=[{item={class class=PA12 unit=mg} min=1 max=90 per=1 isOptional=false isInstalled=false}]
+                 ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100 bill=[{item={class class=PA12 unit=mg} min=1 max=90 per=1 isOptional=no isInstalled=no}]
                  ... characteristics=[{code=D1 nominal=100 lower=95 upper=105 unit=um}] -> dsgn brackets, vers bracket
 
 # A private design, and an offer that only businesses may read.

@@ -36,7 +36,7 @@ when | who                   | action                                           
 +1 s | Ben                   | design.register contentDigest=digest(stronger bracket) salt=digest(second) mediaType=model/3mf
                                ... metaDigest=digest(meta) requiredSteps=[] policy=private termsCode=TM-1 termsDigest=digest(terms)
                                ... authors=[{payee=Ben bps=10000}] parents=[{version=d1 bps=3333}] remix=open remixBps=2500 remixFloor=0
-                               ... currency=EUR price=349 bill=[{item={class class=PA12 unit=mg} min=400000 max=600000 per=1 isOptional=false isInstalled=false}]
+                               ... currency=EUR price=349 bill=[{item={class class=PA12 unit=mg} min=400000 max=600000 per=1 isOptional=no isInstalled=no}]
                                ... characteristics=[{code=D1 nominal=10000 lower=9950 upper=10050 unit=um}] -> dsgn strong, vers d2 | ok
 
 # Otto tests settings for this printer model and publishes them as a kit.

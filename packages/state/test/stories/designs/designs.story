@@ -19,12 +19,12 @@ when  | who    | action                                                  | resul
 +2 s  | Ben    | design.register contentDigest=digest(stronger bracket) salt=digest(second) mediaType=model/3mf
                  ... metaDigest=digest(meta) requiredSteps=[anneal] policy=private termsCode=TM-1 termsDigest=digest(terms)
                  ... authors=[{payee=Ben bps=10000}] parents=[{version=d1 bps=3333}] remix=open remixBps=2500 remixFloor=0
-                 ... currency=EUR price=349 bill=[{item={class class=PA12 unit=mg} min=400000 max=600000 per=1 isOptional=false isInstalled=false}] characteristics=[]
+                 ... currency=EUR price=349 bill=[{item={class class=PA12 unit=mg} min=400000 max=600000 per=1 isOptional=no isInstalled=no}] characteristics=[]
                  ... | REMIX_REFUSED
 +1 s  | Ada    | design.approveRemix version=d1 designer=Ben             | ok; design.remixApproved designer=Ben
 +1 s  | Ben    | design.register contentDigest=digest(stronger bracket) salt=digest(second) mediaType=model/3mf
                  ... metaDigest=digest(meta) requiredSteps=[anneal] policy=private termsCode=TM-1 termsDigest=digest(terms)
                  ... authors=[{payee=Ben bps=10000}] parents=[{version=d1 bps=3333}] remix=open remixBps=2500 remixFloor=0
-                 ... currency=EUR price=349 bill=[{item={class class=PA12 unit=mg} min=400000 max=600000 per=1 isOptional=false isInstalled=false}] characteristics=[]
+                 ... currency=EUR price=349 bill=[{item={class class=PA12 unit=mg} min=400000 max=600000 per=1 isOptional=no isInstalled=no}] characteristics=[]
                  ... -> dsgn strong, vers d2 | ok; design.registered owner=Ben parents=[d1] price=349
       | expect | version d2 table=[{version=d2 amount=233}, {version=d1 amount=116}] minIn=50 depth=1 priceSeq=1 |

@@ -9,7 +9,7 @@ when | who                      | action                                        
 +2 s | Ada                      | design.register contentDigest=digest(bracket) salt=digest(salt) mediaType=model/3mf metaDigest=digest(meta)
                                   ... requiredSteps=[print] policy=open termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ada bps=10000}]
                                   ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100
-                                  ... bill=[{item={class class=PA12 unit=mg} min=4 max=6 per=1 isOptional=false isInstalled=false}] characteristics=[{code=D1 nominal=100 lower=95 upper=105 unit=um}]
+                                  ... bill=[{item={class class=PA12 unit=mg} min=4 max=6 per=1 isOptional=no isInstalled=no}] characteristics=[{code=D1 nominal=100 lower=95 upper=105 unit=um}]
                                   ... -> dsgn brackets, vers bracket | ok
 +1 s | Sue                      | lot.register class=PA12 unit=mg quantity=100 producedAt=@0 s digest=digest(a) -> lot powder | ok
 =    | Sue                      | lot.offer lot=powder to=Mia until=due                    | ok

@@ -7,7 +7,7 @@ when | who    | action                               | result
 +2 s | Ada    | design.register contentDigest=digest(shelf) salt=digest(third) mediaType=model/3mf metaDigest=digest(meta)
                 ... requiredSteps=[] policy=open termsCode=TM-1 termsDigest=digest(terms) authors=[{payee=Ada bps=10000}]
                 ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=0 characteristics=[]
-                ... bill=[{item={version version=d1 substitutes=[]} min=1 max=1 per=1 isOptional=false isInstalled=true}] -> dsgn shelves, vers shelf | ok
+                ... bill=[{item={version version=d1 substitutes=[]} min=1 max=1 per=1 isOptional=no isInstalled=yes}] -> dsgn shelves, vers shelf | ok
 +1 s | Cy     | order.place maker=Mia unitPrice=2000 acceptBy=@9 d dueAt=due
                 ... agreement={version=shelf currency=EUR qty=1 inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0
                 ... window=3 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
