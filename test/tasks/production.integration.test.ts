@@ -72,7 +72,7 @@ taskStories("production", {
     await story.run("production lot transfer B-2031 --to max --as mia");
 
     await story.run("part create RACK --as mia");
-    await story.run("part set-bill RACK SPACER-8=4 --as mia");
+    await story.run("part bill set RACK SPACER-8=4 --as mia");
     await story.run("production batch create RACK 100 --number R-1 --as mia");
     await story.run("production job start RACK --stock --qty 300 --as mia");
     await story.run("production batch create RACK 300 --number R-2 --job RACK --as mia");

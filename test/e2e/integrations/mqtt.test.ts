@@ -85,6 +85,26 @@ test("the example records a step with its telemetry and a warning", async () => 
   await factory.run(`production job finish ${job} --as mia`);
 });
 
+test("counted pieces become a batch of a private part, which consumes the lots of its bill", async () => {
+  for (const command of [
+    "part create BLANK",
+    "part create PIN",
+    "part bill set PIN BLANK=2",
+    "production lot import BLANK 1000",
+    "production job create PIN --stock --qty 300",
+  ])
+    await factory.run(`${command} --as mia`);
+  const config = plant.configure("count", "batches: { counter: parts, size: 300 }");
+  const gateway = factory.startGateway(config);
+  await gateway.logged("subscribed to");
+  for (const parts of [20, 320]) await broker.publish("count/json", { time: Date.now() + parts, parts });
+  await factory.waitForStatus(config, { recorded: 1, refused: [] });
+  await gateway.stop();
+  await factory.run("production job close PIN --as mia");
+  expect(await factory.run("production stock --part PIN --as mia")).toContain("300pcs");
+  expect(await factory.run("production stock --part BLANK --as mia")).toContain("400pcs");
+});
+
 test("kill -9, restarts and outages leave no gap and no duplicate", () => plant.expectNoLoss(4, "interrupt"));
 
 test("work without a certain job and malformed input are set aside, and block nothing", async () => {

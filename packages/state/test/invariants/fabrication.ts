@@ -5,7 +5,7 @@ import { isJobOpen } from "../../src/modules/job-lifecycle/transitions.ts";
 import { type Job, jobs } from "../../src/records/fabrication.ts";
 import { machines, openJobCounts } from "../../src/records/identity.ts";
 import { licences } from "../../src/records/licences.ts";
-import { lots } from "../../src/records/materials.ts";
+import { batchDetails, lots } from "../../src/records/materials.ts";
 import { offerSales, offers, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
@@ -33,7 +33,9 @@ export function fabricationViolations(reader: Reader): readonly string[] {
     new Sums(),
   ];
   const violations: string[] = [];
-  for (const [, { job }] of readAll(reader, units)) unitTotals.add(job, 1);
+  for (const [, { job, batch }] of readAll(reader, units)) if (batch === undefined) unitTotals.add(job, 1);
+  for (const [id, { job }] of readAll(reader, batchDetails))
+    if (job !== undefined) unitTotals.add(job, viewOf(reader).get(lots, id)?.registered ?? 0);
   for (const [, { licence, quota }] of readAll(reader, orders))
     if (licence !== undefined) licenceTotals.add(licence, quota);
   for (const [id, { licence, firm, status, qty }] of readAll(reader, offers))
@@ -66,7 +68,7 @@ function* jobFaults(reader: Reader, job: Job): Iterable<string> {
   const balance = job.royaltyHold === undefined ? 0 : (viewOf(reader).get(holds, job.royaltyHold)?.left ?? 0);
   const expected = isJobOpen(job) && job.type === "stock" ? owed : 0;
   if (balance !== expected) yield `royalty hold has ${balance}, expected ${expected}`;
-  const isDeclarable = job.type === "order" && job.status === "COMPLETED";
+  const isDeclarable = job.type !== "test" && job.status === "COMPLETED";
   if (job.machine === undefined && !isDeclarable) yield "has no machine, but is not a completed declaration";
   if (isJobOpen(job)) return;
   const isReleased = job.lots.every((it) => it.reserved === 0) && job.tested.length === 0;

@@ -53,10 +53,12 @@ function* statusFaults(lot: Lot): Iterable<Violation> {
   const { status, left, registered, reserved, offer, parents, transferred, findings } = lot;
   if ((status === "EXHAUSTED") !== (left === 0)) yield `is ${status} with ${left} left`;
   if ((status === "OFFERED") !== (offer !== undefined)) yield `status ${status} does not match its offer`;
-  if (reserved > 0 && status !== "OPEN" && status !== "BLOCKED") yield `is ${status} but has reservations`;
+  if (reserved > 0 && !["OPEN", "BLOCKED", "QUARANTINED"].includes(status))
+    yield `is ${status} but has reservations`;
   const isUnused = left === registered && parents.length === 0 && !transferred && findings.length === 0;
   if (status === "WITHDRAWN" && !isUnused) yield "is withdrawn but was already used";
-  if ((status === "BLOCKED") !== (lot.isBlocked && left > 0))
+  const keepsStatus = ["EXHAUSTED", "QUARANTINED", "IN_TRANSIT"].includes(status);
+  if ((status === "BLOCKED") !== (lot.isBlocked && !keepsStatus))
     yield `is ${status}, which contradicts isBlocked`;
   if (lot.isBlocked && lot.programme === undefined) yield "is blocked but has no programme";
 }

@@ -1,7 +1,7 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. It reads no forward link. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { jobs } from "../../src/records/fabrication.ts";
-import { lots } from "../../src/records/materials.ts";
+import { batchDetails, batches, lots } from "../../src/records/materials.ts";
 import {
   jobPeriods,
   type Recall,
@@ -23,6 +23,8 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
     inputs.filter((it) => it !== undefined).map((it) => ({ from: hex(it), to: hex(to) }));
   const all = [...readAll(reader, units)];
   const made = [
+    ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
+    ...[...readAll(reader, batchDetails)].flatMap(([id, it]) => edges(id, [it.job])),
     ...[...readAll(reader, lots)].flatMap(([id, it]) => edges(id, [...it.parents, it.recycledFrom])),
     ...[...readAll(reader, jobs)].flatMap(([id, it]) => it.lots.flatMap(({ lot }) => edges(id, [lot]))),
     ...all.flatMap(([id, it]) => edges(id, [it.job, it.version])),

@@ -1,3 +1,4 @@
+import { BATCHES } from "./batches.ts";
 import { BILLS } from "./bills.ts";
 import type { Case } from "./cases.ts";
 import { CERTIFICATION } from "./certification.ts";
@@ -54,6 +55,7 @@ export const CASES: readonly Case[] = [
   ...CONTRACTS,
   ...RECALLS_AND_CODES,
   ...FABRICATION,
+  ...BATCHES,
   ...UNITS,
   ...GTINS,
   ...REVIEWS,

@@ -32,7 +32,7 @@ function refunded(it: RecallFixture): Recalled {
 }
 
 /** Sends an operation on a new lot before the timer has copied its marks. */
-function withPendingLot(it: RecallFixture, op: Named, field: "lots" | "consumed"): void {
+export function withPendingLot(it: RecallFixture, op: Named, field: "lots" | "consumed"): void {
   const id = it.giveLot("Mia", 100);
   it.flood("Sue", { kind: "lot", id });
   it.sendAtOnce("Mia", { ...op, [field]: [{ lot: it.split(id, 50), quantity: 10 }] });
@@ -45,8 +45,10 @@ function exceedLimit(it: RecallFixture, opOf: (id: Id<"lot">) => Named): void {
 }
 
 /** Prepares an operation on a lot, marks the lot's parent, and then sends the operation. */
-function markedLotCases(prepare: (it: RecallFixture, lot: Id<"lot">) => Named) {
-  const after = (mark: (it: RecallFixture, root: Id<"lot">) => unknown) => (it: RecallFixture) => {
+export function markedLotCases<World extends RecallFixture = RecallFixture>(
+  prepare: (it: World, lot: Id<"lot">) => Named,
+) {
+  const after = (mark: (it: RecallFixture, root: Id<"lot">) => unknown) => (it: World) => {
     const { root, lot } = it.certifiedLot();
     const op = prepare(it, lot);
     mark(it, root);

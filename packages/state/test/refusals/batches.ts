@@ -1,0 +1,122 @@
+import { DAY, type Id } from "@touchmark/core";
+import type { Named } from "../../src/engine/registry.ts";
+import { lots, POSITION_RANGES_MAX } from "../../src/records/materials.ts";
+import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
+import { type Case, casesOf, session } from "./cases.ts";
+import { freeze, pause } from "./orders.ts";
+import { markedLotCases, withPendingLot } from "./recalls.ts";
+
+type Build = (it: BatchFixture, changes?: Partial<Named>) => Named;
+
+const declare: Build = (it, changes) => it.declareBatchOp(changes);
+const produce: Build = (it, changes) => it.produceBatchOp(undefined, changes);
+const importStock: Build = (it, changes) => it.importOp(changes);
+
+function licenceFor(it: BatchFixture, quota: number): Id<"licn"> {
+  it.plantVersion({ policy: "licensed" });
+  return it.plantLicence({ quota, scrapLeft: 0 });
+}
+
+function outputCases(build: Build) {
+  return {
+    ok: (it: BatchFixture) => it.make(build(it)),
+    QUANTITY_ZERO: (it: BatchFixture) => it.trySend("Mia", build(it, { quantity: 0 })),
+    QUANTITY_EXCEEDED: (it: BatchFixture) => it.trySend("Mia", build(it, { quantity: 2 ** 40 })),
+  };
+}
+
+function termsCases(build: Build, number: number) {
+  const after = (prepare: (it: BatchFixture) => unknown) => (it: BatchFixture) => [
+    prepare(it),
+    it.trySend("Mia", build(it)),
+  ];
+  return {
+    JOB_REQUIRED: after((it) => it.plantVersion({ requiredSteps: ["print"] })),
+    LICENCE_MISMATCH: after((it) => it.plantVersion({ policy: "licensed" })),
+    FROZEN: after((it) => freeze(it, "Mia")),
+    CURRENCY_PAUSED: after(pause),
+    LICENCE_EXHAUSTED: (it: BatchFixture) => it.trySend("Mia", build(it, { licence: licenceFor(it, 1) })),
+    TERMS_CHANGED: (it: BatchFixture) => it.trySend("Mia", build(it, { maxPerUnit: 99 })),
+    INSUFFICIENT_FUNDS: (it: BatchFixture) => it.trySend("Mia", build(it, { quantity: 101 })),
+    SPENDING_LIMIT: (it: BatchFixture) => it.trySend(session(it.ledger, "Mia", number), build(it)),
+  };
+}
+
+function programmeCases(build: (it: BatchFixture, version: Id<"vers">, programme: Id<"prog">) => Named) {
+  const send = (it: BatchFixture, unit: string, changes = {}) =>
+    it.trySend("Mia", build(it, it.part("Mia", unit), it.programme(changes, "Mia")));
+  return {
+    PROGRAMME_MISMATCH: (it: BatchFixture) => send(it, "pcs"),
+    NOT_IN_PERIOD: (it: BatchFixture) => send(it, "mg", { from: it.after(DAY) }),
+    CAPACITY_EXCEEDED: (it: BatchFixture) => send(it, "mg", { capacity: 1 }),
+  };
+}
+
+/** Takes ten pieces from a lot that has the most ranges. Each range has 20 pieces, and a gap of 20 follows it. */
+function pieceCases(build: (it: BatchFixture, portion: { lot: Id<"lot">; quantity: number }) => Named) {
+  const take = (first: number) => (it: BatchFixture) => {
+    const lot = it.giveLot("Mia", 20 * POSITION_RANGES_MAX);
+    const positions = Array.from({ length: POSITION_RANGES_MAX }, (_, at) => ({
+      first: 40 * at,
+      last: 40 * at + 19,
+    }));
+    it.ledger.plant(lots, lot, { ...it.lot(lot), positions });
+    const portion = { lot, quantity: 10, positions: [{ first, last: first + 9 }] };
+    it.trySend("Mia", build(it, portion));
+  };
+  return { PIECES_MISMATCH: take(20), LIST_FULL: take(1) };
+}
+
+export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(options), {
+  "job.produceBatch": {
+    ...outputCases(produce),
+    ...programmeCases((it, version, programme) =>
+      it.produceBatchOp(it.running({ ...it.stock(), version }), { programme }),
+    ),
+    ...markedLotCases((it: BatchFixture, lot) => it.produceBatchOp(it.running(it.stock(), { lot }))),
+    ...pieceCases((it, used) => it.produceBatchOp(it.running(it.stock(), used), { consumed: [used] })),
+    MASS_OUT_OF_BOUNDS: (it) => it.trySend("Mia", produce(it, { scrap: 1 })),
+    STEPS_MISSING: (it) => [it.plantVersion({ requiredSteps: ["cure"] }), it.trySend("Mia", produce(it))],
+    LICENCE_EXHAUSTED: (it) =>
+      it.trySend(
+        "Mia",
+        it.produceBatchOp(it.running(it.stock(licenceFor(it, 2))), { quantity: 1, scrap: 1 }),
+      ),
+  },
+  "batch.declare": {
+    ...outputCases(declare),
+    ...termsCases(declare, 3143),
+    ...programmeCases((it, version, programme) => declare(it, { version, programme })),
+    ...markedLotCases((it: BatchFixture, lot) => it.declareBatchOp({}, lot)),
+    ...pieceCases((it, used) => declare(it, { consumed: [used] })),
+    RECALLS_PENDING: (it) => withPendingLot(it, declare(it), "consumed"),
+    MASS_OUT_OF_BOUNDS: (it) => it.trySend("Mia", declare(it, { scrap: 1 })),
+    MATERIAL_MISMATCH: (it) => it.trySend("Mia", it.declareBatchOp({}, it.imported())),
+  },
+  "lot.import": { ...outputCases(importStock), ...termsCases(importStock, 3144) },
+  "batch.inspect": {
+    ok: (it) => it.trySend("Mia", it.sampleOp(it.make(), 0, { instrument: it.calliper })),
+    NOT_ACCREDITED: (it) => it.trySend("Max", it.sampleOp(it.imported())),
+    NOT_CALIBRATED: (it) => it.trySend("Mia", it.sampleOp(it.make())),
+    SAMPLE_INVALID: (it) => it.trySend("Mia", it.sampleOp(it.imported(), 21)),
+  },
+  "lot.quarantine": {
+    ok: (it) => it.trySend("Mia", { kind: "lot.quarantine", lot: it.imported() }),
+    NOT_YOURS: (it) => it.trySend("Max", { kind: "lot.quarantine", lot: it.imported() }),
+  },
+  "lot.release": {
+    ok: (it) => it.trySend("Mia", { kind: "lot.release", lot: it.imported({ isQuarantined: true }) }),
+    WRONG_STATUS: (it) => it.trySend("Mia", { kind: "lot.release", lot: it.imported() }),
+  },
+  "lot.lose": pieceCases((_, portion) => ({ kind: "lot.lose", ...portion })),
+  "lot.split": pieceCases((_, portion) => ({
+    kind: "lot.split",
+    ...portion,
+    quantities: [portion.quantity],
+  })),
+  "job.produce": pieceCases((it, used) => ({
+    ...it.produceOp(it.running(it.stock(), used), 2),
+    consumed: [used],
+  })),
+  "job.declare": pieceCases((it, used) => ({ ...it.declareOp(it.plantPurchase()), consumed: [used] })),
+});

@@ -1,0 +1,25 @@
+Imported wire becomes a batch of pins on a machine, and the pins become declared hinges
+rules: BA-1, BA-2, BA-3, BA-4, BA-6, BA-7
+participants: Mia maker, Max maker
+balances: Mia 1000
+times: due = @30 d
+
+when | who                    | action | result
++1 s | Mia                    | part.register currency=EUR parts=[{number=WIRE revision=A name=Wire unit=mg}] -> vers wire | ok
++1 s | Mia                    | part.register currency=EUR parts=[{number=PIN revision=A name=Pin unit=pcs}] -> vers pin | ok
++1 s | Mia                    | part.register currency=EUR parts=[{number=HINGE revision=A name=Hinge unit=pcs}] -> vers hinge | ok
++1 s | Max                    | lot.import rows=[{version=wire quantity=9000 number=W-1 isQuarantined=false}] | LICENCE_MISMATCH
++1 s | Mia                    | lot.import rows=[{version=wire quantity=9000 number=W-1 reference=S-1 supplier=Acme isQuarantined=false}] -> lot coil | ok; batch.made origin=imported
++1 s | Mia                    | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(press)
+                                ... proof=possession(machine, press, Mia) -> mach press | ok
++1 s | Mia                    | job.open purpose={stock version=pin} machine=press lots=[{lot=coil quantity=5000}] qty=1000
+                                ... settingsDigest=digest(settings) dueBy=due -> job pressing | ok
++1 s | Mia with machine press | job.start job=pressing content=digest(program) | ok
++1 s | Mia with machine press | job.produceBatch job=pressing quantity=1000 number=P-1 scrap=4 consumed=[{lot=coil quantity=5000}] -> lot pins | ok; batch.made origin=machine
++1 s | Mia                    | job.close job=pressing | ok; job.completed made=1000 scrapped=4
++1 s | Mia                    | lot.quarantine lot=pins | ok; lot.quarantined
++1 s | Mia                    | batch.declare version=hinge quantity=300 number=H-1 scrap=0 consumed=[{lot=pins quantity=600}] | WRONG_STATUS
++1 s | Mia                    | batch.inspect batch=pins result={counted sample={size=80 defective=1 acceptanceNumber=2}} digest=digest(report) | ok; batch.inspected verdict=PASS
++1 s | Mia                    | lot.release lot=pins | ok; lot.quarantineEnded
++1 s | Mia                    | batch.declare version=hinge quantity=300 number=H-1 scrap=0 consumed=[{lot=pins quantity=600}] | ok; batch.made origin=declared
+     | expect                 | lot pins left=400 consumed=600 |
