@@ -14,7 +14,7 @@ function lotName(state: StateView, lot: Lot): string {
 function stockRows(state: StateView, id: string, lot: Lot) {
   const { owner, status } = lot;
   if (status === "EXHAUSTED" || status === "WITHDRAWN") return [];
-  const version = lot.version === undefined ? null : idToText("vers", lot.version);
+  const version = lot.version && idToText("vers", lot.version);
   return [{ id, owner: accountText(owner), version, name_key: nameKey(lotName(state, lot)), status }];
 }
 
