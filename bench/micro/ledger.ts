@@ -94,6 +94,7 @@ export function unitOf({ id }: Account): Unit {
     lien: undefined,
     compromisedSeal: undefined,
     unsealedSlots: [],
+    batch: undefined,
     ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
     ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined },
     offer: undefined,

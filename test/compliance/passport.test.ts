@@ -47,6 +47,7 @@ function sourceDisclosing(isDisclosed: (kind: string) => boolean): PassportSourc
   return {
     chain: fixture.ledger.chain,
     read: fixture.read,
+    piece: () => Promise.reject(new ClientError("UNPROVEN", "node")),
     file: () => Promise.resolve(undefined),
     async thread(id) {
       const { chain, blocks } = fixture.ledger;

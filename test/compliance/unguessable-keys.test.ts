@@ -64,7 +64,7 @@ const REVIEWED: Readonly<Record<string, readonly string[]>> = {
     ...["openProposals", "memberVotes", "evidence", "storageLimits"],
   ],
   "prices depend on proven absence, and the key is the id of a version": ["bills"],
-  "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters"],
+  "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters", "piecePages"],
   "its existence and its changes follow from a shared record": ["fileCustody", "firstKits", "recallSources"],
 };
 

@@ -323,6 +323,12 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
         post(Uint8Array.of(1)),
       ),
     ],
+    // Only the token counts, and this one is invalid.
+    ["GET /v1/pieces/{token}", caseOf([404, 404, 404, 404], `/v1/pieces/piece1${"q".repeat(67)}`)],
+    [
+      "GET /v1/lots/{id}/pieces",
+      caseOf(PARTY_RECORD, `/v1/lots/${await lotOf(world, must(unit, "a unit"))}/pieces`, { party: "mia" }),
+    ],
     ["GET /v1/events", caseOf(FILTERED, "/v1/events?from=0.0", payment)],
     [
       "GET /v1/units/{id}/thread",

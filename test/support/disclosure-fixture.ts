@@ -146,6 +146,7 @@ export class DisclosureFixture {
       proof: (key) => main.proof(key),
       proofs: (keys) => Promise.resolve(keys.map((it) => main.prove(it))),
       setChanges: (from) => main.setChanges(from),
+      piece: () => Promise.reject(new Error("a disclosure reads no piece")),
       thread: () => Promise.reject(new Error("a disclosure reads no digital thread on the main chain")),
       fileContent: (id) =>
         Promise.resolve(new Blob([Uint8Array.from(files.get(bytesToKey(id)) ?? [])]).stream()),
@@ -161,6 +162,7 @@ export class DisclosureFixture {
       proof: (key) => Promise.resolve(this.prove(key)),
       proofs: (keys) => Promise.resolve(keys.map((it) => this.prove(it))),
       setChanges: (from) => Promise.resolve({ items: this.changes.slice(from) }),
+      piece: () => Promise.reject(new Error("a disclosure reads no piece")),
       thread: (unit, page) =>
         Promise.resolve({
           unit,

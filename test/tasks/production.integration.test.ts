@@ -1,6 +1,8 @@
 import { appendFileSync, copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { jobs } from "@touchmark/state";
+import { exportPassport, PassportProof, readPassport } from "@touchmark/client/light";
+import { must } from "@touchmark/core";
+import { jobs, lots as lotRecords, parseToken } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import * as production from "@touchmark/tasks/production";
 import { expect } from "vitest";
@@ -125,6 +127,32 @@ taskStories("production", {
     await story.example(production.acknowledgeJobRecalls);
     await production.requireUsableMaterial(mia, id, record);
     await story.run(finish);
+  },
+
+  async "PC-5 a piece's label opens its passport, before and after it becomes a unit"(story) {
+    await story.run("part create PIN --as mia");
+    const create = "production batch create PIN 2 --as mia --number";
+    await story.run(`${create} B-100 --serials PIN-100..PIN-101`);
+    expect(await story.failure(`${create} B-101 --serials PIN-099..PIN-100`)).toContain(
+      "already used the serial number PIN-100",
+    );
+    await story.interrupted(`${create} B-200 --serials X7 --serials PIN-002`);
+    const mia = await story.as("mia");
+    const { id } = await resolve(mia, lotRecords, "B-200");
+    const { token, url } = must((await production.piecesOfLot(mia, id))[1], "a piece");
+    expect(await story.run(`unit show ${url}`)).toMatch(/NO SEAL.*PIN-002.*B-200.*Declared by the maker/s);
+
+    const piece = must(parseToken(token), "a token");
+    await expect(mia.api.piece({ ...piece, position: 0 })).rejects.toMatchObject({ code: "PIECE_NOT_FOUND" });
+    const file = new PassportProof(
+      mia.light.trusted,
+      await exportPassport(mia.api, mia.light.trusted, { piece }),
+    );
+    expect((await readPassport(file, file.subject)).product?.unit.serial).toBe("PIN-002");
+
+    await story.example(production.convertPieces);
+    await story.run(`unit flag ${token} stolen --as mia`);
+    expect(await story.failure(`unit verify ${url}`)).toMatch(/stolen/i);
   },
 
   async "a QIF file is recorded once for each unit that it names"(story) {

@@ -8,6 +8,7 @@ import { bytesToHex, idToText, must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
 import { publicSeals, storeKey } from "@touchmark/state";
 import { checkSeal, resolveUnit } from "@touchmark/tasks";
+import { createBatch, piecesOfLot } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
@@ -220,4 +221,22 @@ test("a Digital Link opens its unit's passport, and with another unit's token on
   await page.goto(`${HINGE_LINK}?token=${gear.unit}`);
   await page.getByText("This GTIN belongs to mia").waitFor();
   expect(await resultOf(page)).toBe("Not verified");
+});
+
+test("a visitor sees the passports of a piece and of its batch", async () => {
+  const [mia, part] = [await clientOf("mia"), uniqueName("Pin").replaceAll(" ", "-")];
+  await devnet.run(`part create ${part} --as mia`);
+  const { lot } = await createBatch(mia, {
+    version: part,
+    quantity: "1",
+    number: "B-7",
+    serials: [`${part}-1`],
+  });
+  const { token, serial } = must((await piecesOfLot(mia, lot))[0], "a piece");
+  const page = await openTab(`/p/${token}`);
+  expect(await resultOf(page)).toBe("Records verified, item not checked");
+  expect(await page.locator("main").innerText()).toContain(serial);
+  await page.goto(`/p/${idToText("lot", lot)}`);
+  await settled(page);
+  expect(await page.locator("main").innerText()).toMatch(/B-7.*Declared by the maker/s);
 });

@@ -113,7 +113,7 @@ const STATUSES = { IN_LOT: "LIVE", CONSUMED: "INSTALLED", LOST: "SCRAPPED" } as 
 
 /** Who vouches for the facts of a batch. */
 export const ORIGIN_TEXT: Readonly<Record<Batch["origin"], string>> = {
-  machine: "A machine signed the production records",
+  machine: "A machine signed the start and the steps of the job",
   declared: "Declared by the maker, without machine records",
   imported: "Declared as existing stock or outside goods, without production records",
 };

@@ -29,6 +29,7 @@ function entryOf(items: readonly Item[]): UnitDetails {
       flag: "none",
       compromisedSeal: undefined,
       unsealedSlots: [],
+      batch: undefined,
       ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
       ...{
         flagHandle: undefined,

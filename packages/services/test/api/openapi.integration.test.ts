@@ -223,6 +223,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       `/v1/units/${idToText("unit", toId("unit", new Uint8Array(20)))}/thread`,
       404,
     ),
+    get("/v1/pieces/{token}", `/v1/pieces/piece1${"q".repeat(67)}`, 404),
+    get("/v1/lots/{id}/pieces", `/v1/lots/${idToText("lot", toId("lot", new Uint8Array(20)))}/pieces`, 404),
     get("/v1/units/{id}/thread", `/v1/units/${ada}/thread`, 400),
     get(
       "/v1/rfqs/{id}/best-price",

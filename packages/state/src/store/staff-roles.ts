@@ -81,6 +81,7 @@ const WORKSHOP: Area = {
     "lotReferences",
     "batchDetails",
     "batchNumbers",
+    "serialRanges",
     "machineConditions",
     "fileGrants",
     "fileRequests",
@@ -89,7 +90,7 @@ const WORKSHOP: Area = {
     "lotGtins",
     "gtinLots",
   ],
-  events: ["lot", "batch", "machine", "kit", "gtin", "service", "meter"],
+  events: ["lot", "batch", "piece", "machine", "kit", "gtin", "service", "meter"],
 };
 
 /** A buyer must know whether the company can pay, but needs no list of its payments. */
@@ -148,6 +149,7 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
           "abort",
         ],
         lot: ["register", "import", "split", "merge", "accept", "quarantine", "release"],
+        piece: ["convert"],
         batch: ["declare", "inspect"],
         unit: ["install", "rework", "note"],
         seal: ["bind", "prove"],

@@ -19,6 +19,7 @@ import { ORDERS } from "./orders.ts";
 import { PARTICIPANTS } from "./participants.ts";
 import { PARTS } from "./parts.ts";
 import { PAYMENTS } from "./payments.ts";
+import { PIECES } from "./pieces.ts";
 import { PURCHASES } from "./purchases.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
@@ -57,6 +58,7 @@ export const CASES: readonly Case[] = [
   ...FABRICATION,
   ...BATCHES,
   ...UNITS,
+  ...PIECES,
   ...GTINS,
   ...REVIEWS,
   ...METERS,

@@ -107,7 +107,7 @@ function ProductSections(props: ProductProps) {
               </p>
             </Card>
           )}
-          {product.timeline.length > 0 && <Timeline events={product.timeline} />}
+          {product.timeline.length > 0 && <Timeline events={product.timeline} batch={product.batch} />}
           {passport.api &&
             site.partyHrefOf &&
             !product.batchItem &&

@@ -1,5 +1,5 @@
-import type { PassportEvent } from "@touchmark/client/light";
-import { formatMeasurement } from "@touchmark/client/text";
+import type { PassportEvent, Product } from "@touchmark/client/light";
+import { formatMeasurement, timeToText } from "@touchmark/client/text";
 import { isEventName, type ThreadEventName } from "@touchmark/state";
 import { Lock } from "lucide-preact";
 import type { Tone } from "../ui/badge.tsx";
@@ -89,14 +89,29 @@ function detailOf({ kind, fields = {} }: PassportEvent): string | undefined {
   return slot === undefined ? how && humanize(how) : `In the slot "${slot}"`;
 }
 
-export function Timeline({ events }: { readonly events: readonly PassportEvent[] }) {
+export function Timeline({
+  events,
+  batch,
+}: {
+  readonly events: readonly PassportEvent[];
+  readonly batch?: Product["batch"];
+}) {
   const withheld = events.filter((it) => it.fields === undefined).length;
   return (
     <Card title="Timeline">
       <ol class="trail small">
+        {batch && (
+          <li class="tone-info">
+            <strong>
+              Made in batch <bdi>{batch.number}</bdi>
+            </strong>
+            <p class="muted">{timeToText(batch.madeOn).split("T")[0]}</p>
+          </li>
+        )}
         {events.map((event) => {
-          const [title, tone] = describe(event);
-          const detail = event.fields && detailOf(event);
+          const isConversion = batch !== undefined && isEventName(event.kind, "unit.made");
+          const [title, tone] = isConversion ? ["Became a unit", "info"] : describe(event);
+          const detail = !isConversion && event.fields && detailOf(event);
           return (
             <li class={`tone-${tone}`}>
               <strong>{title}</strong>{" "}

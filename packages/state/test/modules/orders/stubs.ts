@@ -105,6 +105,7 @@ const UNIT: Omit<Unit, "job" | "order" | "version" | "maker" | "owner" | "custod
   lien: undefined,
   compromisedSeal: undefined,
   unsealedSlots: [],
+  batch: undefined,
   ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
   ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined },
   offer: undefined,

@@ -38,6 +38,7 @@ function unitOf(holder: Id<"acct">): Unit {
     lien: undefined,
     compromisedSeal: undefined,
     unsealedSlots: [],
+    batch: undefined,
     ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
     ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined },
     offer: undefined,

@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { checkSerials, expandSerials, patternOf } from "../src/production/serials.ts";
+
+test("a range keeps its padding and suffix, and must be ascending and written in full", () => {
+  expect(expandSerials(["X", "A7-09b..A7-11b", "9..10"])).toEqual([
+    "X",
+    "A7-09b",
+    "A7-10b",
+    "A7-11b",
+    "9",
+    "10",
+  ]);
+  for (const text of ["A-2..A-1", "A-1..5", "A..B", "1..65537", "1..2..3"])
+    expect(() => expandSerials([text])).toThrow("invalid range");
+});
+
+test("only consecutive serial numbers have a pattern", () => {
+  expect(patternOf(["A-099", "A-100"])).toMatchObject({ prefix: "A-", start: 99, digits: 3 });
+  for (const serials of [["A-1", "A-3"], ["A"], [`${"A".repeat(33)}1`]])
+    expect(patternOf(serials)).toBeUndefined();
+});
+
+test("PC-7 repeated, empty, long and unprintable serial numbers are rejected", () => {
+  expect(() => checkSerials(["A", "B", "A"])).toThrow("A occurs twice");
+  for (const serial of ["", "A\nB", "é".repeat(33)])
+    expect(() => checkSerials([serial])).toThrow("invalid serial number");
+});

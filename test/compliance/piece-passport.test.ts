@@ -1,0 +1,116 @@
+/** The passports of pieces and batches, read without sign-in from honest and lying nodes. */
+import type { PieceProof } from "@touchmark/api";
+import { ClientError } from "@touchmark/client";
+import { findBatchByGtin, type PassportSource, readPassport } from "@touchmark/client/light";
+import { idToText } from "@touchmark/core";
+import { type Keyspace, piecePages, publicUnits, recallCounts, tokenToText } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { GTIN, PREFIX } from "../../packages/state/test/modules/gtins/gtin-fixture.ts";
+import { TestBatch } from "../../packages/state/test/modules/materials/piece-fixture.ts";
+import { finishSpreading, PassportFixture } from "../support/passport-fixture.ts";
+
+const world = new PassportFixture();
+const UNPROVEN = ["NOT_PROVEN"];
+
+function fail(): Promise<never> {
+  return Promise.reject(new ClientError("UNPROVEN", "node"));
+}
+
+function nodeOf(
+  batch: TestBatch,
+  lie: Partial<PieceProof> = {},
+  withheld?: Keyspace<unknown, unknown>,
+): PassportSource {
+  return {
+    chain: world.ledger.chain,
+    read: (space, key) => (space.name === withheld?.name ? fail() : world.read(space, key)),
+    piece: ({ position }) => Promise.resolve({ ...batch.proof(position), ...lie }),
+    file: () => Promise.resolve(undefined),
+    thread: fail,
+  };
+}
+
+async function reasonsOf(batch: TestBatch, position: number, node = nodeOf(batch)) {
+  const { authenticity } = await readPassport(node, { piece: batch.token(position) });
+  return authenticity.reasons.map((it) => it.code).filter((it) => it !== "NO_SEAL");
+}
+
+test.each(["open", "restricted"] as const)(
+  "PC-6 a passport that is %s shows the origin, and the inputs only if it is open",
+  async (passport) => {
+    const batch = new TestBatch(world, { passport });
+    const inputs =
+      passport === "open"
+        ? { machine: {}, materials: [{ id: batch.material }] }
+        : { machine: undefined, materials: [] };
+    for (const subject of [{ piece: batch.token(4) }, { batch: batch.id }]) {
+      const { product } = await readPassport(nodeOf(batch), subject);
+      expect(product).toMatchObject({ batch: { origin: "machine" }, ...inputs });
+    }
+  },
+);
+
+test("PC-6 a passport shows a later recall of the raw material, and a consumed or lost piece", async () => {
+  const batch = new TestBatch(world);
+  batch.split([1]);
+  batch.consume(2);
+  batch.lose([3]);
+  expect(await Promise.all([1, 2, 3].map((it) => reasonsOf(batch, it)))).toEqual([
+    [],
+    ["PIECE_CONSUMED"],
+    ["PIECE_LOST"],
+  ]);
+  batch.recall("Sue", batch.material);
+  finishSpreading(world);
+  expect(await reasonsOf(batch, 1)).toEqual(["RECALLED"]);
+  expect((await readPassport(nodeOf(batch), { batch: batch.id })).authenticity.result).toBe("recalled");
+});
+
+test("PC-6 attack: a node cannot hide a lot's recall with another lot, page or batch, or by withholding an entry", async () => {
+  const [batch, other] = [new TestBatch(world, { count: 600 }), new TestBatch(world, { count: 600 })];
+  batch.recall("Mia", batch.split([300]));
+  expect([await reasonsOf(batch, 300), await reasonsOf(batch, 301)]).toEqual([["RECALLED"], []]);
+  for (const { page, lot } of [batch.proof(301), batch.proof(0), batch.proof(599), other.proof(300)])
+    expect(await reasonsOf(batch, 300, nodeOf(batch, { page, lot }))).toEqual(UNPROVEN);
+  for (const space of [piecePages, recallCounts])
+    expect(await reasonsOf(batch, 300, nodeOf(batch, {}, space))).toEqual(UNPROVEN);
+});
+
+test("PC-6 attack: a node cannot vouch for a forged token or another serial number", async () => {
+  const batch = new TestBatch(world);
+  expect(await reasonsOf(batch, 1, nodeOf(batch, { serial: "P-2" }))).toEqual(UNPROVEN);
+  const forged = await readPassport(nodeOf(batch), { piece: { ...batch.token(1), position: 2 } });
+  expect(forged).toMatchObject({ product: undefined, failure: { code: "UNPROVEN" } });
+});
+
+test("PC-6 attack: a node cannot hide that the piece became a unit and was stolen", async () => {
+  const batch = new TestBatch(world, { passport: "restricted" });
+  const earlier = batch.proof(1);
+  world.mustSend("Mia", { kind: "unit.flag", unit: batch.convert(1), flag: "stolen" });
+  expect(await reasonsOf(batch, 1, nodeOf(batch, earlier))).toEqual(["FLAGGED_STOLEN"]);
+  expect(await reasonsOf(batch, 1, nodeOf(batch, earlier, publicUnits))).toEqual(UNPROVEN);
+});
+
+test("PC-8 a Digital Link opens a batch or piece only with its own token, GTIN and numbers", async () => {
+  const batch = new TestBatch(world, { passport: "restricted" });
+  world.mustSend("Reg", {
+    kind: "gtin.confirmPrefix",
+    prefix: PREFIX,
+    holder: world.ledger.id("Mia"),
+    predecessors: [],
+  });
+  world.mustSend("Mia", { kind: "gtin.assignLot", lot: batch.id, gtin: GTIN, batch: "B1" });
+  const link = { gtin: GTIN, batch: "B1", serial: "P-4", token: tokenToText(batch.token(4)) };
+  const find = (change: object) => findBatchByGtin(nodeOf(batch), { ...link, ...change });
+  const token = idToText("lot", batch.id);
+  expect(await find({})).toEqual({ piece: batch.token(4) });
+  expect(await find({ token, serial: undefined })).toEqual({ batch: batch.id });
+  for (const change of [
+    { token },
+    { token: undefined },
+    { serial: "P-5" },
+    { batch: "B2" },
+    { gtin: "09521234000020" },
+  ])
+    expect(await find(change)).toBeUndefined();
+});
