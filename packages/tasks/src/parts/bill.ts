@@ -27,6 +27,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { OWN_PART } from "./part-fields.ts";
 import { requirePart } from "./part-page.ts";
+import { batchesOf } from "../runtime/batches.ts";
 
 function invalidLine(text: string): InputError {
   return new InputError(
@@ -142,5 +143,8 @@ export async function describeBill(client: TaskClient, id: Id<"vers">): Promise<
       notes: notes.filter(Boolean).join(", "),
     };
   };
-  return await Promise.all((bill?.lines ?? []).map(describe));
+  const rows: BillRow[] = [];
+  for (const batch of batchesOf(bill?.lines ?? []))
+ rows.push(...(await Promise.all(batch.map((it, at) => describe(it, rows.length + at)))));
+  return rows;
 }

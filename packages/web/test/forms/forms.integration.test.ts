@@ -12,6 +12,7 @@ import { acceptAbsentRecords, answersFor } from "./answers.ts";
 import { prepareRecords } from "./records.ts";
 import { Screen } from "./screen.ts";
 import { checkGeneratedForm, expectAccepted, FormVariants, hasGeneratedForm } from "./variants.ts";
+import { createPart, setBill } from "@touchmark/tasks/parts";
 
 const devnet = await inProcessDevnet("manufacturing");
 afterAll(() => devnet.stop());
@@ -60,6 +61,15 @@ test.each([
 ])("the form on %s produces inputs that its task accepts", async (pattern, name) => {
   const screen = await openPage(name, pattern);
   await new FormVariants(screen, screen.body.querySelector("form"), answers).submitAll();
+});
+
+test("the list of parts leads to a part's page, with its bill and its tasks", async () => {
+  const mia = await devnet.actors.as("mia");
+  const { version } = await createPart(mia, { number: "BRK-7" });
+  await setBill(mia, { part: version, materials: ["steel=90g"] });
+  const screen = await openPage("mia", "/parts?q=brk");
+  await screen.show(h(Pages, {}), screen.body.querySelector("td a")?.getAttribute("href") ?? "");
+  expect(screen.body.textContent).toMatch(/BRK-7.*New revision.*steel90g/);
 });
 
 test.each([createCodes, checkCode])(
