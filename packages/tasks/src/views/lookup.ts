@@ -16,7 +16,7 @@ export type LookupResult =
   | { readonly kind: "record"; readonly id: string };
 
 /** The kinds with a name of their own. Designs are found through the full-text search. */
-const NAMED_KINDS: readonly IdKind[] = ["acct", "unit", "mach", "lot", "stnd"];
+const NAMED_KINDS: readonly IdKind[] = ["acct", "unit", "mach", "lot", "stnd", "pord", "ship"];
 const DESIGNS_MAX = 10;
 
 const HEIGHT = /^#?([1-9]\d{0,14})$/;
