@@ -56,6 +56,7 @@ export const MACHINE_KEY_OPERATIONS: ReadonlySet<string> = new Set([
   "job.start",
   "job.step",
   "job.produce",
+  "job.produceBatch",
   "unit.condition",
   "seal.prove",
   "file.request",

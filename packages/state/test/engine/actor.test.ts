@@ -117,6 +117,7 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
     "job.start",
     "job.step",
     "job.produce",
+    "job.produceBatch",
     "unit.condition",
     "seal.prove",
     "file.request",

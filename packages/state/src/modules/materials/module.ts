@@ -69,6 +69,7 @@ import {
   requireOpenLot,
   requireOwnLot,
   requirePositiveQuantity,
+  requireUnreserved,
   SPLIT_EVENTS,
   setLotStatus,
   splitOff,
@@ -223,8 +224,10 @@ const split = operation({
   events: [...SPLIT_EVENTS, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, quantities, positions }) {
-    const { status, isBlocked } = requireOwnLot(ctx, id);
-    if (status !== "QUARANTINED" || isBlocked) requireOpenLot(ctx, id);
+    const lot = requireOwnLot(ctx, id);
+    if (lot.status !== "QUARANTINED" || lot.isBlocked) requireOpenLot(ctx, id);
+    for (const quantity of quantities) requirePositiveQuantity(quantity);
+    requireUnreserved(lot, quantities.reduce(addQuantities, ZERO));
     for (const [index, quantity] of quantities.entries()) {
       splitOff(ctx, id, { quantity, positions: index === 0 ? positions : undefined });
     }

@@ -80,7 +80,7 @@ export function requireLotDates(
   });
 }
 
-function requireUnreserved(lot: Lot, quantity: Quantity): void {
+export function requireUnreserved(lot: Lot, quantity: Quantity): void {
   const free = lot.left - lot.reserved;
   if (quantity > free) refuse("QUANTITY_EXCEEDED", { free, quantity });
 }
