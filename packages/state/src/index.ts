@@ -194,7 +194,7 @@ export {
   royaltiesAndKitFee,
 } from "./modules/orders/terms.ts";
 export type { ReceiptDifference } from "./modules/purchasing/receipts.ts";
-export { type DespatchItem, loggerReadingDigest } from "./modules/purchasing/shipments.ts";
+export { type DespatchItem, despatchItem, loggerReadingDigest } from "./modules/purchasing/shipments.ts";
 export { findTradeGaps, TRADE_GAP_CODES, type TradeGap, tradeGap } from "./modules/readiness.ts";
 export { codeUseDigest } from "./modules/recalls/codes.ts";
 export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";

@@ -1,2 +1,18 @@
+export * from "./despatch.ts";
+export * from "./differences.ts";
+export { describeContent } from "./packing.ts";
+export { type Pallet, readPackingList } from "./packing-list.ts";
 export * from "./purchase-orders.ts";
 export { type PurchasePage, readPurchasePage } from "./purchase-page.ts";
+export {
+  describeShortfall,
+  findShipment,
+  findShipmentByScan,
+  isUnderway,
+  itemRows,
+  readPacking,
+  readShipmentPage,
+  type ShipmentPage,
+} from "./shipment-page.ts";
+export * from "./shipments.ts";
+export { parseSscc, ssccIn } from "./sscc.ts";

@@ -3,15 +3,17 @@ import { InputError } from "@touchmark/client";
 import { bytesSource, downloadFile, type FileInput, readAllBytes } from "@touchmark/client/files";
 import {
   type Digest,
-  decode,
-  encode,
+  fromJson,
   idSchema,
   integer,
   isRejection,
   list,
   optional,
+  type TupleOf,
   text,
+  toJson,
   tuple,
+  utf8ToBytes,
   type ValueOf,
   variant,
   where,
@@ -24,8 +26,8 @@ import {
   PIECES_MAX,
   type Positions,
   positionsSchema,
+  SERIAL_BYTES_MAX,
   SHIPMENT_ITEMS_MAX,
-  SHIPMENT_PALLETS_MAX,
   type Shipment,
   subtractPositions,
 } from "@touchmark/state";
@@ -33,14 +35,15 @@ import { liveFile } from "../files/fetch-file.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
 export const CASES_MAX = 10_000;
-const FILE_BYTES_MAX = 16 * 1024 * 1024;
+export const PACKING_BYTES_MAX = 8 * 1024 * 1024;
+const TAG_BYTES = 16;
 const TEXT_BYTES_MAX = 1_024;
 /** Each key encrypts only one list, so the nonce can be fixed. An interrupted upload then resumes with the same bytes. */
 const CIPHER = { name: "AES-GCM", iv: new Uint8Array(12) };
 
 const label = text(0, TEXT_BYTES_MAX);
 
-const packedItem = tuple({
+const itemFields = {
   /** The part number, title or material. */
   description: label,
   /** The batch number, which may be empty. */
@@ -58,10 +61,10 @@ const packedItem = tuple({
       },
     ],
     /** One for each position, or the serial number of a unit. */
-    list: [2, { values: list(label, 0, PIECES_MAX) }],
+    list: [2, { values: list(text(1, SERIAL_BYTES_MAX), 0, PIECES_MAX) }],
   }),
-});
-export type PackedItem = ValueOf<typeof packedItem>;
+} as const;
+export type PackedItem = TupleOf<typeof itemFields>;
 
 const content = tuple({
   item: itemIndex,
@@ -75,15 +78,48 @@ const packageFields = {
   sscc: where(text(18, 18), isSscc),
   contents: list(content, 1, SHIPMENT_ITEMS_MAX),
 } as const;
-/** An outermost package. Its contents include those of its cases. */
-const pallet = tuple({ ...packageFields, cases: list(tuple(packageFields), 0, CASES_MAX) });
-export type Pallet = ValueOf<typeof pallet>;
+type Package = TupleOf<typeof packageFields>;
 
-export const packingListSchema = tuple({
-  items: list(packedItem, 1, SHIPMENT_ITEMS_MAX),
-  pallets: list(pallet, 0, SHIPMENT_PALLETS_MAX),
-});
-export type PackingList = ValueOf<typeof packingListSchema>;
+/** An outermost package. Its contents include those of its cases. */
+export interface Pallet extends Package {
+  readonly cases: readonly Package[];
+}
+
+export interface PackingList {
+  readonly items: readonly PackedItem[];
+  readonly pallets: readonly Pallet[];
+}
+
+/** The file is a JSON array of these entries. Each pallet is followed by its cases. */
+const entrySchema = variant({ item: [1, itemFields], pallet: [2, packageFields], case: [3, packageFields] });
+
+export function encodePackingList({ items, pallets }: PackingList): Uint8Array {
+  const entries = [
+    ...items.map((it) => toJson(entrySchema, { ...it, kind: "item" })),
+    ...pallets.flatMap((pallet) => [
+      toJson(entrySchema, { ...pallet, kind: "pallet" }),
+      ...pallet.cases.map((it) => toJson(entrySchema, { ...it, kind: "case" })),
+    ]),
+  ];
+  const bytes = utf8ToBytes(JSON.stringify(entries));
+  if (bytes.length <= PACKING_BYTES_MAX) return bytes;
+  throw new InputError("the packing list is too large", "Split the shipment.");
+}
+
+export function decodePackingList(bytes: Uint8Array): PackingList {
+  const items: PackedItem[] = [];
+  const pallets: (Package & { readonly cases: Package[] })[] = [];
+  for (const json of JSON.parse(new TextDecoder().decode(bytes))) {
+    const entry = fromJson(entrySchema, json);
+    if (isRejection(entry)) throw mismatch("has an invalid entry");
+    const pallet = pallets.at(-1);
+    if (entry.kind === "item") items.push(entry);
+    else if (entry.kind === "pallet") pallets.push({ ...entry, cases: [] });
+    else if (pallet !== undefined) pallet.cases.push(entry);
+    else throw mismatch("has a case without a pallet");
+  }
+  return { items, pallets };
+}
 
 export function contentsOf(
   items: readonly { readonly quantity: number; readonly positions: Positions | undefined }[],
@@ -156,10 +192,8 @@ async function applyCipher(use: "encrypt" | "decrypt", key: Digest, bytes: Uint8
   return new Uint8Array(await crypto.subtle[use](CIPHER, imported, new Uint8Array(bytes)));
 }
 
-export async function encryptPackingList(packing: PackingList, key: Digest): Promise<FileInput> {
-  const bytes = await applyCipher("encrypt", key, encode(packingListSchema, packing));
-  if (bytes.length > FILE_BYTES_MAX)
-    throw new InputError("the packing list is too large", "Split the shipment.");
+export async function encryptPackingList(encoded: Uint8Array, key: Digest): Promise<FileInput> {
+  const bytes = await applyCipher("encrypt", key, encoded);
   return { source: bytesSource(bytes), name: "the packing list", mediaType: "application/octet-stream" };
 }
 
@@ -171,12 +205,13 @@ export async function readPackingList(
   const { packingList: id, packingKey } = shipment;
   if (id === undefined || packingKey === undefined) return undefined;
   const { digest, size } = (await liveFile(client, id)).record;
-  if (size > FILE_BYTES_MAX) throw mismatch("is too large");
+  if (size > PACKING_BYTES_MAX + TAG_BYTES) throw mismatch("is too large");
   const { api, hasher, signal } = client;
   const stored = await readAllBytes(downloadFile(api, { id, digest, size }, { hasher, signal }));
-  const bytes = await applyCipher("decrypt", packingKey, stored).catch(() => undefined);
-  const packing = bytes && decode(packingListSchema, bytes);
-  if (packing === undefined || isRejection(packing)) throw mismatch("cannot be decoded");
+  const packing = await applyCipher("decrypt", packingKey, stored)
+    .then(decodePackingList)
+    .catch(() => undefined);
+  if (packing === undefined) throw mismatch("cannot be decoded");
   checkPackingList(packing, shipment);
   return packing;
 }

@@ -109,7 +109,7 @@ export function requireShipment(ctx: Context, id: Id<"ship">): Shipment {
   return shipment;
 }
 
-const despatchItem = variant({
+export const despatchItem = variant({
   lot: [1, { lot: lotId, line: optional(lineIndex), ...portionFields }],
   unit: [2, { unit: unitId, line: optional(lineIndex) }],
 });

@@ -1,0 +1,297 @@
+import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
+import { parseMeasurement } from "@touchmark/client/text";
+import {
+  assert,
+  binary,
+  DIGEST_BYTES,
+  decode,
+  digestSchema,
+  encode,
+  hexToBytes,
+  type Id,
+  idToText,
+  isRejection,
+  list,
+  must,
+  toDigest,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import {
+  despatchItem,
+  LOGGER_DECIMALS,
+  lots,
+  type PurchaseOrder,
+  purchaseOrders,
+  SHIPMENT_ITEMS_MAX,
+  shipments,
+  toSsccBlocks,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { measurementField } from "../fields/production.ts";
+import { unitField } from "../fields/units.ts";
+import { partField } from "../fields/version.ts";
+import { storeDocument } from "../files/documents.ts";
+import { serialsField } from "../production/pieces.ts";
+import { participantName } from "../records/names.ts";
+import { warningLines } from "../records/warnings.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Field, FieldContext, Values } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { describeContent, type Goods, packByRows, packBySize, parsePackingFile } from "./packing.ts";
+import {
+  checkPackingList,
+  contentsOf,
+  decodePackingList,
+  encodePackingList,
+  encryptPackingList,
+  PACKING_BYTES_MAX,
+  type Pallet,
+} from "./packing-list.ts";
+import { pickGoods, type Wanted } from "./picking.ts";
+import { purchaseField } from "./purchase-fields.ts";
+import { newSsccs, parseSscc } from "./sscc.ts";
+
+function wantedField<Kind extends "vers" | "lot">(label: string, hint: string, record: Field<Id<Kind>>) {
+  const parse = async (text: string, context: FieldContext): Promise<Wanted<Kind>> => {
+    const [, name = text, amount] = /^(.+)=(.+)$/.exec(text) ?? [];
+    return {
+      id: await record.kind.parse([name.trim()], context),
+      quantity: amount === undefined ? undefined : parseMeasurement(amount),
+    };
+  };
+  const { argument } = record.kind;
+  return field
+    .parsed<Wanted<Kind>>(label, hint, { argument: `${argument}=quantity`, parse })
+    .list()
+    .optional()
+    .flag(argument);
+}
+
+function parseLimit(text: string) {
+  const [, measure, from, to] =
+    /^(.+)=(-?\d{1,9}(?:\.\d{1,3})?)\.\.(-?\d{1,9}(?:\.\d{1,3})?)$/.exec(text) ?? [];
+  const scaled = (it: string | undefined) => Math.round(Number(it) * 10 ** LOGGER_DECIMALS);
+  if (measure !== undefined && scaled(from) <= scaled(to))
+    return { measure, min: scaled(from), max: scaled(to) };
+  throw new InputError(
+    `invalid limit ${JSON.stringify(text)}`,
+    'Write MEASURE=MIN..MAX, as in "temperature C=2..8".',
+  );
+}
+
+function parseLoggerKey(text: string): Uint8Array {
+  const key = /^[0-9a-f]{64}$/i.test(text) ? hexToBytes(text.toLowerCase()) : undefined;
+  if (key !== undefined) return key;
+  throw new InputError("invalid logger key", "Write its Ed25519 public key as 64 hexadecimal digits.");
+}
+
+const FIELDS = {
+  reference: field
+    .text("Reference", "Your number for the shipment, such as that of the delivery note")
+    .positional(),
+  purchase: purchaseField((it, { isMe }) => isMe(it.supplier) && it.status === "CONFIRMED").optional(),
+  to: field.participant("Receiver", "Needed only without a purchase order").optional().hiddenBy("purchase"),
+  parts: wantedField(
+    "Parts",
+    "For example PIN-8=500. Leave out all goods to fill the order from stock",
+    partField(),
+  ),
+  lots: wantedField(
+    "Lots",
+    "A batch number or lot id, with or without a quantity, as in B-200=500",
+    field.record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN" }),
+  ).under("Specific goods"),
+  serials: serialsField("Pieces of one lot, such as SN-001..SN-500").optional().under("Specific goods"),
+  units: unitField({ label: "Units" }).list().optional().flag("unit").under("Specific goods"),
+  until: field.deadline("Deadline", "If nobody has received it by then, you can take it back").default("30d"),
+  perPallet: measurementField("Quantity per pallet", "For example 1000 or 500kg").optional().under("Packing"),
+  perCase: measurementField("Quantity per case", "For example 50").optional().under("Packing"),
+  packing: field
+    .textFile(
+      "Packing file",
+      "CSV with the columns pallet, case, part, quantity and serial",
+      parsePackingFile,
+    )
+    .optional()
+    .under("Packing"),
+  prefix: field
+    .text("GS1 Company Prefix", "For new SSCCs. The default comes from an earlier shipment")
+    .optional()
+    .under("Packing"),
+  ssccs: field
+    .parsed<string>("SSCCs", "Your own codes, first for the pallets and then for the cases", {
+      parse: parseSscc,
+    })
+    .list()
+    .optional()
+    .flag("sscc")
+    .under("Packing"),
+  logger: field
+    .parsed<Uint8Array>("Logger key", "The data logger's public key, in hexadecimal", {
+      argument: "key",
+      parse: parseLoggerKey,
+    })
+    .optional()
+    .under("Data logger"),
+  limits: field
+    .parsed<ReturnType<typeof parseLimit>>("Limits", 'For example "temperature C=2..8"', {
+      argument: "range",
+      parse: parseLimit,
+    })
+    .list()
+    .optional()
+    .flag("limit")
+    .under("Data logger"),
+};
+type DespatchInput = Values<typeof FIELDS>;
+
+function pack(
+  goods: readonly Goods[],
+  { packing, perPallet, perCase, ssccs }: DespatchInput,
+): readonly Pallet[] {
+  const outerSize = perPallet ?? perCase;
+  if (packing && outerSize)
+    throw new InputError(
+      "the packing is given twice",
+      "Give a packing file, or quantities per pallet and case.",
+    );
+  if (packing) return packByRows(goods, packing);
+  if (outerSize) return packBySize(goods, outerSize, perPallet && perCase);
+  return ssccs ? [{ sscc: "", contents: contentsOf(goods), cases: [] }] : [];
+}
+
+async function withCodes(
+  client: TaskClient,
+  pallets: readonly Pallet[],
+  { ssccs = [], prefix }: DespatchInput,
+): Promise<readonly Pallet[]> {
+  const packages = [...pallets, ...pallets.flatMap((it) => it.cases)];
+  const blank = packages.filter((it) => it.sscc === "");
+  if (ssccs.length > blank.length)
+    throw new InputError(`got ${ssccs.length} SSCCs, but need only ${blank.length}`, "Check the packing.");
+  const given = [...packages.map((it) => it.sscc), ...ssccs].sort((a, b) => a.localeCompare(b));
+  const repeated = given.find((it, at) => it !== "" && it === given[at + 1]);
+  if (repeated)
+    throw new InputError(
+      `the SSCC ${repeated} occurs twice`,
+      "Give each pallet and case its own.",
+      "SSCC_USED",
+    );
+  const codes = [...ssccs, ...(await newSsccs(client, blank.length - ssccs.length, prefix))];
+  const assigned = new Map(blank.map((it, at) => [it, must(codes[at], "a code")]));
+  const coded = (it: Pallet["cases"][number]) => ({ ...it, sscc: assigned.get(it) ?? it.sscc });
+  return pallets.map((it) => ({ ...coded(it), cases: it.cases.map(coded) }));
+}
+
+/** A resumed run must despatch the goods that its stored packing list describes. */
+const planSchema = tuple({
+  key: digestSchema,
+  items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
+  encoded: binary(1, PACKING_BYTES_MAX),
+});
+
+async function planDespatch(
+  client: TaskClient,
+  input: DespatchInput,
+  order: PurchaseOrder | undefined,
+  receiver: Id<"acct">,
+): Promise<ValueOf<typeof planSchema>> {
+  const { items, goods } = await pickGoods(client, input, order);
+  const pallets = await withCodes(client, pack(goods, input), input);
+  const packing = { items: goods, pallets };
+  checkPackingList(packing, { items: goods, ssccs: pallets.map((it) => it.sscc) });
+  await client.confirm({
+    title: `Despatch ${input.reference} to ${await participantName(client, receiver)}`,
+    lines: contentsOf(goods).map((it) => ({
+      label: `Item ${it.item + 1}`,
+      value: describeContent(goods, it),
+    })),
+    notes: [
+      ...(order === undefined ? ["Without a purchase order, the receiver owes nothing on the ledger."] : []),
+      ...(await warningLines(
+        client.api,
+        items.map((it) => (it.kind === "lot" ? idToText("lot", it.lot) : idToText("unit", it.unit))),
+      )),
+    ],
+  });
+  return {
+    key: toDigest(crypto.getRandomValues(new Uint8Array(DIGEST_BYTES))),
+    items,
+    encoded: encodePackingList(packing),
+  };
+}
+
+const STEP = "despatch";
+
+async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run) {
+  const { reference, purchase, logger, limits } = input;
+  const order = purchase && (await client.require(purchaseOrders, purchase));
+  const receiver = input.to ?? order?.buyer;
+  if (receiver === undefined)
+    throw new InputError("the shipment has no receiver", "Name a purchase order or a receiver.");
+  if ((logger === undefined) !== (limits === undefined))
+    throw new InputError("a logger needs a key and limits", "Give both, or neither.");
+  const saved = await run.remember("plan", async () =>
+    encode(planSchema, await planDespatch(client, input, order, receiver)),
+  );
+  const plan = decode(planSchema, saved);
+  assert(!isRejection(plan), "a saved plan is valid");
+  const { key, items, encoded } = plan;
+  const packing = decodePackingList(encoded);
+  const despatch = (packingList?: Id<"file">) =>
+    op("shipment.despatch", {
+      reference,
+      receiver,
+      order: purchase,
+      items,
+      packingList,
+      packingKey: packingList && key,
+      ssccs: packing.pallets.map((it) => it.sscc),
+      caseCodes: toSsccBlocks(packing.pallets.flatMap((it) => it.cases).map((it) => it.sscc)),
+      logger: logger && limits && { key: logger, limits },
+      until: client.after(input.until),
+    });
+  // Without pallets and batches, the shipment's record already says everything.
+  if (packing.pallets.length === 0 && packing.items.every((it) => it.batchId === undefined))
+    return () => despatch();
+  await client.checkBeforeUpload([despatch()], () => run.isSigned(STEP));
+  const file = await storeDocument(client, run, await encryptPackingList(encoded, key), "public");
+  return () => despatch(file);
+}
+
+export const despatchShipment = task({
+  name: "shipment.despatch",
+  title: "Despatch goods",
+  summary: "Send parts, lots or units to another company",
+  details:
+    "Parts come from the lots that expire first, and then from the oldest. The goods stay yours until they are received, but cannot be used.",
+  examples: [
+    "DN-1 --purchase PO-1001 --per-pallet 400 --per-case 100 --prefix 9529999 --as max",
+    "DN-2 --to mia --lot B-200=50 --as max",
+  ],
+  input: FIELDS,
+  inbox: ["purchase.despatch"],
+  async execute(client, input, run) {
+    const receipt = await run
+      .submit(STEP, () => buildDespatch(client, input, run))
+      .catch((error: unknown) => {
+        // The stock may have changed since the plan was saved, so a repeat must make a new plan.
+        throw error instanceof TransactionError && isSafeToSignAgain(error.outcome)
+          ? run.endWith(error)
+          : error;
+      });
+    const id = receipt.event("shipment.despatched").shipment;
+    return { id, ssccs: (await client.require(shipments, id)).ssccs };
+  },
+  report({ input, result: { id, ssccs } }) {
+    const shipment = idToText("ship", id);
+    return {
+      message: `Despatched ${input.reference}.`,
+      fields: { shipment, pallets: ssccs.length },
+      json: { pallets: [...ssccs] },
+      next: [suggest("shipment.show", shipment)],
+    };
+  },
+});

@@ -1,0 +1,234 @@
+/** The tasks for a shipment after its despatch. */
+import { InputError, op } from "@touchmark/client";
+import {
+  binary,
+  fromJson,
+  type Id,
+  idToText,
+  isRejection,
+  Quantity,
+  SIGNATURE_BYTES,
+  tuple,
+} from "@touchmark/core";
+import {
+  isSscc,
+  lineAmount,
+  loggerReadingFields,
+  purchaseOrders,
+  type ReceiptDifference,
+  type Shipment,
+  shipmentParties,
+  shipments,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-remedies.ts";
+import { participantName, resolve } from "../records/names.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
+import type { Values, Viewer } from "../runtime/field.ts";
+import { moneyLine } from "../runtime/summary.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { differencesOf } from "./differences.ts";
+import { describeContent } from "./packing.ts";
+import {
+  describeShortfall,
+  findShipmentByScan,
+  isUnderway,
+  readPacking,
+  shipmentWarnings,
+} from "./shipment-page.ts";
+import { parseSscc, ssccIn } from "./sscc.ts";
+
+function shipmentField(where: (shipment: Shipment, viewer: Viewer) => boolean) {
+  return field
+    .record(shipments, {
+      hint: "The shipment's reference or id, or the SSCC of one of its pallets",
+      where: (it, viewer) => isUnderway(it) && where(it, viewer),
+      find: (text, { client }, fits) =>
+        isSscc(ssccIn(text) ?? "")
+          ? findShipmentByScan(client, text)
+          : resolve(client, shipments, text, { where: fits }),
+      display: async (id, { client }) => (await client.require(shipments, id)).reference,
+    })
+    .positional();
+}
+
+export const handOverShipment = task({
+  name: "shipment.hand-over",
+  title: "Hand over to a carrier",
+  summary: "Record that you have handed a shipment to a carrier",
+  examples: ["DN-1 carl --as max"],
+  input: {
+    shipment: shipmentField((it, { isMe }) => isMe(it.handovers.at(-1)?.carrier ?? it.sender)),
+    carrier: field
+      .participant("Carrier", "It can then read the shipment and its packing list", "carrier")
+      .positional(),
+  },
+  execute: (_, input, run) => run.submitOnly(() => op("shipment.handOver", input)),
+  report: ({ shown }) => `Handed ${shown.shipment} to ${shown.carrier}.`,
+});
+
+export const takeBackShipment = task({
+  name: "shipment.take-back",
+  title: "Take the shipment back",
+  summary: "End a shipment that was not received by its deadline",
+  examples: ["DN-2 --as max"],
+  input: { shipment: shipmentField((it, { isMe, now }) => isMe(it.sender) && now > it.until) },
+  inbox: ["shipment.takeBack"],
+  execute: (_, input, run) => run.submitOnly(() => op("shipment.takeBack", input)),
+  report: ({ shown }) => `Took back ${shown.shipment}. Its goods are in your stock again.`,
+});
+
+const signedReading = tuple({ ...loggerReadingFields, signature: binary(SIGNATURE_BYTES) });
+
+async function parseReading(text: string, name: string) {
+  const reading = fromJson(signedReading, await new Response(text).json().catch(() => undefined));
+  if (!isRejection(reading)) return reading;
+  throw new InputError(
+    `${name} is not a signed reading`,
+    "Expected JSON with measure, value, at and signature.",
+  );
+}
+
+export const reportBreach = task({
+  name: "shipment.report-breach",
+  title: "Report a breach",
+  summary: "Submit a data logger's signed reading that is outside a shipment's limits",
+  examples: ["DN-2 reading.json --as mia"],
+  input: {
+    shipment: shipmentField(
+      (it, { isMe }) => it.logger !== undefined && it.breach === undefined && shipmentParties(it).some(isMe),
+    ),
+    reading: field.textFile("Reading", "The JSON file from the logger", parseReading).positional(),
+  },
+  execute: (_, { shipment, reading }, run) =>
+    run.submitOnly(() => op("shipment.reportBreach", { ...reading, shipment })),
+  report: ({ shown }) => `${shown.shipment} is in quarantine. The receiver decides whether to accept it.`,
+});
+
+const RECEIPT_FIELDS = {
+  shipment: shipmentField((it, { isMe }) => isMe(it.receiver)),
+  missing: field
+    .text("Missing", "An SSCC, a serial number or range, or a quantity such as PIN-8=5")
+    .list()
+    .optional(),
+  damaged: field.text("Damaged", "Written like missing goods").list().optional(),
+  rejected: field
+    .text("Rejected", "Goods that you refuse for another reason, such as PIN-8=all")
+    .list()
+    .optional(),
+  scans: field
+    .textFile(
+      "Scans",
+      "A file with one scanned pallet on each line. Other pallets count as missing",
+      (text) =>
+        text
+          .split(/[\r\n]+/)
+          .filter((it) => it.trim() !== "")
+          .map(parseSscc),
+    )
+    .optional()
+    .under("Advanced"),
+  acknowledgeBreach: field
+    .flag("Accept despite a breach", "Accept goods after a logger's breach. Lots arrive in quarantine")
+    .under("Advanced"),
+  acknowledgeRecall: acknowledgeRecallField.under("Advanced"),
+};
+
+const ZERO = Quantity.of(0);
+const NO_DIFFERENCE = { missing: ZERO, damaged: ZERO, rejected: ZERO, positions: undefined } as const;
+
+function unscannedPallets(
+  { ssccs, reference }: Shipment,
+  scans: readonly string[] = ssccs,
+): readonly string[] {
+  const foreign = scans.find((it) => !ssccs.includes(it));
+  if (foreign === undefined) return ssccs.filter((it) => !scans.includes(it));
+  throw new InputError(
+    `${foreign} is not a pallet of ${reference}`,
+    "Remove it from the scans.",
+    "NOT_FOUND",
+  );
+}
+
+/** PO-5: `accepted` has one quantity for each item. */
+async function paymentLines(
+  client: TaskClient,
+  id: Id<"pord">,
+  { items }: Shipment,
+  accepted: readonly number[],
+): Promise<SummaryLine[]> {
+  const { lines, payment, currency } = await client.require(purchaseOrders, id);
+  if (payment.kind === "outside") return [];
+  let amount = 0;
+  for (const [line, { price, received }] of lines.entries()) {
+    const added = accepted.reduce((sum, it, at) => sum + (items[at]?.line === line ? it : 0), 0);
+    amount += lineAmount(price, received + added) - lineAmount(price, received);
+  }
+  return [
+    await moneyLine(client, payment.kind === "receipt" ? "You pay" : "You are invoiced", amount, currency),
+  ];
+}
+
+async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIELDS>) {
+  const shipment = await client.require(shipments, input.shipment);
+  const packing = await readPacking(client, shipment);
+  if (packing.problem !== undefined) client.warn(packing.problem);
+  const missing = [...(input.missing ?? []), ...unscannedPallets(shipment, input.scans)];
+  const found = differencesOf(packing, { ...input, missing });
+  const retry = suggest("shipment.receive", idToText("ship", input.shipment));
+  const differences: ReceiptDifference[] = [...found];
+  const lines: SummaryLine[] = [];
+  const accepted: number[] = [];
+  for (const [item, { goods, quantity: sent, unit }] of shipment.items.entries()) {
+    const difference = found.find((it) => it.item === item) ?? NO_DIFFERENCE;
+    const quantity = sent - difference.missing - difference.damaged - difference.rejected;
+    const acknowledged =
+      goods.kind === "unit" && quantity > 0
+        ? await acknowledgementFor(client, goods.id, input.acknowledgeRecall, retry)
+        : undefined;
+    if (acknowledged !== undefined) differences.push({ ...NO_DIFFERENCE, item, acknowledged });
+    const content = describeContent(packing.goods, { item, quantity, positions: undefined });
+    lines.push({
+      label: `Item ${item + 1}`,
+      value: quantity === sent ? content : `${content} (${describeShortfall(difference, unit)})`,
+    });
+    accepted.push(quantity);
+  }
+  if (shipment.order !== undefined)
+    lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
+  await client.confirm({
+    title: `Receive ${shipment.reference} from ${await participantName(client, shipment.sender)}`,
+    lines,
+    notes: [...(await shipmentWarnings(client, shipment)), "A shipment is received only once."],
+  });
+  return op("shipment.receive", {
+    shipment: input.shipment,
+    differences,
+    isBreachAcknowledged: input.acknowledgeBreach,
+  });
+}
+
+/** Returns the receiver's new lots. */
+export const receiveShipment = task({
+  name: "shipment.receive",
+  title: "Receive the shipment",
+  summary: "Accept a shipment, except what is missing, damaged or rejected",
+  details:
+    "Goods that you do not accept stay the sender's. Name serialised pieces by their serial numbers, because a quantity means the lowest ones.",
+  examples: ["DN-1 --damaged PIN-0007 --as mia", "DN-1 --scans scans.txt --missing PIN-8=5 --as mia"],
+  input: RECEIPT_FIELDS,
+  inbox: ["shipment.receive"],
+  async execute(client, input, run) {
+    const receipt = await run.submitOnly(() => buildReceipt(client, input));
+    const items = receipt.eventsOf("shipment.itemReceived");
+    return {
+      lots: items.flatMap((it) => (it.lot ? [it.lot] : [])),
+      isComplete: items.every((it) => it.accepted === it.quantity),
+    };
+  },
+  report: ({ input, shown, result }) => ({
+    message: `Received ${shown.shipment}${result.isComplete ? " in full" : ", with differences"}.`,
+    json: { lots: result.lots.map((it) => idToText("lot", it)) },
+    next: [suggest("shipment.show", idToText("ship", input.shipment))],
+  }),
+});
