@@ -55,6 +55,8 @@ const PARTIES = {
   invoices: "mia",
   receivables: "financier",
   advances: "mia",
+  purchases: "mia",
+  shipments: "mia",
   jobs: "mia",
   units: "cy",
   seals: "cy",

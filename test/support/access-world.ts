@@ -19,6 +19,7 @@ import {
   isRejection,
   must,
   Nanos,
+  Quantity,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
@@ -29,6 +30,7 @@ import {
   ENTITIES,
   hasColumns,
   invoices,
+  lots,
   offerTermsSchema,
   orders,
   rewards,
@@ -239,6 +241,35 @@ export class World {
     await send("cy", op("unit.accept", sale));
   }
 
+  /** Mia orders from Sue, and sends her a sample of material. */
+  private async addPurchaseAndShipment(
+    api: Api,
+    send: (name: string, operation: Op) => Promise<unknown>,
+    until: Nanos,
+  ) {
+    const { version } = must((await api.list(orders)).items[0], "an order").record.terms;
+    const [sue, quantity] = [idOf("acct", this.account("sue")), Quantity.of(1)];
+    const lines = [{ version, quantity, dueAt: until, price: undefined, received: Quantity.of(0) }];
+    const terms = { currency: "EUR", payment: { kind: "outside" }, hiddenPrices: undefined } as const;
+    await send(
+      "mia",
+      op("purchase.create", {
+        reference: "PO-1",
+        supplier: sue,
+        outsideSupplier: undefined,
+        ...terms,
+        lines,
+      }),
+    );
+    const lot = must(
+      (await api.list(lots, { of: this.account("mia"), status: "OPEN" })).items[0],
+      "a lot",
+    ).id;
+    const items = [{ kind: "lot", lot, quantity, line: undefined }] as const;
+    const plain = { order: undefined, packingList: undefined, ssccs: [], logger: undefined };
+    await send("mia", op("shipment.despatch", { reference: "DN-1", receiver: sue, ...plain, until, items }));
+  }
+
   /** Mia borrows against a second order like the demo's. Its cancellation leaves an invoice against her. */
   private async addAdvance(api: Api, send: (name: string, operation: Op) => Promise<unknown>, dueAt: Nanos) {
     const { terms } = must((await api.list(orders)).items[0], "an order").record;
@@ -328,6 +359,7 @@ export class World {
     );
     await this.addRewardClaim(api, send, until);
     await this.addAdvance(api, send, until);
+    await this.addPurchaseAndShipment(api, send, until);
     // The recall is withdrawn, so that the passports of Cy's units stay genuine.
     const source = { kind: "version", id: terms.version } as const;
     await send("ben", op("recall.open", { source, reason: "Weak pin", notice: undefined, certificates: [] }));

@@ -1,6 +1,6 @@
 /** Compares the totals of exported invoices with the money that the ledger moves. */
 
-import { DAY, idToText } from "@touchmark/core";
+import { DAY, idToText, must } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { totalsOf } from "@touchmark/standards";
 import { type Keyspace, PAY_IN_FULL } from "@touchmark/state";
@@ -68,7 +68,7 @@ test.each([
 test("with payment terms, the totals of the order and its invoice add up to the price of the goods", async () => {
   const fixture = new FinanceFixture();
   const { invoice } = fixture.invoiced(NET_60);
-  const { order } = fixture.invoice(invoice);
+  const order = must(fixture.invoice(invoice).order, "the order");
   const { qty, unitPrice } = fixture.terms(order);
   const [escrow, credit] = [
     await readOrderCharge(readerOf(fixture), order),

@@ -136,7 +136,7 @@ export const getFileContent = get("/v1/files/{id}/content", {
 export const EXCERPT_ENTRIES_MAX = 256;
 
 /** The largest value that a snapshot can hold, and so the largest in any state. */
-const EXCERPT_VALUE_BYTES_MAX = 32 * 1_024;
+const EXCERPT_VALUE_BYTES_MAX = 48 * 1_024;
 
 export const excerptKeys = list(binary(PROOF_KEY_MIN, PROOF_KEY_MAX), 1, EXCERPT_ENTRIES_MAX);
 

@@ -17,7 +17,7 @@ export interface ChunkLimits {
 
 /** T-10: the size limits of a state entry. The key includes its keyspace number. */
 export const ENTRY_KEY_BYTES_MAX = 256;
-export const ENTRY_VALUE_BYTES_MAX = 32_768;
+export const ENTRY_VALUE_BYTES_MAX = 49_152;
 
 /** T-10: the maximum number of entries and bytes in a snapshot chunk. */
 export const SNAPSHOT_LIMITS: ChunkLimits = { leaves: 1_024, bytes: 1_048_576 };

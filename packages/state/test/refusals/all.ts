@@ -21,6 +21,7 @@ import { PARTS } from "./parts.ts";
 import { PAYMENTS } from "./payments.ts";
 import { PIECES } from "./pieces.ts";
 import { PURCHASES } from "./purchases.ts";
+import { PURCHASING } from "./purchasing.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
 import { REVIEWS } from "./reviews.ts";
@@ -61,6 +62,7 @@ export const CASES: readonly Case[] = [
   ...PIECES,
   ...GTINS,
   ...REVIEWS,
+  ...PURCHASING,
   ...METERS,
   ...GOVERNANCE,
   ...CHANNELS,

@@ -24,6 +24,7 @@ import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { possessionDigest, profileSchema } from "../../src/modules/identity/key-registry.ts";
 import { consentDigest } from "../../src/modules/identity/participants.ts";
 import { meterReadingDigest } from "../../src/modules/meters/reading-digest.ts";
+import { loggerReadingDigest } from "../../src/modules/purchasing/shipments.ts";
 import { bidCommitment } from "../../src/modules/rfqs/module.ts";
 import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
 import { doubleVote, nextSecretOp, recoveryKeyOp, signedBatch } from "../modules/governance/support.ts";
@@ -145,6 +146,8 @@ export class Names {
         return doubleVote(this.ledger, first);
       case "batch":
         return signedBatch(this.ledger, first, { prev: digestOf(second), head: this.start });
+      case "breach":
+        return this.breach(first, second, more, fail);
       case "reading":
         return this.reading(first, second, more, fail);
       case "quote":
@@ -169,6 +172,18 @@ export class Names {
     const values = [{ meter: "hours", value: Number(hours) }] as const;
     const digest = meterReadingDigest(this.ledger.chain, { unit, at: this.time(time, fail), values });
     return signerOf(device).sign(digest);
+  }
+
+  /** SH-5: `breach(logger key name, shipment, time, temperature)`. */
+  private breach(
+    logger: string,
+    name: string,
+    [time = "", value]: readonly string[],
+    fail: Fail,
+  ): Uint8Array {
+    const shipment = toId("ship", this.ids.get(name) ?? fail(`unknown shipment "${name}"`));
+    const reading = { shipment, measure: "temperature", value: Number(value), at: this.time(time, fail) };
+    return signerOf(logger).sign(loggerReadingDigest(this.ledger.chain, reading));
   }
 
   /** R-3: `quote(bidder, request, price, due date)`. The salt is the digest of the bidder's name. */

@@ -1,6 +1,6 @@
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { invoices, receivables } from "@touchmark/state";
+import { invoicedOrderText, invoices, receivables } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
@@ -12,7 +12,7 @@ import {
 } from "@touchmark/tasks/finance";
 import { useRoute } from "preact-iso";
 import { useLiveRead } from "../account/reads.tsx";
-import { parseId } from "../records/ids.ts";
+import { parseId, recordHref } from "../records/ids.ts";
 import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
@@ -64,7 +64,7 @@ function ReceivableCard({ part }: { readonly part: InvoicePart }) {
 
 function LoadedInvoice({ id, view }: InvoiceProps) {
   const { invoice, title, due, parts, hiddenAmount, notes } = view;
-  const { debtor, creditor, order, amount, paid, pooled, currency, status } = invoice;
+  const { debtor, creditor, order, purchaseOrder, amount, paid, pooled, currency, status } = invoice;
   const money = (value: number) => <Money amount={value} currency={currency} />;
   const description = (
     <>
@@ -119,7 +119,12 @@ function LoadedInvoice({ id, view }: InvoiceProps) {
               ["Debtor", <ParticipantLink id={debtor} />],
               ["Issued to", <ParticipantLink id={creditor} />],
               ["Issued", <Time value={invoice.issuedAt} />],
-              ["Order", <a href={`/orders/${idToText("ordr", order)}`}>{shortId("ordr", order)}</a>],
+              [
+                "Order",
+                <a href={recordHref(invoicedOrderText(invoice))}>
+                  {order ? shortId("ordr", order) : purchaseOrder && shortId("pord", purchaseOrder)}
+                </a>,
+              ],
               ["Id", <CopyableId kind="inv" id={id} />],
             ]}
           />

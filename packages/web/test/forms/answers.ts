@@ -85,6 +85,7 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
     "Design's title or id": vers,
     "Eligible designs": vers,
     Lots: lot,
+    "purchase: Lines": `${vers}=2`,
     "Only these records": ordr,
     Order: ordr,
     "Order or design": subject ?? "Gear",

@@ -67,6 +67,7 @@ export async function prepareRecords(devnet: TestDevnet) {
     seal: "LONG-CABINET-HINGE-2",
     kit: idToText("kit", must((await mia.api.list(kits)).items[0], "a kit").id),
     lot: "PLA",
+    pord: await create("purchase", "purchase create PO-1 --outside-supplier Acme --line Gear=5 --as mia"),
     rfq: await create("rfq", "trade rfq create Gear --max-price 5 --as cy"),
     file: await create("file", `file create ${scratchFile("notes.txt", "notes")} --as mia`),
   };

@@ -168,14 +168,15 @@ export function removeFromLot(
 
 export const SPLIT_EVENTS = [lotSplit, markAdded] as const;
 
-/** B-2: the new lot has its parent's owner and status. The caller checks the sender and the status. */
-export function splitOff(ctx: Context, id: Id<"lot">, portion: Portion): Id<"lot"> {
+/** B-2: the new lot has its parent's status and, by default, owner. The caller checks the sender and the status. */
+export function splitOff(ctx: Context, id: Id<"lot">, portion: Portion, owner?: Id<"acct">): Id<"lot"> {
   const lot = ctx.require(lots, id);
   const { quantity } = portion;
   const positions = removeFromLot(ctx, id, lot, portion, "moved");
   const producers = ctx.require(lotProducers, id);
   const part = addLot(ctx, quantity, {
     ...lot,
+    owner: owner ?? lot.owner,
     producers,
     parents: [id],
     recycledFrom: undefined,

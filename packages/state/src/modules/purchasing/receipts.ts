@@ -112,7 +112,9 @@ function acceptLot(
   const lot = ctx.require(lots, shipped);
   check(!lot.isBlocked, "WRONG_STATUS", { lot: shipped, reason: "a blocked lot must be rejected" });
   const { left } = takePositions(lot.positions, Quantity.of(lot.left - quantity), positions);
-  const id = quantity === lot.left ? shipped : splitOff(ctx, shipped, { quantity, positions: left });
+  // The new lot is the receiver's from the start, so that the sender's limit of open objects cannot stop it.
+  const id =
+    quantity === lot.left ? shipped : splitOff(ctx, shipped, { quantity, positions: left }, receiver);
   changeOwner(ctx, id, receiver, breach === undefined ? "OPEN" : "QUARANTINED");
   return id;
 }
@@ -188,7 +190,6 @@ export const receive = operation({
     requireActing(ctx, receiver);
     requireDistinct(differences.map((it) => it.item));
     for (const { item } of differences) check(item < shipment.items.length, "NOT_FOUND", { item });
-    // This comes first, so that a sender at its limit of open objects can still have a lot split.
     closeObject(ctx, sender);
     const byItem = new Map(differences.map((it) => [it.item, it]));
     const items = shipment.items.map((it, item) => ({

@@ -13,6 +13,7 @@ import { meterSamples } from "./meters.ts";
 import { orderSamples } from "./orders.ts";
 import { paymentsSamples } from "./payments.ts";
 import { purchaseSamples } from "./purchases.ts";
+import { purchasingSamples } from "./purchasing.ts";
 import { recallSamples } from "./recalls.ts";
 import { remanufactureSamples } from "./remanufacture.ts";
 import { reviewSamples } from "./reviews.ts";
@@ -35,6 +36,7 @@ export const SAMPLES: readonly Samples[] = [
   paymentsSamples,
   orderSamples,
   purchaseSamples,
+  purchasingSamples,
   rfqSamples,
   rewardSamples,
   financeSamples,
