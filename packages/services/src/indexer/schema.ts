@@ -21,8 +21,7 @@ const TABLES = {
     category INTEGER NOT NULL, first_height INTEGER NOT NULL, PRIMARY KEY (record, participant, role)`,
   versions: `id TEXT PRIMARY KEY, design TEXT NOT NULL, seq INTEGER NOT NULL, meta_digest TEXT NOT NULL,
     is_available INTEGER NOT NULL, is_listed INTEGER NOT NULL`,
-  bill_lines:
-    "assembly TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (assembly, part)",
+  bill_lines: "assembly TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (assembly, part)",
   parts: `id TEXT PRIMARY KEY, owner TEXT NOT NULL, number_key TEXT NOT NULL, label_key TEXT NOT NULL,
     sort_key TEXT NOT NULL, words TEXT NOT NULL`,
   metadata: `digest TEXT PRIMARY KEY, status TEXT NOT NULL, attempts INTEGER NOT NULL, retry_at INTEGER NOT NULL,

@@ -1,7 +1,7 @@
 /** Which lots a job reserves, and how much of them its units consume. */
 
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, type NamedMeasurement, quantityIn } from "@touchmark/client/text";
+import { formatMeasurement, type NamedMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { type Id, Quantity } from "@touchmark/core";
 import {
   acceptedBy,
@@ -107,7 +107,7 @@ export function planReservations(
   const unlisted = chosen.find((it) => !isInBill(it));
   if (unlisted !== undefined)
     throw new InputError(
-      `the bill does not list ${unlisted.class} in ${unlisted.unit}`,
+      `the bill does not list ${unlisted.version ? "the part" : `${unlisted.class} in ${unlisted.unit}`} of lot ${shortId("lot", unlisted.lot)}`,
       `Leave out that lot. The bill lists: ${namesOf(lines)}.`,
       "MATERIAL_MISMATCH",
     );
