@@ -10,6 +10,7 @@ const COMPILED_IN: Readonly<Record<string, readonly (readonly [name: string, lic
     ["snappy", "BSD-3-Clause"],
   ],
   "sodium-native": [["libsodium", "ISC"]],
+  "zxing-wasm": [["zxing-cpp", "Apache-2.0"]],
   "occt-import-js": [["opencascade", "LGPL-2.1-only WITH OCCT-exception-1.0"]],
 };
 /** The entries of `process.versions` that are not libraries. */

@@ -1,5 +1,9 @@
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { bytesToHex } from "@touchmark/core";
+import { loggerReadingDigest } from "@touchmark/state";
 import * as purchasing from "@touchmark/tasks/purchasing";
 import { expect } from "vitest";
+import { scratchFile } from "../support/devnet.ts";
 import { taskStories } from "./support/story.ts";
 
 taskStories("purchasing", {
@@ -27,5 +31,46 @@ taskStories("purchasing", {
     await story.run('purchase create PO-1003 --from sue --line "R-100=10 at 7.77" --hide-prices --as mia');
     expect(await story.run("purchase show PO-1003 --as sue")).toMatch(/77\.70 EUR.*hidden from validators/s);
     await story.example(purchasing.cancelPurchase);
+  },
+
+  async "pallets are despatched, received in part, breached and taken back"(story) {
+    await story.run("part create PIN-8 --as max");
+    await story.run("part share PIN-8 --with mia --as max");
+    await story.run(
+      "production batch create PIN-8 1100 --number B-200 --serials PIN-0001..PIN-1100 --as max",
+    );
+    await story.run("unit gtin confirm-prefix 9529999 max --as registrar");
+    await story.run(
+      'purchase create PO-1001 --from max --line "max/PIN-8=1000 at 0.01" --payment receipt --as mia',
+    );
+    await story.run("purchase confirm PO-1001 --as max");
+    const { pallets } = await story.example<{ pallets: string[] }>(purchasing.despatchShipment);
+    await story.example(purchasing.handOverShipment);
+    expect(await story.run(`shipment show "(00)${pallets[2]}" --as carl`)).toMatch(
+      /pallet +200 pcs of PIN-8, batch B-200.*case +100 pcs/s,
+    );
+    expect(await story.failure(`shipment show ${pallets[2]} --as sue`)).toContain("none of your shipments");
+    const changes = await story.watchBalances("mia");
+    const scans = scratchFile("scans.txt", pallets.slice(0, 2).join("\r\n"));
+    await story.example(purchasing.receiveShipment, { "DN-1": `${pallets[0]} --scans ${scans}` });
+    expect(await changes()).toEqual({ mia: -799 });
+    expect(await story.run("shipment list --as mia")).toMatch(/DN-1 +RECEIVED/);
+
+    await story.run("shipment despatch ON-1 --to sue --lot B-200 --serial PIN-0008..PIN-0010 --as mia");
+    await story.run("shipment receive ON-1 --missing PIN-0009 --as sue");
+    expect(await story.run("shipment show ON-1 --as sue")).toMatch(/3 pcs +2 pcs +1 pcs missing/);
+
+    const [logger, mia] = [signerOf(newKey()), await story.as("mia")];
+    const despatch = `shipment despatch DN-2 --to mia --part PIN-8=50 --until 1h --logger ${bytesToHex(logger.publicKey)} --limit C=2..8 --as max`;
+    expect(await story.failure(`${despatch} --sscc ${pallets[0]}`)).toContain("SSCC_USED");
+    await story.run(`${despatch} --per-case 25`);
+    const { id, record } = await purchasing.findShipment(mia, "DN-2");
+    const reading = { measure: "C", value: 11_500, at: record.despatchedAt };
+    const signature = bytesToHex(logger.sign(loggerReadingDigest(mia, { ...reading, shipment: id })));
+    const file = scratchFile("reading.json", JSON.stringify({ ...reading, at: `${reading.at}`, signature }));
+    await story.example(purchasing.reportBreach, { "reading.json": file });
+    expect(await story.failure("shipment receive DN-2 --as mia")).toContain("BREACH_UNACKNOWLEDGED");
+    story.advance("2h");
+    await story.example(purchasing.takeBackShipment);
   },
 });

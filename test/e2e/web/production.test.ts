@@ -1,4 +1,5 @@
 /** The maker's workshop, and an order from its first job to the buyer's chip check. */
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
@@ -10,6 +11,7 @@ import { shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
+import { checkLayout } from "./support/accessibility.ts";
 import { actAs, goTo, openBrowser, openTab, visit } from "./support/browser.ts";
 import { amountsIn, button, press, submitForm, upload } from "./support/controls.ts";
 import {
@@ -21,6 +23,7 @@ import {
   uniqueName,
   webDevnet,
 } from "./support/devnet.ts";
+import { despatchPallets } from "./support/shipments.ts";
 
 const { actors, home, url } = await webDevnet();
 
@@ -143,4 +146,43 @@ test("a maker starts a stock job and a test job from the jobs page", async () =>
     expect(await row.filter({ hasText: "Running" }).innerText()).toContain(purpose);
     await press(row, "Cancel the job");
   }
+});
+
+/** Replaces the camera with a picture of a GS1-128 label. */
+async function holdUpLabel(page: Page, sscc: string): Promise<void> {
+  const bwip = createRequire(new URL("../../../packages/tasks/", import.meta.url))("bwip-js");
+  const png: Buffer = await bwip.toBuffer({
+    bcid: "gs1-128",
+    text: `(00)${sscc}`,
+    padding: 20,
+    backgroundcolor: "FFFFFF",
+  });
+  await page.evaluate(`void (navigator.mediaDevices.getUserMedia = async () => {
+    const image = Object.assign(new Image(), { src: "data:image/png;base64,${png.toString("base64")}" });
+    await image.decode();
+    const canvas = Object.assign(document.createElement("canvas"), { width: image.width, height: image.height });
+    setInterval(() => canvas.getContext("2d").drawImage(image, 0, 0), 100);
+    return canvas.captureStream();
+  })`);
+}
+
+test("pallets that are scanned by camera and keyboard survive a reload, and make one receipt", async () => {
+  const { name, ssccs } = await despatchPallets(actors);
+  const page = await openBrowser(url, "/receive", "mia");
+  await holdUpLabel(page, must(ssccs[0], "a pallet"));
+  await button(page, "Use the camera").click();
+  await page.getByText(`100 pcs of ${name}`).waitFor();
+  await button(page, "Accept the pallet").click();
+  await page.keyboard.type(`]C100${ssccs[1]}\n`);
+  await button(page, "Report a difference").click();
+  await page.getByLabel("Damaged cases or serial numbers").fill(`${name}-150`);
+  await checkLayout(page, "receive pallet");
+  await button(page, "Accept the rest").click();
+  await page.reload();
+  await press(page, "Finish the receipt");
+  await page.getByRole("cell", { name: "100 pcs missing, 1 pcs damaged" }).waitFor();
+  await checkLayout(page, "received shipment");
+  await page.getByRole("link", { name: "Open the order" }).click();
+  await page.getByRole("cell", { name: "199 pcs" }).waitFor();
+  await checkLayout(page, "purchase order");
 });

@@ -15,7 +15,7 @@ import { recordJson } from "../terminal/output.ts";
 
 export const addShipmentShow = command("shipment show <shipment>", {
   summary: "Show a shipment, or what a scanned pallet should hold",
-  examples: ["shipment show DN-1 --as mia", 'shipment show "(00)095299990000000017" --as mia'],
+  examples: ["shipment show DN-1 --as mia", 'shipment show "(00)095299990000000019" --as mia'],
   argument: "The shipment's reference or id, or the SSCC of one of its pallets",
 }).onRead(async ({ client, out, session }, name: string) => {
   const { id } = await findShipment(client, name);

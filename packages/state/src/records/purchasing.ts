@@ -170,7 +170,7 @@ export function ssccOf(block: string, number: number): string {
   return `${digits}${gtinCheckDigit(digits)}`;
 }
 
-/** SH-9: kept for each sender, so that nobody can probe or use up another company's codes. */
+/** SH-6: kept for each sender, so that nobody can probe or use up another company's codes. */
 export const usedSsccs = keyspace(
   "usedSsccs",
   860,

@@ -109,6 +109,7 @@ export const PURCHASING: readonly Case[] = casesOf((options) => new PurchasingFi
   },
   "shipment.despatch": {
     ok: (it) => despatch(it, 1),
+    SSCC_USED: (it) => [1, 2].map((count) => despatch(it, count, { ssccs: ["106141412345678908"] })),
     REFERENCE_USED: (it) => [despatch(it, 1, { reference: "1" }), despatch(it, 1, { reference: "1" })],
     SAME_PARTY: (it) => despatch(it, 1, { receiver: it.ledger.id("Mia") }),
     LINE_MISMATCH: (it) => despatch(it, it.liveUnit(), { order: it.confirmed() }),

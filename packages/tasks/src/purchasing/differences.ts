@@ -29,7 +29,8 @@ export function findPackage({ pallets }: Packing, sscc: string | undefined) {
 const BY_QUANTITY = /^(?!https?:)(?:(\d{18})\/?)?(.*)=(.+)$/;
 const WHOLE_SHIPMENT = "";
 
-export function differencesOf(packing: Packing, findings: Findings): ReceiptDifference[] {
+/** With `only`, all reported goods must be on that pallet. */
+export function differencesOf(packing: Packing, findings: Findings, only?: Pallet): ReceiptDifference[] {
   const { goods } = packing;
   const [all, findSerials] = [contentsOf(goods), serialFinder(goods)];
   const reported: (Content & { readonly kind: Shortfall })[] = [];
@@ -64,6 +65,8 @@ export function differencesOf(packing: Packing, findings: Findings): ReceiptDiff
       amount === undefined
         ? (box?.contents ?? findSerials(text))
         : byQuantity(text, box?.contents ?? all, name, amount);
+    if (only && ((box && box.pallet !== only) || !subtractContents(only.contents, contents)))
+      throw new InputError(`${text} is not on this pallet`, "Report it with its own pallet.", "NOT_FOUND");
     const scopes = [{ sscc: WHOLE_SHIPMENT, contents: all }, ...(box ? [box, box.pallet] : [])];
     for (const [code, whole] of new Map(scopes.map((it) => [it.sscc, it.contents]))) {
       const rest = subtractContents(remaining.get(code) ?? whole, contents);

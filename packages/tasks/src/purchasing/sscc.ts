@@ -73,7 +73,7 @@ function randomDigits(count: number): string {
   return Array.from(crypto.getRandomValues(new Uint32Array(count)), (it) => it % 10).join("");
 }
 
-/** SH-9: random blocks let despatches run concurrently, and do not show a customer how much the company ships. */
+/** SH-6: random blocks let despatches run concurrently, and do not show a customer how much the company ships. */
 export async function newSsccs(
   client: TaskClient,
   count: number,

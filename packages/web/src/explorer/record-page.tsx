@@ -31,6 +31,8 @@ const APP_PAGES: Readonly<Record<string, readonly [path: string, label: string]>
   acct: ["/participants", "Open profile"],
   vers: ["/designs", "Open design"],
   ordr: ["/orders", "Open order"],
+  pord: ["/purchase-orders", "Open purchase order"],
+  ship: ["/shipments", "Open shipment"],
   rfq: ["/rfqs", "Open request"],
   file: ["/files", "Open file"],
   prop: ["/governance", "Open proposal"],

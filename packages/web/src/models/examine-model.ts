@@ -14,22 +14,14 @@ import {
 import { formatSize } from "@touchmark/client/text";
 import { useEffect, useMemo } from "preact/hooks";
 import { type Load, useLoad } from "../network/use-load.ts";
+import { workerFactory } from "../network/workers.ts";
 import type { ExaminedModel, ModelRequest, ModelResponse } from "./model-messages.ts";
 import workerUrl from "./model-worker.ts?worker&url";
 
 export const MODEL_BYTES_MAX = 200 * 2 ** 20;
 const ADVICE = "Export the part again from your CAD program, as STL, 3MF or STEP.";
 
-/** TypeScript does not declare Trusted Types. `Worker` accepts the policy's result in place of a string. */
-declare const trustedTypes:
-  | { createPolicy(name: string, rules: { createScriptURL(): string }): { createScriptURL(url: ""): string } }
-  | undefined;
-
-/** The page may create only this policy, and only once. It yields no other URL. */
-const policy =
-  typeof trustedTypes === "undefined"
-    ? undefined
-    : trustedTypes.createPolicy("model-worker", { createScriptURL: () => workerUrl });
+const startWorker = workerFactory("model-worker", workerUrl);
 
 /** A task measures the file that its page has already shown. */
 const examined = new WeakMap<FileSource, Model>();
@@ -40,7 +32,7 @@ interface ExamineOptions {
 }
 
 function runWorker(request: ModelRequest, signal: AbortSignal | undefined): Promise<ModelResponse> {
-  const worker = new Worker(policy?.createScriptURL("") ?? workerUrl, { type: "module" });
+  const worker = startWorker();
   const { promise, resolve, reject } = Promise.withResolvers<ModelResponse>();
   const reason = `reading it took more than ${MODEL_READ_SECONDS_MAX} seconds`;
   const timer = setTimeout(() => resolve({ model: { reason } }), MODEL_READ_SECONDS_MAX * 1_000);

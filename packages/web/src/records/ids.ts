@@ -9,10 +9,12 @@ const RECORD_PAGES: Readonly<Record<string, string>> = {
   file: "/files",
   inv: "/invoices",
   ordr: "/orders",
+  pord: "/purchase-orders",
   prop: "/governance",
   rcll: "/recalls",
   rfq: "/rfqs",
   rwrd: "/rewards",
+  ship: "/shipments",
   vers: "/designs",
 };
 

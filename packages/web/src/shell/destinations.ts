@@ -6,8 +6,10 @@ import {
   type ListedEntity,
   lots,
   machines,
+  purchaseOrders,
   type Role,
   rfqs,
+  shipments,
   warrantyClaims,
 } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
@@ -36,10 +38,12 @@ import {
   ScanLine,
   Settings,
   ShieldCheck,
+  ShoppingCart,
   Store,
   Tag,
   TrendingUp,
   TriangleAlert,
+  Truck,
   UploadCloud,
   UserCheck,
   Users,
@@ -56,7 +60,9 @@ const HELD_RECORDS = [
   ["invoices", invoices],
   ["lots", lots],
   ["machines", machines],
+  ["purchaseOrders", purchaseOrders],
   ["rfqs", rfqs],
+  ["shipments", shipments],
   ["warrantyClaims", warrantyClaims],
 ] as const;
 
@@ -138,6 +144,19 @@ export const GROUPS: Readonly<Record<string, readonly Destination[]>> = {
       icon: MessageSquareQuote,
       shownTo: ["maker", "rfqs"],
       isPublic: true,
+    },
+    {
+      href: "/purchase-orders",
+      label: "Purchase orders",
+      icon: ShoppingCart,
+      shownTo: ["maker", "supplier", "purchaseOrders"],
+    },
+    {
+      href: "/shipments",
+      alsoAt: ["/receive"],
+      label: "Shipments",
+      icon: Truck,
+      shownTo: ["maker", "supplier", "shipments"],
     },
     { href: "/assemblies", label: "Assemblies", icon: Boxes, shownTo: ["maker"] },
     { href: "/labels", label: "Codes and markets", icon: Tag, shownTo: ["maker"] },

@@ -18,6 +18,7 @@ import { acceptOrder, approveOrderChange, createOrder, proposeOrderChange } from
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
+import { despatchPallets } from "./shipments.ts";
 
 /** The paths to open as each participant. A visitor has no name. */
 export const PAGES: Readonly<Record<string, readonly string[]>> = {
@@ -83,6 +84,13 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/workshop/offers/new",
     "/workshop/jobs",
     "/labels",
+    "/purchase-orders",
+    "/purchase-orders/:purchase",
+    "/shipments",
+    "/shipments/:shipment",
+    "/shipments/:shipment/receive",
+    "/receive",
+    "/00/:sscc",
     "/recalls/:recall",
   ],
   financier: ["/invoices", "/invoices/:invoice", "/orders/:financedOrder"],
@@ -175,6 +183,9 @@ function recordsFor(actors: Actors, cy: TaskClient, order: Found<"ordr", Order>)
       });
       return idToText("rcll", recall);
     },
+    purchase: async () => idToText("pord", (await despatchPallets(actors)).purchase),
+    shipment: async () => idToText("ship", (await despatchPallets(actors)).id),
+    sscc: async () => must((await despatchPallets(actors)).ssccs[0], "a pallet"),
     card: () => "new",
     financedOrder: async () => (await financedOrder(version, actors)).financedOrder,
     invoice: async () => (await financedOrder(version, actors)).invoice,

@@ -21,7 +21,7 @@ const ASSETS = "/assets/";
 const APP_PAGE = "/index.html";
 const PASSPORT_PAGE = "/passport.html";
 
-const MODEL_WORKER = /^\/assets\/model-worker-[\w-]+\.js$/;
+const WORKER = /^\/assets\/(?:model|barcode)-worker-[\w-]+\.js$/;
 
 const MEDIA_TYPES: Readonly<Record<string, string>> = {
   ".css": "text/css; charset=utf-8",
@@ -82,15 +82,15 @@ export function webSettingsOf({
 const OTHER_HOSTS = ["https:", "http://127.0.0.1:*", "http://localhost:*"];
 
 /**
- * Open CASCADE compiles WebAssembly and generates its bindings with `eval`. A worker has its own policy, so the
+ * Both workers compile WebAssembly, and Open CASCADE also uses `eval`. A worker has its own policy, so the
  * page that holds keys allows neither. The worker cannot reach other hosts or start further workers.
  */
-const MODEL_WORKER_POLICY =
+const WORKER_POLICY =
   "default-src 'none'; script-src 'self' 'unsafe-eval'; connect-src 'self'; worker-src 'none'";
 
 /** Only the app's own files may run. Only the main chain's pages may connect to other hosts. */
 function contentSecurityPolicy({ channel, devnetService }: WebConfig, path: string): string {
-  if (MODEL_WORKER.test(path)) return MODEL_WORKER_POLICY;
+  if (WORKER.test(path)) return WORKER_POLICY;
   const hosts = channel === undefined && (path === APP_PAGE || path === PASSPORT_PAGE) ? OTHER_HOSTS : [];
   return [
     "default-src 'none'",
@@ -103,8 +103,8 @@ function contentSecurityPolicy({ channel, devnetService }: WebConfig, path: stri
     "form-action 'none'",
     "frame-ancestors 'none'",
     "require-trusted-types-for 'script'",
-    // The app's only policy yields the URL of the model worker.
-    `trusted-types ${path === APP_PAGE ? "model-worker" : "'none'"}`,
+    // The app's only policies yield the URLs of its workers.
+    `trusted-types ${path === APP_PAGE ? "model-worker barcode-worker" : "'none'"}`,
   ].join("; ");
 }
 

@@ -117,7 +117,7 @@ test("only the model worker may use eval and WebAssembly, and it cannot reach ot
   const { url } = await startWebNode();
   for (const path of ["/", "/p/unit1", "/assets/a.js"])
     expect((await policyOf(url + path))?.join(), path).not.toContain("eval");
-  expect(await policyOf(url)).toContain("trusted-types model-worker");
+  expect(await policyOf(url)).toContain("trusted-types model-worker barcode-worker");
   expect(await policyOf(`${url}/assets/model-worker-a1.js`)).toEqual(
     expect.arrayContaining(["script-src 'self' 'unsafe-eval'", "connect-src 'self'", "worker-src 'none'"]),
   );

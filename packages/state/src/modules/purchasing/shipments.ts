@@ -167,7 +167,7 @@ function checkLogger(ctx: Context, { key, limits }: NonNullable<Shipment["logger
   requireDistinct(limits.map((it) => it.measure));
 }
 
-/** SH-9: a sender uses each SSCC once. */
+/** SH-6: a sender uses each SSCC once. */
 function recordSsccs(ctx: Context, blocks: SsccBlocks): void {
   for (const { block, numbers } of blocks) {
     const key = { sender: ctx.acting, block };
