@@ -20,6 +20,7 @@ export const DOMAINS = {
   certification: domain("Certification", ["certification"], () => import("./certification/index.ts")),
   designs: domain("Designs", ["design"], () => import("./designs/index.ts")),
   parts: domain("Parts", ["part"], () => import("./parts/index.ts")),
+  imports: domain("Import from CSV", ["import"], () => import("./imports/index.ts")),
   trade: domain("Orders and quotes", ["order", "trade"], () => import("./trade/index.ts")),
   purchasing: domain(
     "Purchase orders and shipments",

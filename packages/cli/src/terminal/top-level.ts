@@ -18,6 +18,7 @@ export const TOP_LEVEL = {
   },
   "Making and servicing": {
     part: "Part numbers, bills and suppliers",
+    import: "Load parts, bills, stock and orders from CSV",
     production: "Machines, lots, jobs, the agent and the gateway",
     unit: "Products, their passports, seals and labels",
     certification: "Standards, programmes, audits and certificates",

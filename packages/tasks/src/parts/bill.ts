@@ -23,11 +23,11 @@ import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
+import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { OWN_PART } from "./part-fields.ts";
 import { requirePart } from "./part-page.ts";
-import { batchesOf } from "../runtime/batches.ts";
 
 function invalidLine(text: string): InputError {
   return new InputError(
@@ -37,7 +37,7 @@ function invalidLine(text: string): InputError {
 }
 
 /** The ledger stores whole numbers, so 0.25 pieces for each piece become 25 for each 100. */
-function boundsOf(range: readonly string[], unit: string, per: number) {
+export function boundsOf(range: readonly string[], unit: string, per: number) {
   const amounts = range.map(parseMeasurement);
   const decimals = Math.max(...amounts.map((it) => it.decimals));
   const scaled = amounts.map((it) =>
@@ -145,6 +145,6 @@ export async function describeBill(client: TaskClient, id: Id<"vers">): Promise<
   };
   const rows: BillRow[] = [];
   for (const batch of batchesOf(bill?.lines ?? []))
- rows.push(...(await Promise.all(batch.map((it, at) => describe(it, rows.length + at)))));
+    rows.push(...(await Promise.all(batch.map((it, at) => describe(it, rows.length + at)))));
   return rows;
 }

@@ -40,7 +40,7 @@ async function hideNames(client: TaskClient, run: Run, parts: readonly Part[]): 
   return parts.map((it) => ({ ...it, name: "", hiddenName: digest }));
 }
 
-async function defaultCurrency(client: TaskClient): Promise<string> {
+export async function defaultCurrency(client: TaskClient): Promise<string> {
   const { items } = await client.api.list(currencies, { limit: 1, signal: client.signal });
   return (await client.currency(items[0]?.id)).code;
 }

@@ -1,11 +1,18 @@
 /** The pieces of serialised batches: their serial numbers, their labels, and their conversion to units. */
 import { getLotPieces } from "@touchmark/api";
 import { InputError, ignoreDenial, op } from "@touchmark/client";
-import { bytesSource, encryptSerials } from "@touchmark/client/files";
+import {
+  bytesSource,
+  decryptSerials,
+  downloadFile,
+  encryptSerials,
+  readAllBytes,
+} from "@touchmark/client/files";
 import { batchSubjectIn, pageUrl } from "@touchmark/client/light";
 import {
   bytesToHex,
   DIGEST_BYTES,
+  type Digest,
   equalBytes,
   type Id,
   idToText,
@@ -15,6 +22,7 @@ import {
 } from "@touchmark/core";
 import {
   batches,
+  files,
   lots,
   type Pieces,
   type PieceToken,
@@ -22,6 +30,7 @@ import {
   type Positions,
   parseToken,
   patternSerial,
+  type SerialisedBatch,
   type SerialPattern,
   serialRanges,
   tokenToText,
@@ -43,7 +52,7 @@ export function serialsField(hint = "A serial number, or a range such as SN-001.
 }
 
 /** PC-7: compares a pattern with the maker's earlier patterns, and the first serial number with its units. */
-async function findUsedSerial(
+export async function findUsedSerial(
   client: TaskClient,
   serials: readonly string[],
   pattern: SerialPattern | undefined,
@@ -77,12 +86,39 @@ export async function preparePieces(
       "DUPLICATE",
     );
   });
-  const seed = toDigest(saved);
+  return await piecesFromSeed(client, run, toDigest(saved), serials);
+}
+
+/** The seed must be random, and must be used for no other batch. */
+export async function piecesFromSeed(
+  client: TaskClient,
+  run: Run,
+  seed: Digest,
+  serials: readonly string[],
+): Promise<Pieces> {
+  const { hasher } = client;
+  const pattern = patternOf(serials);
   const { root } = new PieceTree(hasher, seed, serials);
   if (pattern !== undefined) return { seed, root, serials: pattern };
   const source = bytesSource(await encryptSerials(hasher, seed, serials));
   const { id: file } = await storeFile(client, { source, name: "the serial numbers", isPublic: true }, run);
   return { seed, root, serials: { kind: "list", file } };
+}
+
+/** Every serial number of a batch that the caller made, wherever its pieces are now. */
+export async function serialsOfBatch(
+  client: TaskClient,
+  { seed, serials, count }: SerialisedBatch,
+): Promise<readonly string[]> {
+  if (serials.kind === "pattern") return Array.from({ length: count }, (_, at) => patternSerial(serials, at));
+  const { api, hasher, signal } = client;
+  const { digest, size } = await client.require(files, serials.file);
+  const stored = await readAllBytes(
+    downloadFile(api, { id: serials.file, digest, size }, { hasher, signal }),
+  );
+  const list = await decryptSerials(hasher, seed, stored, count);
+  if (list === undefined) throw client.light.unproven("the list of serial numbers does not match its batch");
+  return list;
 }
 
 /** The pieces that are in the lot, verified against the batch's root. */

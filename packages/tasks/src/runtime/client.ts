@@ -1,5 +1,6 @@
 /** Everything that a task needs to act for one participant. */
 
+import { EXCERPT_ENTRIES_MAX } from "@touchmark/api";
 import {
   type Api,
   ApiError,
@@ -10,6 +11,7 @@ import {
   isSafeToSignAgain,
   previewError,
   type RunStore,
+  readProvenEntries,
   requireValidOps,
   type SealChip,
   Submitter,
@@ -23,7 +25,6 @@ import {
   LightClient,
   type LightCrypto,
   ProofBuilder,
-  type Proven,
   type ReadOptions,
   type TrustPoint,
   withSharedStore,
@@ -63,6 +64,7 @@ import {
   versions,
 } from "@touchmark/state";
 import { submitForCompany } from "./approvals.ts";
+import { batchesOf } from "./batches.ts";
 import { Confirmations } from "./confirmations.ts";
 import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { keyText } from "./ids.ts";
@@ -296,7 +298,20 @@ export class TaskClient {
     return value;
   }
 
-  private async readFresh<V>(read: (options: ReadOptions) => Promise<Proven<V>>): Promise<Proven<V>> {
+  /** Like `get`, with one request for many keys. The caller must be allowed to read all of them. */
+  async getMany<K, V>(space: Keyspace<K, V>, wanted: readonly K[]): Promise<readonly (V | undefined)[]> {
+    const values: (V | undefined)[] = [];
+    for (const batch of batchesOf(wanted, EXCERPT_ENTRIES_MAX)) {
+      if (values.length > 0)
+        this.progress({ message: "Reading the ledger", done: values.length, total: wanted.length });
+      const storeKeys = batch.map((it) => storeKey(space, it));
+      const entries = await this.readFresh(() => readProvenEntries(this, storeKeys));
+      values.push(...entries.map(({ value }) => value && this.light.decode(space, value)));
+    }
+    return values;
+  }
+
+  private async readFresh<T>(read: (options: ReadOptions) => Promise<T>): Promise<T> {
     for (let retries = 0; ; retries++) {
       try {
         return await read({ minHeight: this.minHeight });

@@ -1,0 +1,114 @@
+/** Finds the records that a file names, with one request for many rows. */
+import { type Id, must, utf8Length } from "@touchmark/core";
+import {
+  designVersions,
+  isPartText,
+  type Keyspace,
+  PART_NUMBER_BYTES_MAX,
+  PART_REVISION_BYTES_MAX,
+  type Part,
+  partNumbers,
+} from "@touchmark/state";
+import { resolveParticipant } from "../records/names.ts";
+import { findPart } from "../records/part-lookup.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Row } from "./row.ts";
+
+export interface FoundPart extends Part {
+  readonly version: Id<"vers">;
+  readonly isRetired: boolean;
+}
+
+type PartName = readonly [number: string, revision: string];
+
+/** Like `getMany`, for keys that an earlier read may not have found. */
+export async function follow<K, V>(
+  client: TaskClient,
+  space: Keyspace<K, V>,
+  keys: readonly (K | undefined)[],
+): Promise<readonly (V | undefined)[]> {
+  const values = (
+    await client.getMany(
+      space,
+      keys.filter((it) => it !== undefined),
+    )
+  ).values();
+  return keys.map((it) => (it === undefined ? undefined : values.next().value));
+}
+
+export function nameIn(row: Row, field = "part"): PartName {
+  return [row.raw(field), row.raw(field === "part" ? "revision" : `${field}Revision`)];
+}
+
+/** In order of preference: the exact revision, the newest one, and NUMBER@REVISION in one cell. */
+function candidatesOf([number, revision]: PartName) {
+  const [, before = "", after = ""] = /^(.*)@(.*)$/.exec(number) ?? [];
+  const others = [
+    { number, revision: undefined },
+    { number: before, revision: after },
+  ];
+  const fits = (text: string, bytesMax: number) => isPartText(text) && utf8Length(text) <= bytesMax;
+  return [{ number, revision }, ...(revision === "" ? others : [])].filter(
+    (it) =>
+      it.number !== "" &&
+      fits(it.number, PART_NUMBER_BYTES_MAX) &&
+      fits(it.revision ?? "", PART_REVISION_BYTES_MAX),
+  );
+}
+
+/** The caller's parts that a file names. */
+export class OwnParts {
+  private readonly found = new Map<string, FoundPart>();
+
+  static async read(client: TaskClient, names: readonly PartName[]): Promise<OwnParts> {
+    const [parts, owner] = [new OwnParts(), await client.me()];
+    let pending = [...new Map(names.map((it) => [it.join("\n"), candidatesOf(it)]))];
+    while (pending.length > 0) {
+      const keys = pending.map(([, [first]]) => first && { owner, ...first });
+      const ids = await follow(client, partNumbers, keys);
+      const records = await follow(client, designVersions, ids);
+      for (const [at, [name, candidates]] of pending.entries()) {
+        const [version, record] = [ids[at], records[at]];
+        if (version && record?.part)
+          parts.found.set(name, { ...record.part, version, isRetired: record.status === "RETIRED" });
+        candidates.shift();
+      }
+      pending = pending.filter(([name, candidates]) => candidates.length > 0 && !parts.found.has(name));
+    }
+    return parts;
+  }
+
+  /** Is the same for all rows that name one part, however they write it. */
+  keyOf(row: Row): string {
+    const name = nameIn(row).join("\n");
+    const part = this.found.get(name);
+    return part === undefined ? name : `${part.number}\n${part.revision}`;
+  }
+
+  require(row: Row, field = "part", name = nameIn(row, field)): FoundPart {
+    row.required(field);
+    const label = JSON.stringify(name.filter(Boolean).join("@"));
+    return this.found.get(name.join("\n")) ?? row.fail(field, `you have no part ${label}. Import it first.`);
+  }
+}
+
+export function requireLive(row: Row, field: string, part: FoundPart): void {
+  if (part.isRetired) row.fail(field, `the part ${part.number} is retired`);
+}
+
+export async function memberIn(client: TaskClient, row: Row): Promise<Id<"acct">> {
+  return await resolveParticipant(client, row.required("member")).catch((error: unknown) =>
+    row.failWith("member", error),
+  );
+}
+
+/** Is read on its own, because a node denies a whole request if one of its parts is not shared. */
+export async function memberPartIn(client: TaskClient, row: Row, own: FoundPart): Promise<Id<"vers">> {
+  const name = `${row.required("member")}/${row.required("supplierPart")}`;
+  const version =
+    (await findPart(client, name)) ??
+    row.fail("supplierPart", `${name} does not exist, or is not shared with you`);
+  const { unit } = must((await client.require(designVersions, version)).part, "the numbered part");
+  if (unit !== own.unit) row.fail("supplierPart", `${name} has another unit than ${own.number}`);
+  return version;
+}

@@ -1,0 +1,148 @@
+/** Imports parts, and the numbers under which suppliers sell them. */
+import { op } from "@touchmark/client";
+import { formatUnit, partLabel, partUnitOf } from "@touchmark/client/text";
+import { bytesToKey, encode, utf8Length } from "@touchmark/core";
+import {
+  designVersions,
+  PART_NAME_BYTES_MAX,
+  PART_NUMBER_BYTES_MAX,
+  PART_REVISION_BYTES_MAX,
+  PART_SOURCES_MAX,
+  type Part,
+  type PartSource,
+  partMappings,
+  partNumbers,
+  partSource,
+  partSources,
+} from "@touchmark/state";
+import { defaultCurrency } from "../parts/registration.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { task } from "../runtime/task.ts";
+import type { Change } from "./changes.ts";
+import { detailsOf, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
+import { type FoundPart, follow, memberPartIn, nameIn, OwnParts } from "./lookup.ts";
+import type { Layout } from "./mapping.ts";
+import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
+
+const PARTS: Layout = {
+  kind: "parts",
+  required: ["number"],
+  optional: ["revision", "name", "unit", "divisible"],
+};
+const PART_COST = { stateBytes: 800, eventBytes: 55, quotaUnits: 1.5 };
+
+/** A long description should not keep its part, and every bill that has it, out of the ledger. */
+function nameOf(row: Row): string {
+  const name = row.text("name", Number.POSITIVE_INFINITY);
+  if (utf8Length(name) <= PART_NAME_BYTES_MAX) return name;
+  row.note("name", `the name is shortened to ${PART_NAME_BYTES_MAX} bytes`);
+  const { read } = new TextEncoder().encodeInto(name, new Uint8Array(PART_NAME_BYTES_MAX));
+  return name.slice(0, read).trim();
+}
+
+async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan> {
+  const [owner, currency] = [await client.me(), await defaultCurrency(client)];
+  const requireUnique = uniqueIn("number", "Give each part its own number or revision.");
+  const wanted = await checkEach(rows, (row) => {
+    const part: Part = {
+      number: row.required("number", PART_NUMBER_BYTES_MAX),
+      revision: row.text("revision", PART_REVISION_BYTES_MAX),
+      name: nameOf(row),
+      unit: row.parse("unit", (it) => partUnitOf(it, row.flag("divisible"))),
+    };
+    requireUnique(row, partLabel(part));
+    return { row, part };
+  });
+  const keys = wanted.map(({ part: { number, revision } }) => ({ owner, number, revision }));
+  const stored = await follow(client, designVersions, await client.getMany(partNumbers, keys));
+  const changes = await checkEach(wanted, ({ row, part }, at) => {
+    const known = stored[at]?.part;
+    if (known === undefined)
+      return { rows: [row], op: op("part.register", { parts: [part], currency }), cost: PART_COST };
+    row.requireUnchanged({
+      ...(row.cells.has("name") && known.hiddenName === undefined && { name: [known.name, part.name] }),
+      unit: [formatUnit(known.unit), formatUnit(part.unit)],
+      divisible: [known.unit !== "pcs", part.unit !== "pcs"],
+    });
+    return undefined;
+  });
+  return { changes };
+}
+
+export const importParts = task({
+  name: "import.parts",
+  title: "Import parts",
+  summary: "Register the parts in a CSV file",
+  details: detailsOf(PARTS, "List a part's newest revision last."),
+  examples: ["parts.csv --as mia", 'items.csv --column "number=Item Code|Item Name" --dry-run --as mia'],
+  input: IMPORT_INPUT,
+  hasTable: true,
+  execute: (client, input, run) =>
+    importFile(client, run, { ...input, layout: PARTS }, (rows) => planParts(client, rows)),
+  report: ({ client, result }) => importReport(client, result),
+});
+
+const SUPPLIER_PARTS: Layout = {
+  kind: "supplier-parts",
+  required: ["part", "supplierPart"],
+  optional: ["revision", "supplier", "member"],
+};
+const SOURCE_COST = { stateBytes: 0, eventBytes: 55, quotaUnits: 0.6 };
+const FIRST_SOURCE_COST = { ...SOURCE_COST, stateBytes: 70 };
+
+async function sourceIn(client: TaskClient, row: Row, part: FoundPart): Promise<PartSource> {
+  if (row.has("member")) return { kind: "version", version: await memberPartIn(client, row, part) };
+  const supplier = row.required("supplier", PART_NUMBER_BYTES_MAX);
+  return { kind: "outside", supplier, number: row.required("supplierPart", PART_NUMBER_BYTES_MAX) };
+}
+
+async function planSources(client: TaskClient, rows: readonly Row[]): Promise<Plan> {
+  const owner = await client.me();
+  const parts = await OwnParts.read(
+    client,
+    rows.map((it) => nameIn(it)),
+  );
+  const wanted = await checkEach(rows, async (row) => {
+    const part = parts.require(row);
+    return { row, version: part.version, source: await sourceIn(client, row, part) };
+  });
+  const groups = groupsOf(wanted, (it) => bytesToKey(it.version));
+  const stored = await client.getMany(
+    partSources,
+    groups.map(([it]) => it.version),
+  );
+  const keyOf = (source: PartSource) => bytesToKey(encode(partSource, source));
+  const requireUnique = uniqueIn("supplierPart", "A member's part can stand for only one of yours.");
+  const changes: Change[] = [];
+  for (const [at, group] of groups.entries()) {
+    const known = new Set(stored[at]?.map(keyOf));
+    await checkEach(group, async ({ row, version, source }) => {
+      // A price list repeats a supplier's part for each quantity.
+      if (known.has(keyOf(source))) return;
+      if (known.size === PART_SOURCES_MAX)
+        row.fail("part", `a part has at most ${PART_SOURCES_MAX} suppliers' parts`);
+      if (source.kind === "version") {
+        requireUnique(row, `${row.raw("member")}/${row.raw("supplierPart")}`);
+        if (await client.get(partMappings, { owner, version: source.version }))
+          row.fail("supplierPart", "it is already mapped to another of your parts");
+      }
+      const cost = known.size === 0 ? FIRST_SOURCE_COST : SOURCE_COST;
+      known.add(keyOf(source));
+      changes.push({ rows: [row], op: op("part.map", { mappings: [{ version, source }] }), cost });
+    });
+  }
+  return { changes };
+}
+
+export const importSupplierParts = task({
+  name: "import.supplier-parts",
+  title: "Import suppliers' parts",
+  summary: "Map your parts to suppliers' part numbers from a CSV file",
+  details: detailsOf(SUPPLIER_PARTS, "Each row names an outside supplier or a member of the network."),
+  examples: ["supplier-parts.csv --as mia"],
+  input: IMPORT_INPUT,
+  hasTable: true,
+  execute: (client, input, run) =>
+    importFile(client, run, { ...input, layout: SUPPLIER_PARTS }, (rows) => planSources(client, rows)),
+  report: ({ client, result }) => importReport(client, result),
+});

@@ -1,0 +1,211 @@
+/** Imports purchase orders. They are paid outside the ledger, so an import never commits money. */
+import { op } from "@touchmark/client";
+import {
+  type CurrencyFormat,
+  formatMeasurement,
+  type Measurement,
+  measurementIn,
+  parseMeasurement,
+  quantityIn,
+  timeToText,
+} from "@touchmark/client/text";
+import { Amount, equalBytes, idToText, Quantity } from "@touchmark/core";
+import {
+  PART_NUMBER_BYTES_MAX,
+  PURCHASE_LINES_MAX,
+  type PurchaseOrder,
+  purchaseOrders,
+  purchaseReferences,
+  purchaseTotal,
+  TRADE_REFERENCE_BYTES_MAX,
+  type UnitPrice,
+} from "@touchmark/state";
+import { formatUnitPrice, parseUnitPrice, purchaseCurrency } from "../purchasing/prices.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { task } from "../runtime/task.ts";
+import type { Change } from "./changes.ts";
+import { detailsOf, FILL_DOWN, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
+import { follow, memberIn, memberPartIn, nameIn, OwnParts } from "./lookup.ts";
+import type { Layout } from "./mapping.ts";
+import { areValid, checkEach, type Group, groupsOf, type Row } from "./row.ts";
+
+const SHARED = ["reference", "supplier", "member", "currency", "status"] as const;
+const ORDERS: Layout = {
+  kind: "purchase-orders",
+  required: ["reference", "part", "quantity"],
+  optional: [
+    ...SHARED.slice(1),
+    "revision",
+    "supplierPart",
+    "unit",
+    "packSize",
+    "received",
+    "price",
+    "pricePer",
+    "due",
+  ],
+  shared: SHARED,
+};
+const STATUSES = ["open", "draft", "completed", "cancelled"] as const;
+
+/** Multiplies by the number in a field, if it has one. */
+function times(row: Row, field: string, { digits, decimals, unit }: Measurement): Measurement {
+  const factor = parseMeasurement(row.has(field) ? row.decimal(field) : "1");
+  return { digits: digits * factor.digits, decimals: decimals + factor.decimals, unit };
+}
+
+function priceIn(row: Row, unit: string, currency: CurrencyFormat): UnitPrice {
+  const one = { ...parseMeasurement(row.amount("quantity")), digits: 1n, decimals: 0 };
+  const price = parseUnitPrice(row.decimal("price"), currency, "pcs");
+  const per = price.per * quantityIn(times(row, "pricePer", times(row, "packSize", one)), unit);
+  return Number.isSafeInteger(per) ? { ...price, per } : row.fail("price", "the price has too many digits");
+}
+
+async function lineIn(client: TaskClient, row: Row, parts: OwnParts, currency: CurrencyFormat) {
+  const part = parts.require(row);
+  const { unit } = part;
+  const amountIn = (field: string) =>
+    row.parse(field, () =>
+      Quantity.of(measurementIn(times(row, "packSize", parseMeasurement(row.amount(field))), unit)),
+    );
+  const status = row.choice("status", STATUSES);
+  if (status === "cancelled") row.fail("status", "a cancelled order cannot be imported");
+  const quantity = amountIn("quantity");
+  if (quantity === 0) row.fail("quantity", "the quantity is zero");
+  const received = row.has("received")
+    ? amountIn("received")
+    : Quantity.of(status === "completed" ? quantity : 0);
+  if (received > quantity) row.fail("received", "more was received than ordered");
+  if (status === "completed" && received < quantity)
+    row.fail("received", "a completed order must be received in full");
+  const isMembersPart = row.has("member") && row.has("supplierPart");
+  const version = isMembersPart ? await memberPartIn(client, row, part) : part.version;
+  const price = row.has("price") ? row.parse("price", () => priceIn(row, unit, currency)) : undefined;
+  return { row, unit, version, quantity, received, price, dueAt: row.date("due", "end") };
+}
+
+async function orderIn(
+  client: TaskClient,
+  rows: Group<Row>,
+  parts: OwnParts,
+  currencies: Map<string, CurrencyFormat>,
+) {
+  const [first] = rows;
+  const reference = first.required("reference", TRADE_REFERENCE_BYTES_MAX);
+  if (rows.length > PURCHASE_LINES_MAX)
+    first.fail("reference", `an order has at most ${PURCHASE_LINES_MAX} lines`);
+  const supplier = first.has("member") ? await memberIn(client, first) : undefined;
+  if (supplier && equalBytes(supplier, await client.me()))
+    first.fail("member", "you cannot order from yourself");
+  const outsideSupplier = supplier ? undefined : first.required("supplier", PART_NUMBER_BYTES_MAX);
+  const code = rows.some((it) => it.has("price")) ? first.required("currency") : first.text("currency");
+  const currency =
+    currencies.get(code) ??
+    (await purchaseCurrency(client, code || undefined).catch((error: unknown) =>
+      first.failWith("currency", error),
+    ));
+  currencies.set(code, currency);
+  const lines = await checkEach(rows, (row) => {
+    const differing = SHARED.find((it) => row.raw(it) !== first.raw(it));
+    if (differing) row.fail(differing, `the value differs from row ${first.number} of the same order`);
+    return lineIn(client, row, parts, currency);
+  });
+  return areValid(rows) ? { rows, reference, supplier, outsideSupplier, currency, lines } : undefined;
+}
+type Order = NonNullable<Awaited<ReturnType<typeof orderIn>>>;
+
+function requireSameOrder(
+  { rows, supplier, outsideSupplier, currency, lines }: Order,
+  known: PurchaseOrder,
+): void {
+  rows[0].requireUnchanged({
+    supplier: [known.outsideSupplier, outsideSupplier],
+    member: [known.supplier && idToText("acct", known.supplier), supplier && idToText("acct", supplier)],
+    currency: [known.currency, currency.code],
+    reference: [`${known.lines.length} lines`, `${lines.length} lines`],
+  });
+  for (const [at, { row, unit, ...line }] of lines.entries()) {
+    const stored = known.lines[at];
+    if (stored === undefined || !equalBytes(stored.version, line.version)) {
+      row.reject("part", "the row has changed: the ledger has another part or revision on this line");
+      continue;
+    }
+    const priceText = (it: UnitPrice | undefined) => it && formatUnitPrice(it, currency, unit);
+    row.requireUnchanged({
+      quantity: [formatMeasurement(stored.quantity, unit), formatMeasurement(line.quantity, unit)],
+      // The ledger may have recorded further receipts.
+      received: [
+        formatMeasurement(stored.received, unit),
+        formatMeasurement(Math.max(stored.received, line.received), unit),
+      ],
+      price: [priceText(stored.price), priceText(line.price)],
+      due: [timeToText(stored.dueAt), timeToText(line.dueAt ?? stored.dueAt)],
+    });
+  }
+}
+
+function orderChange(client: TaskClient, { rows, currency, ...order }: Order): Change {
+  const [first] = rows;
+  const isDraft = first.choice("status", STATUSES) === "draft";
+  if (isDraft && order.supplier)
+    first.fail("status", "importing this draft would send the order to the member");
+  if (isDraft) first.note("status", "the ledger has no drafts, so the order is open");
+  const lines = order.lines.map(({ row, version, quantity, received, price, dueAt }) => {
+    if (order.supplier && received > 0)
+      row.fail("received", "an order with a member cannot start as received. Import the open quantity.");
+    if (dueAt === undefined) row.note("due", "the line has no date, so it is due on the day of the import");
+    return { version, quantity, received, price, dueAt: dueAt ?? client.now() };
+  });
+  if (!Amount.is(purchaseTotal(lines))) first.fail("price", "the order's total is too large");
+  const openObjects = lines.some((it) => it.received < it.quantity) ? 1 : 0;
+  return {
+    rows,
+    op: op("purchase.create", {
+      ...order,
+      lines,
+      currency: currency.code,
+      payment: { kind: "outside" },
+      hiddenPrices: undefined,
+    }),
+    cost: { stateBytes: 260, eventBytes: 100, quotaUnits: 1.5 + lines.length / 10, openObjects },
+  };
+}
+
+async function planOrders(client: TaskClient, rows: readonly Row[]): Promise<Plan> {
+  const buyer = await client.me();
+  const parts = await OwnParts.read(
+    client,
+    rows.map((it) => nameIn(it)),
+  );
+  const groups = groupsOf(rows, (it) => it.raw("reference"));
+  const currencies = new Map<string, CurrencyFormat>();
+  const orders = await checkEach(groups, (it) => orderIn(client, it, parts, currencies));
+  const ids = await client.getMany(
+    purchaseReferences,
+    orders.map(({ reference }) => ({ buyer, reference })),
+  );
+  const stored = await follow(client, purchaseOrders, ids);
+  const changes = await checkEach(orders, (order, at) => {
+    const known = stored[at];
+    if (known === undefined) return orderChange(client, order);
+    requireSameOrder(order, known);
+    return undefined;
+  });
+  return { changes, groups };
+}
+
+export const importPurchaseOrders = task({
+  name: "import.purchase-orders",
+  title: "Import purchase orders",
+  summary: "Record your purchase orders from a CSV file",
+  details: detailsOf(
+    ORDERS,
+    "Each row is one line, and names an outside supplier or a member. The orders are paid outside the ledger. Received quantities add no stock.",
+  ),
+  examples: ["purchase-orders.csv --as mia"],
+  input: { ...IMPORT_INPUT, fillDown: FILL_DOWN },
+  hasTable: true,
+  execute: (client, input, run) =>
+    importFile(client, run, { ...input, layout: ORDERS }, (rows) => planOrders(client, rows)),
+  report: ({ client, result }) => importReport(client, result),
+});

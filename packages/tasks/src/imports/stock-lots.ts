@@ -1,0 +1,80 @@
+/** The lot that a row of stock describes, and its comparison with a lot that was imported earlier. */
+import { op } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import { equalBytes, type Nanos, type Quantity } from "@touchmark/core";
+import {
+  BATCH_NUMBER_BYTES_MAX,
+  batchDetails,
+  batches,
+  lotReferences,
+  lots,
+  type Op,
+  PART_NUMBER_BYTES_MAX,
+  type Pieces,
+} from "@touchmark/state";
+import type { TaskClient } from "../runtime/client.ts";
+import { follow, type OwnParts, requireLive } from "./lookup.ts";
+import type { Row } from "./row.ts";
+
+export function stockIn(row: Row, parts: OwnParts) {
+  const part = parts.require(row);
+  const isInstalled = row.has("installedIn");
+  if (isInstalled)
+    row.note("installedIn", "the installation is not recorded, so the item is imported into quarantine");
+  const terms = {
+    version: part.version,
+    number: row.text("batch", BATCH_NUMBER_BYTES_MAX),
+    supplier: row.text("supplier", PART_NUMBER_BYTES_MAX) || undefined,
+    producedAt: row.date("madeOn", "start"),
+    bestBefore: row.date("bestBefore", "end"),
+    isQuarantined: row.choice("status", ["available", "quarantined"]) === "quarantined" || isInstalled,
+  };
+  return { row, part, terms };
+}
+export type Stock = ReturnType<typeof stockIn>;
+
+/** The checks that apply only to stock that is not on the ledger yet. */
+export function checkNewStock({ row, part, terms }: Stock, now: Nanos): void {
+  const { producedAt = now, bestBefore } = terms;
+  requireLive(row, "part", part);
+  if (producedAt > now) row.fail("madeOn", "the date is in the future");
+  if (bestBefore !== undefined && bestBefore <= producedAt)
+    row.fail("bestBefore", 'expired stock needs an earlier date in the field "madeOn"');
+}
+
+export function importOf({ terms }: Stock, reference: string, quantity: Quantity, pieces?: Pieces): Op {
+  return op("lot.import", {
+    rows: [{ ...terms, reference, quantity, pieces, licence: undefined, maxPerUnit: undefined }],
+  });
+}
+
+export async function readImportedLots(client: TaskClient, references: readonly string[]) {
+  const owner = await client.me();
+  const ids = await client.getMany(
+    lotReferences,
+    references.map((reference) => ({ owner, reference })),
+  );
+  const records = await follow(client, lots, ids);
+  const headers = await follow(client, batches, ids);
+  const details = await follow(client, batchDetails, ids);
+  return ids.map((id, at) => {
+    const lot = records[at];
+    return id && lot && { id, lot, number: headers[at]?.number, supplier: details[at]?.supplier };
+  });
+}
+export type ImportedLot = NonNullable<Awaited<ReturnType<typeof readImportedLots>>[number]>;
+
+export function requireSameStock({ row, terms }: Stock, { lot, number, supplier }: ImportedLot): void {
+  const dateText = (time: Nanos | undefined) => (time === undefined ? "" : timeToText(time));
+  if (lot.version === undefined || !equalBytes(lot.version, terms.version))
+    row.fail("part", "the row has changed: the ledger has another part or revision");
+  row.requireUnchanged({
+    batch: [number, terms.number],
+    supplier: [supplier, terms.supplier],
+    madeOn: [dateText(lot.producedAt), dateText(terms.producedAt ?? lot.producedAt)],
+    bestBefore: [dateText(lot.bestBefore), dateText(terms.bestBefore)],
+  });
+  // The status may have changed on the ledger instead of in the file, so this is not an error.
+  if (terms.isQuarantined !== (lot.status === "QUARANTINED"))
+    row.note("status", `the lot is ${lot.status} on the ledger, and stays so`);
+}

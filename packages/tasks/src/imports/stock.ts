@@ -1,0 +1,134 @@
+/** BA-4: imports opening stock. */
+import { formatMeasurement, parseMeasurement, quantityIn } from "@touchmark/client/text";
+import { field } from "../fields/field.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { storageName } from "../runtime/run.ts";
+import { task } from "../runtime/task.ts";
+import type { Change } from "./changes.ts";
+import { detailsOf, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
+import { nameIn, OwnParts } from "./lookup.ts";
+import type { Layout } from "./mapping.ts";
+import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
+import { planPieces } from "./serials.ts";
+import {
+  checkNewStock,
+  importOf,
+  readImportedLots,
+  requireSameStock,
+  type Stock,
+  stockIn,
+} from "./stock-lots.ts";
+
+const LOT_FIELDS = ["revision", "batch", "supplier", "madeOn", "bestBefore", "status", "installedIn"];
+const STOCK: Layout = {
+  kind: "stock",
+  required: ["part", "quantity"],
+  optional: ["reference", "location", "unit", "serial", ...LOT_FIELDS],
+};
+const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
+const LOT_COST = { stateBytes: 900, eventBytes: 100, quotaUnits: 2, openObjects: 1 };
+const REFERENCE_BYTES_MAX = 64;
+
+/** Identifies the rows that have no reference. Invalid rows count too, so that correcting one renumbers no other. */
+function derivedReferences(rows: readonly Row[]): ReadonlyMap<Row, string> {
+  const keyOf = (row: Row) => [...nameIn(row), row.raw("batch"), row.raw("location")].join("\n");
+  const groups = groupsOf(
+    rows.filter((it) => !it.has("reference") && !it.has("serial")),
+    keyOf,
+  );
+  return new Map(
+    groups.flatMap((group) =>
+      group.map((row, at) => [row, `stock-${storageName(keyOf(row))}-${at}`] as const),
+    ),
+  );
+}
+
+async function planLots(
+  client: TaskClient,
+  stock: readonly Stock[],
+  derived: ReadonlyMap<Row, string>,
+): Promise<readonly Change[]> {
+  const requireUnique = uniqueIn("reference", "Give each row its own reference.");
+  const wanted = await checkEach(stock, (item) => {
+    const { row, part } = item;
+    const reference = derived.get(row) ?? row.required("reference", REFERENCE_BYTES_MAX);
+    requireUnique(row, reference);
+    const quantity = row.parse("quantity", () =>
+      quantityIn(parseMeasurement(row.amount("quantity")), part.unit),
+    );
+    return { ...item, reference, quantity };
+  });
+  const imported = await readImportedLots(
+    client,
+    wanted.map((it) => it.reference),
+  );
+  return await checkEach(wanted, (item, at) => {
+    const [{ row, part, reference, quantity }, known] = [item, imported[at]];
+    if (known === undefined) {
+      checkNewStock(item, client.now());
+      return { rows: [row], op: importOf(item, reference, quantity), cost: LOT_COST };
+    }
+    requireSameStock(item, known);
+    row.requireUnchanged({
+      quantity: [formatMeasurement(known.lot.registered, part.unit), formatMeasurement(quantity, part.unit)],
+    });
+    return undefined;
+  });
+}
+
+async function planStock(client: TaskClient, rows: readonly Row[], serialsPerPart: boolean): Promise<Plan> {
+  const parts = await OwnParts.read(
+    client,
+    rows.map((it) => nameIn(it)),
+  );
+  const stock = await checkEach(rows, (it) => stockIn(it, parts));
+  const isPiece = ({ row }: Stock) => row.has("serial") || !row.cells.has("quantity");
+  const pieces = await planPieces(client, stock.filter(isPiece), serialsPerPart);
+  const lots = await planLots(
+    client,
+    stock.filter((it) => !isPiece(it)),
+    derivedReferences(rows),
+  );
+  return { changes: [...pieces, ...lots] };
+}
+
+const STOCK_INPUT = {
+  ...IMPORT_INPUT,
+  serialsPerPart: field.flag(
+    "Serials per part",
+    "Different parts may share a serial number, although only one such piece can become a unit",
+  ),
+};
+
+export const importOpeningStock = task({
+  name: "import.stock",
+  title: "Import opening stock",
+  summary: "Record your opening stock from a CSV file",
+  details: detailsOf(
+    STOCK,
+    "A row is identified by its serial number, by its reference, or else by its part, batch and location.",
+  ),
+  examples: ["stock.csv --as mia"],
+  input: STOCK_INPUT,
+  hasTable: true,
+  execute: (client, input, run) =>
+    importFile(client, run, { ...input, layout: STOCK }, (rows) =>
+      planStock(client, rows, input.serialsPerPart),
+    ),
+  report: ({ client, result }) => importReport(client, result),
+});
+
+export const importSerials = task({
+  name: "import.serials",
+  title: "Import serial numbers",
+  summary: "Record serialised stock from a list of serial numbers",
+  details: detailsOf(SERIALS, "Each row adds one piece to your stock."),
+  examples: ["serials.csv --default part=BRK-100 --as mia"],
+  input: STOCK_INPUT,
+  hasTable: true,
+  execute: (client, input, run) =>
+    importFile(client, run, { ...input, layout: SERIALS }, (rows) =>
+      planStock(client, rows, input.serialsPerPart),
+    ),
+  report: ({ client, result }) => importReport(client, result),
+});

@@ -1,0 +1,77 @@
+/** Reads a CSV file in the encodings and with the separators that spreadsheets and ERP systems export. */
+import { InputError } from "@touchmark/client";
+import { type FileInput, readAllBytes } from "@touchmark/client/files";
+import { formatSize } from "@touchmark/client/text";
+
+const FILE_BYTES_MAX = 64 * 1024 * 1024;
+const SEPARATORS = ["\t", ";", ",", "|"];
+const SAVE_AS_CSV = "Save the sheet as CSV in UTF-8.";
+
+export interface TableRow {
+  /** As a spreadsheet counts rows, from 1. */
+  readonly number: number;
+  readonly cells: readonly string[];
+}
+
+export interface Table {
+  readonly name: string;
+  readonly header: readonly string[];
+  readonly rows: readonly TableRow[];
+}
+
+function decodeText(bytes: Uint8Array): string {
+  const [first, second] = bytes;
+  if ((first === 0xff && second === 0xfe) || second === 0) return new TextDecoder("utf-16le").decode(bytes);
+  if ((first === 0xfe && second === 0xff) || first === 0) return new TextDecoder("utf-16be").decode(bytes);
+  try {
+    const hasMark = first === 0xef && second === 0xbb;
+    return new TextDecoder("utf-8", { fatal: !hasMark }).decode(bytes);
+  } catch {
+    // Without `stream`, some versions of Node decode Latin-1 instead, which has no euro sign.
+    return new TextDecoder("windows-1252").decode(bytes, { stream: true });
+  }
+}
+
+/** The most frequent separator in the header. A list with one column can contain commas. */
+function separatorOf(text: string, headerRow: number): string {
+  const header =
+    text
+      .replaceAll(/"[^"]*"/g, "")
+      .split(/\r\n|\n|\r/, headerRow)
+      .at(-1) ?? "";
+  return SEPARATORS.reduce((best, it) => (header.split(it).length > header.split(best).length ? it : best));
+}
+
+async function parseRecords(name: string, content: string, headerRow: number): Promise<string[][]> {
+  const { parse, CsvError } = await import("csv-parse/browser/esm/sync");
+  // Excel hides a first line that names the separator.
+  const [directive = "", named] = /^sep=(.)\r?\n/.exec(content) ?? [];
+  const text = content.slice(directive.length);
+  try {
+    return parse(text, {
+      delimiter: named ?? separatorOf(text, headerRow),
+      record_delimiter: ["\r\n", "\n", "\r"],
+      relax_column_count: true,
+      // Allows inches, as in 1/4" bolt.
+      relax_quotes: true,
+    });
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error;
+    throw new InputError(`${name}, row ${Number(error["records"]) + 1}: ${error.message}`, SAVE_AS_CSV);
+  }
+}
+
+export async function readTable({ name, source }: FileInput, headerRow = 1): Promise<Table> {
+  if (source.size > FILE_BYTES_MAX)
+    throw new InputError(
+      `${name} is larger than ${formatSize(FILE_BYTES_MAX)}`,
+      "Split it into several files.",
+    );
+  const text = decodeText(await readAllBytes(source.stream(0)));
+  if (text.includes("\0")) throw new InputError(`${name} is not a text file`, SAVE_AS_CSV);
+  const [header, ...rows] = (await parseRecords(name, text, headerRow))
+    .map((cells, at) => ({ number: at + 1, cells: cells.map((it) => it.trim()) }))
+    .filter(({ number, cells }) => number >= headerRow && cells.some((it) => it !== ""));
+  if (header === undefined) throw new InputError(`${name} is empty`, "Its first row must name the columns.");
+  return { name, header: header.cells, rows };
+}

@@ -1,0 +1,73 @@
+import { writeFileSync } from "node:fs";
+import * as imports from "@touchmark/tasks/imports";
+import { expect } from "vitest";
+import { taskStories } from "./support/story.ts";
+
+const FILES = {
+  parts: "Number;Name;Unit\nBRK-100;Bracket;\nM4;Screw;\nM4A;;\nPAINT;Red paint;litres\n",
+  "supplier-parts": "part,supplier,member,supplier part\nM4,Bolt & Co,,77-104\nM4,,sue,S-4\n",
+  bills: "part;component;quantity\nBRK-100;M4;4\nBRK-100;PAINT;0,25 l\n",
+  substitutes: "part,component,substitute\nBRK-100,M4,M4A\n",
+  stock: "part,quantity,unit,batch\nM4,30,,BOX-1\nM4,30,,BOX-1\nPAINT,2500,ml,\n",
+  serials: "part,serial\n,K7\n,Q2\n",
+  "purchase-orders":
+    "reference,supplier,part,quantity,pack size,price,currency,due\nPO-1,Paints,PAINT,3 l,10,107.5,USD,31.01.2030\n",
+};
+
+taskStories("imports", {
+  async "interrupted imports resume, repeated ones change nothing, and changed rows are errors"(story) {
+    for (const [kind, text] of Object.entries(FILES)) writeFileSync(`${kind}.csv`, text);
+    await story.run("part create S-4 --as sue");
+    await story.run("part share S-4 --with mia --as sue");
+    expect(await story.run("import parts parts.csv --dry-run --as mia")).toMatch(
+      /would import 4 rows.*Transactions\W+1\n/is,
+    );
+    expect(await story.failure("import parts parts.csv --dry-run --as ben")).toContain("role");
+    expect(await story.failure("import bills bills.csv --as mia")).toContain(
+      'Row 2, column part: you have no part "BRK-100"',
+    );
+    await story.example(imports.importParts);
+    await story.example(imports.importSupplierParts);
+    await story.example(imports.importBills);
+    await story.example(imports.importSubstitutes);
+    await story.example(imports.importOpeningStock);
+    await story.example(imports.importSerials);
+    await story.example(imports.importPurchaseOrders);
+    expect(await story.run("part bill show BRK-100 --as mia")).toMatch(/or M4A.*PAINT +250ml/s);
+    expect(await story.run("purchase show PO-1 --as mia")).toContain("322.50 USD");
+    await story.run("production batch create BRK-100 10 --number B-1 --as mia");
+    for (const kind of ["bills", "stock"])
+      expect(await story.json(`import ${kind} ${kind}.csv --as mia`)).toMatchObject({ imported: 0 });
+
+    const edits = [
+      ["parts", "Screw", "Bolt", 'Row 3, column name: the row has changed: the ledger has "Screw"'],
+      ["bills", "0,25", "0,3", "Row 3, column component: the bill on the ledger does not have this line"],
+      ["stock", "2500", "2400", 'Row 4, column quantity: the row has changed: the ledger has "2.5l"'],
+      ["stock", ",ml", ",", "expected the unit"],
+      ["purchase-orders", "107.5", "108", "Row 2, column price: the row has changed"],
+    ] as const;
+    for (const [kind, before, after, error] of edits) {
+      writeFileSync("edited.csv", FILES[kind].replace(before, after));
+      expect(await story.failure(`import ${kind} edited.csv --as mia`)).toContain(error);
+    }
+    writeFileSync("serials.csv", "serial\nQ2\nA1\nK7\n");
+    expect(await story.json("import serials serials.csv --default part=BRK-100 --as mia")).toMatchObject({
+      imported: 1,
+      unchanged: 2,
+    });
+
+    writeFileSync("bills.csv", "part,component,quantity\nM4,PAINT,1 ml\n,WIRE,1\nM4A,M4,1\n");
+    await story.failure("import bills bills.csv --fill-down --as mia");
+    expect(await story.json("import bills bills.csv --fill-down --skip-invalid --as mia")).toMatchObject({
+      imported: 1,
+      skipped: [{ row: 2 }, { row: 3, column: "component" }],
+    });
+    writeFileSync("bills.csv", "part,component,quantity\nM4A,M4,2\n");
+    expect(await story.failure("import bills bills.csv --as mia")).toContain("replace");
+    expect(await story.json("import bills bills.csv --replace --as mia")).toMatchObject({ imported: 1 });
+
+    writeFileSync("many.csv", ["number", ...Array.from({ length: 260 }, (_, at) => `P-${at}`)].join("\n"));
+    await story.runUntilExecuted("import parts many.csv --as mia");
+    expect(await story.json("import parts many.csv --as mia")).toMatchObject({ imported: 4, unchanged: 256 });
+  },
+});
