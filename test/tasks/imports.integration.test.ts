@@ -22,7 +22,7 @@ taskStories("imports", {
     expect(await story.run("import parts parts.csv --dry-run --as mia")).toMatch(
       /would import 4 rows.*Transactions\W+1\n/is,
     );
-    expect(await story.failure("import parts parts.csv --dry-run --as ben")).toContain("role");
+    expect(await story.failure("import parts parts.csv --dry-run --as ivo")).toContain("role");
     expect(await story.failure("import bills bills.csv --as mia")).toContain(
       'Row 2, column part: you have no part "BRK-100"',
     );

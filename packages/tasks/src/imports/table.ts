@@ -1,5 +1,5 @@
 /** Reads a CSV file in the encodings and with the separators that spreadsheets and ERP systems export. */
-import { InputError } from "@touchmark/client";
+import { InputError, inputErrorFrom } from "@touchmark/client";
 import { type FileInput, readAllBytes } from "@touchmark/client/files";
 import { formatSize } from "@touchmark/client/text";
 
@@ -57,7 +57,8 @@ async function parseRecords(name: string, content: string, headerRow: number): P
     });
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
-    throw new InputError(`${name}, row ${Number(error["records"]) + 1}: ${error.message}`, SAVE_AS_CSV);
+    const row = Number(error["records"]) + 1;
+    throw inputErrorFrom(error, `${name}, row ${row}: ${error.message}`, SAVE_AS_CSV);
   }
 }
 
