@@ -2,7 +2,17 @@
 
 import { type FieldsOf, InputError, op } from "@touchmark/client";
 import { formatMeasurement, type Measurement, measurementIn, quantityIn } from "@touchmark/client/text";
-import { Amount, addNanos, DAY, Duration, equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
+import {
+  Amount,
+  addNanos,
+  DAY,
+  Duration,
+  equalBytes,
+  type Id,
+  idToText,
+  must,
+  Quantity,
+} from "@touchmark/core";
 import {
   BATCH_NUMBER_BYTES_MAX,
   batches,
@@ -233,7 +243,10 @@ export const importLot = task({
       return op("lot.import", { rows: [{ ...row, isQuarantined: false }] });
     });
     const [made] = receipt.eventsOf("batch.made");
-    return { lot: made?.lot ?? (await client.require(lotReferences, key)), isNew: made !== undefined };
+    return {
+      lot: made?.lot ?? must(await client.get(lotReferences, key), "the imported lot"),
+      isNew: made !== undefined,
+    };
   },
   report: async ({ client, result: { lot, isNew } }) => ({
     message: isNew ? `Imported ${await describeLot(client, lot)}.` : "This stock was imported before.",
@@ -276,7 +289,9 @@ export const inspectBatch = task({
     const { batch, sample: size, defective, accept: acceptanceNumber } = input;
     const verdict = defective <= acceptanceNumber ? "PASS" : "FAIL";
     const { file } = await submitWithDocument(client, run, input.document, async (digest) => {
-      const { maker, version, number } = await client.require(batches, batch);
+      const record = await client.get(batches, batch);
+      if (record === undefined) throw new InputError("there is no such batch", "Check its id.", "NOT_FOUND");
+      const { maker, version, number } = record;
       const made = (await getIfReadable(client, lots, batch))?.registered ?? size;
       if (size > made)
         throw new InputError(`the batch has only ${made} pieces`, "Use a smaller sample size.");

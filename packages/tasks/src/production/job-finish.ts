@@ -174,7 +174,8 @@ async function planProduction(client: TaskClient, input: Output): Promise<readon
 async function describeConsumption(client: TaskClient, receipt: StepReceipt): Promise<readonly string[]> {
   const consumed: string[] = [];
   for (const { lot, quantity } of receipt.eventsOf("lot.consumed")) {
-    const { class: material, unit } = await client.require(lots, lot);
+    const { class: name, unit, version } = await client.require(lots, lot);
+    const material = version === undefined ? name : await versionTitle(client, version);
     consumed.push(`${formatMeasurement(quantity, unit)} of ${material}`);
   }
   return consumed;

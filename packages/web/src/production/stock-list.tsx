@@ -39,7 +39,7 @@ async function readStock(client: TaskClient, me: Me, { status, after, ...texts }
   const proven = await Promise.all(
     items.map(async ({ id }): Promise<readonly StockRow[]> => {
       const record = await getIfReadable(client, lots, id);
-      const batch = record?.batch && (await client.require(batches, record.batch));
+      const batch = record?.batch && (await client.get(batches, record.batch));
       return record === undefined ? [] : [{ id, record, number: batch?.number }];
     }),
   );
