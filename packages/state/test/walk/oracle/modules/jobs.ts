@@ -206,7 +206,7 @@ function checkMass(
   }
 }
 
-function consume(ctx: OracleContext, consumed: readonly LotQuantity[]): void {
+function consume(ctx: OracleContext, job: string, consumed: readonly LotQuantity[]): void {
   const { model } = ctx;
   for (const { lot: name, quantity } of consumed) {
     const lot = model.lots.get(name);
@@ -214,7 +214,7 @@ function consume(ctx: OracleContext, consumed: readonly LotQuantity[]): void {
     const [rest, reserved, used] = [lot.left - quantity, lot.reserved - quantity, lot.consumed + quantity];
     const status = rest === 0n ? "EXHAUSTED" : lot.status;
     model.lots.set(name, { ...lot, left: rest, reserved, consumed: used, status });
-    ctx.emit("lot.consumed", { lot: name, owner: lot.owner, quantity });
+    ctx.emit("lot.consumed", { lot: name, owner: lot.owner, quantity, job });
   }
 }
 
@@ -242,7 +242,7 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
     "DUPLICATE",
   );
   return () => {
-    consume(ctx, consumed);
+    consume(ctx, id, consumed);
     model.jobs.set(id, {
       ...job,
       lots: left,
@@ -278,7 +278,7 @@ function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect {
   return () => {
     const [id, qty] = [ctx.newId("job"), BigInt(serials.length)];
     for (const it of consumed) reserve(ctx, it);
-    consume(ctx, consumed);
+    consume(ctx, id, consumed);
     const output = { qty, made: qty, startedAt: ctx.now, lastOutputAt: ctx.now };
     model.jobs.set(id, {
       ...charges,
