@@ -302,10 +302,14 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     ["GET /v1/stock", caseOf(PARTY_KEY, `/v1/stock?owner=${cy}`, { evidence: "items" })],
     ["GET /v1/diversions", caseOf(PARTY_KEY, `/v1/diversions?participant=${cy}`, { evidence: "items" })],
     [
-      "GET /v1/lots/{id}/trace",
-      caseOf(PARTY_LIST, `/v1/lots/${await lotOf(world, must(unit, "a unit"))}/trace`, {
+      "GET /v1/trace",
+      caseOf(PARTY_LIST, `/v1/trace?records=${unit}`, {
         evidence: must(unit, "a unit"),
-        more: idsOf(world, "lots").flatMap((it) => [`/v1/lots/${it}/trace`, `/v1/units?of=${it}`]),
+        more: idsOf(world, "lots").flatMap((it) => [
+          `/v1/trace?records=${it}`,
+          `/v1/trace?records=${it}&direction=backward`,
+          `/v1/units?of=${it}`,
+        ]),
       }),
     ],
     [

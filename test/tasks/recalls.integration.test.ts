@@ -65,13 +65,13 @@ taskStories("recalls", {
     ])
       expect(await story.run(line), line).toContain("Recalled: Brittle");
 
-    for (const line of ["service recall lots Brittle", `production lot trace ${lot}`]) {
+    for (const line of ["service recall lots Brittle", `production trace ${lot}`]) {
       const report = await story.run(`${line} --as sue`);
       expect(report).toMatch(/\bmax\b/);
       expect(report).not.toMatch(/\b(?:mia|otto|cy|800g|HOSE)\b/);
     }
     expect(await story.run("service recall show Brittle --as sue")).toMatch(/spreading +finished.*units +0/s);
-    expect(await story.run("production lot trace PVDF --as mia")).toMatch(/90g +max.*HOSE-CLAMP-1 +mia +cy/s);
+    expect(await story.run("production trace PVDF --as mia")).toMatch(/90g +max.*HOSE-CLAMP-1 +mia +cy/s);
 
     const start = 'production job start "Hose clamp" --stock --machine mia-printer --as mia';
     expect(await story.failure(start)).toContain("the job needs at least");

@@ -53,7 +53,6 @@ const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
     (await import("./views/search.ts")).addMatchCommand(program, sessionOf);
   },
   production: async (program, { sessionOf }) => {
-    (await import("./views/search.ts")).addTraceCommand(program, sessionOf);
     (await import("./views/stock.ts")).addStockCommand(program, sessionOf);
   },
   integrations: async (program, { sessionOf }) => {

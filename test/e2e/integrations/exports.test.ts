@@ -98,7 +98,7 @@ async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (r
     "file log": [["Guide roller"]],
     "node genesis show": [[join(devnet.home, "genesis.json")]],
     "finance invoice show": [["Idler wheel"]],
-    "production lot trace": [[lot]],
+    "production trace": [[lot]],
     "production machine conditions": [["mia-printer"]],
     "service meter show": [[unit]],
     "order show": ["parts", "sub-orders", "documents"].map((it) => [order, "--table", it]),

@@ -1,10 +1,10 @@
 import { boolean, idSchema, list, optional, Quantity, text, tuple, type ValueOf } from "@touchmark/core";
-import { batchNumber, className, lots, serialText, unitName } from "@touchmark/state";
-import { get, visibilityOf } from "../declaration/endpoint.ts";
+import { batchNumber, choice, className, countSchema, lots, PIECES_MAX, unitName } from "@touchmark/state";
+import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
-  afterUnit,
   INDEX_PROBLEMS,
+  idText,
   pageResponse,
   SEARCH_PAGE_MAX,
   SEARCH_TEXT,
@@ -12,9 +12,16 @@ import {
   searchLine,
   searchPageOf,
 } from "../declaration/pages.ts";
-import { choiceParameter, idParameter, optionalId, textParameter } from "../declaration/parameters.ts";
+import {
+  choiceParameter,
+  idParameter,
+  integerParameter,
+  optionalId,
+  requiredText,
+  textParameter,
+} from "../declaration/parameters.ts";
 
-export const TRACE_LOTS_MAX = 1_000;
+export const TRACE_RECORDS_MAX = 20;
 
 const company = optional(idSchema("acct"));
 
@@ -30,31 +37,98 @@ export const tracedLot = tuple({
 });
 export type TracedLot = ValueOf<typeof tracedLot>;
 
-const tracedUnit = tuple({
-  id: idSchema("unit"),
-  serial: serialText,
-  maker: idSchema("acct"),
-  job: idSchema("job"),
-  status: text(1, 16),
-  quality: text(1, 16),
-  isVerdictStated: boolean,
-  customer: company,
-});
+export const TRACE_EDGE_KINDS = [
+  "registered",
+  "imported",
+  "made",
+  "split",
+  "merged",
+  "consumed",
+  "converted",
+  "lost",
+  "installed",
+  "removed",
+  "recycled",
+  "sold",
+  "bought",
+  "ordered",
+  "inTransit",
+  "shipped",
+  "received",
+  "despatched",
+  "accepted",
+  "notAccepted",
+] as const;
+const TRACE_DIRECTIONS = ["forward", "backward"] as const;
+export type TraceDirection = (typeof TRACE_DIRECTIONS)[number];
 
-const lotTrace = tuple({
-  /** The lot, the lots that it came from, and those that were split or merged from it. Only on the first page. */
-  lots: list(tracedLot, 0, TRACE_LOTS_MAX),
-  items: list(tracedUnit, 0, SEARCH_PAGE_MAX),
-  next: optional(searchLine),
+const traceEdge = tuple({
+  kind: choice(TRACE_EDGE_KINDS),
+  /** The node at the other end, if there is one. */
+  record: optional(idText()),
+  /** The supplier or the customer. */
+  partner: company,
+  /** Absent for the sale of a lot if the caller traces both companies, because the lot's other edges count it. */
+  quantity: optional(countSchema),
+  unit: optional(unitName),
 });
+export type TraceEdge = ValueOf<typeof traceEdge>;
 
-export const traceLot = get("/v1/lots/{id}/trace", {
+/** `total` is what the caller has had of a lot, and equals the sum of the other fields. */
+const lotBalance = tuple({
+  total: countSchema,
+  inStock: countSchema,
+  /** Includes merges. */
+  split: countSchema,
+  consumed: countSchema,
+  /** Sold, delivered or in transit. */
+  shipped: countSchema,
+  lost: countSchema,
+  /** The pieces that became units. */
+  converted: countSchema,
+});
+export type LotBalance = ValueOf<typeof lotBalance>;
+
+const traceNode = tuple({
+  id: idText(),
+  /** A batch number, material, serial number or reference. */
+  name: searchLine,
+  version: optional(idSchema("vers")),
+  /** Absent once the caller has sold the goods. */
+  status: optional(text(1, 16)),
+  unit: optional(unitName),
+  balance: optional(lotBalance),
+  outsideSupplier: optional(searchLine),
+  edges: list(traceEdge, 0, SEARCH_PAGE_MAX),
+  /** The `after` of this node's next page of edges. */
+  next: optional(countSchema),
+});
+export type TraceNode = ValueOf<typeof traceNode>;
+
+const TRACED_ID = "(?:lot|job|unit|ship)1[a-z0-9]{38}";
+
+export const getTrace = get("/v1/trace", {
   visibility: visibilityOf(lots),
   description:
-    "Follows a lot through splits and merges, and lists the units that may contain its material. In members mode, it follows only the caller's own lots and jobs, and names their direct suppliers and customers.",
-  parameters: { id: idParameter("lot") },
-  query: { after: afterUnit, limit: searchLimit },
-  response: pageResponse(lotTrace),
+    "Returns lots, jobs, units and shipments as the nodes of a graph, each with a page of its edges. In members mode, it has only the caller's own records and movements, and names their direct suppliers and customers. `isComplete` is false if the node lacks early blocks.",
+  query: {
+    records: requiredText(
+      `Up to ${TRACE_RECORDS_MAX} ids, separated by commas.`,
+      new RegExp(`^${TRACED_ID}(?:,${TRACED_ID}){0,${TRACE_RECORDS_MAX - 1}}$`),
+    ),
+    direction: choiceParameter(
+      "Towards the customers, or towards the suppliers.",
+      TRACE_DIRECTIONS,
+      "forward",
+    ),
+    position: integerParameter("Only the edges by which this piece left a lot.", { max: PIECES_MAX - 1 }),
+    after: integerParameter("The `next` of a node.", { defaultValue: 0 }),
+    limit: searchLimit,
+  },
+  response: jsonResponse(
+    "The nodes that the caller may see.",
+    tuple({ items: list(traceNode, 0, TRACE_RECORDS_MAX), isComplete: boolean }),
+  ),
   problems: INDEX_PROBLEMS,
 });
 

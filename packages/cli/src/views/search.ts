@@ -11,24 +11,19 @@ import {
   SEARCH_PAGE_MAX,
   searchDesigns,
   searchMakers,
-  type TracedLot,
-  traceLot,
 } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
-import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
-import { lots, publicLots, rfqs, standards } from "@touchmark/state";
-import { resolve, warningLines } from "@touchmark/tasks";
-import { describeQuality } from "@touchmark/tasks/production";
+import { idToText } from "@touchmark/core";
+import { rfqs, standards } from "@touchmark/state";
+import { resolve } from "@touchmark/tasks";
 import { Option } from "commander";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
-import { RecordFormatter } from "../session/record-formatter.ts";
 import { withWarnings } from "../session/warnings.ts";
 import { parseLimit } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect, parseInteger } from "../terminal/flags.ts";
 import type { Row } from "../terminal/output.ts";
-import { printLots } from "./lot-table.ts";
 
 const DEFAULT_LIMIT = "20";
 const LIMIT_MAX = 100_000;
@@ -113,14 +108,6 @@ export const addMatchCommand = command("trade rfq match <rfq>", {
   ],
   csv: true,
 }).onRead(showMatches);
-
-export const addTraceCommand = command("production lot trace <lot>", {
-  summary: "List the units made from a lot, also after splits and merges",
-  details: "In members mode, it shows your own lots and jobs, and your direct suppliers and customers.",
-  examples: ["production lot trace PLA --as mia"],
-  flags: [["--limit <count>", "The most units to show", "1000"]],
-  csv: true,
-}).onRead(showTrace);
 
 function checkFilters(flags: SearchFlags, words: readonly string[]): void {
   const isForMakers = flags.makers === true;
@@ -299,54 +286,5 @@ async function showMatches(
   cli.out.list(["maker", "eligible", "completed", "disputed", "machine", "reasons"], rows, empty, {
     csvColumns: ["id"],
   });
-  noteEnd(cli, found);
-}
-
-/** A full id need not be readable, because a lot that has been sold can still be traced. */
-async function findLot(cli: Invocation, name: string): Promise<Id<"lot">> {
-  const { client } = cli;
-  const id = idFromText("lot", name);
-  if (!isRejection(id) && (await client.get(publicLots, id)) !== undefined) return id;
-  const me = cli.hasKey ? await client.me() : undefined;
-  const where = (it: { readonly owner: Uint8Array }) =>
-    me === undefined || Buffer.compare(it.owner, me) === 0;
-  return (await resolve(client, lots, name, { where, that: "of yours" })).id;
-}
-
-async function showTrace(cli: Invocation, name: string, flags: { readonly limit: string }): Promise<void> {
-  const { client, out } = cli;
-  const lot = await findLot(cli, name);
-  const related: TracedLot[] = [];
-  const found = await readPages(flags.limit, async (page) => {
-    const trace = await client.api.call(traceLot, { id: lot, ...page });
-    related.push(...trace.lots);
-    return trace;
-  });
-  const names = new RecordFormatter(client);
-  const sorted = found.items.toSorted((a, b) => a.serial.localeCompare(b.serial, "en", { numeric: true }));
-  const rows: Row[] = [];
-  for (const { id, maker, customer, job, ...unit } of sorted)
-    rows.push({
-      ...unit,
-      quality: unit.isVerdictStated && !cli.session.isJson ? describeQuality(unit) : unit.quality,
-      maker: await names.nameOf(maker),
-      customer: customer && (await names.nameOf(customer)),
-      job: out.id("job", job),
-      unit: out.id("unit", id),
-    });
-  if (!cli.session.isJson && !cli.session.isCsv)
-    await printLots(cli, related, "You have never owned this lot.");
-  out.note(...(await warningLines(client.api, [idToText("lot", lot)])), "");
-  const table = await withWarnings(
-    cli.session,
-    rows,
-    sorted.map((it) => idToText("unit", it.id)),
-  );
-  const empty = `No units that you may see were made from ${shortId("lot", lot)}.`;
-  out.list(
-    ["serial", "maker", "customer", "status", "quality", "job", "unit", ...table.columns],
-    table.rows,
-    empty,
-  );
   noteEnd(cli, found);
 }

@@ -31,7 +31,7 @@ import {
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import type { Sql } from "../indexer/database.ts";
-import { unitsOfLot } from "../indexer/production/lot-trace.ts";
+import { unitsOfLot } from "../indexer/production/lot-units.ts";
 import { scopeOf } from "../indexer/production/trading-partners.ts";
 import { inTurn } from "../scheduling/scheduler.ts";
 import type { Service } from "./service.ts";

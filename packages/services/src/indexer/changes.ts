@@ -15,6 +15,7 @@ import { refreshDesigns } from "./designs/catalogue.ts";
 import { adjustCustodyCounts } from "./files/custody.ts";
 import { indexedEntities, storedId } from "./ids.ts";
 import { timeOfReceipt } from "./payments/statement-rows.ts";
+import { flowRows } from "./production/flows.ts";
 import { transferOf } from "./production/trading-partners.ts";
 import { isLocatingEvent, type LocatingEvent, locationOf } from "./recalls/rows.ts";
 import { DETAIL_TABLES, type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
@@ -48,13 +49,14 @@ export class Changes {
   /** The events that show where a unit is, each with its position and time. */
   private readonly locating: (readonly [LocatingEvent, NewRow])[] = [];
   private readonly transfers: NewRow[] = [];
+  private readonly flows: NewRow[] = [];
   /** The designs whose owner has changed. */
   private readonly withNewOwner = new Set<string>();
   private readonly counts = new Map<string, number>();
 
   /** An estimate of the work that `write` has to do, in rows. */
   get size(): number {
-    return this.mentions.size + this.events.length;
+    return this.mentions.size + this.events.length + this.flows.length;
   }
 
   /** Marks a record as changed, and returns its id as text. The first mention determines its age. */
@@ -75,6 +77,7 @@ export class Changes {
       // L-54: a postponed timer changes its record without an event.
       if (receipt.kind === "timer" && receipt.events.length === 0)
         for (const it of idsIn(registry.timerSchema.shape, receipt.timer)) this.mention(it);
+      for (const row of flowRows(receipt.events, height, position)) this.flows.push(row);
       for (const event of receipt.events) {
         this.counts.set(event.kind, (this.counts.get(event.kind) ?? 0) + 1);
         if (event.kind !== COUNTED_ONLY) this.addEvent(event, receipt, height, position);
@@ -88,6 +91,7 @@ export class Changes {
     await insertEvents(sql, this.events);
     await insert(sql, "unit_locations", this.locations(state));
     await insert(sql, "transfers", this.transfers);
+    await insert(sql, "flows", this.flows);
     await insert(
       sql,
       "event_counts",

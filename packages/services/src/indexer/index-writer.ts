@@ -37,6 +37,7 @@ export const HISTORY_TABLES: readonly TableName[] = [
   "meter_readings",
   "unit_locations",
   "transfers",
+  "flows",
   "movement_blocks",
   "earnings",
 ];

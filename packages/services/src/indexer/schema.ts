@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 12;
+export const SCHEMA_VERSION = 13;
 
 /** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
 export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
@@ -58,6 +58,8 @@ const TABLES = {
     version TEXT NOT NULL, parent TEXT, market TEXT`,
   transfers: `height INTEGER NOT NULL, position INTEGER NOT NULL, record TEXT NOT NULL, seller TEXT NOT NULL,
     buyer TEXT NOT NULL, PRIMARY KEY (height, position)`,
+  flows: `height INTEGER NOT NULL, position INTEGER NOT NULL, company TEXT NOT NULL, kind TEXT NOT NULL,
+    source TEXT NOT NULL, target TEXT NOT NULL, partner TEXT NOT NULL, quantity INTEGER NOT NULL, first_piece INTEGER`,
   file_custody: "file TEXT PRIMARY KEY, threshold INTEGER NOT NULL, custodians TEXT NOT NULL",
   custody_counts:
     "digest TEXT PRIMARY KEY, threshold INTEGER NOT NULL, custodians TEXT NOT NULL, files INTEGER NOT NULL",
@@ -132,6 +134,9 @@ const INDEXES = {
   units_by_job: "units (job, id)",
   transfers_by_record: "transfers (record, seller)",
   transfers_by_seller: "transfers (seller, record)",
+  flows_by_source: "flows (source, company)",
+  flows_by_target: "flows (target, company)",
+  flows_by_height: "flows (height)",
   marks_by_party: "recall_marks (party, recall, subject)",
   waiting_marks: "recall_marks (party, is_waiting, recall)",
   readings_by_height: "meter_readings (height)",

@@ -217,7 +217,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       `/v1/orders/${idToText("ordr", toId("ordr", new Uint8Array(20)))}/sub-orders`,
       404,
     ),
-    get("/v1/lots/{id}/trace", `/v1/lots/${idToText("lot", toId("lot", new Uint8Array(20)))}/trace`),
+    get("/v1/trace", `/v1/trace?records=${idToText("lot", toId("lot", new Uint8Array(20)))}`),
     get(
       "/v1/units/{id}/thread",
       `/v1/units/${idToText("unit", toId("unit", new Uint8Array(20)))}/thread`,

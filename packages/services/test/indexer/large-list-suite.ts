@@ -6,7 +6,7 @@ import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain
 import { insert, type Sql, textIn } from "../../src/indexer/database.ts";
 import { type DesignQuery, findDesigns } from "../../src/indexer/designs/search.ts";
 import { adjustCustodyCounts, countCustody } from "../../src/indexer/files/custody.ts";
-import { unitsOfLot } from "../../src/indexer/production/lot-trace.ts";
+import { unitsOfLot } from "../../src/indexer/production/lot-units.ts";
 import type { NewRow } from "../../src/indexer/row-rule.ts";
 import { writeTerms } from "../../src/indexer/terms.ts";
 import { FakeChainReader } from "./fake-chain-reader.ts";

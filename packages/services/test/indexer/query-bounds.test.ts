@@ -13,7 +13,7 @@ import { indexedEntities } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
 import type { InboxContext } from "../../src/indexer/inbox-rule.ts";
 import { findNames } from "../../src/indexer/names.ts";
-import { unitsOfLot } from "../../src/indexer/production/lot-trace.ts";
+import { unitsOfLot } from "../../src/indexer/production/lot-units.ts";
 import { recallEntries } from "../../src/indexer/recalls/inbox.ts";
 import { findDiversions, findProgress } from "../../src/indexer/recalls/reports.ts";
 import { findRecords } from "../../src/indexer/records.ts";

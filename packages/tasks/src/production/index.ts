@@ -11,3 +11,4 @@ export * from "./order-production.ts";
 export * from "./pieces.ts";
 export * from "./qif-import.ts";
 export * from "./serials.ts";
+export * from "./trace.ts";

@@ -1,8 +1,7 @@
-import { listStock, traceLot } from "@touchmark/api";
-import { batches, jobs, lots, units } from "@touchmark/state";
-import { relatedLots, unitsOfLot } from "../../indexer/production/lot-trace.ts";
+import { getTrace, listStock } from "@touchmark/api";
+import { batches, lots } from "@touchmark/state";
 import { findStock } from "../../indexer/production/stock.ts";
-import { describeLots, scopeOf, withCustomers } from "../../indexer/production/trading-partners.ts";
+import { Tracer } from "../../indexer/production/trace.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 
@@ -19,24 +18,10 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     });
     return { items, next: page.next };
   }),
-  route(traceLot, async (service, { path: { id }, query, viewer }) => {
-    const sql = await currentIndex(service);
-    const state = service.chain.view;
-    const [reader, trace] = [
-      { sql, state, viewer },
-      { lot: id, scope: scopeOf(viewer, lots) },
-    ];
-    const page = await unitsOfLot(sql, trace, query, (unit) => {
-      const record = state.get(units, unit);
-      // A maker loses access to a unit with the sale, but must still be able to recall it.
-      const isVisible = record && viewer.canSeeEntry(jobs, record.job, state.get(jobs, record.job));
-      return isVisible ? { id: unit, record } : undefined;
-    });
-    const items = (await withCustomers(reader, page.items)).map(({ record, ...unit }) => {
-      const { serial, maker, job, status, quality, isVerdictStated } = record;
-      return { ...unit, serial, maker, job, status, quality, isVerdictStated };
-    });
-    const related = query.after === undefined ? await relatedLots(sql, trace) : [];
-    return { lots: await describeLots(reader, related), items, next: page.next };
+  route(getTrace, async (service, { query, viewer }) => {
+    const tracer = new Tracer({ sql: await currentIndex(service), state: service.chain.view, viewer }, query);
+    const nodes = [];
+    for (const id of new Set(query.records.split(","))) nodes.push(await tracer.node(id));
+    return { items: nodes.filter((it) => it !== undefined), isComplete: service.chain.first <= 1 };
   }),
 ];

@@ -32,6 +32,12 @@ export function scopeOf(viewer: Viewer, { name }: Pick<Keyspace<unknown, unknown
 
 /** The columns of `transfers`, if the event gives a lot or a unit a new owner. */
 export function transferOf(event: Named) {
+  if (isEvent(event, "shipment.itemReceived") && event.lot !== undefined)
+    return {
+      record: idToText("lot", event.lot),
+      seller: accountText(event.sender),
+      buyer: accountText(event.receiver),
+    };
   if (!isEvent(event, "lot.accepted", "unit.accepted")) return undefined;
   const parties = { seller: accountText(event.from), buyer: accountText(event.to) };
   if (event.kind === "lot.accepted") return { record: idToText("lot", event.lot), ...parties };

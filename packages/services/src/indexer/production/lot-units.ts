@@ -1,5 +1,6 @@
+/** The list `/v1/units?of=LOT`. */
 import { hash } from "node:crypto";
-import { type Page, Problem, TRACE_LOTS_MAX } from "@touchmark/api";
+import { type Page, Problem } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { firstIndex } from "@touchmark/node/storage/level-files/search";
 import { type Condition, type Sql, textIn } from "../database.ts";
@@ -32,9 +33,6 @@ interface Family {
  */
 const families = new Map<string, Family>();
 
-/** The columns of `lot_parents` that one step of a search leads from and to. */
-const DIRECTIONS = { derived: ["parent", "lot"], origins: ["lot", "parent"] } as const;
-
 const JOBS = `SELECT j.job AS id,
   (SELECT string_agg(e.lot, ' ') FROM job_lots e WHERE e.job = j.job AND e.lot < j.lot) AS earlier_lots
   FROM job_lots j WHERE j.lot = ?`;
@@ -46,33 +44,16 @@ function inScope(scope: Scope, ...tests: readonly string[]): Condition {
   return [`(${alternatives.join(" OR ")})`, ...scope.flatMap((it) => tests.map(() => it))];
 }
 
-/** The lot and its relatives, ascending. The search ends at each lot that the scope has never owned. */
-async function familyOf(
-  sql: Sql,
-  { lot, scope }: Trace,
-  direction: keyof typeof DIRECTIONS,
-  limit: number,
-): Promise<readonly string[]> {
-  const [from, to] = DIRECTIONS[direction];
-  const isSold = `(SELECT 1 FROM transfers WHERE record = p.${to} AND seller = ? LIMIT 1) = 1`;
-  const [isOwn, ...companies] = inScope(scope, hasParty(`p.${to}`, ["owner"]), isSold);
+/** The lot and those derived from it. The search ends at each lot that the scope has never owned. */
+async function readFamily(sql: Sql, { lot, scope }: Trace): Promise<Family> {
+  const isSold = "(SELECT 1 FROM transfers WHERE record = p.lot AND seller = ? LIMIT 1) = 1";
+  const [isOwn, ...companies] = inScope(scope, hasParty("p.lot", ["owner"]), isSold);
   // Without an order, the recursion ends at the limit.
   const statement = `WITH RECURSIVE family (lot) AS (SELECT id FROM records WHERE id = ?
-    UNION SELECT p.${to} FROM lot_parents p JOIN family ON p.${from} = family.lot WHERE ${isOwn})
+    UNION SELECT p.lot FROM lot_parents p JOIN family ON p.parent = family.lot WHERE ${isOwn})
     SELECT lot FROM family LIMIT ?`;
-  const rows = await sql.query(statement, [idToText("lot", lot), ...companies, limit]);
-  return rows.map((it) => textIn(it, "lot")).sort();
-}
-
-/** The lot, the lots that its material came from, and those that contain its material. */
-export async function relatedLots(sql: Sql, trace: Trace): Promise<readonly string[]> {
-  const origins = await familyOf(sql, trace, "origins", TRACE_LOTS_MAX / 2);
-  const derived = await familyOf(sql, trace, "derived", TRACE_LOTS_MAX - origins.length);
-  return [...new Set([...origins, ...derived])];
-}
-
-async function readFamily(sql: Sql, trace: Trace): Promise<Family> {
-  const ids = await familyOf(sql, trace, "derived", FAMILY_LOTS_MAX + 1);
+  const rows = await sql.query(statement, [idToText("lot", lot), ...companies, FAMILY_LOTS_MAX + 1]);
+  const ids = rows.map((it) => textIn(it, "lot")).sort();
   if (ids.length > FAMILY_LOTS_MAX)
     throw new Problem(
       "QUERY_TOO_LARGE",

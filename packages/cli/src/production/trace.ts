@@ -1,0 +1,166 @@
+import type { TraceDirection, TraceEdge, TraceNode } from "@touchmark/api";
+import { formatMeasurement, shortIdText } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { versionTitle } from "@touchmark/tasks";
+import { TRACE_EDGES_DEFAULT, type Trace, traceGoods } from "@touchmark/tasks/production";
+import { command } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
+import { RecordFormatter } from "../session/record-formatter.ts";
+import { parseLimit } from "../terminal/csv.ts";
+
+const EDGES_MAX = 100_000;
+
+interface TraceFlags {
+  readonly backward?: boolean;
+  readonly piece?: string;
+  readonly limit: string;
+}
+
+export const addTraceCommand = command("production trace <goods>", {
+  summary: "Show where goods went, or what they were made from",
+  details:
+    "Name a lot, batch, unit or shipment, or scan a label. In members mode, the tree shows your own records, and ends at your direct suppliers and customers.",
+  examples: ["production trace PLA --as mia", "production trace PLA --backward --as mia"],
+  flags: [
+    ["--backward", "Trace to the materials and suppliers, instead of the products and customers"],
+    ["--piece <serial>", "Follow only this piece of the lot or batch"],
+    ["--limit <count>", "The most movements to show", `${TRACE_EDGES_DEFAULT}`],
+  ],
+  csv: true,
+}).onRead(showTrace);
+
+/** The forward text, and the backward text if that differs. */
+const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>> = {
+  registered: ["registered"],
+  imported: ["imported"],
+  made: ["made as", "made by"],
+  split: ["split into", "split from"],
+  merged: ["merged into", "merged from"],
+  consumed: ["consumed by", "consumed from"],
+  converted: ["became", "converted from"],
+  lost: ["lost"],
+  installed: ["installed in", "installed:"],
+  removed: ["was installed in", "installed and removed:"],
+  recycled: ["recycled into", "recycled from"],
+  sold: ["sold to"],
+  bought: ["bought from"],
+  ordered: ["ordered by", "ordered from"],
+  inTransit: ["in transit to"],
+  shipped: ["shipped to"],
+  received: ["received from"],
+  despatched: ["despatched as"],
+  accepted: ["accepted as"],
+  notAccepted: ["not accepted, left in"],
+};
+
+const BALANCE_TERMS = [
+  ["inStock", "in stock"],
+  ["split", "split or merged"],
+  ["consumed", "consumed"],
+  ["shipped", "shipped"],
+  ["lost", "lost"],
+  ["converted", "became units"],
+] as const;
+
+function balanceText({ balance, unit = "" }: Pick<TraceNode, "balance" | "unit">): string | undefined {
+  if (balance === undefined) return undefined;
+  const terms = BALANCE_TERMS.filter(([key]) => balance[key] > 0).map(
+    ([key, text]) => `${formatMeasurement(balance[key], unit)} ${text}`,
+  );
+  return `${formatMeasurement(balance.total, unit)} = ${terms.join(" + ")}`;
+}
+
+/** Adds the titles of products and the names of companies. */
+async function nameNodes({ client }: Invocation, trace: Trace) {
+  const [names, titles] = [new RecordFormatter(client), new Map<string, string>()];
+  const nodes = [];
+  for (const { next, ...node } of trace.nodes.values()) {
+    const version = node.version && idToText("vers", node.version);
+    if (node.version && version && !titles.has(version))
+      titles.set(version, await versionTitle(client, node.version));
+    const edges = [];
+    for (const { partner, ...edge } of node.edges)
+      edges.push({
+        ...edge,
+        partner: partner && idToText("acct", partner),
+        partnerName: partner && (await names.nameOf(partner)),
+      });
+    nodes.push({
+      ...node,
+      version,
+      product: version && titles.get(version),
+      edges,
+      hasMore: next !== undefined,
+    });
+  }
+  return nodes;
+}
+type NamedNode = Awaited<ReturnType<typeof nameNodes>>[number];
+
+function words(...parts: readonly (string | undefined)[]): string {
+  return parts.filter(Boolean).join(" ");
+}
+
+function nodeText({ id, product, name, status }: NamedNode): string {
+  const kind = id.slice(0, id.indexOf("1"));
+  return words(kind === "ship" ? "shipment" : kind, product, name, `(${words(shortIdText(id), status)})`);
+}
+
+function treeLines(
+  roots: readonly string[],
+  nodes: readonly NamedNode[],
+  direction: TraceDirection,
+): readonly string[] {
+  const byId = new Map(nodes.map((it) => [it.id, it]));
+  const [lines, shown] = [[] as string[], new Set<string>()];
+  const add = (id: string | undefined, lead: string, indent: string): void => {
+    const node = byId.get(id ?? "");
+    const isRepeated = node !== undefined && shown.has(node.id);
+    lines.push(words(lead, node ? nodeText(node) : id && shortIdText(id), isRepeated ? "(see above)" : ""));
+    if (node === undefined || isRepeated) return;
+    shown.add(node.id);
+    const { edges, hasMore, warnings, outsideSupplier } = node;
+    const notes = [balanceText(node), outsideSupplier && `Outside supplier: ${outsideSupplier}`, ...warnings];
+    for (const note of notes)
+      if (note) lines.push(`${indent}${edges.length > 0 || hasMore ? "│" : " "} ${note}`);
+    for (const [at, { kind, quantity, unit = "", partnerName, record }] of edges.entries()) {
+      const isLast = at === edges.length - 1 && !hasMore;
+      const [forward, backward = forward] = EDGE_TEXTS[kind];
+      const amount = quantity === undefined ? undefined : formatMeasurement(quantity, unit);
+      const text = words(
+        amount,
+        direction === "forward" ? forward : backward,
+        partnerName,
+        partnerName && record && "in",
+      );
+      add(record, `${indent}${isLast ? "└─" : "├─"} ${text}`, `${indent}${isLast ? " " : "│"}  `);
+    }
+    if (hasMore) lines.push(`${indent}└─ Raise --limit to see more.`);
+  };
+  for (const root of roots) add(root, "", "");
+  return lines;
+}
+
+async function showTrace(cli: Invocation, goods: string, flags: TraceFlags): Promise<void> {
+  const { client, out, session } = cli;
+  const direction = flags.backward === true ? "backward" : "forward";
+  const trace = await traceGoods(client, goods, {
+    direction,
+    piece: flags.piece,
+    limit: parseLimit(flags.limit, EDGES_MAX),
+  });
+  const { roots, isComplete } = trace;
+  const nodes = await nameNodes(cli, trace);
+  if (session.isJson) out.record({ direction, roots, nodes, isComplete });
+  else if (session.isCsv) {
+    const rows = nodes.flatMap(({ id, product, name, edges }) =>
+      edges.map((edge) => ({ id, product, name, ...edge })),
+    );
+    out.list(["id", "product", "name", "kind", "quantity", "unit", "record", "partnerName"], rows, "");
+  } else for (const line of treeLines(roots, nodes, direction)) out.note(line);
+  if (!isComplete)
+    out.note(
+      "This node lacks early blocks, so old movements may be missing. Ask a node that keeps all blocks.",
+    );
+  out.unproven();
+}

@@ -1,0 +1,184 @@
+/** Traces goods forwards to their customers, or backwards to their suppliers. A trace is the node's word. */
+import {
+  getTrace,
+  SEARCH_PAGE_MAX,
+  TRACE_RECORDS_MAX,
+  type TraceDirection,
+  type TraceEdge,
+  type TraceNode,
+} from "@touchmark/api";
+import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
+import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
+import {
+  jobs,
+  lots,
+  type PieceToken,
+  patternSerial,
+  pieceSeeds,
+  shipments,
+  unitOfPiece,
+} from "@touchmark/state";
+import { candidates } from "../records/names.ts";
+import { resolveBatchLabel, resolveUnit } from "../records/production-names.ts";
+import { describeWarning, readWarnings } from "../records/warnings.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { positionsOf } from "./pieces.ts";
+
+export const TRACE_EDGES_DEFAULT = 1_000;
+
+export interface TraceOptions {
+  readonly direction: TraceDirection;
+  /** Follows only this piece of the lot: a serial number or a label. */
+  readonly piece?: string | undefined;
+  /** The most edges to read. A node that has more has a `next`. */
+  readonly limit?: number;
+}
+
+export interface Trace {
+  readonly roots: readonly string[];
+  /** By id. An edge can lead to a record that the caller may not see, which is absent here. */
+  readonly nodes: ReadonlyMap<string, TraceNode & { readonly warnings: readonly string[] }>;
+  /** False if the node lacks early blocks, and so the movements in them. */
+  readonly isComplete: boolean;
+}
+
+interface Start {
+  readonly roots: readonly string[];
+  readonly position?: number | undefined;
+}
+
+type Query = {
+  readonly direction?: TraceDirection;
+  readonly position?: number | undefined;
+  readonly after?: number;
+  readonly limit: number;
+};
+
+function readNodes({ api, signal }: TaskClient, ids: readonly string[], query: Query) {
+  return withinRateLimit(() => api.call(getTrace, { ...query, records: ids.join(), signal }));
+}
+
+/** A batch number names the batch's first lot for its maker, and the received lots for a customer. */
+async function findLots(client: TaskClient, text: string): Promise<readonly Id<"lot">[]> {
+  const found = await candidates(client, lots, text);
+  if (text.startsWith("lot1")) return found.map((it) => it.id);
+  const roots: Id<"lot">[] = [];
+  for (const { id, record } of found) {
+    const { batch, parents } = record;
+    if (batch !== undefined && (await client.get(lots, batch).catch(ignoreDenial))) roots.push(batch);
+    else if (!parents.some((parent) => found.some((it) => equalBytes(it.id, parent)))) roots.push(id);
+  }
+  return roots;
+}
+
+async function startOfPiece(
+  client: TaskClient,
+  piece: PieceToken,
+  direction: TraceDirection,
+): Promise<Start> {
+  const { lot } = await client.api.piece(piece);
+  const places = [
+    idToText("lot", piece.batch),
+    idToText("lot", lot),
+    idToText("unit", unitOfPiece(client.hasher, piece)),
+  ];
+  const visible = (await readNodes(client, places, { limit: 1 })).items.map((it) => it.id);
+  return {
+    roots: direction === "forward" ? visible.slice(0, 1) : visible.slice(-1),
+    position: piece.position,
+  };
+}
+
+async function findStart(client: TaskClient, text: string, direction: TraceDirection): Promise<Start> {
+  // A full id need not be readable, because sold goods can still be traced.
+  if (/^(?:lot|job|unit|ship)1/.test(text) && !isRejection(fromBech32m(text))) return { roots: [text] };
+  const label = await resolveBatchLabel(client, text);
+  if (label !== undefined)
+    return "piece" in label
+      ? await startOfPiece(client, label.piece, direction)
+      : { roots: [idToText("lot", label.batch)] };
+  const named = [
+    ...(await findLots(client, text)).map((it) => idToText("lot", it)),
+    ...(await candidates(client, shipments, text)).map((it) => idToText("ship", it.id)),
+    ...(text.startsWith("job1") ? await candidates(client, jobs, text) : []).map((it) =>
+      idToText("job", it.id),
+    ),
+  ];
+  if (named.length > 0) return { roots: [...new Set(named)] };
+  try {
+    return { roots: [idToText("unit", (await resolveUnit(client, text)).id)] };
+  } catch (error) {
+    if (error instanceof InputError && error.code === "NOT_FOUND") return { roots: [] };
+    throw error;
+  }
+}
+
+async function findPosition(client: TaskClient, { roots }: Start, piece: string): Promise<number> {
+  const lot = idFromText("lot", roots[0] ?? "");
+  if (isRejection(lot) || roots.length > 1)
+    throw new InputError("a piece is traced from one lot", "Give the id of the lot that held it.");
+  // The maker knows the pattern, and so also the pieces that have left the lot.
+  const seed = await client.get(pieceSeeds, lot).catch(ignoreDenial);
+  if (seed?.serials.kind === "pattern")
+    for (let position = 0; position < seed.count; position++)
+      if (patternSerial(seed.serials, position) === piece) return position;
+  return must((await positionsOf(client, lot, [piece]))[0], "the piece's position").first;
+}
+
+/** Reads the graph breadth first, so that a limit cuts off the most distant records. */
+async function readGraph(
+  client: TaskClient,
+  start: Start,
+  { direction, limit = TRACE_EDGES_DEFAULT }: TraceOptions,
+) {
+  const nodes = new Map<string, TraceNode>();
+  const [queue, seen] = [[...start.roots], new Set(start.roots)];
+  let { position } = start;
+  let [edgesLeft, isComplete] = [limit, true];
+  while (queue.length > 0) {
+    const ids = queue.splice(0, TRACE_RECORDS_MAX);
+    // The output of a job is another batch, with positions of its own.
+    if (ids.some((it) => /^(?:job|unit)1/.test(it))) position = undefined;
+    const query = { direction, position, limit: Math.max(1, Math.min(SEARCH_PAGE_MAX, edgesLeft)) };
+    const page = await readNodes(client, ids, query);
+    isComplete &&= page.isComplete;
+    for (const node of page.items) {
+      // The other goods in a shipment have nothing to do with the traced ones.
+      const isEnd = node.id.startsWith("ship1") && !start.roots.includes(node.id);
+      const read: TraceEdge[] = isEnd ? [] : [...node.edges];
+      let next = isEnd ? undefined : node.next;
+      while (next !== undefined && read.length < edgesLeft) {
+        const [more] = (await readNodes(client, [node.id], { ...query, after: next })).items;
+        read.push(...(more?.edges ?? []));
+        next = more?.edges.length ? more.next : undefined;
+      }
+      const edges = read.slice(0, edgesLeft);
+      edgesLeft -= edges.length;
+      nodes.set(node.id, { ...node, edges, next: edges.length < read.length ? edges.length : next });
+      for (const { record } of edges) {
+        if (record === undefined || seen.has(record)) continue;
+        seen.add(record);
+        queue.push(record);
+      }
+    }
+  }
+  return { nodes, isComplete };
+}
+
+/** `subject` is an id, a label, a batch number, a material, a unit's serial number or a shipment's reference. */
+export async function traceGoods(client: TaskClient, subject: string, options: TraceOptions): Promise<Trace> {
+  const start = await findStart(client, subject, options.direction);
+  const position =
+    options.piece === undefined ? start.position : await findPosition(client, start, options.piece);
+  const { nodes, isComplete } = await readGraph(client, { ...start, position }, options);
+  if (nodes.size === 0)
+    throw new InputError(
+      `no lot, piece, unit or shipment of yours matches ${JSON.stringify(subject)}`,
+      "Check the spelling. Goods that you have sold need their full id, and a piece needs its label or its lot.",
+      "NOT_FOUND",
+    );
+  const warnings = await readWarnings(client.api, [...nodes.keys()]);
+  const traced = new Map([...nodes].map(([id, node]) => [id, { ...node, warnings: [] as string[] }]));
+  for (const it of warnings) traced.get(it.record)?.warnings.push(describeWarning(it));
+  return { roots: start.roots.filter((it) => nodes.has(it)), nodes: traced, isComplete };
+}
