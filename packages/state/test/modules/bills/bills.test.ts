@@ -86,9 +86,19 @@ describe("bills of parts", () => {
     const it = new BillFixture();
     const [board, own, theirs] = [it.numberedPart(), it.numberedPart(), it.numberedPart("Max")];
     it.send("Max", { kind: "part.share", versions: [theirs], with: it.ledger.id("Mia"), mayMake: true });
-    const batch = { kind: "batch.declare", number: "B1", scrap: 0 };
+    const batch = {
+      kind: "batch.declare",
+      number: "B1",
+      scrap: quantity(0),
+      licence: undefined,
+      maxPerUnit: undefined,
+      bestBefore: undefined,
+      pieces: undefined,
+      programme: undefined,
+      passport: undefined,
+    } as const;
     const lot = idIn(
-      it.ledger.send("Mia", { ...batch, version: theirs, quantity: 99, consumed: [] }),
+      it.ledger.send("Mia", { ...batch, version: theirs, quantity: quantity(99), consumed: [] }),
       "batch.made",
       "lot",
       "lot",
@@ -100,8 +110,8 @@ describe("bills of parts", () => {
           ...batch,
           number: "B2",
           version: board,
-          quantity: 10,
-          consumed: [{ lot, quantity: used }],
+          quantity: quantity(10),
+          consumed: [{ lot, quantity: quantity(used) }],
         }),
       );
     expect(make(30)).toBe("MATERIAL_MISMATCH");
