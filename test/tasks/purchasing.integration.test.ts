@@ -47,7 +47,7 @@ taskStories("purchasing", {
     const { pallets } = await story.example<{ pallets: string[] }>(purchasing.despatchShipment);
     await story.example(purchasing.handOverShipment);
     expect(await story.run(`shipment show "(00)${pallets[2]}" --as carl`)).toMatch(
-      /pallet +200 pcs of PIN-8, batch B-200.*case +100 pcs/s,
+      /pallet +200pcs of PIN-8, batch B-200.*case +100pcs/s,
     );
     expect(await story.failure(`shipment show ${pallets[2]} --as sue`)).toContain("none of your shipments");
     const changes = await story.watchBalances("mia");
@@ -58,7 +58,7 @@ taskStories("purchasing", {
 
     await story.run("shipment despatch ON-1 --to sue --lot B-200 --serial PIN-0008..PIN-0010 --as mia");
     await story.run("shipment receive ON-1 --missing PIN-0009 --as sue");
-    expect(await story.run("shipment show ON-1 --as sue")).toMatch(/3 pcs +2 pcs +1 pcs missing/);
+    expect(await story.run("shipment show ON-1 --as sue")).toMatch(/3pcs +2pcs +1pcs missing/);
 
     const [logger, mia] = [signerOf(newKey()), await story.as("mia")];
     const despatch = `shipment despatch DN-2 --to mia --part PIN-8=50 --until 1h --logger ${bytesToHex(logger.publicKey)} --limit C=2..8 --as max`;

@@ -97,7 +97,7 @@ test("a packing file must cover exactly the goods, and its errors name the row",
     { sscc: SSCC, cases: [{ contents: [{ positions: [range(20, 24)] }] }] },
     { sscc: "", contents: [{ positions: [range(10, 19), range(25, 39)] }, { quantity: 15 }] },
   ]);
-  await expect(pack("P2;;PIN;39;")).rejects.toThrow("leaves out 1 pcs of PIN@A, batch B2");
+  await expect(pack("P2;;PIN;39;")).rejects.toThrow("leaves out 1pcs of PIN@A, batch B2");
   for (const row of ["P2;;PIN;41;", "P2;;;;S-124", "1,06E+17;;PIN;40;"])
     await expect(pack(row)).rejects.toThrow("row 3");
 });

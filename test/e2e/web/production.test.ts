@@ -171,7 +171,7 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   const page = await openBrowser(url, "/receive", "mia");
   await holdUpLabel(page, must(ssccs[0], "a pallet"));
   await button(page, "Use the camera").click();
-  await page.getByText(`100 pcs of ${name}`).waitFor();
+  await page.getByText(`100pcs of ${name}`).waitFor();
   await button(page, "Accept the pallet").click();
   await page.keyboard.type(`]C100${ssccs[1]}\n`);
   await button(page, "Report a difference").click();
@@ -180,9 +180,9 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   await button(page, "Accept the rest").click();
   await page.reload();
   await press(page, "Finish the receipt");
-  await page.getByRole("cell", { name: "100 pcs missing, 1 pcs damaged" }).waitFor();
+  await page.getByRole("cell", { name: "100pcs missing, 1pcs damaged" }).waitFor();
   await checkLayout(page, "received shipment");
   await page.getByRole("link", { name: "Open the order" }).click();
-  await page.getByRole("cell", { name: "199 pcs" }).waitFor();
+  await page.getByRole("cell", { name: "199pcs" }).waitFor();
   await checkLayout(page, "purchase order");
 });

@@ -97,7 +97,7 @@ export async function readPacking(
   return { goods, pallets: packing?.pallets ?? [], problem };
 }
 
-/** For example "5 pcs missing, 2 pcs damaged". */
+/** For example "5pcs missing, 2pcs damaged". */
 export function describeShortfall(found: Readonly<Record<Shortfall, number>>, unit: string): string {
   return SHORTFALLS.filter((it) => found[it] > 0)
     .map((it) => `${formatMeasurement(found[it], unit)} ${it}`)

@@ -37,8 +37,8 @@ async function decode(frame: ImageData): Promise<readonly string[]> {
 async function openCamera(): Promise<MediaStream> {
   try {
     return await navigator.mediaDevices.getUserMedia(CAMERA);
-  } catch {
-    throw new InputError("the camera is not available", "Allow this site to use it, or type the code.");
+  } catch (cause) {
+    throw new InputError("the camera is not available", "Allow this site to use it, or type the code.", "USAGE", { cause });
   }
 }
 

@@ -271,3 +271,11 @@ test("SH-5 after a breach, the goods are in quarantine whether they are accepted
   expect(it.lotsOf(accepted).received?.status).toBe("QUARANTINED");
   expect(it.lotsOf(returned).shipped?.status).toBe("QUARANTINED");
 });
+
+test("SH-6 the code of a case cannot be used again for a case or a pallet", () => {
+  const caseCodes = [{ block: "106141412345678", numbers: [89, 90] }];
+  it.despatched(1, { caseCodes });
+  expect(it.trySend("Mia", it.despatchOp(1, { caseCodes }))).toBe("SSCC_USED");
+  expect(it.trySend("Mia", it.despatchOp(1, { ssccs: ["106141412345678908"] }))).toBe("SSCC_USED");
+  it.despatched(1, { ssccs: ["106141412345678915"] });
+});
