@@ -73,6 +73,22 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "job.close job.abort job.overdue unit.accept seal.prove seal.attest order.decline order.withdraw order.leave order.leaveAfterCheck order.ship order.confirm order.acceptanceEnds order.productionEnds order.windowEnds order.rulingTermEnds order.rulingTakesEffect",
     "An ending job releases only the material that it reserved.",
   ],
+  [
+    "LINE_MISMATCH LINE_EXCEEDED",
+    "shipment.receive shipment.takeBack",
+    "The despatch booked the quantity on its line.",
+  ],
+  ["QUANTITY_ZERO", "shipment.receive", "It skips zero."],
+  [
+    "LICENCE_MISMATCH LICENCE_EXHAUSTED KIT_MISMATCH TERMS_CHANGED AMOUNT_ZERO CURRENCY_PAUSED FROZEN INSUFFICIENT_FUNDS",
+    "purchase.receive",
+    "A part that the buyer may make needs no licence or royalty.",
+  ],
+  [
+    "QUANTITY_EXCEEDED PROGRAMME_MISMATCH NOT_IN_PERIOD CAPACITY_EXCEEDED LOT_RECALLED LOT_BLOCKED RECALLS_PENDING PIECES_MISMATCH LIST_FULL",
+    "purchase.receive",
+    "It has no programme, inputs or pieces.",
+  ],
   ["LIST_FULL", "service.revoke", "It shortens the list."],
   [
     "CURRENCY_MISMATCH LINEAGE_TOO_LARGE",

@@ -31,6 +31,20 @@ taskStories("purchasing", {
     await story.run('purchase create PO-1003 --from sue --line "R-100=10 at 7.77" --hide-prices --as mia');
     expect(await story.run("purchase show PO-1003 --as sue")).toMatch(/77\.70 EUR.*hidden from validators/s);
     await story.example(purchasing.cancelPurchase);
+
+    await story.run("part create S-9 --unit kg --as sue");
+    await story.run("part share S-9 --with mia --as sue");
+    await story.run("part create RESIN --unit kg --as mia");
+    await story.run("part map RESIN --to sue/S-9 --as mia");
+    await story.run("participant staff invite ben --role buyer --limit 10 --as mia");
+    await story.run("participant staff accept mia --as ben");
+    await story.attempt(
+      'purchase create PO-1004 --from sue --line "RESIN=2.5kg at 8" --payment invoice --yes --as ben --for mia',
+    );
+    const { id } = await story.json("participant approval list --as mia");
+    const { out, err } = await story.attempt(`participant approval approve ${id} --yes --as mia`);
+    expect(out + err).toMatch(/S-9.* 2\.5kg at 8\.00 EUR per kg/);
+    expect(await story.run("purchase show PO-1004 --as sue")).toContain("20.00 EUR");
   },
 
   async "pallets are despatched, received in part, breached and taken back"(story) {

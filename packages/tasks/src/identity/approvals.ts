@@ -17,6 +17,7 @@ import {
   requestedOperations,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { purchasingLines } from "../purchasing/approval-lines.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
@@ -104,7 +105,7 @@ async function describeOperation(client: TaskClient, it: Op): Promise<string> {
 
 /** A change to an order costs nothing now, but decides who gets its escrow, so the approver must see the outcome. */
 async function outcomeLines(client: TaskClient, it: Op): Promise<Summary["lines"]> {
-  if (it.kind !== "order.propose" && it.kind !== "order.approve") return [];
+  if (it.kind !== "order.propose" && it.kind !== "order.approve") return await purchasingLines(client, it);
   return (await describeProposal(client, await client.require(orders, it.order), it.proposal)).lines;
 }
 

@@ -1,0 +1,42 @@
+import { formatMeasurement } from "@touchmark/client/text";
+import { type DespatchItem, lots, type Op, purchaseOrders, units } from "@touchmark/state";
+import { versionTitle } from "../records/design-metadata.ts";
+import { participantName } from "../records/names.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
+import { readableLines, summaryOfLines, supplierName } from "./purchase-page.ts";
+
+async function itemLine(client: TaskClient, item: DespatchItem): Promise<SummaryLine> {
+  if (item.kind === "unit") return { label: "Unit", value: (await client.require(units, item.unit)).serial };
+  const lot = await client.require(lots, item.lot);
+  const label = lot.version === undefined ? lot.class : await versionTitle(client, lot.version);
+  return { label, value: formatMeasurement(item.quantity, lot.unit) };
+}
+
+/** What an approver must see of a purchase order, a change or a despatch. Empty for other operations. */
+export async function purchasingLines(client: TaskClient, it: Op): Promise<readonly SummaryLine[]> {
+  if (it.kind === "shipment.despatch")
+    return [
+      { label: "Receiver", value: await participantName(client, it.receiver) },
+      ...(await Promise.all(it.items.map((item) => itemLine(client, item)))),
+    ];
+  if (it.kind === "purchase.create")
+    return [
+      { label: "Supplier", value: await supplierName(client, it) },
+      ...(await summaryOfLines(client, await readableLines(client, it), it.currency)),
+    ];
+  if (it.kind !== "purchase.propose" && it.kind !== "purchase.agree") return [];
+  const order = await client.require(purchaseOrders, it.purchase);
+  const change = it.kind === "purchase.propose" ? it.change : order.proposal?.change;
+  const parties = `${await participantName(client, order.buyer)} with ${await supplierName(client, order)}`;
+  const heading = { label: "Purchase order", value: `${order.reference} of ${parties}` };
+  // A request for a later revision could agree to a proposal that is made after the approver has looked.
+  if (it.revision !== order.revision)
+    return [
+      heading,
+      { label: "Outcome", value: "Unknown, because the request is not for the current terms" },
+    ];
+  return [
+    heading,
+    ...(await summaryOfLines(client, await readableLines(client, change ?? order), order.currency)),
+  ];
+}
