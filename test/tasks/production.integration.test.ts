@@ -155,6 +155,13 @@ taskStories("production", {
     await story.example(production.convertPieces);
     await story.run(`unit flag ${token} stolen --as mia`);
     expect(await story.failure(`unit verify ${url}`)).toMatch(/stolen/i);
+
+    await story.run("production lot transfer B-100 --quantity 1 --to max --as mia");
+    const max = await story.as("max");
+    const offered = await resolve(max, lotRecords, "B-100");
+    await expect(production.piecesOfLot(max, offered.id)).rejects.toMatchObject({ code: "RECORD_NOT_FOUND" });
+    await production.acceptLot(max, { lot: offered.id });
+    expect(await production.piecesOfLot(max, offered.id)).toMatchObject([{ serial: "PIN-100" }]);
   },
 
   async "a QIF file is recorded once for each unit that it names"(story) {

@@ -6,9 +6,9 @@ import { newChipRecord } from "@touchmark/client";
 import { exportPassport } from "@touchmark/client/light";
 import { bytesToHex, idToText, must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
-import { publicSeals, storeKey } from "@touchmark/state";
-import { checkSeal, resolveUnit } from "@touchmark/tasks";
-import { createBatch, piecesOfLot } from "@touchmark/tasks/production";
+import { lots, publicSeals, storeKey } from "@touchmark/state";
+import { checkSeal, resolve, resolveUnit } from "@touchmark/tasks";
+import { piecesOfLot } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
@@ -226,17 +226,13 @@ test("a Digital Link opens its unit's passport, and with another unit's token on
 test("a visitor sees the passports of a piece and of its batch", async () => {
   const [mia, part] = [await clientOf("mia"), uniqueName("Pin").replaceAll(" ", "-")];
   await devnet.run(`part create ${part} --as mia`);
-  const { lot } = await createBatch(mia, {
-    version: part,
-    quantity: "1",
-    number: "B-7",
-    serials: [`${part}-1`],
-  });
+  await devnet.run(`production batch create ${part} 1 --number B-${part} --serials ${part}-1 --as mia`);
+  const { id: lot } = await resolve(mia, lots, `B-${part}`);
   const { token, serial } = must((await piecesOfLot(mia, lot))[0], "a piece");
   const page = await openTab(`/p/${token}`);
   expect(await resultOf(page)).toBe("Records verified, item not checked");
   expect(await page.locator("main").innerText()).toContain(serial);
   await page.goto(`/p/${idToText("lot", lot)}`);
   await settled(page);
-  expect(await page.locator("main").innerText()).toMatch(/B-7.*Declared by the maker/s);
+  expect(await page.locator("main").innerText()).toMatch(/B-Pin.*Declared by the maker/s);
 });
