@@ -91,6 +91,8 @@ async function buildStaticPassport(outDir: string): Promise<void> {
 }
 
 async function buildAll(outDir: string, emptyOutDir: boolean): Promise<void> {
+  // Tests set NODE_ENV to "test", with which Vite would put source locations into every page.
+  process.env["NODE_ENV"] = "production";
   await buildPage("index.html", outDir, emptyOutDir);
   await buildPage("passport.html", outDir, false, ONE_INITIAL_CHUNK);
   await buildStaticPassport(join(outDir, "static"));

@@ -78,7 +78,7 @@ test("PC-6 attack: a node cannot hide a lot's recall with another lot, page or b
 
 test("PC-6 attack: a node cannot vouch for a forged token or another serial number", async () => {
   const batch = new TestBatch(world);
-  expect(await reasonsOf(batch, 1, nodeOf(batch, { serial: "P-2" }))).toEqual(UNPROVEN);
+  expect(await reasonsOf(batch, 1, nodeOf(batch, { serial: "PIN-2" }))).toEqual(UNPROVEN);
   const forged = await readPassport(nodeOf(batch), { piece: { ...batch.token(1), position: 2 } });
   expect(forged).toMatchObject({ product: undefined, failure: { code: "UNPROVEN" } });
 });
@@ -100,7 +100,7 @@ test("PC-8 a Digital Link opens a batch or piece only with its own token, GTIN a
     predecessors: [],
   });
   world.mustSend("Mia", { kind: "gtin.assignLot", lot: batch.id, gtin: GTIN, batch: "B1" });
-  const link = { gtin: GTIN, batch: "B1", serial: "P-4", token: tokenToText(batch.token(4)) };
+  const link = { gtin: GTIN, batch: "B1", serial: "PIN-4", token: tokenToText(batch.token(4)) };
   const find = (change: object) => findBatchByGtin(nodeOf(batch), { ...link, ...change });
   const token = idToText("lot", batch.id);
   expect(await find({})).toEqual({ piece: batch.token(4) });
@@ -108,7 +108,7 @@ test("PC-8 a Digital Link opens a batch or piece only with its own token, GTIN a
   for (const change of [
     { token },
     { token: undefined },
-    { serial: "P-5" },
+    { serial: "PIN-5" },
     { batch: "B2" },
     { gtin: "09521234000020" },
   ])

@@ -134,15 +134,15 @@ taskStories("production", {
   async "PC-5 a piece's label opens its passport, before and after it becomes a unit"(story) {
     await story.run("part create PIN --as mia");
     const create = "production batch create PIN 2 --as mia --number";
-    await story.run(`${create} B-100 --serials PIN-100..PIN-101`);
-    expect(await story.failure(`${create} B-101 --serials PIN-099..PIN-100`)).toContain(
+    await story.run(`${create} RUN-100 --serials PIN-100..PIN-101`);
+    expect(await story.failure(`${create} RUN-101 --serials PIN-099..PIN-100`)).toContain(
       "already used the serial number PIN-100",
     );
-    await story.interrupted(`${create} B-200 --serials X7 --serials PIN-002`);
+    await story.interrupted(`${create} RUN-200 --serials X7 --serials PIN-002`);
     const mia = await story.as("mia");
-    const { id } = await resolve(mia, lotRecords, "B-200");
+    const { id } = await resolve(mia, lotRecords, "RUN-200");
     const { token, url } = must((await production.piecesOfLot(mia, id))[1], "a piece");
-    expect(await story.run(`unit show ${url}`)).toMatch(/NO SEAL.*PIN-002.*B-200.*Declared by the maker/s);
+    expect(await story.run(`unit show ${url}`)).toMatch(/NO SEAL.*PIN-002.*RUN-200.*Declared by the maker/s);
 
     const piece = must(parseToken(token), "a token");
     await expect(mia.api.piece({ ...piece, position: 0 })).rejects.toMatchObject({ code: "PIECE_NOT_FOUND" });
@@ -156,9 +156,9 @@ taskStories("production", {
     await story.run(`unit flag ${token} stolen --as mia`);
     expect(await story.failure(`unit verify ${url}`)).toMatch(/stolen/i);
 
-    await story.run("production lot transfer B-100 --quantity 1 --to max --as mia");
+    await story.run("production lot transfer RUN-100 --quantity 1 --to max --as mia");
     const max = await story.as("max");
-    const offered = await resolve(max, lotRecords, "B-100");
+    const offered = await resolve(max, lotRecords, "RUN-100");
     await expect(production.piecesOfLot(max, offered.id)).rejects.toMatchObject({ code: "RECORD_NOT_FOUND" });
     await production.acceptLot(max, { lot: offered.id });
     expect(await production.piecesOfLot(max, offered.id)).toMatchObject([{ serial: "PIN-100" }]);

@@ -10,13 +10,13 @@ test("a range keeps its padding and suffix, and must be ascending and written in
     "9",
     "10",
   ]);
-  for (const text of ["A-2..A-1", "A-1..5", "A..B", "1..65537", "1..2..3"])
+  for (const text of ["PIN-2..PIN-1", "PIN-1..5", "A..B", "1..65537", "1..2..3"])
     expect(() => expandSerials([text])).toThrow("invalid range");
 });
 
 test("only consecutive serial numbers have a pattern", () => {
-  expect(patternOf(["A-099", "A-100"])).toMatchObject({ prefix: "A-", start: 99, digits: 3 });
-  for (const serials of [["A-1", "A-3"], ["A"], [`${"A".repeat(33)}1`]])
+  expect(patternOf(["PIN-099", "PIN-100"])).toMatchObject({ prefix: "PIN-", start: 99, digits: 3 });
+  for (const serials of [["PIN-1", "PIN-3"], ["A"], [`${"A".repeat(33)}1`]])
     expect(patternOf(serials)).toBeUndefined();
 });
 

@@ -3,15 +3,7 @@ import { Api } from "@touchmark/client";
 import { verifyThread } from "@touchmark/client/light";
 import { fromJson, idToText, isRejection, must, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import {
-  publicUnits,
-  storeKey,
-  unitDetails,
-  unitEvents,
-  units,
-  unitUsage,
-  unitWarranties,
-} from "@touchmark/state";
+import { publicUnits, storeKey, unitDetails, unitEvents, units, unitUsage, unitWarranties, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { call, problem, startNode } from "./node.ts";
 import { printUnit } from "./print-unit.ts";
@@ -75,4 +67,11 @@ test("U-23 in members mode, a label opens neither the digital thread nor the det
   expect(await problem(call(node.url, `/v1/units/${idToText("unit", unit)}/maintenance`))).toBe(
     "401 SIGN_IN_REQUIRED",
   );
+});
+
+test("PC-5 a malformed token and the token of an unknown batch get the same error, without sign-in", async () => {
+  const { url } = await startNode({ access: "members" });
+  const unknown = { batch: toId("lot", new Uint8Array(20)), position: 0, secret: new Uint8Array(16) };
+  for (const token of [tokenToText(unknown), `piece1${"q".repeat(67)}`])
+    expect(await problem(call(url, `/v1/pieces/${token}`))).toBe("404 PIECE_NOT_FOUND");
 });

@@ -199,7 +199,7 @@ export const convertPieces = task({
   summary: "Turn pieces of a serialised batch into units",
   details:
     "A piece must be a unit before it can be sealed, installed, serviced or sold on its own. Its label stays valid.",
-  examples: ["B-200 --serial PIN-002 --as mia"],
+  examples: ["RUN-200 --serial PIN-002 --as mia"],
   input: {
     lot: field
       .record(lots, {

@@ -13,7 +13,7 @@ import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import type { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
 
-const PATTERN = { kind: "pattern", prefix: "P-", start: 0, digits: 1, suffix: "" } as const;
+const PATTERN = { kind: "pattern", prefix: "PIN-", start: 0, digits: 1, suffix: "" } as const;
 const SEED = digestOf("seed");
 
 interface BatchOptions {
@@ -22,7 +22,7 @@ interface BatchOptions {
   readonly serials?: Pieces["serials"];
 }
 
-/** A batch that Mia's printer makes from Sue's `material`. The piece at position 0 has the serial number P-0. */
+/** A batch that Mia's printer makes from Sue's `material`. The piece at position 0 has the serial number PIN-0. */
 export class TestBatch {
   readonly id: Id<"lot">;
   readonly material: Id<"lot">;

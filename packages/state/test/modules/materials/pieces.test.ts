@@ -162,7 +162,7 @@ test("PC-4 a buyer's unit inherits the batch's date, verdict and paid royalty, a
   const id = batch.convert(3, "Max");
   const { madeOn, maker } = must(world.view.get(batches, batch.id), "the batch");
   expect(world.unit(id)).toMatchObject({
-    serial: "P-3",
+    serial: "PIN-3",
     batch: batch.id,
     madeOn,
     maker,
@@ -193,7 +193,7 @@ test("PC-4 attack: a holder cannot give its piece another serial number, or conv
 
 test("PC-7 a serial number that two batches share becomes a unit only once", () => {
   const { world, batch } = start();
-  const key = { maker: world.ledger.id("Mia"), prefix: "P-", suffix: "" };
+  const key = { maker: world.ledger.id("Mia"), prefix: "PIN-", suffix: "" };
   expect(world.view.get(serialRanges, key)).toEqual([{ first: 0, last: 9 }]);
   batch.convert(1);
   expect(world.trySend("Mia", new TestBatch(world).convertOp(1))).toBe("DUPLICATE");
