@@ -50,18 +50,16 @@ taskStories("purchasing", {
   async "pallets are despatched, received in part, breached and taken back"(story) {
     await story.run("part create PIN-8 --as max");
     await story.run("part share PIN-8 --with mia --as max");
-    await story.run(
-      "production batch create PIN-8 1100 --number B-200 --serials PIN-0001..PIN-1100 --as max",
-    );
+    await story.run("production batch create PIN-8 1100 --number B200 --serials PIN-0001..PIN-1100 --as max");
     await story.run("unit gtin confirm-prefix 9529999 max --as registrar");
     await story.run(
-      'purchase create PO-1001 --from max --line "max/PIN-8=1000 at 0.01" --payment receipt --as mia',
+      'purchase create PO1001 --from max --line "max/PIN-8=1000 at 0.01" --payment receipt --as mia',
     );
-    await story.run("purchase confirm PO-1001 --as max");
+    await story.run("purchase confirm PO1001 --as max");
     const { pallets } = await story.example<{ pallets: string[] }>(purchasing.despatchShipment);
     await story.example(purchasing.handOverShipment);
     expect(await story.run(`shipment show "(00)${pallets[2]}" --as carl`)).toMatch(
-      /pallet +200pcs of PIN-8, batch B-200.*case +100pcs/s,
+      /pallet +200pcs of PIN-8, batch B200.*case +100pcs/s,
     );
     expect(await story.failure(`shipment show ${pallets[2]} --as sue`)).toContain("none of your shipments");
     const changes = await story.watchBalances("mia");
@@ -70,20 +68,23 @@ taskStories("purchasing", {
     expect(await changes()).toEqual({ mia: -799 });
     expect(await story.run("shipment list --as mia")).toMatch(/DN-1 +RECEIVED/);
 
-    await story.run("shipment despatch ON-1 --to sue --lot B-200 --serial PIN-0008..PIN-0010 --as mia");
+    await story.run("shipment despatch ON-1 --to sue --lot B200 --serial PIN-0008..PIN-0010 --as mia");
     await story.run("shipment receive ON-1 --missing PIN-0009 --as sue");
     expect(await story.run("shipment show ON-1 --as sue")).toMatch(/3pcs +2pcs +1pcs missing/);
 
     const [logger, mia] = [signerOf(newKey()), await story.as("mia")];
     const despatch = `shipment despatch DN-2 --to mia --part PIN-8=50 --until 1h --logger ${bytesToHex(logger.publicKey)} --limit C=2..8 --as max`;
     expect(await story.failure(`${despatch} --sscc ${pallets[0]}`)).toContain("SSCC_USED");
-    await story.run(`${despatch} --per-case 25`);
+    const packing = scratchFile("packing.csv", "pallet,part,quantity\nP1,PIN-8,20\nP2,B200,30");
+    await story.run(`${despatch} --packing ${packing}`);
     const { id, record } = await purchasing.findShipment(mia, "DN-2");
     const reading = { measure: "C", value: 11_500, at: record.despatchedAt };
     const signature = bytesToHex(logger.sign(loggerReadingDigest(mia, { ...reading, shipment: id })));
     const file = scratchFile("reading.json", JSON.stringify({ ...reading, at: `${reading.at}`, signature }));
     await story.example(purchasing.reportBreach, { "reading.json": file });
     expect(await story.failure("shipment receive DN-2 --as mia")).toContain("BREACH_UNACKNOWLEDGED");
+    await story.run("service recall create --lot B200 --reason Brittle --as max");
+    expect(await story.run("shipment show DN-2 --as mia")).toContain("Recalled: Brittle");
     story.advance("2h");
     await story.example(purchasing.takeBackShipment);
   },

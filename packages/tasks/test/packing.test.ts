@@ -32,15 +32,17 @@ const goods: readonly Goods[] = [
     batch: "B1",
     quantity: 30,
     positions: [range(10, 39)],
-    serials: { kind: "pattern", prefix: "S-", start: 100, digits: 3, suffix: "" },
+    serials: { kind: "pattern", prefix: "SN-", start: 100, digits: 3, suffix: "" },
   },
   BULK,
 ];
-const pallets = packBySize(goods, parseMeasurement("20"), parseMeasurement("10")).map((it, pallet) => ({
-  ...it,
-  sscc: code(pallet * 10),
-  cases: it.cases.map((box, at) => ({ ...box, sscc: code(pallet * 10 + at + 1) })),
-}));
+const pallets: readonly Pallet[] = packBySize(goods, parseMeasurement("20"), parseMeasurement("10")).map(
+  (it, pallet) => ({
+    ...it,
+    sscc: code(pallet * 10),
+    cases: it.cases.map((box, at) => ({ ...box, sscc: code(pallet * 10 + at + 1) })),
+  }),
+);
 
 test.each([
   SSCC,
@@ -91,19 +93,22 @@ test("a packing file must cover exactly the goods, and its errors name the row",
   const pack = async (last: string) =>
     packByRows(
       goods,
-      await parsePackingFile(`Pallet;Case;Part;Quantity;Serial\n${SSCC};C1;;;S-120..S-124\n${last}`, "a.csv"),
+      await parsePackingFile(
+        `Pallet;Case;Part;Quantity;Serial\n${SSCC};C1;;;SN-120..SN-124\n${last}`,
+        "a.csv",
+      ),
     );
   expect(await pack("P2;;PIN;40,0;")).toMatchObject([
     { sscc: SSCC, cases: [{ contents: [{ positions: [range(20, 24)] }] }] },
     { sscc: "", contents: [{ positions: [range(10, 19), range(25, 39)] }, { quantity: 15 }] },
   ]);
   await expect(pack("P2;;PIN;39;")).rejects.toThrow("leaves out 1pcs of PIN@A, batch B2");
-  for (const row of ["P2;;PIN;41;", "P2;;;;S-124", "1,06E+17;;PIN;40;"])
+  for (const row of ["P2;;PIN;41;", "P2;;;;SN-124", "1,06E+17;;PIN;40;"])
     await expect(pack(row)).rejects.toThrow("row 3");
 });
 
 test("cases, serial numbers and quantities combine into one difference for each item", () => {
-  const findings = { missing: [`${code(10)}/1=2`, code(2)], damaged: ["S-130"], rejected: ["B2=all"] };
+  const findings = { missing: [`${code(10)}/1=2`, code(2)], damaged: ["SN-130"], rejected: ["B2=all"] };
   expect(differencesOf({ goods, pallets }, findings)).toEqual([
     { item: 0, missing: 12, damaged: 1, rejected: 0, positions: [range(20, 32)] },
     { item: 1, missing: 0, damaged: 0, rejected: 15 },
@@ -112,8 +117,8 @@ test("cases, serial numbers and quantities combine into one difference for each 
 
 test.each([
   [[code(20), code(21)], "overlaps"],
-  [[code(0), "S-110"], "overlaps"],
-  [["S-109"], "not in this shipment"],
+  [[code(0), "SN-110"], "overlaps"],
+  [["SN-109"], "not in this shipment"],
   [[`${code(20)}=6`], "more than"],
   [["PIN=1"], "several items"],
 ])("the differences %j are refused", (missing, message) => {

@@ -1,5 +1,4 @@
 /** The maker's workshop, and an order from its first job to the buyer's chip check. */
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
@@ -148,28 +147,29 @@ test("a maker starts a stock job and a test job from the jobs page", async () =>
   }
 });
 
-/** Replaces the camera with a picture of a GS1-128 label. */
-async function holdUpLabel(page: Page, sscc: string): Promise<void> {
-  const bwip = createRequire(new URL("../../../packages/tasks/", import.meta.url))("bwip-js");
-  const png: Buffer = await bwip.toBuffer({
-    bcid: "gs1-128",
-    text: `(00)${sscc}`,
-    padding: 20,
-    backgroundcolor: "FFFFFF",
-  });
-  await page.evaluate(`void (navigator.mediaDevices.getUserMedia = async () => {
-    const image = Object.assign(new Image(), { src: "data:image/png;base64,${png.toString("base64")}" });
-    await image.decode();
-    const canvas = Object.assign(document.createElement("canvas"), { width: image.width, height: image.height });
-    setInterval(() => canvas.getContext("2d").drawImage(image, 0, 0), 100);
-    return canvas.captureStream();
-  })`);
-}
+const SSCC = "106141412345678908";
+/** The widths of the bars and spaces of its GS1-128 barcode. */
+const BARS = "2112324111312122222213122214112313112313113121311131231411222121411322121331212331112";
+
+/** Runs in the page. Replaces the camera with a picture of the barcode. */
+const HOLD_UP_LABEL = `void (navigator.mediaDevices.getUserMedia = async () => {
+  const canvas = Object.assign(document.createElement("canvas"), { width: 600, height: 100 });
+  const context = canvas.getContext("2d");
+  setInterval(() => {
+    let left = 0;
+    for (const [at, width] of [20, ..."${BARS}", 100].entries()) {
+      context.fillStyle = at % 2 === 0 ? "white" : "black";
+      context.fillRect(left, 0, 3 * width, 100);
+      left += 3 * width;
+    }
+  }, 100);
+  return canvas.captureStream();
+})`;
 
 test("pallets that are scanned by camera and keyboard survive a reload, and make one receipt", async () => {
-  const { name, ssccs } = await despatchPallets(actors);
+  const { name, ssccs } = await despatchPallets(actors, [SSCC]);
   const page = await openBrowser(url, "/receive", "mia");
-  await holdUpLabel(page, must(ssccs[0], "a pallet"));
+  await page.evaluate(HOLD_UP_LABEL);
   await button(page, "Use the camera").click();
   await page.getByText(`100pcs of ${name}`).waitFor();
   await button(page, "Accept the pallet").click();

@@ -100,7 +100,7 @@ const FIELDS = {
   ),
   lots: wantedField(
     "Lots",
-    "A batch number or lot id, with or without a quantity, as in B-200=500",
+    "A batch number or lot id, with or without a quantity, as in B200=500",
     field.record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN" }),
   ).under("Specific goods"),
   serials: serialsField("Pieces of one lot, such as SN-001..SN-500").optional().under("Specific goods"),
@@ -268,8 +268,8 @@ export const despatchShipment = task({
   details:
     "Parts come from the lots that expire first, and then from the oldest. The goods stay yours until they are received, but cannot be used.",
   examples: [
-    "DN-1 --purchase PO-1001 --per-pallet 400 --per-case 100 --prefix 9529999 --as max",
-    "DN-2 --to mia --lot B-200=50 --as max",
+    "DN-1 --purchase PO1001 --per-pallet 400 --per-case 100 --prefix 9529999 --as max",
+    "DN-2 --to mia --lot B200=50 --as max",
   ],
   input: FIELDS,
   inbox: ["purchase.despatch"],

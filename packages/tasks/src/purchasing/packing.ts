@@ -29,7 +29,7 @@ export interface Goods extends PackedItem {
   readonly unit: string;
 }
 
-/** For example "500pcs of PIN-8@A, batch B-200". */
+/** For example "500pcs of PIN-8@A, batch B200". */
 export function describeContent(goods: readonly Goods[], { item, quantity }: Content): string {
   const { description, batch, unit } = must(goods[item], "the item");
   return `${formatMeasurement(quantity, unit)} of ${description}${batch && `, batch ${batch}`}`;

@@ -130,7 +130,9 @@ function describeBreach({ breach }: Shipment): string | undefined {
 }
 
 export async function shipmentWarnings(client: TaskClient, shipment: Shipment): Promise<readonly string[]> {
-  const ids = shipment.items.map(({ goods }) => idToText(goods.kind, goods.id));
+  const ids = shipment.items.map(({ goods }) =>
+    goods.kind === "lot" ? idToText("lot", goods.id) : idToText("unit", goods.id),
+  );
   return [describeBreach(shipment), ...(await warningLines(client.api, ids))].filter(
     (it) => it !== undefined,
   );

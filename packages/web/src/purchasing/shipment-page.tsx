@@ -80,7 +80,7 @@ export function ShipmentPage() {
           keyOf={(it) => it.sscc}
           empty="No pallets are listed."
           columns={[
-            { header: "SSCC", cell: (it) => <code>{it.sscc}</code> },
+            { header: "SSCC", cell: (it) => it.sscc },
             {
               header: "Contents",
               cell: (it) =>

@@ -7,7 +7,7 @@ import { confirmPurchase, createPurchase, despatchShipment } from "@touchmark/ta
 import { confirmCompanyPrefix } from "@touchmark/tasks/units";
 
 /** Max sends Mia 300 serialised pieces on three pallets. The part, the order and the shipment have the same name. */
-export async function despatchPallets(actors: Actors) {
+export async function despatchPallets(actors: Actors, ssccs?: readonly string[]) {
   const [mia, max, registrar] = await Promise.all([
     actors.as("mia"),
     actors.as("max"),
@@ -26,6 +26,6 @@ export async function despatchPallets(actors: Actors) {
   const lines = [{ version, quantity: Quantity.of(300), price: { amount: Amount.of(2), per: 1 } }];
   const { purchase } = await createPurchase(mia, { reference: name, supplier, lines, currency: "EUR" });
   await confirmPurchase(max, { purchase });
-  const packing = { perPallet: parseMeasurement("100"), perCase: parseMeasurement("25"), prefix };
+  const packing = { perPallet: parseMeasurement("100"), perCase: parseMeasurement("25"), prefix, ssccs };
   return { name, purchase, ...(await despatchShipment(max, { reference: name, purchase, ...packing })) };
 }
