@@ -42,6 +42,20 @@ taskStories("parts", {
     await story.run("production job start BRK-100 --as max");
   },
 
+  async "a part can be licensed, labelled with a GTIN and recalled, but not priced"(story) {
+    await story.run("part create V-8 --name Valve --as mia");
+    await story.run("design licence grant V-8 --to max --qty 1 --as mia");
+    await story.run("production job start mia/V-8 --stock --as max");
+    await story.run("production job finish V-8 --as max");
+    await story.run("unit gtin confirm-prefix 9526666 max --as registrar");
+    await story.run("unit gtin assign 9526666000013 V-8-1 --as max");
+    await story.run("service recall create --design V-8 --reason Leaks --as mia");
+    story.advance("1m");
+    const { out } = await story.attempt("unit show V-8-1 --as max");
+    for (const text of ["V-8 Valve", "Leaks"]) expect(out).toContain(text);
+    expect(await errorOf(story, "design reprice V-8 --price 5 --as mia")).toContain("a part, not a design");
+  },
+
   async "only the owner reads a hidden name, also after a revision, and lists its parts in pages"(story) {
     await story.interrupted('part create X/1@2 --name "Secret valve" --hide-name --as mia');
     const { version } = await story.interrupted("part revise X/1@2 B --as mia");
