@@ -2,6 +2,7 @@
 import { must } from "@touchmark/core";
 import type { Entries } from "@touchmark/tasks";
 import { DOMAINS } from "@touchmark/tasks/domains";
+import { createPart, setBill } from "@touchmark/tasks/parts";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
 import { h } from "preact";
 import { afterAll, expect, test } from "vitest";
@@ -12,7 +13,6 @@ import { acceptAbsentRecords, answersFor } from "./answers.ts";
 import { prepareRecords } from "./records.ts";
 import { Screen } from "./screen.ts";
 import { checkGeneratedForm, expectAccepted, FormVariants, hasGeneratedForm } from "./variants.ts";
-import { createPart, setBill } from "@touchmark/tasks/parts";
 
 const devnet = await inProcessDevnet("manufacturing");
 afterAll(() => devnet.stop());
