@@ -229,7 +229,7 @@ taskStories("identity", {
     await story.example(identity.acceptAuditorAccess);
     expect(await succeeding(reads)).toEqual(["list", "event"]);
     const trace = `production trace ${lot}`;
-    expect(await story.run(`${trace} --as ben`)).toMatch(/PLA +1kg/);
+    expect(await story.run(`${trace} --as ben`)).toMatch(/PLA.*1kg in stock/s);
     expect(await story.run("production lot list --of sue --as ben")).toContain("PLA");
     expect(await story.run("participant auditor list --as ben")).toMatch(/sue +ben +production +ACTIVE/);
     expect(await rival.get(auditorGrants, pair).catch(ignoreDenial)).toBeUndefined();

@@ -4,6 +4,7 @@ import { loggerReadingDigest } from "@touchmark/state";
 import * as purchasing from "@touchmark/tasks/purchasing";
 import { expect } from "vitest";
 import { scratchFile } from "../support/devnet.ts";
+import { checkLabels } from "./support/labels.ts";
 import { taskStories } from "./support/story.ts";
 
 taskStories("purchasing", {
@@ -57,6 +58,7 @@ taskStories("purchasing", {
     );
     await story.run("purchase confirm PO1001 --as max");
     const { pallets } = await story.example<{ pallets: string[] }>(purchasing.despatchShipment);
+    const scan = await checkLabels(story, pallets);
     await story.example(purchasing.handOverShipment);
     expect(await story.run(`shipment show "(00)${pallets[2]}" --as carl`)).toMatch(
       /pallet +200pcs of PIN-8, batch B200.*case +100pcs/s,
@@ -71,6 +73,20 @@ taskStories("purchasing", {
     await story.run("shipment despatch ON-1 --to sue --lot B200 --serial PIN-0008..PIN-0010 --as mia");
     await story.run("shipment receive ON-1 --missing PIN-0009 --as sue");
     expect(await story.run("shipment show ON-1 --as sue")).toMatch(/3pcs +2pcs +1pcs missing/);
+
+    await story.run("production lot convert B-200 --serial PIN-0008 --as sue");
+    const trace = (line: string) => story.run(`production trace ${line}`);
+    const byMaker = await trace("B-200 --as max");
+    expect(byMaker).toMatch(
+      /1100pcs = 100pcs in stock \+ 1000pcs split.*799pcs shipped to mia in shipment DN-1/s,
+    );
+    expect(byMaker).not.toMatch(/\bsue\b|ON-1/);
+    expect(await trace("DN-1 --as mia")).toMatch(/799pcs = 796pcs in stock.*2pcs shipped to sue/s);
+    expect(await trace("B-200 --piece PIN-1000 --as max")).not.toContain("shipped to");
+    expect(await trace(`"${scan}" --as max`)).toContain("shipped to mia");
+    const byCustomer = await trace(`"${scan}" --backward --as sue`);
+    expect(byCustomer).toMatch(/PIN-0008.*1pcs in stock \+ 1pcs became units.*received from mia/s);
+    expect(byCustomer).not.toMatch(/from max|DN-1/);
 
     const [logger, mia] = [signerOf(newKey()), await story.as("mia")];
     const despatch = `shipment despatch DN-2 --to mia --part PIN-8=50 --until 1h --logger ${bytesToHex(logger.publicKey)} --limit C=2..8 --as max`;

@@ -71,7 +71,9 @@ taskStories("recalls", {
       expect(report).not.toMatch(/\b(?:mia|otto|cy|800g|HOSE)\b/);
     }
     expect(await story.run("service recall show Brittle --as sue")).toMatch(/spreading +finished.*units +0/s);
-    expect(await story.run("production trace PVDF --as mia")).toMatch(/90g +max.*HOSE-CLAMP-1 +mia +cy/s);
+    expect(await story.run("production trace PVDF --as mia")).toMatch(
+      /90g in stock.*Recalled: Brittle.*HOSE-CLAMP-1.* cy/s,
+    );
 
     const start = 'production job start "Hose clamp" --stock --machine mia-printer --as mia';
     expect(await story.failure(start)).toContain("the job needs at least");

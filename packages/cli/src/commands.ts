@@ -55,6 +55,9 @@ const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
   production: async (program, { sessionOf }) => {
     (await import("./views/stock.ts")).addStockCommand(program, sessionOf);
   },
+  label: async (program, { sessionOf }) => {
+    (await import("./views/labels.ts")).addLabelCommand(program, sessionOf);
+  },
   integrations: async (program, { sessionOf }) => {
     (await import("./integrations/integrations.ts")).addIntegrationCommands(program, sessionOf);
     (await import("./units/unit-export.ts")).addDidDocumentCommands(program, sessionOf);

@@ -42,6 +42,7 @@ const MIXED = [
   "+1 s | Mia | job.close job=stock | ok",
 ].join("\n");
 
+type Traced = { readonly edges: readonly object[] };
 type Unit = { readonly serial: string } | { readonly record: { readonly serial: string } };
 
 export function productionSuite(database: NewDatabase): void {
@@ -113,7 +114,7 @@ export function productionSuite(database: NewDatabase): void {
     expect((await matches()).items).toEqual([]);
   });
 
-  test("a lot is traced through a split and a merge to the units that the caller may see", async () => {
+  test("a lot is traced through a split and a merge with its quantities, and only as far as the caller's direct partners", async () => {
     const it = new PlayedStory("bracket-delivered.story", MIXED);
     const node = await caughtUp(it.chain(), await database());
     const serials = async (route: string, call: RouteCall): Promise<readonly string[]> => {
@@ -122,34 +123,50 @@ export function productionSuite(database: NewDatabase): void {
         next === undefined ? [] : await serials(route, { ...call, query: { ...call.query, after: next } });
       return [...items.map((unit) => ("record" in unit ? unit.record : unit).serial), ...rest].sort();
     };
-    const trace = "/v1/lots/{id}/trace";
-    const [first, white] = [it.id("lot", "first"), it.id("lot", "white")];
-    expect(await serials(trace, { id: first })).toEqual(["X1", "X2"]);
-    expect(await serials(trace, { id: it.id("lot", "unused") })).toEqual([]);
-    expect(await serials("/v1/units", { query: { of: it.id("lot", "second") } })).toEqual(["X1", "X2"]);
-    expect((await node.get(trace, { id: first })).lots?.map((lot) => lot.id).sort()).toEqual(
-      ["first", "part", "unused", "mixed"].map((lot) => it.id("lot", lot)).sort(),
-    );
-    const mixed = it.id("lot", "mixed");
-    const [bySue, byMia] = [
-      await node.get(trace, { id: first, as: it.member("Sue") }),
-      await node.get(trace, { id: mixed, as: it.member("Mia") }),
-    ];
-    const sold = { id: mixed, material: "PA12", unit: "mg" };
-    expect(bySue.lots).toContainEqual({ ...sold, customer: it.id("acct", "Mia") });
-    expect(bySue.items).toEqual([]);
-    expect(byMia.lots).toEqual([{ ...sold, left: 0, supplier: it.id("acct", "Sue") }]);
-    // Mia has sold these units, so she can trace them but not read their records.
-    expect(await serials(trace, { id: white, as: it.member("Mia") })).toEqual(["B1", "B2", "B3"]);
+    const lot = (name: string) => it.id("lot", name);
+    const white = lot("white");
+    const trace = async (records: string, member?: string, query = {}) =>
+      (
+        await node.get<Traced>("/v1/trace", {
+          query: { records, ...query },
+          ...(member && { as: it.member(member) }),
+        })
+      ).items[0];
+    expect(await serials("/v1/units", { query: { of: lot("second") } })).toEqual(["X1", "X2"]);
+    expect(await trace(lot("first"), "Sue", { limit: "1" })).toMatchObject({
+      balance: { total: 900_000, inStock: 400_000, split: 500_000 },
+      edges: [{ kind: "split", record: lot("part"), quantity: 400_000 }],
+      next: 1,
+    });
+    expect((await trace(lot("first"), "Sue", { after: "1" }))?.edges).toMatchObject([
+      { record: lot("unused") },
+    ]);
+    const [mixed, job, backward] = [lot("mixed"), it.id("job", "stock"), { direction: "backward" }];
+    expect((await trace(mixed, "Sue", backward))?.edges).toMatchObject([
+      { kind: "merged", record: lot("part"), quantity: 400_000 },
+      { kind: "merged", record: lot("second"), quantity: 600_000 },
+    ]);
+    const sold = await trace(mixed, "Sue");
+    expect(sold).toMatchObject({
+      balance: { shipped: 1_000_000, consumed: 0 },
+      edges: [{ kind: "sold", partner: it.id("acct", "Mia") }],
+    });
+    expect(sold).not.toHaveProperty("status");
+    expect((await trace(mixed, "Mia", backward))?.edges).toMatchObject([
+      { kind: "bought", partner: it.id("acct", "Sue") },
+    ]);
+    expect((await trace(mixed, "Mia"))?.edges).toMatchObject([{ kind: "consumed", record: job }]);
+    expect(await trace(mixed)).toMatchObject({
+      balance: { total: 1_000_000, consumed: 1_000_000, shipped: 0 },
+    });
+    expect((await trace(job, "Mia"))?.edges).toMatchObject([{ kind: "made" }, { kind: "made" }]);
+    expect(await trace(job, "Sue")).toBeUndefined();
+    expect(await trace(lot("first"), "Mia")).toBeUndefined();
     expect(await serials("/v1/units", { query: { of: white }, as: it.member("Mia") })).toEqual([]);
     expect(await serials("/v1/units", { query: { of: white }, as: it.member("Cy") })).toEqual([
       "B1",
       "B2",
       "B3",
     ]);
-    expect(await node.get(trace, { id: first, query: { limit: "1" }, as: it.member("Max") })).toEqual({
-      lots: [],
-      items: [],
-    });
   });
 }

@@ -182,6 +182,9 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   await press(page, "Finish the receipt");
   await page.getByRole("cell", { name: "100pcs missing, 1pcs damaged" }).waitFor();
   await checkLayout(page, "received shipment");
+  await button(page, "Print labels").click();
+  const [labels] = await Promise.all([page.waitForEvent("download"), button(page, "Download").click()]);
+  expect(labels.suggestedFilename()).toBe("labels.pdf");
   await page.getByRole("link", { name: "Open the order" }).click();
   await page.getByRole("cell", { name: "199pcs" }).waitFor();
   await checkLayout(page, "purchase order");

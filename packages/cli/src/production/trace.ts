@@ -70,15 +70,24 @@ function balanceText({ balance, unit = "" }: Pick<TraceNode, "balance" | "unit">
   return `${formatMeasurement(balance.total, unit)} = ${terms.join(" + ")}`;
 }
 
+type NamedEdge = Omit<TraceEdge, "partner"> & Readonly<Record<"partner" | "partnerName", string | undefined>>;
+type NamedNode = Omit<TraceNode, "version" | "edges" | "next"> & {
+  readonly version: string | undefined;
+  readonly product: string | undefined;
+  readonly warnings: readonly string[];
+  readonly edges: readonly NamedEdge[];
+  readonly hasMore: boolean;
+};
+
 /** Adds the titles of products and the names of companies. */
 async function nameNodes({ client }: Invocation, trace: Trace) {
   const [names, titles] = [new RecordFormatter(client), new Map<string, string>()];
-  const nodes = [];
+  const nodes: NamedNode[] = [];
   for (const { next, ...node } of trace.nodes.values()) {
     const version = node.version && idToText("vers", node.version);
     if (node.version && version && !titles.has(version))
       titles.set(version, await versionTitle(client, node.version));
-    const edges = [];
+    const edges: NamedEdge[] = [];
     for (const { partner, ...edge } of node.edges)
       edges.push({
         ...edge,
@@ -95,7 +104,6 @@ async function nameNodes({ client }: Invocation, trace: Trace) {
   }
   return nodes;
 }
-type NamedNode = Awaited<ReturnType<typeof nameNodes>>[number];
 
 function words(...parts: readonly (string | undefined)[]): string {
   return parts.filter(Boolean).join(" ");
@@ -106,34 +114,45 @@ function nodeText({ id, product, name, status }: NamedNode): string {
   return words(kind === "ship" ? "shipment" : kind, product, name, `(${words(shortIdText(id), status)})`);
 }
 
+function edgeText(
+  { kind, quantity, unit = "", partnerName, record }: NamedEdge,
+  direction: TraceDirection,
+): string {
+  const [forward, backward = forward] = EDGE_TEXTS[kind];
+  const amount = quantity === undefined ? undefined : formatMeasurement(quantity, unit);
+  return words(
+    amount,
+    direction === "forward" ? forward : backward,
+    partnerName,
+    partnerName && record && "in",
+  );
+}
+
+function noteLines(node: NamedNode, indent: string): readonly string[] {
+  const { edges, hasMore, warnings, outsideSupplier } = node;
+  const notes = [balanceText(node), outsideSupplier && `Outside supplier: ${outsideSupplier}`, ...warnings];
+  return notes.filter(Boolean).map((it) => `${indent}${edges.length > 0 || hasMore ? "│" : " "} ${it}`);
+}
+
 function treeLines(
   roots: readonly string[],
   nodes: readonly NamedNode[],
   direction: TraceDirection,
 ): readonly string[] {
   const byId = new Map(nodes.map((it) => [it.id, it]));
-  const [lines, shown] = [[] as string[], new Set<string>()];
+  const lines: string[] = [];
+  const shown = new Set<string>();
   const add = (id: string | undefined, lead: string, indent: string): void => {
     const node = byId.get(id ?? "");
     const isRepeated = node !== undefined && shown.has(node.id);
     lines.push(words(lead, node ? nodeText(node) : id && shortIdText(id), isRepeated ? "(see above)" : ""));
     if (node === undefined || isRepeated) return;
     shown.add(node.id);
-    const { edges, hasMore, warnings, outsideSupplier } = node;
-    const notes = [balanceText(node), outsideSupplier && `Outside supplier: ${outsideSupplier}`, ...warnings];
-    for (const note of notes)
-      if (note) lines.push(`${indent}${edges.length > 0 || hasMore ? "│" : " "} ${note}`);
-    for (const [at, { kind, quantity, unit = "", partnerName, record }] of edges.entries()) {
-      const isLast = at === edges.length - 1 && !hasMore;
-      const [forward, backward = forward] = EDGE_TEXTS[kind];
-      const amount = quantity === undefined ? undefined : formatMeasurement(quantity, unit);
-      const text = words(
-        amount,
-        direction === "forward" ? forward : backward,
-        partnerName,
-        partnerName && record && "in",
-      );
-      add(record, `${indent}${isLast ? "└─" : "├─"} ${text}`, `${indent}${isLast ? " " : "│"}  `);
+    const { edges, hasMore } = node;
+    lines.push(...noteLines(node, indent));
+    for (const [at, edge] of edges.entries()) {
+      const [branch, trunk] = at === edges.length - 1 && !hasMore ? ["└─ ", "   "] : ["├─ ", "│  "];
+      add(edge.record, indent + branch + edgeText(edge, direction), indent + trunk);
     }
     if (hasMore) lines.push(`${indent}└─ Raise --limit to see more.`);
   };

@@ -69,9 +69,9 @@ export function writeJson(path: string, json: Json): void {
 }
 
 /** Writes the file that --out names. Never overwrites one, because it could be a key. */
-export function saveOutput(path: string, text: string): void {
+export function saveOutput(path: string, content: string | Uint8Array): void {
   try {
-    writeFileSync(path, text, { flag: "wx" });
+    writeFileSync(path, content, { flag: "wx" });
   } catch (cause) {
     if (hasCode(cause, "EEXIST"))
       throw usageError(`${path} already exists`, "Choose another file name with --out.", cause);

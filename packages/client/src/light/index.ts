@@ -119,7 +119,7 @@ export type {
 } from "./passport-product.ts";
 export { exportPassport, PassportProof } from "./passport-proof.ts";
 export { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
-export { type BatchSubject, batchSubjectIn, ORIGIN_TEXT } from "./pieces.ts";
+export { type BatchSubject, batchSubjectIn, ORIGIN_TEXT, tokenInGs1Data } from "./pieces.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";
@@ -164,9 +164,11 @@ export {
   labelSvg,
   pageUrl,
   passportUrl,
+  qrModules,
   qrPath,
   subjectUrl,
   type UnitLabel,
+  wrapText,
 } from "./unit-label.ts";
 export {
   FAULT_TEXT,

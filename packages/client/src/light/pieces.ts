@@ -40,10 +40,15 @@ export interface BatchItem {
 
 /** The piece or batch that a token, an id or a passport's address names. */
 export function batchSubjectIn(text: string): BatchSubject | undefined {
-  const id = text.split(/[/#=]/).at(-1) ?? "";
+  const id = tokenInGs1Data(text) ?? text.split(/[/#=]/).at(-1) ?? "";
   const [piece, batch] = [parseToken(id), idFromText("lot", id)];
   if (piece !== undefined) return { piece };
   return isRejection(batch) ? undefined : { batch };
+}
+
+/** The token in the scan of a GS1 DataMatrix, with or without the symbology identifier, separators and brackets. */
+export function tokenInGs1Data(scan: string): string | undefined {
+  return /^(?:\]d2)?\(?01\)?\d{14}.{0,60}91\)?(piece1\w{67}|(?:lot|unit)1\w{38})$/.exec(scan.trim())?.[1];
 }
 
 export function batchOf(subject: BatchSubject): Id<"lot"> {

@@ -66,6 +66,11 @@ export function qrPath(text: string): { readonly path: string; readonly size: nu
   return { path: modules.join(""), size };
 }
 
+/** For labels in bulk, without a quiet zone. Their tokens are random, so choosing among the masks is not worth its time. */
+export function qrModules(text: string): readonly (readonly boolean[])[] {
+  return encode(text, { ecc: "M", border: 0, maskPattern: 2 }).data;
+}
+
 /** Participants choose the texts. XML cannot hold control characters, and format characters could reorder them. */
 function escapeXml(text: string): string {
   return text
@@ -74,8 +79,13 @@ function escapeXml(text: string): string {
 }
 
 /** Breaks at spaces where possible, and ends with an ellipsis if the text needs more lines. */
-function wrap(text: string, size: number, linesMax: number): readonly string[] {
-  const length = Math.floor(TEXT_WIDTH / (size * CHARACTER_WIDTH));
+export function wrapText(
+  text: string,
+  size: number,
+  linesMax: number,
+  width = TEXT_WIDTH,
+): readonly string[] {
+  const length = Math.floor(width / (size * CHARACTER_WIDTH));
   const lines = text.match(new RegExp(`\\S.{0,${length - 1}}(?=\\s|$)|\\S{${length}}`, "gu")) ?? [];
   return lines
     .slice(0, linesMax)
@@ -108,7 +118,7 @@ export function labelSvg({ url, title, serial, maker }: UnitLabel): string {
 <title>${escapeXml(`${title}, serial number ${serial}`)}</title>
 <rect width="${WIDTH}" height="${HEIGHT}" fill="#fff"/>
 <path transform="scale(${HEIGHT / size})" shape-rendering="crispEdges" d="${path}"/>
-${textBlocks(22, [wrap(title, 28, 2), 28, bold], [serial.match(SERIAL_LINE) ?? [], 22, monospace], [wrap(`Made by ${maker}`, 22, 2), 22])}
+${textBlocks(22, [wrapText(title, 28, 2), 28, bold], [serial.match(SERIAL_LINE) ?? [], 22, monospace], [wrapText(`Made by ${maker}`, 22, 2), 22])}
 ${textBlocks(274, [["Scan for its passport"], 22, bold], [["It shows the record only"], 20])}
 </svg>
 `;

@@ -20,7 +20,6 @@ export { openSqlite } from "../../src/indexer/sqlite.ts";
 export interface Answer<Item> {
   readonly items: readonly Item[];
   readonly next?: string;
-  readonly lots?: readonly { readonly id: string }[];
   /** Set instead of the other fields if the route reports a problem. */
   readonly code?: string;
 }

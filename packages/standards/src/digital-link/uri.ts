@@ -1,5 +1,5 @@
 /** Writes GS1 Digital Link URIs whose primary key is a GTIN. */
-import { passportUrl } from "@touchmark/client/light";
+import { pageUrl } from "@touchmark/client/light";
 import { type DigitalLink, type SerialisedGtin, URI_CHARACTERS_MAX } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 
@@ -27,9 +27,18 @@ export function unitUrl(
   base: string,
   { id, gtin }: { readonly id: Id<"unit">; readonly gtin: SerialisedGtin | undefined },
 ): string {
-  if (gtin === undefined || base.endsWith(".html") || DOT_SEGMENT.test(gtin.serial))
-    return passportUrl(base, id);
-  return base.replace(/\/$/, "") + digitalLinkPath({ ...gtin, token: idToText("unit", id) });
+  return labelUrl(base, idToText("unit", id), gtin);
+}
+
+/** Like `unitUrl`, for the token of a unit, piece or batch. */
+export function labelUrl(base: string, token: string, gtin: DigitalLink | undefined): string {
+  if (
+    gtin === undefined ||
+    base.endsWith(".html") ||
+    [gtin.batch, gtin.serial].some((it) => it && DOT_SEGMENT.test(it))
+  )
+    return pageUrl(base, token);
+  return base.replace(/\/$/, "") + digitalLinkPath({ ...gtin, token });
 }
 
 /** The `base` of an address from `unitUrl`. */

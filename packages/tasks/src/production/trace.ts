@@ -125,6 +125,19 @@ async function findPosition(client: TaskClient, { roots }: Start, piece: string)
   return must((await positionsOf(client, lot, [piece]))[0], "the piece's position").first;
 }
 
+/** Continues the node's first page, up to `max` edges. */
+async function readEdges(client: TaskClient, node: TraceNode, query: Query, max: number) {
+  const edges: TraceEdge[] = [...node.edges];
+  let { next } = node;
+  while (next !== undefined && edges.length < max) {
+    const [more] = (await readNodes(client, [node.id], { ...query, after: next, limit: SEARCH_PAGE_MAX }))
+      .items;
+    edges.push(...(more?.edges ?? []));
+    next = more?.edges.length ? more.next : undefined;
+  }
+  return { edges: edges.slice(0, max), next: edges.length > max ? max : next };
+}
+
 /** Reads the graph breadth first, so that a limit cuts off the most distant records. */
 async function readGraph(
   client: TaskClient,
@@ -145,16 +158,11 @@ async function readGraph(
     for (const node of page.items) {
       // The other goods in a shipment have nothing to do with the traced ones.
       const isEnd = node.id.startsWith("ship1") && !start.roots.includes(node.id);
-      const read: TraceEdge[] = isEnd ? [] : [...node.edges];
-      let next = isEnd ? undefined : node.next;
-      while (next !== undefined && read.length < edgesLeft) {
-        const [more] = (await readNodes(client, [node.id], { ...query, after: next })).items;
-        read.push(...(more?.edges ?? []));
-        next = more?.edges.length ? more.next : undefined;
-      }
-      const edges = read.slice(0, edgesLeft);
+      const { edges, next } = isEnd
+        ? { edges: [], next: undefined }
+        : await readEdges(client, node, query, edgesLeft);
       edgesLeft -= edges.length;
-      nodes.set(node.id, { ...node, edges, next: edges.length < read.length ? edges.length : next });
+      nodes.set(node.id, { ...node, edges, next });
       for (const { record } of edges) {
         if (record === undefined || seen.has(record)) continue;
         seen.add(record);
@@ -178,7 +186,9 @@ export async function traceGoods(client: TaskClient, subject: string, options: T
       "NOT_FOUND",
     );
   const warnings = await readWarnings(client.api, [...nodes.keys()]);
-  const traced = new Map([...nodes].map(([id, node]) => [id, { ...node, warnings: [] as string[] }]));
+  const traced = new Map<string, TraceNode & { warnings: string[] }>(
+    [...nodes].map(([id, node]) => [id, { ...node, warnings: [] }]),
+  );
   for (const it of warnings) traced.get(it.record)?.warnings.push(describeWarning(it));
   return { roots: start.roots.filter((it) => nodes.has(it)), nodes: traced, isComplete };
 }

@@ -7,6 +7,7 @@ import {
   findBatchByGtin,
   followDigitalLink,
   NodePassportSource,
+  tokenInGs1Data,
   UnitNotLinked,
 } from "@touchmark/client/light";
 import { digitalLinkIn } from "@touchmark/client/text";
@@ -84,7 +85,7 @@ async function replaceLabel(client: TaskClient, text: string): Promise<string> {
     );
   }
   const link = /^https?:\/\//.test(text) && digitalLinkIn(text);
-  if (!link) return text;
+  if (!link) return tokenInGs1Data(text) ?? text;
   const unit = await followDigitalLink(client.light.chain, client, link).catch((error: unknown) => {
     if (!(error instanceof UnitNotLinked)) throw error;
     const notices = error.product?.recalls.map(

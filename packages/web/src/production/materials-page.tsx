@@ -26,6 +26,7 @@ import type { Column } from "../ui/tables/table.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { dateOf } from "../ui/time.tsx";
 import { OfferPrice, quantityText } from "../units/labels.tsx";
+import { PrintLabels } from "../units/print-labels.tsx";
 import { RowTasks } from "./row-tasks.tsx";
 import { type StockRow as Row, StockList } from "./stock-list.tsx";
 import { Workshop } from "./workshop.tsx";
@@ -110,6 +111,7 @@ function Materials({ me }: { readonly me: Me }) {
         description="Your lots of material and batches of parts."
         actions={
           <>
+            <PrintLabels />
             <TaskButton task={mergeLots} />
             <TaskButton task={importLot} />
             <TaskButton task={createBatch} />

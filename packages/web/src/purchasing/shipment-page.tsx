@@ -18,6 +18,7 @@ import { Notice } from "../ui/notice.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
+import { PrintLabels } from "../units/print-labels.tsx";
 import { StatusBadge, shipmentHref, textColumns } from "./lists.tsx";
 
 export const BACK = { href: "/shipments", label: "Shipments" };
@@ -49,6 +50,7 @@ export function ShipmentPage() {
           Receive by scan
         </ButtonLink>
       )}
+      {packing.pallets.length > 0 && <PrintLabels shipment={idToText("ship", id)} />}
       <RecordTasks tasks={TASKS} entity={shipments} id={id} record={shipment} />
     </>
   );

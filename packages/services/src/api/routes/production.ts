@@ -1,4 +1,4 @@
-import { getTrace, listStock } from "@touchmark/api";
+import { getTrace, listStock, type TraceNode } from "@touchmark/api";
 import { batches, lots } from "@touchmark/state";
 import { findStock } from "../../indexer/production/stock.ts";
 import { Tracer } from "../../indexer/production/trace.ts";
@@ -20,7 +20,7 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
   }),
   route(getTrace, async (service, { query, viewer }) => {
     const tracer = new Tracer({ sql: await currentIndex(service), state: service.chain.view, viewer }, query);
-    const nodes = [];
+    const nodes: (TraceNode | undefined)[] = [];
     for (const id of new Set(query.records.split(","))) nodes.push(await tracer.node(id));
     return { items: nodes.filter((it) => it !== undefined), isComplete: service.chain.first <= 1 };
   }),

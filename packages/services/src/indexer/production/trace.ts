@@ -86,15 +86,13 @@ export class Tracer {
     if (found === undefined) return undefined;
     const { name = "", version, status, unit, balance, outsideSupplier } = found;
     const { after, limit } = this.query;
-    const edges = found.edges
-      .slice(0, limit)
-      .map((it) => ({
-        kind: it.kind,
-        record: it.record,
-        partner: it.partner,
-        quantity: it.quantity,
-        unit: it.unit,
-      }));
+    const edges = found.edges.slice(0, limit).map((it) => ({
+      kind: it.kind,
+      record: it.record,
+      partner: it.partner,
+      quantity: it.quantity,
+      unit: it.unit,
+    }));
     const next = found.edges.length > limit ? after + limit : undefined;
     return { id, name, version, status, unit, balance, outsideSupplier, edges, next };
   }
@@ -120,7 +118,7 @@ export class Tracer {
   }
 
   private balanceOf(lot: Lot, incoming: readonly Row[], outgoing: readonly Row[]): LotBalance | undefined {
-    const sum = (rows: readonly Row[]) => rows.reduce((total, it) => total + (this.quantityIn(it) ?? 0), 0);
+    const sum = (rows: readonly Row[]) => rows.reduce((soFar, it) => soFar + (this.quantityIn(it) ?? 0), 0);
     const sumOf = (...kinds: readonly Edge["kind"][]) =>
       sum(outgoing.filter((row) => kinds.some((it) => it === row["kind"])));
     const total = sum(incoming);
