@@ -22,17 +22,17 @@ taskStories("parts", {
     expect(await errorOf(story, "design revise BRK-100 hub.stl --as mia")).toContain("a part, not a design");
     await story.example(parts.retirePart);
 
-    await story.run("part create S-4012 --as sue");
-    await story.run("part share S-4012 --with mia --as sue");
+    await story.run("part create SK4012 --as sue");
+    await story.run("part share SK4012 --with mia --as sue");
     await story.example(parts.mapPart);
     expect(await story.run("part list 4012 --as mia")).toContain("SCREW-M4");
     await story.example(parts.unmapPart);
 
-    await story.run('part bill set BRK-100 --optional "SCREW-M4|sue/S-4012=0.25" --as mia');
+    await story.run('part bill set BRK-100 --optional "SCREW-M4|sue/SK4012=0.25" --as mia');
     expect(await errorOf(story, "part show mia/BRK-100 --as max")).toContain("must be shared with you");
     await story.example(parts.sharePart);
     expect(await story.run("part bill show mia/BRK-100 --as max")).toMatch(
-      /25pcs +100pcs +optional, or S-4012/,
+      /25pcs +100pcs +optional, or SK4012/,
     );
     await story.run("production job start mia/BRK-100 --stock --as max");
     await story.run("production job finish BRK-100 --as max");
@@ -43,17 +43,17 @@ taskStories("parts", {
   },
 
   async "a part can be licensed, labelled with a GTIN and recalled, but not priced"(story) {
-    await story.run("part create V-8 --name Valve --as mia");
-    await story.run("design licence grant V-8 --to max --qty 1 --as mia");
-    await story.run("production job start mia/V-8 --stock --as max");
-    await story.run("production job finish V-8 --as max");
+    await story.run("part create V8 --name Valve --as mia");
+    await story.run("design licence grant V8 --to max --qty 1 --as mia");
+    await story.run("production job start mia/V8 --stock --as max");
+    await story.run("production job finish V8 --as max");
     await story.run("unit gtin confirm-prefix 9526666 max --as registrar");
-    await story.run("unit gtin assign 9526666000013 V-8-1 --as max");
-    await story.run("service recall create --design V-8 --reason Leaks --as mia");
+    await story.run("unit gtin assign 9526666000013 V8-1 --as max");
+    await story.run("service recall create --design V8 --reason Leaks --as mia");
     story.advance("1m");
-    const { out } = await story.attempt("unit show V-8-1 --as max");
-    for (const text of ["V-8 Valve", "Leaks"]) expect(out).toContain(text);
-    expect(await errorOf(story, "design reprice V-8 --price 5 --as mia")).toContain("a part, not a design");
+    const { out } = await story.attempt("unit show V8-1 --as max");
+    expect(out).toMatch(/Leaks.*design +V8\n/s);
+    expect(await errorOf(story, "design reprice V8 --price 5 --as mia")).toContain("a part, not a design");
   },
 
   async "only the owner reads a hidden name, also after a revision, and lists its parts in pages"(story) {

@@ -24,11 +24,11 @@ export const PARTS = casesOf((options) => new PartFixture(options), {
   "part.map": {
     ok: (it) => it.map("Mia", it.part("Mia"), it.part("Max")),
     NOT_YOURS: (it) => it.map("Ada", it.part("Mia"), it.part("Max")),
-    SAME_PARTY: (it) => it.map("Mia", it.part("Mia"), it.part("Mia", { number: "P-2" })),
+    SAME_PARTY: (it) => it.map("Mia", it.part("Mia"), it.part("Mia", { number: "P2" })),
     PART_UNIT_MISMATCH: (it) => it.map("Mia", it.part("Mia"), it.part("Max", { unit: "mg" })),
     ALREADY_MAPPED: (it) => {
       const supplied = it.part("Max");
-      for (const number of ["P-1", "P-2"]) it.map("Mia", it.part("Mia", { number }), supplied);
+      for (const number of ["P1", "P2"]) it.map("Mia", it.part("Mia", { number }), supplied);
     },
     LIST_FULL: (it) => {
       const version = it.part("Mia");

@@ -69,7 +69,7 @@ export const mapPart = task({
   title: "Add a supplier",
   summary: "Record which supplier's part you buy as your own part",
   details: "Lots of a member's part then count as your part in your bills.",
-  examples: ["SCREW-M4 --to sue/S-4012 --as mia", 'SCREW-M4 --to 77-104 --outside "Bolt & Co" --as mia'],
+  examples: ["SCREW-M4 --to sue/SK4012 --as mia", 'SCREW-M4 --to 77-104 --outside "Bolt & Co" --as mia'],
   input: MAPPING,
   execute: (_, input, run) =>
     run.submitOnly(() => op("part.map", { mappings: [{ version: input.part, source: sourceOf(input) }] })),
@@ -81,7 +81,7 @@ export const unmapPart = task({
   name: "part.unmap",
   title: "Remove a supplier",
   summary: "Remove a mapping from your part to a supplier's part",
-  examples: ["SCREW-M4 --to sue/S-4012 --as mia"],
+  examples: ["SCREW-M4 --to sue/SK4012 --as mia"],
   input: MAPPING,
   execute: (_, input, run) =>
     run.submitOnly(() => op("part.unmap", { version: input.part, source: sourceOf(input) })),

@@ -4,7 +4,7 @@ import { idIn } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";
 
 export function registerPartsOp(...drafts: readonly Partial<Part>[]) {
-  const parts = drafts.map((it) => ({ number: "P-1", revision: "", name: "", unit: "pcs", ...it }));
+  const parts = drafts.map((it) => ({ number: "P1", revision: "", name: "", unit: "pcs", ...it }));
   return { kind: "part.register", parts, currency: "EUR" } as const;
 }
 

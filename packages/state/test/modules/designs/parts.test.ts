@@ -31,7 +31,7 @@ test("PT-1 a number and revision are unique for their owner, and the number alon
   expect(it.code("Mia", registerPartsOp({ revision: "B" }))).toBe("PART_EXISTS");
   expect(it.code("Max", registerPartsOp({ revision: "B" }))).toBe("ok");
   const find = (revision?: string) =>
-    it.ledger.view.get(partNumbers, { owner: it.ledger.id("Mia"), number: "P-1", revision });
+    it.ledger.view.get(partNumbers, { owner: it.ledger.id("Mia"), number: "P1", revision });
   expect([find(""), find("B"), find()]).toEqual([first, second, second]);
   it.expectInvariants();
 });
@@ -70,7 +70,7 @@ test("PT-3 a shared part can be found, but its bill and its production need a co
   const it = new PartFixture();
   const version = it.part("Mia");
   it.code("Mia", { kind: "part.setBill", version, lines: [partLine(it.part("Ada"), 2)] });
-  const number = { owner: it.ledger.id("Mia"), number: "P-1", revision: undefined };
+  const number = { owner: it.ledger.id("Mia"), number: "P1", revision: undefined };
   expect(readersOf(it, partNumbers, number)).toEqual(["Mia"]);
   expect(readersOf(it, designVersions, version)).toEqual(["Mia"]);
   for (const mayMake of [true, false]) {

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { type Id, must } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
-import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
-import { PartFixture } from "../../../state/test/modules/designs/part-fixture.ts";
-import { insert } from "../../src/indexer/database.ts";
-import { accountText, storedId } from "../../src/indexer/ids.ts";
-import { findParts, partRow } from "../../src/indexer/parts/search.ts";
-import { createTables } from "../../src/indexer/schema.ts";
-import { openSqlite } from "../../src/indexer/sqlite.ts";
+import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
+import { insert } from "../../../packages/services/src/indexer/database.ts";
+import { accountText, storedId } from "../../../packages/services/src/indexer/ids.ts";
+import { findParts, partRow } from "../../../packages/services/src/indexer/parts/search.ts";
+import { createTables } from "../../../packages/services/src/indexer/schema.ts";
+import { openSqlite } from "../../../packages/services/src/indexer/sqlite.ts";
+import { PartFixture } from "../../../packages/state/test/modules/designs/part-fixture.ts";
 
 const FILLERS = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 49999)
   INSERT INTO parts SELECT i, ?, '', '', printf('%05d', i), 'screw' FROM n WHERE i % 10000 > 0`;
