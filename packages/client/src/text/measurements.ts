@@ -35,7 +35,7 @@ const DISPLAY_UNITS = ["m", "mm", "kg", "g", "l", "ml", "C", "deg", "kN", "N", "
 
 /** The spellings that spreadsheets and ERP systems use. */
 const UNIT_SPELLINGS: readonly (readonly [RegExp, string])[] = [
-  [/^(pcs?|pieces?|ea|each|units?|stk|stück)$/i, "pcs"],
+  [/^(pcs?|pieces?|ea|each|units?|nos|pce|stk?|stück)$/i, "pcs"],
   [/^(l|ltr|lit(re|er)s?)$/i, "l"],
   [/^(ml|millilit(re|er)s?)$/i, "ml"],
   [/^(m|met(re|er)s?)$/i, "m"],

@@ -52,8 +52,8 @@ function substituteNames(row: Row) {
 /** BM-1: checks a component or a substitute. */
 function inputOf(row: Row, name: string, input: FoundPart, parts: OwnParts): Id<"vers"> {
   requireLive(row, name, input);
-  if (equalBytes(input.version, parts.require(row).version)) row.fail(name, "a part cannot contain itself");
-  if (input.unit !== parts.require(row, "component").unit)
+  if (equalBytes(input.version, parts.named(row).version)) row.fail(name, "a part cannot contain itself");
+  if (input.unit !== parts.named(row, "component").unit)
     row.fail(name, "a substitute must have the same unit as its component");
   return input.version;
 }
@@ -63,10 +63,10 @@ function itemOf({ item }: BillLine, component: Id<"vers">) {
 }
 
 function lineIn(row: Row, parts: OwnParts, known: BillLines): BillLine {
-  const [{ unit }, component] = [parts.require(row), parts.require(row, "component")];
+  const [{ unit }, component] = [parts.named(row), parts.named(row, "component")];
   const version = inputOf(row, "component", component, parts);
   const listed = substituteNames(row).map((it) =>
-    inputOf(row, "substitutes", parts.require(row, "substitutes", it), parts),
+    inputOf(row, "substitutes", parts.named(row, "substitutes", it), parts),
   );
   if (listed.length > SUBSTITUTES_MAX) row.fail("substitutes", TOO_MANY_SUBSTITUTES);
   // Without this column, the line keeps the substitutes that another file has added.
@@ -127,9 +127,9 @@ function billChange(first: Row, rows: readonly Row[], version: Id<"vers">, lines
 
 /** Groups the rows by part, and reads each part's bill. */
 async function readBills(client: TaskClient, rows: readonly Row[], parts: OwnParts) {
-  await checkEach(rows, (it) => parts.require(it));
+  await checkEach(rows, (it) => parts.named(it));
   const groups = groupsOf(rows, (it) => parts.keyOf(it));
-  const found = await checkEach(groups, (group) => ({ group, version: parts.require(group[0]).version }));
+  const found = await checkEach(groups, (group) => ({ group, version: parts.named(group[0]).version }));
   const versions = found.map((it) => it.version);
   const [stored, fixed] = [await client.getMany(bills, versions), await client.getMany(fixedBills, versions)];
   return found.map((it, at) => ({ ...it, known: stored[at]?.lines ?? [], isFixed: fixed[at] !== undefined }));
@@ -178,8 +178,8 @@ const SUBSTITUTES: Layout = {
 };
 
 function withSubstitute(row: Row, parts: OwnParts, lines: BillLines): BillLines {
-  const component = parts.require(row, "component").version;
-  const substitute = inputOf(row, "substitute", parts.require(row, "substitute"), parts);
+  const component = parts.named(row, "component").version;
+  const substitute = inputOf(row, "substitute", parts.named(row, "substitute"), parts);
   if (!lines.some((it) => itemOf(it, component)))
     row.fail("component", "the part's bill has no such line. Import the bill first.");
   return lines.map((line) => {

@@ -14,7 +14,7 @@ import type { Run } from "../runtime/run.ts";
 import type { Row } from "./row.ts";
 
 /** An estimate. `stateBytes` is in addition to the size of the operation. */
-export interface Cost {
+interface Cost {
   readonly stateBytes: number;
   readonly eventBytes: number;
   readonly quotaUnits: number;

@@ -85,7 +85,7 @@ export class OwnParts {
     return part === undefined ? name : `${part.number}\n${part.revision}`;
   }
 
-  require(row: Row, field = "part", name = nameIn(row, field)): FoundPart {
+  named(row: Row, field = "part", name = nameIn(row, field)): FoundPart {
     row.required(field);
     const label = JSON.stringify(name.filter(Boolean).join("@"));
     return this.found.get(name.join("\n")) ?? row.fail(field, `you have no part ${label}. Import it first.`);

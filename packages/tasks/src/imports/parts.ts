@@ -29,7 +29,7 @@ const PARTS: Layout = {
   required: ["number"],
   optional: ["revision", "name", "unit", "divisible"],
 };
-const PART_COST = { stateBytes: 800, eventBytes: 55, quotaUnits: 1.5 };
+const PART_COST = { stateBytes: 700, eventBytes: 55, quotaUnits: 1.5 };
 
 /** A long description should not keep its part, and every bill that has it, out of the ledger. */
 function nameOf(row: Row): string {
@@ -87,8 +87,9 @@ const SUPPLIER_PARTS: Layout = {
   required: ["part", "supplierPart"],
   optional: ["revision", "supplier", "member"],
 };
-const SOURCE_COST = { stateBytes: 0, eventBytes: 55, quotaUnits: 0.6 };
-const FIRST_SOURCE_COST = { ...SOURCE_COST, stateBytes: 70 };
+/** The sources of a part share one entry, which does not repeat the id. */
+const SOURCE_COST = { stateBytes: -24, eventBytes: 55, quotaUnits: 0.6 };
+const FIRST_SOURCE_COST = { ...SOURCE_COST, stateBytes: 60 };
 
 async function sourceIn(client: TaskClient, row: Row, part: FoundPart): Promise<PartSource> {
   if (row.has("member")) return { kind: "version", version: await memberPartIn(client, row, part) };
@@ -103,7 +104,7 @@ async function planSources(client: TaskClient, rows: readonly Row[]): Promise<Pl
     rows.map((it) => nameIn(it)),
   );
   const wanted = await checkEach(rows, async (row) => {
-    const part = parts.require(row);
+    const part = parts.named(row);
     return { row, version: part.version, source: await sourceIn(client, row, part) };
   });
   const groups = groupsOf(wanted, (it) => bytesToKey(it.version));

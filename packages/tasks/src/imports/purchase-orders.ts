@@ -62,7 +62,7 @@ function priceIn(row: Row, unit: string, currency: CurrencyFormat): UnitPrice {
 }
 
 async function lineIn(client: TaskClient, row: Row, parts: OwnParts, currency: CurrencyFormat) {
-  const part = parts.require(row);
+  const part = parts.named(row);
   const { unit } = part;
   const amountIn = (field: string) =>
     row.parse(field, () =>

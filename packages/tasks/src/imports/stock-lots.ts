@@ -17,7 +17,7 @@ import { follow, type OwnParts, requireLive } from "./lookup.ts";
 import type { Row } from "./row.ts";
 
 export function stockIn(row: Row, parts: OwnParts) {
-  const part = parts.require(row);
+  const part = parts.named(row);
   const isInstalled = row.has("installedIn");
   if (isInstalled)
     row.note("installedIn", "the installation is not recorded, so the item is imported into quarantine");

@@ -26,7 +26,7 @@ const STOCK: Layout = {
   optional: ["reference", "location", "unit", "serial", ...LOT_FIELDS],
 };
 const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
-const LOT_COST = { stateBytes: 900, eventBytes: 100, quotaUnits: 2, openObjects: 1 };
+const LOT_COST = { stateBytes: 950, eventBytes: 100, quotaUnits: 2, openObjects: 1 };
 const REFERENCE_BYTES_MAX = 64;
 
 /** Identifies the rows that have no reference. Invalid rows count too, so that correcting one renumbers no other. */
