@@ -68,20 +68,20 @@ taskStories("production", {
     const stock = (filter: string) => story.json(`production stock ${filter} --as mia`);
     expect(await stock("--status QUARANTINED")).toMatchObject({
       item: "SPACER-8",
-      batch: "B-2031",
+      batch: "LOT-2031",
       left: "500pcs",
     });
     await story.example(production.releaseLot);
-    await story.run("production lot write-off B-2031 2 --serial SP-0007..SP-0008 --as mia");
-    await story.run("production lot transfer B-2031 --to max --as mia");
+    await story.run("production lot write-off LOT-2031 2 --serial SP-0007..SP-0008 --as mia");
+    await story.run("production lot transfer LOT-2031 --to max --as mia");
 
     await story.run("part create RACK --as mia");
     await story.run("part bill set RACK SPACER-8=4 --as mia");
     await story.run("production batch create RACK 100 --number R-1 --as mia");
     await story.run("production job start RACK --stock --qty 300 --as mia");
     await story.run("production batch create RACK 300 --number R-2 --job RACK --as mia");
-    expect(await stock("--batch a-77")).toMatchObject({ left: "400pcs" });
-    await story.run("service recall create --lot A-77 --reason Brittle --as mia");
+    expect(await stock("--batch acme-77")).toMatchObject({ left: "400pcs" });
+    await story.run("service recall create --lot ACME-77 --reason Brittle --as mia");
     expect(await story.run("production stock --part RACK --as mia")).toMatch(/recalled.*recalled/is);
   },
 

@@ -131,6 +131,9 @@ test("a supplier registers a lot and offers a part of it, which the maker accept
   await actAs(page, "max");
   await press(row, "Accept the lot");
   expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
+  await page.getByLabel("Batch or material").fill(uniqueName("absent"));
+  await page.keyboard.press("Enter");
+  await page.getByText("No stock found").waitFor();
 });
 
 test("a maker starts a stock job and a test job from the jobs page", async () => {

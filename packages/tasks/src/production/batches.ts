@@ -61,7 +61,7 @@ const GOODS_FIELDS = {
 };
 type Goods = Values<typeof GOODS_FIELDS>;
 
-const numberField = field.text("Batch number", "For example B-2031", { bytesMax: BATCH_NUMBER_BYTES_MAX });
+const numberField = field.text("Batch number", "For example LOT-2031", { bytesMax: BATCH_NUMBER_BYTES_MAX });
 
 async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
   const unit = unitOfVersion(await client.require(designVersions, input.version));
@@ -180,8 +180,8 @@ export const createBatch = task({
   details:
     "The batch consumes the lots that its bill needs, and becomes a lot in your stock. Without a job, its passport says that you declared it.",
   examples: [
-    "SPACER-8 500 --number B-2031 --serials SP-0001..SP-0500 --as mia",
-    "SPACER-8 1000 --number B-2032 --job job1k3v9x2mq --as mia",
+    "SPACER-8 500 --number LOT-2031 --serials SP-0001..SP-0500 --as mia",
+    "SPACER-8 1000 --number LOT-2032 --job job1k3v9x2mq --as mia",
   ],
   input: BATCH_FIELDS,
   async execute(client, input, run) {
@@ -214,7 +214,7 @@ export const importLot = task({
   title: "Import stock",
   summary: "Record opening stock, or goods from outside the network",
   details: "Another company's part needs its consent. A design needs the licence and royalties of making it.",
-  examples: ['SPACER-8 2000 --number A-77 --supplier "Acme Fasteners" --reference STOCK-1 --as mia'],
+  examples: ['SPACER-8 2000 --number ACME-77 --supplier "Acme Fasteners" --reference STOCK-1 --as mia'],
   input: {
     ...GOODS_FIELDS,
     number: numberField.optional(),
@@ -260,7 +260,7 @@ export const inspectBatch = task({
   summary: "Give a batch a verdict from a sample",
   details:
     "A failure is final, and puts the batch's first lot in quarantine. To warn customers, recall the batch.",
-  examples: ["B-2031 --sample 50 --defective 1 --accept 2 --as mia"],
+  examples: ["LOT-2031 --sample 50 --defective 1 --accept 2 --as mia"],
   input: {
     batch: batchField().positional(),
     sample: field.integer("Sample size", "How many pieces you inspected", 1, SAMPLE_SIZE_MAX),

@@ -262,7 +262,7 @@ function addDeclaredJob(
   return { id, job: { ...job, royaltyHold: holdRoyalties(ctx, id, plan, quantity) } };
 }
 
-export const IMPORT_CODES = [
+const IMPORT_CODES = [
   ...new Set([...OUTPUT_CODES, ...RESERVE_QUOTA_CODES, ...HOLDING_CODES]),
   "JOB_REQUIRED",
   "TERMS_CHANGED",
