@@ -16,7 +16,7 @@ function addTo(sums: Map<string, bigint>, name: string, quantity: number): void 
 /** B-1, B-2: checks the mass balance, the capacity used, and that every reference resolves. */
 export function materialViolations(reader: Reader): readonly Violation[] {
   const violations: Violation[] = [];
-  /** Per class, unit and programme: the quantity moved out of lots minus the quantity moved into new lots. */
+  /** Per class, unit, programme and batch: the quantity moved out of lots minus the quantity moved into new lots. */
   const inTransit = new Map<string, bigint>();
   const used = new Map<string, bigint>();
   for (const [id, lot] of readAll(reader, lots)) {
@@ -24,7 +24,7 @@ export function materialViolations(reader: Reader): readonly Violation[] {
     const faults = [...balanceFaults(lot), ...statusFaults(lot), ...referenceFaults(reader, id, lot)];
     violations.push(...faults.map((it) => `${name}: ${it}`));
     const programme = lot.programme === undefined ? "" : bytesToKey(lot.programme);
-    const goods = JSON.stringify([lot.class, lot.unit, programme]);
+    const goods = JSON.stringify([lot.class, lot.unit, programme, lot.batch && bytesToKey(lot.batch)]);
     addTo(inTransit, goods, lot.moved);
     if (lot.parents.length > 0) addTo(inTransit, goods, -lot.registered);
     else if (lot.status !== "WITHDRAWN") addTo(used, programme, lot.registered);

@@ -14,6 +14,7 @@ import {
   VERSION_MARKS_MAX,
 } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";
+import { convertedPieces } from "./pieces.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 type Edges = ReadonlyMap<string, readonly { readonly to: string }[]>;
@@ -27,6 +28,7 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
     ...[...readAll(reader, batchDetails)].flatMap(([id, it]) => edges(id, [it.job])),
     ...[...readAll(reader, lots)].flatMap(([id, it]) => edges(id, [...it.parents, it.recycledFrom])),
     ...[...readAll(reader, jobs)].flatMap(([id, it]) => it.lots.flatMap(({ lot }) => edges(id, [lot]))),
+    ...[...convertedPieces(reader)].flatMap(([unit, lot]) => edges(unit, [lot])),
     ...all.flatMap(([id, it]) => edges(id, [it.job, it.version])),
   ];
   const installed = all.flatMap(([id, { parent }]) => (parent === undefined ? [] : edges(parent, [id])));

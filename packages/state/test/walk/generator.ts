@@ -8,6 +8,7 @@ import type { Envelope } from "../../src/engine/transaction.ts";
 import type { Op } from "../../src/modules/all.ts";
 import { type Order, orders } from "../../src/records/orders.ts";
 import { type Seal, seals } from "../../src/records/seals.ts";
+import { batchActions } from "./actions/batches.ts";
 import { advanceAssembly } from "./actions/bills.ts";
 import { certificationActions } from "./actions/certification.ts";
 import { channelActions } from "./actions/channels.ts";
@@ -24,7 +25,9 @@ import { licenceActions } from "./actions/licences.ts";
 import { materialActions } from "./actions/materials.ts";
 import { advanceFleet, meterActions } from "./actions/meters.ts";
 import { orderActions } from "./actions/orders.ts";
+import { partActions } from "./actions/parts.ts";
 import { paymentActions } from "./actions/payments.ts";
+import { purchasingActions } from "./actions/purchasing.ts";
 import { recallActions } from "./actions/recalls.ts";
 import { remanufactureActions, replenishStock } from "./actions/remanufacture.ts";
 import { reviewActions } from "./actions/reviews.ts";
@@ -35,6 +38,8 @@ import { unitActions } from "./actions/units.ts";
 import { warrantyActions } from "./actions/warranties.ts";
 import { delegatedRoute, keyOwner, mutateOp, type Route, wrongRoute } from "./mutations.ts";
 import { type ActionTable, type Focus, isSame, type WalkAction, type World } from "./world.ts";
+
+export const SERIES_ACTIONS = { ...partActions, ...batchActions, ...purchasingActions };
 
 /** The type requires an entry for every operation of every module. */
 const ALL_ACTIONS: ActionTable<Op["kind"]> = {
@@ -62,6 +67,7 @@ const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...channelActions,
   ...gtinActions,
   ...reviewActions,
+  ...SERIES_ACTIONS,
 };
 
 type WeightedAction = (typeof ALL_ACTIONS)[Op["kind"]];
@@ -101,6 +107,11 @@ const LATER_LIFE_THEME = new ActionPicker(
 const METER_THEME = new ActionPicker(designActions, fabricationActions, unitActions, meterActions);
 const FILE_THEME = new ActionPicker(designActions, orderActions, licenceActions, fileActions, fileActions);
 const CONTRACT_THEME = new ActionPicker(fabricationActions, paymentActions, meterActions, contractActions);
+const SERIES_THEME = new ActionPicker(
+  SERIES_ACTIONS,
+  SERIES_ACTIONS,
+  actionsMatching(/^(?:lot\.(?:split|merge|lose|quarantine|release)|job\.start|recall\.open)$/),
+);
 const MAIN_CHAIN_THEME = new ActionPicker(channelActions, channelActions, paymentActions);
 const CHANNEL_THEME = new ActionPicker(channelActions, paymentActions, governanceActions);
 
@@ -132,7 +143,10 @@ const THEMES: readonly ActionPicker[] = [
   LATER_LIFE_THEME,
   MAIN_CHAIN_THEME,
   CHANNEL_THEME,
+  SERIES_THEME,
 ];
+/** The first seed whose walk concentrates on parts, batches and purchasing. */
+export const SERIES_SEED = THEMES.indexOf(SERIES_THEME);
 const THEME_CHANCE = 0.7;
 
 function actionsMatching(kinds: RegExp): Partial<typeof ALL_ACTIONS> {
@@ -149,6 +163,7 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   ),
   payments: new ActionPicker(paymentActions),
   channels: MAIN_CHAIN_THEME,
+  series: SERIES_THEME,
 };
 
 /** The first operations of every walk. They create standards, accreditations, money and programmes. */
@@ -222,6 +237,7 @@ const ADVANCE_BY_THEME = new Map([
   [METER_THEME, advanceFleet],
   [CONTRACT_THEME, advanceContract],
   [MAIN_CHAIN_THEME, () => undefined],
+  [SERIES_THEME, () => undefined],
 ]);
 
 /** Operations that advance a seal from each status. */

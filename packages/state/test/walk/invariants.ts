@@ -23,6 +23,7 @@ import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { type Order, offers, orders } from "../../src/records/orders.ts";
 import { currencies, holds } from "../../src/records/payments.ts";
+import { purchaseOrders, shipments } from "../../src/records/purchasing.ts";
 import { rateCards } from "../../src/records/rate-cards.ts";
 import { recallBacklog, recallFunds } from "../../src/records/recalls.ts";
 import { coreDeposits } from "../../src/records/remanufacture.ts";
@@ -47,6 +48,7 @@ import { materialViolations } from "../invariants/materials.ts";
 import { meterViolations } from "../invariants/meters.ts";
 import { orderViolations } from "../invariants/orders.ts";
 import { moneyViolations } from "../invariants/payments.ts";
+import { pieceViolations } from "../invariants/pieces.ts";
 import { projectionViolations } from "../invariants/projections.ts";
 import { recallViolations } from "../invariants/recalls.ts";
 import { remanufactureViolations } from "../invariants/remanufacture.ts";
@@ -54,6 +56,7 @@ import { reviewViolations } from "../invariants/reviews.ts";
 import { rewardViolations } from "../invariants/rewards.ts";
 import { rfqViolations } from "../invariants/rfqs.ts";
 import { sealViolations } from "../invariants/seals.ts";
+import { shipmentViolations } from "../invariants/shipments.ts";
 import { unitViolations } from "../invariants/units.ts";
 import type { DecodedStore } from "../support/decoded-store.ts";
 
@@ -72,6 +75,8 @@ export function violationsOf(store: DecodedStore, registry: Registry): readonly 
   return [
     ...violationsNamed("money", moneyViolations(store)),
     ...violationsNamed("materials", materialViolations(store)),
+    ...violationsNamed("pieces", pieceViolations(store)),
+    ...violationsNamed("shipments", shipmentViolations(store)),
     ...violationsNamed("remanufacture", remanufactureViolations(store)),
     ...violationsNamed("designs", designViolations(store)),
     ...violationsNamed("certification", certificationViolations(store)),
@@ -133,7 +138,10 @@ function countOpenEntities(store: DecodedStore): Tally {
   for (const [, { producer, status }] of store.all(programmes))
     if (["APPLIED", "ACTIVE", "SUSPENDED"].includes(status)) open.add(producer);
   for (const [, { owner, status }] of store.all(lots))
-    if (["OPEN", "OFFERED", "BLOCKED"].includes(status)) open.add(owner);
+    if (status !== "EXHAUSTED" && status !== "WITHDRAWN") open.add(owner);
+  for (const [, { buyer, status }] of store.all(purchaseOrders))
+    if (status === "PLACED" || status === "CONFIRMED") open.add(buyer);
+  for (const [, { sender, endedAt }] of store.all(shipments)) if (endedAt === undefined) open.add(sender);
   // A hold that belongs to an entity is counted through that entity.
   for (const [, { payer, owner }] of store.all(holds)) if (owner.kind !== "object") open.add(payer);
   for (const [, { author, status }] of store.all(kits)) if (status === "LIVE") open.add(author);

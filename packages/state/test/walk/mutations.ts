@@ -23,6 +23,7 @@ import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
+import { purchaseOrders, shipments } from "../../src/records/purchasing.ts";
 import { bids, rfqs } from "../../src/records/rfqs.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
@@ -65,6 +66,8 @@ const ENTITIES = [
   idsOf(units),
   idsOf(proposals),
   idsOf(channels),
+  idsOf(purchaseOrders),
+  idsOf(shipments),
 ];
 
 /** Picks an id of the same entity type, or sometimes a random one. */

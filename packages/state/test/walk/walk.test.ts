@@ -3,9 +3,10 @@ import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { MODULES } from "../../src/modules/all.ts";
 import { type Coverage, timesOf } from "../support/transition-table.ts";
-import { isChannelWalk } from "./generator.ts";
+import { isChannelWalk, SERIES_ACTIONS } from "./generator.ts";
 import { Summary, uncoveredTransitions, violationLines } from "./report.ts";
 import { type WalkResult, walk } from "./walk.ts";
+import type { Focus } from "./world.ts";
 
 const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 24 }) }, (_, i) => i + 1);
 const OPS = sampleSize({ quick: 800, full: 2_000 });
@@ -45,18 +46,23 @@ const FOCUSED_WALKS_MAX = 12;
 /** Walks only send these to be refused. modules/identity/staff.test.ts covers the rest. */
 const NEVER_SUCCEEDS = /^approval\./;
 
+function transitionsOf(focus: Focus): readonly string[] {
+  if (focus === "series") return Object.keys(SERIES_ACTIONS);
+  const { operations, timers } = must(
+    MODULES.find((it) => it.name === focus),
+    focus,
+  );
+  return [...Object.keys(operations), ...timers.map((it) => it.name)];
+}
+
 test.each([
   ["I-1 to I-12 L-7", "identity"],
   ["G-1 G-2 G-4", "governance"],
   ["B-1 B-2 B-3 B-4 Q-3", "materials"],
   ["L-22", "payments"],
+  ["BA-1 BM-6 PC-1 PC-3 PO-4 PO-5 SH-1 SH-3", "series"],
 ] as const)("%s invariants hold in walks that run every operation and timer of %s", (_, focus) => {
-  const { operations, timers } = must(
-    MODULES.find((it) => it.name === focus),
-    focus,
-  );
-  const names = [...Object.keys(operations), ...timers.map((it) => it.name)];
-  let missing = names.filter((it) => !NEVER_SUCCEEDS.test(it));
+  let missing = transitionsOf(focus).filter((it) => !NEVER_SUCCEEDS.test(it));
   for (let seed = 1; seed <= (missing.length > 0 ? FOCUSED_WALKS_MAX : FOCUSED_WALKS_MIN); seed++) {
     const result = walk(seed, { ops: OPS, focus });
     summary.add(result);

@@ -20,6 +20,7 @@ import {
 import type { Chain } from "../../src/engine/module.ts";
 import type { Op } from "../../src/modules/all.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
+import type { PieceTree } from "../../src/modules/materials/piece-tokens.ts";
 import { hasRole, type Participant, participants, type Role } from "../../src/records/identity.ts";
 import {
   type ParameterName,
@@ -35,7 +36,7 @@ import { signerOf } from "./keys.ts";
 type Acct = Id<"acct">;
 export type Entry<K, V> = readonly [key: K, value: V];
 
-export type Focus = "identity" | "governance" | "materials" | "payments" | "channels";
+export type Focus = "identity" | "governance" | "materials" | "payments" | "channels" | "series";
 
 /** An operation and the key that sends it. */
 export interface WalkAction {
@@ -77,6 +78,8 @@ export class World {
   focus: Focus | undefined;
   /** Sealed quotes by commitment, saved for the reveal. */
   readonly sealedQuotes = new Map<string, SealedQuote>();
+  /** The trees of serialised batches by seed, saved for conversions. */
+  readonly pieceTrees = new Map<string, PieceTree>();
   private keyCount = 0;
 
   constructor(prng: Prng, store: DecodedStore, chain: Chain, now: Nanos) {

@@ -194,7 +194,7 @@ function contest(world: World): WalkAction | undefined {
 
 type DesignOperation = keyof (typeof designsModule)["operations"];
 
-export const designActions: ActionTable<DesignOperation | "arbiter.reject"> = {
+export const designActions: ActionTable<Exclude<DesignOperation, `part.${string}`> | "arbiter.reject"> = {
   "design.claim": [4, claim],
   "design.register": [5, register],
   "design.revise": [1.5, revise],

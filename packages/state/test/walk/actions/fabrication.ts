@@ -4,7 +4,7 @@ import type { fabricationModule } from "../../../src/modules/fabrication/module.
 import { bills } from "../../../src/records/bills.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { CHARACTERISTICS_MAX, designVersions, type Version } from "../../../src/records/designs.ts";
-import { type Job, jobs } from "../../../src/records/fabrication.ts";
+import { JOB_UNITS_MAX, type Job, jobs } from "../../../src/records/fabrication.ts";
 import { type Machine, machines } from "../../../src/records/identity.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
@@ -269,6 +269,7 @@ function produce(world: World): WalkAction | undefined {
   const count = world.chance(0.9)
     ? world.prng.between(1 - scrap, Math.max(1, job.qty - job.made))
     : job.qty + 1;
+  if (count > JOB_UNITS_MAX) return undefined;
   const made = Array.from({ length: count }, () => ({
     // Sometimes draw from a small range, to produce duplicate serials.
     serial: `${world.prng.below(world.chance(0.05) ? 9 : 1_000_000_000)}`,
@@ -323,7 +324,15 @@ function inspect(world: World): WalkAction | undefined {
   });
 }
 
-export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["operations"]> = {
+export type BatchOperation =
+  | "job.produceBatch"
+  | "batch.declare"
+  | "batch.inspect"
+  | "lot.import"
+  | "piece.convert";
+type JobOperation = Exclude<keyof (typeof fabricationModule)["operations"], BatchOperation>;
+
+export const fabricationActions: ActionTable<JobOperation> = {
   "job.open": [14, openJob],
   "job.start": [
     14,

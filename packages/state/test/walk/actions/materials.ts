@@ -1,7 +1,8 @@
 import { DAY, type Id, type Nanos, Quantity } from "@touchmark/core";
 import type { materialsModule } from "../../../src/modules/materials/module.ts";
+import { listPositions, toPositions } from "../../../src/modules/materials/positions.ts";
 import { programmes, standards, usedCapacity } from "../../../src/records/certification.ts";
-import { type Lot, lots, type Price } from "../../../src/records/materials.ts";
+import { type Lot, lots, type Positions, type Price } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
@@ -10,6 +11,8 @@ type LotEntry = Entry<Id<"lot">, Lot>;
 /** The material classes used by generated programmes, lots and designs. */
 export const CLASSES = ["PA12", "316L"] as const;
 export const UNIT = "mg";
+/** The most ranges that every operation accepts. */
+const NAMED_RANGES_MAX = 16;
 
 function isFresh(world: World, { registeredAt }: Lot): boolean {
   return world.now - registeredAt <= DAY;
@@ -26,6 +29,15 @@ export function lotWith(
     ? world.pickMatching(lots, (it) => isCandidate(it) && isFresh(world, it))
     : undefined;
   return fresh ?? world.pickLikely(lots, isCandidate);
+}
+
+/** Sometimes names consecutive pieces of the lot, and rarely the batch's first ones, which may be elsewhere. */
+export function somePieces(world: World, lot: Id<"lot">, quantity: number): Positions | undefined {
+  const held = [...listPositions(world.find(lots, lot)?.positions ?? [])];
+  if (quantity === 0 || quantity > held.length || world.chance(0.4)) return undefined;
+  if (world.chance(0.1)) return [{ first: 0, last: quantity - 1 }];
+  const start = world.prng.between(0, held.length - quantity);
+  return toPositions(held.slice(start, start + quantity)).slice(0, NAMED_RANGES_MAX);
 }
 
 function byOwner(
@@ -59,14 +71,19 @@ function registration(world: World): WalkAction {
   });
 }
 
-/** Open lots with the same owner, class and programme. */
+/** Open lots with the same owner, class, programme and batch. */
 function mergeableLots(world: World, lot: Lot): readonly LotEntry[] {
   const sameProgramme = (it: Lot) => it.programme === lot.programme || isSame(it.programme, lot.programme);
+  const sameBatch = (it: Lot) => it.batch === lot.batch || isSame(it.batch, lot.batch);
   return world
     .all(lots)
     .filter(
       ([, it]) =>
-        it.status === "OPEN" && isSame(it.owner, lot.owner) && it.class === lot.class && sameProgramme(it),
+        it.status === "OPEN" &&
+        isSame(it.owner, lot.owner) &&
+        it.class === lot.class &&
+        sameProgramme(it) &&
+        sameBatch(it),
     );
 }
 
@@ -109,13 +126,18 @@ export const materialActions: ActionTable<keyof (typeof materialsModule)["operat
     (world) =>
       byOwner(
         world,
-        lotWith(world, "OPEN", (it) => it.left > 1),
+        lotWith(world, world.chance(0.9) ? "OPEN" : "QUARANTINED", (it) => it.left > 1),
         ([lot, { left }]) => {
           const parts = world.prng.between(1, 4);
           const quantities = Array.from({ length: parts }, () =>
             world.quantityNear(Math.floor(left / parts)),
           );
-          return { kind: "lot.split", lot, quantities };
+          return {
+            kind: "lot.split",
+            lot,
+            quantities,
+            positions: somePieces(world, lot, quantities[0] ?? 0),
+          };
         },
       ),
   ],
@@ -155,9 +177,10 @@ export const materialActions: ActionTable<keyof (typeof materialsModule)["operat
   "lot.lose": [
     2,
     (world) => {
-      const status = world.pick(["OPEN", "OPEN", "BLOCKED"] as const);
+      const status = world.pick(["OPEN", "OPEN", "BLOCKED", "QUARANTINED"] as const);
       return byOwner(world, lotWith(world, status), ([lot, { left, reserved }]) => {
-        return { kind: "lot.lose", lot, quantity: world.quantityNear(left - reserved) };
+        const quantity = world.quantityNear(left - reserved);
+        return { kind: "lot.lose", lot, quantity, positions: somePieces(world, lot, quantity) };
       });
     },
   ],
@@ -175,10 +198,18 @@ export const materialActions: ActionTable<keyof (typeof materialsModule)["operat
       }));
     },
   ],
+  "lot.quarantine": [
+    1,
+    (world) => byOwner(world, lotWith(world, "OPEN"), ([lot]) => ({ kind: "lot.quarantine", lot })),
+  ],
+  "lot.release": [
+    2,
+    (world) => byOwner(world, lotWith(world, "QUARANTINED"), ([lot]) => ({ kind: "lot.release", lot })),
+  ],
   "lot.block": [
     5,
     (world) => {
-      const status = world.pick(["OPEN", "OFFERED"] as const);
+      const status = world.pick(["OPEN", "OFFERED", "QUARANTINED", "IN_TRANSIT"] as const);
       const found = lotWith(world, status, (it) => it.programme !== undefined);
       const certifier = found && certifierOf(world, found[1]);
       if (found === undefined || certifier === undefined) return undefined;
@@ -188,7 +219,7 @@ export const materialActions: ActionTable<keyof (typeof materialsModule)["operat
   "lot.unblock": [
     5,
     (world) => {
-      const found = lotWith(world, "BLOCKED");
+      const found = world.pickLikely(lots, (it) => it.isBlocked);
       const certifier = found && certifierOf(world, found[1]);
       if (found === undefined || certifier === undefined) return undefined;
       return world.by(certifier, { kind: "lot.unblock", lot: found[0] });

@@ -4,8 +4,9 @@ import { designVersions, type Version } from "../../../src/records/designs.ts";
 import { advances, invoices, receivables } from "../../../src/records/finance.ts";
 import { delegations, type Scope, sessions } from "../../../src/records/identity.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
-import { lotProducers, lots } from "../../../src/records/materials.ts";
+import { batches, lotProducers, lots } from "../../../src/records/materials.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
+import { purchaseOrders, shipments } from "../../../src/records/purchasing.ts";
 import { coreDeposits, recycledContent, unitMaterials } from "../../../src/records/remanufacture.ts";
 import { warrantyClaims } from "../../../src/records/warranties.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
@@ -14,6 +15,7 @@ import { isTimerKind, type Model, type ModelVersion, type StateEntries, TIMERS }
 import { poolDifferences } from "./modules/channels.ts";
 import { contractDifferences } from "./modules/contracts.ts";
 import { showAdvance, showInvoice, showModelInvoice, showReceivable } from "./modules/finance-model.ts";
+import { showPurchase, showVerdict } from "./series/model.ts";
 
 /** Records are immutable on both sides, so their string forms can be cached. */
 const cache = new WeakMap<object, string>();
@@ -137,6 +139,9 @@ export function differences(
       ({ used: _, ...it }) => show(it),
     ),
     ...differencesOf(licences, model.licences, state, show, showLicence),
+    ...differencesOf(batches, model.series.batches, state, show, showVerdict, showVerdict),
+    ...differencesOf(purchaseOrders, model.series.purchases, state, show, showPurchase, showPurchase),
+    ...differencesOf(shipments, model.series.shipments, state, show, showStatus, showStatus),
     ...contractDifferences(model, state),
     ...poolDifferences(model, state),
     ...limitDifferences(model, state),

@@ -1,7 +1,10 @@
 import type { Nanos } from "@touchmark/core";
 import type { Receipt } from "../../../src/engine/receipt.ts";
+import type { Named } from "../../../src/engine/registry.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
 import type { Op } from "../../../src/modules/all.ts";
+import type { BillLines } from "../../../src/records/bills.ts";
+import type { Lot, Positions } from "../../../src/records/materials.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { idOf, timerIdOf } from "./encoding.ts";
 import { ChannelModel } from "./modules/channel-model.ts";
@@ -9,6 +12,7 @@ import type { ContractUsage, ModelReading } from "./modules/contract-usage.ts";
 import type { ModelAdvance, ModelInvoice, ModelReceivable } from "./modules/finance-model.ts";
 import { LaterLifeModel } from "./modules/later-life-model.ts";
 import type { Ancestor } from "./modules/payouts.ts";
+import { SeriesModel } from "./series/model.ts";
 
 /**
  * The oracle's model of the ledger state. Ids are hex strings and numbers are bigints. Records are immutable,
@@ -84,9 +88,12 @@ export interface ModelLot {
     | { readonly to: string; readonly price: Price | undefined; readonly until: bigint }
     | undefined;
   readonly isBlocked: boolean;
-  readonly status: "OPEN" | "OFFERED" | "BLOCKED" | "EXHAUSTED" | "WITHDRAWN";
+  readonly status: Lot["status"];
   readonly recycledBps?: bigint | undefined;
   readonly recycledFrom?: string;
+  readonly version?: string | undefined;
+  readonly batch?: string | undefined;
+  readonly positions?: Positions | undefined;
 }
 
 export interface ModelProgramme {
@@ -114,15 +121,13 @@ export interface ModelVersion {
   readonly minimum: bigint;
   readonly authors: readonly { readonly payee: string; readonly bps: bigint }[];
   readonly table: ReadonlyMap<string, bigint>;
-  readonly materials: readonly MaterialRange[];
+  readonly bill: BillLines;
 }
 
-/** The minimum and maximum quantity of a material per unit. */
-interface MaterialRange {
-  readonly class: string;
-  readonly unit: string;
-  readonly min: bigint;
-  readonly max: bigint;
+export interface LotQuantity {
+  readonly lot: string;
+  readonly quantity: bigint;
+  readonly positions: Positions | undefined;
 }
 
 /** The royalties and kit fee per unit, fixed when a job opens or an order is placed. */
@@ -145,6 +150,7 @@ export interface ModelJob extends UnitCharges {
   readonly lastOutputAt?: bigint;
   readonly machine: string;
   readonly startedAt?: bigint;
+  readonly isImport?: boolean;
 }
 
 export interface ModelRecall {
@@ -305,6 +311,7 @@ export class Model {
   namingConsents = new Map<string, boolean>();
   licences = new Map<string, ModelLicence>();
   laterLife = new LaterLifeModel();
+  series = new SeriesModel();
   channels = new ChannelModel();
   bids = new Map<string, ModelBid>();
   contracts = new Map<string, ModelContract>();
@@ -366,6 +373,7 @@ export class Model {
     copy.unitOffers = new Map(this.unitOffers);
     copy.licences = new Map(this.licences);
     copy.laterLife = this.laterLife.copy();
+    copy.series = this.series.copy();
     copy.channels = this.channels.copy();
     copy.bids = new Map(this.bids);
     copy.contracts = new Map(this.contracts);
@@ -433,6 +441,8 @@ export class OracleContext {
   readonly scope: string | undefined;
   readonly now: bigint;
   readonly events: ExpectedEvent[] = [];
+  /** The transaction's events, if an earlier operation in it may have moved money that the model moves later. */
+  eventsIfBalancesLag: readonly Named[] | undefined;
   private readonly cause: string;
   private readonly opIndex: number;
   private readonly getParameter: (name: string) => bigint;

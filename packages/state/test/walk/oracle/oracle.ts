@@ -46,6 +46,7 @@ import { endReward, endRewardClaim, rewardEffect } from "./modules/rewards.ts";
 import { followRfq } from "./modules/rfqs.ts";
 import { followSeal } from "./modules/seals.ts";
 import { expireClaim, followWarranty } from "./modules/warranties.ts";
+import { seriesEffect } from "./series/effects.ts";
 import type { Execution } from "./stakes.ts";
 import { isModelled } from "./unmodelled.ts";
 
@@ -106,6 +107,10 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "contract.dispute",
   "contract.rule",
   "recall.acceptRemedy",
+  "purchase.cancel",
+  "purchase.close",
+  "shipment.reportBreach",
+  "shipment.takeBack",
   "job.abort",
   "unit.accept",
   "unit.rescind",
@@ -356,6 +361,7 @@ export class Oracle {
       ctx.check(!isSuspended || ALWAYS_ALLOWED.has(op.kind), "SUSPENDED");
       const code = refusal?.opIndex === opIndex ? refusal.code : undefined;
       const followsEventDrivenOp = ops.slice(0, opIndex).some((it) => EVENT_DRIVEN_OPS.test(it.kind));
+      if (followsEventDrivenOp) ctx.eventsIfBalancesLag = events;
       this.runOperation(
         ctx,
         op,
@@ -404,6 +410,7 @@ export class Oracle {
       laterLifeEffect(ctx, op),
       recallEffect(ctx, op),
       jobEffect(ctx, op),
+      seriesEffect(ctx, op),
       channelEffect(ctx, op, this.state),
     ])
       if (effect !== "other") return effect;

@@ -1,4 +1,6 @@
 /** RM-7, RM-9: the oracle's model of material shares and recycled content. */
+
+import { show } from "./encoding.ts";
 import type { OracleContext } from "./model.ts";
 
 /** The recycled basis points of a mixture of quantities, each with its own basis points. */
@@ -18,10 +20,14 @@ export function noteShares(
   pieces: bigint,
 ): void {
   if (consumed.length === 0) return;
-  const materials = (model.versions.get(version)?.materials ?? []).map(({ class: name, unit: measure }) => {
+  const bill = model.versions.get(version)?.bill ?? [];
+  const classes = new Map(
+    bill.flatMap(({ item }) => (item.kind === "class" ? [[show(item), item] as const] : [])),
+  );
+  const materials = [...classes.values()].map(({ class: name, unit: measure }) => {
     const parts = consumed.flatMap(({ lot, quantity: used }) => {
       const record = model.lots.get(lot);
-      return record?.class === name ? [[used, record.recycledBps] as const] : [];
+      return record?.class === name && record.unit === measure ? [[used, record.recycledBps] as const] : [];
     });
     const quantity = parts.reduce((sum, [it]) => sum + it, 0n) / pieces;
     return { share: { class: name, in: measure, quantity }, bps: mixedBps(parts) };

@@ -39,6 +39,12 @@ const REMEDY = [
   ...["UNIT_FLAGGED", "UNIT_PLEDGED", "UNIT_UNDER_CONTRACT", "REPLACEMENT_RECALLED"],
 ] as const;
 
+const BATCH = [...JOB, "CLOSED", "NOT_YOURS", "JOB_REQUIRED", "STEPS_MISSING"] as const;
+const PURCHASE = ["NOT_FOUND", "CLOSED", "OVERFLOW", "IN_DEFAULT"] as const;
+
+/** These depend on the state of a shipped unit or of the other party. */
+const SHIPMENT = ["NOT_FOUND", "CLOSED", "UNIT_FLAGGED", "UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"] as const;
+
 const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "programme.apply": ["NOT_FOUND", "STANDARD_NOT_CURRENT"],
   "programme.certify": [...AUDIT, "STANDARD_NOT_CURRENT"],
@@ -78,6 +84,25 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
     "QUANTITY_ZERO",
     "MASS_OUT_OF_BOUNDS",
   ],
+  "part.register": ["NOT_FOUND", "CLOSED"],
+  "part.share": ["NOT_FOUND", "CLOSED"],
+  "part.map": ["NOT_FOUND", "LIST_FULL"],
+  "part.unmap": ["NOT_FOUND", "WRONG_STATUS"],
+  "part.setBill": ["NOT_FOUND", "WRONG_STATUS", "BILL_FIXED", "BILL_LINE_INVALID", "INVALID_BOUNDS"],
+  "job.produceBatch": BATCH,
+  "batch.declare": BATCH,
+  "lot.import": BATCH,
+  "batch.inspect": ["NOT_YOURS", "NOT_ACCREDITED", "NOT_CALIBRATED"],
+  // The oracle does not verify the proof of the serial number.
+  "piece.convert": ["PIECES_MISMATCH"],
+  "purchase.create": [...PURCHASE, "DEADLINE_OUT_OF_BOUNDS"],
+  "purchase.propose": PURCHASE,
+  "purchase.agree": PURCHASE,
+  "purchase.receive": ["WRONG_STATUS", "JOB_REQUIRED"],
+  "shipment.despatch": [...SHIPMENT, "NOT_YOURS", "WRONG_STATUS", "DUPLICATE", "KEY_INVALID"],
+  "shipment.handOver": ["NOT_FOUND", "CLOSED"],
+  "shipment.reportBreach": ["READING_UNSIGNED"],
+  "shipment.receive": SHIPMENT,
   "job.close": ["WRONG_STATUS"],
   "job.abort": ["WRONG_STATUS"],
   "unit.regularise": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],

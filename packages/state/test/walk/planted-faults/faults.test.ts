@@ -8,7 +8,7 @@ import { invariantsViolatedBy } from "./detect.ts";
  */
 test.each<[name: string, rule: string, from: number, focus?: Focus]>([
   ["identity-suspend", "I-8", 1, "identity"],
-  ["certification-accreditation", "Q-2", 15],
+  ["certification-accreditation", "Q-2", 16],
   ["materials-capacity", "Q-3", 1, "materials"],
   ["payments-mint", "L-22", 1, "payments"],
   ["orders-amend", "A-8", 1],
@@ -18,4 +18,8 @@ test.each<[name: string, rule: string, from: number, focus?: Focus]>([
   ["engine-timers", "L-10", 2],
 ])("random walks detect the planted fault %s, which violates %s", (name, _rule, from, focus) => {
   expect(invariantsViolatedBy(name, from, focus)).not.toEqual([]);
+});
+
+test("PC-3 the check of pieces detects a piece that is in two places", () => {
+  expect(invariantsViolatedBy("pieces-place", 1, "series")).toContain("pieces");
 });

@@ -11,6 +11,7 @@ import { amend, certify } from "../../../src/modules/certification/programmes.ts
 import { channelsModule } from "../../../src/modules/channels/module.ts";
 import { periodEnds } from "../../../src/modules/contracts/periods.ts";
 import { register as registerDesign } from "../../../src/modules/designs/versions.ts";
+import { convertPiece } from "../../../src/modules/fabrication/conversion.ts";
 import { produce } from "../../../src/modules/fabrication/module.ts";
 import { offer as offerReceivable } from "../../../src/modules/finance/receivables.ts";
 import { memberVote, openProposal, proposalExecutes } from "../../../src/modules/governance/proposals.ts";
@@ -27,6 +28,7 @@ import { mint } from "../../../src/modules/payments/currency.ts";
 import { paymentsModule } from "../../../src/modules/payments/module.ts";
 import { releaseHold } from "../../../src/modules/payments/money.ts";
 import { post, transfer } from "../../../src/modules/payments/transfers.ts";
+import { receive } from "../../../src/modules/purchasing/receipts.ts";
 import { acceptRemedy } from "../../../src/modules/recalls/remedies.ts";
 import { recycle } from "../../../src/modules/remanufacture/module.ts";
 import { rewardsModule } from "../../../src/modules/rewards/module.ts";
@@ -46,10 +48,11 @@ import { contentDigests, designVersions } from "../../../src/records/designs.ts"
 import { advances, receivables } from "../../../src/records/finance.ts";
 import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
 import { accountUsage, keys, NO_USAGE, participants } from "../../../src/records/identity.ts";
-import { lots } from "../../../src/records/materials.ts";
+import { lots, piecePages } from "../../../src/records/materials.ts";
 import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
+import { type PurchaseOrder, purchaseOrders } from "../../../src/records/purchasing.ts";
 import { remedies } from "../../../src/records/recalls.ts";
 import { unitMaterials } from "../../../src/records/remanufacture.ts";
 import { claimedWork } from "../../../src/records/rewards.ts";
@@ -522,6 +525,24 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
         device: device && { ...device, meters: device.meters.map((it) => ({ ...it, value: 0 })) },
       });
       submitReading.run(withAlteredReads(ctx, unitUsage, forget), fields);
+    }),
+  ],
+  // PC-3: a piece becomes a unit, but its page still places it in the lot.
+  [
+    "pieces-place",
+    withOperation(convertPiece, (ctx, fields) => {
+      const put = <K, V>(space: Keyspace<K, V>, key: K, value: V) => {
+        if (space.number !== piecePages.number) ctx.put(space, key, value);
+      };
+      convertPiece.run(withOverrides(ctx, { put }), fields);
+    }),
+  ],
+  // PO-5: the buyer receives goods without paying.
+  [
+    "purchasing-payment",
+    withOperation(receive, (ctx, fields) => {
+      const unpaid = (order: PurchaseOrder): PurchaseOrder => ({ ...order, payment: { kind: "outside" } });
+      receive.run(withAlteredReads(ctx, purchaseOrders, unpaid), fields);
     }),
   ],
   // RW-4: the same work can be claimed twice.

@@ -65,27 +65,21 @@ function addVersion(ctx: OracleContext, op: OpOf<"design.register" | "design.rev
       minimum: parentMinimum > ownMinimum ? parentMinimum : ownMinimum,
       authors: sortedByPayee(authors),
       table: new Map(rows),
-      materials: (op.bill ?? []).flatMap(({ item, min, max }) =>
-        item.kind === "class"
-          ? [{ class: item.class, unit: item.unit, min: BigInt(min), max: BigInt(max) }]
-          : [],
-      ),
+      bill: op.bill ?? [],
     });
   };
 }
 
-/** D-12: the fund stands in for the owner and the author, and the version earns nothing. */
-function addPart(ctx: OracleContext, { currency }: OpOf<"design.registerPart">): Effect {
-  const { model } = ctx;
-  return () => {
-    const [id, design] = [ctx.newId("vers"), ctx.newId("dsgn")];
-    model.designOwners.set(design, model.fund);
-    model.versions.set(id, {
-      ...{ design, currency, price: 0n, parents: [], remixBps: 0n, minimum: 0n, materials: [] },
-      authors: [{ payee: model.fund, bps: 10_000n }],
-      table: new Map([[id, 0n]]),
-    });
-  };
+/** D-12, PT-1: the owner is the only author, and the version earns nothing. */
+export function addPart(ctx: OracleContext, owner: string, currency: string): string {
+  const [id, design] = [ctx.newId("vers"), ctx.newId("dsgn")];
+  ctx.model.designOwners.set(design, owner);
+  ctx.model.versions.set(id, {
+    ...{ design, currency, price: 0n, parents: [], remixBps: 0n, minimum: 0n, bill: [] },
+    authors: [{ payee: owner, bps: 10_000n }],
+    table: new Map([[id, 0n]]),
+  });
+  return id;
 }
 
 function sortedByPayee(authors: ModelVersion["authors"]): ModelVersion["authors"] {
@@ -288,7 +282,7 @@ export function designEffect(ctx: OracleContext, op: Op): Effect | "other" {
     case "design.revise":
       return addVersion(ctx, op);
     case "design.registerPart":
-      return addPart(ctx, op);
+      return () => void addPart(ctx, ctx.model.fund, op.currency);
     case "design.reprice":
       return reprice(ctx, op);
     case "design.addRepresentation":

@@ -5,7 +5,7 @@ import { show } from "../encoding.ts";
 
 export interface ModelInvoice {
   readonly debtor: string;
-  readonly order: string;
+  readonly order: string | undefined;
   readonly currency: string;
   readonly face: bigint;
   readonly dueAt: bigint;

@@ -75,14 +75,24 @@ interface Debt extends Pick<ModelInvoice, "debtor" | "currency" | "order" | "lat
   readonly amount: bigint;
 }
 
-function issue(execution: Execution, { creditor, amount, ...debt }: Debt, period: bigint): void {
+function issue(execution: Execution, debt: Debt, period: bigint): void {
+  const { amount } = debt;
   const { ctx, events } = execution;
   if (amount === 0n) return;
   const event = events.find(
     (it) => it.kind === "invoice.issued" && !ctx.model.invoices.has(show(it["invoice"])),
   );
   if (event === undefined) return expect(execution, false, `FI-2 no invoice for ${amount}`);
-  const [invoice, part] = [show(event["invoice"]), show(event["receivable"])];
+  addInvoice(ctx, show(event["invoice"]), show(event["receivable"]), debt, period);
+}
+
+export function addInvoice(
+  ctx: OracleContext,
+  invoice: string,
+  part: string,
+  { creditor, amount, ...debt }: Debt,
+  period: bigint,
+): void {
   const fresh = { dueAt: ctx.now + period, days: 0n, cap: 0n, isDefaulted: false, parts: [part] };
   ctx.model.invoices.set(invoice, { ...debt, ...fresh, face: amount });
   const free = { recourse: undefined, offer: undefined, pledge: undefined };

@@ -8,10 +8,20 @@ import type { Op } from "../../../../src/modules/all.ts";
 import { designVersions } from "../../../../src/records/designs.ts";
 import { units as unitSpace } from "../../../../src/records/units.ts";
 import { show } from "../encoding.ts";
-import type { Model, ModelJob, ModelLot, OracleContext, StateEntries, UnitCharges } from "../model.ts";
+import type {
+  LotQuantity,
+  Model,
+  ModelJob,
+  ModelLot,
+  OracleContext,
+  StateEntries,
+  UnitCharges,
+} from "../model.ts";
+import { checkMass, checkMaterials } from "../series/mass-balance.ts";
 import { noteShares } from "../shares.ts";
 import { findById } from "../stakes.ts";
 import { depositEffect } from "./cores.ts";
+import { lotOf, removeFromLot } from "./lots.ts";
 import {
   addFree,
   checkCredit,
@@ -27,13 +37,18 @@ import {
 } from "./payments.ts";
 import { splitByWeight } from "./payouts.ts";
 
-interface LotQuantity {
-  readonly lot: string;
-  readonly quantity: bigint;
+interface Output {
+  readonly made: bigint;
+  readonly scrap: bigint;
+  readonly consumed: readonly LotQuantity[];
 }
 
-function lotQuantities(lots: OpOf<"job.open">["lots"]): readonly LotQuantity[] {
-  return lots.map(({ lot, quantity }) => ({ lot: show(lot), quantity: BigInt(quantity) }));
+export function lotQuantities(lots: OpOf<"job.open">["lots"]): readonly LotQuantity[] {
+  return lots.map(({ lot, quantity, positions }) => ({
+    lot: show(lot),
+    quantity: BigInt(quantity),
+    positions,
+  }));
 }
 
 /** L-11: reads a lot, ignoring an expired offer. */
@@ -43,7 +58,7 @@ function openLot(ctx: OracleContext, id: string): ModelLot | undefined {
   return lot !== undefined && isExpired ? { ...lot, offer: undefined, status: "OPEN" } : lot;
 }
 
-function reserve(ctx: OracleContext, { lot: id, quantity }: LotQuantity): void {
+export function reserve(ctx: OracleContext, { lot: id, quantity }: LotQuantity): void {
   const { model, acting: owner } = ctx;
   const lot = openLot(ctx, id);
   if (lot === undefined) return;
@@ -55,16 +70,15 @@ function reserve(ctx: OracleContext, { lot: id, quantity }: LotQuantity): void {
   ctx.emit("lot.reserved", { lot: id, owner, quantity });
 }
 
-/** J-1: a design without materials accepts every lot. */
-function checkMaterials(ctx: OracleContext, version: string, lots: readonly LotQuantity[]): void {
-  const materials = ctx.model.versions.get(version)?.materials;
-  if (materials === undefined || materials.length === 0) return;
-  for (const { lot: id } of lots) {
-    const lot = ctx.model.lots.get(id);
-    ctx.check(
-      materials.some((it) => it.class === lot?.class && it.unit === lot.unit),
-      "MATERIAL_MISMATCH",
-    );
+export function checkReservations(ctx: OracleContext, lots: readonly LotQuantity[]): void {
+  ctx.check(new Set(lots.map((it) => it.lot)).size === lots.length, "DUPLICATE");
+  for (const { lot: id, quantity } of lots) {
+    const lot = openLot(ctx, id);
+    ctx.check(quantity > 0n, "QUANTITY_ZERO");
+    if (lot === undefined) continue;
+    ctx.check(quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
+    ctx.check(lot.owner === ctx.acting, "NOT_YOURS");
+    ctx.check(lot.status === "OPEN", "WRONG_STATUS");
   }
 }
 
@@ -95,12 +109,7 @@ function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
   const lots = lotQuantities(op.lots);
   const qty = BigInt(op.qty);
   checkNotClosed(ctx);
-  for (const { lot: id, quantity } of lots) {
-    const lot = openLot(ctx, id);
-    ctx.check(quantity > 0n, "QUANTITY_ZERO");
-    ctx.check(lot === undefined || quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
-    ctx.check(lot === undefined || lot.owner === maker, "NOT_YOURS");
-  }
+  checkReservations(ctx, lots);
   const charges = chargesFor(model, purpose);
   checkMaterials(ctx, charges?.version ?? "", lots);
   const isStock = purpose.kind === "stock";
@@ -128,7 +137,7 @@ function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
   };
 }
 
-function sumOf(table: UnitCharges["table"]): bigint {
+export function sumOf(table: UnitCharges["table"]): bigint {
   return [...table.values()].reduce((sum, it) => sum + it, 0n);
 }
 
@@ -140,7 +149,11 @@ function chargesFor(model: Model, purpose: OpOf<"job.open">["purpose"]): UnitCha
 }
 
 /** The current royalties and kit fee per unit. */
-function currentCharges(model: Model, version: string, kit: string | undefined): UnitCharges | undefined {
+export function currentCharges(
+  model: Model,
+  version: string,
+  kit: string | undefined,
+): UnitCharges | undefined {
   const versionRecord = model.versions.get(version);
   const fee = kit === undefined ? 0n : (model.kits.get(kit)?.fee ?? 0n);
   return versionRecord && { version, currency: versionRecord.currency, table: versionRecord.table, kit, fee };
@@ -189,33 +202,48 @@ export function payFee(
   addFree(model, author, holdRecord.currency, fee * units);
 }
 
-/** J-4: consumption of each material must be within the design's range for this many units. */
-function checkMass(
-  ctx: OracleContext,
-  version: string,
-  consumed: readonly LotQuantity[],
-  unitCount: bigint,
-): void {
-  for (const it of ctx.model.versions.get(version)?.materials ?? []) {
-    const lots = consumed.filter(({ lot }) => {
-      const record = ctx.model.lots.get(lot);
-      return record?.class === it.class && record.unit === it.unit;
-    });
-    const sum = lots.reduce((total, { quantity }) => total + quantity, 0n);
-    ctx.check(sum >= it.min * unitCount && sum <= it.max * unitCount, "MASS_OUT_OF_BOUNDS");
+function consume(ctx: OracleContext, job: string, consumed: readonly LotQuantity[]): void {
+  const { model } = ctx;
+  for (const { lot: id, quantity, positions: named } of consumed) {
+    if (!model.lots.has(id)) continue;
+    const positions = removeFromLot(ctx, id, "consumed", quantity, named);
+    const lot = lotOf(model, id);
+    model.lots.set(id, { ...lot, reserved: lot.reserved - quantity });
+    ctx.emit("lot.consumed", { lot: id, owner: lot.owner, quantity, job, positions });
   }
 }
 
-function consume(ctx: OracleContext, job: string, consumed: readonly LotQuantity[]): void {
-  const { model } = ctx;
-  for (const { lot: name, quantity } of consumed) {
-    const lot = model.lots.get(name);
-    if (lot === undefined) continue;
-    const [rest, reserved, used] = [lot.left - quantity, lot.reserved - quantity, lot.consumed + quantity];
-    const status = rest === 0n ? "EXHAUSTED" : lot.status;
-    model.lots.set(name, { ...lot, left: rest, reserved, consumed: used, status });
-    ctx.emit("lot.consumed", { lot: name, owner: lot.owner, quantity, job });
-  }
+function reservedAfter(job: ModelJob, consumed: readonly LotQuantity[]): ModelJob["lots"] {
+  const left = new Map(job.lots);
+  for (const { lot, quantity } of consumed) left.set(lot, (left.get(lot) ?? 0n) - quantity);
+  return left;
+}
+
+export function checkOutput(ctx: OracleContext, job: ModelJob, { made, scrap, consumed }: Output): void {
+  ctx.check(job.maker === ctx.acting, "NOT_YOURS");
+  ctx.check(made + scrap > 0n && consumed.every((it) => it.quantity > 0n), "QUANTITY_ZERO");
+  ctx.check(job.made + made <= job.qty, "QUANTITY_EXCEEDED");
+  for (const left of reservedAfter(job, consumed).values()) ctx.check(left >= 0n, "QUANTITY_EXCEEDED");
+  for (const { lot } of consumed) ctx.check(ctx.model.lots.get(lot)?.status === "OPEN", "WRONG_STATUS");
+  checkMass(ctx, job.version, consumed, made + scrap);
+}
+
+export function recordOutput(
+  ctx: OracleContext,
+  id: string,
+  job: ModelJob,
+  { made, consumed }: Output,
+): void {
+  consume(ctx, id, consumed);
+  ctx.model.jobs.set(id, {
+    ...job,
+    lots: reservedAfter(job, consumed),
+    made: job.made + made,
+    ...(made > 0n && { lastOutputAt: ctx.now }),
+  });
+  if (job.type !== "stock" || job.hold === undefined) return;
+  payRoyalties(ctx, job.hold, job.table, made);
+  payFee(ctx.model, job.hold, job, made);
 }
 
 function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
@@ -228,31 +256,13 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
   const consumed = lotQuantities(op.consumed);
   const [made, scrap] = [BigInt(op.units.length), BigInt(op.scrap)];
   const serials = op.units.map((it) => `${maker} ${it.serial}`);
-  ctx.check(maker === ctx.acting, "NOT_YOURS");
-  ctx.check(made + scrap > 0n && consumed.every((it) => it.quantity > 0n), "QUANTITY_ZERO");
-  ctx.check(job.made + made <= job.qty, "QUANTITY_EXCEEDED");
-  const left = new Map(job.lots);
-  for (const { lot, quantity } of consumed) {
-    ctx.check(quantity <= (left.get(lot) ?? 0n), "QUANTITY_EXCEEDED");
-    left.set(lot, (left.get(lot) ?? 0n) - quantity);
-  }
-  checkMass(ctx, version, consumed, made + scrap);
+  checkOutput(ctx, job, { made, scrap, consumed });
   ctx.check(
     !serials.some((it) => model.serials.has(it)) && new Set(serials).size === serials.length,
     "DUPLICATE",
   );
   return () => {
-    consume(ctx, id, consumed);
-    model.jobs.set(id, {
-      ...job,
-      lots: left,
-      made: job.made + made,
-      ...(made > 0n && { lastOutputAt: ctx.now }),
-    });
-    if (type === "stock" && job.hold !== undefined) {
-      payRoyalties(ctx, job.hold, job.table, made);
-      payFee(model, job.hold, job, made);
-    }
+    recordOutput(ctx, id, job, { made, scrap, consumed });
     for (const serial of serials) {
       model.serials.add(serial);
       const unit = ctx.newId("unit");

@@ -1,6 +1,9 @@
+import { must } from "@touchmark/core";
 import type { Op } from "../../../../src/modules/all.ts";
+import type { Positions } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 import { type Model, type ModelLot, type OracleContext, SAFE_MAX } from "../model.ts";
+import { dividePieces, joinPieces } from "../series/pieces.ts";
 import { mixedBps } from "../shares.ts";
 import {
   addFree,
@@ -33,28 +36,58 @@ function readLot(ctx: OracleContext, id: string): LotView | undefined {
   return { id, lapses, lot: lapses ? { ...lot, offer: undefined, status: "OPEN" } : lot };
 }
 
-function dropExpiredOffer(ctx: OracleContext, { id, lot, lapses }: LotView): void {
+export function dropExpiredOffer(ctx: OracleContext, { id, lot, lapses }: LotView): void {
   if (!lapses) return;
   ctx.model.cancelTimer("lot.offerExpires", id);
   ctx.model.lots.set(id, lot);
   ctx.emit("lot.offerLapsed", { lot: id });
 }
 
-function readOwnLot(ctx: OracleContext, id: string): LotView | undefined {
+export function readOwnLot(ctx: OracleContext, id: string): LotView | undefined {
   const view = readLot(ctx, id);
   ctx.check(view === undefined || view.lot.owner === ctx.acting, "NOT_YOURS");
   return view;
 }
 
-function readOpenLot(ctx: OracleContext, id: string): LotView | undefined {
+export function readOpenLot(ctx: OracleContext, id: string): LotView | undefined {
   const view = readOwnLot(ctx, id);
   ctx.check(view === undefined || view.lot.status === "OPEN", "WRONG_STATUS");
   return view;
 }
 
-/** B-1: a lot with nothing left becomes EXHAUSTED. */
-function putLot(model: Model, id: string, lot: ModelLot): void {
-  model.lots.set(id, lot.left === 0n ? { ...lot, status: "EXHAUSTED" } : lot);
+export function lotOf(model: Model, id: string): ModelLot {
+  return must(model.lots.get(id), `lot ${id} in the model`);
+}
+
+/** BA-7: a block outlasts a quarantine or a shipment. */
+export function setStatus(model: Model, id: string, status: ModelLot["status"]): void {
+  const lot = lotOf(model, id);
+  model.lots.set(id, { ...lot, status: status === "OPEN" && lot.isBlocked ? "BLOCKED" : status });
+}
+
+/** B-1: a lot with nothing left becomes EXHAUSTED. Returns the removed pieces. */
+export function removeFromLot(
+  ctx: OracleContext,
+  id: string,
+  total: "consumed" | "moved" | "lost",
+  quantity: bigint,
+  named?: Positions,
+): Positions | undefined {
+  const lot = lotOf(ctx.model, id);
+  const { taken, rest } = dividePieces(ctx, lot.positions, quantity, named);
+  const left = lot.left - quantity;
+  const status = left === 0n ? "EXHAUSTED" : lot.status;
+  ctx.model.lots.set(id, { ...lot, left, [total]: lot[total] + quantity, positions: rest, status });
+  return taken;
+}
+
+export function splitOff(ctx: OracleContext, id: string, quantity: bigint, named?: Positions): string {
+  const lot = lotOf(ctx.model, id);
+  const positions = removeFromLot(ctx, id, "moved", quantity, named);
+  const part = addLot(ctx, quantity, { ...provenanceOf(lot), owner: lot.owner, parents: [id], positions });
+  setStatus(ctx.model, part, lot.status);
+  ctx.emit("lot.split", { lot: id, owner: lot.owner, part, quantity, positions });
+  return part;
 }
 
 type Provenance = Omit<
@@ -72,8 +105,12 @@ type Provenance = Omit<
   | "status"
 >;
 
-export function addLot(ctx: OracleContext, quantity: bigint, provenance: Provenance): string {
-  const id = ctx.newId("lot");
+export function addLot(
+  ctx: OracleContext,
+  quantity: bigint,
+  provenance: Provenance,
+  id = ctx.newId("lot"),
+): string {
   ctx.model.lots.set(id, {
     ...provenance,
     registered: quantity,
@@ -106,6 +143,8 @@ function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents"> {
     bestBefore,
     digest,
     recycledBps: lot.recycledBps,
+    version: lot.version,
+    batch: lot.batch,
   };
 }
 
@@ -137,7 +176,7 @@ function register(ctx: OracleContext, op: OpOf<"lot.register">): Effect {
 }
 
 function split(ctx: OracleContext, op: OpOf<"lot.split">): Effect {
-  const view = readOpenLot(ctx, show(op.lot));
+  const view = readOwnLot(ctx, show(op.lot));
   const parts = op.quantities.map(BigInt);
   const sum = parts.reduce((total, it) => total + it, 0n);
   checkNotClosed(ctx);
@@ -146,13 +185,12 @@ function split(ctx: OracleContext, op: OpOf<"lot.split">): Effect {
   if (view === undefined) return undefined;
   const { id, lot } = view;
   ctx.check(sum <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
+  ctx.check(["OPEN", "QUARANTINED"].includes(lot.status) && !lot.isBlocked, "WRONG_STATUS");
+  dividePieces(ctx, lot.positions, parts[0] ?? 0n, op.positions);
   return () => {
     dropExpiredOffer(ctx, view);
-    putLot(ctx.model, id, { ...lot, left: lot.left - sum, moved: lot.moved + sum });
-    for (const quantity of parts) {
-      const part = addLot(ctx, quantity, { ...provenanceOf(lot), owner: lot.owner, parents: [id] });
-      ctx.emit("lot.split", { lot: id, owner: lot.owner, part, quantity });
-    }
+    for (const [at, quantity] of parts.entries())
+      splitOff(ctx, id, quantity, at === 0 ? op.positions : undefined);
   };
 }
 
@@ -174,7 +212,7 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
   const [first, ...others] = lots;
   if (first === undefined || lots.length < ids.length) return undefined;
   const sum = lots.reduce((total, it) => total + it.left, 0n);
-  const kind = (it: ModelLot) => `${it.programme} ${it.unit} ${it.class}`;
+  const kind = (it: ModelLot) => `${it.programme} ${it.unit} ${it.class} ${it.batch}`;
   const producers = union([[owner], ...lots.map((it) => it.producers)]);
   const findings = union(lots.map((it) => it.findings));
   const common = first.certificates.filter((id) => others.every((it) => it.certificates.includes(id)));
@@ -190,7 +228,7 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
   ctx.check(sum <= SAFE_MAX, "OVERFLOW");
   return () => {
     for (const it of view) dropExpiredOffer(ctx, it);
-    for (const { id, lot } of view) putLot(ctx.model, id, { ...lot, left: 0n, moved: lot.moved + lot.left });
+    for (const { id, lot } of view) removeFromLot(ctx, id, "moved", lot.left);
     const lot = addLot(ctx, sum, {
       ...provenanceOf(first),
       owner,
@@ -199,6 +237,7 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
       findings,
       certificates: union([common]),
       parents: ids,
+      positions: first.positions && joinPieces(lots.flatMap((it) => it.positions ?? [])),
       recycledBps: mixedBps(lots.map((it) => [it.left, it.recycledBps])),
       producedAt: earliest(lots.map((it) => it.producedAt)) ?? 0n,
       bestBefore: earliest(lots.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]))),
@@ -224,6 +263,7 @@ function offer(ctx: OracleContext, op: OpOf<"lot.offer">): Effect {
   if (view === undefined) return undefined;
   const { id, lot } = view;
   ctx.check(lot.reserved === 0n, "LOT_RESERVED");
+  ctx.check(lot.batch !== id, "WRONG_STATUS");
   return () => {
     dropExpiredOffer(ctx, view);
     model.lots.set(id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
@@ -282,12 +322,13 @@ function lose(ctx: OracleContext, op: OpOf<"lot.lose">): Effect {
   ctx.check(quantity > 0n, "QUANTITY_ZERO");
   if (view === undefined) return undefined;
   const { id, lot } = view;
-  ctx.check(lot.status === "OPEN" || lot.status === "BLOCKED", "WRONG_STATUS");
+  ctx.check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS");
+  const { taken: positions } = dividePieces(ctx, lot.positions, quantity, op.positions);
   ctx.check(quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
   return () => {
     dropExpiredOffer(ctx, view);
-    putLot(ctx.model, id, { ...lot, left: lot.left - quantity, lost: lot.lost + quantity });
-    ctx.emit("lot.lost", { lot: id, owner: lot.owner, quantity });
+    removeFromLot(ctx, id, "lost", quantity, positions);
+    ctx.emit("lot.lost", { lot: id, owner: lot.owner, quantity, positions });
   };
 }
 
@@ -298,7 +339,7 @@ function withdraw(ctx: OracleContext, op: OpOf<"lot.withdraw">): Effect {
   const { id, lot } = view;
   const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
   ctx.check(lot.reserved === 0n, "LOT_RESERVED");
-  ctx.check(isOriginal && lot.left === lot.registered, "LOT_ALREADY_USED");
+  ctx.check(isOriginal && lot.batch === undefined && lot.left === lot.registered, "LOT_ALREADY_USED");
   ctx.check(ctx.now - lot.registeredAt <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
   return () => {
     dropExpiredOffer(ctx, view);
@@ -325,8 +366,9 @@ function block(ctx: OracleContext, op: OpOf<"lot.block" | "lot.unblock">, bodies
   return () => {
     dropExpiredOffer(ctx, view);
     if (lot.offer !== undefined) ctx.emit("lot.rescinded", { lot: id, by, owner: lot.owner });
+    const keepsStatus = ["EXHAUSTED", "QUARANTINED", "IN_TRANSIT"].includes(lot.status);
     const status = isBlock ? "BLOCKED" : "OPEN";
-    endOffer(ctx, id, lot, { isBlocked: isBlock, status: lot.left === 0n ? "EXHAUSTED" : status });
+    endOffer(ctx, id, lot, { isBlocked: isBlock, status: keepsStatus ? lot.status : status });
     if (op.kind === "lot.block") ctx.emit("lot.blocked", { lot: id, by, reason: op.reason });
     else ctx.emit("lot.unblocked", { lot: id, by });
   };

@@ -1,0 +1,25 @@
+/** SH-1: the goods in transit are exactly the items of the open shipments, and are unchanged since their despatch. */
+import { bytesToHex as hex } from "@touchmark/core";
+import { lots } from "../../src/records/materials.ts";
+import { shipments } from "../../src/records/purchasing.ts";
+import { units } from "../../src/records/units.ts";
+import { type Reader, readAll } from "./reader.ts";
+
+function describe(goods: Uint8Array, quantity: number, owner: Uint8Array | undefined): string {
+  return `${quantity} of ${hex(goods)} from ${owner && hex(owner)}`;
+}
+
+export function shipmentViolations(reader: Reader): readonly string[] {
+  const inTransit = new Set<string>();
+  for (const [id, { status, left, owner }] of readAll(reader, lots))
+    if (status === "IN_TRANSIT") inTransit.add(describe(id, left, owner));
+  for (const [id, { isInTransit, status, owner }] of readAll(reader, units))
+    if (isInTransit === true) inTransit.add(describe(id, status === "LIVE" ? 1 : 0, owner));
+  const violations: string[] = [];
+  for (const [id, { endedAt, items, sender }] of readAll(reader, shipments)) {
+    if (endedAt !== undefined) continue;
+    for (const item of items.map((it) => describe(it.goods.id, it.quantity, sender)))
+      if (!inTransit.delete(item)) violations.push(`shipment ${hex(id)}: ${item} is not in transit`);
+  }
+  return [...violations, ...[...inTransit].map((it) => `${it} is in transit without a shipment`)];
+}

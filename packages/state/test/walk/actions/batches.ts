@@ -1,0 +1,200 @@
+import { bytesToKey, DAY, type Id, Quantity } from "@touchmark/core";
+import { PieceTree, patternSerial } from "../../../src/modules/materials/piece-tokens.ts";
+import { listPositions } from "../../../src/modules/materials/positions.ts";
+import { type BillLine, bills, versionsOfLine } from "../../../src/records/bills.ts";
+import { programmes } from "../../../src/records/certification.ts";
+import { designVersions, partMappings, partShares } from "../../../src/records/designs.ts";
+import { jobs, type LotQuantities } from "../../../src/records/fabrication.ts";
+import { licences } from "../../../src/records/licences.ts";
+import {
+  batches,
+  type Lot,
+  lots,
+  PAGE_PIECES,
+  type Pieces,
+  pieceSeeds,
+} from "../../../src/records/materials.ts";
+import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
+import { type BatchOperation, ownMachine, registerMachine } from "./fabrication.ts";
+import { lotWith, somePieces } from "./materials.ts";
+import { newName, pickPart } from "./parts.ts";
+import { recallsOfLots } from "./recalls.ts";
+
+interface Work {
+  readonly maker: Id<"acct">;
+  readonly version: Id<"vers">;
+  readonly licence: Id<"licn"> | undefined;
+}
+
+/** Usually a part and its owner. Otherwise a shared part, a licensed version or an open design. */
+function pickWork(world: World): Work | undefined {
+  const [shared] = world.pickMatching(partShares, () => true) ?? [];
+  if (shared && world.chance(0.15))
+    return { maker: shared.with, version: shared.version, licence: undefined };
+  const [licence, terms] = world.pickMatching(licences, (it) => it.status === "ACTIVE") ?? [];
+  if (terms && world.chance(0.1)) return { maker: terms.grantee, version: terms.version, licence };
+  const [design] = world.pickMatching(designVersions, (it) => it.policy === "open") ?? [];
+  if (design && world.chance(0.2))
+    return { maker: world.withRole("maker"), version: design, licence: undefined };
+  const part = pickPart(world);
+  return part && { maker: part.owner, version: part.version, licence: undefined };
+}
+
+function newPieces(world: World, count: number): Pieces {
+  const seed = world.digest();
+  const serials = { kind: "pattern", prefix: newName(world), start: 1, digits: 3, suffix: "" } as const;
+  const all = Array.from({ length: count }, (_, at) => patternSerial(serials, at));
+  const tree = new PieceTree(world.chain.hasher, seed, all);
+  world.pieceTrees.set(bytesToKey(seed), tree);
+  return { seed, root: tree.root, serials };
+}
+
+function newBatch(world: World, version: Id<"vers">, quantity: number) {
+  const isCounted = (world.find(designVersions, version)?.part?.unit ?? "pcs") === "pcs";
+  return {
+    quantity: Quantity.of(quantity),
+    number: newName(world),
+    bestBefore: world.chance(0.2) ? world.deadline(300n * DAY) : undefined,
+    pieces: world.chance(isCounted ? 0.6 : 0.03) ? newPieces(world, quantity) : undefined,
+  };
+}
+
+function importStock(world: World): WalkAction | undefined {
+  const work = pickWork(world);
+  if (work === undefined) return undefined;
+  const { maker, ...terms } = work;
+  const row = {
+    ...terms,
+    ...newBatch(world, work.version, world.pick([2, 20, 40, 40, PAGE_PIECES + 20])),
+    maxPerUnit: undefined,
+    reference: world.chance(0.7) ? newName(world) : undefined,
+    supplier: undefined,
+    producedAt: world.chance(0.5) ? world.after(-DAY) : undefined,
+    isQuarantined: world.chance(0.1),
+  };
+  return world.by(maker, { kind: "lot.import", rows: world.chance(0.2) ? [row, row] : [row] });
+}
+
+function meetsLine(world: World, line: BillLine, { owner, version, class: name, unit }: Lot): boolean {
+  if (line.item.kind === "class") return line.item.class === name && line.item.unit === unit;
+  const mapped = version && world.find(partMappings, { owner, version });
+  return versionsOfLine(line).some((it) => isSame(it, version) || isSame(it, mapped));
+}
+
+/** For each line of the bill, a quantity at one of its bounds, or sometimes just beside it. */
+function inputsFor(world: World, { maker, version }: Work, output: number): LotQuantities {
+  const isFree = (it: Lot) => it.status === "OPEN" && it.left > it.reserved && isSame(it.owner, maker);
+  const lines = world.find(bills, version)?.lines.filter((it) => !it.isInstalled) ?? [];
+  const totals = new Map<Id<"lot">, number>();
+  const [anyLot] = world.pickMatching(lots, isFree) ?? [];
+  if (anyLot && (lines.length === 0 || world.chance(0.05))) totals.set(anyLot, 1);
+  for (const line of lines) {
+    const [lot] = world.pickMatching(lots, (it) => isFree(it) && meetsLine(world, line, it)) ?? [];
+    const bound = Math.ceil((world.pick([line.min, line.max]) * output) / line.per);
+    const quantity = bound + (world.chance(0.2) ? world.pick([-1, 1]) : 0);
+    if (lot && quantity > 0) totals.set(lot, (totals.get(lot) ?? 0) + quantity);
+  }
+  return [...totals].map(([lot, quantity]) => ({
+    lot,
+    quantity: Quantity.of(Math.min(quantity, Quantity.max)),
+  }));
+}
+
+function production(world: World, { maker, version }: Work, quantity: number, inputs: LotQuantities) {
+  const [programme] = world.pickMatching(programmes, (it) => isSame(it.producer, maker)) ?? [];
+  return {
+    ...newBatch(world, version, quantity),
+    scrap: Quantity.of(world.chance(0.2) ? 1 : 0),
+    consumed: inputs.map((it) => ({ ...it, positions: somePieces(world, it.lot, it.quantity) })),
+    programme: world.chance(0.3) ? programme : undefined,
+  };
+}
+
+const OUTPUT_MAX = 8;
+
+function declare(world: World): WalkAction | undefined {
+  const work = pickWork(world);
+  if (work === undefined) return undefined;
+  const { maker, ...terms } = work;
+  const quantity = world.prng.between(1, OUTPUT_MAX);
+  const inputs = inputsFor(world, work, quantity);
+  return world.by(maker, {
+    kind: "batch.declare",
+    ...terms,
+    ...production(world, work, quantity, inputs),
+    maxPerUnit: world.chance(0.2) ? world.amountUpTo(20) : undefined,
+    passport: undefined,
+    acknowledged: recallsOfLots(world, inputs),
+  });
+}
+
+function openJob(world: World): WalkAction | undefined {
+  const work = pickWork(world);
+  if (work === undefined) return undefined;
+  const { maker, ...terms } = work;
+  const [machine] = ownMachine(world, maker, "fabricator") ?? [];
+  if (machine === undefined) return registerMachine(world, maker, "fabricator");
+  const qty = world.prng.between(1, OUTPUT_MAX);
+  const inputs = inputsFor(world, work, qty);
+  return world.by(maker, {
+    kind: "job.open",
+    purpose: { kind: "stock", ...terms, kit: undefined, maxPerUnit: undefined },
+    machine,
+    lots: inputs,
+    qty,
+    settingsDigest: world.digest(),
+    dueBy: world.after(60n * DAY),
+    acknowledged: recallsOfLots(world, inputs),
+  });
+}
+
+/** Opens a job instead if none is running. */
+function produce(world: World): WalkAction | undefined {
+  const found = world.pickLikely(
+    jobs,
+    (it) => it.status === "RUNNING" && it.type === "stock" && it.made === 0,
+  );
+  if (found === undefined || world.chance(0.2)) return openJob(world);
+  const [id, job] = found;
+  const inputs = job.lots.map(({ lot, reserved }) => ({ lot, quantity: reserved }));
+  const fields = production(world, job, Math.min(job.qty, OUTPUT_MAX), inputs);
+  return world.by(job.maker, { kind: "job.produceBatch", job: id, ...fields });
+}
+
+function inspect(world: World): WalkAction | undefined {
+  const found = world.pickLikely(batches, (it) => it.verdict !== "FAIL");
+  if (found === undefined) return undefined;
+  const sample = { size: 5, defective: world.prng.below(3), acceptanceNumber: 1 };
+  return world.by(found[1].maker, {
+    kind: "batch.inspect",
+    batch: found[0],
+    result: world.chance(0.7)
+      ? { kind: "counted", sample }
+      : { kind: "stated", verdict: world.pick(["PASS", "FAIL"] as const) },
+    instrument: undefined,
+    standard: undefined,
+    digest: world.digest(),
+  });
+}
+
+function convert(world: World): WalkAction | undefined {
+  const found = lotWith(world, "OPEN", (it) => it.positions !== undefined);
+  if (found === undefined) return undefined;
+  const [lot, { owner, batch, positions = [] }] = found;
+  const seed = batch && world.find(pieceSeeds, batch)?.seed;
+  const tree = seed && world.pieceTrees.get(bytesToKey(seed));
+  // The first piece has often left the lot, but its proof is still valid.
+  const position = positions.length > 0 && world.chance(0.8) ? world.pick([...listPositions(positions)]) : 0;
+  const serial = tree?.serials[position];
+  if (tree === undefined || serial === undefined) return undefined;
+  const { siblings } = tree.slice(position, position);
+  return world.by(owner, { kind: "piece.convert", lot, position, serial, siblings });
+}
+
+export const batchActions: ActionTable<BatchOperation> = {
+  "lot.import": [2, importStock],
+  "batch.declare": [2, declare],
+  "job.produceBatch": [3, produce],
+  "batch.inspect": [1, inspect],
+  "piece.convert": [1.5, convert],
+};

@@ -1,0 +1,48 @@
+import type { Op } from "../../../../src/modules/all.ts";
+import { show } from "../encoding.ts";
+import type { OracleContext } from "../model.ts";
+import type { Effect, OpOf } from "../modules/payments.ts";
+import * as batches from "./batches.ts";
+import * as parts from "./parts.ts";
+import * as purchases from "./purchases.ts";
+import * as shipments from "./shipments.ts";
+
+type Handler<T> = (ctx: OracleContext, op: T) => void;
+
+const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
+  "part.register": parts.register,
+  "part.share": parts.share,
+  "part.map": parts.map,
+  "part.unmap": parts.unmap,
+  "part.setBill": parts.setBill,
+  "job.produceBatch": (ctx, op) => batches.produce(ctx, show(op.job), op),
+  "batch.declare": batches.declare,
+  "batch.inspect": batches.inspect,
+  "lot.import": batches.importRows,
+  "lot.quarantine": batches.quarantine,
+  "lot.release": batches.release,
+  "piece.convert": batches.convert,
+  "purchase.create": purchases.create,
+  "purchase.confirm": purchases.changeStatus,
+  "purchase.cancel": purchases.changeStatus,
+  "purchase.close": purchases.changeStatus,
+  "purchase.propose": purchases.propose,
+  "purchase.agree": purchases.agree,
+  "purchase.receive": purchases.receive,
+  "shipment.despatch": shipments.despatch,
+  "shipment.handOver": shipments.handOver,
+  "shipment.reportBreach": shipments.reportBreach,
+  "shipment.takeBack": shipments.takeBack,
+  "shipment.receive": shipments.receive,
+};
+
+/**
+ * A row of these operations can depend on the rows before it, so a handler changes the model while it checks. A
+ * refused transaction restores the model.
+ */
+export function seriesEffect(ctx: OracleContext, op: Op): Effect | "other" {
+  const handler = HANDLERS[op.kind] as Handler<Op> | undefined;
+  if (handler === undefined) return "other";
+  handler(ctx, op);
+  return undefined;
+}

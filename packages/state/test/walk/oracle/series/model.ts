@@ -1,0 +1,81 @@
+/** The oracle's records of parts, batches, purchase orders and shipments. */
+import type { LineTerms, PurchaseOrder, Shipment } from "../../../../src/records/purchasing.ts";
+import { show } from "../encoding.ts";
+
+interface ModelBatch {
+  readonly verdict: string;
+  readonly job: string | undefined;
+  readonly seed: Uint8Array | undefined;
+}
+
+export interface ModelLine extends LineTerms {
+  readonly inTransit: bigint;
+  readonly received: bigint;
+}
+
+export interface ModelPurchase extends Pick<PurchaseOrder, "currency" | "payment" | "revision" | "status"> {
+  readonly buyer: string;
+  readonly supplier: string | undefined;
+  readonly lines: readonly ModelLine[];
+  readonly proposal: { readonly by: string; readonly lines: readonly LineTerms[] } | undefined;
+}
+
+export interface ModelItem {
+  /** Undefined for a unit. */
+  readonly lot: string | undefined;
+  readonly version: string | undefined;
+  readonly quantity: bigint;
+  readonly line: number | undefined;
+}
+
+export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "status"> {
+  readonly sender: string;
+  readonly receiver: string;
+  readonly carriers: readonly string[];
+  readonly order: string | undefined;
+  readonly despatchedAt: bigint;
+  readonly items: readonly ModelItem[];
+}
+
+export class SeriesModel {
+  /** The unit of measure of each part. */
+  partUnits = new Map<string, string>();
+  /** Keyed by part and company. */
+  consents = new Map<string, boolean>();
+  /** The owner's part, keyed by owner and supplier's version. */
+  mappings = new Map<string, string>();
+  /** The part numbers, batch numbers and references that each company has used. */
+  names = new Set<string>();
+  /** The version and quantity, keyed by importer and reference. */
+  imports = new Map<string, string>();
+  batches = new Map<string, ModelBatch>();
+  purchases = new Map<string, ModelPurchase>();
+  shipments = new Map<string, ModelShipment>();
+
+  copy(): SeriesModel {
+    const copy = new SeriesModel();
+    copy.partUnits = new Map(this.partUnits);
+    copy.consents = new Map(this.consents);
+    copy.mappings = new Map(this.mappings);
+    copy.names = new Set(this.names);
+    copy.imports = new Map(this.imports);
+    copy.batches = new Map(this.batches);
+    copy.purchases = new Map(this.purchases);
+    copy.shipments = new Map(this.shipments);
+    return copy;
+  }
+}
+
+export function showVerdict({ verdict }: Pick<ModelBatch, "verdict">): string {
+  return verdict;
+}
+
+export function showPurchase({
+  buyer,
+  supplier,
+  lines,
+  revision,
+  status,
+}: PurchaseOrder | ModelPurchase): string {
+  return show({ buyer, supplier, lines, revision, status });
+}

@@ -1,0 +1,145 @@
+/** SH-1 to SH-5: the oracle's model of shipments. The invariant checks cover units in transit. */
+import { show } from "../encoding.ts";
+import type { OracleContext } from "../model.ts";
+import { dropExpiredOffer, lotOf, readOpenLot, setStatus, splitOff } from "../modules/lots.ts";
+import type { OpOf } from "../modules/payments.ts";
+import type { ModelItem, ModelShipment } from "./model.ts";
+import { useName } from "./parts.ts";
+import { dividePieces } from "./pieces.ts";
+import { deliver, pay, readOrder } from "./purchases.ts";
+
+const CARRIERS_MAX = 8;
+
+function despatchItem(
+  ctx: OracleContext,
+  item: OpOf<"shipment.despatch">["items"][number],
+): ModelItem | undefined {
+  const { model } = ctx;
+  const { line } = item;
+  if (item.kind === "unit") {
+    const version = model.jobs.get(model.unitJobs.get(show(item.unit)) ?? "")?.version;
+    return { lot: undefined, version, quantity: 1n, line };
+  }
+  const [view, quantity] = [readOpenLot(ctx, show(item.lot)), BigInt(item.quantity)];
+  if (view === undefined) return undefined;
+  ctx.check(quantity > 0n, "QUANTITY_ZERO");
+  ctx.check(quantity <= view.lot.left - view.lot.reserved, "QUANTITY_EXCEEDED");
+  dropExpiredOffer(ctx, view);
+  const lot = splitOff(ctx, view.id, quantity, item.positions);
+  setStatus(model, lot, "IN_TRANSIT");
+  return { lot, version: view.lot.version, quantity, line };
+}
+
+export function despatch(ctx: OracleContext, op: OpOf<"shipment.despatch">): void {
+  const { now, acting: sender = "" } = ctx;
+  const { until, logger } = op;
+  const [id, receiver, order] = [ctx.newId("ship"), show(op.receiver), op.order && show(op.order)];
+  useName(ctx, ["shipment", op.reference], "REFERENCE_USED");
+  ctx.check(sender !== receiver, "SAME_PARTY");
+  ctx.check(until > now, "DEADLINE_PASSED");
+  ctx.check(until <= now + ctx.parameter("deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+  const items = op.items.flatMap((it) => despatchItem(ctx, it) ?? []);
+  if (order === undefined) for (const { line } of items) ctx.check(line === undefined, "LINE_MISMATCH");
+  else {
+    const { buyer, supplier } = readOrder(ctx, order, ["CONFIRMED"]) ?? {};
+    ctx.check(supplier === sender, "NOT_YOURS");
+    ctx.check(buyer === receiver, "LINE_MISMATCH");
+    for (const item of items) deliver(ctx, order, item, { inTransit: item.quantity });
+  }
+  const terms = { sender, receiver, order, until, logger, items };
+  ctx.model.series.shipments.set(id, { ...terms, carriers: [], despatchedAt: now, status: "IN_TRANSIT" });
+}
+
+function readShipment(ctx: OracleContext, id: Uint8Array): ModelShipment | undefined {
+  const shipment = ctx.model.series.shipments.get(show(id));
+  ctx.check(shipment !== undefined, "NOT_FOUND");
+  if (shipment === undefined) return undefined;
+  const { sender, receiver, carriers, status } = shipment;
+  const isUnderWay = status === "IN_TRANSIT" || status === "QUARANTINED";
+  ctx.check([sender, receiver, ...carriers].includes(ctx.acting ?? ""), "NOT_YOURS");
+  ctx.check(isUnderWay, "WRONG_STATUS");
+  return isUnderWay ? shipment : undefined;
+}
+
+export function handOver(ctx: OracleContext, op: OpOf<"shipment.handOver">): void {
+  const shipment = readShipment(ctx, op.shipment);
+  if (shipment === undefined) return;
+  const { carriers, sender } = shipment;
+  ctx.check(ctx.acting === (carriers.at(-1) ?? sender), "NOT_YOURS");
+  ctx.check(ctx.acting !== show(op.carrier), "SAME_PARTY");
+  ctx.check(carriers.length < CARRIERS_MAX, "LIST_FULL");
+  ctx.model.series.shipments.set(show(op.shipment), {
+    ...shipment,
+    carriers: [...carriers, show(op.carrier)],
+  });
+}
+
+export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach">): void {
+  const shipment = readShipment(ctx, op.shipment);
+  if (shipment === undefined) return;
+  const limit = shipment.logger?.limits.find((it) => it.measure === op.measure);
+  ctx.check(shipment.status === "IN_TRANSIT", "WRONG_STATUS");
+  ctx.check(limit !== undefined && (op.value < limit.min || op.value > limit.max), "NOT_A_BREACH");
+  ctx.check(op.at >= shipment.despatchedAt, "NOT_A_BREACH");
+  ctx.check(op.at <= ctx.now + ctx.parameter("skew"), "DEADLINE_OUT_OF_BOUNDS");
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "QUARANTINED" });
+}
+
+function statusOnArrival({ status }: ModelShipment) {
+  return status === "QUARANTINED" ? status : "OPEN";
+}
+
+export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): void {
+  const shipment = readShipment(ctx, op.shipment);
+  if (shipment === undefined) return;
+  ctx.check(ctx.acting === shipment.sender, "NOT_YOURS");
+  ctx.check(ctx.now > shipment.until, "WRONG_STATUS");
+  for (const item of shipment.items) {
+    if (item.lot !== undefined) setStatus(ctx.model, item.lot, statusOnArrival(shipment));
+    if (shipment.order !== undefined) deliver(ctx, shipment.order, item, { inTransit: -item.quantity });
+  }
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK" });
+}
+
+type Difference = OpOf<"shipment.receive">["differences"][number];
+
+/** Returns the accepted quantity. */
+function receiveItem(
+  ctx: OracleContext,
+  shipment: ModelShipment,
+  { lot, quantity }: ModelItem,
+  difference: Difference | undefined,
+): bigint {
+  const { model } = ctx;
+  const { missing = 0, damaged = 0, rejected = 0, positions } = difference ?? {};
+  const accepted = quantity - BigInt(missing) - BigInt(damaged) - BigInt(rejected);
+  ctx.check(accepted >= 0n, "QUANTITY_EXCEEDED");
+  if (lot === undefined) return accepted;
+  const status = statusOnArrival(shipment);
+  setStatus(model, lot, missing > 0 || damaged > 0 ? "QUARANTINED" : status);
+  if (accepted <= 0n) return 0n;
+  const shipped = lotOf(model, lot);
+  ctx.check(!shipped.isBlocked, "WRONG_STATUS");
+  const { rest } = dividePieces(ctx, shipped.positions, quantity - accepted, positions);
+  const id = accepted === quantity ? lot : splitOff(ctx, lot, accepted, rest);
+  model.lots.set(id, { ...lotOf(model, id), owner: shipment.receiver, transferred: true, status });
+  return accepted;
+}
+
+export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void {
+  const shipment = readShipment(ctx, op.shipment);
+  if (shipment === undefined) return;
+  const { receiver, items, order, status } = shipment;
+  const differences = new Map(op.differences.map((it) => [it.item, it]));
+  ctx.check(ctx.acting === receiver, "NOT_YOURS");
+  ctx.check(differences.size === op.differences.length, "DUPLICATE");
+  let amount = 0n;
+  for (const [at, item] of items.entries()) {
+    const received = receiveItem(ctx, shipment, item, differences.get(at));
+    if (received > 0n && status === "QUARANTINED")
+      ctx.check(op.isBreachAcknowledged, "BREACH_UNACKNOWLEDGED");
+    if (order !== undefined) amount += deliver(ctx, order, item, { inTransit: -item.quantity, received });
+  }
+  if (order !== undefined) pay(ctx, order, amount);
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "RECEIVED" });
+}
