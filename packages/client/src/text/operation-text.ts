@@ -25,6 +25,8 @@ const SAMPLES: Readonly<Record<string, Json>> = {
   region: "EU",
   prefix: "9521234",
   gtin: "09521234000013",
+  ssccs: "106141412345678908",
+  block: "106141412345679",
 };
 
 /** An example command-line value for a field, shown in help text. */
