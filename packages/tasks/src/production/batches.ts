@@ -71,6 +71,7 @@ async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
     throw new InputError(
       `${serials.length} serial numbers do not fit a quantity of ${formatMeasurement(quantity, unit)}`,
       "Give one serial number for each piece.",
+      "PIECES_MISMATCH",
     );
   return { unit, quantity, pieces: serials && (await preparePieces(client, run, serials)) };
 }

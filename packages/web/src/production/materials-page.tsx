@@ -112,16 +112,18 @@ function Materials({ me }: { readonly me: Me }) {
         actions={
           <>
             <PrintLabels />
-            <TaskButton task={mergeLots} />
             <TaskButton task={importLot} />
-            <TaskButton task={createBatch} />
+            {me.roles.includes("maker") && <TaskButton task={createBatch} />}
             {isSupplier && <TaskButton task={createLot} icon={Plus} variant="primary" />}
           </>
         }
       >
         <StockList me={me}>
           {(rows) => (
-            <PagedTable label="Your lots" columns={STOCK_COLUMNS} rows={rows} keyOf={keyOf} empty={empty} />
+            <>
+              <PagedTable label="Your lots" columns={STOCK_COLUMNS} rows={rows} keyOf={keyOf} empty={empty} />
+              {rows.length > 1 && <TaskButton task={mergeLots} />}
+            </>
           )}
         </StockList>
       </Card>

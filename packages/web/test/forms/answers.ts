@@ -53,6 +53,8 @@ const BY_LABEL: Samples = {
   Arbiter: "arbiter",
   "Payments to others": "1 to sue on delivery",
   Pictures: PICTURE,
+  "production.batch: Quantity": "2",
+  "production.lot.import: Quantity": "2",
   "production.job.inspect: Units": "in,deg",
   "production.lot.create: Programme": "none",
 "shipment: Limits": "temperature C=2..8",
