@@ -3,7 +3,16 @@ import { Api } from "@touchmark/client";
 import { verifyThread } from "@touchmark/client/light";
 import { fromJson, idToText, isRejection, must, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { publicUnits, storeKey, unitDetails, unitEvents, units, unitUsage, unitWarranties, tokenToText } from "@touchmark/state";
+import {
+  publicUnits,
+  storeKey,
+  tokenToText,
+  unitDetails,
+  unitEvents,
+  units,
+  unitUsage,
+  unitWarranties,
+} from "@touchmark/state";
 import { expect, test } from "vitest";
 import { call, problem, startNode } from "./node.ts";
 import { printUnit } from "./print-unit.ts";

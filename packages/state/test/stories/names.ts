@@ -23,6 +23,7 @@ import { requestedOperations } from "../../src/engine/staff.ts";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { possessionDigest, profileSchema } from "../../src/modules/identity/key-registry.ts";
 import { consentDigest } from "../../src/modules/identity/participants.ts";
+import { PieceTree } from "../../src/modules/materials/piece-tokens.ts";
 import { meterReadingDigest } from "../../src/modules/meters/reading-digest.ts";
 import { loggerReadingDigest } from "../../src/modules/purchasing/shipments.ts";
 import { bidCommitment } from "../../src/modules/rfqs/module.ts";
@@ -120,6 +121,10 @@ export class Names {
         return keyOf(first);
       case "digest":
         return digestOf(first);
+      case "pieceRoot":
+        return new PieceTree(this.ledger.chain.hasher, digestOf("seed"), args).root;
+      case "firstPieceProof":
+        return new PieceTree(this.ledger.chain.hasher, digestOf("seed"), args).slice(0, 0).siblings;
       case "profile":
         return encode(profileSchema, { name: first === "none" ? undefined : first, country: second });
       case "possession":
