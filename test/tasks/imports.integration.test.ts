@@ -36,6 +36,7 @@ taskStories("imports", {
     expect(await story.run("part bill show BRK-100 --as mia")).toMatch(/or M4A.*PAINT +250ml/s);
     expect(await story.run("purchase show PO-1 --as mia")).toContain("322.50 USD");
     await story.run("production batch create BRK-100 10 --number B-1 --as mia");
+    expect(await story.run("production trace B-1 --backward --as mia")).toContain("BOX-1");
     for (const kind of ["bills", "stock"])
       expect(await story.json(`import ${kind} ${kind}.csv --as mia`)).toMatchObject({ imported: 0 });
 
