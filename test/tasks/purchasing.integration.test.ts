@@ -74,15 +74,15 @@ taskStories("purchasing", {
     await story.run("shipment receive ON-1 --missing PIN-0009 --as sue");
     expect(await story.run("shipment show ON-1 --as sue")).toMatch(/3pcs +2pcs +1pcs missing/);
 
-    await story.run("production lot convert B-200 --serial PIN-0008 --as sue");
+    await story.run("production lot convert B200 --serial PIN-0008 --as sue");
     const trace = (line: string) => story.run(`production trace ${line}`);
-    const byMaker = await trace("B-200 --as max");
+    const byMaker = await trace("B200 --as max");
     expect(byMaker).toMatch(
       /1100pcs = 100pcs in stock \+ 1000pcs split.*799pcs shipped to mia in shipment DN-1/s,
     );
     expect(byMaker).not.toMatch(/\bsue\b|ON-1/);
     expect(await trace("DN-1 --as mia")).toMatch(/799pcs = 796pcs in stock.*2pcs shipped to sue/s);
-    expect(await trace("B-200 --piece PIN-1000 --as max")).not.toContain("shipped to");
+    expect(await trace("B200 --piece PIN-1000 --as max")).not.toContain("shipped to");
     expect(await trace(`"${scan}" --as max`)).toContain("shipped to mia");
     const byCustomer = await trace(`"${scan}" --backward --as sue`);
     expect(byCustomer).toMatch(/PIN-0008.*1pcs in stock \+ 1pcs became units.*received from mia/s);
