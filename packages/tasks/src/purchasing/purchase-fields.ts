@@ -73,14 +73,14 @@ async function parsePart(
 
 const LINE = /^(.+)=(.+?)(?: at (\S+))?(?: by (\S+))?$/;
 
-/** Lines such as "R-100=5000 at 0.0042 by 2027-02-01". "line 2" instead of a part names an existing line. */
+/** Lines such as "R100K=5000 at 0.0042 by 2027-02-01". "line 2" instead of a part names an existing line. */
 export function linesField(hint: string, orderOf: (context: FieldContext) => Promise<OrderContext>) {
   const parse = async (text: string, context: FieldContext): Promise<LineInput> => {
     const [, name, amount, price, due] = LINE.exec(text.trim()) ?? [];
     if (name === undefined || amount === undefined)
       throw new InputError(
         `invalid line ${JSON.stringify(text)}`,
-        'Write PART=QUANTITY, as in "R-100=5000".',
+        'Write PART=QUANTITY, as in "R100K=5000".',
       );
     const { client } = context;
     const order = await orderOf(context);

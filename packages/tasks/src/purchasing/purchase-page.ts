@@ -21,7 +21,7 @@ import { describeLateInterest } from "../trade/order-summary.ts";
 import { formatUnitPrice, pricedLines, purchaseCurrency } from "./prices.ts";
 
 /** People count lines from 1. The prices are empty if a line has none. */
-export type PurchaseRow = Readonly<
+type PurchaseRow = Readonly<
   Record<"line" | "part" | "quantity" | "in transit" | "received" | "price" | "amount" | "due", string>
 >;
 

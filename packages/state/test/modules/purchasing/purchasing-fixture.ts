@@ -45,7 +45,7 @@ export class PurchasingFixture extends FabricationFixture {
   constructor(options: LedgerOptions = {}) {
     super(options);
     for (const name of ["Moe", "Max"]) plantRole(this.ledger, name, "carrier");
-    const parts = [{ number: "R-100", revision: "", name: "", unit: "pcs" }];
+    const parts = [{ number: "R100K", revision: "", name: "", unit: "pcs" }];
     this.part = idIn(
       this.send("Mia", { kind: "part.register", parts, currency: "EUR" }),
       "part.registered",

@@ -41,7 +41,7 @@ export const purchasingSamples: Samples = {
     {
       kind: "purchase.receive",
       purchase,
-      deliveries: [{ line: 2, quantity: 50, number: "A-77", bestBefore: SAMPLE_TIME }],
+      deliveries: [{ line: 2, quantity: 50, number: "A077", bestBefore: SAMPLE_TIME }],
     },
     {
       kind: "shipment.despatch",
