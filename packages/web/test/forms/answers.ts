@@ -115,6 +115,7 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
     "Units or kits": subject ?? unit,
     "Unpaid units": unit,
     Withdrawal: absentId("hold"),
+    "production.batch: Batch": absentId("lot"),
   };
 }
 
