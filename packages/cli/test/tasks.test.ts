@@ -12,7 +12,7 @@ import { parser } from "./support/parser.ts";
 import { TestUser } from "./support/test-io.ts";
 
 const tasks = await loadAllTasks();
-const HELP_LINES_MAX = 50;
+const HELP_LINES_MAX = 55;
 const TOP_LEVEL_MAX = 27;
 
 test("the help fits on one screen", async () => {

@@ -204,6 +204,7 @@ export const jobAcknowledgements = keyspace(
   tuple({ job: jobId, lot: lotId }),
   countSchema,
   { who: JOB_READERS.who, includes: (member, { key }) => canRead(member, jobs, key.job) },
+  "blinded",
 );
 
 const jobPeriod = tuple({
