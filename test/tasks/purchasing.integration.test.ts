@@ -15,22 +15,22 @@ taskStories("purchasing", {
     await story.example(purchasing.confirmPurchase);
     await story.example(purchasing.changePurchase);
     await story.example(purchasing.acceptPurchaseChange);
-    await story.run('purchase change PO01001 --line "line 1=6000 at 0.005" --as sue');
-    expect(await story.run("purchase show PO01001 --as mia")).toMatch(
+    await story.run('purchase change PO1001 --line "line 1=6000 at 0.005" --as sue');
+    expect(await story.run("purchase show PO1001 --as mia")).toMatch(
       /0\.0042 EUR +25\.20 EUR.*proposes.*30\.00 EUR/s,
     );
     await story.example(purchasing.rejectPurchaseChange);
     await story.example(purchasing.closePurchase);
 
     await story.run(
-      'purchase create PO01002 --outside-supplier Acme --line "R100K=800 at 0.01" --currency USD --as mia',
+      'purchase create PO1002 --outside-supplier Acme --line "R100K=800 at 0.01" --currency USD --as mia',
     );
     await story.example(purchasing.receivePurchase);
-    await story.run("purchase receive PO01002 --as mia");
-    expect(await story.run("purchase list --as mia")).toMatch(/PO01002 +COMPLETED/);
+    await story.run("purchase receive PO1002 --as mia");
+    expect(await story.run("purchase list --as mia")).toMatch(/PO1002 +COMPLETED/);
 
-    await story.run('purchase create PO01003 --from sue --line "R100K=10 at 7.77" --hide-prices --as mia');
-    expect(await story.run("purchase show PO01003 --as sue")).toMatch(/77\.70 EUR.*hidden from validators/s);
+    await story.run('purchase create PO1003 --from sue --line "R100K=10 at 7.77" --hide-prices --as mia');
+    expect(await story.run("purchase show PO1003 --as sue")).toMatch(/77\.70 EUR.*hidden from validators/s);
     await story.example(purchasing.cancelPurchase);
 
     await story.run("part create S-9 --unit kg --as sue");
@@ -40,12 +40,12 @@ taskStories("purchasing", {
     await story.run("participant staff invite ben --role buyer --limit 10 --as mia");
     await story.run("participant staff accept mia --as ben");
     await story.attempt(
-      'purchase create PO01004 --from sue --line "RESIN=2.5kg at 8" --payment invoice --yes --as ben --for mia',
+      'purchase create PO1004 --from sue --line "RESIN=2.5kg at 8" --payment invoice --yes --as ben --for mia',
     );
     const { id } = await story.json("participant approval list --as mia");
     const { out, err } = await story.attempt(`participant approval approve ${id} --yes --as mia`);
     expect(out + err).toMatch(/S-9.* 2\.5kg at 8\.00 EUR per kg/);
-    expect(await story.run("purchase show PO01004 --as sue")).toContain("20.00 EUR");
+    expect(await story.run("purchase show PO1004 --as sue")).toContain("20.00 EUR");
   },
 
   async "pallets are despatched, received in part, breached and taken back"(story) {

@@ -9,7 +9,7 @@ const COLUMNS = ["line", "part", "quantity", "price", "amount", "due"];
 
 export const addPurchaseShow = command("purchase show <purchase>", {
   summary: "Show a purchase order, and what has been delivered",
-  examples: ["purchase show PO01001 --as mia"],
+  examples: ["purchase show PO1001 --as mia"],
   argument: "The buyer's reference, or the order's id",
 }).onRead(async ({ client, out, session }, name: string) => {
   const { id } = await resolvePreferred(client, purchaseOrders, name, isPurchaseOpen);

@@ -81,12 +81,12 @@ export const createPurchase = task({
   details:
     "A price is for one piece, kilogram, metre or litre. Your own part number orders the supplier's part that you have mapped it to.",
   examples: [
-    'PO01001 --from sue --line "R100K=5000 at 0.0042" --payment invoice --as mia',
-    'PO01002 --outside-supplier "Acme Ltd" --line "R100K=800 at 0.01 by 14d" --currency USD --as mia',
+    'PO1001 --from sue --line "R100K=5000 at 0.0042" --payment invoice --as mia',
+    'PO1002 --outside-supplier "Acme Ltd" --line "R100K=800 at 0.01 by 14d" --currency USD --as mia',
   ],
   input: {
     reference: field
-      .text("Reference", "Your own number for the order, such as PO01001", {
+      .text("Reference", "Your own number for the order, such as PO1001", {
         bytesMax: TRADE_REFERENCE_BYTES_MAX,
       })
       .positional(),
@@ -161,7 +161,7 @@ export const confirmPurchase = task({
   name: "purchase.confirm",
   title: "Confirm the purchase order",
   summary: "Confirm a purchase order, as its supplier",
-  examples: ["PO01001 --as sue"],
+  examples: ["PO1001 --as sue"],
   input: {
     purchase: purchaseField((it, { isMe }) => isMe(it.supplier) && it.status === "PLACED").positional(),
   },
@@ -216,7 +216,7 @@ export const changePurchase = task({
   summary: "Propose other quantities, prices or dates for a purchase order",
   details:
     'Anything that you leave out stays as it is. A new part adds a line, and a quantity of 0 cancels one. If several lines have the same part, write "line 2=QUANTITY".',
-  examples: ['PO01001 --line "R100K=6000 by 45d" --as mia'],
+  examples: ['PO1001 --line "R100K=6000 by 45d" --as mia'],
   input: {
     purchase: openPurchase,
     lines: linesOf(openPurchase, 'PART=QUANTITY, then optionally "at PRICE" and "by DATE"'),
@@ -246,7 +246,7 @@ export const acceptPurchaseChange = task({
   name: "purchase.accept-change",
   title: "Accept the change",
   summary: "Agree to the other party's change of a purchase order",
-  examples: ["PO01001 --as sue"],
+  examples: ["PO1001 --as sue"],
   input: {
     purchase: purchaseField(
       (it, viewer) => isParty(it, viewer) && it.proposal !== undefined && !viewer.isMe(it.proposal.by),
@@ -268,7 +268,7 @@ export const rejectPurchaseChange = task({
   name: "purchase.reject-change",
   title: "Drop the change",
   summary: "Reject a proposed change of a purchase order, or withdraw your own",
-  examples: ["PO01001 --as mia"],
+  examples: ["PO1001 --as mia"],
   input: {
     purchase: purchaseField((it, viewer) => isParty(it, viewer) && it.proposal !== undefined).positional(),
   },
@@ -286,7 +286,7 @@ export const cancelPurchase = task({
   name: "purchase.cancel",
   title: "Cancel the purchase order",
   summary: "Withdraw or decline a purchase order that is not confirmed",
-  examples: ["PO01003 --as mia"],
+  examples: ["PO1003 --as mia"],
   input: {
     purchase: purchaseField((it, viewer) => isParty(it, viewer) && it.status === "PLACED").positional(),
   },
@@ -301,7 +301,7 @@ export const closePurchase = task({
   title: "Close the purchase order",
   summary: "End a confirmed purchase order before everything is delivered",
   details: "Shipments in transit can still be received, and are paid as agreed.",
-  examples: ["PO01001 --as mia"],
+  examples: ["PO1001 --as mia"],
   input: {
     purchase: purchaseField((it, viewer) => isParty(it, viewer) && it.status === "CONFIRMED").positional(),
   },
@@ -332,7 +332,7 @@ export const receivePurchase = task({
   name: "purchase.receive",
   title: "Receive the goods",
   summary: "Add a delivery from a supplier outside the network to your stock",
-  examples: ["PO01002 --line R100K=300 --batch A077 --as mia"],
+  examples: ["PO1002 --line R100K=300 --batch A077 --as mia"],
   input: {
     purchase: outsidePurchase,
     lines: linesOf(outsidePurchase, "PART=QUANTITY. Default: everything that is still open").optional(),
