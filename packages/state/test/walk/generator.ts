@@ -25,7 +25,7 @@ import { licenceActions } from "./actions/licences.ts";
 import { materialActions } from "./actions/materials.ts";
 import { advanceFleet, meterActions } from "./actions/meters.ts";
 import { orderActions } from "./actions/orders.ts";
-import { partActions } from "./actions/parts.ts";
+import { partActions, recallPart } from "./actions/parts.ts";
 import { paymentActions } from "./actions/payments.ts";
 import { purchasingActions } from "./actions/purchasing.ts";
 import { recallActions } from "./actions/recalls.ts";
@@ -111,6 +111,7 @@ const SERIES_THEME = new ActionPicker(
   SERIES_ACTIONS,
   SERIES_ACTIONS,
   actionsMatching(/^(?:lot\.(?:split|merge|lose|quarantine|release)|job\.start|recall\.open)$/),
+  { "recall.open": [5, recallPart] },
 );
 const MAIN_CHAIN_THEME = new ActionPicker(channelActions, channelActions, paymentActions);
 const CHANNEL_THEME = new ActionPicker(channelActions, paymentActions, governanceActions);

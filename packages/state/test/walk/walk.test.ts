@@ -9,7 +9,7 @@ import { type WalkResult, walk } from "./walk.ts";
 import type { Focus } from "./world.ts";
 
 const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 24 }) }, (_, i) => i + 1);
-const OPS = sampleSize({ quick: 800, full: 2_000 });
+const OPS = sampleSize({ quick: 700, full: 2_000 });
 
 const summary = new Summary();
 

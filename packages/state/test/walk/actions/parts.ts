@@ -2,6 +2,7 @@ import { type Id, must, Quantity } from "@touchmark/core";
 import { type BillLine, fixedBills } from "../../../src/records/bills.ts";
 import { designVersions, ownerOfVersion, partMappings, partSources } from "../../../src/records/designs.ts";
 import { type Lot, lots } from "../../../src/records/materials.ts";
+import { INHERITED_MARKS_MAX, recallCounts } from "../../../src/records/recalls.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { UNIT } from "./materials.ts";
 
@@ -99,6 +100,16 @@ function setBill(world: World): WalkAction | undefined {
   if (stock.length === 0) return undefined;
   const lines = Array.from({ length: world.prng.between(1, 3) }, () => lineFor(world, world.pick(stock)[1]));
   return world.by(owner, { kind: "part.setBill", version, lines });
+}
+
+/** RC-13: recalls one part until its new lots have more marks than an operation copies, and so are pending. */
+export function recallPart(world: World): WalkAction | undefined {
+  const marksOf = (it: OwnedPart) => world.find(recallCounts, { kind: "version", id: it.version })?.open ?? 0;
+  const [part] = allParts(world).toSorted((a, b) => marksOf(b) - marksOf(a));
+  if (part === undefined || marksOf(part) > INHERITED_MARKS_MAX) return undefined;
+  const source = { kind: "version", id: part.version } as const;
+  const notice = { reason: "Defect", notice: undefined, certificates: [] };
+  return world.by(part.owner, { kind: "recall.open", source, ...notice });
 }
 
 export const partActions = {

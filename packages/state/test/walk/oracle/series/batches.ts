@@ -116,6 +116,7 @@ function openJob(ctx: OracleContext, terms: Terms, lots: readonly LotQuantity[])
     type: "stock",
     lots: new Map(lots.map((it) => [it.lot, it.quantity])),
     made: 0n,
+    startedAt: ctx.now,
     hold: left > 0n ? createHold(ctx, { payer: maker, currency, left, owner, until: undefined }) : undefined,
   };
   model.jobs.set(id, job);
