@@ -4,6 +4,7 @@ import { loggerReadingDigest } from "@touchmark/state";
 import * as purchasing from "@touchmark/tasks/purchasing";
 import { expect } from "vitest";
 import { scratchFile } from "../support/devnet.ts";
+import { checkIntegrations } from "./support/integrations.ts";
 import { checkLabels } from "./support/labels.ts";
 import { taskStories } from "./support/story.ts";
 
@@ -103,5 +104,6 @@ taskStories("purchasing", {
     expect(await story.run("shipment show DN-2 --as mia")).toContain("Recalled: Brittle");
     story.advance("2h");
     await story.example(purchasing.takeBackShipment);
+    await checkIntegrations(story, `${pallets[0]}`, scan);
   },
 });

@@ -100,6 +100,7 @@ test("a Digital Link redirects to the best link, with the request's query", asyn
 test("an invalid link gets 400, and an unknown GTIN or link type gets 404", async () => {
   for (const [path, status] of [
     ["/01/09521234000014/21/A", 400],
+    ["/00/106141412345678909", 400],
     [`${UNIT}/10/B`, 400],
     [`${PRODUCT}/21/%zz`, 400],
     ["/p/%2F%2Fevil.example", 400],
@@ -128,7 +129,7 @@ test("the resolver describes itself, and answers HEAD and OPTIONS for any origin
   expect(responses[0]?.headers.get("link")).toContain(`<${urlOf()}${label}&linkType=linkset>; rel="linkset"`);
   expect(await (await get("/.well-known/gs1resolver")).json()).toMatchObject({
     resolverRoot: urlOf(),
-    supportedPrimaryKeys: ["01"],
+    supportedPrimaryKeys: ["00", "01"],
   });
 });
 

@@ -2,13 +2,21 @@
 import { setImmediate } from "node:timers/promises";
 import { InputError } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
-import { measuredLotsOf, type SearchTerm, searchTermsOf, toEpcisEvent } from "@touchmark/standards";
+import {
+  eventOrigin,
+  itemIdentifier,
+  type JsonObject,
+  type SearchTerm,
+  searchTermsOf,
+  toEpcisEvents,
+} from "@touchmark/standards";
 import { isEvent } from "@touchmark/state";
 import type { LoggedEvent } from "../server/event-log.ts";
 import type { ServerContext } from "../server/integration.ts";
 import type { CaptureJobs } from "./capture-jobs.ts";
 import type { EventStore } from "./event-store.ts";
 import type { StoredFacts } from "./ledger-facts.ts";
+import type { PackingQueue } from "./packing-queue.ts";
 
 /** One transaction blocks requests, so it is kept short. */
 const BATCH_SIZE = 200;
@@ -17,23 +25,35 @@ export interface Repository {
   readonly store: EventStore;
   readonly facts: StoredFacts;
   readonly jobs: CaptureJobs;
+  readonly packing: PackingQueue;
 }
 
 export function indexEvent(
-  { store, facts, jobs }: Repository,
+  repository: Repository,
   owner: { readonly organisation: Id<"acct">; readonly chainId: string },
   entry: LoggedEvent,
 ): void {
+  const { facts, jobs, packing } = repository;
   const { event } = entry;
   if (isEvent(event, "file.registered") && equalBytes(event.registrant, owner.organisation))
     jobs.addAnchor(entry.seq, event.file);
   facts.apply(event);
-  const mapped = toEpcisEvent(entry, owner.chainId, facts);
-  if (mapped === undefined) return;
-  // The record URI still finds the event after the GTIN has been removed.
+  for (const mapped of toEpcisEvents(entry, owner.chainId, facts)) addMappedEvent(repository, mapped);
+  // In public mode, the log also has the shipments of all other companies.
+  if (
+    isEvent(event, "shipment.despatched") &&
+    [event.sender, event.receiver].some((it) => equalBytes(it, owner.organisation))
+  ) {
+    const identifiers = facts.shipment(event.shipment)?.items.map((it) => itemIdentifier(facts, it)) ?? [];
+    packing.add(event.shipment, { origin: eventOrigin(entry, owner.chainId), identifiers });
+  }
+}
+
+export function addMappedEvent({ store, facts }: Repository, mapped: JsonObject): void {
+  // The record URI still finds the event after the GTIN has been removed. A batch finds the events of its lots.
   const byRecord = searchTermsOf(mapped).flatMap(([field, value]): SearchTerm[] => {
-    const record =
-      typeof value === "string" && value.startsWith("https:") ? facts.recordOf(value) : undefined;
+    if (typeof value !== "string") return [];
+    const record = value.startsWith("https:") ? facts.recordOf(value) : facts.batchOf(value);
     return record === undefined ? [] : [[field, record]];
   });
   store.addLedgerEvent(mapped, byRecord);
@@ -66,8 +86,7 @@ export async function indexLedger(
     const seq = indexedSeq(server);
     await events.waitAfter(seq, signal);
     const batch = events.read(seq, BATCH_SIZE);
-    for (const lot of batch.flatMap(measuredLotsOf)) await repository.facts.loadLotUnit(client, lot);
-    for (const { event } of batch) await repository.facts.loadReceivedGtin(client, event);
+    await repository.facts.load(client, batch);
     db.transaction(() => {
       for (const entry of batch) indexEvent(repository, { organisation, chainId: client.chainId }, entry);
       db.run("UPDATE epcis_indexer SET seq = ?", [batch.at(-1)?.seq ?? seq]);

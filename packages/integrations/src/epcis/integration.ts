@@ -5,9 +5,10 @@ import { captureEndpoints } from "./capture-routes.ts";
 import { CaptureWorker } from "./capture-worker.ts";
 import { EventStore } from "./event-store.ts";
 import { addEndpoints, CAPTURE_SCOPE, READ_SCOPE } from "./http.ts";
-import { indexLedger, retainUnindexedEvents } from "./indexer.ts";
+import { addMappedEvent, indexLedger, retainUnindexedEvents } from "./indexer.ts";
 import { StoredFacts } from "./ledger-facts.ts";
 import { namedQueryEndpoints } from "./named-queries.ts";
+import { PackingQueue } from "./packing-queue.ts";
 import { queryEndpoints } from "./query-routes.ts";
 
 export const epcis: Integration = {
@@ -31,7 +32,12 @@ export const epcis: Integration = {
       if (!isEnabled) return;
       retainUnindexedEvents(server);
       const { db } = server;
-      const repository = { store: new EventStore(db), facts: new StoredFacts(db), jobs: new CaptureJobs(db) };
+      const repository = {
+        store: new EventStore(db),
+        facts: new StoredFacts(db),
+        jobs: new CaptureJobs(db),
+        packing: new PackingQueue(db),
+      };
       const worker = new CaptureWorker(server, repository, isEncrypted);
       addEndpoints(server, [
         ...queryEndpoints(server),
@@ -39,6 +45,9 @@ export const epcis: Integration = {
         ...captureEndpoints(server, repository),
       ]);
       server.background("EPCIS index", (signal) => indexLedger(server, repository, signal));
+      server.background("EPCIS packing", (signal) =>
+        repository.packing.run(server, (event) => addMappedEvent(repository, event), signal),
+      );
       server.background("EPCIS capture", (signal) => worker.run(signal));
     };
   },

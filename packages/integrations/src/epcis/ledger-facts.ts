@@ -1,9 +1,18 @@
 /** The facts that the EPCIS mapping needs, as of the last indexed ledger event. */
+import type { FeedEvent } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { type GtinSource, lotGtin, unitGtin } from "@touchmark/client/light";
 import { bytesToHex, type Id } from "@touchmark/core";
-import { gtinIdentifier, type LedgerFacts, recordUri } from "@touchmark/standards";
-import { type GtinOrigin, isEvent, type Named, publicLots } from "@touchmark/state";
+import { gtinIdentifier, type LedgerFacts, recordsNeededBy, recordUri } from "@touchmark/standards";
+import {
+  type GtinOrigin,
+  isEvent,
+  lots,
+  type Named,
+  publicLots,
+  type Shipment,
+  shipments,
+} from "@touchmark/state";
 import type { Database } from "../server/database.ts";
 
 const TABLES = `
@@ -12,6 +21,7 @@ const TABLES = `
   CREATE TABLE IF NOT EXISTS epcis_gtins (
     record TEXT PRIMARY KEY, identifier TEXT NOT NULL, prefix TEXT, brand BLOB NOT NULL, is_from_event INTEGER NOT NULL);
   CREATE INDEX IF NOT EXISTS epcis_gtins_identifier ON epcis_gtins (identifier);
+  CREATE TABLE IF NOT EXISTS epcis_batch_lots (lot TEXT PRIMARY KEY, batch TEXT NOT NULL);
   CREATE VIEW IF NOT EXISTS epcis_valid_gtins AS
     SELECT record, identifier, is_from_event FROM epcis_gtins CROSS JOIN epcis_prefixes USING (prefix, brand);
   CREATE TABLE IF NOT EXISTS epcis_order_units (unit TEXT PRIMARY KEY, order_id BLOB NOT NULL);
@@ -25,6 +35,7 @@ interface Assignment {
 
 export class StoredFacts implements LedgerFacts {
   private readonly db: Database;
+  private readonly shipments = new Map<string, Shipment>();
 
   constructor(db: Database) {
     this.db = db;
@@ -40,7 +51,10 @@ export class StoredFacts implements LedgerFacts {
 
   /** The reverse of `gs1Identifier`. */
   recordOf(identifier: string): string | undefined {
-    return this.text("SELECT record AS value FROM epcis_valid_gtins WHERE identifier = ?", identifier);
+    return this.text(
+      "SELECT record AS value FROM epcis_valid_gtins WHERE identifier = ? AND is_from_event",
+      identifier,
+    );
   }
 
   orderUnits(order: Id<"ordr">): readonly string[] {
@@ -53,8 +67,35 @@ export class StoredFacts implements LedgerFacts {
     return this.text("SELECT unit AS value FROM epcis_lot_units WHERE lot = ?", bytesToHex(lot));
   }
 
+  batchOf(lot: string): string | undefined {
+    return this.text("SELECT batch AS value FROM epcis_batch_lots WHERE lot = ?", lot);
+  }
+
+  shipment(id: Id<"ship">): Shipment | undefined {
+    return this.shipments.get(bytesToHex(id));
+  }
+
+  /** Reads what is needed to index these events. */
+  async load(client: GtinSource, entries: readonly FeedEvent[]): Promise<void> {
+    this.shipments.clear();
+    for (const entry of entries) {
+      const needed = recordsNeededBy(entry);
+      for (const lot of needed.lots) await this.loadLotUnit(client, lot);
+      for (const id of new Set(needed.shipments)) await this.loadShipment(client, id, entry.event);
+      await this.loadReceivedGtin(client, entry.event);
+    }
+  }
+
+  private async loadShipment(client: GtinSource, id: Id<"ship">, event: Named): Promise<void> {
+    const record = await client.get(shipments, id);
+    const hasEnded = isEvent(event, "shipment.received", "shipment.takenBack");
+    if (record === undefined || (hasEnded && record.endedAt === undefined))
+      throw new Error(`the node does not have the latest state of ${recordUri("ship", id)} yet`);
+    this.shipments.set(bytesToHex(id), record);
+  }
+
   /** A lot's unit never changes, so the latest state is right for any event. */
-  async loadLotUnit(client: GtinSource, lot: Id<"lot">): Promise<void> {
+  private async loadLotUnit(client: GtinSource, lot: Id<"lot">): Promise<void> {
     const key = bytesToHex(lot);
     if (this.db.get("SELECT 1 FROM epcis_lot_units WHERE lot = ?", [key]) !== undefined) return;
     const record = await client.get(publicLots, lot);
@@ -73,8 +114,10 @@ export class StoredFacts implements LedgerFacts {
     if (isEvent(event, "unit.accepted")) {
       const it = await unitGtin(client, event.unit);
       if (it) insert(recordUri("unit", event.unit), gtinIdentifier(it.gtin, "21", it.serial), it);
-    } else if (isEvent(event, "lot.accepted")) {
-      const it = await lotGtin(client, event.lot).catch(ignoreDenial);
+    } else if (isEvent(event, "lot.accepted", "shipment.itemReceived") && event.lot !== undefined) {
+      const lot = await client.get(lots, event.lot).catch(ignoreDenial);
+      const own = await lotGtin(client, event.lot).catch(ignoreDenial);
+      const it = own ?? (lot?.batch && (await lotGtin(client, lot.batch)));
       if (it) insert(recordUri("lot", event.lot), gtinIdentifier(it.gtin, "10", it.batch), it);
     }
   }
@@ -95,6 +138,15 @@ export class StoredFacts implements LedgerFacts {
       db.run("DELETE FROM epcis_gtins WHERE record = ?", [recordUri("unit", event.unit)]);
     } else if (isEvent(event, "lot.gtinRemoved")) {
       db.run("DELETE FROM epcis_gtins WHERE record = ?", [recordUri("lot", event.lot)]);
+    } else if (isEvent(event, "batch.made")) {
+      const lot = recordUri("lot", event.lot);
+      db.run("INSERT INTO epcis_batch_lots VALUES (?, ?)", [lot, lot]);
+    } else if (isEvent(event, "lot.split")) {
+      const [part, parent] = [recordUri("lot", event.part), recordUri("lot", event.lot)];
+      db.run("INSERT INTO epcis_batch_lots SELECT ?, batch FROM epcis_batch_lots WHERE lot = ?", [
+        part,
+        parent,
+      ]);
     } else if (isEvent(event, "unit.made")) {
       if (event.order !== undefined)
         db.run("INSERT INTO epcis_order_units VALUES (?, ?)", [recordUri("unit", event.unit), event.order]);

@@ -21,6 +21,7 @@ import {
   linksetJson,
   wantsLinkset,
 } from "@touchmark/standards";
+import { isSscc } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";
@@ -28,6 +29,7 @@ import type { PassportsConfig } from "./config.ts";
 import type { PassportDocuments } from "./documents.ts";
 import { addPublicRoute } from "./public-route.ts";
 
+const SSCC_PATH = /^\/00\/(\d{18})\/?(?:\?|$)/;
 const LINKSET_CONTEXT = "https://ref.gs1.org/standards/resolver/linkset-context";
 const JSON_LD_LINK = `<${LINKSET_CONTEXT}>; rel="http://www.w3.org/ns/json-ld#context"; type="application/ld+json"`;
 
@@ -55,11 +57,12 @@ export class Resolver {
   addRoutes(): void {
     const { server } = this;
     const { publicUrl, nodeUrl } = server.settings;
+    addPublicRoute(server, "/00/*", (call) => this.resolveSscc(call));
     addPublicRoute(server, "/01/*", (call) => this.resolve(call));
     addPublicRoute(server, "/.well-known/gs1resolver", () => ({
       name: "Touchmark",
       resolverRoot: publicUrl,
-      supportedPrimaryKeys: ["01"],
+      supportedPrimaryKeys: ["00", "01"],
       supportedLinkType: [{ namespace: GS1_VOCABULARY, prefix: "gs1:" }],
       linkTypeDefaultCanBeLinkset: false,
       jsonLdContextLocation: LINKSET_CONTEXT,
@@ -77,17 +80,41 @@ export class Resolver {
     });
   }
 
+  /** Reads nothing, so neither the answer nor its timing shows whether the code is in use. */
+  private resolveSscc(call: Call): unknown {
+    const [, sscc = ""] = SSCC_PATH.exec(call.request.url) ?? [];
+    if (!isSscc(sscc))
+      throw new HttpError(
+        400,
+        "DIGITAL_LINK_INVALID",
+        "Use /00/SSCC, with 18 digits and a correct check digit.",
+      );
+    const { publicUrl, nodeUrl } = this.server.settings;
+    const [anchor, href] = [`${publicUrl}/00/${sscc}`, `${nodeUrl}/00/${sscc}`];
+    const page = {
+      linkType: "traceability",
+      href,
+      title: "Shipment",
+      mediaType: "text/html",
+      language: "en",
+    };
+    return this.answer(call, anchor, [{ anchor, description: `SSCC ${sscc}`, links: [page] }]);
+  }
+
   private async resolve(call: Call): Promise<unknown> {
-    const { request, reply, query, client } = call;
     // Fastify's decoded path cannot tell an encoded slash in a serial number from a separator.
-    const link = parseDigitalLinkPath(request.url);
-    const contexts = await this.contextsOf(client, link);
+    const link = parseDigitalLinkPath(call.request.url);
+    return this.answer(call, this.uriOf(link), await this.contextsOf(call.client, link));
+  }
+
+  private answer(call: Call, uri: string, contexts: readonly LinkContext[]): unknown {
+    const { request, reply, query } = call;
     const wanted = {
       linkType: query.get("linkType") ?? undefined,
       accept: request.headers.accept,
       acceptLanguage: request.headers["accept-language"],
     };
-    const linksetLink = `<${this.uriOf(link)}${link.token === undefined ? "?" : "&"}linkType=linkset>; rel="linkset"; type="${LINKSET_MEDIA_TYPE}"`;
+    const linksetLink = `<${uri}${uri.includes("?") ? "&" : "?"}linkType=linkset>; rel="linkset"; type="${LINKSET_MEDIA_TYPE}"`;
     reply.headers({ link: linksetLink, vary: "accept, accept-language" });
     if (wantsLinkset(wanted)) {
       reply.type(LINKSET_MEDIA_TYPE).header("link", `${linksetLink}, ${JSON_LD_LINK}`);

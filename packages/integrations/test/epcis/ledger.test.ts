@@ -1,6 +1,7 @@
 import { Nanos, toDigest } from "@touchmark/core";
 import { EPC_FIELDS, epcisEventHash, recordUri, validateEpcisDocument } from "@touchmark/standards";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { isAbsent, schemaErrors } from "../../../standards/test/epcis/conformance-data.ts";
 import { listValues } from "../../src/epcis/search.ts";
 import { documentOf, id, observation, TestRepository } from "./support.ts";
 
@@ -160,4 +161,42 @@ test("a partner cannot keep, repeat or retract the id of a ledger event", () => 
       expect.stringContaining("is a ledger event"),
     ]);
   expect(() => repository.capture("acme", documentOf(preview.find()))).toThrow("Only ledger events may use");
+});
+
+test("quantities of an imported batch have its GTIN, but a quarantine names only its own lot", () => {
+  const repository = new TestRepository();
+  const [part, epcClass] = [id("lot", 2), `https://id.gs1.org/01/${GTIN}/10/B1`];
+  repository.emit(
+    { kind: "batch.made", lot, maker: mia, version, job, number: "B1", quantity: 9, origin: "imported" },
+    { kind: "purchase.received", purchase: id("pord", 1), buyer: mia, lot, quantity: 9 },
+    confirmed,
+    { kind: "lot.gtinAssigned", lot, gtin: GTIN, batch: "B1", brand: mia },
+    { kind: "batch.inspected", lot, inspector: bob, verdict: "FAIL" },
+    { kind: "lot.split", lot, part, quantity: 4 },
+    { kind: "lot.quarantined", lot: part, owner: mia },
+    { kind: "lot.quarantineEnded", lot: part, owner: mia },
+    { kind: "piece.converted", lot: part, owner: mia, into: unit },
+  );
+  const events = repository.find(`MATCH_anyEPCClass=${epcClass}`);
+  expect(events).toMatchObject([
+    { type: "ObjectEvent", action: "ADD", ilmd: { "cbvmda:lotNumber": "B1" } },
+    { bizStep: "receiving", bizTransactionList: [{ type: "po" }] },
+    { bizStep: "encoding" },
+    { disposition: "non_conformant" },
+    { outputQuantityList: [{ epcClass }] },
+    { bizStep: "holding", quantityList: [{ epcClass: recordUri("lot", part) }] },
+    { disposition: "active" },
+    { inputQuantityList: [{ epcClass, quantity: 1 }] },
+  ]);
+  if (!isAbsent) expect(schemaErrors("epcisDocument", JSON.parse(documentOf(events)))).toEqual([]);
+});
+
+test("an unreadable packing list delays no other, and is retried a limited number of times", async () => {
+  const { packing } = new TestRepository();
+  const client = { require: vi.fn().mockRejectedValue(new Error("unavailable")), checkAborted: vi.fn() };
+  const readAt = (now: number) => packing.readNext({ client, log: { warn: vi.fn() } } as never, vi.fn(), now);
+  for (const fill of [1, 2]) packing.add(id("ship", fill), { origin: {}, identifiers: [] });
+  expect([await readAt(0), await readAt(0), await readAt(0)]).toEqual([true, true, false]);
+  for (let round = 1; round < 100; round++) await readAt(round * 1e9);
+  expect(client.require).toHaveBeenCalledTimes(40);
 });

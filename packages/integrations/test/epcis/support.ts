@@ -11,6 +11,7 @@ import { CaptureJobs } from "../../src/epcis/capture-jobs.ts";
 import { EventStore } from "../../src/epcis/event-store.ts";
 import { indexEvent } from "../../src/epcis/indexer.ts";
 import { StoredFacts } from "../../src/epcis/ledger-facts.ts";
+import { PackingQueue } from "../../src/epcis/packing-queue.ts";
 import { searchEvents } from "../../src/epcis/search.ts";
 import { Database } from "../../src/server/database.ts";
 
@@ -37,6 +38,7 @@ export class TestRepository {
   readonly store: EventStore;
   readonly facts: StoredFacts;
   readonly jobs: CaptureJobs;
+  readonly packing: PackingQueue;
   private seq = 0;
 
   constructor() {
@@ -46,6 +48,7 @@ export class TestRepository {
     this.store = new EventStore(this.db);
     this.facts = new StoredFacts(this.db);
     this.jobs = new CaptureJobs(this.db);
+    this.packing = new PackingQueue(this.db);
     onTestFinished(() => {
       this.db.close();
       rmSync(directory, { recursive: true });

@@ -1,12 +1,12 @@
 /** The parts that EPCIS events are built from when they describe ledger events. */
 import { bytesToHex, type Digest, type Id, type IdKind, MILLISECOND, type Nanos } from "@touchmark/core";
-import type { EventHandlers } from "@touchmark/state";
+import type { EventHandlers, Shipment } from "@touchmark/state";
 import { recordUri } from "../record-uri.ts";
 import type { JsonObject } from "./json.ts";
 import { toCodedMeasure } from "./measures.ts";
 
 /**
- * What a mapping may know besides its event. Every participant can read all of it, and it is as of that
+ * What a mapping may know besides its event. Every reader of the event can read it, and it is as of that
  * event, so an EPCIS event has the same id on every server and after every rebuild.
  */
 export interface LedgerFacts {
@@ -14,7 +14,10 @@ export interface LedgerFacts {
   gs1Identifier(record: string): string | undefined;
   /** The units that were made for an order and not scrapped, as record URIs. */
   orderUnits(order: Id<"ordr">): readonly string[];
-  /** The unit of measure of the lot's programme. That of a lot without a programme is private. */
+  /** The record URI of the first lot of the batch from which this lot was split. */
+  batchOf(lot: string): string | undefined;
+  /** The latest record. A mapping may use only the fields that cannot change after its event. */
+  shipment(id: Id<"ship">): Shipment | undefined;
   lotUnit(lot: Id<"lot">): string | undefined;
 }
 
@@ -22,7 +25,7 @@ export interface LedgerFacts {
 export type EventBody = JsonObject & { readonly type: string };
 
 /** A mapping returns undefined if this particular event has no counterpart. */
-export type Mappings = EventHandlers<LedgerFacts, EventBody | undefined>;
+export type Mappings = EventHandlers<LedgerFacts, EventBody | readonly EventBody[] | undefined>;
 
 export function epc<Kind extends IdKind>(facts: LedgerFacts, kind: Kind, id: Id<Kind>): string {
   const record = recordUri(kind, id);
@@ -66,11 +69,17 @@ export function transfer(what: keyof typeof PARTY_TYPES, from: Id<"acct">, to: I
 export function transactions(links: {
   readonly order?: Id<"ordr"> | undefined;
   readonly job?: Id<"job"> | undefined;
+  readonly purchase?: Id<"pord"> | undefined;
+  readonly shipment?: Id<"ship">;
 }): JsonObject {
-  const { order, job } = links;
-  const purchase = order === undefined ? [] : [{ type: "po", bizTransaction: recordUri("ordr", order) }];
-  const production = job === undefined ? [] : [{ type: "prodorder", bizTransaction: recordUri("job", job) }];
-  return { bizTransactionList: [...purchase, ...production] };
+  const { order, job, purchase, shipment } = links;
+  const all = [
+    order && { type: "po", bizTransaction: recordUri("ordr", order) },
+    purchase && { type: "po", bizTransaction: recordUri("pord", purchase) },
+    job && { type: "prodorder", bizTransaction: recordUri("job", job) },
+    shipment && { type: "desadv", bizTransaction: recordUri("ship", shipment) },
+  ];
+  return { bizTransactionList: all.filter((it) => it !== undefined) };
 }
 
 export function unitEvent(facts: LedgerFacts, unit: Id<"unit">, fields: JsonObject): EventBody {
@@ -85,12 +94,23 @@ export function wholeLot(facts: LedgerFacts, lot: Id<"lot">): JsonObject {
   return { epcClass: epc(facts, "lot", lot) };
 }
 
-/** A quantity without a unit code would mean a number of pieces, so it is left out. */
+/** For use with a quantity. Without one, the batch's identifier would mean all of the batch. */
+export function lotClass(facts: LedgerFacts, lot: Id<"lot">): string {
+  const record = recordUri("lot", lot);
+  return facts.gs1Identifier(record) ?? facts.gs1Identifier(facts.batchOf(record) ?? record) ?? record;
+}
+
+/** A quantity without a unit code means a number of pieces, so it is left out for other units without a code. */
+export function quantityElement(epcClass: string, quantity: number, unit: string): JsonObject {
+  if (unit === "pcs") return { epcClass, quantity };
+  const measure = toCodedMeasure(quantity, unit);
+  return { epcClass, ...(measure && { quantity: measure.value, uom: measure.uom }) };
+}
+
 export function lotQuantity(
   facts: LedgerFacts,
   { lot, quantity }: { readonly lot: Id<"lot">; readonly quantity: number },
   unit = facts.lotUnit(lot),
 ): JsonObject {
-  const measure = toCodedMeasure(quantity, unit ?? "");
-  return { ...wholeLot(facts, lot), ...(measure && { quantity: measure.value, uom: measure.uom }) };
+  return quantityElement(lotClass(facts, lot), quantity, unit ?? "");
 }

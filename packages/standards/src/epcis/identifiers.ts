@@ -120,6 +120,10 @@ export function gtinIdentifier(gtin: string, ai: "21" | "10", value: string): st
   return `${CANONICAL_ORIGIN}/01/${gtin}/${ai}/${escapeValue(encodeURIComponent(value))}`;
 }
 
+export function ssccIdentifier(sscc: string): string {
+  return `${CANONICAL_ORIGIN}/00/${sscc}`;
+}
+
 /** Whether a canonical URI is a GTIN alone, which stands for all of its serial and batch numbers. */
 export function isGtinClass(identifier: string): boolean {
   return /^https:\/\/id\.gs1\.org\/01\/\d{14}$/.test(identifier);

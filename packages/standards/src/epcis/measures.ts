@@ -32,3 +32,12 @@ export function rangeReport(name: string, unit: string, min: number, max: number
     return { type, minValue: low.value, maxValue: high.value, uom: low.uom };
   return { type, minValue: min, maxValue: max, ...(unit !== "" && { "touchmark:unit": unit }) };
 }
+
+/** `measure` is a name, a unit or both, as in "temperature C". */
+export function readingReport(measure: string, value: number): JsonObject {
+  const words = measure.split(" ");
+  const coded = toCodedMeasure(value, words.pop() ?? "");
+  if (coded === undefined) return { type: measurementType(measure), value };
+  const name = coded.uom === "CEL" ? "temperature" : words.join(" ");
+  return { type: measurementType(name || measure), ...coded };
+}

@@ -1,4 +1,4 @@
-/** The EPCIS events for lots, jobs and orders. */
+/** The EPCIS events for lots, batches, jobs and orders. */
 import type { Id } from "@touchmark/core";
 import type { EventOf } from "@touchmark/state";
 import { recordUri } from "../record-uri.ts";
@@ -45,6 +45,14 @@ function lotEncoding(event: EventOf<"lot.gtinAssigned" | "lot.gtinRemoved">): Js
   return { "touchmark:record": recordUri("lot", event.lot), "touchmark:gs1Identifier": identifier };
 }
 
+/** Names the record, because a GTIN and batch number would include the batch's other lots. */
+function quarantineEvent(
+  { lot, owner }: EventOf<"lot.quarantined" | "lot.quarantineEnded">,
+  fields: JsonObject,
+): EventBody {
+  return lotEvent({ epcClass: recordUri("lot", lot) }, { ...fields, ...heldBy(owner) });
+}
+
 export const LOT_MAPPINGS: Mappings = {
   "lot.registered": (it, facts) =>
     lotEvent(lotQuantity(facts, it, it.unit), {
@@ -68,6 +76,8 @@ export const LOT_MAPPINGS: Mappings = {
     measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
   "lot.blocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("holding", "non_sellable_other")),
   "lot.unblocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("other", "active")),
+  "lot.quarantined": (it) => quarantineEvent(it, step("holding", "non_sellable_other")),
+  "lot.quarantineEnded": (it) => quarantineEvent(it, step("other", "active")),
   "lot.gtinAssigned": (it, facts) =>
     lotEvent(wholeLot(facts, it.lot), { ...step("encoding"), ...lotEncoding(it) }),
   "lot.gtinRemoved": (it, facts) =>
@@ -129,6 +139,40 @@ export const JOB_MAPPINGS: Mappings = {
       ...(it.defect !== undefined && { "touchmark:defect": it.defect }),
       ...(it.confidential && { "touchmark:statement": digestUri(it.confidential) }),
     }),
+};
+
+export const BATCH_MAPPINGS: Mappings = {
+  "batch.made": (it, facts) => {
+    const output = lotQuantity(facts, it);
+    const fields = {
+      ...step("commissioning", "active"),
+      ...heldBy(it.maker),
+      ilmd: {
+        ...(it.number !== "" && { "cbvmda:lotNumber": it.number }),
+        "touchmark:version": recordUri("vers", it.version),
+        "touchmark:origin": it.origin,
+        ...(it.supplier !== undefined && { "touchmark:supplier": it.supplier }),
+      },
+      "touchmark:quantity": it.quantity,
+    };
+    if (it.origin === "imported" || it.job === undefined)
+      return lotEvent(output, { action: "ADD", ...fields });
+    return transformation(it.job, { outputQuantityList: [output], ...transactions(it), ...fields });
+  },
+  "batch.inspected": (it, facts) =>
+    lotEvent(wholeLot(facts, it.lot), {
+      ...step("inspecting", it.verdict === "PASS" ? "conformant" : "non_conformant"),
+      "touchmark:inspector": recordUri("acct", it.inspector),
+    }),
+  "piece.converted": (it, facts) => ({
+    type: "TransformationEvent",
+    inputQuantityList: [lotQuantity(facts, { lot: it.lot, quantity: 1 }, "pcs")],
+    outputEPCList: [epc(facts, "unit", it.into)],
+    ...step("repackaging", "active"),
+    ...heldBy(it.owner),
+  }),
+  "purchase.received": (it, facts) =>
+    measuredLotEvent(facts, it, { ...step("receiving", "active"), ...heldBy(it.buyer), ...transactions(it) }),
 };
 
 const ORDER_STEPS: Partial<Record<EventOf<"order.statusChanged">["status"], JsonObject>> = {
