@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { assertNativeCrypto } from "@touchmark/core/native";
 import { comparison } from "./compare.ts";
+import { parseFactoryOptions, runFactory } from "./factory/main.ts";
 import { drawFlame } from "./flame.ts";
 import { hostInfo } from "./host.ts";
 import { htmlReport } from "./html-report.ts";
@@ -12,6 +13,7 @@ import { PARTS, plotPart } from "./scale-plots.ts";
 import { SUITES } from "./suites.ts";
 
 const EXIT_OK = 0;
+const EXIT_MISSED = 1;
 const EXIT_USAGE = 2;
 
 async function runAll(options: Options, { benches, isWanted }: Selection): Promise<number> {
@@ -75,11 +77,21 @@ function flame([profile, output, within, ...more]: readonly string[]): number {
   return orUsage(() => drawFlame(profile, output, within));
 }
 
+async function factory(args: readonly string[]): Promise<number> {
+  let options = {};
+  const exitCode = orUsage(() => {
+    options = parseFactoryOptions(args);
+  });
+  if (exitCode !== EXIT_OK) return exitCode;
+  return (await runFactory(options)) ? EXIT_OK : EXIT_MISSED;
+}
+
 async function main(args: readonly string[]): Promise<number> {
   if (args[0] === "compare") return compare(args.slice(1));
   if (args[0] === "flame") return flame(args.slice(1));
   // W-29: do not measure native code that gives wrong results.
   assertNativeCrypto();
+  if (args[0] === "factory" && !args.includes("--help")) return await factory(args.slice(1));
   const options = parseOptions(args, SUITES, PARTS);
   if ("problem" in options) {
     console.error(`${options.problem}\nRun pnpm bench --help for the options.`);

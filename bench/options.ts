@@ -9,6 +9,7 @@ import type { Part } from "./scale-plots.ts";
 import { SMALL_STATE } from "./state/state.ts";
 
 export const HELP = `Usage: pnpm bench [suite ...] [flags]
+       pnpm bench factory [--tiny] [--keep DIRECTORY]
        pnpm bench peer --program PATH [flags]
        pnpm bench plot [part ...] [flags]
        pnpm bench compare BEFORE AFTER
@@ -31,6 +32,9 @@ Suites:
 
 Each figure is printed with a baseline from the same run and the ratio value / baseline. Lower is better
 for times, and higher is better for rates.
+
+factory imports 50,000 parts, and then makes, ships and receives a million pieces. --keep saves the
+network in a new directory.
 
 peer alternates runs of a CometBFT binary and of net --quick, and prints the medians and their ratios.
 

@@ -305,20 +305,20 @@ export class Load {
 
   /** Submits transactions and waits until all are final. */
   submitAll(transactions: readonly SignedTransaction[], turn: number): Promise<void> {
-    return this.sendAll(this.apiOf(turn), transactions);
+    return sendAll(this.apiOf(turn), transactions);
   }
+}
 
-  /** Resends the transactions that the node rejected as busy. */
-  private async sendAll(api: Api, all: readonly SignedTransaction[]): Promise<void> {
-    let pending = all;
-    for (;;) {
-      const transactions = await submitBatch(api, pending);
-      const codes = transactions.flatMap((it) => it.failure?.code ?? []);
-      if (codes.length > 0) throw new Error(`a transaction failed: ${codes[0]}`);
-      pending = pending.filter((_, i) => transactions[i]?.status !== "ok");
-      if (pending.length === 0) return;
-      await new Promise((resolve) => setTimeout(resolve, BUSY_MS));
-    }
+/** Resends the transactions that the node rejected as busy. */
+export async function sendAll(api: Api, all: readonly SignedTransaction[]): Promise<void> {
+  let pending = all;
+  for (;;) {
+    const transactions = await submitBatch(api, pending);
+    const codes = transactions.flatMap((it) => it.failure?.code ?? []);
+    if (codes.length > 0) throw new Error(`a transaction failed: ${codes[0]}`);
+    pending = pending.filter((_, i) => transactions[i]?.status !== "ok");
+    if (pending.length === 0) return;
+    await new Promise((resolve) => setTimeout(resolve, BUSY_MS));
   }
 }
 

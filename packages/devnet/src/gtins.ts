@@ -5,7 +5,7 @@ import { GS1_TEXT_LENGTH_MAX, publicUnits } from "@touchmark/state";
 import { assignLotGtin, assignUnitGtins, confirmCompanyPrefix } from "@touchmark/tasks/units";
 import type { Actors } from "./actors.ts";
 
-const PREFIXES = { mia: "9521234", sue: "9525678" } as const;
+export const PREFIXES = { mia: "9521234", sue: "9525678" } as const;
 const HINGE_GTIN = "9521234000013";
 const MATERIAL_GTIN = "9525678000011";
 

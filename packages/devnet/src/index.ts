@@ -25,6 +25,7 @@ export {
   webUrl,
 } from "./devnet-home.ts";
 export { giveMoney } from "./faucet.ts";
+export { PREFIXES } from "./gtins.ts";
 export { emailedCode, mailTo, startMail } from "./mail.ts";
 export { NodeProcesses } from "./node-processes.ts";
 export { withOperatorApis } from "./operator-apis.ts";

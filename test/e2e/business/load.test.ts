@@ -16,6 +16,17 @@ test("the example workload completes its orders and retires its machines on a no
   expect(output).not.toMatch(/not completed|not retired/);
 });
 
+test("the series workload delivers its batches from two processes, and closes its purchase order", async () => {
+  const output = await devnet.run(
+    `load ${join(EXAMPLE, "../series.yaml")} --rate 2 --seconds 1 --processes 2`,
+  );
+  expect(output).toContain("ok: 2");
+  expect(output).not.toMatch(/not completed|not retired/);
+  // The preflight delivers one batch too.
+  expect((await devnet.run("shipment list --as cy")).match(/RECEIVED/g)).toHaveLength(3);
+  expect(await devnet.run("purchase list --as cy")).toContain("CLOSED");
+});
+
 test("without --as, payments use only the keys that have a balance", async () => {
   expect(await devnet.run("load --currency EUR --rate 4 --seconds 1")).toContain("ok: 4");
 });

@@ -15,6 +15,7 @@ import { Measurements } from "./measurements.ts";
 import { checkNodes, prepareWorkload, readerOf } from "./prepare.ts";
 import { missedTargets, printReport, progressOf, type Versions, warningsOf } from "./report.ts";
 import { durationOf } from "./schedule.ts";
+import { closeLine } from "./series.ts";
 import {
   CONCURRENCY,
   CONCURRENCY_AT_RATE,
@@ -66,17 +67,30 @@ function checkReportPath(path: string): void {
   if (isNew) rmSync(path);
 }
 
+function shapeOf(workload: WorkloadPlan): string {
+  switch (workload.kind) {
+    case "payments":
+      return `${workload.parties.length} keys, ${workload.ops} operations per transaction`;
+    case "manufacturing":
+      return `each order has ${workload.order.units} units, ${workload.order.telemetry} telemetry reports and ${workload.order.passportReads} passport reads; seals: ${workload.order.seals}`;
+    case "series":
+      return `each batch has ${workload.line.pieces} pieces, with ${workload.line.perPallet} on a pallet`;
+  }
+}
+
+/** Returns how many records of the setup remain. */
+async function cleanUp(workload: WorkloadPlan): Promise<number> {
+  if (workload.kind === "series") return await closeLine(workload);
+  return workload.kind === "manufacturing" ? await retireRecords(workload) : 0;
+}
+
 function describe(workload: WorkloadPlan, settings: Settings, versions: Versions): ReportContext["about"] {
   const { p50, p99, failedPercent } = settings.targets;
   const limits = Object.entries({ p50, p99 }).filter(([, ms]) => Number.isFinite(ms));
-  const shape =
-    workload.kind === "payments"
-      ? `${workload.parties.length} keys, ${workload.ops} operations per transaction`
-      : `each order has ${workload.order.units} units, ${workload.order.telemetry} telemetry reports and ${workload.order.passportReads} passport reads; seals: ${workload.order.seals}`;
   return [
     ["started", new Date().toISOString()],
     ["release", `nodes ${versions.nodeVersion}, load generator ${versions.version}`],
-    ["workload", `${workload.kind}: ${shape}`],
+    ["workload", `${workload.kind}: ${shapeOf(workload)}`],
     ["chain", workload.nodes.chainId],
     ["nodes", workload.nodes.urls.join(", ")],
     ["processes", settings.processes],
@@ -143,7 +157,7 @@ export function addLoadCommand(
   setExit: (code: number) => void,
 ): void {
   const load = withCsv(withFlags(program.command("load"), FLAGS), "actions", "stages")
-    .description("Run a load test with manufacturing orders or payments. It spends the money of your keys")
+    .description("Run a load test with orders, batches or payments. It spends the money of your keys")
     .argument("[file]", "A YAML workload file (default: payments). See docs/guide/load-testing.md")
     .action(async (file: string | undefined, flags: LoadFlags, command: Command) => {
       const session = sessionOf(command);
@@ -170,7 +184,7 @@ export function addLoadCommand(
         }
         if (verdict.missed.length > 0) setExit(EXIT.missed);
       } finally {
-        const remaining = workload.kind === "manufacturing" ? await retireRecords(workload) : 0;
+        const remaining = await cleanUp(workload);
         if (remaining > 0) io.err(`Warning: ${remaining} machines or other test records were not retired.\n`);
       }
     });

@@ -5,9 +5,10 @@ import { Manufacturing } from "./manufacturing.ts";
 import type { ManufacturingPlan } from "./manufacturing-setup.ts";
 import type { Measurements } from "./measurements.ts";
 import { Payments, type PaymentsPlan } from "./payments.ts";
+import { Series, type SeriesPlan } from "./series.ts";
 import type { Workload } from "./workload.ts";
 
-export type WorkloadPlan = PaymentsPlan | ManufacturingPlan;
+export type WorkloadPlan = PaymentsPlan | ManufacturingPlan | SeriesPlan;
 
 /** The messages to a child process. It starts only when all of them have loaded their code. */
 export type ParentMessage =
@@ -25,6 +26,7 @@ interface GeneratorResult {
 }
 
 export function workloadOf(plan: WorkloadPlan, stopped: AbortSignal): Workload {
+  if (plan.kind === "series") return new Series(plan, stopped);
   return plan.kind === "payments" ? new Payments(plan, stopped) : new Manufacturing(plan, stopped);
 }
 

@@ -1,14 +1,24 @@
 /** Turns the key names of a workload into accounts and secret keys, and runs the workload's setup. */
 import { bytesToHex, type Id, idFromText, isRejection } from "@touchmark/core";
+import { setUpLine } from "@touchmark/devnet/series";
 import { currencies, type Role } from "@touchmark/state";
 import { accountOfKey } from "../session/accounts.ts";
 import type { Session } from "../session/session.ts";
 import { didYouMean, EXIT, notFoundError, toCliError, usageError } from "../terminal/errors.ts";
 import type { WorkloadPlan } from "./generator.ts";
 import { PART_ROLES, type Part, setUpManufacturing } from "./manufacturing-setup.ts";
-import type { KeyNames, ManufacturingSettings, PaymentsSettings, Settings } from "./settings.ts";
+import { companiesOf, type SeriesPlan } from "./series.ts";
+import type {
+  KeyNames,
+  ManufacturingSettings,
+  PaymentsSettings,
+  SeriesSettings,
+  Settings,
+} from "./settings.ts";
 import { apisOf, itemAt, type Nodes, type Party } from "./workload.ts";
 
+/** The series workload orders this many batches, and their raw material, in advance. */
+const SERIES_BATCHES_MAX = 1_000_000;
 const LIST_KEYS = "Run `touchmark key list` to see your keys.";
 
 /** The key that signs in to a node in members mode. Undefined if the workload names no key that exists. */
@@ -144,6 +154,27 @@ async function prepareManufacturing(session: Session, nodes: Nodes, settings: Ma
   return await setUpManufacturing(options, session.io.interrupted);
 }
 
+async function prepareSeries(
+  session: Session,
+  nodes: Nodes,
+  { currency, keys, shape }: SeriesSettings,
+): Promise<SeriesPlan> {
+  const point = await session.trusted();
+  if (point === undefined)
+    throw usageError("the series workload needs the network's genesis", "Name its file with --genesis.");
+  const parties = {
+    supplier: itemAt(await partiesOf(session, keys.supplier, "supplier"), 0),
+    maker: itemAt(await partiesOf(session, keys.maker, "maker"), 0),
+    buyer: itemAt(await partiesOf(session, keys.buyer), 0),
+  };
+  const trusted = { ...point, store: undefined, readCheckpoint: undefined };
+  const access = { nodes, parties, trusted, home: session.home };
+  session.io.err("Registering parts, placing purchase orders and delivering raw material.\n");
+  const companies = companiesOf(access, session.io.interrupted);
+  const line = await setUpLine(companies, shape, { batches: SERIES_BATCHES_MAX, currency });
+  return { kind: "series", ...access, line };
+}
+
 /**
  * Returns the nodes' releases. Orders move to the next node after a failure, so the preflight would not report a node
  * that is down.
@@ -168,6 +199,7 @@ export async function prepareWorkload(
 ): Promise<WorkloadPlan> {
   const urls = session.apis.map((it) => it.url);
   const nodes = { urls, chainId: await session.chainId(), timeoutMs: session.timeoutMs };
+  if (workload.kind === "series") return await prepareSeries(session, nodes, workload);
   return workload.kind === "payments"
     ? await preparePayments(session, nodes, workload)
     : await prepareManufacturing(session, nodes, workload);

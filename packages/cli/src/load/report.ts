@@ -58,9 +58,7 @@ export function warningsOf(
           "A storage budget limited the test. Raise it with `touchmark governance proposal create set-storage`.",
         ]
       : []),
-    ...(openOrders > 0
-      ? [`Orders not completed: ${openOrders}. Their escrow is held until they expire.`]
-      : []),
+    ...(openOrders > 0 ? [`Orders not completed: ${openOrders}. Any escrow is held until they expire.`] : []),
   ];
 }
 

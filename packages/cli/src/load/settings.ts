@@ -1,7 +1,8 @@
 /** The settings of a load test, from its workload file and its flags. A flag overrides the file. */
 import { ConfigSection } from "@touchmark/client";
 import { DAY, Duration, MILLISECOND, MINUTE, SECOND } from "@touchmark/core";
-import { OPS_MAX } from "@touchmark/state";
+import { type Companies, DELIVERY_ACTIONS, type SeriesShape } from "@touchmark/devnet/series";
+import { OPS_MAX, PIECES_MAX } from "@touchmark/state";
 import { usageError } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";
 import { DEFAULT_ORDER, type OrderShape, type Part } from "./manufacturing-setup.ts";
@@ -44,6 +45,13 @@ export interface ManufacturingSettings {
   readonly order: OrderShape;
 }
 
+export interface SeriesSettings {
+  readonly kind: "series";
+  readonly currency: string;
+  readonly keys: Readonly<Record<keyof Companies, KeyNames>>;
+  readonly shape: SeriesShape;
+}
+
 /** The limits that a run must meet. Latencies are in milliseconds. */
 export interface Targets {
   readonly p50: number;
@@ -52,7 +60,7 @@ export interface Targets {
 }
 
 export interface Settings {
-  readonly workload: PaymentsSettings | ManufacturingSettings;
+  readonly workload: PaymentsSettings | ManufacturingSettings | SeriesSettings;
   readonly stages: readonly Stage[];
   readonly concurrency: number;
   /** Undefined if the concurrency is fixed. */
@@ -70,6 +78,7 @@ export const DEFAULT_SECONDS = 30;
 const ORDER_TIME_SHARE = 0.15;
 const [RATE_MAX, CONCURRENCY_MAX, PROCESSES_MAX, STAGES_MAX, STEPS_MAX] = [100_000, 10_000, 64, 100, 1_000];
 const [DURATION_MAX, LATENCY_MAX] = [Duration.of(7n * DAY), Duration.of(10n * MINUTE)];
+const DEFAULT_BATCH = { pieces: 10_000, perPallet: 1_000 };
 const MS_PER_SECOND = 1_000;
 const PERCENTAGE = "a percentage from 0 to 100, such as 0.1";
 const ADVICE =
@@ -125,6 +134,28 @@ function readManufacturing(file: ConfigSection, currency: string): Manufacturing
   };
 }
 
+function readSeries(file: ConfigSection, currency: string): SeriesSettings {
+  const [batch, keys] = [file.section("batch"), file.section("keys")];
+  const company = (name: keyof Companies) => ({
+    names: [keys.text(name) ?? keys.missing(name, `Add "${name}: KEY" under keys.`)],
+    source: keys.sourceOf(name),
+  });
+  return {
+    kind: "series",
+    currency,
+    keys: { supplier: company("supplier"), maker: company("maker"), buyer: company("buyer") },
+    shape: {
+      pieces: batch.integer("pieces", 1, PIECES_MAX) ?? DEFAULT_BATCH.pieces,
+      perPallet: batch.integer("per-pallet", 1, PIECES_MAX) ?? DEFAULT_BATCH.perPallet,
+      prefix: file.text("prefix") ?? file.missing("prefix", "Add the maker's confirmed GS1 Company Prefix."),
+    },
+  };
+}
+
+function stepCountOf(workload: ManufacturingSettings | SeriesSettings): number {
+  return workload.kind === "series" ? DELIVERY_ACTIONS.length : transactionsPerOrder(workload.order);
+}
+
 function readPayments(file: ConfigSection, currency: string, flags: LoadFlags): PaymentsSettings {
   const [keys, mix, ops] = [keyNamesOf(file, "keys"), file.text("mix"), file.integer("ops", 1, OPS_MAX)];
   return {
@@ -138,8 +169,11 @@ function readPayments(file: ConfigSection, currency: string, flags: LoadFlags): 
 
 function readWorkload(file: ConfigSection, flags: LoadFlags, hasFile: boolean): Settings["workload"] {
   const kind = hasFile
-    ? (file.choice("workload", ["manufacturing", "payments"]) ??
-      file.missing("workload", 'Add the line "workload: manufacturing" or "workload: payments".'))
+    ? (file.choice("workload", ["manufacturing", "payments", "series"]) ??
+      file.missing(
+        "workload",
+        'Add the line "workload: manufacturing", "workload: payments" or "workload: series".',
+      ))
     : "payments";
   const written = file.parsed("currency", "a currency code in capitals, such as EUR", (it) =>
     it === it.toUpperCase() ? it : undefined,
@@ -153,7 +187,8 @@ function readWorkload(file: ConfigSection, flags: LoadFlags, hasFile: boolean): 
     flags.currency ?? written ?? file.missing("currency", 'Add a line such as "currency: EUR".');
   if (kind === "payments") return readPayments(file, currency, flags);
   const misplaced = (["as", "mix", "ops"] as const).find((it) => flags[it] !== undefined);
-  if (misplaced === undefined) return readManufacturing(file, currency);
+  if (misplaced === undefined)
+    return kind === "series" ? readSeries(file, currency) : readManufacturing(file, currency);
   throw usageError(
     `--${misplaced} applies only to the payments workload`,
     "Edit keys and order in the file.",
@@ -235,8 +270,8 @@ export function readSettings(
   const fixed = integer("concurrency", CONCURRENCY_MAX);
   const concurrency = fixed ?? Math.min(CONCURRENCY_MAX, perNode * nodeCount);
   const stepMs =
-    workload.kind === "manufacturing" && fixed === undefined
-      ? (ORDER_TIME_SHARE * durationOf(stages)) / transactionsPerOrder(workload.order)
+    workload.kind !== "payments" && fixed === undefined
+      ? (ORDER_TIME_SHARE * durationOf(stages)) / stepCountOf(workload)
       : undefined;
   const processes = Math.min(concurrency, integer("processes", PROCESSES_MAX) ?? 1);
   const targets = readTargets(file.section("targets"), flags);

@@ -8,6 +8,7 @@ import { runPowerByTheHourDemo } from "./power-by-the-hour.ts";
 import { runRecallDemo } from "./recall.ts";
 import { runRemanufactureDemo } from "./remanufacture.ts";
 import { runRewardsDemo } from "./rewards.ts";
+import { runSeriesDemo } from "./series.ts";
 import { runShopDemo } from "./shop.ts";
 
 /** The demos that `devnet --demo NAME` runs. Each throws `mismatchError` if a result is wrong. */
@@ -21,5 +22,6 @@ export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
   factory: runFactoryDemo,
   remanufacture: runRemanufactureDemo,
   recall: runRecallDemo,
+  series: runSeriesDemo,
   channel: runChannelDemo,
 };

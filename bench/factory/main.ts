@@ -1,0 +1,56 @@
+/** `pnpm bench factory`: starts four validators in members mode, and runs the phases on them. */
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { genesisParameter } from "@touchmark/client";
+import { Actors, createDevnet, NodeProcesses, nodeInitialiser, setUp } from "@touchmark/devnet";
+import { claimPorts } from "../../test/support/ports.ts";
+import { NODES } from "../net/load.ts";
+import { makeDirectory } from "../temporary.ts";
+import { FactoryRun, FULL_SIZE, SMALL_SIZE } from "./phases.ts";
+
+/** The factory allowance of docs/guide/series-production.md. All other limits have their defaults. */
+const ALLOWANCE = { dailyBudgetMiB: 16_384, quotaOps: 200_000, openObjectsMax: 100_000 };
+const NODE_BINARY = join(import.meta.dirname, "../../scripts/touchmark-node.ts");
+const FLAGS = { tiny: { type: "boolean" }, keep: { type: "string" } } as const;
+
+interface FactoryOptions {
+  readonly tiny?: boolean;
+  readonly keep?: string;
+}
+
+export function parseFactoryOptions(args: readonly string[]): FactoryOptions {
+  const { values } = parseArgs({ args: [...args], options: FLAGS });
+  if (values.keep !== undefined && existsSync(values.keep))
+    throw new Error(`${values.keep} already exists. Choose a new directory for --keep.`);
+  return values;
+}
+
+/** Returns whether every target was met. */
+export async function runFactory({ tiny, keep }: FactoryOptions): Promise<boolean> {
+  const directory = keep === undefined ? makeDirectory() : resolve(keep);
+  const stop = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => stop.abort());
+  const host = { env: process.env, nodeBinary: NODE_BINARY, interrupted: stop.signal };
+  const allowance = Object.entries(ALLOWANCE);
+  const devnet = await createDevnet(
+    { directory, validators: NODES, portBase: await claimPorts(), access: "members" },
+    nodeInitialiser(host),
+    allowance.map(([name, value]) => genesisParameter(name, `${value}`, true)),
+  );
+  const nodes = new NodeProcesses(host, devnet);
+  try {
+    await nodes.waitUntilHealthy(stop.signal);
+    const actors = new Actors(devnet, AbortSignal.any([stop.signal, nodes.failed]));
+    await setUp(actors);
+    console.log(
+      `${NODES} validators in members mode, with ${allowance.map((it) => it.join("=")).join(", ")}`,
+    );
+    const run = await FactoryRun.connect(actors, tiny ? SMALL_SIZE : FULL_SIZE);
+    return await run.runPhases();
+  } finally {
+    await nodes.stop();
+    if (keep !== undefined)
+      console.log(`To start this network again: pnpm touchmark devnet --home ${directory}`);
+  }
+}
