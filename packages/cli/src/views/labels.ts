@@ -16,7 +16,7 @@ export const addLabelCommand = command("label print <goods...>", {
     "Each piece and unit gets a label of 70 × 36 mm that opens its passport. With a GTIN, its barcode has GS1 data. Each pallet and case of a shipment gets an A6 label with its SSCC in GS1-128.",
   examples: [
     "label print WHEEL-HUB-1 --as mia",
-    "label print B-200 --serial PIN-001..PIN-100 --barcode datamatrix --as mia",
+    "label print B200 --serial PIN-001..PIN-100 --barcode datamatrix --as mia",
     "label print DN-1 --out pallets.zpl --as max",
   ],
   flags: [
