@@ -32,6 +32,10 @@ function tableOf(
 
 function addVersion(ctx: OracleContext, op: OpOf<"design.register" | "design.revise">): Effect {
   const { model, acting: owner = "" } = ctx;
+  // BM-1: only a part that is counted in pieces can be installed.
+  for (const { item, isInstalled } of op.bill ?? [])
+    if (isInstalled && item.kind === "version")
+      ctx.check((model.series.partUnits.get(show(item.version)) ?? "pcs") === "pcs", "BILL_LINE_INVALID");
   const parents = op.parents.map(({ version, bps }) => ({ name: show(version), bps: BigInt(bps) }));
   const known = parents.flatMap(({ name, bps }) => {
     const versionRecord = model.versions.get(name);
