@@ -79,6 +79,10 @@ const NOT_RUN = [
   "shop made",
   "shop quote",
   "chain peers",
+  "part bill show",
+  "purchase show",
+  "shipment show",
+  ...csvCommandPaths().filter((it) => it.startsWith("import ")),
 ];
 
 async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (readonly string[])[]>>> {
