@@ -47,7 +47,7 @@ import { leafOf } from "../support/mined-neighbour.ts";
 /** Only the parties to a record know its id. */
 const PRIVATE_IDS = [
   ...["ordr", "bid", "hold", "licn", "ctrt", "inv", "rcv", "advn", "core", "wclm", "rwcl"],
-  ...["sess", "cred", "aprq", "freq", "audt", "rfq", "pord", "ship"],
+  ...["sess", "cred", "aprq", "freq", "audt", "rfq", "ship"],
 ];
 /** A label leads to these ids. Paired with an account or a number, they would show its holder a party or a count. */
 const LABEL_IDS = ["unit", "seal", "job", "srvc"];

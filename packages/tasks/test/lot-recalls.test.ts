@@ -1,7 +1,8 @@
-import { must, toId } from "@touchmark/core";
+import { idToText, must, toId } from "@touchmark/core";
 import { type Keyspace, recallCounts, recallMarks } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { acknowledgeLots } from "../src/production/lot-recalls.ts";
+import { checkedWarningLines } from "../src/records/warnings.ts";
 
 const bytesOf = (n: number) => new Uint8Array(20).fill(n);
 
@@ -18,3 +19,19 @@ test("RC-14 one issuer's junk does not hide the reason of another issuer's recal
   await expect(acknowledgeLots(client, used, false)).rejects.toThrow("39 more by that issuer; Defect 20");
   expect(await acknowledgeLots(client, used, true)).toBe(50);
 });
+
+test.each([
+  [{ open: 1, isPending: false }, 1],
+  [{ open: 0, isPending: true }, 1],
+  [{ open: 0, isPending: false }, 0],
+])(
+  "SH-3 if the node reports nothing, a lot with the proven marks %o has %i warnings",
+  async (counts, expected) => {
+    const client = {
+      api: { call: () => Promise.resolve({ items: [] }) },
+      getMany: () => Promise.resolve([counts]),
+    };
+    const lot = idToText("lot", toId("lot", bytesOf(0)));
+    expect(await checkedWarningLines(client as never, [lot])).toHaveLength(expected);
+  },
+);

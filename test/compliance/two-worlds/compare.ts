@@ -1,4 +1,5 @@
 /** Compares what one outsider learns in the two worlds. */
+import { parseToken } from "@touchmark/state";
 import { Outsider, type Reader } from "./outsider.ts";
 import { ID_PATTERN, type World } from "./world.ts";
 
@@ -56,7 +57,10 @@ export async function compare(worlds: readonly World[], reader: Reader, only = /
         [world.hexOf(id), name],
       ]),
     );
-    const rename = (text: string) => text.replaceAll(ID_OR_HEX, (it) => aliases.get(it) ?? it);
+    const rename = (text: string) =>
+      text
+        .replaceAll(ID_OR_HEX, (it) => aliases.get(it) ?? it)
+        .replaceAll(/piece1\w+/g, (it) => `piece ${parseToken(it)?.position}`);
     for (const id of ids) known.add(rename(id));
     transcripts.push(
       new Map([...answers].map(([request, it]) => [rename(request), rename(JSON.stringify(it))])),

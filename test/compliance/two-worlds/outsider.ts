@@ -14,10 +14,11 @@ import {
   packList,
   type Shape,
   toBech32m,
+  toId,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ROUTES } from "@touchmark/services";
-import { ENTITIES, KEYSPACE_DEFINITIONS, storeKey } from "@touchmark/state";
+import { ENTITIES, KEYSPACE_DEFINITIONS, PIECE_SECRET_BYTES, storeKey, tokenToText } from "@touchmark/state";
 import { ANONYMOUS, clientOf } from "../../../packages/services/test/api/handlers.ts";
 import { txidOf } from "../../../packages/services/test/api/node.ts";
 import { UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "../../../packages/services/test/messages/support.ts";
@@ -27,8 +28,8 @@ import { ID_PATTERN, kindOf, type World } from "./world.ts";
 
 const READERS = {
   stranger: { name: undefined, labels: [] },
-  customer: { name: "Nova", labels: ["open", "restricted"] },
-  rival: { name: "Max", labels: ["open", "restricted"] },
+  customer: { name: "Nova", labels: ["open", "restricted", "boards"] },
+  rival: { name: "Max", labels: ["open", "restricted", "boards"] },
 } as const;
 export type Reader = keyof typeof READERS;
 
@@ -42,6 +43,8 @@ const WORDS = ["EUR", "B-2", "B-3", "S-1", "PA12", "09521234000013", "0952123400
 const DIGESTS = ["valve", ...SUSPECTS.map((it) => `register entry of ${it}`)].map((it) =>
   bytesToHex(digestOf(it)),
 );
+/** The batch "boards" has the second position only in the second world. */
+const PIECE_GUESSES = [0, 100];
 const ID_KINDS = ENTITIES.flatMap((it) => it.idKind ?? []);
 
 type Route = (typeof ROUTES)[number];
@@ -128,16 +131,19 @@ export class Outsider {
   private guessValues(name: string, parameter: Parameter<unknown>): readonly string[] {
     const { node, transactions } = this.world;
     const heights = Array.from({ length: node.chain.height }, (_, at) => `${at + 1}`);
+    const batch = toId("lot", bytesOf(this.world.hexOf(this.world.id("boards"))));
+    const secret = new Uint8Array(PIECE_SECRET_BYTES);
     const guesses: Readonly<Record<string, readonly string[]>> = {
       height: parameter.isRequired ? heights : heights.filter((_, at) => at % 6 === 5),
       txid: transactions.map((it) => bytesToHex(txidOf(it.bytes))),
       since: [],
       from: ["0.0"],
       kind: ID_KINDS,
-      q: [...WORDS, "unit1", "lot1", "job1", "vers1", "dsgn1", "cert1"],
+      q: [...WORDS, "unit1", "lot1", "job1", "vers1", "dsgn1", "cert1", "pord1", "ship1"],
       party: this.accounts.slice(0, 1),
       status: ["LIVE", "RUNNING", "SETTLED"],
       policy: ["private"],
+      token: PIECE_GUESSES.map((position) => tokenToText({ batch, position, secret })),
       key: ["01".repeat(32)],
       signature: ["01".repeat(64)],
       // Every page then ends with a cursor.

@@ -93,6 +93,31 @@ when | who     | action | result
 =    | <Cy~Ben> | unit.accept unit=ordered what=custody
 =    | <Cy~Ben> | order.confirm order=order
 
+# Series production. The label of the batch "boards" reaches the customer and the rival.
++1 s | <Sue~Moe> | part.register currency=EUR parts=[{number=<B-2~B-3> revision="" name=Chip unit=pcs}] -> vers secretChip
+=    | Mia     | part.register currency=EUR parts=[{number=Board revision="" name="" unit=pcs}] -> vers board
+     | and     | part.register currency=EUR parts=[{number=<S-1~S-2> revision="" name=<Timer~Driver> unit=pcs}] -> vers secretPart
++1 s | <Sue~Moe> | part.share versions=[secretChip] with=Mia mayMake=no
+     | and     | lot.import rows=[{version=secretChip quantity=<900~7000> number=<B-2~B-3> reference=S-1 isQuarantined=no}] -> lot reel
+=    | Mia     | part.map mappings=[{version=secretPart source={version version=secretChip}}]
+     | and     | part.share versions=[board] with=<Cy~Ben> mayMake=no
+     | and     | part.setBill version=board
+                 ... lines=[{item={version version=secretPart substitutes=[]} min=<2~3> max=<2~3> per=1 isOptional=no isInstalled=no}]
+     | and     | purchase.create reference=<B-2~B-3> supplier=<Sue~Moe> currency=EUR payment={receipt}
+                 ... lines=[{version=secretChip quantity=<100~1000> dueAt=@9 d price={amount=<3~7> per=10} received=0}] -> pord supply
+=    | <Cy~Ben> | purchase.create reference=S-1 supplier=Mia currency=EUR payment={outside}
+                 ... lines=[{version=board quantity=<20~200> dueAt=@9 d price={amount=<50~40> per=1} received=0}] -> pord sale
++1 s | <Sue~Moe> | purchase.confirm purchase=supply
+     | and     | shipment.despatch reference=S-1 receiver=Mia order=supply ssccs=[] until=@9 d
+                 ... items=[{lot lot=reel line=0 quantity=<100~900>}] -> ship inbound, lot chips
++1 s | Mia     | shipment.receive shipment=inbound differences=[] isBreachAcknowledged=no
+     | and     | batch.declare version=board quantity=<40~300> number=B-2 scrap=<1~0> consumed=[{lot=chips quantity=<82~900>}]
+                 ... pieces={seed=digest(<one~two>) root=digest(root) serials={pattern prefix=S-1 start=1 digits=3 suffix=EUR}} -> lot boards
++1 s | Mia     | purchase.confirm purchase=sale
+     | and     | shipment.despatch reference=<B-2~B-3> receiver=<Cy~Ben> order=sale ssccs=[] until=@9 d
+                 ... items=[{lot lot=boards line=0 quantity=<20~150>}] -> ship outbound
++1 s | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=0 damaged=<0~9> rejected=0}] isBreachAcknowledged=no
+
 # The notices are the same, but the recalls reach different companies and quantities.
 +1 s | Sue     | recall.open source={lot id=faulty} reason="Damp powder" certificates=[] -> rcll damp
 =    | Mia     | recall.open source={job id=openJob} reason="Weak layers" certificates=[] -> rcll weak
@@ -105,5 +130,6 @@ when | who     | action | result
 =    | Max     | unit.accept unit=restricted what=both | REFUSED
 =    | Max     | lot.accept lot=powder quantity=1000 | REFUSED
 =    | Max     | job.close job=openJob | REFUSED
+=    | Max     | lot.split lot=boards quantities=[100] | REFUSED
 =    | Max     | offer.take offer=offer qty=10 | REFUSED
 +1 s | Ada     | pay.transfer to=Max currency=EUR amount=1

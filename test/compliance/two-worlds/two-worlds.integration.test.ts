@@ -30,7 +30,7 @@ async function leaksTo(reader: Reader, only: RegExp, compared = worlds): Promise
   return (await compare(compared, reader, only)).differences.join("\n");
 }
 
-const ON_LABELS = ["open", "openJob", "powder", "restricted"];
+const ON_LABELS = ["boards", "open", "openJob", "powder", "restricted"];
 
 test.each([
   ["stranger", []],
@@ -44,7 +44,8 @@ test.each([
     const { differences, known } = await compare(worlds, reader);
     expect.soft(differences).toEqual([]);
     const isConfidential = (name: string) =>
-      name.startsWith("secret") || /^(?:unit|lot|job|seal|ordr|licn|cert)1/.test(worlds[1]?.id(name) ?? "");
+      name.startsWith("secret") ||
+      /^(?:unit|lot|job|seal|ordr|licn|cert|pord|ship)1/.test(worlds[1]?.id(name) ?? "");
     expect(known.filter(isConfidential)).toEqual(ids);
   },
 );

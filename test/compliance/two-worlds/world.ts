@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, fromBech32m, idToText, isRejection, must, toJson, tuple } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { ledgerSecretDigest, type Op, type Receipt, registry } from "@touchmark/state";
+import { designVersions, isEvent, ledgerSecretDigest, type Op, type Receipt, registry } from "@touchmark/state";
 import type { OnFinished } from "../../../packages/node/test/execution/threads.ts";
 import { type Caller, member } from "../../../packages/services/test/api/handlers.ts";
 import { startNode, type TestNode, txidOf } from "../../../packages/services/test/api/node.ts";
@@ -109,6 +109,12 @@ export class World {
       const named = operations.flatMap((it) => it.creates).filter((it) => it.kind === kind);
       for (const [at, id] of ids.entries())
         this.define(named[at]?.name ?? `${kind} ${at} of line ${line}`, id);
+    }
+    // No event names the design of a part.
+    for (const event of events) {
+      if (!isEvent(event, "part.registered")) continue;
+      const { design } = must(this.node.chain.view.get(designVersions, event.version), "a part");
+      this.define(`${this.aliases.get(idToText("vers", event.version))} design`, idToText("dsgn", design));
     }
   }
 }

@@ -32,9 +32,16 @@ const cursor = optional(text(1, 90));
 
 const warning = tuple({
   record: idText(),
-  /** `unitsRecalled` is a recall of some units of a design. */
-  kind: choice(["recalled", "blocked", "unitsRecalled", "certificateFailed", "certificateRevoked"]),
-  /** The id of the recall or the certificate. */
+  /** `unitsRecalled` is a recall of some units of a design. `recallsPending` means that recalls may still arrive. */
+  kind: choice([
+    "recalled",
+    "blocked",
+    "unitsRecalled",
+    "certificateFailed",
+    "certificateRevoked",
+    "recallsPending",
+  ]),
+  /** The id of the recall or the certificate, or of the record whose recalls are pending. */
   source: idText(),
   /** The reason of the recall, or the code of the certificate's standard. */
   detail: recallReason,

@@ -11,6 +11,7 @@ import {
   publicLots,
   publicUnits,
   type RecallSubject,
+  recallCounts,
   recalls,
   remedies,
   type StateView,
@@ -36,6 +37,18 @@ function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"uni
     const kind = isBlock ? "blocked" : subject.kind === "product" ? "unitsRecalled" : "recalled";
     return [{ kind, source: idToText("rcll", recall), detail: reason }];
   });
+}
+
+/** RC-13: a record does not look clean while the ledger is still copying marks to it. */
+function pendingFindings(state: StateView, subject: RecallSubject, source: string): readonly Finding[] {
+  if (!state.get(recallCounts, subject)?.isPending) return [];
+  return [
+    {
+      kind: "recallsPending",
+      source,
+      detail: "The ledger is still copying recalls from its material or parts",
+    },
+  ];
 }
 
 /** A failure counts until it is revoked, and a revoked pass until a later pass under the same standard. */
@@ -91,6 +104,7 @@ function findingsOf(state: StateView, viewer: Viewer, text: string): readonly Fi
   if (!isRejection(lot)) {
     const { findings = [], certificates: passes = [] } = state.get(publicLots, lot) ?? {};
     return [
+      ...pendingFindings(state, { kind: "lot", id: lot }, text),
       ...recallFindings(state, { kind: "lot", id: lot }),
       ...certificateFindings(state, [...findings, ...passes]),
       ...sourceFindings(state, viewer, visibleEntry(state, viewer, lots, lot)?.parents ?? []),
@@ -102,6 +116,7 @@ function findingsOf(state: StateView, viewer: Viewer, text: string): readonly Fi
   const details = visibleEntry(state, viewer, unitDetails, unit);
   const job = details && visibleEntry(state, viewer, publicJobs, details.job);
   return [
+    ...pendingFindings(state, { kind: "unit", id: unit }, text),
     ...subjectsOfUnit(unit, record).flatMap((it) => recallFindings(state, it, unit)),
     ...certificateFindings(state, [...record.findings, ...(state.get(unitCertificates, unit) ?? [])]),
     ...versionFindings(state, record.version),

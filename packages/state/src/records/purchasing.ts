@@ -115,6 +115,8 @@ export const purchaseOrders = entity(
     recordParties<Id<"pord">, PurchaseOrder>("The buyer and the supplier", (member, it) =>
       isAmong(member, [it.buyer, it.supplier]),
     ),
+    // A carrier knows the id, and could otherwise watch the entry change with each later delivery.
+    "blinded",
   ),
   {
     noun: "purchase",

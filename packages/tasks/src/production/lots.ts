@@ -23,7 +23,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
-import { warningLines } from "../records/warnings.ts";
+import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -324,7 +324,7 @@ export const acceptLot = task({
   execute: (client, { lot }, run) =>
     run.submitOnly(async () => {
       const { offer, owner, left } = await client.require(lots, lot);
-      for (const it of await warningLines(client.api, [idToText("lot", lot)])) client.warn(it);
+      for (const it of await checkedWarningLines(client, [idToText("lot", lot)])) client.warn(it);
       await confirmPurchase(client, await describeLot(client, lot), owner, offer?.price);
       return op("lot.accept", { lot, quantity: left, price: offer?.price });
     }),

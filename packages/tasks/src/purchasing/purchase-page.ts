@@ -1,8 +1,9 @@
 /** A purchase order in words, for confirmations, the CLI and the web app. */
 import { InputError } from "@touchmark/client";
 import { type CurrencyFormat, durationInWords, formatMeasurement, formatMoney } from "@touchmark/client/text";
-import type { Id } from "@touchmark/core";
+import { equalBytes, type Id } from "@touchmark/core";
 import {
+  designs,
   designVersions,
   type LineTerms,
   lineAmount,
@@ -56,15 +57,23 @@ async function describeLines(
   };
 }
 
+/** A node can deny that a part number exists, and suggest another company's part or design of the same name. */
+async function ownerSuffix(client: TaskClient, { version }: LineTerms): Promise<string> {
+  const { design } = await client.require(designVersions, version);
+  const { owner } = await client.require(designs, design);
+  return equalBytes(owner, await client.me()) ? "" : ` of ${await participantName(client, owner)}`;
+}
+
 export async function summaryOfLines(
   client: TaskClient,
   lines: readonly LineTerms[],
   currency: string,
 ): Promise<readonly SummaryLine[]> {
   const { rows, total } = await describeLines(client, lines, await purchaseCurrency(client, currency));
+  const owners = await Promise.all(lines.map((it) => ownerSuffix(client, it)));
   return [
-    ...rows.map((it) => ({
-      label: `${it.line}. ${it.part}`,
+    ...rows.map((it, index) => ({
+      label: `${it.line}. ${it.part}${owners[index]}`,
       value: `${it.quantity}${it.price && ` at ${it.price}`} by ${it.due}`,
     })),
     { label: "Total", value: total },

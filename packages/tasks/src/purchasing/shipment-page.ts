@@ -14,7 +14,7 @@ import {
 import { findVersionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName, resolvePreferred } from "../records/names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
-import { warningLines } from "../records/warnings.ts";
+import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDeadline } from "../runtime/summary.ts";
@@ -133,7 +133,7 @@ export async function shipmentWarnings(client: TaskClient, shipment: Shipment): 
   const ids = shipment.items.map(({ goods }) =>
     goods.kind === "lot" ? idToText("lot", goods.id) : idToText("unit", goods.id),
   );
-  return [describeBreach(shipment), ...(await warningLines(client.api, ids))].filter(
+  return [describeBreach(shipment), ...(await checkedWarningLines(client, ids))].filter(
     (it) => it !== undefined,
   );
 }

@@ -1,8 +1,10 @@
 /** What every page and command shows beside a design, lot or unit that is recalled or has lost a certificate. */
 import { listWarnings, WARNING_RECORDS_MAX, type Warning } from "@touchmark/api";
 import { type Api, withinRateLimit } from "@touchmark/client";
-import { idToText } from "@touchmark/core";
-import type { Order } from "@touchmark/state";
+import { shortId } from "@touchmark/client/text";
+import { idFromText, idToText, isRejection } from "@touchmark/core";
+import { type Order, recallCounts } from "@touchmark/state";
+import type { TaskClient } from "../runtime/client.ts";
 
 export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   recalled: "Recalled",
@@ -10,6 +12,7 @@ export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   unitsRecalled: "Some units recalled",
   certificateFailed: "Failed certification",
   certificateRevoked: "Certificate revoked",
+  recallsPending: "Recalls pending",
 };
 
 function canHaveWarnings(id: string): boolean {
@@ -39,6 +42,30 @@ export function describeWarning({ kind, detail }: Warning): string {
 
 export async function warningLines(api: Api, ids: readonly string[]): Promise<readonly string[]> {
   return warningsOf(await readWarnings(api, ids), ids).map(describeWarning);
+}
+
+const MARK_KINDS: readonly Warning["kind"][] = ["recalled", "blocked", "recallsPending"];
+
+/** For goods that the caller is about to accept. The ledger transfers a recalled lot, so its marks are proven here. */
+export async function checkedWarningLines(
+  client: Pick<TaskClient, "api" | "getMany">,
+  ids: readonly string[],
+): Promise<readonly string[]> {
+  const warnings = await readWarnings(client.api, ids);
+  const reported = new Set(warnings.filter((it) => MARK_KINDS.includes(it.kind)).map((it) => it.record));
+  const unreported = ids.flatMap((text) => {
+    const id = idFromText("lot", text);
+    return isRejection(id) || reported.has(text) ? [] : [{ kind: "lot", id } as const];
+  });
+  const counts = await client.getMany(recallCounts, unreported);
+  const hidden = unreported.filter((_, at) => (counts[at]?.open ?? 0) > 0 || counts[at]?.isPending);
+  return [
+    ...warningsOf(warnings, ids).map(describeWarning),
+    ...hidden.map(
+      (it) =>
+        `The ledger marks ${shortId("lot", it.id)} as recalled or blocked, but the node reports no reason.`,
+    ),
+  ];
 }
 
 /** The records whose warnings an order shows. Its units have those of their version too. */

@@ -18,6 +18,7 @@ import {
   SERIAL_BYTES_MAX,
   type SerialisedBatch,
 } from "@touchmark/state";
+import { inTurn } from "../../scheduling/scheduler.ts";
 import { type Route, route } from "../router.ts";
 import type { Service } from "../service.ts";
 
@@ -46,9 +47,12 @@ function treeOf(service: Service, id: Id<"lot">, batch: SerialisedBatch): Promis
   const cache: TreeCache = caches.get(service) ?? new Map();
   caches.set(service, cache);
   const key = bytesToKey(id);
+  // N-100: requests that have waited for their files together must not build their trees without a turn.
   const tree =
     cache.get(key)?.tree ??
-    serialsOf(service, batch).then((it) => new PieceTree(service.hasher, batch.seed, it));
+    serialsOf(service, batch).then((it) =>
+      inTurn("api", () => new PieceTree(service.hasher, batch.seed, it)),
+    );
   cache.delete(key);
   cache.set(key, { count: batch.count, tree });
   tree.catch(() => cache.delete(key));

@@ -1,0 +1,55 @@
+import { idToText, must, toId, ZERO_DIGEST } from "@touchmark/core";
+import { nativeHasher as hasher } from "@touchmark/core/native";
+import { INHERITED_MARKS_MAX, pieceSecret, tokenToText } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { idIn } from "../../../state/test/modules/certification/world.ts";
+import { LARGE_BUDGETS, RecallFixture } from "../../../state/test/modules/recalls/recall-fixture.ts";
+import { PIECE_ROUTES } from "../../src/api/routes/pieces.ts";
+import { findWarnings } from "../../src/api/warnings.ts";
+import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "../../src/scheduling/scheduler.ts";
+import { ANONYMOUS, clientOf } from "./handlers.ts";
+import { memberViewer } from "./member-viewer.ts";
+
+test("RC-13 a lot has a warning until the ledger has copied all recalls to it", () => {
+  const fixture = new RecallFixture(LARGE_BUDGETS);
+  const { lot } = fixture.certifiedLot();
+  fixture.flood("Sue", { kind: "lot", id: lot }, INHERITED_MARKS_MAX + 1);
+  fixture.spread();
+  const part = idIn(fixture.sendAtOnce("Mia", fixture.splitOp(lot, 10)), "lot.split", "lot", "part");
+  const kinds = () => {
+    const { view, now } = fixture.ledger;
+    return findWarnings(view, memberViewer(view, undefined, now), [idToText("lot", part)]).map(
+      (it) => it.kind,
+    );
+  };
+  expect(kinds()).toContain("recallsPending");
+  fixture.spread();
+  expect(kinds()).not.toContain("recallsPending");
+});
+
+test("N-100 a node builds no tree of pieces for a caller that has used up its time meanwhile", async () => {
+  let now = 0;
+  const after = (ms: number, callback: () => void) => {
+    now += ms;
+    setImmediate(callback);
+    return () => undefined;
+  };
+  const serials = { kind: "pattern", prefix: "", start: 1, digits: 1, suffix: "" };
+  const get = () => {
+    currentCharge()?.(1_000 * QUEUE_WAIT_MS);
+    return { seed: ZERO_DIGEST, count: 1, serials };
+  };
+  const service = { hasher, chain: { view: { get } }, viewerOf: () => ({ canSeeAll: () => true }) };
+  const secret = pieceSecret(hasher, ZERO_DIGEST, 0);
+  const token = tokenToText({ batch: toId("lot", new Uint8Array(20)), position: 0, secret });
+  const client = clientOf(ANONYMOUS);
+  const call = { path: new Map([["token", token]]), query: new Map(), body: undefined, client };
+  const route = must(
+    PIECE_ROUTES.find((it) => "token" in it.parameters),
+    "the route",
+  );
+  const scheduler = new Scheduler({ clock: { now: () => now, after } });
+  await expect(scheduler.run(client.payer, () => route.run(service as never, call))).rejects.toMatchObject({
+    code: "RATE_LIMITED",
+  });
+});
