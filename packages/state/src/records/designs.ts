@@ -416,7 +416,7 @@ export const partShares = keyspace(
   "partShares",
   811,
   tuple({ version: versionId, with: acct }),
-  tuple({ mayMake: boolean }),
+  tuple({ mayMake: boolean, withdrawnAt: optional(Nanos.schema) }),
   {
     who: "The part's owner and the company",
     includes: (member, { key }) => isAmong(member, [key.with, ownerOfVersion(member.state, key.version)]),

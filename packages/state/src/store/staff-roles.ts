@@ -133,7 +133,7 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
       ...verbs({
         order: ["accept", "decline", "leave", "leaveAfterCheck", "useLicence", "ship", "deliver", "note"],
         rfq: ["bid", "commit", "reveal"],
-        purchase: ["confirm", "cancel", "receive"],
+        purchase: ["cancel", "receive"],
         shipment: ["despatch", "handOver", "receive", "reportBreach", "takeBack"],
         licence: ["take"],
         part: ["register", "map", "unmap"],
@@ -165,6 +165,8 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
       ...verbs({
         offer: ["publish"],
         rateCard: ["set"],
+        // PO-1: a confirmed order lets staff despatch stock, whatever its prices.
+        purchase: ["confirm"],
         part: ["share"],
         lot: ["offer", "lose"],
         unit: ["offer", "scrap"],

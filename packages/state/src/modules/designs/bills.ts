@@ -14,7 +14,13 @@ import {
   versionsOfLine,
   WATCHED_PARTS_MAX,
 } from "../../records/bills.ts";
-import { designVersions, isListed, unitOfVersion, VERSION_MATERIALS_MAX } from "../../records/designs.ts";
+import {
+  canFindVersion,
+  designVersions,
+  isListed,
+  unitOfVersion,
+  VERSION_MATERIALS_MAX,
+} from "../../records/designs.ts";
 import { materialsOf, minimumOf } from "../bills/matching.ts";
 
 export const BILL_CODES: readonly RefusalCode[] = ["INVALID_BOUNDS", "BILL_LINE_INVALID", "BILL_TOO_LARGE"];
@@ -69,6 +75,15 @@ export function storeBill(ctx: Context, id: Id<"vers">, lines: BillLines): void 
     materials: isListed(version) ? materialsOf(lines).slice(0, VERSION_MATERIALS_MAX) : [],
     hasBill: installed > 0 ? true : undefined,
   });
+}
+
+/** BM-7: a part's id is on its labels, so knowing it must not be enough to fix the bill. */
+export function fixBillForPrice(ctx: Context, id: Id<"vers">): void {
+  if (ctx.require(designVersions, id).part === undefined || ctx.get(fixedBills, id) === true) return;
+  check(canFindVersion({ id: ctx.acting, state: ctx, now: ctx.now }, id), "WRONG_STATUS", {
+    reason: "the part's bill can still change, so ask its owner to share the part with you",
+  });
+  fixBill(ctx, id);
 }
 
 /** BM-7: call this when a job or a price starts to rely on the bill. A design's bill never changes anyway. */

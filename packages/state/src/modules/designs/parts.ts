@@ -111,7 +111,10 @@ export const shareParts = operation({
     check(!equalBytes(company, ctx.acting), "SAME_PARTY");
     requireNotClosed(ctx, company);
     for (const version of versions) {
-      ctx.put(partShares, { version, with: company }, { mayMake });
+      const key = { version, with: company };
+      const before = ctx.get(partShares, key);
+      const withdrawnAt = before?.mayMake === true && !mayMake ? ctx.now : before?.withdrawnAt;
+      ctx.put(partShares, key, { mayMake, withdrawnAt });
       ctx.emit(shared, { version, owner: ctx.acting, with: company, mayMake });
     }
   },

@@ -31,6 +31,7 @@ import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
 import { recordVerdict } from "../reputation/counters.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { inspected } from "../unit-lifecycle/events.ts";
+import { requireNotInTransit } from "../unit-lifecycle/transitions.ts";
 
 // J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
 // reported defect fails the unit regardless. A failed unit stays FAIL until it is reworked or its deviation is
@@ -64,6 +65,7 @@ export const inspect = operation({
     const inspector = ctx.acting;
     requireInspector(ctx, unit, standard);
     requireInspectable(ctx, unit);
+    requireNotInTransit(unit);
     requireCalibrated(ctx, instrument);
     const { characteristics } = ctx.require(designVersions, unit.version);
     const { verdict: byTolerances, measured } = compareMeasurements(stated ? [] : characteristics, values);

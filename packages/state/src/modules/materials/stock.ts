@@ -6,6 +6,7 @@ import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { acct } from "../../records/identity.ts";
 import {
+  batches,
   type Lot,
   type LotQuantity,
   lotId,
@@ -202,7 +203,9 @@ export function changeOwner(ctx: Context, id: Id<"lot">, to: Id<"acct">, status:
   closeObject(ctx, lot.owner);
   openObject(ctx, to);
   ctx.put(lots, id, { ...lot, owner: to, transferred: true, offer: undefined });
-  setLotStatus(ctx, id, status);
+  // BA-6: the seller may have split the lot off before the failure, or released it.
+  const hasFailed = lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL";
+  setLotStatus(ctx, id, hasFailed ? "QUARANTINED" : status);
 }
 
 const ownerFields = { lot: lotId, owner: acct } as const;

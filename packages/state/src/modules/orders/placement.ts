@@ -39,7 +39,7 @@ import {
   type Terms,
 } from "../../records/orders.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { fixBill } from "../designs/bills.ts";
+import { fixBillForPrice } from "../designs/bills.ts";
 import { requireAvailableVersion, shareVersion } from "../designs/versions.ts";
 import { isOwnBackup } from "../identity/arbiters.ts";
 import { recordPayingCustomer } from "../identity/customer-limits.ts";
@@ -103,7 +103,7 @@ type Price = Fee & Pick<Terms, "priceSeq" | "table" | "fundBps">;
 export function priceOf(ctx: Context, query: PriceQuery): Price {
   const version = requireAvailableVersion(ctx, query.version);
   // BM-7: every order, offer and RFQ is priced here, and its price relies on the bill.
-  fixBill(ctx, query.version);
+  fixBillForPrice(ctx, query.version);
   return priceOfVersion(ctx, version, query);
 }
 

@@ -384,6 +384,7 @@ const rework = operation({
     requireFailed(unit);
     // Otherwise a maker could clear the FAIL of a unit that is with the buyer and get paid for it.
     check(!isInDelivery(ctx, unit.order), "WRONG_STATUS", { reason: "the unit is being delivered" });
+    requireNotInTransit(unit);
     changeUnit(ctx, id, { quality: "NONE", concession: undefined });
     emitUnitEvent(ctx, reworked, { unit: id, by, digest });
   },

@@ -102,7 +102,8 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "shipment.despatch": [...SHIPMENT, "NOT_YOURS", "WRONG_STATUS", "DUPLICATE", "KEY_INVALID"],
   "shipment.handOver": ["NOT_FOUND", "CLOSED"],
   "shipment.reportBreach": ["READING_UNSIGNED"],
-  "shipment.receive": SHIPMENT,
+  // WRONG_STATUS: a block has spread to a shipped lot.
+  "shipment.receive": [...SHIPMENT, "WRONG_STATUS"],
   "job.close": ["WRONG_STATUS"],
   "job.abort": ["WRONG_STATUS"],
   "unit.regularise": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],

@@ -65,6 +65,12 @@ export function setStatus(model: Model, id: string, status: ModelLot["status"]):
   model.lots.set(id, { ...lot, status: status === "OPEN" && lot.isBlocked ? "BLOCKED" : status });
 }
 
+/** BA-6: applies to a lot that has changed owner. */
+export function quarantineIfFailed(model: Model, id: string): void {
+  const batch = model.series.batches.get(lotOf(model, id).batch ?? "");
+  if (batch?.verdict === "FAIL") setStatus(model, id, "QUARANTINED");
+}
+
 /** B-1: a lot with nothing left becomes EXHAUSTED. Returns the removed pieces. */
 export function removeFromLot(
   ctx: OracleContext,
@@ -300,6 +306,7 @@ function accept(ctx: OracleContext, op: OpOf<"lot.accept">): Effect {
       ctx.emit("pay.transferred", { ...price, from: to, to: from });
     }
     endOffer(ctx, id, lot, { owner: to, transferred: true });
+    quarantineIfFailed(model, id);
     ctx.emit("lot.accepted", { lot: id, from, to, quantity: lot.left, price });
   };
 }

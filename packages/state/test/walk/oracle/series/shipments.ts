@@ -1,7 +1,14 @@
 /** SH-1 to SH-5: the oracle's model of shipments. The invariant checks cover units in transit. */
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
-import { dropExpiredOffer, lotOf, readOpenLot, setStatus, splitOff } from "../modules/lots.ts";
+import {
+  dropExpiredOffer,
+  lotOf,
+  quarantineIfFailed,
+  readOpenLot,
+  setStatus,
+  splitOff,
+} from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
 import type { ModelItem, ModelShipment } from "./model.ts";
 import { useName } from "./parts.ts";
@@ -123,6 +130,7 @@ function receiveItem(
   const { rest } = dividePieces(ctx, shipped.positions, quantity - accepted, positions);
   const id = accepted === quantity ? lot : splitOff(ctx, lot, accepted, rest);
   model.lots.set(id, { ...lotOf(model, id), owner: shipment.receiver, transferred: true, status });
+  quarantineIfFailed(model, id);
   return accepted;
 }
 

@@ -1,0 +1,112 @@
+/** Attacks that combine parts, batches and shipments with other modules. */
+import { Amount, DAY, type Id, Quantity } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { invoices } from "../../../src/records/finance.ts";
+import { change } from "../../refusals/cases.ts";
+import { BillFixture } from "../bills/bill-fixture.ts";
+import { idIn, REASON } from "../certification/world.ts";
+import { BatchFixture } from "../fabrication/batch-fixture.ts";
+import { NET_60 } from "../finance/finance-fixture.ts";
+import { Company } from "../identity/staff-world.ts";
+import { difference, PurchasingFixture } from "./purchasing-fixture.ts";
+
+function shareOp(it: BillFixture, version: Id<"vers">, company: string, mayMake: boolean) {
+  return { kind: "part.share", versions: [version], with: it.ledger.id(company), mayMake } as const;
+}
+
+test("BM-7 a company that only knows a part's id cannot fix its bill", () => {
+  const it = new BillFixture();
+  const part = it.numberedPart();
+  const place = it.placeOp("Max", it.agreement(part, 1));
+  expect([it.code("Cy", place), it.setBill(part, [])]).toEqual(["WRONG_STATUS", "ok"]);
+  it.send("Mia", shareOp(it, part, "Cy", false));
+  expect([it.code("Cy", place), it.setBill(part, [])]).toEqual(["ok", "BILL_FIXED"]);
+});
+
+test("PT-3 a part's owner cannot stop an accepted order by withdrawing its consent", () => {
+  const it = new BillFixture();
+  const part = it.numberedPart("Max");
+  it.send("Max", shareOp(it, part, "Mia", true), shareOp(it, part, "Cy", false));
+  const withdraw = () => it.send("Max", shareOp(it, part, "Mia", false));
+  const earlier = it.accepted(part);
+  withdraw();
+  const later = it.accepted(part);
+  withdraw();
+  it.make(earlier);
+  expect(() => it.make(later)).toThrow("LICENCE_MISMATCH");
+});
+
+test("PO-1 staff cannot give stock away by confirming an accomplice's free order", () => {
+  const it = new PurchasingFixture();
+  const cy = new Company(it.ledger).hire("Ada", "production").hire("Ben", "approver", 1);
+  const purchase = it.placed({ supplier: cy.id, lines: [it.line(1_000, 0)] }, "Max");
+  const confirm = { kind: "purchase.confirm", purchase } as const;
+  expect(cy.code("Ada", confirm)).toBe("APPROVAL_NEEDED");
+  expect(cy.code("Ben", cy.request("Ada", 1, confirm), confirm)).toBe("ok");
+});
+
+test("SH-3 goods cannot be accepted after a block of the lot that they came from", () => {
+  const it = new PurchasingFixture();
+  const lot = it.register(10, { programme: it.programme() });
+  const despatched = it.send("Sue", it.despatchOp(it.portion(10, lot)));
+  const shipment = idIn(despatched, "shipment.despatched", "ship", "shipment");
+  it.mustSend("Cert", { kind: "lot.block", lot, reason: REASON });
+  it.ledger.wait(DAY);
+  expect(it.trySend("Cy", it.receiveOp(shipment))).toBe("WRONG_STATUS");
+  it.mustSend("Cy", it.receiveOp(shipment, difference({ rejected: 10 })));
+});
+
+test("BA-6 a lot that was split off before its batch failed reaches its buyer in quarantine", () => {
+  const it = new BatchFixture();
+  const batch = it.imported();
+  const pallet = it.split(batch, 999);
+  it.mustSend("Mia", it.sampleOp(batch, 2));
+  expect(it.lot(it.pass(pallet, "Mia", "Max")).status).toBe("QUARANTINED");
+});
+
+test("BA-6 goods whose batch fails in transit arrive in quarantine", () => {
+  const it = new PurchasingFixture();
+  const shipment = it.despatched(10);
+  const result = { kind: "stated", verdict: "FAIL" };
+  it.mustSend("Mia", { kind: "batch.inspect", batch: it.pieces, result, digest: REASON });
+  it.mustSend("Cy", it.receiveOp(shipment));
+  expect(it.lotsOf(shipment).received?.status).toBe("QUARANTINED");
+});
+
+test("SH-1 the verdict of a unit in transit can be neither cleared nor given", () => {
+  const it = new PurchasingFixture();
+  const [failed, untested] = [it.liveUnit(), it.liveUnit()];
+  it.mustSend("Mia", { ...it.inspectOp(failed), defect: "Cracked" });
+  for (const unit of [failed, untested]) it.despatched(unit);
+  const attempts = [{ kind: "unit.rework", unit: failed, digest: REASON }, it.inspectOp(untested)];
+  expect(attempts.map((op) => it.trySend("Mia", op))).toEqual(["WRONG_STATUS", "WRONG_STATUS"]);
+});
+
+test("SH-4 a suspended sender takes goods back from a closed receiver", () => {
+  const it = new PurchasingFixture();
+  const shipment = it.despatched(10, { order: it.confirmed() });
+  change(it.ledger, "Cy", { status: "CLOSED" });
+  change(it.ledger, "Mia", { status: "SUSPENDED" });
+  it.ledger.wait(2n * DAY);
+  it.mustSend("Mia", { kind: "shipment.takeBack", shipment });
+  expect(it.lotsOf(shipment).shipped?.status).toBe("OPEN");
+});
+
+test("PO-5 an invoice for the largest amount defaults and takes a payment without a fault", () => {
+  const it = new PurchasingFixture();
+  const payment = { kind: "invoice", terms: NET_60 } as const;
+  const order = it.confirmed({ payment, lines: [it.line(1, Amount.max, 1)] });
+  const received = it.send("Cy", it.receiveOp(it.despatched(1, { order })));
+  const invoice = idIn(received, "invoice.issued", "inv", "invoice");
+  it.ledger.wait(70n * DAY);
+  expect(it.ledger.view.get(invoices, invoice)?.status).toBe("DEFAULTED");
+  it.mustSend("Mia", { kind: "pay.transfer", to: it.ledger.id("Cy"), currency: "EUR", amount: 1 });
+  it.mustSend("Cy", { kind: "invoice.pay", invoice, amount: 1 });
+});
+
+test("BA-3 the largest quantities cause no fault", () => {
+  const it = new BatchFixture();
+  const largest = { version: it.part(), consumed: [], quantity: Quantity.max };
+  expect(it.trySend("Mia", it.declareBatchOp(largest))).toBe("ok");
+  expect(it.trySend("Mia", it.declareBatchOp({ ...largest, scrap: 1 }))).toBe("OVERFLOW");
+});
