@@ -1,7 +1,7 @@
 import { type Id, must } from "@touchmark/core";
+import { machineCanRead } from "@touchmark/services/access/machine-access";
 import { bills, jobs, partLine } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { machineCanRead } from "../../packages/services/src/access/machine-access.ts";
 import { BillFixture } from "../../packages/state/test/modules/bills/bill-fixture.ts";
 
 test("N-557 a machine reads its owner's and listed bills only while it has a job, and never a rival's", () => {

@@ -34,10 +34,10 @@ taskStories("purchasing", {
     expect(await story.run("purchase show PO1003 --as sue")).toMatch(/77\.70 EUR.*hidden from validators/s);
     await story.example(purchasing.cancelPurchase);
 
-    await story.run("part create S-9 --unit kg --as sue");
-    await story.run("part share S-9 --with mia --as sue");
+    await story.run("part create S9 --unit kg --as sue");
+    await story.run("part share S9 --with mia --as sue");
     await story.run("part create RESIN --unit kg --as mia");
-    await story.run("part map RESIN --to sue/S-9 --as mia");
+    await story.run("part map RESIN --to sue/S9 --as mia");
     await story.run("participant staff invite ben --role buyer --limit 10 --as mia");
     await story.run("participant staff accept mia --as ben");
     await story.attempt(
@@ -45,7 +45,7 @@ taskStories("purchasing", {
     );
     const { id } = await story.json("participant approval list --as mia");
     const { out, err } = await story.attempt(`participant approval approve ${id} --yes --as mia`);
-    expect(out + err).toMatch(/S-9 of sue.* 2\.5kg at 8\.00 EUR per kg/i);
+    expect(out + err).toMatch(/S9 of sue.* 2\.5kg at 8\.00 EUR per kg/i);
     expect(await story.run("purchase show PO1004 --as sue")).toContain("20.00 EUR");
   },
 

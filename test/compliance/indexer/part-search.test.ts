@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { type Id, must } from "@touchmark/core";
+import { insert } from "@touchmark/services/indexer/database";
+import { accountText, storedId } from "@touchmark/services/indexer/ids";
+import { findParts, partRow } from "@touchmark/services/indexer/parts/search";
+import { createTables } from "@touchmark/services/indexer/schema";
+import { openSqlite } from "@touchmark/services/indexer/sqlite";
 import { expect, onTestFinished, test } from "vitest";
 import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
-import { insert } from "../../../packages/services/src/indexer/database.ts";
-import { accountText, storedId } from "../../../packages/services/src/indexer/ids.ts";
-import { findParts, partRow } from "../../../packages/services/src/indexer/parts/search.ts";
-import { createTables } from "../../../packages/services/src/indexer/schema.ts";
-import { openSqlite } from "../../../packages/services/src/indexer/sqlite.ts";
 import { PartFixture } from "../../../packages/state/test/modules/designs/part-fixture.ts";
 
 const FILLERS = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 49999)

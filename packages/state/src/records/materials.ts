@@ -30,12 +30,12 @@ export const CERTIFICATES_MAX = 16;
 export const PRODUCERS_MAX = 16;
 
 export const PIECE_TREE_DEPTH = 16;
-export const PIECES_MAX = 2 ** PIECE_TREE_DEPTH;
+export const PIECES_MAX = 1 << PIECE_TREE_DEPTH;
 export const PIECE_SECRET_BYTES = 16;
 export const PAGE_PIECES = 256;
 export const POSITION_RANGES_MAX = 256;
 /** With these limits, a pattern's serial numbers have at most 64 bytes. */
-export const PATTERN_MAX = { prefix: 32, digits: 15, suffix: 16 } as const;
+export const PATTERN_MAX = { prefix: 32, start: 1e15, digits: 15, suffix: 16 } as const;
 
 export const piecePosition = integer(0, PIECES_MAX - 1);
 const positionRange = tuple({ first: piecePosition, last: piecePosition });
@@ -52,7 +52,7 @@ const piecesFields = {
       1,
       {
         prefix: text(0, PATTERN_MAX.prefix),
-        start: integer(0, 10 ** PATTERN_MAX.digits),
+        start: integer(0, PATTERN_MAX.start),
         digits: integer(1, PATTERN_MAX.digits),
         suffix: text(0, PATTERN_MAX.suffix),
       },

@@ -55,7 +55,7 @@ const itemFields = {
       1,
       {
         prefix: label,
-        start: integer(0, 10 ** PATTERN_MAX.digits),
+        start: integer(0, PATTERN_MAX.start),
         digits: integer(1, PATTERN_MAX.digits),
         suffix: label,
       },
