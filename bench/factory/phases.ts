@@ -31,7 +31,7 @@ export const FULL_SIZE = {
   perPallet: 1_000,
   transfers: 100_000,
 };
-export const SMALL_SIZE = { ...FULL_SIZE, parts: 2_000, batches: 8, transfers: 8_000 };
+export const SMALL_SIZE = { parts: 500, batches: 4, pieces: 1_000, perPallet: 100, transfers: 2_000 };
 type Size = typeof FULL_SIZE;
 
 const BATCHES_IN_FLIGHT = 8;
