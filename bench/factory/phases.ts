@@ -167,7 +167,7 @@ export class FactoryRun {
     const { devnet, signal } = this.actors;
     const command = [join(ROOT, "scripts/touchmark.ts"), "label", "print", idToText("lot", lot)];
     command.push("--out", LABELS_FILE, "--as", BUYER, "--home", devnet.directory);
-    command.push("--node", apiUrl(devnet, 0), "--genesis", join(devnet.directory, "genesis.json"));
+    command.push("--node", apiUrl(devnet, 0));
     const print = async (...flags: readonly string[]) => {
       rmSync(LABELS_FILE, { force: true });
       const run = () => promisify(execFile)(process.execPath, [...command, ...flags], { signal });

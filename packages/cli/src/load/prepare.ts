@@ -161,7 +161,7 @@ async function prepareSeries(
 ): Promise<SeriesPlan> {
   const point = await session.trusted();
   if (point === undefined)
-    throw usageError("the series workload needs the network's genesis", "Name its file with --genesis.");
+    throw usageError("the series workload needs the network's genesis", "Name its file with --trust.");
   const parties = {
     supplier: itemAt(await partiesOf(session, keys.supplier, "supplier"), 0),
     maker: itemAt(await partiesOf(session, keys.maker, "maker"), 0),
