@@ -10,7 +10,7 @@ import type { Story } from "./story.ts";
 
 const GS1 = "https://id.gs1.org";
 const PRODUCT = "/01/09529999000019";
-const BATCH = `${PRODUCT}/10/B-200`;
+const BATCH = `${PRODUCT}/10/B200`;
 const UNUSED_SSCC = "106141412345678908";
 
 async function checkResolver(server: TestServer, sscc: string, batch: string, piece: string): Promise<void> {
@@ -36,7 +36,9 @@ async function readEvents(server: TestServer) {
   const erp = await Caller.create(server, "erp", "read");
   const find = (query: string) => erp.events(`/events?perPage=1000&${query}`);
   // Five pallets, ten cases, and the story's last event.
-  await eventually(async () => expect(await find("EQ_bizStep=packing|void_shipping")).toHaveLength(16));
+  await eventually(async () => {
+    expect(await find("EQ_bizStep=packing|void_shipping"), server.output).toHaveLength(16);
+  });
   expect(validateEpcisDocument(JSON.parse(documentOf(await find(""))))).toEqual([]);
   return find;
 }

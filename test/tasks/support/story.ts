@@ -77,6 +77,8 @@ export class Story extends TestDevnet {
 
   /** Creates the models, documents and images that the command names, unless they exist. */
   override attempt(line: string, options?: RunOptions): Promise<RunResult> {
+    // A server's polling must not move the clock.
+    if (line.startsWith("integrations serve")) return storyScope.exit(() => super.attempt(line, options));
     createSampleFiles("story", wordsOf(line));
     return storyScope.run(true, () => super.attempt(line, options));
   }

@@ -1,7 +1,6 @@
 import { Nanos, toDigest } from "@touchmark/core";
 import { EPC_FIELDS, epcisEventHash, recordUri, validateEpcisDocument } from "@touchmark/standards";
 import { expect, test, vi } from "vitest";
-import { isAbsent, schemaErrors } from "../../../standards/test/epcis/conformance-data.ts";
 import { listValues } from "../../src/epcis/search.ts";
 import { documentOf, id, observation, TestRepository } from "./support.ts";
 
@@ -188,7 +187,7 @@ test("quantities of an imported batch have its GTIN, but a quarantine names only
     { disposition: "active" },
     { inputQuantityList: [{ epcClass, quantity: 1 }] },
   ]);
-  if (!isAbsent) expect(schemaErrors("epcisDocument", JSON.parse(documentOf(events)))).toEqual([]);
+  expect(validateEpcisDocument(JSON.parse(documentOf(events)))).toEqual([]);
 });
 
 test("an unreadable packing list delays no other, and is retried a limited number of times", async () => {
