@@ -356,7 +356,7 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       "GET /v1/rfqs/{id}/best-price",
       caseOf(PARTY_RECORD, `/v1/rfqs/${firstOf(world, "rfqs")}/best-price`, { party: "max" }),
     ],
-    ["GET /v1/versions/{id}/bill", caseOf(MEMBERS, `/v1/versions/${version}/bill`)],
+    ["GET /v1/versions/{id}/bill", caseOf(PARTY_KEY, `/v1/versions/${version}/bill`)],
     ["GET /v1/versions/{id}/assemblies", caseOf(MEMBERS, `/v1/versions/${version}/assemblies`)],
     [
       "GET /v1/orders/{id}/sub-orders",
