@@ -7,6 +7,7 @@ export * from "./records/design-lookup.ts";
 export * from "./records/design-metadata.ts";
 export * from "./records/names.ts";
 export { type PeerList, peerList } from "./records/node-access.ts";
+export * from "./records/pages.ts";
 export * from "./records/part-lookup.ts";
 export * from "./records/production-names.ts";
 export * from "./records/record-names.ts";

@@ -7,15 +7,13 @@ import {
   type FoundMaker,
   type MakerMatch,
   matchMakers,
-  type Page,
-  SEARCH_PAGE_MAX,
   searchDesigns,
   searchMakers,
 } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { rfqs, standards } from "@touchmark/state";
-import { resolve } from "@touchmark/tasks";
+import { collectPages, type PageReader, resolve } from "@touchmark/tasks";
 import { Option } from "commander";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -125,17 +123,10 @@ function checkFilters(flags: SearchFlags, words: readonly string[]): void {
 /** Reads pages until it has `limitText` items. `hasMore` is true if the node may have further results. */
 export async function readPages<T>(
   limitText: string,
-  read: (page: { readonly after: string | undefined; readonly limit: number }) => Promise<Page<T>>,
+  read: PageReader<T>,
 ): Promise<{ readonly items: readonly T[]; readonly hasMore: boolean }> {
-  const limit = parseLimit(limitText, LIMIT_MAX);
-  const items: T[] = [];
-  let after: string | undefined;
-  do {
-    const page = await read({ after, limit: Math.min(SEARCH_PAGE_MAX, limit - items.length) });
-    items.push(...page.items);
-    after = page.next;
-  } while (after !== undefined && items.length < limit);
-  return { items, hasMore: after !== undefined };
+  const { items, next } = await collectPages(read, { limit: parseLimit(limitText, LIMIT_MAX) });
+  return { items, hasMore: next !== undefined };
 }
 
 export function noteEnd(

@@ -18,6 +18,7 @@ export {
   serialAfter,
 } from "./gtin-text.ts";
 export {
+  baseUnitsOf,
   formatMeasurement,
   formatTotals,
   formatUnit,

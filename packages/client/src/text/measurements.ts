@@ -153,6 +153,11 @@ export function quantityIn(measurement: Measurement, unit: string): Quantity {
   return Quantity.of(measurementIn(measurement, unit));
 }
 
+/** How many base units make up one piece, kilogram, metre or litre. */
+export function baseUnitsOf(unit: string): Quantity {
+  return quantityIn({ ...parseMeasurement("1"), unit: formatUnit(unit) }, unit);
+}
+
 /** Formats a record's value in a familiar unit, so that `parseMeasurement` reads it back exactly. */
 export function formatMeasurement(value: number, unit: string): string {
   const names = unit.endsWith(MILLIONTHS) ? [wholeUnitOf(unit)] : DISPLAY_UNITS;

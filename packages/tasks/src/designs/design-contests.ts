@@ -13,14 +13,14 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
-import { quotedTitle } from "../records/design-lookup.ts";
+import { ownerOf, quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { designField, isOwner, ownerOf, versionReport } from "./design-fields.ts";
+import { designField, isOwner, versionReport } from "./design-fields.ts";
 
 export const createContest = task({
   name: "design.contest.create",

@@ -1,10 +1,9 @@
 /** The fields that the tasks of this domain share. */
 
 import { type Id, idToText } from "@touchmark/core";
-import { designs, designVersions, type Version } from "@touchmark/state";
+import { designs, type Version } from "@touchmark/state";
 import type { RecordOptions } from "../fields/records.ts";
 import { versionField } from "../fields/version.ts";
-import type { TaskClient } from "../runtime/client.ts";
 import type { Field, Viewer } from "../runtime/field.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 
@@ -26,8 +25,4 @@ export function ownDesignField(where: (version: Version) => boolean = () => true
 
 export function versionReport(version: Id<"vers">, message: string): TaskReport {
   return { message, next: [suggest("design.show", idToText("vers", version))] };
-}
-
-export async function ownerOf(client: TaskClient, id: Id<"vers">): Promise<Id<"acct">> {
-  return (await client.require(designs, (await client.require(designVersions, id)).design)).owner;
 }

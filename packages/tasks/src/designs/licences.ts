@@ -14,13 +14,13 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { viewerHasRole } from "../records/checks.ts";
-import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
+import { ownerOf, quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import type { BuildStep, Run } from "../runtime/run.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
-import { designField, ownDesignField, ownerOf } from "./design-fields.ts";
+import { designField, ownDesignField } from "./design-fields.ts";
 import { OWN_KIT } from "./kits.ts";
 
 const UNITS_MAX = 1_000_000_000;

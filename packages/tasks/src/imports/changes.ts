@@ -1,4 +1,5 @@
 /** Packs the changes of an import into full transactions, estimates their cost, and submits them. */
+
 import { budgetWaitText, ClientError, op, TransactionError } from "@touchmark/client";
 import { encode, must, SECOND } from "@touchmark/core";
 import {
@@ -9,6 +10,7 @@ import {
   QUOTA_PERIOD,
   registry,
 } from "@touchmark/state";
+import { OPERATION_BYTES_MAX } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import type { Row } from "./row.ts";
@@ -19,7 +21,7 @@ interface Cost {
   readonly eventBytes: number;
   readonly quotaUnits: number;
   readonly openObjects?: number;
-  /** Each takes a transaction of its own. */
+  /** Each file needs its own transaction. */
   readonly files?: number;
 }
 
@@ -32,9 +34,7 @@ export interface Change {
   readonly complete?: (run: Run) => Promise<Op>;
 }
 
-/** Leaves space for the rest of a 64 KiB transaction. */
-const OPERATION_BYTES_MAX = 60_000;
-/** The most that `complete` adds to an operation. */
+/** The maximum number of bytes that `complete` adds to an operation. */
 const COMPLETION_BYTES_MAX = 160;
 const ITEMS_MAX: Readonly<Partial<Record<Op["kind"], number>>> = {
   "part.register": PARTS_PER_OPERATION_MAX,
@@ -70,7 +70,7 @@ export function packChanges(changes: readonly Change[], quota: number): readonly
   return transactions.map((it) => it.changes);
 }
 
-/** All operations of an import have the same kind. Those that take a list become one. */
+/** All operations of an import have the same kind. Operations that take a list are merged into one. */
 function merged(ops: readonly Op[]): Op | readonly Op[] {
   const first = must(ops[0], "an operation");
   switch (first.kind) {

@@ -1,16 +1,8 @@
 /** Finds the records that a file names, with one request for many rows. */
-import { type Id, must, utf8Length } from "@touchmark/core";
-import {
-  designVersions,
-  isPartText,
-  type Keyspace,
-  PART_NUMBER_BYTES_MAX,
-  PART_REVISION_BYTES_MAX,
-  type Part,
-  partNumbers,
-} from "@touchmark/state";
+import { type Id, must } from "@touchmark/core";
+import { designVersions, type Keyspace, type Part, partNumbers } from "@touchmark/state";
 import { resolveParticipant } from "../records/names.ts";
-import { findPart } from "../records/part-lookup.ts";
+import { findPart, isPartNumber } from "../records/part-lookup.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Row } from "./row.ts";
 
@@ -47,13 +39,8 @@ function candidatesOf([number, revision]: PartName) {
     { number, revision: undefined },
     { number: before, revision: after },
   ];
-  const fits = (text: string, bytesMax: number) => isPartText(text) && utf8Length(text) <= bytesMax;
-  return [{ number, revision }, ...(revision === "" ? others : [])].filter(
-    (it) =>
-      it.number !== "" &&
-      fits(it.number, PART_NUMBER_BYTES_MAX) &&
-      fits(it.revision ?? "", PART_REVISION_BYTES_MAX),
-  );
+  const candidates = [{ number, revision }, ...(revision === "" ? others : [])];
+  return candidates.filter((it) => isPartNumber(it.number, it.revision));
 }
 
 /** The caller's parts that a file names. */
@@ -78,7 +65,7 @@ export class OwnParts {
     return parts;
   }
 
-  /** Is the same for all rows that name one part, however they write it. */
+  /** The key is the same for all rows that name one part, however they write it. */
   keyOf(row: Row): string {
     const name = nameIn(row).join("\n");
     const part = this.found.get(name);
@@ -102,7 +89,7 @@ export async function memberIn(client: TaskClient, row: Row): Promise<Id<"acct">
   );
 }
 
-/** Is read on its own, because a node denies a whole request if one of its parts is not shared. */
+/** Reads one part at a time, because a node denies a whole request if one of its parts is not shared. */
 export async function memberPartIn(client: TaskClient, row: Row, own: FoundPart): Promise<Id<"vers">> {
   const name = `${row.required("member")}/${row.required("supplierPart")}`;
   const version =

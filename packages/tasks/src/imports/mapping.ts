@@ -156,7 +156,7 @@ function assignmentsIn(texts: readonly string[], fields: readonly string[]): Rea
     if (field !== undefined) return [field, value.trim()] as const;
     throw new InputError(
       `${JSON.stringify(text)} sets no field`,
-      `Write a field, "=" and a text. The fields are: ${fields.join(", ")}.`,
+      `Write FIELD=COLUMN for a column, or FIELD=VALUE for a default. The fields are: ${fields.join(", ")}.`,
     );
   });
   return new Map(pairs);

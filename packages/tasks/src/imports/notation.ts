@@ -1,4 +1,4 @@
-/** Reads numbers and dates in regional notations. A text with two possible meanings is an error. */
+/** Reads numbers and dates in regional notations. An ambiguous value is an error. */
 import { InputError } from "@touchmark/client";
 
 export const DECIMAL_MARKS = ["point", "comma"] as const;

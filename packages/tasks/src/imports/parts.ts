@@ -31,7 +31,7 @@ const PARTS: Layout = {
 };
 const PART_COST = { stateBytes: 700, eventBytes: 55, quotaUnits: 1.5 };
 
-/** A long description should not keep its part, and every bill that has it, out of the ledger. */
+/** Shortens a long name, because rejecting the part would also reject every bill that lists it. */
 function nameOf(row: Row): string {
   const name = row.text("name", Number.POSITIVE_INFINITY);
   if (utf8Length(name) <= PART_NAME_BYTES_MAX) return name;

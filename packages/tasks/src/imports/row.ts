@@ -110,7 +110,7 @@ export class Row {
     return this.parse(field, (it) => plainNumber(it, this.notation));
   }
 
-  /** Returns a text such as "2.5 m". A part that was registered in grams is stored like one in kg, so no unit is assumed. */
+  /** Returns a string such as "2.5 m". A part that was registered in grams is stored like one in kg, so no unit is assumed. */
   amount(field: string, unitField = "unit"): string {
     const text = this.required(field);
     const [, digits = text, unit] = /^([^\p{L}]*\d)\s*(\p{L}+[23²³]?)$/u.exec(text) ?? [];

@@ -9,8 +9,8 @@ import {
   lotReferences,
   lots,
   type Op,
-  PART_NUMBER_BYTES_MAX,
   type Pieces,
+  SUPPLIER_BYTES_MAX,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { follow, type OwnParts, requireLive } from "./lookup.ts";
@@ -24,7 +24,7 @@ export function stockIn(row: Row, parts: OwnParts) {
   const terms = {
     version: part.version,
     number: row.text("batch", BATCH_NUMBER_BYTES_MAX),
-    supplier: row.text("supplier", PART_NUMBER_BYTES_MAX) || undefined,
+    supplier: row.text("supplier", SUPPLIER_BYTES_MAX) || undefined,
     producedAt: row.date("madeOn", "start"),
     bestBefore: row.date("bestBefore", "end"),
     isQuarantined: row.choice("status", ["available", "quarantined"]) === "quarantined" || isInstalled,

@@ -1,5 +1,7 @@
 /** BA-4: imports opening stock. */
+
 import { formatMeasurement, parseMeasurement, quantityIn } from "@touchmark/client/text";
+import { LOT_REFERENCE_BYTES_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
@@ -27,7 +29,6 @@ const STOCK: Layout = {
 };
 const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
 const LOT_COST = { stateBytes: 950, eventBytes: 100, quotaUnits: 2, openObjects: 1 };
-const REFERENCE_BYTES_MAX = 64;
 
 /** Identifies the rows that have no reference. Invalid rows count too, so that correcting one renumbers no other. */
 function derivedReferences(rows: readonly Row[]): ReadonlyMap<Row, string> {
@@ -51,7 +52,7 @@ async function planLots(
   const requireUnique = uniqueIn("reference", "Give each row its own reference.");
   const wanted = await checkEach(stock, (item) => {
     const { row, part } = item;
-    const reference = derived.get(row) ?? row.required("reference", REFERENCE_BYTES_MAX);
+    const reference = derived.get(row) ?? row.required("reference", LOT_REFERENCE_BYTES_MAX);
     requireUnique(row, reference);
     const quantity = row.parse("quantity", () =>
       quantityIn(parseMeasurement(row.amount("quantity")), part.unit),

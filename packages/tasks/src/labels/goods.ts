@@ -1,17 +1,19 @@
 /** Reads what the labels of lots, units and shipments show. */
-import { listStock, SEARCH_PAGE_MAX } from "@touchmark/api";
+
+import { listStock } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { lotGtin, unitGtin } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, must } from "@touchmark/core";
 import { labelUrl } from "@touchmark/standards/digital-link";
-import { batches, isGs1Text, type Lot, lots, type Shipment } from "@touchmark/state";
+import { batches, isGs1Text, lots, type Shipment } from "@touchmark/state";
 import { piecesOfLot } from "../production/pieces.ts";
 import { describeContent } from "../purchasing/packing.ts";
 import type { Content } from "../purchasing/packing-list.ts";
 import { readPacking } from "../purchasing/shipment-page.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import { type Found, participantName, resolve } from "../records/names.ts";
+import { participantName, resolve } from "../records/names.ts";
+import { collectPages } from "../records/pages.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Item, LogisticUnit } from "./layout.ts";
@@ -20,14 +22,8 @@ import type { Item, LogisticUnit } from "./layout.ts";
 export async function findLots(client: TaskClient, text: string): Promise<readonly Id<"lot">[]> {
   if (/^lot1[a-z0-9]{4}/.test(text)) return [(await resolve(client, lots, text)).id];
   if (/^(?:unit|ship)1/.test(text)) return [];
-  const query = { owner: await client.me(), batch: text, limit: SEARCH_PAGE_MAX };
-  const found: Found<"lot", Lot>[] = [];
-  let after: string | undefined;
-  do {
-    const page = await client.api.call(listStock, { ...query, after, signal: client.signal });
-    found.push(...page.items);
-    after = page.next;
-  } while (after !== undefined);
+  const query = { owner: await client.me(), batch: text, signal: client.signal };
+  const { items: found } = await collectPages((page) => client.api.call(listStock, { ...query, ...page }));
   if (new Set(found.map(({ record }) => record.version && idToText("vers", record.version))).size > 1)
     throw new InputError(
       `several parts have a batch ${JSON.stringify(text)}`,
@@ -35,7 +31,7 @@ export async function findLots(client: TaskClient, text: string): Promise<readon
       "AMBIGUOUS",
     );
   return found
-    .sort((a, b) => (a.record.positions?.[0]?.first ?? 0) - (b.record.positions?.[0]?.first ?? 0))
+    .toSorted((a, b) => (a.record.positions?.[0]?.first ?? 0) - (b.record.positions?.[0]?.first ?? 0))
     .map((it) => it.id);
 }
 

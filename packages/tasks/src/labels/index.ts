@@ -11,7 +11,7 @@ import { type Item, itemLabel, type LogisticUnit, logisticLabel } from "./layout
 import { labelsToZpl } from "./zpl.ts";
 
 const LABELS_MAX = PIECES_MAX;
-/** A longer address would make the barcode too dense for its place. */
+/** A longer address would make the barcode too dense for the label. */
 const BASE_URL = /^https?:\/\/[\w.:/~%[\]-]{1,80}$/;
 
 export interface LabelRequest {
@@ -60,10 +60,11 @@ function notFound(text: string) {
 }
 
 function selectSerials(goods: readonly (Item | LogisticUnit)[], serials: readonly string[]) {
-  const bySerial = new Map(goods.map((it) => ["sscc" in it ? it.sscc : it.serial, it]));
-  return [...new Set(expandSerials(serials))].map((serial) => {
-    const item = bySerial.get(serial);
-    if (item !== undefined) return item;
+  // Pieces of different parts can share a serial number.
+  const bySerial = Map.groupBy(goods, (it) => ("sscc" in it ? it.sscc : it.serial));
+  return [...new Set(expandSerials(serials))].flatMap((serial) => {
+    const items = bySerial.get(serial);
+    if (items !== undefined) return items;
     throw new InputError(
       `the goods have no piece ${JSON.stringify(serial)}`,
       "Check the serial number. The piece may be sold, used up, or already a unit.",

@@ -2,8 +2,8 @@
 import { InputError, op } from "@touchmark/client";
 import { formatRange, parseMaterial } from "@touchmark/client/files";
 import {
+  baseUnitsOf,
   formatMeasurement,
-  formatUnit,
   measurementIn,
   parseMeasurement,
   quantityIn,
@@ -89,7 +89,7 @@ export const setBill = task({
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const { unit } = await requirePart(client, input.part);
-      const per = quantityIn(input.per ?? { digits: 1n, decimals: 0, unit: formatUnit(unit) }, unit);
+      const per = input.per === undefined ? baseUnitsOf(unit) : quantityIn(input.per, unit);
       const lines: BillLine[] = [];
       for (const it of input.lines ?? []) lines.push(await parseLine(client, it, per));
       for (const it of input.optional ?? [])

@@ -1,10 +1,11 @@
 /** The fields that the tasks of this domain share. */
+
 import { InputError } from "@touchmark/client";
-import { type Id, idToText, utf8Length } from "@touchmark/core";
-import { isPartText } from "@touchmark/state";
+import { type Id, idToText } from "@touchmark/core";
 import { isOwner } from "../designs/design-fields.ts";
 import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";
+import { fitsPartText } from "../records/part-lookup.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 
 export const OWN_PART = partField({
@@ -16,7 +17,7 @@ export function partTextField(label: string, hint: string, bytesMax: number) {
   return field.parsed<string>(label, hint, {
     parse(entry) {
       const text = entry.trim();
-      if (text !== "" && isPartText(text) && utf8Length(text) <= bytesMax) return text;
+      if (text !== "" && fitsPartText(text, bytesMax)) return text;
       throw new InputError(
         `invalid ${label.toLowerCase()} ${JSON.stringify(entry)}`,
         `Write one line of 1 to ${bytesMax} bytes.`,

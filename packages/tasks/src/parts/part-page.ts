@@ -8,9 +8,8 @@ import {
   partNumbers,
   partSources,
 } from "@touchmark/state";
-import { ownerOf } from "../designs/design-fields.ts";
 import { findConfidential } from "../files/confidential.ts";
-import { quotedTitle } from "../records/design-lookup.ts";
+import { ownerOf, quotedTitle } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";

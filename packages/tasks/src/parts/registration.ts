@@ -17,15 +17,12 @@ import {
 import { field } from "../fields/field.ts";
 import { readConfidential, storeConfidential } from "../files/confidential.ts";
 import { quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
-import { batchesOf } from "../runtime/batches.ts";
+import { batchesOf, OPERATION_BYTES_MAX } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
 import { readPartPage, requirePart } from "./part-page.ts";
-
-/** Leaves space for the rest of a 64 KiB transaction. */
-const PARTS_BYTES_MAX = 60_000;
 
 interface RegistrationOptions {
   /** A part has no price, so the default is the network's first currency. */
@@ -55,7 +52,7 @@ export async function registerParts(
   const currency = options.currency ?? (await defaultCurrency(client));
   const stored = options.hidesNames === true ? await hideNames(client, run, parts) : parts;
   const largest = stored.reduce((max, it) => Math.max(max, encode(partSchema, it).length), 1);
-  const batchSize = Math.min(PARTS_PER_OPERATION_MAX, Math.floor(PARTS_BYTES_MAX / largest));
+  const batchSize = Math.min(PARTS_PER_OPERATION_MAX, Math.floor(OPERATION_BYTES_MAX / largest));
   const versions: Id<"vers">[] = [];
   for (const batch of batchesOf(stored, batchSize)) {
     const receipt = await run.submit(`register parts ${storageName(batch)}`, () =>

@@ -1,11 +1,10 @@
 /** Reads the bill and the stock from which a job's lots are chosen. */
+
 import { type NamedMeasurement, shortId } from "@touchmark/client/text";
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import {
   acceptedBy,
   type BillLines,
-  designs,
-  designVersions,
   type Lot,
   type LotQuantities,
   lots,
@@ -16,6 +15,7 @@ import {
 } from "@touchmark/state";
 import { type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { ownerOf } from "../records/design-lookup.ts";
 import type { Found } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -37,16 +37,21 @@ export async function readLotLines(client: TaskClient, version: Id<"vers">): Pro
   );
 }
 
-/** The caller's open, unexpired lots that these lines accept. Without lines, a job can use any. */
-export async function stockLots(client: TaskClient, lines: BillLines): Promise<readonly StockLot[]> {
-  const isInBill = acceptedBy(lines);
+/** The caller's open, unexpired lots that meet a condition. */
+export function findOpenLots(client: TaskClient, where: (lot: Lot) => boolean) {
   const isUsable = (it: Lot, me: Id<"acct">) =>
     equalBytes(it.owner, me) &&
     it.status === "OPEN" &&
-    (lines.length === 0 || isInBill(it)) &&
-    (it.bestBefore === undefined || it.bestBefore > client.now());
+    (it.bestBefore === undefined || it.bestBefore > client.now()) &&
+    where(it);
+  return findMine(client, lots, isUsable);
+}
+
+/** The caller's open, unexpired lots that these lines accept. Without lines, a job can use any. */
+export async function stockLots(client: TaskClient, lines: BillLines): Promise<readonly StockLot[]> {
+  const isInBill = acceptedBy(lines);
   const stock: StockLot[] = [];
-  for (const it of await findMine(client, lots, isUsable))
+  for (const it of await findOpenLots(client, (lot) => lines.length === 0 || isInBill(lot)))
     stock.push({ ...it, isRecalled: await isLotMarked(client, it.id) });
   return stock;
 }
@@ -68,7 +73,7 @@ async function withMappings(
   stocks: readonly Stock[],
 ): Promise<readonly Stock[]> {
   if (stocks.every((it) => it.version === undefined)) return stocks;
-  const { owner } = await client.require(designs, (await client.require(designVersions, id)).design);
+  const owner = await ownerOf(client, id);
   const parts = new Map<string, Id<"vers"> | undefined>();
   for (const { version } of stocks)
     if (version !== undefined && !parts.has(bytesToKey(version)))

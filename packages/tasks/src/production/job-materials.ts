@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, type NamedMeasurement, quantityIn, shortId } from "@touchmark/client/text";
-import { type Id, Quantity } from "@touchmark/core";
+import { type Id, Nanos, Quantity } from "@touchmark/core";
 import {
   acceptedBy,
   type Lot,
@@ -15,12 +15,11 @@ import {
 } from "@touchmark/state";
 import type { NamedLine } from "../records/bill-lines.ts";
 
+type LotDates = Partial<Pick<Lot, "bestBefore" | "producedAt">>;
 type MaterialKind = Pick<Lot, "class" | "unit">;
 
 /** A quantity of a lot that a job can draw on. */
-export type Stock = Supply &
-  MaterialKind &
-  Partial<Pick<Lot, "bestBefore" | "producedAt">> & { readonly lot: Id<"lot"> };
+export type Stock = Supply & MaterialKind & LotDates & { readonly lot: Id<"lot"> };
 
 type Target = (line: NamedLine) => bigint;
 
@@ -80,16 +79,16 @@ function allocate(
     .map((it) => ({ lot: it.supply.lot, quantity: Quantity.of(it.taken) }));
 }
 
-/** Parts come before their substitutes. Then the earliest expiry comes first, and then the oldest lot. */
+/** The earliest expiry comes first, and then the oldest lot. */
+export function byExpiryThenAge(a: LotDates, b: LotDates): number {
+  const expiry = (it: LotDates) => it.bestBefore ?? Nanos.max;
+  return Number(expiry(a) - expiry(b) || (a.producedAt ?? 0n) - (b.producedAt ?? 0n));
+}
+
+/** Parts come before their substitutes. */
 function inOrderOfUse(lines: readonly NamedLine[], stocks: readonly Stock[]): readonly Stock[] {
   const isPreferred = acceptedBy(lines.map((it) => ({ ...it, item: { ...it.item, substitutes: [] } })));
-  const expiry = (it: Stock) => Number(it.bestBefore ?? Number.MAX_VALUE);
-  return stocks.toSorted(
-    (a, b) =>
-      Number(isPreferred(b)) - Number(isPreferred(a)) ||
-      expiry(a) - expiry(b) ||
-      Number(a.producedAt ?? 0) - Number(b.producedAt ?? 0),
-  );
+  return stocks.toSorted((a, b) => Number(isPreferred(b)) - Number(isPreferred(a)) || byExpiryThenAge(a, b));
 }
 
 /**

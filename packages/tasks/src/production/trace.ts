@@ -1,4 +1,4 @@
-/** Traces goods forwards to their customers, or backwards to their suppliers. A trace is the node's word. */
+/** Traces goods forwards to their customers, or backwards to their suppliers. A trace is not proven. */
 import {
   getTrace,
   SEARCH_PAGE_MAX,
@@ -30,7 +30,7 @@ export interface TraceOptions {
   readonly direction: TraceDirection;
   /** Follows only this piece of the lot: a serial number or a label. */
   readonly piece?: string | undefined;
-  /** The most edges to read. A node that has more has a `next`. */
+  /** The maximum number of edges to read. A node that has more has a `next`. */
   readonly limit?: number;
 }
 

@@ -253,7 +253,7 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run)
       logger: logger && limits && { key: logger, limits },
       until: client.after(input.until),
     });
-  // Without pallets and batches, the shipment's record already says everything.
+  // Without pallets and batches, a packing list would add nothing to the shipment's record.
   if (packing.pallets.length === 0 && packing.items.every((it) => it.batchId === undefined))
     return () => despatch();
   await client.checkBeforeUpload([despatch()], () => run.isSigned(STEP));

@@ -1,4 +1,4 @@
-/** The packing list: what the sender says each pallet and case holds. Its key is in the shipment's record. */
+/** The packing list: the declared contents of each pallet and case. Its key is in the shipment's record. */
 import { InputError } from "@touchmark/client";
 import { bytesSource, downloadFile, type FileInput, readAllBytes } from "@touchmark/client/files";
 import {

@@ -1,4 +1,4 @@
-/** Divides a shipment's items among pallets and cases, by size or as a packing file says. */
+/** Divides a shipment's items among pallets and cases, by size or according to a packing file. */
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, type Measurement, parseMeasurement, quantityIn } from "@touchmark/client/text";
 import { equalBytes, must } from "@touchmark/core";

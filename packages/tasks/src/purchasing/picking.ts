@@ -1,7 +1,8 @@
 /** Chooses the lots and pieces for a shipment, and the order line that each fills. */
+
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, type Measurement, quantityIn, shortId } from "@touchmark/client/text";
-import { bytesToKey, equalBytes, type Id, Nanos, Quantity } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, Quantity } from "@touchmark/core";
 import {
   batches,
   countPositions,
@@ -19,11 +20,12 @@ import {
   unitOfVersion,
   units,
 } from "@touchmark/state";
+import { findOpenLots } from "../production/job-lots.ts";
+import { byExpiryThenAge } from "../production/job-materials.ts";
 import { isLotMarked } from "../production/lot-recalls.ts";
 import { piecesOfLot, positionsOf } from "../production/pieces.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
-import { findMine } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Goods } from "./packing.ts";
@@ -45,10 +47,6 @@ interface Selection {
 interface Stock extends Found<"lot", Lot> {
   free: number;
   positions: Positions | undefined;
-}
-
-function byExpiryThenAge({ record: a }: Found<"lot", Lot>, { record: b }: Found<"lot", Lot>): number {
-  return Number((a.bestBefore ?? Nanos.max) - (b.bestBefore ?? Nanos.max) || a.producedAt - b.producedAt);
 }
 
 /** The maker knows its batch's pattern, and so need not download each piece. */
@@ -108,12 +106,8 @@ class Picker {
   async addParts(parts: readonly Wanted<"vers">[]): Promise<void> {
     const { client } = this;
     const isOf = ({ version }: Lot, id: Id<"vers">) => version !== undefined && equalBytes(version, id);
-    const isUsable = (it: Lot, me: Id<"acct">) =>
-      equalBytes(it.owner, me) &&
-      it.status === "OPEN" &&
-      (it.bestBefore ?? Nanos.max) > client.now() &&
-      parts.some(({ id }) => isOf(it, id));
-    const usable = (await findMine(client, lots, isUsable)).toSorted(byExpiryThenAge);
+    const found = await findOpenLots(client, (it) => parts.some(({ id }) => isOf(it, id)));
+    const usable = found.toSorted((a, b) => byExpiryThenAge(a.record, b.record));
     for (const { id, quantity } of parts) {
       const unit = unitOfVersion(await client.require(designVersions, id));
       let missing = quantity ? quantityIn(quantity, unit) : this.openQuantity(id);
@@ -154,7 +148,7 @@ class Picker {
     return this.openLines(version)?.reduce((sum, it) => sum + it.open, 0) ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Books as much of `wanted` as the next line takes. */
+  /** Assigns up to `wanted` to the next open line of the order. */
   private fillLine(version: Id<"vers"> | undefined, wanted: number, unit: string) {
     if (this.items.length === SHIPMENT_ITEMS_MAX)
       throw new InputError(

@@ -1,13 +1,12 @@
 /** Unit prices, which can be fractions of a cent, in any currency, and hidden from validators. */
 import { InputError } from "@touchmark/client";
 import {
+  baseUnitsOf,
   type CurrencyFormat,
   formatDecimal,
   formatMeasurement,
   formatMoney,
   formatUnit,
-  parseMeasurement,
-  quantityIn,
 } from "@touchmark/client/text";
 import { Amount, type Id } from "@touchmark/core";
 import {
@@ -31,11 +30,6 @@ export async function purchaseCurrency(
   const code = text?.toUpperCase() ?? "";
   const isOutside = isCurrencyCode(code) && (await client.get(currencies, code)) === undefined;
   return isOutside ? { code, decimals: OUTSIDE_DECIMALS } : await client.currency(text);
-}
-
-/** How many base units make up one piece, kilogram, metre or litre. */
-function baseUnitsOf(unit: string): number {
-  return quantityIn({ ...parseMeasurement("1"), unit: formatUnit(unit) }, unit);
 }
 
 /** Parses the price of one `formatUnit(unit)`, such as "0.0042", without rounding. */

@@ -1,9 +1,9 @@
 /** A purchase order in words, for confirmations, the CLI and the web app. */
+
 import { InputError } from "@touchmark/client";
 import { type CurrencyFormat, durationInWords, formatMeasurement, formatMoney } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
-  designs,
   designVersions,
   type LineTerms,
   lineAmount,
@@ -14,6 +14,7 @@ import {
   purchaseTotal,
   unitOfVersion,
 } from "@touchmark/state";
+import { ownerOf } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -59,8 +60,7 @@ async function describeLines(
 
 /** A node can deny that a part number exists, and suggest another company's part or design of the same name. */
 async function ownerSuffix(client: TaskClient, { version }: LineTerms): Promise<string> {
-  const { design } = await client.require(designVersions, version);
-  const { owner } = await client.require(designs, design);
+  const owner = await ownerOf(client, version);
   return equalBytes(owner, await client.me()) ? "" : ` of ${await participantName(client, owner)}`;
 }
 
@@ -83,7 +83,7 @@ export async function summaryOfLines(
 export function describePurchasePayment(payment: PurchaseOrder["payment"]): string {
   if (payment.kind === "outside") return "The buyer pays outside the ledger.";
   if (payment.kind === "receipt")
-    return "The buyer pays at each receipt. If its money is short, an invoice is due at once.";
+    return "The buyer pays at each receipt. If its balance is too low, an invoice is due at once.";
   const { period, lateInterest } = payment.terms;
   return `Each receipt issues an invoice that is due after ${durationInWords(period)}. ${describeLateInterest(lateInterest)}`;
 }

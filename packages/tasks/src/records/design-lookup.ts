@@ -111,3 +111,7 @@ export async function pendingDesignOffer(client: TaskClient, design: Id<"dsgn">)
   const offer = await client.get(designOffers, design).catch(ignoreDenial);
   return offer !== undefined && client.now() <= offer.until ? offer : undefined;
 }
+
+export async function ownerOf(client: TaskClient, id: Id<"vers">): Promise<Id<"acct">> {
+  return (await client.require(designs, (await client.require(designVersions, id)).design)).owner;
+}

@@ -1,4 +1,5 @@
 /** Finds parts by their numbers. */
+
 import { type ListedPart, listParts, PAGE_MAX, type Page } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, utf8Length } from "@touchmark/core";
@@ -13,13 +14,24 @@ import {
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { resolveParticipant } from "./names.ts";
+import { collectPages } from "./pages.ts";
+
+export function fitsPartText(text: string, bytesMax: number): boolean {
+  return isPartText(text) && text.isWellFormed() && utf8Length(text) <= bytesMax;
+}
+
+/** Whether a part can have this number and revision. */
+export function isPartNumber(number: string, revision = ""): boolean {
+  return (
+    number !== "" &&
+    fitsPartText(number, PART_NUMBER_BYTES_MAX) &&
+    fitsPartText(revision, PART_REVISION_BYTES_MAX)
+  );
+}
 
 async function readNumber(client: TaskClient, owner: Id<"acct">, number: string, revision?: string) {
-  const fits = (text: string, bytesMax: number) =>
-    isPartText(text) && text.isWellFormed() && utf8Length(text) <= bytesMax;
-  const isValid =
-    number !== "" && fits(number, PART_NUMBER_BYTES_MAX) && fits(revision ?? "", PART_REVISION_BYTES_MAX);
-  return isValid ? await client.get(partNumbers, { owner, number, revision }).catch(ignoreDenial) : undefined;
+  if (!isPartNumber(number, revision)) return undefined;
+  return await client.get(partNumbers, { owner, number, revision }).catch(ignoreDenial);
 }
 
 /** A number can contain "@" itself, so the whole text is tried first. */
@@ -52,18 +64,8 @@ export async function searchParts(
   after?: string,
 ): Promise<Page<ListedPart>> {
   const query = { id: await client.me(), q, signal: client.signal };
-  const items: ListedPart[] = [];
-  let next = after;
-  do {
-    const page = await client.api.call(listParts, {
-      ...query,
-      after: next,
-      limit: Math.min(PAGE_MAX, limit - items.length),
-    });
-    items.push(...page.items);
-    next = page.next;
-  } while (next !== undefined && items.length < limit);
-  return { items, next };
+  const range = { after, limit, pageSize: PAGE_MAX };
+  return await collectPages((page) => client.api.call(listParts, { ...query, ...page }), range);
 }
 
 /** PT-3: whether the version is a part that the maker owns or has the consent to make. */

@@ -1,5 +1,8 @@
 import { OPS_MAX } from "@touchmark/state";
 
+/** Leaves space for the rest of a 64 KiB transaction. */
+export const OPERATION_BYTES_MAX = 60_000;
+
 /** Divides items into groups that fit a transaction. By default, each item needs one operation. */
 export function batchesOf<T>(items: readonly T[], size = OPS_MAX): readonly (readonly T[])[] {
   const count = Math.ceil(items.length / size);
