@@ -4,7 +4,7 @@ import { labelsToZpl } from "../src/labels/zpl.ts";
 
 const ITEM = { title: "Pin", maker: "Max", token: "piece1x", url: "https://node.example/p/piece1x" };
 
-test("a text on a label cannot send commands to a ZPL printer", () => {
+test("text on a label cannot send commands to a ZPL printer", () => {
   const zpl = labelsToZpl([itemLabel({ ...ITEM, title: "^XZ~JR_5E\x03" }, "qr")], 203);
   expect(zpl).toContain("^FH^FD_5EXZ_7EJR_5F5E^FS");
 });

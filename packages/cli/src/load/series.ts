@@ -27,7 +27,7 @@ import {
 interface SeriesAccess {
   readonly nodes: Nodes;
   readonly parties: Readonly<Record<keyof Companies, Party>>;
-  /** Without functions, because it is sent to other processes. They open the trust store in `home`. */
+  /** Holds only data, because it is sent to other processes. They open the trust store in `home`. */
   readonly trusted: TrustPoint;
   readonly home: string;
 }

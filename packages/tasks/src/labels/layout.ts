@@ -3,7 +3,7 @@ import { wrapText } from "@touchmark/client/light";
 
 export interface Barcode {
   readonly type: "qr" | "datamatrix" | "code128";
-  /** A text, or GS1 elements, each with its application identifier. Every element is encoded after an FNC1. */
+  /** A string, or GS1 elements, each with its application identifier. Every element is encoded after an FNC1. */
   readonly data: string | readonly string[];
 }
 

@@ -1,5 +1,5 @@
 /**
- * The rows of `flows`: each movement of goods, in the books of one company. A sale has a row for each side, so a trace
+ * The rows of `flows`: each movement of goods, recorded for one company. A sale has a row for each side, so a trace
  * that reads only a company's own rows ends at its direct suppliers and customers.
  */
 import type { TraceEdge } from "@touchmark/api";

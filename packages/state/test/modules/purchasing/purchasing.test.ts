@@ -69,7 +69,7 @@ test("PO-2 a staff key cannot create debt above its limit, and a session can cre
   expect(it.trySend(key, it.createOp({ lines: [it.line(2)] }))).toBe("NOT_PERMITTED");
 });
 
-test("PO-2 a raise counts against the approver's limit, whoever proposes it and even if the total stays", () => {
+test("PO-2 a raise counts against the approver's limit, from either party and even if the total stays", () => {
   const cy = new Company(it.ledger).hire("Ada", "buyer", 10).hire("Ben", "approver", 40);
   const purchase = it.confirmed(INVOICED);
   const agreement = it.proposed("Mia", purchase, it.line(2, 25, 1));
