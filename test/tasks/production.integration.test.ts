@@ -83,6 +83,16 @@ taskStories("production", {
     expect(await stock("--batch acme-77")).toMatchObject({ left: "400pcs" });
     await story.run("service recall create --lot ACME-77 --reason Brittle --as mia");
     expect(await story.run("production stock --part RACK --as mia")).toMatch(/recalled.*recalled/is);
+
+    await story.run("production batch create SPACER-8 50 --number BAD-1 --serials X01..X50 --as mia");
+    await story.run("production lot convert BAD-1 --serial X01 --as mia");
+    await story.run("production batch inspect BAD-1 --sample 5 --defective 5 --as mia");
+    await story.run("production lot release BAD-1 --as mia");
+    await story.run("production batch create SPACER-8 50 --number GOOD-1 --as mia");
+    await story.run("production batch create RACK 1 --number R-3 --as mia");
+    await story.run("shipment despatch DN-1 --to max --part SPACER-8=6 --as mia");
+    expect(await stock("--batch BAD-1 --status OPEN")).toMatchObject({ left: "49pcs" });
+    expect(await story.run("unit show X01 --as mia")).toContain("The batch failed its inspection");
   },
 
   async "jobs make and inspect the units of an order, and a stock job pays its royalty once"(story) {

@@ -146,6 +146,7 @@ export function batchFields(batch: Batch | undefined): Row {
     batch: batch.number,
     "made on": timeToText(batch.madeOn).split("T")[0],
     evidence: ORIGIN_TEXT[batch.origin],
+    ...(batch.verdict === "FAIL" && { warning: "The batch failed its inspection" }),
   };
 }
 

@@ -34,6 +34,7 @@ import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { dueLines } from "../payments/sales.ts";
 import { versionTitle } from "../records/design-metadata.ts";
+import { findMine } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -255,6 +256,20 @@ export const importLot = task({
   }),
 });
 
+async function findSampleLot(client: TaskClient, batch: Id<"lot">): Promise<Id<"lot">> {
+  const [found] = await findMine(
+    client,
+    lots,
+    ({ owner, parents }, me) => equalBytes(owner, me) && parents.some((it) => equalBytes(it, batch)),
+  );
+  if (found !== undefined) return found.id;
+  throw new InputError(
+    "you have no sample of this batch",
+    "Ask the maker to send you a sample from the batch's first lot.",
+    "NOT_YOURS",
+  );
+}
+
 export const inspectBatch = task({
   name: "production.batch.inspect",
   title: "Inspect a sample",
@@ -307,12 +322,16 @@ export const inspectBatch = task({
         characteristics.length > 0 ? await chooseInstrument(client, input.instrument) : input.instrument;
       const isMaker = equalBytes(maker, await client.me());
       const standard = isMaker ? undefined : await accreditedStandard(client, ["lab"], input.standard);
+      const sampleLot = isMaker ? undefined : await findSampleLot(client, batch);
       if (verdict === "FAIL")
         await client.confirm({ title: `Fail batch ${number}`, lines: [], notes: ["This cannot be undone."] });
       const result = input.isConfidential
         ? ({ kind: "stated", verdict } as const)
         : ({ kind: "counted", sample: { size, defective, acceptanceNumber } } as const);
-      return { readers: [maker], ops: op("batch.inspect", { batch, result, instrument, standard, digest }) };
+      return {
+        readers: [maker],
+        ops: op("batch.inspect", { batch, result, instrument, standard, digest, sampleLot }),
+      };
     });
     return { verdict, file };
   },

@@ -5,6 +5,7 @@ import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import {
   acceptedBy,
   type BillLines,
+  batches,
   type Lot,
   type LotQuantities,
   lots,
@@ -37,14 +38,19 @@ export async function readLotLines(client: TaskClient, version: Id<"vers">): Pro
   );
 }
 
-/** The caller's open, unexpired lots that meet a condition. */
-export function findOpenLots(client: TaskClient, where: (lot: Lot) => boolean) {
+/** The caller's open, unexpired lots that meet a condition. It omits those of failed batches (BA-6). */
+export async function findOpenLots(client: TaskClient, where: (lot: Lot) => boolean) {
   const isUsable = (it: Lot, me: Id<"acct">) =>
     equalBytes(it.owner, me) &&
     it.status === "OPEN" &&
     (it.bestBefore === undefined || it.bestBefore > client.now()) &&
     where(it);
-  return findMine(client, lots, isUsable);
+  const found: Found<"lot", Lot>[] = [];
+  for (const it of await findMine(client, lots, isUsable)) {
+    const batch = it.record.batch && (await client.get(batches, it.record.batch));
+    if (batch?.verdict !== "FAIL") found.push(it);
+  }
+  return found;
 }
 
 /** The caller's open, unexpired lots that these lines accept. Without lines, a job can use any. */

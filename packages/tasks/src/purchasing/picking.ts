@@ -196,7 +196,8 @@ class Picker {
   }
 }
 
-const USABLE_STOCK = "Lots that are reserved, expired, recalled or in quarantine do not count.";
+const USABLE_STOCK =
+  "Lots that are reserved, expired, recalled, in quarantine or from a failed batch do not count.";
 
 /** With an order and no selection, picks everything that the order still needs and that is in stock. */
 export async function pickGoods(

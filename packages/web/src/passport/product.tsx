@@ -109,6 +109,9 @@ export function ProductCard({ site: { Model }, passport: { source, authenticity 
             {isCompromised && <Badge tone="danger">Your item may not match this record</Badge>}
             {product.isUnderContract && <Badge tone="warning">Rented out, not for sale</Badge>}
             {isBlocked && <Badge tone="danger">Blocked material</Badge>}
+            {product.batch?.verdict === "FAIL" && unit.quality !== "FAIL" && (
+              <Badge tone="danger">Batch failed inspection</Badge>
+            )}
             {[STATUSES[unit.status], qualityOf(product)].map(([text, tone]) => (
               <Badge tone={tone === "success" ? "neutral" : tone}>{text}</Badge>
             ))}

@@ -175,17 +175,20 @@ export const inspectBatch = operation({
     standard: optional(idSchema("stnd")),
     /** Digest of the full inspection report. */
     digest: digestSchema,
+    /** A laboratory's own lot, which the maker split off the batch's first lot. */
+    sampleLot: trailing(lotId),
   },
-  who: "The batch's maker, or an independent accredited laboratory",
+  who: "The batch's maker, or an independent accredited laboratory that owns a sample lot",
   description:
     "Give a batch a verdict from a sample, while its first lot is in stock. A version with tolerances needs a calibrated instrument. A failure is final, and puts the first lot in quarantine.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "SAMPLE_INVALID"],
   events: [batchInspected, lotQuarantined],
   objects: (fields) => [fields.batch],
-  run(ctx, { batch: id, result, instrument, standard, digest }) {
+  run(ctx, { batch: id, result, instrument, standard, digest, sampleLot }) {
     const batch = ctx.require(batches, id);
     const { maker } = batch;
     requireInspector(ctx, { order: undefined, maker }, standard);
+    if (!equalBytes(maker, ctx.acting)) requireSampleLot(ctx, id, sampleLot);
     const { status } = ctx.require(lots, id);
     check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
     // BA-6: the maker could otherwise draw samples until one passes.
@@ -207,6 +210,14 @@ export const inspectBatch = operation({
     if (verdict === "FAIL" && status !== "QUARANTINED") quarantineLot(ctx, id);
   },
 });
+
+/** BA-6: a batch's id is on every label, but only its maker can split a lot off its first lot. */
+function requireSampleLot(ctx: Context, batch: Id<"lot">, id: Id<"lot"> | undefined): void {
+  const { owner, parents } = ctx.require(lots, id ?? refuse("NOT_YOURS"));
+  requireActing(ctx, owner);
+  const isFromFirstLot = parents.some((it) => equalBytes(it, batch));
+  check(isFromFirstLot, "NOT_YOURS");
+}
 
 /** The size is not compared with the batch's, which a laboratory could otherwise find by trial. */
 function verdictOfSample({ size, defective, acceptanceNumber }: ValueOf<typeof sample>): "PASS" | "FAIL" {

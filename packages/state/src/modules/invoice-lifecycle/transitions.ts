@@ -107,6 +107,13 @@ export function checkPaymentTerms(ctx: Context, { period }: PaymentTerms): void 
   });
 }
 
+const STAFF_INTEREST_CAP_BPS_MAX = 1_000;
+
+/** I-21: late interest counts against no limit, so staff need an approval for a high cap. */
+export function requireInterestApproval(ctx: Context, { lateInterest }: PaymentTerms): void {
+  if (lateInterest.capBps > STAFF_INTEREST_CAP_BPS_MAX) ctx.requireApproval();
+}
+
 export function requireNoDefault(ctx: Context, debtor: Id<"acct">): void {
   const overdue = ctx.get(creditRecords, debtor)?.overdue ?? 0;
   check(overdue === 0, "IN_DEFAULT", { overdue });

@@ -66,6 +66,7 @@ import {
   removeFromLot,
   requireLot,
   requireLotDates,
+  requireNoBlock,
   requireOpenLot,
   requireOwnLot,
   requirePositiveQuantity,
@@ -459,6 +460,7 @@ export const accept = operation({
     const to = ctx.acting;
     requireActing(ctx, terms.to);
     check(quantity === lot.left && isSamePrice(price, terms.price), "TERMS_CHANGED");
+    requireNoBlock(ctx, id, lot);
     payPrice(ctx, from, price);
     ctx.cancelTimer(offerExpires, terms.until, { lot: id });
     changeOwner(ctx, id, to);

@@ -19,6 +19,7 @@ import { namingConsents } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
+import { countsOf } from "../unit-lifecycle/recall-marks.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
 import { movePieces, takePositions } from "./pieces.ts";
 
@@ -206,6 +207,12 @@ export function changeOwner(ctx: Context, id: Id<"lot">, to: Id<"acct">, status:
   // BA-6: the seller may have split the lot off before the failure, or released it.
   const hasFailed = lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL";
   setLotStatus(ctx, id, hasFailed ? "QUARANTINED" : status);
+}
+
+/** B-3, SH-3: nobody can accept a lot that is blocked or has inherited a block. */
+export function requireNoBlock(ctx: Context, id: Id<"lot">, lot: Lot): void {
+  const isBlocked = lot.isBlocked || countsOf(ctx, { kind: "lot", id }).blocks > 0;
+  check(!isBlocked, "WRONG_STATUS", { lot: id, reason: "a blocked lot must be rejected" });
 }
 
 const ownerFields = { lot: lotId, owner: acct } as const;

@@ -51,7 +51,11 @@ import {
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
-import { checkPaymentTerms, requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
+import {
+  checkPaymentTerms,
+  requireCreditworthy,
+  requireInterestApproval,
+} from "../invoice-lifecycle/transitions.ts";
 import { granted, RESERVE_QUOTA_CODES, releaseQuota, reserveQuota } from "../licences/module.ts";
 import { HOLDING_CODES, multiplyAmount } from "../payments/money.ts";
 import {
@@ -140,7 +144,9 @@ export function checkPlacement(ctx: Context, terms: Terms): void {
   });
   checkRoles(ctx, terms);
   checkIndependence(ctx, terms);
-  if (terms.paymentTerms !== undefined) requireCreditworthy(ctx);
+  if (terms.paymentTerms === undefined) return;
+  requireCreditworthy(ctx);
+  requireInterestApproval(ctx, terms.paymentTerms);
 }
 
 /** Validates the amounts and deadlines. Amendments and RFQs use this too. */

@@ -6,7 +6,7 @@ import { currencies } from "../../records/payments.ts";
 import type { PurchaseOrder } from "../../records/purchasing.ts";
 import { staffOf } from "../../records/staff.ts";
 import { requireOwnKey } from "../identity/guards.ts";
-import { issueInvoice, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
+import { issueInvoice, requireInterestApproval, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { payCommitment } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 
@@ -23,6 +23,7 @@ export function commitBuyer(
     else ctx.requireApproval();
     return;
   }
+  if (payment.kind === "invoice") requireInterestApproval(ctx, payment.terms);
   if (amount === 0) return;
   const isStaff = ctx.delegate !== undefined && staffOf(ctx, buyer, ctx.delegate, ctx.now) !== undefined;
   if (!isStaff) requireOwnKey(ctx);

@@ -40,13 +40,12 @@ import { IMPORT_EVENTS, importLot } from "../fabrication/batches.ts";
 import { closeObject } from "../identity/guards.ts";
 import { invoiceIssued } from "../invoice-lifecycle/events.ts";
 import { takePositions } from "../materials/pieces.ts";
-import { changeOwner, PIECE_CODES, SPLIT_EVENTS, splitOff } from "../materials/stock.ts";
+import { changeOwner, PIECE_CODES, requireNoBlock, SPLIT_EVENTS, splitOff } from "../materials/stock.ts";
 import { transferred } from "../payments/transfers.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
-import { countsOf } from "../unit-lifecycle/recall-marks.ts";
 import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { purchaseEnded, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
@@ -111,9 +110,7 @@ function acceptLot(
   { positions }: Difference,
 ): Id<"lot"> {
   const lot = ctx.require(lots, shipped);
-  // A certifier usually blocks an ancestor, because the shipped lot is new.
-  const isBlocked = lot.isBlocked || countsOf(ctx, { kind: "lot", id: shipped }).blocks > 0;
-  check(!isBlocked, "WRONG_STATUS", { lot: shipped, reason: "a blocked lot must be rejected" });
+  requireNoBlock(ctx, shipped, lot);
   const { left } = takePositions(lot.positions, Quantity.of(lot.left - quantity), positions);
   // The new lot is the receiver's from the start, so that the sender's limit of open objects cannot stop it.
   const id =

@@ -56,6 +56,38 @@ test("SH-3 goods cannot be accepted after a block of the lot that they came from
   it.mustSend("Cy", it.receiveOp(shipment, difference({ rejected: 10 })));
 });
 
+test("B-3 an offer cannot be accepted after a block of the lot that it came from", () => {
+  const it = new BatchFixture();
+  const parent = it.register(10, { programme: it.programme() });
+  const lot = it.split(parent, 4, "Sue");
+  it.mustSend("Cert", { kind: "lot.block", lot: parent, reason: REASON });
+  it.ledger.wait(DAY);
+  it.mustSend("Sue", { kind: "lot.offer", lot, to: it.ledger.id("Max"), until: it.after(DAY) });
+  expect(it.trySend("Max", { kind: "lot.accept", lot, quantity: 4 })).toBe("WRONG_STATUS");
+});
+
+test("I-21 staff need an approval for late interest of more than 10%", () => {
+  const it = new PurchasingFixture();
+  const cy = new Company(it.ledger).hire("Ada", "buyer", 1_000);
+  const codes = [1_000, 1_001].map((capBps) => {
+    const terms = { ...NET_60, lateInterest: { bpsPerYear: 800, capBps } };
+    return cy.code("Ada", it.createOp({ payment: { kind: "invoice", terms } }));
+  });
+  expect(codes).toEqual(["ok", "APPROVAL_NEEDED"]);
+});
+
+test("BA-6 a laboratory can fail a batch only with its own lot that the maker split off", () => {
+  const it = new BatchFixture();
+  const batch = it.imported();
+  const fail = (sampleLot?: Id<"lot">) =>
+    it.trySend("Otto", it.sampleOp(batch, 2, { standard: it.standard, sampleLot }));
+  const sold = it.pass(it.split(batch, 100), "Mia", "Max");
+  const resold = it.pass(it.split(sold, 20, "Max"), "Max", "Otto");
+  const unrelated = it.pass(it.split(it.imported(), 20), "Mia", "Otto");
+  for (const lot of [undefined, sold, resold, unrelated]) expect(fail(lot)).toBe("NOT_YOURS");
+  expect(fail(it.pass(it.split(batch, 20), "Mia", "Otto"))).toBe("ok");
+});
+
 test("BA-6 a lot that was split off before its batch failed reaches its buyer in quarantine", () => {
   const it = new BatchFixture();
   const batch = it.imported();

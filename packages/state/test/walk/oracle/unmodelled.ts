@@ -92,6 +92,8 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "job.produceBatch": BATCH,
   "batch.declare": BATCH,
   "lot.import": BATCH,
+  // The model does not spread blocks to other lots.
+  "lot.accept": ["WRONG_STATUS"],
   "batch.inspect": ["NOT_YOURS", "NOT_ACCREDITED", "NOT_CALIBRATED"],
   // The oracle does not verify the proof of the serial number.
   "piece.convert": ["PIECES_MISMATCH"],
