@@ -1,4 +1,4 @@
-import { appendFileSync, copyFileSync } from "node:fs";
+import { appendFileSync, copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { exportPassport, PassportProof, readPassport } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
@@ -83,6 +83,7 @@ taskStories("production", {
     expect(await stock("--batch acme-77")).toMatchObject({ left: "400pcs" });
     await story.run("service recall create --lot ACME-77 --reason Brittle --as mia");
     expect(await story.run("production stock --part RACK --as mia")).toMatch(/recalled.*recalled/is);
+    expect(await story.run("service recall show Brittle --as mia")).toMatch(/RACK +R-1 +100pcs/);
 
     await story.run("production batch create SPACER-8 50 --number BAD-1 --serials X01..X50 --as mia");
     await story.run("production lot convert BAD-1 --serial X01 --as mia");
@@ -148,7 +149,11 @@ taskStories("production", {
     expect(await story.failure(`${create} RUN-101 --serials PIN-099..PIN-100`)).toContain(
       "already used the serial number PIN-100",
     );
-    await story.interrupted(`${create} RUN-200 --serials X7 --serials PIN-002`);
+    writeFileSync("serials.txt", "Q7\r\nPIN-101\r\n\r\n");
+    expect(await story.failure(`${create} RUN-101 --serials-file serials.txt`)).toContain(
+      "already used the serial number PIN-101",
+    );
+    await story.interrupted(`${create} RUN-200 --serials Q7 --serials PIN-002`);
     const mia = await story.as("mia");
     const { id } = await resolve(mia, lotRecords, "RUN-200");
     const { token, url } = must((await production.piecesOfLot(mia, id))[1], "a piece");

@@ -74,6 +74,12 @@ taskStories("purchasing", {
     await story.run("shipment despatch ON-1 --to sue --lot B200 --serial PIN-0008..PIN-0010 --as mia");
     await story.run("shipment receive ON-1 --missing PIN-0009 --as sue");
     expect(await story.run("shipment show ON-1 --as sue")).toMatch(/3pcs +2pcs +1pcs missing/);
+    await story.run("part create AXLE --as mia");
+    await story.run("part map AXLE --to max/PIN-8 --as mia");
+    await story.run("part share AXLE --with sue --as mia");
+    expect(await story.run("production stock --part AXLE --as mia")).toContain("796pcs");
+    // Sue also holds pins, but must not learn that Mia buys her axles from Max.
+    expect(await story.run("production stock --part mia/AXLE --as sue")).toContain("No stock matches");
 
     await story.run("production lot convert B200 --serial PIN-0008 --as sue");
     const trace = (line: string) => story.run(`production trace ${line}`);

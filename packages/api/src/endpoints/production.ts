@@ -28,6 +28,8 @@ const company = optional(idSchema("acct"));
 export const tracedLot = tuple({
   id: idSchema("lot"),
   material: className,
+  version: optional(idSchema("vers")),
+  batch: optional(batchNumber),
   unit: unitName,
   /** Absent once the caller has sold the lot. */
   left: optional(Quantity.schema),
@@ -142,7 +144,10 @@ export const listStock = get("/v1/stock", {
     "Lists the lots that a company has in stock, by id, with their batch numbers. In members mode, only the company, its staff and its auditors can read the list.",
   query: {
     owner: idParameter("acct"),
-    part: optionalId("vers", "Only lots of this version."),
+    part: optionalId(
+      "vers",
+      "Only lots of this version, and of the suppliers' parts that the owner buys as it.",
+    ),
     batch: textParameter("Only this batch number, or this class of raw material, in any case.", SEARCH_TEXT),
     status: choiceParameter("Only lots with this status.", STOCK_STATUSES, "ANY"),
     after: afterId("lot"),

@@ -19,6 +19,7 @@ import type { Row } from "../terminal/output.ts";
 import { printLots } from "../views/lot-table.ts";
 
 const EXAMPLE = '"May crack in frost"';
+const LOTS_SHOWN = 20;
 
 async function showRecall(cli: Invocation, text: string): Promise<void> {
   const { client, out } = cli;
@@ -48,6 +49,12 @@ async function showRecall(cli: Invocation, text: string): Promise<void> {
   });
   out.verification(true);
   if (progress === undefined) return;
+  const lots = await client.api.call(listRecalledLots, { id, limit: LOTS_SHOWN });
+  out.note(
+    "",
+    `${lots.next === undefined ? "The" : "Some of the"} lots that you may see, according to the node's index:`,
+  );
+  await printLots(cli, lots.items, "None.");
   const { units, repaired, replaced, refunded, outOfService } = progress;
   out.note("", "Of the units that you may see, according to the node's index:");
   out.record({
@@ -101,7 +108,7 @@ async function listLots(cli: Invocation, text: string): Promise<void> {
 }
 
 const showCommand = command("service recall show <recall>", {
-  summary: "Show a recall and its completion rate",
+  summary: "Show a recall, your affected lots and its completion rate",
   examples: [`service recall show ${EXAMPLE} --as sue`],
 }).onRead(showRecall);
 

@@ -75,7 +75,10 @@ export class OwnParts {
   named(row: Row, field = "part", name = nameIn(row, field)): FoundPart {
     row.required(field);
     const label = JSON.stringify(name.filter(Boolean).join("@"));
-    return this.found.get(name.join("\n")) ?? row.fail(field, `you have no part ${label}. Import it first.`);
+    return (
+      this.found.get(name.join("\n")) ??
+      row.fail(field, `you have no part ${label}. Check its spelling and case, or import it first.`)
+    );
   }
 }
 

@@ -113,7 +113,7 @@ export async function planPieces(
       batchesOf(it, PIECES_MAX),
     )) {
       const serials = items.map(serialOf);
-      const used = isPerPart ? undefined : await findUsedSerial(client, serials, patternOf(serials));
+      const used = isPerPart ? undefined : await findUsedSerial(client, serials);
       if (used !== undefined) {
         for (const { row } of items)
           row.reject("serial", `its batch has ${used}, which you have already used. ${SHARED_SERIALS}`);

@@ -49,7 +49,7 @@ import { acknowledgeLotField, acknowledgeLots } from "./lot-recalls.ts";
 import { describeLot, LOT_DATE_FIELDS, ownLotField, productionTime } from "./lots.ts";
 import { actingMachine } from "./machines.ts";
 import { preparePieces, serialsField } from "./pieces.ts";
-import { expandSerials } from "./serials.ts";
+import { expandSerials, parseSerialLines } from "./serials.ts";
 
 /** A licence that is taken for one batch is used at once. */
 const LICENCE_TERM = Duration.of(DAY);
@@ -59,6 +59,9 @@ const GOODS_FIELDS = {
   version: partField().positional(),
   quantity: measurementField("Quantity", "A number of pieces, or an amount such as 25kg").positional(),
   serials: serialsField().optional().flag("serials"),
+  serialsFile: field
+    .textFile("Serials file", "A text file with one serial number on each line", parseSerialLines)
+    .optional(),
 };
 type Goods = Values<typeof GOODS_FIELDS>;
 
@@ -67,11 +70,14 @@ const numberField = field.text("Batch number", "For example LOT-2031", { bytesMa
 async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
   const unit = unitOfVersion(await client.require(designVersions, input.version));
   const quantity = quantityIn(input.quantity, unit);
-  const serials = input.serials && expandSerials(input.serials);
+  const isSerialised = input.serials !== undefined || input.serialsFile !== undefined;
+  const serials = isSerialised
+    ? [...expandSerials(input.serials ?? []), ...(input.serialsFile ?? [])]
+    : undefined;
   if (serials !== undefined && (unit !== "pcs" || serials.length !== quantity))
     throw new InputError(
-      `${serials.length} serial numbers do not fit a quantity of ${formatMeasurement(quantity, unit)}`,
-      "Give one serial number for each piece.",
+      `the quantity is ${formatMeasurement(quantity, unit)}, but the count of serial numbers is ${serials.length}`,
+      "Give one serial number for each piece: one by one, as a range, or in a file.",
       "PIECES_MISMATCH",
     );
   return { unit, quantity, pieces: serials && (await preparePieces(client, run, serials)) };

@@ -117,7 +117,7 @@ export function planReservations(
     [...chosen, ...inOrderOfUse(open, owned.filter(acceptedBy(open)))],
     (it) => minimumOf(it, output),
     (it) => maximumOf(it, output),
-    "Get more stock, name further lots, or make less. Lots that are recalled, expired or in quarantine are never chosen for you.",
+    "Get more stock, name further lots, map your part to the supplier's, or make less. Lots that are recalled, expired or in quarantine are never chosen for you.",
   );
 }
 

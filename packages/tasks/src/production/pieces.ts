@@ -19,6 +19,7 @@ import {
   must,
   toDigest,
   utf8ToBytes,
+  type ValueOf,
 } from "@touchmark/core";
 import {
   batches,
@@ -31,7 +32,6 @@ import {
   parseToken,
   patternSerial,
   type SerialisedBatch,
-  type SerialPattern,
   serialRanges,
   tokenToText,
   toPositions,
@@ -51,19 +51,24 @@ export function serialsField(hint = "A serial number, or a range such as SN-001.
   return field.text("Serial numbers", hint).list().flag("serial");
 }
 
-/** PC-7: compares a pattern with the maker's earlier patterns, and the first serial number with its units. */
-export async function findUsedSerial(
-  client: TaskClient,
-  serials: readonly string[],
-  pattern: SerialPattern | undefined,
-) {
-  const [maker, serial] = [await client.me(), must(serials[0], "a serial number")];
-  if (await client.get(unitSerials, { maker, serial }).catch(ignoreDenial)) return serial;
-  if (pattern === undefined) return undefined;
-  const { prefix, suffix, start } = pattern;
-  const used = await client.get(serialRanges, { maker, prefix, suffix }).catch(ignoreDenial);
-  const overlap = used?.find((it) => it.last >= start && it.first < start + serials.length);
-  return overlap && patternSerial(pattern, Math.max(0, overlap.first - start));
+/** Each pattern costs one read, and random serial numbers can all have different patterns. */
+const PATTERNS_CHECKED_MAX = 8;
+
+/** PC-7: compares the serial numbers with the maker's earlier ranges, and the first one with its units. */
+export async function findUsedSerial(client: TaskClient, serials: readonly string[]) {
+  const [maker, first] = [await client.me(), must(serials[0], "a serial number")];
+  if (await client.get(unitSerials, { maker, serial: first }).catch(ignoreDenial)) return first;
+  const ranges = new Map<string, ValueOf<typeof serialRanges.value> | undefined>();
+  for (const serial of serials) {
+    const pattern = patternOf([serial]);
+    if (pattern === undefined) continue;
+    const { prefix, suffix, start } = pattern;
+    const key = `${prefix}\n${suffix}`;
+    if (!ranges.has(key) && ranges.size < PATTERNS_CHECKED_MAX)
+      ranges.set(key, await client.get(serialRanges, { maker, prefix, suffix }).catch(ignoreDenial));
+    if (ranges.get(key)?.some((it) => it.first <= start && start <= it.last)) return serial;
+  }
+  return undefined;
 }
 
 /** The `pieces` of a new batch. Serial numbers that follow no pattern are stored as a file, in a step of `run`. */
@@ -74,11 +79,10 @@ export async function preparePieces(
 ): Promise<Pieces> {
   const { hasher } = client;
   checkSerials(serials);
-  const pattern = patternOf(serials);
   const name = `seed ${bytesToHex(hasher.sha256(utf8ToBytes(serials.join("\n"))))}`;
   // A resumed run skips the check, which would find its own batch.
   const saved = await run.remember(name, async () => {
-    const used = await findUsedSerial(client, serials, pattern);
+    const used = await findUsedSerial(client, serials);
     if (used === undefined) return crypto.getRandomValues(new Uint8Array(DIGEST_BYTES));
     throw new InputError(
       `you have already used the serial number ${used}`,

@@ -79,6 +79,13 @@ export function expandSerials(texts: readonly string[]): readonly string[] {
   });
 }
 
+export function parseSerialLines(text: string): readonly string[] {
+  return text
+    .split("\n")
+    .map((it) => it.trim())
+    .filter((it) => it !== "");
+}
+
 /** PC-7: throws unless one batch can have these serial numbers. */
 export function checkSerials(serials: readonly string[]): void {
   if (serials.length === 0 || serials.length > PIECES_MAX)

@@ -182,7 +182,7 @@ export async function traceGoods(client: TaskClient, subject: string, options: T
   if (nodes.size === 0)
     throw new InputError(
       `no lot, piece, unit or shipment of yours matches ${JSON.stringify(subject)}`,
-      "Check the spelling. Goods that you have sold need their full id, and a piece needs its label or its lot.",
+      'Check the spelling. Goods that you have sold need their full id. For a piece, give its label, or its batch with the option "piece".',
       "NOT_FOUND",
     );
   const warnings = await readWarnings(client.api, [...nodes.keys()]);

@@ -17,7 +17,7 @@ import { useMe } from "../account/account.ts";
 import { useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { INCOMPLETE, isMe } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
@@ -109,7 +109,11 @@ const LOT_COLUMNS: readonly Column<TracedLot>[] = [
     header: "Lot",
     cell: ({ id }) => <a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a>,
   },
-  { header: "Material", cell: (it) => <bdi>{it.material}</bdi> },
+  {
+    header: "Item",
+    cell: (it) => (it.version ? <DesignTitle version={it.version} /> : <bdi>{it.material}</bdi>),
+  },
+  { header: "Batch", cell: (it) => <bdi>{it.batch}</bdi> },
   { header: "Left", cell: ({ left, unit }) => left !== undefined && quantityText(left, unit) },
   { header: "Supplier", cell: ({ supplier }) => supplier && <ParticipantLink id={supplier} /> },
   { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },

@@ -1,14 +1,24 @@
 import { getTrace, listStock, type TraceNode } from "@touchmark/api";
-import { batches, lots } from "@touchmark/state";
+import type { Id } from "@touchmark/core";
+import { batches, lots, partSources, type StateView } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
 import { findStock } from "../../indexer/production/stock.ts";
 import { Tracer } from "../../indexer/production/trace.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 
+/** Another company's mappings are left out, because they would reveal its suppliers. */
+function withSupplierParts(state: StateView, viewer: Viewer, part: Id<"vers">): readonly Id<"vers">[] {
+  const sources = state.get(partSources, part);
+  if (sources === undefined || !viewer.canSeeEntry(partSources, part, sources)) return [part];
+  return [part, ...sources.flatMap((it) => (it.kind === "version" ? [it.version] : []))];
+}
+
 export const PRODUCTION_ROUTES: readonly Route[] = [
-  route(listStock, async (service, { query: { owner, ...query }, viewer }) => {
+  route(listStock, async (service, { query: { owner, part, ...query }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
-    const page = await findStock(await currentIndex(service), owner, query);
+    const versions = part && withSupplierParts(service.chain.view, viewer, part);
+    const page = await findStock(await currentIndex(service), owner, { ...query, versions });
     const state = service.chain.view;
     const items = page.items.flatMap((id) => {
       const record = state.get(lots, id);

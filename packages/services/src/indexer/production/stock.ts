@@ -6,7 +6,7 @@ import { accountText, storedId } from "../ids.ts";
 import { nameKey } from "../terms.ts";
 
 interface StockQuery {
-  readonly part: Id<"vers"> | undefined;
+  readonly versions: readonly Id<"vers">[] | undefined;
   readonly batch: string | undefined;
   readonly status: string;
   readonly after: Id<"lot"> | undefined;
@@ -17,18 +17,22 @@ interface StockQuery {
 export async function findStock(
   sql: Sql,
   owner: Id<"acct">,
-  { part, batch, status, after, limit }: StockQuery,
+  { versions, batch, status, after, limit }: StockQuery,
 ): Promise<Page<Id<"lot">>> {
   const filters = Object.entries({
     "owner = ?": accountText(owner),
-    "version = ?": part && idToText("vers", part),
     "name_key = ?": batch && nameKey(batch),
     "status = ?": status === "ANY" ? undefined : status,
     "id > ?": after && idToText("lot", after),
-  }).flatMap(([test, value]) => (value === undefined ? [] : [{ test, value }]));
+  }).flatMap(([test, value]) => (value === undefined ? [] : [{ test, values: [value] }]));
+  if (versions !== undefined)
+    filters.push({
+      test: `version IN (${versions.map(() => "?").join(", ")})`,
+      values: versions.map((it) => idToText("vers", it)),
+    });
   const rows = await sql.query(
     `SELECT id FROM stock WHERE ${filters.map((it) => it.test).join(" AND ")} ORDER BY id LIMIT ?`,
-    [...filters.map((it) => it.value), limit + 1],
+    [...filters.flatMap((it) => it.values), limit + 1],
   );
   const ids = rows.slice(0, limit).map((it) => textIn(it, "id"));
   return { items: ids.map((it) => storedId("lot", it)), next: rows.length > limit ? ids.at(-1) : undefined };

@@ -2,6 +2,7 @@
 import type { TracedLot } from "@touchmark/api";
 import { type Id, idToText, must } from "@touchmark/core";
 import {
+  batches,
   isEvent,
   type Keyspace,
   lots,
@@ -69,7 +70,10 @@ export async function describeLots(
     // What is left of a sold lot would show how much the customer has made.
     const left = viewer.canSeeEntry(lots, id, lot) ? lot.left : undefined;
     if (left === undefined && customer === undefined) return [];
-    return [{ id, material: lot.class, unit: lot.unit, left, supplier, customer }];
+    const batch = lot.batch && state.get(batches, lot.batch)?.number;
+    return [
+      { id, material: lot.class, version: lot.version, batch, unit: lot.unit, left, supplier, customer },
+    ];
   });
 }
 
