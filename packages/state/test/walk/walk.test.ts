@@ -73,7 +73,7 @@ test.each([
 });
 
 /** A few walks reach most transitions. */
-const UNCOVERED_MAX = sampleSize({ quick: 170, full: 25 });
+const UNCOVERED_MAX = sampleSize({ quick: 160, full: 25 });
 
 test("L-5 L-10 the walks cover most operations and timers, and many refusals", () => {
   expect(summary.walks).toBeGreaterThan(SEEDS.length);
