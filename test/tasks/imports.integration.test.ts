@@ -40,6 +40,11 @@ taskStories("imports", {
     for (const kind of ["bills", "stock"])
       expect(await story.json(`import ${kind} ${kind}.csv --as mia`)).toMatchObject({ imported: 0 });
 
+    writeFileSync("zeros.csv", `${FILES.stock}M4,0,,\nM4,0.000,,\nPAINT,0 ml,,\nOLD,0,,\n`);
+    expect(await story.run("import stock zeros.csv --as mia")).toMatch(
+      /3 already on the ledger, 4 skipped.*5, 6, 7 and 1 more .*the quantity is zero/s,
+    );
+
     const edits = [
       ["parts", "Screw", "Bolt", 'Row 3, column name: the row has changed: the ledger has "Screw"'],
       ["bills", "0,25", "0,3", "Row 3, column component: the bill on the ledger does not have this line"],

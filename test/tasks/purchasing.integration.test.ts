@@ -70,6 +70,7 @@ taskStories("purchasing", {
     await story.example(purchasing.receiveShipment, { "DN-1": `${pallets[0]} --scans ${scans}` });
     expect(await changes()).toEqual({ mia: -799 });
     expect(await story.run("shipment list --as mia")).toMatch(/DN-1 +RECEIVED/);
+    expect(await story.run("purchase show PO1001 --as mia")).toContain("DN-1 was received with differences");
 
     await story.run("shipment despatch ON-1 --to sue --lot B200 --serial PIN-0008..PIN-0010 --as mia");
     await story.run("shipment receive ON-1 --missing PIN-0009 --as sue");
@@ -90,7 +91,7 @@ taskStories("purchasing", {
     expect(byMaker).not.toMatch(/\bsue\b|ON-1/);
     expect(await trace("DN-1 --as mia")).toMatch(/799pcs = 796pcs in stock.*2pcs shipped to sue/s);
     expect(await trace("B200 --piece PIN-1000 --as max")).not.toContain("shipped to");
-    expect(await trace(`"${scan}" --as max`)).toContain("shipped to mia");
+    expect(await trace(`"${scan}" --as max`)).toMatch(/799pcs split into.*799pcs shipped to mia/s);
     const byCustomer = await trace(`"${scan}" --backward --as sue`);
     expect(byCustomer).toMatch(/PIN-0008.*1pcs in stock \+ 1pcs became units.*received from mia/s);
     expect(byCustomer).not.toMatch(/from max|DN-1/);
@@ -108,6 +109,10 @@ taskStories("purchasing", {
     expect(await story.failure("shipment receive DN-2 --as mia")).toContain("BREACH_UNACKNOWLEDGED");
     await story.run("service recall create --lot B200 --reason Brittle --as max");
     expect(await story.run("shipment show DN-2 --as mia")).toContain("Recalled: Brittle");
+    const receive = "shipment receive DN-2 --acknowledge-breach --as mia";
+    expect(await story.failure(receive)).toContain("is recalled (Brittle)");
+    await story.run(`${receive} --acknowledge-recall --dry-run`);
+    await story.run(`${receive} --rejected PIN-8=all --dry-run`);
     story.advance("2h");
     await story.example(purchasing.takeBackShipment);
     await checkIntegrations(story, `${pallets[0]}`, scan);

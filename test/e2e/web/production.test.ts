@@ -190,5 +190,6 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   expect(labels.suggestedFilename()).toBe("labels.pdf");
   await page.getByRole("link", { name: "Open the order" }).click();
   await page.getByRole("cell", { name: "199pcs" }).waitFor();
+  await page.getByRole("cell", { name: "Differences found" }).waitFor();
   await checkLayout(page, "purchase order");
 });

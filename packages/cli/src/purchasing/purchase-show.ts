@@ -1,7 +1,7 @@
-import { idToText } from "@touchmark/core";
-import { isPurchaseOpen, purchaseOrders } from "@touchmark/state";
-import { resolvePreferred } from "@touchmark/tasks";
-import { readPurchasePage } from "@touchmark/tasks/purchasing";
+import { equalBytes, idToText } from "@touchmark/core";
+import { isPurchaseOpen, purchaseOrders, shipments } from "@touchmark/state";
+import { findRelated, resolvePreferred } from "@touchmark/tasks";
+import { hasDifferences, readPurchasePage } from "@touchmark/tasks/purchasing";
 import { command } from "../session/command.ts";
 import { recordJson } from "../terminal/output.ts";
 
@@ -21,6 +21,9 @@ export const addPurchaseShow = command("purchase show <purchase>", {
   out.record({ purchase: idToText("pord", id), reference, status, buyer, supplier, total, prices });
   out.note("");
   out.list([...COLUMNS, "in transit", "received"], rows, "");
+  for (const { record } of await findRelated(client, shipments, idToText("pord", id), hasDifferences))
+    if (record.order !== undefined && equalBytes(record.order, id))
+      out.note(`Shipment ${record.reference} was received with differences.`);
   if (proposal !== undefined) {
     out.note("", `${proposal.by} proposes these lines (total: ${proposal.total}):`);
     out.list(COLUMNS, proposal.rows, "");

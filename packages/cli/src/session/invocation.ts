@@ -213,8 +213,10 @@ export class Invocation {
     );
     const { isJson, isCsv } = this.session;
     this.done({ ...report, fields: { ...report.fields, ...(isJson && { ...json, ...table?.json }) } });
-    if (table !== undefined && !isJson && (isCsv || table.rows.length > 0 || table.empty !== undefined))
-      this.out.list(table.columns, table.rows, table.empty ?? "", { csvColumns: table.csvColumns ?? [] });
+    if (table !== undefined && !isJson && (isCsv || table.rows.length > 0 || table.empty !== undefined)) {
+      const { columns, rows, groupedRows = rows, empty = "", csvColumns = [] } = table;
+      this.out.list(columns, isCsv ? rows : groupedRows, empty, { csvColumns });
+    }
     this.hint(...(await Promise.all(commands)));
   }
 

@@ -15,9 +15,10 @@ import {
   requireAvailable,
 } from "./needs.ts";
 import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
-import type { Finding, Row } from "./row.ts";
+import { type Finding, groupsOf, type Row } from "./row.ts";
 
 const LISTED_PROBLEMS_MAX = 50;
+const GROUPED_ROWS_SHOWN_MAX = 3;
 const HEADER_ROW_MAX = 1_000;
 const CSV_FILES = ".csv,.tsv,.txt";
 const FORMAT = "Columns and format";
@@ -72,6 +73,8 @@ export interface Plan {
   readonly changes: readonly Change[];
   /** The rows of one record, which are imported together or not at all. */
   readonly groups?: readonly (readonly Row[])[];
+  /** Rows with a quantity of zero, which are skipped without an error. */
+  readonly emptyRows?: Iterable<Row>;
 }
 
 export interface ImportResult {
@@ -95,7 +98,8 @@ function requireNoProblems(name: string, rows: readonly Row[]): void {
   const lines = problems
     .slice(0, LISTED_PROBLEMS_MAX)
     .map(({ row, column, reason }) => `Row ${row}${column && `, column ${column}`}: ${reason}`);
-  if (problems.length > lines.length) lines.push("To list all of them, skip invalid rows in a dry run.");
+  if (problems.length > lines.length)
+    lines.push("To list all of them, skip invalid rows in a dry run. CSV output has one line for each row.");
   throw new InputError(
     `${rowCount(problems.length)} of ${name} cannot be imported, so nothing was written`,
     [...lines, 'Correct the file, or import the other rows with the option "skip-invalid".'].join("\n"),
@@ -112,8 +116,9 @@ export async function importFile(
   if (await run.hasEffects()) client.reportResumed();
   client.progress({ message: `Checking ${input.file.name}` });
   const { rows, unusedColumns } = await readRows(input.layout, input);
-  const { changes, groups = [] } = await plan(rows);
+  const { changes, groups = [], emptyRows = [] } = await plan(rows);
   if (!input.skipInvalid) requireNoProblems(input.file.name, rows);
+  for (const row of emptyRows) row.reject("quantity", "the quantity is zero");
   for (const group of groups) {
     const invalid = group.find((it) => it.problem !== undefined);
     if (invalid)
@@ -149,6 +154,15 @@ export async function importFile(
   };
 }
 
+/** Findings that differ only in their row share one line. */
+function groupFindings(findings: readonly (Finding & { readonly outcome: string })[]) {
+  return groupsOf(findings, (it) => `${it.column}\n${it.reason}`).map((group) => {
+    const shown = group.slice(0, GROUPED_ROWS_SHOWN_MAX).map((it) => it.row);
+    const rest = group.length > shown.length ? ` and ${group.length - shown.length} more` : "";
+    return { ...group[0], row: shown.join(", ") + rest };
+  });
+}
+
 export function importReport(client: TaskClient, result: ImportResult): TaskReport {
   const { imported, unchanged, unusedColumns, needs, available } = result;
   const { dryRun = false } = client.options;
@@ -165,6 +179,7 @@ export function importReport(client: TaskClient, result: ImportResult): TaskRepo
     table: {
       columns: ["row", "column", "outcome", "reason"],
       rows: [...skipped, ...notes],
+      groupedRows: [...groupFindings(skipped), ...groupFindings(notes)],
       json: { dryRun, imported, unchanged, skipped, notes, unusedColumns, needs, available },
     },
   };
@@ -172,5 +187,5 @@ export function importReport(client: TaskClient, result: ImportResult): TaskRepo
 
 /** The help text of an import. */
 export function detailsOf({ required, optional }: Layout, advice: string): string {
-  return `Required fields: ${required.join(", ")}. Optional fields: ${optional.join(", ")}. ${advice} The whole file is checked first. A dry run shows what the import needs. Repeat an interrupted import to resume it.`;
+  return `Required fields: ${required.join(", ")}.\n\nOptional fields: ${optional.join(", ")}.\n\n${advice} The whole file is checked first. A dry run shows what the import needs. Repeat an interrupted import to resume it.`;
 }

@@ -82,7 +82,9 @@ async function planStock(client: TaskClient, rows: readonly Row[], serialsPerPar
     client,
     rows.map((it) => nameIn(it)),
   );
-  const stock = await checkEach(rows, (it) => stockIn(it, parts));
+  const isEmpty = (row: Row) => row.has("quantity") && Number.parseFloat(row.amount("quantity")) === 0;
+  const emptyRows = new Set(await checkEach(rows, (it) => (isEmpty(it) ? it : undefined)));
+  const stock = await checkEach(rows, (it) => (emptyRows.has(it) ? undefined : stockIn(it, parts)));
   const isPiece = ({ row }: Stock) => row.has("serial") || !row.cells.has("quantity");
   const pieces = await planPieces(client, stock.filter(isPiece), serialsPerPart);
   const lots = await planLots(
@@ -90,7 +92,7 @@ async function planStock(client: TaskClient, rows: readonly Row[], serialsPerPar
     stock.filter((it) => !isPiece(it)),
     derivedReferences(rows),
   );
-  return { changes: [...pieces, ...lots] };
+  return { changes: [...pieces, ...lots], emptyRows };
 }
 
 const STOCK_INPUT = {

@@ -1,4 +1,4 @@
-/** What recalls and blocks mean for a job's material. All of it is proven. */
+/** What recalls and blocks mean for a job's material and for received lots. All of it is proven. */
 import { InputError } from "@touchmark/client";
 import { openRecallsOn } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
@@ -90,6 +90,27 @@ export async function acknowledgeLots(
   const notes = [`Each unit's passport will show the recall, because ${reasons}.`];
   await client.confirm({ title: "Use recalled material", lines: [], notes });
   return marks;
+}
+
+/** The ledger lets a receiver accept a recalled lot, so the client asks for the acknowledgement. */
+export async function requireNoRecalledLots(
+  client: Pick<TaskClient, "get" | "getMany">,
+  accepted: readonly Id<"lot">[],
+): Promise<void> {
+  const counts = await client.getMany(
+    recallCounts,
+    accepted.map((id) => ({ kind: "lot", id }) as const),
+  );
+  for (const [at, lot] of accepted.entries()) {
+    const code = refusalOfMarks(counts[at], undefined);
+    // The ledger itself refuses a blocked lot.
+    if (code === undefined || code === "LOT_BLOCKED") continue;
+    throw new InputError(
+      await describe(client, { lot, code }),
+      "Reject these goods, or repeat the request and acknowledge the recall.",
+      "RECALL_UNACKNOWLEDGED",
+    );
+  }
 }
 
 /** The ledger refuses only the job's output, by which time the machine has used the material. */

@@ -8,6 +8,7 @@ export {
   describeShortfall,
   findShipment,
   findShipmentByScan,
+  hasDifferences,
   isUnderway,
   itemRows,
   readPacking,

@@ -27,6 +27,10 @@ export function isUnderway({ endedAt }: Shipment): boolean {
   return endedAt === undefined;
 }
 
+export function hasDifferences({ items }: Shipment): boolean {
+  return items.some(({ receipt, quantity }) => receipt !== undefined && receipt.accepted < quantity);
+}
+
 /** Anyone can copy a pallet's code, so several open shipments with one code are an error. */
 export async function findShipmentByScan(client: TaskClient, scan: string): Promise<Found<"ship", Shipment>> {
   const sscc = parseSscc(scan);

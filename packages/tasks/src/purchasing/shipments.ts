@@ -21,7 +21,8 @@ import {
   shipments,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-remedies.ts";
+import { requireNoRecalledLots } from "../production/lot-recalls.ts";
+import { acknowledgementFor } from "../recalls/recall-remedies.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
@@ -131,7 +132,9 @@ const RECEIPT_FIELDS = {
   acknowledgeBreach: field
     .flag("Accept despite a breach", "Accept goods after a logger's breach. Lots arrive in quarantine")
     .under("Advanced"),
-  acknowledgeRecall: acknowledgeRecallField.under("Advanced"),
+  acknowledgeRecall: field
+    .flag("Acknowledge a recall", "Accept lots and units even if they are recalled")
+    .under("Advanced"),
 };
 
 const ZERO = Quantity.of(0);
@@ -194,6 +197,10 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
     });
     accepted.push(quantity);
   }
+  const acceptedLots = shipment.items.flatMap(({ goods }, at) =>
+    goods.kind === "lot" && accepted[at] !== 0 ? [goods.id] : [],
+  );
+  if (!input.acknowledgeRecall) await requireNoRecalledLots(client, acceptedLots);
   if (shipment.order !== undefined)
     lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
   await client.confirm({

@@ -33,6 +33,8 @@ export interface TaskReport {
 interface ReportTable {
   readonly columns: readonly string[];
   readonly rows: readonly Readonly<Record<string, Json>>[];
+  /** A shorter form of `rows` for the terminal. */
+  readonly groupedRows?: ReportTable["rows"];
   /** Shown instead of a table without rows. */
   readonly empty?: string;
   /** Further columns for CSV. */

@@ -8,6 +8,7 @@ import { useRead } from "../account/reads.tsx";
 import { Confidential } from "../records/confidential.tsx";
 import { CopyableId, DesignLink, ParticipantLink } from "../records/links.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
+import { useMenuItem } from "../shell/navigation.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details, lines } from "../ui/details.tsx";
@@ -37,6 +38,7 @@ export function PartPage({ id, part }: { readonly id: Id<"vers">; readonly part:
     load.reload();
     bill.reload();
   };
+  useMenuItem("/parts");
   return (
     <Page title={partLabel(part)} description={part.name} back={{ href: "/parts", label: "Parts" }}>
       <Loaded load={load}>

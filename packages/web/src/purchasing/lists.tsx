@@ -1,12 +1,12 @@
 import { type Id, idToText } from "@touchmark/core";
 import { type PurchaseOrder, purchaseOrders, type Shipment, shipments } from "@touchmark/state";
-import { createPurchase, despatchShipment } from "@touchmark/tasks/purchasing";
+import { createPurchase, despatchShipment, hasDifferences } from "@touchmark/tasks/purchasing";
 import { ScanLine } from "lucide-preact";
 import { SignedIn } from "../account/signed-in.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { RecordList } from "../records/record-list.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { statusBadge } from "../ui/badge.tsx";
+import { Badge, statusBadge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Page } from "../ui/page.tsx";
 import type { Column } from "../ui/tables/table.tsx";
@@ -24,6 +24,11 @@ export const StatusBadge = statusBadge<PurchaseOrder["status"] | Shipment["statu
   RECEIVED: ["Received", "success"],
   TAKEN_BACK: ["Taken back", "neutral"],
 });
+
+export function ShipmentBadge({ shipment }: { readonly shipment: Shipment }) {
+  if (hasDifferences(shipment)) return <Badge tone="warning">Differences found</Badge>;
+  return <StatusBadge status={shipment.status} />;
+}
 
 export function shipmentHref(id: Id<"ship">): string {
   return `/shipments/${idToText("ship", id)}`;
@@ -56,7 +61,7 @@ export function ShipmentList({ of }: { readonly of: string }) {
         { header: "From", cell: (it) => <ParticipantName id={it.record.sender} /> },
         { header: "To", cell: (it) => <ParticipantName id={it.record.receiver} /> },
         { header: "Despatched", cell: (it) => <Time value={it.record.despatchedAt} />, wideOnly: true },
-        { header: "Status", cell: (it) => <StatusBadge status={it.record.status} /> },
+        { header: "Status", cell: (it) => <ShipmentBadge shipment={it.record} /> },
       ]}
     />
   );

@@ -19,7 +19,7 @@ import { Page, PendingPage } from "../ui/page.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
-import { StatusBadge, shipmentHref, textColumns } from "./lists.tsx";
+import { ShipmentBadge, shipmentHref, textColumns } from "./lists.tsx";
 
 export const BACK = { href: "/shipments", label: "Shipments" };
 const TASKS = tasksIn(purchasing);
@@ -57,7 +57,7 @@ export function ShipmentPage() {
   return (
     <Page
       title={`Shipment ${reference}`}
-      badge={<StatusBadge status={status} />}
+      badge={<ShipmentBadge shipment={shipment} />}
       description={`From ${sender} to ${receiver}`}
       back={BACK}
       actions={actions}

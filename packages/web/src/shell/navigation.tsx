@@ -1,4 +1,5 @@
 /** The sidebar has the pages that the viewer needs, and the footer has all the others. */
+import { signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
@@ -39,8 +40,21 @@ export function useTraits(): readonly Trait[] {
   return [...traitsOf(me), ...(valueOfLoad(load) ?? [])];
 }
 
+const menuPath = signal<string | undefined>(undefined);
+
+/** Highlights this menu item, for a page whose address belongs to another one. */
+export function useMenuItem(href: string): void {
+  useEffect(() => {
+    menuPath.value = href;
+    return () => {
+      menuPath.value = undefined;
+    };
+  }, [href]);
+}
+
 export function Navigation({ isOpen, traits }: TraitProps & { readonly isOpen: boolean }) {
-  const current = currentOf(DESTINATIONS, useLocation().path);
+  const { path } = useLocation();
+  const current = currentOf(DESTINATIONS, menuPath.value ?? path);
   const groups = Object.entries(GROUPS)
     .map(([title, items]) => ({ title, items: items.filter((it) => isShownTo(traits, it)) }))
     .filter((it) => it.items.length > 0);

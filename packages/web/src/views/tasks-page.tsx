@@ -115,8 +115,18 @@ function LoadedTask({ task }: { readonly task: AnyTask }) {
       )}
     </Card>
   );
+  const [lead = "", ...paragraphs] = task.details?.split("\n\n") ?? [];
   return (
-    <Page title={task.title} description={`${task.summary}. ${task.details ?? ""}`} back={BACK} narrow>
+    <Page title={task.title} description={`${task.summary}. ${lead}`} back={BACK} narrow>
+      {paragraphs.length > 0 && (
+        <Disclosure summary="More details">
+          <div class="stack-tight">
+            {paragraphs.map((it) => (
+              <p key={it}>{it}</p>
+            ))}
+          </div>
+        </Disclosure>
+      )}
       {report === undefined ? <SignedIn to="do this">{form}</SignedIn> : <ReportView report={report} />}
     </Page>
   );

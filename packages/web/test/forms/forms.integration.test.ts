@@ -8,6 +8,7 @@ import { h } from "preact";
 import { afterAll, expect, test } from "vitest";
 import { inProcessDevnet } from "../../../../test/support/devnet.ts";
 import { ProposalPrompt } from "../../src/governance/proposal-prompt.tsx";
+import { Navigation } from "../../src/shell/navigation.tsx";
 import { Pages } from "../../src/shell/pages.tsx";
 import { acceptAbsentRecords, answersFor } from "./answers.ts";
 import { prepareRecords } from "./records.ts";
@@ -68,8 +69,13 @@ test("the list of parts leads to a part's page, with its bill and its tasks", as
   const { version } = await createPart(mia, { number: "BRK-7" });
   await setBill(mia, { part: version, materials: ["steel=90g"] });
   const screen = await openPage("mia", "/parts?q=brk");
-  await screen.show(h(Pages, {}), screen.body.querySelector("td a")?.getAttribute("href") ?? "");
+  const menu = h(Navigation, { isOpen: true, traits: ["maker"] });
+  await screen.show(
+    h("div", {}, menu, h(Pages, {})),
+    screen.body.querySelector("td a")?.getAttribute("href") ?? "",
+  );
   expect(screen.body.textContent).toMatch(/BRK-7.*New revision.*steel90g/);
+  expect(screen.body.querySelector("#navigation [aria-current]")?.textContent).toBe("Parts");
 });
 
 test.each([createCodes, checkCode])(

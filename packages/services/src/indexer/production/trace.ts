@@ -223,9 +223,11 @@ export class Tracer {
   private async edges(record: string, [filter, ...values]: Condition = ["1 = 1"]): Promise<readonly Edge[]> {
     const { direction, after, limit } = this.query;
     const [flows, ...parameters] = this.flowsOf(record, direction);
+    // An edge has one row for each range of pieces. If any of them fits the filter, all of them count.
     const rows = await this.reader.sql.query(
-      `SELECT source, target, kind, partner, SUM(CAST(quantity AS DOUBLE PRECISION)) AS quantity ${flows} AND ${filter}
-        GROUP BY source, target, kind, partner ORDER BY MIN(height), MIN(position), kind LIMIT ? OFFSET ?`,
+      `SELECT source, target, kind, partner, SUM(CAST(quantity AS DOUBLE PRECISION)) AS quantity ${flows}
+        GROUP BY source, target, kind, partner HAVING COUNT(CASE WHEN ${filter} THEN 1 END) > 0
+        ORDER BY MIN(height), MIN(position), kind LIMIT ? OFFSET ?`,
       [...parameters, ...values, limit + 1, after],
     );
     return rows.map((it) => this.edgeOf(it));
