@@ -99,6 +99,8 @@ taskStories("purchasing", {
     const [logger, mia] = [signerOf(newKey()), await story.as("mia")];
     const despatch = `shipment despatch DN-2 --to mia --part PIN-8=50 --until 1h --logger ${bytesToHex(logger.publicKey)} --limit C=2..8 --as max`;
     expect(await story.failure(`${despatch} --sscc ${pallets[0]}`)).toContain("SSCC_USED");
+    const gaps = scratchFile("gaps.csv", "pallet,part,quantity\n\nP1,PIN-8,");
+    expect(await story.failure(`${despatch} --packing ${gaps}`)).toContain("row 3 of the packing file");
     const packing = scratchFile("packing.csv", "pallet,part,quantity\nP1,PIN-8,20\nP2,B200,30");
     await story.run(`${despatch} --packing ${packing}`);
     const { id, record } = await purchasing.findShipment(mia, "DN-2");
@@ -109,6 +111,9 @@ taskStories("purchasing", {
     expect(await story.failure("shipment receive DN-2 --as mia")).toContain("BREACH_UNACKNOWLEDGED");
     await story.run("service recall create --lot B200 --reason Brittle --as max");
     expect(await story.run("shipment show DN-2 --as mia")).toContain("Recalled: Brittle");
+    expect(await story.json("shipment show DN-2 --as mia")).toMatchObject({
+      warnings: expect.arrayContaining(["Recalled: Brittle"]),
+    });
     const receive = "shipment receive DN-2 --acknowledge-breach --as mia";
     expect(await story.failure(receive)).toContain("is recalled (Brittle)");
     await story.run(`${receive} --acknowledge-recall --dry-run`);

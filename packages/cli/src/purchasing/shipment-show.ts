@@ -29,7 +29,13 @@ export const addShipmentShow = command("shipment show <shipment>", {
     contents: it.contents.map((content) => describeContent(packing.goods, content)).join("; "),
   }));
   if (session.isJson)
-    return out.record({ ...recordJson(shipments, { id, record: shipment }), isProven: true, packages });
+    return out.record({
+      ...recordJson(shipments, { id, record: shipment }),
+      isProven: true,
+      packages,
+      arePackagesProven: false,
+      warnings,
+    });
   const { reference, status, order, endedAt } = shipment;
   out.record({
     shipment: idToText("ship", id),

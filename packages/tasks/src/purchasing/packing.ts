@@ -175,7 +175,9 @@ export function packBySize(goods: readonly Goods[], perPallet: Measurement, perC
 }
 
 const COLUMNS = ["pallet", "case", "part", "quantity", "serial"] as const;
-export type PackingRow = Readonly<Partial<Record<(typeof COLUMNS)[number], string>>>;
+export type PackingRow = Readonly<Partial<Record<(typeof COLUMNS)[number], string>>> & {
+  readonly line?: number;
+};
 
 /** A longer name is meant as an SSCC, which a spreadsheet may have rounded to 3.95E+17. */
 const PACKAGE_NAME_MAX = 6;
@@ -202,6 +204,7 @@ export async function parsePackingFile(text: string, name: string): Promise<read
       delimiter,
       trim: true,
       skipEmptyLines: true,
+      onRecord: (row: PackingRow, { lines }: { readonly lines: number }) => ({ ...row, line: lines }),
       columns: (it: string[]) => it.map(columnOf),
     });
     return delimiter === ","
@@ -231,7 +234,7 @@ export function packByRows(goods: readonly Goods[], rows: readonly PackingRow[])
     try {
       return take(row);
     } catch (error) {
-      throw fileError(`row ${at + 2} of the packing file`, error);
+      throw fileError(`row ${row.line ?? at + 2} of the packing file`, error);
     }
   });
   if (left[0] !== undefined)
