@@ -3,7 +3,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, fromBech32m, idToText, isRejection, must, toJson, tuple } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { designVersions, isEvent, ledgerSecretDigest, type Op, type Receipt, registry } from "@touchmark/state";
+import {
+  designVersions,
+  isEvent,
+  ledgerSecretDigest,
+  type Op,
+  type Receipt,
+  registry,
+} from "@touchmark/state";
 import type { OnFinished } from "../../../packages/node/test/execution/threads.ts";
 import { type Caller, member } from "../../../packages/services/test/api/handlers.ts";
 import { startNode, type TestNode, txidOf } from "../../../packages/services/test/api/node.ts";

@@ -138,14 +138,14 @@ export const fabricationManifest = {
   commands: { job: "Run production jobs on machines" },
   refusals: {
     MACHINE_UNSUITABLE: [700, "Machine is unsuitable", "Use an active machine of the right kind and model."],
-    MATERIAL_MISMATCH: [701, "A lot matches no line of the bill", "Use lots of the listed materials or parts."],
+    MATERIAL_MISMATCH: [
+      701,
+      "A lot matches no line of the bill",
+      "Use lots of the listed materials or parts.",
+    ],
     CONTENT_MISMATCH: [702, "Content digest differs from the design's", "Use the registered design file."],
     STEPS_MISSING: [703, "Required steps have not been recorded", "Record them with `job.step` first."],
-    MASS_OUT_OF_BOUNDS: [
-      704,
-      "Material consumed is outside the bill's range",
-      "Check quantities and scrap.",
-    ],
+    MASS_OUT_OF_BOUNDS: [704, "Material consumed is outside the bill's range", "Check quantities and scrap."],
     NOT_CALIBRATED: [705, "Instrument is not calibrated", "Use an active, calibrated instrument."],
     MEASUREMENTS_MISMATCH: [
       706,

@@ -35,11 +35,10 @@ async function decode(frame: ImageData): Promise<readonly string[]> {
 }
 
 async function openCamera(): Promise<MediaStream> {
-  try {
-    return await navigator.mediaDevices.getUserMedia(CAMERA);
-  } catch (cause) {
-    throw new InputError("the camera is not available", "Allow this site to use it, or type the code.", "USAGE", { cause });
-  }
+  // Browsers leave out `mediaDevices` on a page without HTTPS.
+  const stream = await navigator.mediaDevices?.getUserMedia(CAMERA).catch(() => undefined);
+  if (stream !== undefined) return stream;
+  throw new InputError("the camera is not available", "Allow this site to use it, or type the code.");
 }
 
 /** Shows the camera in `video` until it sees an SSCC. A label's other barcodes are ignored. */

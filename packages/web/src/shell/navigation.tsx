@@ -1,5 +1,4 @@
 /** The sidebar has the pages that the viewer needs, and the footer has all the others. */
-import { signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
@@ -7,6 +6,7 @@ import { useRead } from "../account/reads.tsx";
 import { ledgerRevision } from "../network/updates.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Disclosure } from "../ui/disclosure.tsx";
+import { menuPath } from "../ui/menu-item.ts";
 import { Tabs } from "../ui/tabs.tsx";
 import {
   ACCOUNT_PAGES,
@@ -38,18 +38,6 @@ export function useTraits(): readonly Trait[] {
     load.reload();
   }, [path]);
   return [...traitsOf(me), ...(valueOfLoad(load) ?? [])];
-}
-
-const menuPath = signal<string | undefined>(undefined);
-
-/** Highlights this menu item, for a page whose address belongs to another one. */
-export function useMenuItem(href: string): void {
-  useEffect(() => {
-    menuPath.value = href;
-    return () => {
-      menuPath.value = undefined;
-    };
-  }, [href]);
 }
 
 export function Navigation({ isOpen, traits }: TraitProps & { readonly isOpen: boolean }) {

@@ -1,13 +1,21 @@
-import { listParts, getBill, getDesignOffer, listAssemblies, PAGE_MAX, Problem, searchDesigns } from "@touchmark/api";
+import {
+  getBill,
+  getDesignOffer,
+  listAssemblies,
+  listParts,
+  PAGE_MAX,
+  Problem,
+  searchDesigns,
+} from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import { partSources, bills, designOffers, designVersions } from "@touchmark/state";
+import { bills, designOffers, designVersions, partSources } from "@touchmark/state";
 import { textIn } from "../../indexer/database.ts";
 import { findDesigns } from "../../indexer/designs/search.ts";
 import { storedId } from "../../indexer/ids.ts";
+import { findParts } from "../../indexer/parts/search.ts";
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { findParts } from "../../indexer/parts/search.ts";
 
 export const DESIGN_ROUTES: readonly Route[] = [
   route(searchDesigns, async (service, { query }) => findDesigns(await currentIndex(service), query)),

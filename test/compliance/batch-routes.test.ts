@@ -1,14 +1,14 @@
 import { idToText, must, toId, ZERO_DIGEST } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
+import { PIECE_ROUTES } from "@touchmark/services/api/routes/pieces";
+import { findWarnings } from "@touchmark/services/api/warnings";
+import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "@touchmark/services/scheduling/scheduler";
 import { INHERITED_MARKS_MAX, pieceSecret, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { idIn } from "../../../state/test/modules/certification/world.ts";
-import { LARGE_BUDGETS, RecallFixture } from "../../../state/test/modules/recalls/recall-fixture.ts";
-import { PIECE_ROUTES } from "../../src/api/routes/pieces.ts";
-import { findWarnings } from "../../src/api/warnings.ts";
-import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "../../src/scheduling/scheduler.ts";
-import { ANONYMOUS, clientOf } from "./handlers.ts";
-import { memberViewer } from "./member-viewer.ts";
+import { ANONYMOUS, clientOf } from "../../packages/services/test/api/handlers.ts";
+import { memberViewer } from "../../packages/services/test/api/member-viewer.ts";
+import { idIn } from "../../packages/state/test/modules/certification/world.ts";
+import { LARGE_BUDGETS, RecallFixture } from "../../packages/state/test/modules/recalls/recall-fixture.ts";
 
 test("RC-13 a lot has a warning until the ledger has copied all recalls to it", () => {
   const fixture = new RecallFixture(LARGE_BUDGETS);
