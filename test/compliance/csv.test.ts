@@ -76,7 +76,9 @@ test("every route whose response has a list returns CSV, except those that retur
   expect(ROUTES_WITH_LISTS.filter((it) => !CSV_ROUTES.includes(it)).sort()).toEqual([
     "/v1/blocks/{height}",
     "/v1/ledger-versions",
+    "/v1/lots/{id}/pieces",
     "/v1/overview",
+    "/v1/pieces/{token}",
     "/v1/proofs/events",
     "/v1/proofs/receipts/{txid}",
     "/v1/proofs/txids",

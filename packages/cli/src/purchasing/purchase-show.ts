@@ -11,6 +11,7 @@ export const addPurchaseShow = command("purchase show <purchase>", {
   summary: "Show a purchase order, and what has been delivered",
   examples: ["purchase show PO1001 --as mia"],
   argument: "The buyer's reference, or the order's id",
+  csv: ["lines", "proposal"],
 }).onRead(async ({ client, out, session }, name: string) => {
   const { id } = await resolvePreferred(client, purchaseOrders, name, isPurchaseOpen);
   const { order, buyer, supplier, payment, rows, total, proposal } = await readPurchasePage(client, id);
@@ -20,14 +21,13 @@ export const addPurchaseShow = command("purchase show <purchase>", {
   const prices = order.hiddenPrices && "hidden from validators";
   out.record({ purchase: idToText("pord", id), reference, status, buyer, supplier, total, prices });
   out.note("");
-  out.list([...COLUMNS, "in transit", "received"], rows, "");
+  out.list([...COLUMNS, "in transit", "received"], rows, "", { table: "lines" });
   for (const { record } of await findRelated(client, shipments, idToText("pord", id), hasDifferences))
     if (record.order !== undefined && equalBytes(record.order, id))
       out.note(`Shipment ${record.reference} was received with differences.`);
-  if (proposal !== undefined) {
-    out.note("", `${proposal.by} proposes these lines (total: ${proposal.total}):`);
-    out.list(COLUMNS, proposal.rows, "");
-  }
+  if (proposal !== undefined) out.note("", `${proposal.by} proposes these lines (total: ${proposal.total}):`);
+  if (proposal !== undefined || session.isCsv)
+    out.list(COLUMNS, proposal?.rows ?? [], "", { table: "proposal" });
   out.note("", payment, "");
   out.verification(true);
 });

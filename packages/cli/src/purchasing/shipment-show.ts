@@ -17,6 +17,7 @@ export const addShipmentShow = command("shipment show <shipment>", {
   summary: "Show a shipment, or what a scanned pallet should hold",
   examples: ["shipment show DN-1 --as mia", 'shipment show "(00)095299990000000019" --as mia'],
   argument: "The shipment's reference or id, or the SSCC of one of its pallets",
+  csv: ["items", "packages"],
 }).onRead(async ({ client, out, session }, name: string) => {
   const { id } = await findShipment(client, name);
   const { shipment, sender, receiver, carriers, limits, warnings } = await readShipmentPage(client, id);
@@ -51,9 +52,11 @@ export const addShipmentShow = command("shipment show <shipment>", {
   });
   out.note(...warnings, "");
   const outcome = status === "RECEIVED" ? ["accepted", "difference"] : [];
-  out.list(["item", "part", "batch", "sent", ...outcome], itemRows(shipment, packing), "");
+  out.list(["item", "part", "batch", "sent", ...outcome], itemRows(shipment, packing), "", {
+    table: "items",
+  });
   out.note("");
-  out.list(["sscc", "kind", "contents"], packages, "No pallets are listed.");
+  out.list(["sscc", "kind", "contents"], packages, "No pallets are listed.", { table: "packages" });
   out.note("");
   out.verification(true);
 });

@@ -67,6 +67,8 @@ function predict(reader: EntryReader, request: PreviewRequest): Preview {
   // A client can know the format of a custom operation without having its handler.
   if (ops.some((op) => isCustomNumber(registry.operation(op.kind).number)))
     return { kind: "unknown", reason: "the operation belongs to a custom module" };
+  if (ops.some((op) => op.kind === "validator.setNextSecret"))
+    return { kind: "unknown", reason: "the result depends on the ledger secret" };
   const state = viewOf(reader);
   const header = state.get(ledgerHead, SINGLETON_KEY)?.header;
   if (header === undefined) return { kind: "unknown", reason: "the chain has no block yet" };
