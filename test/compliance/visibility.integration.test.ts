@@ -4,6 +4,7 @@ import { addNanos, bytesToHex, encode, HOUR, type IdKind, idToText, must, toId }
 import {
   balances,
   delegations,
+  designs,
   designVersions,
   employers,
   KEYSPACE_DEFINITIONS,
@@ -29,6 +30,7 @@ import {
 } from "../../packages/services/test/api/handlers.ts";
 import { memberViewer } from "../../packages/services/test/api/member-viewer.ts";
 import { hexTxid, payment, startNode, txidOf } from "../../packages/services/test/api/node.ts";
+import { entry } from "../../packages/services/test/indexer/fake-chain-reader.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
 import { playStory } from "../../packages/state/test/stories/run.ts";
 
@@ -163,6 +165,27 @@ describe("records and lists", () => {
         list(as("Max"), "versions", { of: idToText(kind, toId(kind, ledger.id(name))) });
       expect(await pageOf("Ben")).toEqual(await pageOf("Sue"));
     }
+  });
+
+  test("N-174 a company's parts neither fill nor add pages of designs and versions", async () => {
+    const { node, ledger, as, id, text, list } = await serveStory("bracket-designed.story");
+    const template = must(ledger.view.get(designVersions, id("vers", "d2")), "d2");
+    const entries = Array.from({ length: PAGE_MAX + 1 }, (_, at) => {
+      const bytes = digestOf(`${at}`).slice(0, 20);
+      const [design, head] = [toId("dsgn", bytes), toId("vers", bytes)];
+      const part = { number: `P-${at}`, revision: "A", name: "Washer", unit: "pcs" } as const;
+      return [
+        entry(designs, design, { owner: ledger.id("Ben"), head, seq: 1, current: 0, status: "PART" }),
+        entry(designVersions, head, { ...template, design, part }),
+      ];
+    });
+    await plant(node, entries.flat());
+    for (const path of ["designs", "versions"])
+      for (const query of [{}, { of: text("acct", "Ada") }]) {
+        const { items, next } = await list(as("Max"), path, query);
+        expect(items, path).toHaveLength(1);
+        expect(next, path).toBeUndefined();
+      }
   });
 
   test("N-173 a customer is denied the routes for businesses, and reads its own records", async () => {

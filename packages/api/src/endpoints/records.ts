@@ -30,7 +30,7 @@ export function listRecords<K, V>(entity: Entity<K, V>, item = recordOf(entity))
     description: `List ${entity.path}, ordered by id, optionally filtered by a linked id or a status.`,
     query: LIST_QUERY,
     response: pageResponse(pageOf(item)),
-    problems: entity.idKind === "unit" ? INDEX_PROBLEMS : [],
+    problems: ["unit", "dsgn", "vers"].includes(entity.idKind ?? "") ? INDEX_PROBLEMS : [],
   });
 }
 

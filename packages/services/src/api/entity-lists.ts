@@ -31,9 +31,11 @@ import {
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import type { Sql } from "../indexer/database.ts";
+import { designIds, type IdRange } from "../indexer/designs/design-ids.ts";
 import { unitsOfLot } from "../indexer/production/lot-units.ts";
 import { scopeOf } from "../indexer/production/trading-partners.ts";
 import { inTurn } from "../scheduling/scheduler.ts";
+import { currentIndex } from "./index-access.ts";
 import type { Service } from "./service.ts";
 import { cursorCipher, type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
 
@@ -108,11 +110,12 @@ function statusOf(record: unknown): unknown {
 
 /** A filter examines at most PAGE_MAX entities, so a page can be short or empty and still have a `next`. */
 export async function entityPage(
-  { chain, salts }: Pick<Service, "chain" | "salts">,
+  service: Service,
   viewer: Viewer,
   entity: LinkedEntity,
   { of, status, after, limit }: EntityQuery,
 ): Promise<EntityPage> {
+  const { chain, salts } = service;
   const { links, mentions } = sourceOf(chain, viewer, entity, of);
   const isRestricted = !viewer.canSeeAll(entity.visibility);
   const cipher = isRestricted ? cursorCipher(chain, salts) : undefined;
@@ -120,9 +123,7 @@ export async function entityPage(
     after: after && (cipher?.decrypt(after) ?? after),
     limit: status === undefined && !isRestricted ? limit : PAGE_MAX,
   };
-  const examined = await (links === undefined
-    ? entryPage(chain, entity, query)
-    : linkedPage(chain, entity, links, query));
+  const examined = await candidatePage(service, entity, links, query);
   const matches = (id: EntityId, record: unknown) =>
     record !== undefined &&
     // D-12: an unlisted part is found only by its id.
@@ -166,16 +167,34 @@ function cursorOf(entity: LinkedEntity, id: EntityId): string {
   return bytesToHex(encode(entity.key, id));
 }
 
-async function linkedPage(
+async function candidatePage(
+  service: Service,
+  entity: LinkedEntity,
+  links: Links | undefined,
+  query: PageQuery,
+): Promise<EntityPage> {
+  const { chain, index } = service;
+  if (links !== undefined)
+    return await pageOfIds(chain, entity, query, (range) =>
+      inTurn("storage", () => chain.linked({ ...links, kind: entity.linkIndex }, range)),
+    );
+  const kind = entity.idKind;
+  // PT-1: parts share these keyspaces. In a scan they would fill the pages, which would also count them.
+  if (index !== undefined && (kind === "dsgn" || kind === "vers")) {
+    const sql = await currentIndex(service);
+    return await pageOfIds(chain, entity, query, (range) => designIds(sql, kind, range));
+  }
+  return await entryPage(chain, entity, query);
+}
+
+async function pageOfIds(
   chain: ChainReader,
   entity: LinkedEntity,
-  links: Links,
   { after, limit }: PageQuery,
+  findIds: (range: IdRange) => Promise<readonly Uint8Array[]>,
 ): Promise<EntityPage> {
   const afterId = after === undefined ? undefined : idFromCursor(entity, after);
-  const found = await inTurn("storage", () =>
-    chain.linked({ ...links, kind: entity.linkIndex }, { after: afterId, limit: limit + 1 }),
-  );
+  const found = await findIds({ after: afterId, limit: limit + 1 });
   const items = found.slice(0, limit).map((it) => toId(entity.idKind, it));
   const last = found.length > limit ? items.at(-1) : undefined;
   const next = last && cursorOf(entity, last);
