@@ -46,7 +46,7 @@ taskStories("purchasing", {
     const { id } = await story.json("participant approval list --as mia");
     const { out, err } = await story.attempt(`participant approval approve ${id} --yes --as mia`);
     expect(out + err).toMatch(/S9 of sue.* 2\.5kg at 8\.00 EUR per kg/i);
-    expect(await story.run("purchase show PO1004 --csv --as sue")).toMatch(/^line,part,.*\r\n1,/);
+    expect((await story.attempt("purchase show PO1004 --csv --as sue")).out).toMatch(/^line,part,.*\r\n1,/);
     expect(await story.run("purchase show PO1004 --as sue")).toContain("20.00 EUR");
   },
 
