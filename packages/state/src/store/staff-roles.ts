@@ -1,7 +1,17 @@
 /** I-20: what each staff role may send and read for its company. Everything that is not listed is denied. */
 
 /** Positions are part of the wire format. */
-export const STAFF_ROLES = ["buyer", "production", "finance", "approver", "viewer"] as const;
+export const STAFF_ROLES = [
+  "buyer",
+  "production",
+  "finance",
+  "approver",
+  "viewer",
+  "warehouse",
+  "quality",
+  "administrator",
+  "integration",
+] as const;
 export type StaffRole = (typeof STAFF_ROLES)[number];
 
 export interface RoleRights {
@@ -106,7 +116,19 @@ const APPROVALS: Area = { reads: ["approvalRequests"], events: ["approval"] };
 const ASKING = verbs({ approval: ["request", "reject"] });
 const ORDER_CHANGES = verbs({ order: ["propose", "approve"], purchase: ["propose", "agree"] });
 
-export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
+/** What a company reads beyond the other areas, except for its keys, its auditors and the secrets of its bank. */
+const COMPANY: Area = {
+  reads: [
+    ...["allowanceUsage", "budgetUsage", "stateUsage", "storageLimits", "machineStorageUsage"],
+    ...["credentials", "failedAudits", "reputation", "creditRecords", "freezes", "openRedemptions"],
+    ...["designOffers", "versionReaders", "contests", "remixApprovals", "fileGrantees", "partReaders"],
+    ...["pieceSeeds", "serviceAuthorisations", "rightsOfUse", "disputedOrderCounts", "ordersLeft"],
+    ...["rewards", "rewardClaims", "claimedWork", "rewardTotals", "firstKits"],
+  ],
+  events: ["programme", "audit", "reward", "rateCard"],
+};
+
+const DEPARTMENTS = {
   buyer: {
     sends: [
       ...ASKING,
@@ -190,6 +212,100 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
     requests: verbs({ pay: ["void"], receivable: ["offer", "waive"], advance: ["consent"] }),
     ...reading(ORDERS, FUNDS, ACCOUNTS),
   },
+  warehouse: {
+    sends: [
+      ...ASKING,
+      ...verbs({
+        purchase: ["receive"],
+        shipment: ["despatch", "handOver", "receive", "reportBreach", "takeBack"],
+        order: ["ship", "deliver"],
+        lot: ["register", "import", "split", "merge", "accept", "quarantine"],
+        piece: ["convert"],
+        unit: ["accept", "note"],
+        gtin: ["assignUnits", "assignLot"],
+        seal: ["prove"],
+        file: ["register"],
+      }),
+    ],
+    requests: verbs({ lot: ["offer", "lose"], unit: ["offer", "scrap"] }),
+    ...reading(ORDERS, GOODS, WORKSHOP),
+  },
+  quality: {
+    sends: [
+      ...ASKING,
+      ...verbs({
+        job: ["inspect", "acknowledgeRecalls"],
+        batch: ["inspect"],
+        lot: ["split", "quarantine", "release"],
+        piece: ["convert"],
+        unit: ["rework", "concede", "note"],
+        shipment: ["reportBreach"],
+        recall: ["open"],
+        service: ["reportDamage"],
+        machine: ["suspend", "resume"],
+        seal: ["prove"],
+        file: ["register", "request"],
+      }),
+    ],
+    requests: verbs({
+      recall: ["withdraw", "fund", "offerRemedy"],
+      lot: ["offer", "lose"],
+      unit: ["scrap"],
+      file: ["grant"],
+      warranty: ["answer"],
+    }),
+    ...reading(ORDERS, GOODS, WORKSHOP),
+  },
+} satisfies Record<string, RoleRights>;
+
+/**
+ * A company's own systems decide about its goods and documents, so their server needs no approval for those. It
+ * needs one to give away money, a claim to money or a design in a way that no limit measures.
+ */
+const INTEGRATION_SENDS = new Set([
+  ...Object.values(DEPARTMENTS).flatMap((it) => it.sends),
+  ...verbs({
+    part: ["share", "setBill"],
+    purchase: ["confirm", "propose", "agree"],
+    lot: ["offer", "rescind", "lose", "withdraw"],
+    unit: [
+      "offer",
+      "rescind",
+      "remove",
+      "scrap",
+      "retire",
+      "flag",
+      "unflag",
+      "fingerprint",
+      "assignMarket",
+      "regularise",
+      "remanufacture",
+      "refurbish",
+      "recycle",
+    ],
+    file: ["attach", "grant", "revoke"],
+    recall: ["acceptRemedy"],
+    service: ["record"],
+    meter: ["submit", "refresh"],
+    core: ["return"],
+    code: ["use"],
+    gtin: ["unassignUnit", "unassignLot"],
+  }),
+]);
+
+const INTEGRATION_REQUESTS = new Set([
+  ...Object.values(DEPARTMENTS).flatMap((it) => it.requests),
+  ...verbs({ design: ["retire"], file: ["remove"], licence: ["grant", "revoke"], core: ["refund"] }),
+]);
+
+export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
+  ...DEPARTMENTS,
+  integration: {
+    sends: [...INTEGRATION_SENDS],
+    requests: [...INTEGRATION_REQUESTS].filter((it) => !INTEGRATION_SENDS.has(it)),
+    ...reading(ORDERS, BIDDING, GOODS, WORKSHOP, FUNDS, ACCOUNTS, APPROVALS, COMPANY),
+  },
+  administrator: { sends: [], requests: [], reads: ["delegations"], events: ["delegation"] },
   approver: {
     sends: verbs({ approval: ["approve", "reject"] }),
     requests: [],

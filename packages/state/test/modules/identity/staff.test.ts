@@ -92,12 +92,17 @@ describe("appointment", () => {
     }
   });
 
-  test.each(STAFF_ROLES)("I-20 the role %s cannot redeem money, and only finance can transfer it", (role) => {
-    const cy = new Company(fundedLedger({ Cy: 100 })).hire("Ada", role, 100);
-    const redeem = { kind: "pay.redeem", currency: "EUR", amount: amount(1), digest: digestOf("IBAN") };
-    expect(["OUT_OF_SCOPE", "NOT_PERMITTED"]).toContain(cy.code("Ada", redeem));
-    expect(cy.code("Ada", cy.pay(1))).toBe(role === "finance" ? "ok" : "OUT_OF_SCOPE");
-  });
+  test.each(STAFF_ROLES)(
+    "I-20 the role %s cannot redeem money, and only finance and integration can transfer it",
+    (role) => {
+      const cy = new Company(fundedLedger({ Cy: 100 })).hire("Ada", role, 100);
+      const redeem = { kind: "pay.redeem", currency: "EUR", amount: amount(1), digest: digestOf("IBAN") };
+      expect(["OUT_OF_SCOPE", "NOT_PERMITTED"]).toContain(cy.code("Ada", redeem));
+      expect(cy.code("Ada", cy.pay(1))).toBe(
+        ["finance", "integration"].includes(role) ? "ok" : "OUT_OF_SCOPE",
+      );
+    },
+  );
 });
 
 describe("the limit", () => {
