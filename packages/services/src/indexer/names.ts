@@ -144,7 +144,7 @@ export async function findNames(
   };
   const by = (column: string, a: Row, b: Row) => numberIn(b, column) - numberIn(a, column);
   const isResponsible = (row: Row) =>
-    kind === "lot" && isResponsibleFor(state, viewer.participant, storedId("lot", textIn(row, "id")));
+    kind === "lot" && isResponsibleFor(state, party, storedId("lot", textIn(row, "id")));
   const visible = Array.from(new ReadBudget().take(rows), (it) => (isVisible(it) ? [it] : [])).flat();
   const current = kind === "vers" && !isPrefix ? currentVersions(visible) : visible;
   const responsible = rows.filter(isResponsible);

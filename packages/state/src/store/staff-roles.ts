@@ -283,7 +283,7 @@ const INTEGRATION_SENDS = new Set([
       "refurbish",
       "recycle",
     ],
-    file: ["attach", "grant", "revoke"],
+    file: ["attach", "grant", "revoke", "accept", "release"],
     recall: ["acceptRemedy"],
     service: ["record"],
     meter: ["submit", "refresh"],

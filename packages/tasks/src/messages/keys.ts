@@ -81,11 +81,8 @@ async function keyHolder(client: TaskClient): Promise<Id<"acct">> {
 
 /** MS-2: proven, so that a node cannot substitute a key of its own. */
 export async function activeMessageKey(client: TaskClient, id: Id<"acct">): Promise<MessageKey | undefined> {
-  const [key, participant] = await Promise.all([
-    client.get(messageKeys, id),
-    client.require(participants, id),
-  ]);
-  return key !== undefined && isMessageKeyActive(key, participant) ? key : undefined;
+  const key = await client.get(messageKeys, id);
+  return key && isMessageKeyActive(key, await client.require(participants, id)) ? key : undefined;
 }
 
 /** Call it before a payment that needs a message to follow, such as a delivery address. */
@@ -138,7 +135,7 @@ export async function requireKeyring(client: TaskClient): Promise<Keyring> {
   if (keyring !== undefined) return keyring;
   throw new InputError(
     "messages are not set up for this key",
-    "Sign in to the web app again, or set them up with your participant key. A session key cannot read messages.",
+    "Sign in to the web app again, or set them up with your participant key. A session key or a managed account cannot read messages.",
     "NO_MESSAGE_KEY",
     { fix: suggest("message.set-up") },
   );
@@ -200,6 +197,8 @@ async function register(client: TaskClient, run: Run, owner: Id<"acct">): Promis
 /** Registers the message keys of the client's key, unless its holder has active ones. */
 export async function ensureMessageKey(client: TaskClient, run: Run): Promise<void> {
   const owner = await keyHolder(client);
+  // A managed account has no mailbox.
+  if (client.options.for !== undefined && (await client.get(participants, owner)) === undefined) return;
   if ((await activeMessageKey(client, owner)) === undefined) await register(client, run, owner);
   else if (await run.isSignedEarlier(REGISTRATION_STEP)) client.reportResumed();
 }

@@ -80,10 +80,11 @@ export async function hidePrices(
   };
 }
 
-/** The lines with their prices. Throws if these are hidden and the caller cannot read them. */
+/** The lines with their prices. Throws if these are hidden and the caller cannot read them. With `run`, a missing key is requested. */
 export async function pricedLines(
   client: TaskClient,
   { lines, hiddenPrices }: PurchaseChange,
+  run?: Run,
 ): Promise<readonly LineTerms[]> {
   if (hiddenPrices === undefined) return lines;
   const file = await findConfidential(client, hiddenPrices.registrant, hiddenPrices.digest);
@@ -93,7 +94,7 @@ export async function pricedLines(
       "Ask their author to share the document.",
       "NOT_FOUND",
     );
-  const values = await readConfidential(client, file);
+  const values = await readConfidential(client, file, run);
   return lines.map((line, index) => {
     const [, amount, per] =
       /^(\d{1,16})\/([1-9]\d{0,15})$/.exec(values[priceName(index)] ?? "")?.map(Number) ?? [];

@@ -256,7 +256,7 @@ export const acceptPurchaseChange = task({
   execute: (client, { purchase }, run) =>
     run.submitOnly(async () => {
       const order = await client.require(purchaseOrders, purchase);
-      const lines = await pricedLines(client, order.proposal?.change ?? order);
+      const lines = await pricedLines(client, order.proposal?.change ?? order, run);
       await client.confirm(await summaryOf(client, { ...order, title: `Change ${order.reference}`, lines }));
       return op("purchase.agree", { purchase, revision: order.revision });
     }),

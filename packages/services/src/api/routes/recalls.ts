@@ -7,7 +7,7 @@ import {
   Problem,
 } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
-import { recalls } from "@touchmark/state";
+import { recalls, units } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import type { Reader } from "../../indexer/production/trading-partners.ts";
 import {
@@ -41,7 +41,7 @@ export const RECALL_ROUTES: readonly Route[] = [
     findProgress(await readerOf(service, viewer, id), id, query.after),
   ),
   route(listDiversions, async (service, { query: { participant, ...page }, viewer }) => {
-    viewer.requireSelf(participant);
+    viewer.requireSelf(participant, (it) => it.reads.includes(units.name));
     const sql = await currentIndex(service);
     return await findDiversions(sql, service.chain.view, participant, page);
   }),

@@ -52,7 +52,8 @@ export const RECORD_ROUTES: readonly Route[] = [
   route(searchNames, async (service, { query: { kind, q, party }, viewer }) => {
     const entity = must(indexedEntities().get(kind), "an indexed kind");
     // Preferring another participant's records would show which records name it.
-    const query = { entity, text: q, party: viewer.seesEverything ? party : undefined };
+    const isInRole = party && viewer.rightsIn(party)?.reads.includes(entity.name);
+    const query = { entity, text: q, party: viewer.seesEverything || isInRole ? party : undefined };
     return await findNames(await currentIndex(service), service.chain.view, viewer, query);
   }),
   route(getInbox, async (service, { query: { participant }, viewer }) => {

@@ -21,7 +21,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
   }),
   route(getFleetMaintenance, async (service, { query: { owner }, viewer }) => {
     // Who owns a unit is private.
-    viewer.requireSelf(owner);
+    viewer.requireSelf(owner, (it) => it.reads.includes(units.name));
     return await findFleetMaintenance(await currentIndex(service), service.chain.view, owner);
   }),
 ];
