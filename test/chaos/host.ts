@@ -88,8 +88,7 @@ export class Host implements Endpoint {
     child.once("exit", (code, signal) => {
       if (this.child !== child) return;
       this.child = undefined;
-      const lastLines = this.log.trim().split("\n").slice(-2).join(" ");
-      this.onCrash(`${this.name} exited with ${code ?? signal}: ${lastLines}`);
+      this.onCrash(`${this.name} exited with ${code ?? signal}`);
     });
   }
 
@@ -103,7 +102,8 @@ export class Host implements Endpoint {
     if (child === undefined) return;
     this.child = undefined;
     child.kill(signal);
-    const [code] = await once(child, "exit");
-    if (signal === "SIGTERM" && code !== 0) this.onCrash(`${this.name} did not stop cleanly: ${code}`);
+    const [code, endedBy] = await once(child, "exit");
+    if (signal === "SIGTERM" && code !== 0)
+      this.onCrash(`${this.name} did not stop cleanly: it exited with ${code ?? endedBy}`);
   }
 }

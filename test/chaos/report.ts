@@ -1,9 +1,13 @@
 /** The text that `pnpm chaos` prints. */
+import { globSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { describeFault, FAULT_KINDS, type Plan } from "./plan.ts";
 import type { SeedResult } from "./sandbox.ts";
 
 const RECOVERY_TARGET_MS = 10_000;
 const VIOLATIONS_SHOWN_MAX = 10;
+/** Enough for an uncaught error with its cause, and the events before it. */
+const LOG_LINES_SHOWN = 50;
 
 interface Recovery {
   /** The number of faults that ran and were followed by a block. */
@@ -67,6 +71,17 @@ export function planText(plan: Plan): string {
   return [networkText(plan), ...rounds].join("\n");
 }
 
+/** CI keeps no files, so this shows the logs of the nodes that the violations name, or else of all nodes. */
+function logEndings(directory: string, violations: SeedResult["violations"]): readonly string[] {
+  const words = new Set(violations.flatMap((it) => it.message.split(/\W+/)));
+  const files = globSync("*.log", { cwd: directory }).toSorted((a, b) => a.localeCompare(b, "en"));
+  const named = files.filter((it) => words.has(basename(it, ".log")));
+  return (named.length > 0 ? named : files).flatMap((file) => {
+    const lines = readFileSync(join(directory, file), "utf8").trimEnd().split("\n");
+    return [`  The end of ${file}:`, ...lines.slice(-LOG_LINES_SHOWN).map((it) => `    ${it}`)];
+  });
+}
+
 export function resultText(
   { seed, seconds: duration, violations, work, directory }: SeedResult,
   command: string,
@@ -74,6 +89,7 @@ export function resultText(
   const done = Object.entries(work).map(([name, count]) => `${count} ${name}`);
   const hidden = violations.length - VIOLATIONS_SHOWN_MAX;
   return [
+    ...(directory === undefined || violations.length === 0 ? [] : logEndings(directory, violations)),
     `Seed ${seed} ${violations.length === 0 ? "passed" : "FAILED"} in ${duration} s: ${done.join(", ")}`,
     ...violations.slice(0, VIOLATIONS_SHOWN_MAX).map((it) => `  ${it.kind}: ${it.message}`),
     ...(hidden > 0 ? [`  and ${hidden} more`] : []),

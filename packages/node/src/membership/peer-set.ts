@@ -50,6 +50,7 @@ export class PeerSet {
   private forwardTimer: NodeJS.Timeout | undefined;
   private hasUnforwardedChange = false;
   private turn = 0;
+  private isClosed = false;
 
   constructor(options: PeerSetOptions) {
     this.options = options;
@@ -59,6 +60,7 @@ export class PeerSet {
   }
 
   close(): void {
+    this.isClosed = true;
     clearInterval(this.exchangeTimer);
     clearTimeout(this.forwardTimer);
     for (const { timer } of this.leaving.values()) clearTimeout(timer);
@@ -80,6 +82,8 @@ export class PeerSet {
 
   /** Call after each executed block. */
   update(): void {
+    // The executor closes last, and finishes its blocks first. A grace period would outlast the database.
+    if (this.isClosed) return;
     const before = this.members;
     const current = this.readMembers();
     if (current.size === before.size && [...current.keys()].every((name) => before.has(name))) return;

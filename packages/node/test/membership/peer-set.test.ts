@@ -111,6 +111,15 @@ test("N-55 a new member is admitted at once, and a former member is dropped afte
   expect(peers()).toEqual([1, 3, 4, 6]);
 });
 
+test("N-3 a member that leaves while the node stops starts no timer, which would read the closed database", () => {
+  chain.setMembers(1, 2, 3);
+  start();
+  members.close();
+  chain.setMembers(2, 3);
+  members.update();
+  expect(vi.getTimerCount()).toBe(0);
+});
+
 test.each([
   { kind: "a channel drops", isChannel: true, after: [1, 3, 6] },
   { kind: "a main chain keeps", isChannel: false, after: [1, 2, 3, 6] },
