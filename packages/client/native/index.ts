@@ -52,4 +52,5 @@ export { type NodeHost, nodeEnv, runNodeCommand, stopSignal } from "./node-proce
 export { pathSource } from "./path-source.ts";
 export { readModelInNode } from "./read-model.ts";
 export { saveStream } from "./save-stream.ts";
+export * from "./sql.ts";
 export { bytesOf, Sqlite, type SqliteParameters, type SqliteRow } from "./sqlite.ts";

@@ -2,7 +2,6 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
-import { Journal } from "@touchmark/client/native";
 import { Duration, MINUTE } from "@touchmark/core";
 import { serverOf } from "@touchmark/tasks";
 import { createSession, sessionOfKey, setServer } from "@touchmark/tasks/identity";
@@ -101,8 +100,7 @@ export class DevnetServers {
       appendFileSync(join(directory, "logs", `${owner}-server.log`), `${level}  ${message}\n`);
     const log = { info: logAt("info"), warn: logAt("warn") };
     const { options } = await actors.as(key);
-    const store = Journal.unattendedStore(dataDirectory);
-    const server = await startServer(plan, { ...options, store, onWarning: log.warn }, log);
+    const server = await startServer(plan, { ...options, onWarning: log.warn }, log);
     this.cleanups.push(() => server.stop());
     const [client, url] = [await actors.as(owner), plan.settings.publicUrl];
     if ((await serverOf(client, actors.account(owner))) !== url) await setServer(client, { url });

@@ -1,6 +1,7 @@
 import { bankTransfers } from "./bank/integration.ts";
 import { epcis } from "./epcis/integration.ts";
 import { invoices } from "./invoices/integration.ts";
+import { journal } from "./journal/integration.ts";
 import { ntag } from "./ntag/integration.ts";
 import { passports } from "./passports/integration.ts";
 import { registrar } from "./registrar/integration.ts";
@@ -12,6 +13,7 @@ export const INTEGRATIONS: readonly Integration[] = [
   bankTransfers,
   epcis,
   invoices,
+  journal,
   ntag,
   passports,
   registrar,

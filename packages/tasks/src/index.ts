@@ -44,6 +44,7 @@ export * from "./runtime/preview.ts";
 export * from "./runtime/receipt.ts";
 export { explainRefusal } from "./runtime/refusals.ts";
 export {
+  APPROVAL_ENDED,
   APPROVAL_PENDING,
   type BuildStep,
   isStepKey,

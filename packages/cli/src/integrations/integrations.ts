@@ -1,7 +1,6 @@
 /** Runs the integration server and manages its API keys. */
 
 import { once } from "node:events";
-import { Journal } from "@touchmark/client/native";
 import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
 import { command, commands } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";
@@ -25,8 +24,7 @@ const serveCommand = command("integrations serve", {
     session.out.log({ level, message }, `${level}  ${message}`);
   const log = { info: logAt("info"), warn: logAt("warn") };
   const { apis, trusted, crypto, key, spool, timeoutMs } = client.options;
-  const store = Journal.unattendedStore(plan.settings.dataDirectory);
-  const options = { apis, trusted, crypto, key, spool, timeoutMs, store, onWarning: log.warn };
+  const options = { apis, trusted, crypto, key, spool, timeoutMs, onWarning: log.warn };
   const server = await library.startServer(plan, options, log);
   log.info(`The integration server is running at ${plan.settings.publicUrl}. Press Ctrl-C to stop it.`);
   if (!session.io.interrupted.aborted) await once(session.io.interrupted, "abort");
@@ -52,7 +50,8 @@ const createCommand = databaseCommand("integrations key create <name>", {
       "The total size of the EPCIS documents that the key may capture (default: 1GiB)",
     ],
   ],
-}).onOpen(({ cli, db, library }, name: string, flags: Flags) => {
+  onAnyReplica: true,
+}).onOpen(async ({ cli, keys, library }, name: string, flags: Flags) => {
   const known = new Map(library.INTEGRATIONS.flatMap((it) => Object.entries(it.scopes)));
   const scopes = flags.scope ?? [];
   const unknown = scopes.find((it) => !known.has(it));
@@ -62,7 +61,7 @@ const createCommand = databaseCommand("integrations key create <name>", {
       ["Pass --scope with one of these:", ...[...known].map(([it, text]) => `  ${it}: ${text}`)].join("\n"),
     );
   const quota = flags.captureQuota === undefined ? undefined : parseQuota(flags.captureQuota);
-  const secret = new library.ApiKeys(db).create(name, scopes, quota);
+  const secret = await keys.create(name, scopes, { captureQuotaBytes: quota });
   if (cli.session.isJson) return cli.session.out.record({ name, scopes, key: secret });
   cli.session.io.err("Store this API key now. It cannot be shown again.\n");
   cli.session.io.out(`${secret}\n`);
@@ -71,9 +70,10 @@ const createCommand = databaseCommand("integrations key create <name>", {
 const setQuotaCommand = databaseCommand("integrations key set-quota <name> <size>", {
   summary: "Change the total size of the EPCIS documents that an API key may capture",
   examples: ["integrations key set-quota acme 2GiB --as mia"],
-}).onOpen(({ cli, db, library }, name: string, size: string) => {
+  onAnyReplica: true,
+}).onOpen(async ({ cli, keys }, name: string, size: string) => {
   const captureQuotaBytes = parseQuota(size);
-  new library.ApiKeys(db).setCaptureQuota(name, captureQuotaBytes);
+  await keys.setCaptureQuota(name, captureQuotaBytes);
   const message = `The capture quota of ${name} is now ${formatSize(captureQuotaBytes)}.`;
   cli.done({ message, fields: { name, captureQuotaBytes } });
 });
@@ -82,11 +82,14 @@ const listCommand = databaseCommand("integrations key list", {
   summary: "List the API keys",
   examples: ["integrations key list --as mia"],
   csv: true,
-}).onOpen(({ cli, db, library }) => {
+  onAnyReplica: true,
+}).onOpen(async ({ cli, db, keys, library }) => {
   const jobs = new library.CaptureJobs(db);
-  const rows = new library.ApiKeys(db)
-    .list()
-    .map((it) => ({ ...it, scopes: cli.out.items(it.scopes, " "), capturedBytes: jobs.usedBytes(it.name) }));
+  const rows = (await keys.list()).map((it) => ({
+    ...it,
+    scopes: cli.out.items(it.scopes, " "),
+    capturedBytes: jobs.usedBytes(it.name),
+  }));
   cli.out.list(
     ["name", "scopes", "created", "capturedBytes", "captureQuotaBytes"],
     rows,
@@ -97,8 +100,9 @@ const listCommand = databaseCommand("integrations key list", {
 const revokeCommand = databaseCommand("integrations key revoke <name>", {
   summary: "Revoke an API key and stop its webhooks",
   examples: ["integrations key revoke erp --as mia"],
-}).onOpen(({ cli, db, library }, name: string) => {
-  new library.ApiKeys(db).revoke(name);
+  onAnyReplica: true,
+}).onOpen(async ({ cli, keys }, name: string) => {
+  await keys.revoke(name);
   cli.done({ message: `Revoked the API key ${name}.`, fields: { name } });
 });
 

@@ -52,20 +52,36 @@ export async function loadIntegrations(
 interface DatabaseContext extends LoadedIntegrations {
   readonly cli: Invocation;
   readonly db: Integrations.Database;
+  readonly shared: Integrations.SharedDatabase;
+  readonly keys: Integrations.ApiKeys;
 }
 
-/** Declares a command that opens the server's database, whether or not the server is running. */
-export function databaseCommand(usage: string, { flags = [], ...declaration }: CommandDeclaration) {
+interface DatabaseCommand extends CommandDeclaration {
+  /** The command does not need the primary replica's data directory. */
+  readonly onAnyReplica?: true;
+}
+
+/** Declares a command that opens the server's databases, whether or not the server is running. */
+export function databaseCommand(
+  usage: string,
+  { flags = [], onAnyReplica, ...declaration }: DatabaseCommand,
+) {
   const declared = command(usage, { ...declaration, flags: [...flags, ...INTEGRATION_FLAGS] });
   return {
     onOpen: <Args extends unknown[]>(handler: (context: DatabaseContext, ...args: Args) => unknown) =>
       declared.onRead(async (cli, ...args: Args) => {
         const loaded = await loadIntegrations(cli.session, cli.session.options);
-        const db = new loaded.library.Database(loaded.plan.settings.dataDirectory);
+        const { library, plan, config } = loaded;
+        if (plan.settings.isSecondary && !onAnyReplica)
+          config.fail("secondary", "this command needs the primary replica's data", "Run it on the primary.");
+        const shared = await library.openSharedDatabase(plan.settings);
+        const db = new library.Database(plan.settings.dataDirectory);
         try {
-          await handler({ ...loaded, cli, db }, ...args);
+          if (!onAnyReplica) await library.requirePrimary(shared, db);
+          await handler({ ...loaded, cli, db, shared, keys: await library.ApiKeys.open(shared) }, ...args);
         } finally {
           db.close();
+          await shared.close();
         }
       }),
   };

@@ -87,8 +87,10 @@ const listCommand = databaseCommand("integrations webhook list", {
   summary: "List the webhooks with their delivery status",
   examples: ["integrations webhook list --as mia"],
   csv: true,
-}).onOpen(({ cli, db, library }) => {
-  const rows = new library.WebhookStore(db).list().map((it) => ({ ...it }));
+}).onOpen(async ({ cli, db, keys, library }) => {
+  const store = new library.WebhookStore(db);
+  await store.removeRevoked(keys);
+  const rows = store.list().map((it) => ({ ...it }));
   cli.out.list(COLUMNS, rows, "No webhooks. Add one with `touchmark integrations webhook add`.");
 });
 

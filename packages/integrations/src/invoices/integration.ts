@@ -91,6 +91,7 @@ function addRoute(
 export const invoices: Integration = {
   name: "invoices",
   scopes: { [SCOPE]: "Export the organisation's invoices and settled orders as UBL" },
+  isReplicated: true,
   configure(config) {
     const file = config.path("parties");
     return (server) => {

@@ -7,6 +7,7 @@ import { Resolver } from "./resolver.ts";
 export const passports: Integration = {
   name: "passports",
   scopes: {},
+  isReplicated: true,
   configure(section, settings) {
     const config = readPassportsConfig(section, settings);
     return async (server) => {

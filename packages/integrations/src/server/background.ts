@@ -1,5 +1,6 @@
 /** The server's background tasks, and the problems that `/health` reports. */
 import { systemTimer } from "@touchmark/client";
+import { HttpError } from "./http-error.ts";
 import type { Logger } from "./integration.ts";
 
 const RESTART_DELAY_MS = 2_000;
@@ -7,6 +8,8 @@ const RESTART_DELAY_MS = 2_000;
 const PROBLEM_SHOWN_MS = 20_000;
 
 export function reasonOf(error: unknown): string {
+  if (error instanceof HttpError && error.cause !== undefined)
+    return `${error.code}: ${reasonOf(error.cause)}`;
   return error instanceof Error ? error.message : String(error);
 }
 

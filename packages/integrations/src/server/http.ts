@@ -5,6 +5,7 @@ import { inputErrorFrom } from "@touchmark/client";
 import type { TaskClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
+import { reasonOf } from "./background.ts";
 import { HttpError, toHttpError } from "./http-error.ts";
 import type { Call, Logger, Route } from "./integration.ts";
 import { RATE_WINDOW_MS, RateLimit } from "./rate-limit.ts";
@@ -88,7 +89,16 @@ export class HttpServer {
       done();
     });
     this.app.setNotFoundHandler(({ method }, reply) =>
-      this.sendError(reply, new HttpError(404, "NOT_FOUND", `This server has no such ${method} route.`)),
+      this.sendError(
+        reply,
+        options.settings.isSecondary
+          ? new HttpError(
+              421,
+              "PRIMARY_ONLY",
+              `This secondary replica has no such ${method} route. Check the path, or send the request to the primary replica.`,
+            )
+          : new HttpError(404, "NOT_FOUND", `This server has no such ${method} route.`),
+      ),
     );
   }
 
@@ -101,11 +111,10 @@ export class HttpServer {
       method: route.method,
       url,
       bodyLimit: route.bodyBytesMax ?? BODY_BYTES_MAX,
-      onRequest: (request, reply, done) => {
+      onRequest: async (request, reply) => {
         reply.headers(headers);
         if (access === "public") this.limitRate(request, reply);
-        else this.authorise(request, reply, access.scope);
-        done();
+        else await this.authorise(request, reply, access.scope);
       },
       errorHandler: (error, _, reply) => this.sendError(reply, error, route.problemType),
       handler: async (request, reply) => (await this.handle(route, request, reply)) ?? reply.send(),
@@ -129,7 +138,7 @@ export class HttpServer {
   private async handle(route: Route, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
     if (route.access !== "public") {
       // The key may have been revoked while the body arrived.
-      const caller = this.authorise(request, reply, route.access.scope);
+      const caller = await this.authorise(request, reply, route.access.scope);
       reply.header("cache-control", "no-store");
       return await route.handle(callOf(request, reply, this.options.organisation), caller);
     }
@@ -150,9 +159,9 @@ export class HttpServer {
     throw new HttpError(429, "RATE_LIMITED", "Too many requests from your address. Try again in a minute.");
   }
 
-  private authorise(request: FastifyRequest, reply: FastifyReply, scope: string): ApiKey {
+  private async authorise(request: FastifyRequest, reply: FastifyReply, scope: string): Promise<ApiKey> {
     const [, secret = ""] = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? "") ?? [];
-    const key = this.options.keys.find(secret);
+    const key = await this.options.keys.find(secret);
     if (key?.scopes.includes(scope)) return key;
     if (key !== undefined)
       throw new HttpError(403, "SCOPE_MISSING", `The API key ${key.name} lacks the scope ${scope}.`);
@@ -169,7 +178,7 @@ export class HttpServer {
     const known = toHttpError(error);
     if (known === undefined || known.status >= 500) {
       const { method, routeOptions } = reply.request;
-      const reason = error instanceof Error ? (known === undefined && error.stack) || error.message : error;
+      const reason = (known === undefined && error instanceof Error && error.stack) || reasonOf(error);
       this.options.log.warn(`${method} ${routeOptions.url} failed: ${reason}`);
     }
     const { status, code, message, type } =

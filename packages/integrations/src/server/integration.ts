@@ -3,10 +3,11 @@ import type { ConfigSection } from "@touchmark/client";
 import type { Id } from "@touchmark/core";
 import type { TaskClient, TaskClientOptions } from "@touchmark/tasks";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { ApiKey } from "./api-keys.ts";
+import type { ApiKey, ApiKeys } from "./api-keys.ts";
 import type { Database } from "./database.ts";
 import type { EventLog } from "./event-log.ts";
 import type { ServerSettings } from "./settings.ts";
+import type { SharedDatabase } from "./shared-database.ts";
 
 export interface Call {
   readonly request: FastifyRequest;
@@ -50,6 +51,9 @@ export interface Logger {
 
 export interface ServerContext {
   readonly settings: ServerSettings;
+  readonly shared: SharedDatabase;
+  readonly keys: ApiKeys;
+  /** Only the primary replica has the data of `db` and `events`. */
   readonly db: Database;
   readonly events: EventLog;
   readonly log: Logger;
@@ -70,6 +74,8 @@ export interface Integration {
   readonly name: string;
   /** The API key scopes that it defines, each with a description. */
   readonly scopes: Readonly<Record<string, string>>;
+  /** The feature keeps all its data in `shared`, so secondary replicas run it too. */
+  readonly isReplicated?: true;
   /** Reads the section, which may be empty, without side effects. Returns the function that starts the feature. */
   configure(config: ConfigSection, settings: ServerSettings): (server: ServerContext) => void | Promise<void>;
 }

@@ -10,7 +10,10 @@ import { EventLog } from "./event-log.ts";
 import { pruneEvents } from "./event-retention.ts";
 import { HttpServer } from "./http.ts";
 import type { Integration, Logger, ServerContext } from "./integration.ts";
+import { requireOwner, requirePrimary } from "./replicas.ts";
+import { RUN_ENTRIES_TABLE, sharedRunStore } from "./run-store.ts";
 import { readSettings, type ServerSettings, type SettingDefaults } from "./settings.ts";
+import { openSharedDatabase } from "./shared-database.ts";
 
 export interface ServerPlan {
   readonly settings: ServerSettings;
@@ -30,7 +33,10 @@ export function planServer(
   defaults: SettingDefaults,
 ): ServerPlan {
   const settings = readSettings(config, defaults);
-  const features = integrations.map((it) => it.configure(config.section(it.name), settings));
+  const features = integrations.flatMap((it) => {
+    const start = it.configure(config.section(it.name), settings);
+    return settings.isSecondary && !it.isReplicated ? [] : [start];
+  });
   config.rejectUnknownKeys();
   return { settings, features };
 }
@@ -65,20 +71,24 @@ async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
   return { client: clientWith({}), clientWith, anonymous };
 }
 
-function addCore(
+async function addCore(
   context: ServerContext,
   background: Background,
   organisation: Id<"acct">,
   head: number,
-): void {
-  const { db, events, client, settings } = context;
+): Promise<void> {
+  const { shared, db, events, client, settings } = context;
   const owner = `${idToText("acct", organisation)} on ${client.chainId}`;
   const wanted = settings.history === "all" ? "0.0" : `${head + 1}.0`;
   const start = claimDatabase(db, owner, wanted, settings.dataDirectory);
   const onDisconnect = (cause: unknown) => background.report(EVENTS_TASK, cause);
-  context.background(EVENTS_TASK, (signal) =>
-    followEvents({ client, log: events, start, signal, onDisconnect }),
-  );
+  await requireOwner(shared, owner);
+  if (!settings.isSecondary) {
+    await requirePrimary(shared, db);
+    context.background(EVENTS_TASK, (signal) =>
+      followEvents({ client, log: events, start, signal, onDisconnect }),
+    );
+  }
   context.route({
     method: "GET",
     path: "/health",
@@ -91,33 +101,40 @@ function addCore(
   });
 }
 
-/** `options` must have the organisation's key and a durable store. */
+/** `options` must have the organisation's key. The shared database replaces its `store`. */
 export async function startServer(
   { settings, features }: ServerPlan,
   options: TaskClientOptions,
   log: Logger,
 ): Promise<RunningServer> {
   const background = new Background(log);
-  const { client, clientWith, anonymous } = await clientsOf(options, background.signal);
-  const organisation = await client.me();
-  const { header } = await client.light.readHead();
   const db = new Database(settings.dataDirectory);
   const cleanups: (() => unknown)[] = [() => db.close()];
   const stop = async () => {
     for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
   };
   try {
-    cleanups.push(lockDirectory(settings.dataDirectory).release, () => background.stop());
-    const http = new HttpServer({ settings, keys: new ApiKeys(db), log, anonymous, organisation: client });
+    cleanups.push(lockDirectory(settings.dataDirectory).release);
+    const shared = await openSharedDatabase(settings);
+    cleanups.push(
+      () => shared.close(),
+      () => background.stop(),
+    );
+    await shared.define(RUN_ENTRIES_TABLE);
+    const [keys, store] = [await ApiKeys.open(shared), sharedRunStore(shared)];
+    const { client, clientWith, anonymous } = await clientsOf({ ...options, store }, background.signal);
+    const organisation = await client.me();
+    const { header } = await client.light.readHead();
+    const http = new HttpServer({ settings, keys, log, anonymous, organisation: client });
     cleanups.push(() => http.close());
     const context: ServerContext = {
-      ...{ settings, db, log, organisation, client, clientWith },
+      ...{ settings, shared, keys, db, log, organisation, client, clientWith },
       events: new EventLog(db),
       route: (route) => http.add(route),
       onStop: (release) => void cleanups.unshift(release),
       background: (name, task) => background.start(name, task),
     };
-    addCore(context, background, organisation, header.height);
+    await addCore(context, background, organisation, header.height);
     for (const start of features) await start(context);
     // Pruning starts last, when every feature has registered as a reader of the log.
     const { eventRetentionMs } = settings;

@@ -12,6 +12,9 @@ export interface ServerSettings {
   /** The public address of a node that serves the web passport, without a final slash. */
   readonly nodeUrl: string;
   readonly dataDirectory: string;
+  /** A PostgreSQL URL. Without it, the shared database is a SQLite file in the data directory. */
+  readonly databaseUrl?: string | undefined;
+  readonly isSecondary: boolean;
   readonly tls: { readonly certificateFile: string; readonly keyFile: string } | undefined;
   readonly trustedProxies: readonly string[];
   /** For each client address. It applies to requests without a valid API key. */
@@ -70,6 +73,17 @@ function readRetentionMs(config: ConfigSection): number | undefined {
   return Number((config.duration(key, SECOND, EVENT_RETENTION_MAX) ?? DEFAULT_EVENT_RETENTION) / MILLISECOND);
 }
 
+function readReplication(config: ConfigSection): Pick<ServerSettings, "databaseUrl" | "isSecondary"> {
+  const databaseUrl = config.text("database-url");
+  // The error leaves out the value, which may contain a password.
+  if (databaseUrl !== undefined && !/^postgres(ql)?:\/\//.test(databaseUrl))
+    config.fail("database-url", "expected a postgres:// URL");
+  const isSecondary = config.boolean("secondary") ?? false;
+  if (isSecondary && databaseUrl === undefined)
+    config.missing("database-url", "Replicas must share a PostgreSQL database.");
+  return { databaseUrl, isSecondary };
+}
+
 export function readSettings(config: ConfigSection, defaults: SettingDefaults): ServerSettings {
   const host =
     config.parsed("host", "an IP address", (it) => (isIP(it) === 0 ? undefined : it)) ?? DEFAULT_HOST;
@@ -92,6 +106,7 @@ export function readSettings(config: ConfigSection, defaults: SettingDefaults): 
     publicUrl: publicUrl ?? `${scheme}://${isIP(host) === 6 ? `[${host}]` : host}:${port}`,
     nodeUrl: readOrigin(config, "public-node-url") ?? defaults.nodeUrl,
     dataDirectory: config.path("data") ?? defaults.dataDirectory,
+    ...readReplication(config),
     tls,
     trustedProxies,
     requestsPerMinute:

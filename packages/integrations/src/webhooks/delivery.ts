@@ -3,6 +3,7 @@ import { setMaxListeners } from "node:events";
 import { setImmediate } from "node:timers/promises";
 import type { FeedEvent } from "@touchmark/api";
 import type { RetryTimer } from "@touchmark/client";
+import type { ApiKeys } from "../server/api-keys.ts";
 import type { EventLog } from "../server/event-log.ts";
 import type { Logger } from "../server/integration.ts";
 import { matches } from "./filter.ts";
@@ -13,6 +14,7 @@ import type { Webhook, WebhookStore } from "./store.ts";
 export interface DeliveryOptions {
   readonly chainId: string;
   readonly store: WebhookStore;
+  readonly keys: ApiKeys;
   readonly events: EventLog;
   readonly sender: Sender;
   readonly log: Logger;
@@ -94,6 +96,7 @@ export async function deliverWebhooks(options: DeliveryOptions, signal: AbortSig
   setMaxListeners(0, stop);
   try {
     while (!stop.aborted) {
+      await store.removeRevoked(options.keys);
       for (const webhook of store.list().filter((it) => !running.has(it.id) && isDue(it, timer.nowMs()))) {
         const task = drain(options, webhook, stop).catch((error: unknown) => failed.abort(error));
         running.set(

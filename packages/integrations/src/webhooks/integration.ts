@@ -89,7 +89,7 @@ export const webhooks: Integration = {
   scopes: { [SCOPE]: "Subscribe to every ledger event that your organisation may read" },
   configure(config) {
     const { policy, retryForMs } = readWebhookSettings(config);
-    return ({ db, events, log, client, route, background }) => {
+    return ({ db, keys, events, log, client, route, background }) => {
       const store = new WebhookStore(db);
       retainUndeliveredEvents(store, events, log);
       for (const it of routesOf(store, policy)) route(it);
@@ -97,6 +97,7 @@ export const webhooks: Integration = {
       const options = {
         chainId: client.chainId,
         store,
+        keys,
         events,
         log,
         retryForMs,

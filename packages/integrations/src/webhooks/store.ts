@@ -1,7 +1,7 @@
 /** Webhooks with their cursors and failure states. */
 import { randomBytes } from "node:crypto";
 import { InputError } from "@touchmark/client";
-import { API_KEYS_TABLE } from "../server/api-keys.ts";
+import type { ApiKeys } from "../server/api-keys.ts";
 import type { Database, Row } from "../server/database.ts";
 import { EventLog } from "../server/event-log.ts";
 import { checkCursor } from "./cursor.ts";
@@ -31,9 +31,6 @@ const WEBHOOKS_PER_OWNER_MAX = 32;
 const ID_BYTES = 8;
 const PREVIOUS_SECRET_MS = 24 * 3_600_000;
 const HEALTHY = "attempts = 0, error = NULL, failing_since = NULL, next_attempt = NULL, is_expired = 0";
-/** Revoking an API key also ends the deliveries that it asked for. */
-const SELECT = `SELECT * FROM webhooks
-  WHERE (owner IS NULL OR owner IN (SELECT name FROM api_keys WHERE NOT is_revoked))`;
 
 function webhookOf(row: Row): Webhook {
   const optional = (name: string) => (row[name] === null ? undefined : String(row[name]));
@@ -63,7 +60,7 @@ export class WebhookStore {
   constructor(db: Database) {
     this.db = db;
     this.log = new EventLog(db);
-    db.define(`${API_KEYS_TABLE}; CREATE TABLE IF NOT EXISTS webhooks (
+    db.define(`CREATE TABLE IF NOT EXISTS webhooks (
       id TEXT PRIMARY KEY, url TEXT NOT NULL, owner TEXT, events TEXT NOT NULL, about TEXT NOT NULL,
       secret TEXT NOT NULL, previous_secret TEXT, previous_until INTEGER NOT NULL DEFAULT 0,
       cursor TEXT NOT NULL, delivered INTEGER NOT NULL DEFAULT 0, attempts INTEGER NOT NULL DEFAULT 0,
@@ -88,11 +85,11 @@ export class WebhookStore {
   }
 
   list(): readonly Webhook[] {
-    return this.db.all(`${SELECT} ORDER BY rowid`).map(webhookOf);
+    return this.db.all("SELECT * FROM webhooks ORDER BY rowid").map(webhookOf);
   }
 
   get(id: string): Webhook | undefined {
-    const row = this.db.get(`${SELECT} AND id = ?`, [id]);
+    const row = this.db.get("SELECT * FROM webhooks WHERE id = ?", [id]);
     return row && webhookOf(row);
   }
 
@@ -109,6 +106,13 @@ export class WebhookStore {
 
   remove({ id }: Webhook): void {
     this.db.run("DELETE FROM webhooks WHERE id = ?", [id]);
+  }
+
+  /** Revoking an API key, on any replica, also ends the deliveries that it asked for. */
+  async removeRevoked(keys: ApiKeys): Promise<void> {
+    const owners = new Set(this.list().flatMap((it) => it.owner ?? []));
+    for (const owner of owners)
+      if (await keys.isRevoked(owner)) this.db.run("DELETE FROM webhooks WHERE owner = ?", [owner]);
   }
 
   /** Clears a failure. With a cursor, delivery continues after it, which repeats or skips events. */

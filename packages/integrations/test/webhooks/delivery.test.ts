@@ -11,6 +11,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { ApiKeys } from "../../src/server/api-keys.ts";
 import { Database } from "../../src/server/database.ts";
 import { EventLog } from "../../src/server/event-log.ts";
+import { openSharedDatabase } from "../../src/server/shared-database.ts";
 import { deliverWebhooks } from "../../src/webhooks/delivery.ts";
 import { Sender } from "../../src/webhooks/send.ts";
 import { type NewWebhook, WebhookStore } from "../../src/webhooks/store.ts";
@@ -46,6 +47,8 @@ function transfer(height: number, to = 2): FeedEvent {
 async function setUp(resolve?: Resolver) {
   const directory = mkdtempSync(join(tmpdir(), "touchmark-webhooks-"));
   const db = new Database(directory);
+  const shared = await openSharedDatabase({ dataDirectory: directory });
+  const keys = await ApiKeys.open(shared);
   const [store, events] = [new WebhookStore(db), new EventLog(db)];
   const received: { path: string; headers: IncomingHttpHeaders; body: string }[] = [];
   const state = { nowMs: Date.now(), polls: 0, connections: 0, statuses: [0].slice(1) };
@@ -69,17 +72,18 @@ async function setUp(resolve?: Resolver) {
   };
   const log = { info: () => undefined, warn: () => undefined };
   const sender = new Sender(new TargetPolicy([origin], resolve));
-  const options = { chainId: "test", store, events, sender, log, timer, retryForMs: RETRY_FOR_MS };
+  const options = { chainId: "test", store, keys, events, sender, log, timer, retryForMs: RETRY_FOR_MS };
   const running = deliverWebhooks(options, stop.signal);
   cleanups.push(async () => {
     stop.abort();
     await running;
     receiver.close().closeAllConnections();
     db.close();
+    await shared.close();
     rmSync(directory, { recursive: true });
   });
   return {
-    ...{ db, store, events, received, state, port },
+    ...{ keys, store, events, received, state, port },
     add: (more: Partial<NewWebhook> = {}) =>
       store.add({ url: `${origin}/`, owner: undefined, events: [], about: [], cursor: "0.0", ...more }),
     cursors: () => received.map((it) => JSON.parse(it.body).ledger.cursor),
@@ -185,17 +189,16 @@ test("a name that later resolves to an internal address gets no connection", asy
 });
 
 test("revoking an API key stops its webhooks", async () => {
-  const { add, db, events, received, idle } = await setUp();
-  const keys = new ApiKeys(db);
-  keys.create("partner", ["webhooks"]);
+  const { add, keys, events, received, idle } = await setUp();
+  await keys.create("partner", ["webhooks"]);
   add({ owner: "partner" });
   events.append([transfer(1)]);
   await until(() => received.length === 1);
-  keys.revoke("partner");
+  await keys.revoke("partner");
   events.append([transfer(2)]);
   await idle();
   expect(received).toHaveLength(1);
-  expect(() => keys.create("partner", ["webhooks"])).toThrow("is taken");
+  await expect(keys.create("partner", ["webhooks"])).rejects.toThrow("is taken");
 });
 
 test("a receiver that switches protocols fails the attempt instead of blocking it", async () => {

@@ -1,16 +1,19 @@
 /** The SQL database behind the index. Statements use `?` for parameters and run on SQLite and PostgreSQL. */
+
+import { marks, type Row, type Sql, type SqlValue, storable } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 
-export type Dialect = "sqlite" | "postgres";
-/** Numbers must be integers. Undefined stands for NULL. */
-export type SqlValue = string | number | Uint8Array | undefined;
-export type Row = Readonly<Record<string, unknown>>;
-export type Condition = readonly [sql: string, ...parameters: SqlValue[]];
+export {
+  type Dialect,
+  marks,
+  numberIn,
+  type Row,
+  type Sql,
+  type SqlValue,
+  textIn,
+} from "@touchmark/client/native";
 
-export interface Sql {
-  readonly dialect: Dialect;
-  query(statement: string, parameters?: readonly SqlValue[]): Promise<readonly Row[]>;
-}
+export type Condition = readonly [sql: string, ...parameters: SqlValue[]];
 
 export interface Database {
   /** The connection for transactions. The caller must not run two at once. */
@@ -29,23 +32,6 @@ export const TOO_MANY_ROWS = "the statement examines too many rows";
 const ROWS_PER_STATEMENT = 500;
 /** A statement with this many rows is short enough to stay prepared. */
 const SQLITE_ROWS_PER_INSERT = 16;
-
-/** PostgreSQL rejects U+0000, which ledger strings may contain, and lone surrogates. One would stop the index. */
-function storable(text: string): string {
-  return text.toWellFormed().replaceAll("\0", "\ufffd");
-}
-
-export function toParameter(value: SqlValue): string | bigint | Uint8Array | null {
-  if (value instanceof Uint8Array) return value;
-  if (typeof value === "string") return storable(value);
-  // SQLite would receive a number as a floating-point value.
-  return value === undefined ? null : BigInt(value);
-}
-
-/** The parameter list for `IN (...)` or `VALUES (...)`. The list must not be empty. */
-export function marks(values: readonly unknown[]): string {
-  return values.map(() => "?").join(", ");
-}
 
 export function allOf(conditions: readonly Condition[]): Condition {
   return [["1 = 1", ...conditions.map(([it]) => it)].join(" AND "), ...conditions.flatMap(([, ...it]) => it)];
@@ -107,14 +93,4 @@ export async function queryEach(
   for (const chunk of chunksOf(values))
     results.push(await sql.query(statement.replace("?", marks(chunk)), chunk));
   return results.flat();
-}
-
-/** A string column. NULL reads as an empty string. */
-export function textIn(row: Row, column: string): string {
-  return String(row[column] ?? "");
-}
-
-/** An integer column. The PostgreSQL driver returns 64-bit integers as strings. */
-export function numberIn(row: Row, column: string): number {
-  return Number(row[column]);
 }

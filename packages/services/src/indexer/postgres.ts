@@ -1,5 +1,6 @@
+import { postgresSql } from "@touchmark/client/native";
 import { Client, Pool } from "pg";
-import { type Database, type Sql, toParameter } from "./database.ts";
+import type { Database } from "./database.ts";
 
 /** The index has its own schema, so that a rebuild cannot drop another application's table. */
 const SCHEMA = "touchmark";
@@ -9,17 +10,6 @@ const READERS_MAX = 4;
 const CONNECT_TIMEOUT_MS = 5_000;
 const READ_TIMEOUT_MS = 10_000;
 const WRITE_TIMEOUT_MS = 120_000;
-
-function sqlOf(connection: Client | Pool): Sql {
-  return {
-    dialect: "postgres",
-    async query(statement, parameters = []) {
-      let count = 0;
-      const text = statement.replaceAll("?", () => `$${++count}`);
-      return (await connection.query(text, parameters.map(toParameter))).rows;
-    },
-  };
-}
 
 /** The writer holds an advisory lock for as long as it is connected. */
 export async function openPostgres(url: string): Promise<Database> {
@@ -52,7 +42,12 @@ export async function openPostgres(url: string): Promise<Database> {
       throw new Error("another node writes to this database; give each node its own database in index.url");
     // Even with IF NOT EXISTS, this needs a privilege that the owner of an existing schema may lack.
     if (rows[0]?.exists !== true) await writer.query(`CREATE SCHEMA ${SCHEMA}`);
-    return { writer: sqlOf(writer), reader: sqlOf(readers), limitedReader: sqlOf(readers), close };
+    return {
+      writer: postgresSql(writer),
+      reader: postgresSql(readers),
+      limitedReader: postgresSql(readers),
+      close,
+    };
   } catch (error) {
     await close();
     throw error;

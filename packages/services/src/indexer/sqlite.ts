@@ -1,5 +1,5 @@
-import { Sqlite } from "@touchmark/client/native";
-import { type Database, type Sql, TOO_MANY_ROWS, toParameter } from "./database.ts";
+import { Sqlite, sqliteSql } from "@touchmark/client/native";
+import { type Database, type Sql, TOO_MANY_ROWS } from "./database.ts";
 import { columnsOf, TABLE_NAMES, TABLES_WITHOUT_ROWID } from "./schema.ts";
 
 const WRITER_CACHE_KIB = 16_384;
@@ -8,14 +8,6 @@ const READER_CACHE_KIB = 4_096;
 /** About 64 MB. Each checkpoint syncs the disk that the consensus WAL also uses. */
 const CHECKPOINT_PAGES = 16_000;
 const ROWS_EXAMINED_MAX = 1_000_000;
-
-function sqlOf(connection: Sqlite): Sql {
-  return {
-    dialect: "sqlite",
-    query: (statement, parameters = []) =>
-      new Promise((resolve) => resolve(connection.all(statement, parameters.map(toParameter)))),
-  };
-}
 
 /** Node cannot interrupt SQLite. A temporary view therefore hides each table, and counts the rows read from it. */
 function limitedSqlOf(connection: Sqlite, rowsMax: number): Sql {
@@ -34,7 +26,7 @@ function limitedSqlOf(connection: Sqlite, rowsMax: number): Sql {
     query(statement, parameters) {
       rowsLeft = rowsMax;
       // The statement runs before the promise is returned.
-      const rows = sqlOf(connection).query(statement, parameters);
+      const rows = sqliteSql(connection).query(statement, parameters);
       rowsLeft = Number.POSITIVE_INFINITY;
       return rows;
     },
@@ -50,8 +42,8 @@ export function openSqlite(path: string, rowsExaminedMax = ROWS_EXAMINED_MAX): D
   try {
     const reader = new Sqlite(path, { readOnly: true, setup: `PRAGMA cache_size = -${READER_CACHE_KIB}` });
     return {
-      writer: sqlOf(writer),
-      reader: sqlOf(reader),
+      writer: sqliteSql(writer),
+      reader: sqliteSql(reader),
       limitedReader: limitedSqlOf(reader, rowsExaminedMax),
       close() {
         reader.close();

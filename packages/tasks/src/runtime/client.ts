@@ -9,6 +9,7 @@ import {
   failureDetails,
   InputError,
   isSafeToSignAgain,
+  type Outcome,
   previewError,
   type RunStore,
   readProvenEntries,
@@ -158,6 +159,10 @@ export interface TaskClientOptions {
   readonly dryRun?: boolean | undefined;
   /** Receives the operations of each signed transaction. A step that has passed `review` can still fail before that. */
   readonly onSigned?: ((ops: readonly Op[]) => void) | undefined;
+  /** Receives the outcome of each transaction that a step sends, before the task continues. */
+  readonly onOutcome?: ((outcome: Outcome) => Promise<void>) | undefined;
+  /** Ends each transaction with `pay.cap`, so that its signed bytes state the most that it can cost. Only for staff. */
+  readonly capsCost?: boolean | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Receives problems that do not stop the task, such as a storage limit that is 80% used. */
   readonly onWarning?: ((message: string) => void) | undefined;
@@ -170,7 +175,7 @@ export interface TaskClientOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-const SECRETS = "secrets";
+export const SECRETS_OUTBOX = "secrets";
 const RESUMED = "This request was started earlier. The steps that were signed then are not repeated.";
 /** The node that serves reads can be a moment behind the node that executed the last step. */
 const STALE_RETRIES_MAX = 20;
@@ -216,7 +221,7 @@ export class TaskClient {
   readonly readModel: ModelReader;
   readonly hasher: StreamHasher;
   readonly store: RunStore;
-  private readonly submitter: Submitter;
+  readonly submitter: Submitter;
   private readonly formats = new Map<string, CurrencyFormat>();
   private readonly questions = new Confirmations();
   private readonly storage = new StorageWatch(this);
@@ -458,11 +463,11 @@ export class TaskClient {
 
   /** Stores a secret that outlives a run, such as a bid's salt, or returns the one that has this name. */
   keepSecret(name: string, make: () => Uint8Array | Promise<Uint8Array>): Promise<Uint8Array> {
-    return getOrCreate(this.store.open(SECRETS), storageName([this.chainId, name]), make);
+    return getOrCreate(this.store.open(SECRETS_OUTBOX), storageName([this.chainId, name]), make);
   }
 
   async secret(name: string): Promise<Uint8Array | undefined> {
-    return (await this.store.open(SECRETS).get(storageName([this.chainId, name])))?.bytes;
+    return (await this.store.open(SECRETS_OUTBOX).get(storageName([this.chainId, name])))?.bytes;
   }
 
   /**
@@ -554,6 +559,7 @@ export class TaskClient {
     const submit: Submitter["submit"] = async (transaction, options) => {
       const result = await submitter.submit(transaction, options);
       step.onOutcome(key, transaction.bytes, result);
+      await this.options.onOutcome?.(result);
       return result;
     };
     const outcome = await submitOnce(
