@@ -104,12 +104,12 @@ export function isOrderTopic(kind: Topic["kind"]): boolean {
 }
 
 export function staffHandlesOrders(role: StaffRole | "auditor"): boolean {
-  return role !== "auditor" && roleCovers(role, "order.note");
+  return role !== "auditor" && roleCovers([role], "order.note");
 }
 
 /** MS-12: whether the delegation opens the delegator's order conversations. */
 export function coversOrderMessages({ ops, objects, staff }: Delegation): boolean {
-  if (staff !== undefined) return staffHandlesOrders(staff.role);
+  if (staff !== undefined) return staff.roles.some(staffHandlesOrders);
   return objects === undefined && ops.includes(registry.operation("order.note").number);
 }
 

@@ -40,8 +40,8 @@ export interface SenderStorage {
 type Request = Pick<Envelope, "sender" | "ops">;
 
 const PERCENT = 100;
-/** A key, its session, its participant and its budgets each lead to the next. */
-const REQUESTS_MAX = 6;
+/** A key, its account, its appointment, its company and its budgets each lead to the next. */
+const REQUESTS_MAX = 8;
 
 /** 100 is the level above which validators reject a client's transactions. */
 export function budgetPercentOf(level: bigint): number {

@@ -1,7 +1,7 @@
 /** Decides who may use the API of a channel's node. On a channel, "public" means public within the channel. */
 import { createToken, getChallenge } from "@touchmark/api";
 import { equalBytes, type Id, isRejection, type Nanos, type Result, reject } from "@touchmark/core";
-import { channelLink, participants, resolveActor, SINGLETON_KEY, type StateView } from "@touchmark/state";
+import { channelLink, participants, resolveOwnActor, SINGLETON_KEY, type StateView } from "@touchmark/state";
 
 /** N-490: every other path needs credentials, whatever visibility its route declares. */
 const OPEN_PATHS: ReadonlySet<string | undefined> = new Set([getChallenge.path, createToken.path]);
@@ -19,7 +19,7 @@ type Denial = "UNKNOWN_SENDER" | "SUSPENDED" | "SESSION_OVER" | "UNVERIFIED" | "
 
 /** N-491: the participant for which a key may sign in to a channel's node. */
 export function resolveChannelKey(state: StateView, now: Nanos, key: Uint8Array): Result<Id<"acct">, Denial> {
-  const actor = resolveActor(state, now, key, undefined);
+  const actor = resolveOwnActor(state, now, key);
   if (isRejection(actor)) return reject(actor.code === "SESSION_OVER" ? actor.code : "UNKNOWN_SENDER");
   const id = actor.participant;
   const participant = id && state.get(participants, id);
@@ -30,5 +30,5 @@ export function resolveChannelKey(state: StateView, now: Nanos, key: Uint8Array)
   // A member that is a registrar could otherwise register a second key before its removal, and keep reading.
   if ((memberOf(id) ?? memberOf(participant.registrar))?.isRemoved === true) return reject("REMOVED");
   // I-5: the recovery key of a suspended participant must still be able to submit.
-  return actor.isSuspended && actor.via !== "recovery" ? reject("SUSPENDED") : id;
+  return actor.isSuspended && actor.via !== "recovery" ? reject("SUSPENDED") : (actor.delegate ?? id);
 }

@@ -24,8 +24,8 @@ import {
   numberOfKey,
   type RoleRights,
   registry,
+  rightsOf,
   routeOf,
-  STAFF_RIGHTS,
   type StateView,
   sessions,
   staffOf,
@@ -146,7 +146,7 @@ export class Viewer {
   rightsIn(company: Id<"acct">): RoleRights | undefined {
     const { participant, present } = this;
     const staff = participant && staffOf(present.state, company, participant, present.now());
-    const rights = staff && STAFF_RIGHTS[staff.role];
+    const rights = staff && rightsOf(staff.roles);
     const grant = participant && auditorGrantOf(present.state, company, participant, present.now());
     return grant?.accepted === true ? auditRights(grant.areas, rights) : rights;
   }

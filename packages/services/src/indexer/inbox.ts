@@ -218,7 +218,7 @@ async function addPurchasing(inbox: Collector): Promise<void> {
 async function addApprovals(inbox: Collector): Promise<void> {
   const { ctx } = inbox;
   const approvesFor = (company: Id<"acct">) =>
-    staffOf(ctx, company, ctx.acting, ctx.now)?.role === "approver";
+    staffOf(ctx, company, ctx.acting, ctx.now)?.roles.includes("approver") === true;
   for (const party of [ctx.acting, ...(ctx.get(employers, ctx.acting) ?? []).filter(approvesFor)])
     await inbox.apply(
       "aprq",

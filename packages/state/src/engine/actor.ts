@@ -17,6 +17,8 @@ import {
 } from "@touchmark/core";
 import type { RefusalCode } from "../records/all.ts";
 import {
+  activeDelegation,
+  currentDelegation,
   delegations,
   keys,
   machines,
@@ -26,9 +28,9 @@ import {
   type Session,
   sessions,
 } from "../records/identity.ts";
-import type { ApprovalRequest } from "../records/staff.ts";
+import { type ApprovalRequest, managedAccounts } from "../records/staff.ts";
 import type { StateView } from "../store/keyspace.ts";
-import { roleCovers, type StaffRole } from "../store/staff-roles.ts";
+import { ADMINISTRATOR_OPERATIONS, roleCovers, type StaffRole } from "../store/staff-roles.ts";
 import { isSameId } from "./checks.ts";
 import type { Payer } from "./limits/quota.ts";
 import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";
@@ -45,8 +47,8 @@ export interface Actor {
   readonly delegate: Id<"acct"> | undefined;
   /** The session that signed. With a `delegate`, it is the delegate's session, and both scopes apply. */
   readonly session: Id<"sess"> | undefined;
-  /** I-20: the role that decides which operations are allowed. After an approval, it is the requester's. */
-  readonly staffRole: StaffRole | undefined;
+  /** I-20: the roles that decide which operations are allowed. After an approval, they are the requester's. */
+  readonly staffRoles: readonly StaffRole[] | undefined;
   /** I-22: the request that the transaction has approved. */
   readonly approval: ApprovalRequest | undefined;
 }
@@ -79,6 +81,8 @@ const NON_DELEGABLE_OPERATIONS: ReadonlySet<string> = new Set([
 export function isDelegable(operation: string): boolean {
   // I-16: the new account has no authority, and the ledger limits the rate.
   if (operation === "participant.admit") return true;
+  // I-31: their handlers accept only the company's key and its administrators.
+  if (ADMINISTRATOR_OPERATIONS.includes(operation)) return true;
   return !NON_DELEGABLE_GROUPS.test(operation) && !NON_DELEGABLE_OPERATIONS.has(operation);
 }
 
@@ -112,10 +116,22 @@ export function payerOf(state: StateView, sender: Uint8Array): Payer | undefined
       return state.get(validators, sender) === undefined
         ? undefined
         : { account: record.id, by: "validator" };
+    case "device": {
+      const device = deviceOf(state, sender, record.id);
+      const staff = device && currentDelegation(state, device.company, record.id)?.staff;
+      // Appointees must not be able to use up the budget of the administrator that removes them.
+      return device && staff && { account: device.company, by: staff.appointedBy ? "appointee" : "staff" };
+    }
     default:
       // Seal keys only sign proofs of presence, never transactions.
       return undefined;
   }
+}
+
+function deviceOf(state: StateView, key: Uint8Array, id: Id<"acct">) {
+  const account = state.get(managedAccounts, id);
+  const device = account?.devices.find((it) => !it.isExpired && equalBytes(it.key, key));
+  return account && device && { company: account.company, until: device.until };
 }
 
 function participantKeyKind(
@@ -137,7 +153,7 @@ function isSessionCurrent(state: StateView, { grantor, generation, revoked }: Se
 
 /**
  * L-7: resolves the actor, or returns the refusal code. Only a participant's current key, or a staff member's
- * session, can act for another participant (`actsFor`), so a delegate cannot pass its delegation on.
+ * session or device, can act for another participant (`actsFor`), so a delegate cannot pass its delegation on.
  */
 export function resolveActor(
   state: StateView,
@@ -150,6 +166,7 @@ export function resolveActor(
     return actsFor === undefined ? unregisteredActor(sender) : reject("UNKNOWN_SENDER");
   if (record.kind === "participant") return resolveParticipantKey(state, now, sender, record.id, actsFor);
   if (record.kind === "seal") return reject("UNKNOWN_SENDER");
+  if (record.kind === "device") return resolveDeviceKey(state, now, sender, record.id, actsFor);
   if (actsFor !== undefined)
     return record.kind === "session"
       ? resolveStaffSession(state, now, resolveSessionKey(state, now, sender, record.id), actsFor)
@@ -173,12 +190,12 @@ function unregisteredActor(sender: Uint8Array): Actor {
     machine: undefined,
     delegate: undefined,
     session: undefined,
-    staffRole: undefined,
+    staffRoles: undefined,
     approval: undefined,
   };
 }
 
-type Authority = Partial<Pick<Actor, "machine" | "delegate" | "session" | "staffRole">> & {
+type Authority = Partial<Pick<Actor, "machine" | "delegate" | "session" | "staffRoles">> & {
   readonly via: Via;
 };
 
@@ -208,7 +225,7 @@ function toActor(
     machine: authority.machine,
     delegate: authority.delegate,
     session: authority.session,
-    staffRole: authority.staffRole,
+    staffRoles: authority.staffRoles,
     approval: undefined,
   };
 }
@@ -244,12 +261,11 @@ function resolveDelegate(
   { sender, delegate, session }: Pick<Actor, "sender" | "session"> & { readonly delegate: Id<"acct"> },
   from: Id<"acct">,
 ): Result<Actor, ActorCode> {
-  const delegation = state.get(delegations, { from, to: delegate });
-  if (delegation === undefined || !delegation.accepted || now > delegation.until)
-    return reject("NOT_DELEGATED");
-  const staffRole = delegation.staff?.role;
-  if (session !== undefined && staffRole === undefined) return reject("NOT_DELEGATED");
-  return actorFor(state, sender, from, { via: "delegation", delegate, session, staffRole });
+  const delegation = activeDelegation(state, from, delegate, now);
+  if (delegation === undefined) return reject("NOT_DELEGATED");
+  const staffRoles = delegation.staff?.roles;
+  if (session !== undefined && staffRoles === undefined) return reject("NOT_DELEGATED");
+  return actorFor(state, sender, from, { via: "delegation", delegate, session, staffRoles });
 }
 
 /** I-19: people work in a browser, which signs with a session. */
@@ -262,6 +278,27 @@ function resolveStaffSession(
   if (isRejection(own)) return own;
   if (own.participant === undefined) return reject("NOT_DELEGATED");
   return resolveDelegate(state, now, { ...own, delegate: own.participant }, company);
+}
+
+/** I-30: a managed account acts only for its company. */
+function resolveDeviceKey(
+  state: StateView,
+  now: Nanos,
+  sender: Uint8Array,
+  delegate: Id<"acct">,
+  actsFor: Id<"acct"> | undefined,
+): Result<Actor, ActorCode> {
+  const device = deviceOf(state, sender, delegate);
+  if (device === undefined || now > device.until) return reject("SESSION_OVER");
+  if (!isSameId(actsFor, device.company)) return reject("NOT_DELEGATED");
+  return resolveDelegate(state, now, { sender, delegate, session: undefined }, device.company);
+}
+
+/** The actor of a key that names no company. A device key then acts for the company of its managed account. */
+export function resolveOwnActor(state: StateView, now: Nanos, key: Uint8Array): Result<Actor, ActorCode> {
+  const record = state.get(keys, key);
+  const account = record?.kind === "device" ? state.get(managedAccounts, record.id) : undefined;
+  return resolveActor(state, now, key, account?.company);
 }
 
 function resolveMachineKey(state: StateView, sender: Uint8Array, id: Id<"mach">): Result<Actor, ActorCode> {
@@ -291,7 +328,7 @@ function resolveSessionKey(
 }
 
 /**
- * N-167: the participant for which a key may read private records. Only the current key and sessions with the
+ * N-167: the account for which a key may read private records. Only the current key, devices and sessions with the
  * `read` scope qualify. The other kinds of key have narrow purposes, and machine and validator keys are stored
  * on exposed hosts.
  */
@@ -300,11 +337,12 @@ export function resolveReader(
   now: Nanos,
   key: Uint8Array,
 ): Result<Id<"acct">, ActorCode | "OUT_OF_SCOPE"> {
-  const actor = resolveActor(state, now, key, undefined);
+  const actor = resolveOwnActor(state, now, key);
   if (isRejection(actor)) return actor;
   const { participant, via, session } = actor;
   if (participant === undefined) return reject("UNKNOWN_SENDER");
   if (actor.isSuspended) return reject("SUSPENDED");
+  if (actor.delegate !== undefined) return actor.delegate;
   if (session !== undefined)
     return state.get(sessions, session)?.read === true ? participant : reject("OUT_OF_SCOPE");
   return via === "key" ? participant : reject("NOT_PERMITTED");
@@ -321,7 +359,7 @@ export function checkPermission(
   // I-5: a thief could still vote with a suspended participant's key, so the recovery key must keep working.
   const isBlocked = actor.isSuspended && actor.via !== "recovery";
   if (isBlocked && operation.alwaysAllowed !== true) return "SUSPENDED";
-  const { via, participant: from, delegate: to, session, staffRole } = actor;
+  const { via, participant: from, delegate: to, session, staffRoles } = actor;
   if (via !== "session" && via !== "delegation") return undefined;
   // A session may always revoke itself, because that grants it nothing.
   if (via === "session" && operation.name === "session.revoke") return undefined;
@@ -332,9 +370,9 @@ export function checkPermission(
   }
   if (via === "session") return undefined;
   const isAllowed =
-    staffRole === undefined
+    staffRoles === undefined
       ? isInScope(from && to && state.get(delegations, { from, to }), operation, fields)
-      : roleCovers(staffRole, operation.name);
+      : roleCovers(staffRoles, operation.name);
   return isAllowed ? undefined : "OUT_OF_SCOPE";
 }
 

@@ -3,8 +3,9 @@
  * reports which of a block's writes invalidate the cache.
  */
 import { bytesToKey } from "@touchmark/core";
-import { keys, machines, participants, sessions } from "../records/identity.ts";
+import { delegations, keys, machines, participants, sessions } from "../records/identity.ts";
 import { parameterOf, parameters } from "../records/parameters.ts";
+import { managedAccounts } from "../records/staff.ts";
 import { decodeStored, type Keyspace, numberOfKey, type StateView } from "../store/keyspace.ts";
 import type { Reader, Write } from "../store/store.ts";
 import { payerOf } from "./actor.ts";
@@ -55,13 +56,19 @@ const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map
   [storageLimits.number, bytesToKey],
   fingerprintOf(allowanceUsage, (used) => [allowanceStageOf(used)]),
   fingerprintOf(validatorSet, ({ current }) => [current.length]),
-  fingerprintOf(participants, ({ status, key, recoveryKey, previousKey, sessionGeneration }) => [
-    status,
-    key,
-    recoveryKey,
-    previousKey,
-    sessionGeneration,
-  ]),
+  fingerprintOf(
+    participants,
+    ({ status, key, recoveryKey, previousKey, sessionGeneration, staffGeneration }) => [
+      status,
+      key,
+      recoveryKey,
+      previousKey,
+      sessionGeneration,
+      staffGeneration,
+    ],
+  ),
+  fingerprintOf(delegations, ({ id, staff }) => [id, staff?.administers?.term]),
+  fingerprintOf(managedAccounts, ({ devices }) => devices.flatMap((it) => [it.key, it.isExpired])),
   fingerprintOf(machines, ({ owner, key, status }) => [owner, key, status]),
   fingerprintOf(validators, ({ participant }) => [participant]),
   fingerprintOf(sessions, ({ grantor, generation, revoked }) => [grantor, generation, revoked]),

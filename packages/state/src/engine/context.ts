@@ -238,7 +238,7 @@ export class RunContext implements Context {
   newId<Kind extends IdKind>(kind: Kind): Id<Kind> {
     const seed = idSeed(this.cause, this.signature ?? this.chain.secret);
     const id = deriveId(this.chain.hasher, kind, seed, this.opIndex, this.idCount++);
-    if (this.actor?.staffRole !== undefined && TRACKED_ID_KINDS.includes(kind))
+    if (this.actor?.staffRoles !== undefined && TRACKED_ID_KINDS.includes(kind))
       this.staffEffects.push({ kind: "created", opIndex: this.opIndex, id });
     return id;
   }
@@ -326,12 +326,12 @@ export class RunContext implements Context {
 
   spend(currency: string, amount: number): void {
     if (this.actor === undefined || amount === 0) return;
-    const { session: id, delegate, staffRole } = this.actor;
+    const { session: id, delegate, staffRoles } = this.actor;
     if (id !== undefined) {
       const session = this.require(sessions, id);
       this.put(sessions, id, { ...session, limits: spendWithin(session, currency, amount) });
     }
-    if (staffRole !== undefined) this.countOutflow(this.acting, currency, amount);
+    if (staffRoles !== undefined) this.countOutflow(this.acting, currency, amount);
     else if (delegate !== undefined) {
       const pair = { from: this.acting, to: delegate };
       const delegation = this.require(delegations, pair);
@@ -340,16 +340,16 @@ export class RunContext implements Context {
   }
 
   countOutflow(payer: Id<"acct">, currency: string, amount: number): void {
-    if (this.actor?.staffRole !== undefined && amount > 0 && equalBytes(payer, this.acting))
+    if (this.actor?.staffRoles !== undefined && amount > 0 && equalBytes(payer, this.acting))
       this.staffEffects.push({ kind: "outflow", currency, amount: Amount.of(amount) });
   }
 
   requireApproval(): void {
-    if (this.actor?.staffRole !== undefined) this.staffEffects.push({ kind: "unmeasured" });
+    if (this.actor?.staffRoles !== undefined) this.staffEffects.push({ kind: "unmeasured" });
   }
 
-  continueApproved(approval: ApprovalRequest, staffRole: StaffRole): void {
-    this.actor = { ...must(this.actor, "the approver"), via: "delegation", staffRole, approval };
+  continueApproved(approval: ApprovalRequest, staffRoles: readonly StaffRole[]): void {
+    this.actor = { ...must(this.actor, "the approver"), via: "delegation", staffRoles, approval };
   }
 
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined {

@@ -154,7 +154,7 @@ export interface Context {
   /** I-21: a staff member needs an approval for this transaction, because no limit can measure what it gives away. */
   requireApproval(): void;
   /** I-22: the rest of the transaction runs as this request, with the requester's role. */
-  continueApproved(request: ApprovalRequest, role: StaffRole): void;
+  continueApproved(request: ApprovalRequest, roles: readonly StaffRole[]): void;
   /**
    * Runs a step and returns its refusal instead of failing the operation. A refused step is rolled back. In
    * "dryRun" mode the step is always rolled back, and its events do not have to be declared.

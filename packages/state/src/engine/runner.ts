@@ -279,7 +279,7 @@ export function runAll(deps: OperationDependencies, ops: readonly Named[]): Fail
     if (refusal !== undefined) return { refusal, opIndex: refusal.code === "QUOTA" ? undefined : opIndex };
   }
   const { actor, staffEffects } = context;
-  if (actor?.staffRole === undefined) return undefined;
+  if (actor?.staffRoles === undefined) return undefined;
   const refusal = context.runHandler(STAFF_CHECK, () =>
     finishStaffTransaction(context, registry, actor, ops, staffEffects),
   );

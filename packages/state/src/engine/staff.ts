@@ -24,7 +24,7 @@ import {
   staffActions,
   staffLog,
 } from "../records/staff.ts";
-import { STAFF_RIGHTS } from "../store/staff-roles.ts";
+import { rightsOf } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import type { Context, Operation } from "./module.ts";
 import { check, refuse } from "./refusal.ts";
@@ -53,13 +53,13 @@ export function requestedOperations(registry: Pick<Registry, "operationSchema">)
 export function finishStaffTransaction(
   ctx: Context,
   registry: Registry,
-  { staffRole, approval, delegate }: Actor,
+  { staffRoles, approval, delegate }: Actor,
   ops: readonly Named[],
   effects: readonly StaffEffect[],
 ): void {
   const cost = totalOutflow(effects);
   if (approval === undefined) {
-    const { requests } = STAFF_RIGHTS[must(staffRole, "the role of a staff member")];
+    const { requests } = rightsOf(must(staffRoles, "the roles of a staff member"));
     const isAlone =
       !ops.some((op) => requests.includes(op.kind)) && !effects.some((it) => it.kind === "unmeasured");
     if (!isAlone || !chargeLimit(ctx, delegate, cost)) refuse("APPROVAL_NEEDED", { ...cost });
@@ -118,20 +118,41 @@ function requireAsRequested(
 /** Returns false if the limit is too low. The company's own key, which is no delegate, has no limit. */
 function chargeLimit(ctx: Context, member: Id<"acct"> | undefined, cost: Outflow | undefined): boolean {
   if (member === undefined || cost === undefined) return true;
-  const pair = { from: ctx.acting, to: member };
-  const delegation = ctx.require(delegations, pair);
-  const staff = must(delegation.staff, "the limit of a staff member");
-  const { limit } = staff;
-  if (limit?.currency !== cost.currency || cost.amount > limit.amount - spentBy(staff, ctx.now)) return false;
-  ctx.put(delegations, pair, { ...delegation, staff: { ...staff, spent: withSpent(staff, ctx.now, cost) } });
-  return true;
+  const staff = staffRecord(ctx, ctx.acting, member);
+  const spent = withSpent(staff, ctx.now, cost);
+  if (spent === undefined) return false;
+  updateStaff(ctx, ctx.acting, member, { spent });
+  return staff.appointedBy === undefined || chargeCap(ctx, staff.appointedBy.administrator, cost);
+}
+
+/** I-31: the administrator's record holds the total, so replacing an appointee does not reset it. */
+function chargeCap(ctx: Context, administrator: Id<"acct">, cost: Outflow): boolean {
+  const { administers, period } = staffRecord(ctx, ctx.acting, administrator);
+  const bounds = must(administers, "the bounds of an administrator");
+  const spent = withSpent({ limit: bounds.cap, spent: bounds.spent, period }, ctx.now, cost);
+  if (spent !== undefined) updateStaff(ctx, ctx.acting, administrator, { administers: { ...bounds, spent } });
+  return spent !== undefined;
+}
+
+export function staffRecord(ctx: Context, from: Id<"acct">, to: Id<"acct">): Staff {
+  return must(ctx.require(delegations, { from, to }).staff, "the terms of a staff member");
+}
+
+export function updateStaff(ctx: Context, from: Id<"acct">, to: Id<"acct">, changes: Partial<Staff>): void {
+  const staff = { ...staffRecord(ctx, from, to), ...changes };
+  ctx.put(delegations, { from, to }, { ...ctx.require(delegations, { from, to }), staff });
 }
 
 /**
  * An amount counts for at least one whole period, so the limit holds in every window of that length. Amounts
- * from the same step of the period share an entry, which bounds the list.
+ * from the same step of the period share an entry, which bounds the list. Undefined if the limit is too low.
  */
-function withSpent({ spent, period }: Staff, now: Nanos, { amount }: Outflow): Staff["spent"] {
+function withSpent(
+  { limit, spent, period }: Pick<Staff, "limit" | "spent" | "period">,
+  now: Nanos,
+  { currency, amount }: Outflow,
+): Staff["spent"] | undefined {
+  if (limit?.currency !== currency || amount > limit.amount - spentBy({ spent }, now)) return undefined;
   const step = period / BigInt(SPENDING_STEPS) + 1n;
   const until = addNanos(Nanos.of(now - (now % step) + step), period);
   const current = spent.filter((it) => now <= it.until);

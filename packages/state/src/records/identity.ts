@@ -13,6 +13,7 @@ import {
   list,
   Nanos,
   optional,
+  type TupleOf,
   text,
   trailing,
   tuple,
@@ -20,7 +21,13 @@ import {
   variant,
   where,
 } from "@touchmark/core";
-import { keyspace, SINGLETON_SCHEMA, type StateView, withProjection } from "../store/keyspace.ts";
+import {
+  type Keyspace,
+  keyspace,
+  SINGLETON_SCHEMA,
+  type StateView,
+  withProjection,
+} from "../store/keyspace.ts";
 import { STAFF_ROLES } from "../store/staff-roles.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode, encryptionKeySchema, rateUsage } from "./fields.ts";
@@ -85,7 +92,7 @@ const participantSchema = tuple({
   pendingRecoveryKey: optional(tuple({ key: publicKey, due: Nanos.schema })),
   roles: list(grantedRole, 0, ROLES.length),
   affiliates: list(acct, 0, AFFILIATES_MAX),
-  /** Participants with an offered or accepted delegation from this one. */
+  /** Participants with an offered or accepted delegation from this one. Staff are not listed. */
   delegates: list(acct, 0, AFFILIATES_MAX),
   registrar: optional(acct),
   status: choice(PARTICIPANT_STATUSES),
@@ -104,6 +111,8 @@ const participantSchema = tuple({
   memberSince: optional(Nanos.schema),
   /** I-28: the public key that follows from an admitted customer's recovery code. */
   recoveryCode: trailing(publicKey),
+  /** I-19: incremented to end all appointments at once. Absent if the participant has never had staff. */
+  staffGeneration: trailing(countSchema),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {
@@ -229,6 +238,8 @@ export const keys = keyspace(
     seal: [4, { id: idSchema("seal") }],
     /** A validator's consensus key. `id` is the participant that runs the validator. */
     validator: [5, { id: acct }],
+    /** I-30: `id` is a managed account. */
+    device: [6, { id: acct }],
   }),
   "public",
 );
@@ -368,17 +379,46 @@ export const sessions = entity(
 /** I-21: spending is recorded in steps of this fraction of the period. */
 export const SPENDING_STEPS = 24;
 
+/** I-31: the most people that one administrator can manage. */
+export const STAFF_MAX = 10_000;
+
+const staffRoles = where(
+  list(choice(STAFF_ROLES), 1, STAFF_ROLES.length),
+  (it) => new Set(it).size === it.length,
+);
+const spendingLimit = optional(tuple({ currency: currencyCode, amount: Amount.schema }));
+/** Each amount counts against the limit through `until`. One entry can remain from before the period changed. */
+const spending = list(tuple({ until: Nanos.schema, amount: Amount.schema }), 0, SPENDING_STEPS + 3);
+
+const administratorBounds = {
+  /** The roles that the administrator may grant. */
+  roles: staffRoles,
+  peopleMax: integer(1, STAFF_MAX),
+  /** The most that all appointees together can spend alone in any of the administrator's periods. */
+  cap: spendingLimit,
+} as const;
+
 /** I-19: the terms on which a company appoints a staff member. */
 export const staffFields = {
-  role: choice(STAFF_ROLES),
+  roles: staffRoles,
   /** The most that the member can spend or, as an approver, approve in any `period`. */
-  limit: optional(tuple({ currency: currencyCode, amount: Amount.schema })),
+  limit: spendingLimit,
   period: Duration.schema,
+  /** I-31: present exactly if the member is an administrator. */
+  administers: optional(tuple(administratorBounds)),
 } as const;
+export type StaffTerms = TupleOf<typeof staffFields>;
+
+/** Identifies one uninterrupted time as an administrator, so that earlier appointees do not return. */
+const term = idSchema("dlgt");
 const staffSchema = tuple({
   ...staffFields,
-  /** Each amount counts against the limit through `until`. */
-  spent: list(tuple({ until: Nanos.schema, amount: Amount.schema }), 0, SPENDING_STEPS + 2),
+  administers: optional(tuple({ ...administratorBounds, term, people: countSchema, spent: spending })),
+  spent: spending,
+  /** The appointment is valid only while this equals the company's `staffGeneration`. */
+  generation: countSchema,
+  /** Absent if the company's key made the appointment. */
+  appointedBy: optional(tuple({ administrator: acct, term })),
 });
 export type Staff = ValueOf<typeof staffSchema>;
 
@@ -392,14 +432,56 @@ const delegationSchema = tuple({
   staff: optional(staffSchema),
 });
 export type Delegation = ValueOf<typeof delegationSchema>;
-export const delegations = keyspace(
+export const delegations: Keyspace<Readonly<Record<"from" | "to", Id<"acct">>>, Delegation> = keyspace(
   "delegations",
   24,
   tuple({ from: acct, to: acct }),
   delegationSchema,
-  keyParties("The delegator and the delegate", ({ from, to }) => [from, to]),
+  {
+    who: "The delegator, the delegate, and an administrator's appointees",
+    includes(member, { key: { from, to } }) {
+      if (isAmong(member, [from, to])) return true;
+      const by = currentDelegation(member.state, from, member.id)?.staff?.appointedBy;
+      return by !== undefined && equalBytes(by.administrator, to);
+    },
+  },
   "blinded",
 );
+
+/**
+ * I-19, I-31: the offered or accepted delegation, unless it has ended with all of the company's staff or with its
+ * administrator. An appointee has only the roles that its administrator may still grant, and for no longer.
+ */
+export function currentDelegation(
+  state: StateView,
+  from: Id<"acct">,
+  to: Id<"acct">,
+): Delegation | undefined {
+  const delegation = state.get(delegations, { from, to });
+  if (delegation?.staff === undefined) return delegation;
+  const { staff, until } = delegation;
+  if (staff.generation !== state.get(participants, from)?.staffGeneration) return undefined;
+  if (staff.appointedBy === undefined) return delegation;
+  const administrator = state.get(delegations, { from, to: staff.appointedBy.administrator });
+  if (administrator?.staff?.administers === undefined) return undefined;
+  const bounds = administrator.staff.administers;
+  if (!equalBytes(bounds.term, staff.appointedBy.term)) return undefined;
+  return {
+    ...delegation,
+    until: until < administrator.until ? until : administrator.until,
+    staff: { ...staff, roles: staff.roles.filter((it) => bounds.roles.includes(it)) },
+  };
+}
+
+export function activeDelegation(
+  state: StateView,
+  from: Id<"acct">,
+  to: Id<"acct">,
+  now: Nanos,
+): Delegation | undefined {
+  const delegation = currentDelegation(state, from, to);
+  return delegation?.accepted === true && now <= delegation.until ? delegation : undefined;
+}
 
 /** I-24: the registrar that may see the kind and deadline of a participant's inbox items. */
 export const notifiers = keyspace(

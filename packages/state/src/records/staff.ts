@@ -3,6 +3,7 @@ import {
   Amount,
   binary,
   boolean,
+  compareBytes,
   digestSchema,
   ID_BYTES,
   type Id,
@@ -13,36 +14,79 @@ import {
   optional,
   tuple,
   type ValueOf,
+  variant,
 } from "@touchmark/core";
 import { keyspace, type StateView } from "../store/keyspace.ts";
 import { AUDIT_AREAS } from "../store/staff-roles.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
-import { choice, currencyCode } from "./fields.ts";
-import { acct, delegations, participants, type Staff } from "./identity.ts";
+import { choice, countSchema, currencyCode } from "./fields.ts";
+import { acct, activeDelegation, participants, publicKey, type Staff } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
 export const EMPLOYERS_MAX = 8;
 
-/** I-19: the companies whose staff invitation a participant has accepted. */
+/** I-19: the companies whose staff an account has joined. An appointment may have ended since. */
 export const employers = keyspace(
   "employers",
   750,
   acct,
   list(acct, 1, EMPLOYERS_MAX),
-  keyParties("The staff member", (id) => [id]),
+  {
+    // MS-12: the other party to an order must be able to prove for whom the author of a message works.
+    who: "The staff member and, unless it is a managed account, every participant",
+    includes: (member, { key }) =>
+      isAmong(member, [key]) || member.state.get(participants, key) !== undefined,
+  },
   "blinded",
 );
 
-/** I-19: the role and limit with which `member` can act and read for `company` at `now`, if any. */
+export const DEVICES_MAX = 4;
+export const RENEWALS_MAX = 512;
+
+/** A timer sets `isExpired`, because the mempool decides without a clock who pays for a key. */
+const device = tuple({ key: publicKey, until: Nanos.schema, isExpired: boolean });
+export type Device = ValueOf<typeof device>;
+
+/** I-30: a managed account has no participant record, so it can have no money, vote or role of its own. */
+export const managedAccounts = keyspace(
+  "managedAccounts",
+  870,
+  acct,
+  tuple({ company: acct, devices: list(device, 0, DEVICES_MAX) }),
+  {
+    who: "The account and its company",
+    includes: (member, { key, value }) => isAmong(member, [key, value?.company]),
+  },
+  "blinded",
+);
+
+const employer = tuple({ company: acct, generation: countSchema });
+export type Employer = ValueOf<typeof employer>;
+const staffLink = variant({
+  companies: [1, { first: employer, second: employer }],
+  legalEntity: [2, { employer, legalDigest: digestSchema }],
+});
+
+/**
+ * I-4: how many staff two companies share, and how many of a company's staff are one verified legal entity.
+ * With these counts, an independence check reads no list of staff. Absent if zero.
+ */
+export const staffLinks = keyspace("staffLinks", 871, staffLink, countSchema, "operator", "blinded");
+
+export function linkBetween(a: Employer, b: Employer): ValueOf<typeof staffLink> {
+  const [first, second] = compareBytes(a.company, b.company) < 0 ? [a, b] : [b, a];
+  return { kind: "companies", first, second };
+}
+
+/** I-19: the roles and limit with which `member` can act and read for `company` at `now`, if any. */
 export function staffOf(
   state: StateView,
   company: Id<"acct">,
   member: Id<"acct">,
   now: Nanos,
 ): Staff | undefined {
-  const delegation = state.get(delegations, { from: company, to: member });
-  if (delegation?.accepted !== true || now > delegation.until) return undefined;
-  return state.get(participants, company)?.status === "SUSPENDED" ? undefined : delegation.staff;
+  const staff = activeDelegation(state, company, member, now)?.staff;
+  return staff && state.get(participants, company)?.status === "SUSPENDED" ? undefined : staff;
 }
 
 /** L-37: whether the participant is a verified business, or on the staff of one. */
@@ -53,7 +97,7 @@ export function isBusiness(state: StateView, id: Id<"acct">, now: Nanos): boolea
 }
 
 /** I-21: how much of the limit is in use at `now`. */
-export function spentBy({ spent }: Staff, now: Nanos): number {
+export function spentBy({ spent }: Pick<Staff, "spent">, now: Nanos): number {
   return spent.reduce((sum, it) => (now <= it.until ? sum + it.amount : sum), 0);
 }
 
@@ -181,6 +225,8 @@ export const staffManifest = {
   name: "staff",
   keyspaces: [
     employers,
+    managedAccounts,
+    staffLinks,
     approvalRequests,
     staffActions,
     staffLog,
@@ -202,6 +248,11 @@ export const staffManifest = {
       2801,
       "The operations or their cost differ from the request",
       "Reject the request, and ask for a new one.",
+    ],
+    ADMINISTRATOR_LIMIT: [
+      3300,
+      "The appointment is outside the administrator's bounds",
+      "Grant fewer roles, remove someone, or widen the bounds with the company's own key.",
     ],
     APPROVER_LIMIT: [
       2802,

@@ -14,6 +14,15 @@ export const STAFF_ROLES = [
 ] as const;
 export type StaffRole = (typeof STAFF_ROLES)[number];
 
+/** I-31: the roles that a company can let an administrator grant. */
+export const APPOINTABLE_ROLES: readonly StaffRole[] = STAFF_ROLES.filter(
+  (it) => it !== "approver" && it !== "administrator" && it !== "integration",
+);
+
+export const ADMINISTRATOR_OPERATIONS: readonly string[] = verbs({
+  delegation: ["appoint", "update", "dismiss", "addDevice", "removeDevice", "renewDevices"],
+});
+
 export interface RoleRights {
   /** The operations that the role may send within its limit. */
   readonly sends: readonly string[];
@@ -305,19 +314,35 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
     requests: [...INTEGRATION_REQUESTS].filter((it) => !INTEGRATION_SENDS.has(it)),
     ...reading(ORDERS, BIDDING, GOODS, WORKSHOP, FUNDS, ACCOUNTS, APPROVALS, COMPANY),
   },
-  administrator: { sends: [], requests: [], reads: ["delegations"], events: ["delegation"] },
   approver: {
     sends: verbs({ approval: ["approve", "reject"] }),
     requests: [],
     ...reading(ORDERS, BIDDING, GOODS, WORKSHOP, FUNDS, ACCOUNTS, APPROVALS),
   },
   viewer: { sends: [], requests: [], ...reading(ORDERS, BIDDING, GOODS, WORKSHOP, FUNDS, ACCOUNTS) },
+  administrator: {
+    sends: ADMINISTRATOR_OPERATIONS,
+    requests: [],
+    reads: ["delegations", "managedAccounts"],
+    events: ["delegation"],
+  },
 };
 
-/** Whether the role may send the operation, alone or with an approval. */
-export function roleCovers(role: StaffRole, operation: string): boolean {
-  const { sends, requests } = STAFF_RIGHTS[role];
-  return sends.includes(operation) || requests.includes(operation);
+/** The rights of a staff member. An operation needs no approval if any of the roles may send it alone. */
+export function rightsOf(roles: readonly StaffRole[]): RoleRights {
+  const all = roles.map((it) => STAFF_RIGHTS[it]);
+  if (all.length === 1 && all[0] !== undefined) return all[0];
+  const sends = all.flatMap((it) => it.sends);
+  const requests = all.flatMap((it) => it.requests).filter((it) => !sends.includes(it));
+  return { sends, requests, ...reading(...all) };
+}
+
+/** Whether any of the roles may send the operation, alone or with an approval. */
+export function roleCovers(roles: readonly StaffRole[], operation: string): boolean {
+  return roles.some((role) => {
+    const { sends, requests } = STAFF_RIGHTS[role];
+    return sends.includes(operation) || requests.includes(operation);
+  });
 }
 
 /** I-29: the kinds of record that a company can show an auditor. Positions are part of the wire format. */

@@ -51,7 +51,11 @@ async function confirmContest(client: TaskClient, id: Id<"vers">, owner: Id<"acc
   const contester = await client.me();
   const { dismissals, currency } = await client.require(designVersions, id);
   const title = await quotedTitle(client, id);
-  if (!(await withProvenState(client, (state) => isIndependent(state, contester, owner, client.now()))))
+  if (
+    !(await withProvenState(client, (state) => isIndependent(state, contester, owner, client.now()), {
+      isDenialAbsent: true,
+    }))
+  )
     throw new InputError(
       `you are not independent of the owner of ${title}`,
       "Only a participant that is unrelated to the owner can contest a design.",

@@ -287,7 +287,7 @@ export class TaskClient {
     const holder = await this.get(keys, key);
     if (holder?.kind === "machine") return (await this.require(machines, holder.id)).owner;
     if (holder?.kind === "session") return (await this.require(sessions, holder.id)).grantor;
-    return holder?.kind === "participant" ? holder.id : undefined;
+    return holder?.kind === "participant" || holder?.kind === "device" ? holder.id : undefined;
   }
 
   /** Reads a state entry with a proof. Undefined if it is absent, which is unproven for a blinded key (T-19). */

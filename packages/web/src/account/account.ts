@@ -133,7 +133,7 @@ async function roleAt(
   company: Id<"acct">,
 ): Promise<Workplace["role"] | undefined> {
   const delegation = await client.get(delegations, { from: company, to: id });
-  if (delegation?.accepted === true && delegation.staff !== undefined) return delegation.staff.role;
+  if (delegation?.accepted === true && delegation.staff !== undefined) return delegation.staff.roles[0];
   const grant = await client.get(auditorGrants, { company, auditor: id });
   return grant?.accepted === true && client.now() <= grant.until ? "auditor" : undefined;
 }

@@ -36,7 +36,7 @@ async function readRequests(client: TaskClient): Promise<readonly Shown[]> {
   };
   const all = await Promise.all([
     ofCompany(me, true),
-    ...employers.map((it) => ofCompany(it.company, it.staff.role === "approver")),
+    ...employers.map((it) => ofCompany(it.company, it.staff.roles.includes("approver"))),
   ]);
   return await Promise.all(
     all.flat().map(async (it) => ({ ...it, summary: await describeApproval(client, it.record) })),

@@ -146,7 +146,7 @@ export interface Allowance {
 }
 
 /** The other kinds of key can send only a few operations. */
-const BUSINESS_KEYS: ReadonlySet<Payer["by"]> = new Set(["key", "session", "machine"]);
+const BUSINESS_KEYS: ReadonlySet<Payer["by"]> = new Set(["key", "session", "machine", "staff", "appointee"]);
 
 /** The daily budget that applies to a participant with this status, whose limit is `limit` bytes. */
 function dailyBudgetOf(status: Participant["status"] | undefined, limit: number): number {

@@ -9,7 +9,17 @@ import { UndoLog } from "../../store/undo-log.ts";
 import { ChargeQueue } from "./charge-queue.ts";
 
 /** "customers" is not a key. It names the quota and budgets that a registrar's customers share (I-26). */
-const KEY_KINDS = ["key", "recovery", "previous", "session", "machine", "validator", "customers"] as const;
+const KEY_KINDS = [
+  "key",
+  "recovery",
+  "previous",
+  "session",
+  "machine",
+  "validator",
+  "customers",
+  "staff",
+  "appointee",
+] as const;
 
 /**
  * Identifies a quota. A participant has one per kind of key, so a stolen session key, for example, cannot use
@@ -25,9 +35,9 @@ export type Payer = ValueOf<typeof payerSchema>;
 export const chargedSchema = optional(payerSchema);
 export type Charged = Payer | undefined;
 
-/** A participant can have many sessions and machines. The keys of each kind share one quota. */
+/** A participant can have many sessions, machines and managed accounts. The keys of each kind share one quota. */
 export function isShared({ by }: Payer): boolean {
-  return by === "session" || by === "machine";
+  return by === "session" || by === "machine" || by === "staff" || by === "appointee";
 }
 
 /** How many keys it takes to use up a shared quota. */

@@ -8,7 +8,7 @@ import { addNanos, DAY, Duration, equalBytes, type Id, Nanos } from "@touchmark/
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { acct, delegations } from "../../records/identity.ts";
+import { acct, delegations, participants } from "../../records/identity.ts";
 import {
   type ApprovalRequest,
   approvalId,
@@ -17,7 +17,7 @@ import {
   staffOf,
 } from "../../records/staff.ts";
 import { named } from "../../store/visibility.ts";
-import { requireIndependent, requireNotClosed } from "./guards.ts";
+import { requireIndependent } from "./guards.ts";
 
 const APPROVAL_TERM = Duration.of(7n * DAY);
 
@@ -59,7 +59,8 @@ function requirePending(ctx: Context, id: Id<"aprq">): ApprovalRequest {
 /** A delegation without a role can list these operations, but makes nobody an approver. */
 function requireApprover(ctx: Context): void {
   const { acting, delegate, now } = ctx;
-  const isApprover = delegate !== undefined && staffOf(ctx, acting, delegate, now)?.role === "approver";
+  const isApprover =
+    delegate !== undefined && staffOf(ctx, acting, delegate, now)?.roles.includes("approver") === true;
   check(isApprover || ctx.via === "key", "NOT_PERMITTED");
 }
 
@@ -93,12 +94,17 @@ export const approve = operation({
     const delegation = ctx.get(delegations, { from: company, to: requester });
     const isStaff = delegation !== undefined && equalBytes(delegation.id, record.delegation);
     check(staff !== undefined && isStaff, "WRONG_STATUS", { reason: "the requester has left the staff" });
-    check(requireNotClosed(ctx, requester).status !== "SUSPENDED", "WRONG_STATUS", {
+    // A managed account has no status.
+    const status = ctx.get(participants, requester)?.status;
+    check(status !== "CLOSED", "CLOSED");
+    check(status !== "SUSPENDED", "WRONG_STATUS", {
       reason: "the requester is suspended",
     });
-    if (ctx.delegate !== undefined) requireIndependent(ctx, requester, ctx.delegate);
+    // An administrator can add its own device to an appointee, so it counts as the requester.
+    if (ctx.delegate !== undefined)
+      requireIndependent(ctx, staff.appointedBy?.administrator ?? requester, ctx.delegate);
     decide(ctx, id, record, "APPROVED");
-    ctx.continueApproved(record, staff.role);
+    ctx.continueApproved(record, staff.roles);
   },
 });
 

@@ -3,32 +3,29 @@
  * so the offer cannot be swapped for one with a different scope. The delegate must sign with its own key, so
  * it cannot pass the delegation on (L-7).
  *
- * I-19: a company's staff are delegates with a role and a limit instead of a list of operations.
+ * I-19: a company's staff are delegates with roles and a limit instead of a list of operations.
  */
 
-import { addNanos, DAY, Duration, equalBytes, HOUR, type Id, idSchema, Nanos } from "@touchmark/core";
+import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
 import { requireActing, withoutId } from "../../engine/checks.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {
   AFFILIATES_MAX,
   acct,
+  currentDelegation,
   type Delegation,
   delegations,
   participants,
   scopeFields,
-  staffFields,
 } from "../../records/identity.ts";
-import { EMPLOYERS_MAX, employers } from "../../records/staff.ts";
 import { named } from "../../store/visibility.ts";
 import { revokeAuditorsOf } from "./auditors.ts";
+import { joinStaff, leaveStaff } from "./employment.ts";
 import { requireNotClosed, requireValidScope, updateParticipant } from "./guards.ts";
 
-const STAFF_TERM_MAX = Duration.of(730n * DAY);
-const STAFF_PERIOD_MIN = Duration.of(HOUR);
-
 const delegationFields = { delegation: idSchema("dlgt"), from: acct, to: acct } as const;
-const delegationOffered = event(
+export const delegationOffered = event(
   "delegation.offered",
   150,
   { ...delegationFields, until: Nanos.schema },
@@ -49,7 +46,7 @@ export const delegationExpires = timer({
   },
 });
 
-function endDelegation(
+export function endDelegation(
   ctx: Context,
   from: Id<"acct">,
   to: Id<"acct">,
@@ -58,21 +55,20 @@ function endDelegation(
   const pair = { from, to };
   const { id, until, staff, accepted } = ctx.require(delegations, pair);
   ctx.cancelTimer(delegationExpires, until, pair);
+  if (staff === undefined)
+    updateParticipant(ctx, from, { delegates: withoutId(ctx.require(participants, from).delegates, to) });
+  else if (accepted) leaveStaff(ctx, from, to);
   ctx.remove(delegations, pair);
-  const { delegates } = ctx.require(participants, from);
-  updateParticipant(ctx, from, { delegates: withoutId(delegates, to) });
-  if (staff !== undefined && accepted) {
-    const others = withoutId(ctx.require(employers, to), from);
-    if (others.length === 0) ctx.remove(employers, to);
-    else ctx.put(employers, to, others);
-  }
   ctx.emit(outcome, { delegation: id, from, to });
 }
 
 /** Revokes all delegations offered or granted by `from`, and its auditors' access. Emits `delegationRevoked`. */
 export function revokeDelegationsOf(ctx: Context, from: Id<"acct">): void {
   revokeAuditorsOf(ctx, from);
-  for (const to of ctx.require(participants, from).delegates) endDelegation(ctx, from, to, delegationRevoked);
+  const { delegates, staffGeneration } = ctx.require(participants, from);
+  for (const to of delegates) endDelegation(ctx, from, to, delegationRevoked);
+  // The staff's records stay until they expire, but grant nothing.
+  if (staffGeneration !== undefined) updateParticipant(ctx, from, { staffGeneration: staffGeneration + 1 });
 }
 
 export const offer = operation({
@@ -83,60 +79,44 @@ export const offer = operation({
   description:
     "Offer another participant the right to act for you within a scope. The delegation expires at `until`. The `sessionMax` parameter limits how far ahead that can be. You can have 16 delegations, one per delegate.",
   codes: ["SAME_PARTY"],
-  events: [delegationOffered],
+  events: [delegationOffered, delegationRevoked],
   by: ["key"],
   run(ctx, { to, ops, objects, limits, until }) {
     const scope = { ops, objects, limits, until };
-    const delegates = requireNewDelegate(ctx, to);
+    requireNewDelegate(ctx, to);
+    const { delegates } = ctx.require(participants, ctx.acting);
+    check(delegates.length < AFFILIATES_MAX, "TOO_MANY_OPEN");
     requireValidScope(ctx, scope);
-    addDelegation(ctx, to, delegates, { ...scope, staff: undefined });
+    updateParticipant(ctx, ctx.acting, { delegates: [...delegates, to] });
+    putDelegation(
+      ctx,
+      to,
+      { id: ctx.newId("dlgt"), accepted: false, ...scope, staff: undefined },
+      delegationOffered,
+    );
   },
 });
 
-export const invite = operation({
-  name: "delegation.invite",
-  number: 2800,
-  fields: { to: acct, ...staffFields, until: Nanos.schema },
-  who: "The company, with its own key",
-  description:
-    "Offer a participant a delegation as a staff member. Its role decides what it can send and read. It can spend `limit` in any `period`, and needs an approval above that. The period must be at least an hour. Neither it nor the delegation can last more than 730 days.",
-  codes: ["SAME_PARTY"],
-  events: [delegationOffered],
-  by: ["key"],
-  run(ctx, { to, role, limit, period, until }) {
-    const delegates = requireNewDelegate(ctx, to);
-    const latest = addNanos(ctx.now, STAFF_TERM_MAX);
-    check(until <= latest, "DEADLINE_OUT_OF_BOUNDS", { time: until, latest });
-    check(STAFF_PERIOD_MIN <= period && period <= STAFF_TERM_MAX, "DEADLINE_OUT_OF_BOUNDS", {
-      reason: "the period must be between 1 hour and 730 days",
-    });
-    const staff = { role, limit, period, spent: [] };
-    addDelegation(ctx, to, delegates, { ops: [], objects: undefined, limits: [], until, staff });
-  },
-});
-
-/** Returns the acting participant's other delegates. */
-function requireNewDelegate(ctx: Context, to: Id<"acct">): readonly Id<"acct">[] {
+/** Also removes the record of an appointment that has ended. */
+export function requireNewDelegate(ctx: Context, to: Id<"acct">): void {
   const from = ctx.acting;
   check(!equalBytes(from, to), "SAME_PARTY");
-  const { delegates } = requireNotClosed(ctx, from);
+  requireNotClosed(ctx, from);
   requireNotClosed(ctx, to);
-  check(ctx.get(delegations, { from, to }) === undefined, "DUPLICATE");
-  check(delegates.length < AFFILIATES_MAX, "TOO_MANY_OPEN");
-  return delegates;
+  check(currentDelegation(ctx, from, to) === undefined, "DUPLICATE");
+  if (ctx.get(delegations, { from, to }) !== undefined) endDelegation(ctx, from, to, delegationRevoked);
 }
 
-function addDelegation(
+export function putDelegation(
   ctx: Context,
   to: Id<"acct">,
-  others: readonly Id<"acct">[],
-  terms: Omit<Delegation, "id" | "accepted">,
+  record: Delegation,
+  outcome: EventDefinition<typeof delegationOffered.fields>,
 ): void {
-  const [from, id] = [ctx.acting, ctx.newId("dlgt")];
-  ctx.put(delegations, { from, to }, { id, accepted: false, ...terms });
-  updateParticipant(ctx, from, { delegates: [...others, to] });
-  ctx.setTimer(delegationExpires, terms.until, { from, to });
-  ctx.emit(delegationOffered, { delegation: id, from, to, until: terms.until });
+  const pair = { from: ctx.acting, to };
+  ctx.put(delegations, pair, record);
+  ctx.setTimer(delegationExpires, record.until, pair);
+  ctx.emit(outcome, { delegation: record.id, ...pair, until: record.until });
 }
 
 export const accept = operation({
@@ -151,14 +131,10 @@ export const accept = operation({
   run(ctx, { from, delegation: id }) {
     const to = ctx.acting;
     const record = ctx.require(delegations, { from, to });
-    check(equalBytes(record.id, id), "NOT_FOUND");
+    check(equalBytes(record.id, id) && currentDelegation(ctx, from, to) !== undefined, "NOT_FOUND");
     check(!record.accepted, "WRONG_STATUS", { reason: "the delegation is already accepted" });
     check(ctx.now <= record.until, "DEADLINE_PASSED");
-    if (record.staff !== undefined) {
-      const others = ctx.get(employers, to) ?? [];
-      check(others.length < EMPLOYERS_MAX, "TOO_MANY_OPEN");
-      ctx.put(employers, to, [...others, from]);
-    }
+    if (record.staff !== undefined) joinStaff(ctx, from, to);
     ctx.put(delegations, { from, to }, { ...record, accepted: true });
     ctx.emit(delegationAccepted, { delegation: id, from, to });
   },
@@ -177,5 +153,19 @@ export const revoke = operation({
   run(ctx, { from, to }) {
     requireActing(ctx, from, to);
     endDelegation(ctx, from, to, delegationRevoked);
+  },
+});
+
+export const revokeAll = operation({
+  name: "delegation.revokeAll",
+  number: 3306,
+  fields: {},
+  who: "The delegating participant",
+  description: "End the access of all your staff, delegates and auditors.",
+  events: [delegationRevoked],
+  alwaysAllowed: true,
+  by: ["key"],
+  run(ctx) {
+    revokeDelegationsOf(ctx, ctx.acting);
   },
 });

@@ -1,6 +1,6 @@
 /** Checks and updates on participants and machines that all modules share. */
 
-import { bytesToKey, type Id, type Nanos } from "@touchmark/core";
+import { bytesToKey, type Digest, type Id, type Nanos } from "@touchmark/core";
 import { isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -13,7 +13,7 @@ import {
 import {
   type AccountUsage,
   accountUsage,
-  delegations,
+  activeDelegation,
   hasRole,
   isCustomer,
   limitFor,
@@ -26,6 +26,7 @@ import {
   type Scope,
   usageOf,
 } from "../../records/identity.ts";
+import { type Employer, linkBetween, staffLinks } from "../../records/staff.ts";
 import type { StateView } from "../../store/keyspace.ts";
 
 /** Returns the participant if it is verified and has the role. Refuses with NOT_VERIFIED or ROLE_MISSING. */
@@ -91,15 +92,22 @@ export function changeUsage(ctx: Context, id: Id<"acct">, count: keyof AccountUs
   ctx.put(accountUsage, id, { ...usage, [count]: usage[count] + change });
 }
 
-/** The participant's group for independence checks: itself, its affiliates and its active delegates. */
-function groupOf(state: StateView, id: Id<"acct">, now: Nanos): readonly Id<"acct">[] {
-  const participant = state.get(participants, id);
-  if (participant === undefined) return [id];
-  const delegates = participant.delegates.filter((to) => {
-    const delegation = state.get(delegations, { from: id, to });
-    return delegation?.accepted === true && now <= delegation.until;
-  });
-  return [id, ...participant.affiliates, ...delegates];
+interface Group {
+  /** The participant, its affiliates and its active delegates. */
+  readonly members: readonly Id<"acct">[];
+  /** Stands for the staff, who are too many to list. */
+  readonly employer: Employer | undefined;
+}
+
+function groupOf(state: StateView, id: Id<"acct">, now: Nanos): Group {
+  const { affiliates = [], delegates = [], staffGeneration: generation } = state.get(participants, id) ?? {};
+  const active = delegates.filter((to) => activeDelegation(state, id, to, now) !== undefined);
+  const employer = generation === undefined ? undefined : { company: id, generation };
+  return { members: [id, ...affiliates, ...active], employer };
+}
+
+function employsAny(state: StateView, { employer }: Group, { members }: Group, now: Nanos): boolean {
+  return employer !== undefined && members.some((it) => activeDelegation(state, employer.company, it, now));
 }
 
 /**
@@ -108,22 +116,27 @@ function groupOf(state: StateView, id: Id<"acct">, now: Nanos): readonly Id<"acc
  */
 export function isIndependent(state: StateView, a: Id<"acct">, b: Id<"acct">, now: Nanos): boolean {
   const [groupA, groupB] = [groupOf(state, a, now), groupOf(state, b, now)];
-  const idsOfA = new Set(groupA.map(bytesToKey));
-  if (groupB.some((id) => idsOfA.has(bytesToKey(id)))) return false;
+  const idsOfA = new Set(groupA.members.map(bytesToKey));
+  if (groupB.members.some((id) => idsOfA.has(bytesToKey(id)))) return false;
+  if (employsAny(state, groupA, groupB, now) || employsAny(state, groupB, groupA, now)) return false;
+  const link = groupA.employer && groupB.employer && linkBetween(groupA.employer, groupB.employer);
+  if (link !== undefined && state.get(staffLinks, link) !== undefined) return false;
   return !sharesLegalEntity(state, groupA, b) && !sharesLegalEntity(state, groupB, a);
 }
 
 /**
- * Whether anyone in `group` is the same legal entity as `other`, judged by their legal digests (hashes that
+ * Whether anyone in the group is the same legal entity as `other`, judged by their legal digests (hashes that
  * identify a legal entity). Only digests that a registrar verified count. Otherwise an attacker could
  * register under a victim's digest and affiliate with that account to appear linked to the victim.
  */
-function sharesLegalEntity(state: StateView, group: readonly Id<"acct">[], other: Id<"acct">): boolean {
-  const otherDigest = verifiedLegalDigest(state, other);
-  return group.some((id) => isSameId(verifiedLegalDigest(state, id), otherDigest));
+function sharesLegalEntity(state: StateView, { members, employer }: Group, other: Id<"acct">): boolean {
+  const legalDigest = verifiedLegalDigest(state, other);
+  if (members.some((id) => isSameId(verifiedLegalDigest(state, id), legalDigest))) return true;
+  if (employer === undefined || legalDigest === undefined) return false;
+  return state.get(staffLinks, { kind: "legalEntity", employer, legalDigest }) !== undefined;
 }
 
-function verifiedLegalDigest(state: StateView, id: Id<"acct">): Uint8Array | undefined {
+export function verifiedLegalDigest(state: StateView, id: Id<"acct">): Digest | undefined {
   const participant = state.get(participants, id);
   return participant?.memberSince === undefined ? undefined : participant.legalDigest;
 }

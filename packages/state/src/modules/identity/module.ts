@@ -5,6 +5,7 @@ import * as credentials from "./credentials.ts";
 import { setRecoveryCode } from "./customer-recovery.ts";
 import { admitCustomer } from "./customers.ts";
 import * as delegations from "./delegations.ts";
+import * as devices from "./devices.ts";
 import * as equipment from "./equipment.ts";
 import { reportCondition } from "./machine-conditions.ts";
 import { setMessageKey } from "./message-keys.ts";
@@ -13,6 +14,7 @@ import * as keys from "./participant-keys.ts";
 import * as participants from "./participants.ts";
 import { setServer } from "./servers.ts";
 import * as sessions from "./sessions.ts";
+import * as staff from "./staff.ts";
 
 /** Participants, their keys, machines, sessions, delegations and credentials. */
 export const identityModule = {
@@ -52,7 +54,14 @@ export const identityModule = {
     "delegation.offer": delegations.offer,
     "delegation.accept": delegations.accept,
     "delegation.revoke": delegations.revoke,
-    "delegation.invite": delegations.invite,
+    "delegation.revokeAll": delegations.revokeAll,
+    "delegation.invite": staff.invite,
+    "delegation.appoint": staff.appoint,
+    "delegation.update": staff.update,
+    "delegation.dismiss": staff.dismiss,
+    "delegation.addDevice": devices.addDevice,
+    "delegation.removeDevice": devices.removeDevice,
+    "delegation.renewDevices": devices.renewDevices,
     "approval.request": approvals.request,
     "approval.approve": approvals.approve,
     "approval.reject": approvals.reject,
@@ -70,5 +79,6 @@ export const identityModule = {
     keys.recoveryDue,
     sessions.sessionExpires,
     delegations.delegationExpires,
+    devices.devicesExpire,
   ],
 } as const satisfies Module;

@@ -43,6 +43,7 @@ import {
 } from "../../records/identity.ts";
 import { addCustomerStorage } from "./customer-limits.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
+import { linkVerifiedStaff } from "./employment.ts";
 import {
   requireIndependent,
   requireNotClosed,
@@ -127,6 +128,7 @@ export const verifyParticipant = operation({
     addCustomerStorage(ctx, id, -(ctx.get(storageUsage, id) ?? 0));
     updateParticipant(ctx, id, { status: "VERIFIED", registrar: ctx.acting, memberSince: ctx.now });
     indexName(ctx, ctx.chain, id, name);
+    linkVerifiedStaff(ctx, id);
     ctx.emit(participantVerified, { participant: id, by: ctx.acting });
   },
 });

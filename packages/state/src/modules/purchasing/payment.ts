@@ -12,7 +12,9 @@ import { transferred } from "../payments/transfers.ts";
 
 /** PO-2, SH-1: a company's own systems need no approval for trade that moves no money on the ledger. */
 export function isIntegration(ctx: Context): boolean {
-  return (ctx.delegate && staffOf(ctx, ctx.acting, ctx.delegate, ctx.now))?.role === "integration";
+  return (
+    (ctx.delegate && staffOf(ctx, ctx.acting, ctx.delegate, ctx.now))?.roles.includes("integration") === true
+  );
 }
 
 /** PO-2, FI-3: the acting buyer commits to `amount` more. No limit applies when it is paid. */

@@ -8,6 +8,12 @@ import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";
 import { later, sendOk } from "./world.ts";
 
+export const BOUNDS = {
+  roles: ["finance", "buyer"],
+  peopleMax: 3,
+  cap: { currency: "EUR", amount: amount(100) },
+} as const;
+
 /** The staff of the company Cy. Limits are in minor units of EUR per day. */
 export class Company {
   readonly ledger: Ledger;
@@ -22,7 +28,8 @@ export class Company {
     return {
       kind: "delegation.invite",
       to: this.ledger.id(name),
-      role,
+      roles: [role],
+      administers: role === "administrator" ? BOUNDS : undefined,
       limit: limit === undefined ? undefined : { currency: "EUR", amount: amount(limit) },
       period: Duration.of(DAY),
       until: later(this.ledger, 365n * DAY),

@@ -4,8 +4,8 @@ participants: Cy no role, Mia maker, Otto maker, Max maker
 balances: Cy 1000
 
 when | who         | action                                                                                         | result
-+1 s | Cy          | delegation.invite to=Mia role=finance limit={currency=EUR amount=100} period=1 d until=+365 d -> dlgt clerk | ok
-+1 s | Cy          | delegation.invite to=Otto role=approver limit={currency=EUR amount=500} period=1 d until=+365 d -> dlgt boss | ok
++1 s | Cy          | delegation.invite to=Mia roles=[finance] limit={currency=EUR amount=100} period=1 d until=+365 d -> dlgt clerk | ok
++1 s | Cy          | delegation.invite to=Otto roles=[approver] limit={currency=EUR amount=500} period=1 d until=+365 d -> dlgt boss | ok
 +1 s | Mia         | delegation.accept from=Cy delegation=clerk                                                     | ok
 +1 s | Otto        | delegation.accept from=Cy delegation=boss                                                      | ok
 +1 s | Mia for Cy  | pay.transfer to=Max currency=EUR amount=60                                                     | ok

@@ -246,7 +246,12 @@ function delegationOffer(world: World): WalkAction {
 
 function inviteViewer(world: World): WalkAction {
   const from = grantor(world);
-  const terms = { role: "viewer", limit: undefined, period: Duration.of(DAY) } as const;
+  const terms = {
+    roles: ["viewer"],
+    administers: undefined,
+    limit: undefined,
+    period: Duration.of(DAY),
+  } as const;
   const until = world.deadline(100n * DAY);
   return world.by(from, { kind: "delegation.invite", to: world.otherThan(from), ...terms, until });
 }
