@@ -450,7 +450,7 @@ export const accept = operation({
     "Accept a lot offered to you, paying its price in the same step. The quantity and price must match the offer.",
   // AMOUNT_ZERO cannot occur, because `lot.offer` refuses a zero price.
   codes: ["TERMS_CHANGED", ...HOLDING_CODES],
-  events: [lotAccepted, transferred, offerLapsed],
+  events: [lotAccepted, markAdded, transferred, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, quantity, price }) {
     const lot = requireLot(ctx, id);

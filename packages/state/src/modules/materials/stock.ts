@@ -18,6 +18,7 @@ import {
 import { namingConsents } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
+import { reportMarks } from "../unit-lifecycle/recall-copies.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { countsOf } from "../unit-lifecycle/recall-marks.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
@@ -198,7 +199,7 @@ export function setLotStatus(ctx: Context, id: Id<"lot">, status: StockStatus): 
   ctx.put(lots, id, { ...lot, status: status === "OPEN" && lot.isBlocked ? "BLOCKED" : status });
 }
 
-/** The lot must be unreserved, and not the first lot of a batch (BA-1). */
+/** The lot must be unreserved, and not the first lot of a batch (BA-1). Emits `markAdded`. */
 export function changeOwner(ctx: Context, id: Id<"lot">, to: Id<"acct">, status: StockStatus = "OPEN"): void {
   const lot = ctx.require(lots, id);
   closeObject(ctx, lot.owner);
@@ -207,6 +208,7 @@ export function changeOwner(ctx: Context, id: Id<"lot">, to: Id<"acct">, status:
   // BA-6: the seller may have split the lot off before the failure, or released it.
   const hasFailed = lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL";
   setLotStatus(ctx, id, hasFailed ? "QUARANTINED" : status);
+  if (!equalBytes(lot.owner, to)) reportMarks(ctx, { kind: "lot", id }, to);
 }
 
 /** B-3, SH-3: nobody can accept a lot that is blocked or has inherited a block. */

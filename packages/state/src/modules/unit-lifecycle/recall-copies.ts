@@ -12,6 +12,7 @@ import {
   type SpreadTask,
 } from "../../records/recalls.ts";
 import { installedParts, units } from "../../records/units.ts";
+import { markAdded } from "./recall-events.ts";
 import { applyRecall, countsOf, marksOf, updateUnitMark } from "./recall-marks.ts";
 import { addTask, changeQueue, chargeSteps, queueOf, TURN_STEPS_MAX } from "./recall-queue.ts";
 
@@ -90,4 +91,10 @@ export function advanceCopy(ctx: Context, copy: Copy, sender: Id<"acct">): void 
   for (let index = end - 1; index >= left; index--) copyStep(ctx, copy, index, sender);
   if (left > 0) addTask(ctx, sender, { ...copy, left });
   else changePendingCopies(ctx, copy.to, -1);
+}
+
+/** RC-2: a new owner could not read the earlier events of these marks. */
+export function reportMarks(ctx: Context, subject: RecallSubject, owner: Id<"acct">): void {
+  for (const mark of marksOf(ctx, subject, ctx.cost < COPY_COST_MAX ? INHERITED_MARKS_MAX : 1))
+    ctx.emit(markAdded, { ...mark, subject, owner, custodian: undefined });
 }

@@ -31,7 +31,7 @@ const markFields = {
   custodian: optional(acct),
 } as const;
 const HOLDERS = named("owner", "custodian");
-/** Emitted again if `isInPart` changes. */
+/** Emitted again if `isInPart` changes, or if a lot changes owner. */
 export const markAdded = event("recall.marked", 710, { ...markFields, isInPart: boolean }, HOLDERS);
 export const markCleared = event("recall.cleared", 711, markFields, HOLDERS);
 export const MARK_EVENTS = [markAdded, markCleared] as const;

@@ -22,6 +22,18 @@ test("RC-3 RC-12 one transaction recalls 1,600 lots of four companies within the
   expectRecallToCrossCompanies(1_600);
 });
 
+test("RC-2 the buyer of a recalled lot gets an event for its mark", () => {
+  const it = new RecallFixture();
+  const lot = it.register(100);
+  const recall = it.recall("Sue", ofLot(lot));
+  it.pass(lot, "Sue", "Mia");
+  const events = it.ledger.blocks.flatMap((block) => block.receipts).flatMap((receipt) => receipt.events);
+  expect(events.filter(({ kind }) => kind === "recall.marked")).toMatchObject([
+    { recall, subject: ofLot(lot), owner: it.ledger.id("Sue") },
+    { recall, subject: ofLot(lot), owner: it.ledger.id("Mia") },
+  ]);
+});
+
 describe("attacks", () => {
   test("RC-3 RC-13 splitting, merging and consuming lots while a recall spreads leaves nothing unmarked", () => {
     const it = new RecallFixture(LARGE_BUDGETS);
