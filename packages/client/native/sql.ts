@@ -16,7 +16,7 @@ export function storable(text: string): string {
   return text.toWellFormed().replaceAll("\0", "\ufffd");
 }
 
-function toParameter(value: SqlValue): string | bigint | Uint8Array | null {
+export function toParameter(value: SqlValue): string | bigint | Uint8Array | null {
   if (value instanceof Uint8Array) return value;
   if (typeof value === "string") return storable(value);
   // SQLite would receive a number as a floating-point value.

@@ -11,6 +11,7 @@ export {
   type Sql,
   type SqlValue,
   textIn,
+  toParameter,
 } from "@touchmark/client/native";
 
 export type Condition = readonly [sql: string, ...parameters: SqlValue[]];
