@@ -10,7 +10,7 @@ export { type AuditQuery, readAuditLog } from "./journal/integration.ts";
 export { RequestStore } from "./journal/request-store.ts";
 export { erasePerson } from "./registrar/erasure.ts";
 export { People } from "./registrar/people.ts";
-export { ApiKeys } from "./server/api-keys.ts";
+export { ApiKeys, type SpendingLimit } from "./server/api-keys.ts";
 export { Database } from "./server/database.ts";
 export { promote, requirePrimary } from "./server/replicas.ts";
 export { planServer, type ServerPlan, startServer } from "./server/server.ts";

@@ -1,10 +1,13 @@
 /** Runs the integration server and manages its API keys. */
 
 import { once } from "node:events";
-import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
+import { formatSize, parseMoney, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
+import { DAY, Duration, durationToText, HOUR, MILLISECOND } from "@touchmark/core";
+import type { AuditQuery, SpendingLimit } from "@touchmark/integrations";
+import type { TaskClient } from "@touchmark/tasks";
 import { command, commands } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";
-import { collect } from "../terminal/flags.ts";
+import { collect, type Flag, parseDuration } from "../terminal/flags.ts";
 import { addBankCommands } from "./bank.ts";
 import { eraseCommand } from "./erase.ts";
 import { databaseCommand, INTEGRATION_FLAGS, type IntegrationFlags, loadIntegrations } from "./settings.ts";
@@ -37,7 +40,29 @@ function parseQuota(text: string): number {
   return bytes;
 }
 
-type Flags = { readonly scope?: readonly string[]; readonly captureQuota?: string };
+type LimitFlags = { readonly currency?: string; readonly period?: string };
+
+const PERIOD_MAX = Duration.of(366n * DAY);
+const LIMIT_FLAGS: readonly Flag[] = [
+  ["--currency <code>", "The currency of the limit, if the network has several"],
+  ["--period <duration>", "The period of the limit (default: 30d)"],
+];
+
+async function parseLimit(client: TaskClient, amount: string, flags: LimitFlags): Promise<SpendingLimit> {
+  const periodMs = Number(parseDuration("--period", flags.period ?? "30d", HOUR, PERIOD_MAX) / MILLISECOND);
+  const format = await client.currency(flags.currency);
+  return { currency: format.code, amount: parseMoney(amount, format), periodMs };
+}
+
+async function limitText(client: TaskClient, { amount, currency, periodMs }: SpendingLimit): Promise<string> {
+  return `${await client.money(amount, currency)} per ${durationToText(Duration.of(BigInt(periodMs) * MILLISECOND))}`;
+}
+
+type Flags = LimitFlags & {
+  readonly limit?: string;
+  readonly scope?: readonly string[];
+  readonly captureQuota?: string;
+};
 
 const createCommand = databaseCommand("integrations key create <name>", {
   summary: "Create an API key and print it once",
@@ -45,6 +70,8 @@ const createCommand = databaseCommand("integrations key create <name>", {
   examples: ["integrations key create erp --scope webhooks --as mia"],
   flags: [
     ["--scope <scope>", "What the key may do, repeatable", collect],
+    ["--limit <amount>", "The most that the key may spend in a period (default: the server's own limit)"],
+    ...LIMIT_FLAGS,
     [
       "--capture-quota <size>",
       "The total size of the EPCIS documents that the key may capture (default: 1GiB)",
@@ -61,7 +88,10 @@ const createCommand = databaseCommand("integrations key create <name>", {
       ["Pass --scope with one of these:", ...[...known].map(([it, text]) => `  ${it}: ${text}`)].join("\n"),
     );
   const quota = flags.captureQuota === undefined ? undefined : parseQuota(flags.captureQuota);
-  const secret = await keys.create(name, scopes, { captureQuotaBytes: quota });
+  if (flags.limit === undefined && (flags.period ?? flags.currency) !== undefined)
+    throw usageError("--period and --currency need --limit", "Pass --limit with an amount.");
+  const limit = flags.limit === undefined ? undefined : await parseLimit(cli.client, flags.limit, flags);
+  const secret = await keys.create(name, scopes, { captureQuotaBytes: quota, limit });
   if (cli.session.isJson) return cli.session.out.record({ name, scopes, key: secret });
   cli.session.io.err("Store this API key now. It cannot be shown again.\n");
   cli.session.io.out(`${secret}\n`);
@@ -78,6 +108,17 @@ const setQuotaCommand = databaseCommand("integrations key set-quota <name> <size
   cli.done({ message, fields: { name, captureQuotaBytes } });
 });
 
+const setLimitCommand = databaseCommand("integrations key set-limit <name> <amount>", {
+  summary: "Change the most that an API key may spend in a period",
+  examples: ["integrations key set-limit erp 5000 --period 7d --as mia"],
+  flags: LIMIT_FLAGS,
+  onAnyReplica: true,
+}).onOpen(async ({ cli, keys }, name: string, amount: string, flags: LimitFlags) => {
+  const limit = await parseLimit(cli.client, amount, flags);
+  await keys.setLimit(name, limit);
+  cli.done({ message: `${name} may now spend ${await limitText(cli.client, limit)}.`, fields: { name } });
+});
+
 const listCommand = databaseCommand("integrations key list", {
   summary: "List the API keys",
   examples: ["integrations key list --as mia"],
@@ -85,14 +126,15 @@ const listCommand = databaseCommand("integrations key list", {
   onAnyReplica: true,
 }).onOpen(async ({ cli, db, keys, library }) => {
   const jobs = new library.CaptureJobs(db);
-  const rows = (await keys.list()).map((it) => ({
+  const rows = (await keys.list()).map(async (it) => ({
     ...it,
+    limit: it.limit && (await limitText(cli.client, it.limit)),
     scopes: cli.out.items(it.scopes, " "),
     capturedBytes: jobs.usedBytes(it.name),
   }));
   cli.out.list(
-    ["name", "scopes", "created", "capturedBytes", "captureQuotaBytes"],
-    rows,
+    ["name", "scopes", "limit", "created", "capturedBytes", "captureQuotaBytes"],
+    await Promise.all(rows),
     "No API keys. Create one with `touchmark integrations key create`.",
   );
 });
@@ -106,12 +148,49 @@ const revokeCommand = databaseCommand("integrations key revoke <name>", {
   cli.done({ message: `Revoked the API key ${name}.`, fields: { name } });
 });
 
+const auditCommand = databaseCommand("integrations audit", {
+  summary: "List the tasks that API keys have requested, newest first",
+  examples: ["integrations audit --caller erp --as mia"],
+  flags: [
+    ["--caller <name>", "Only the requests of this API key"],
+    ["--limit <count>", "How many requests to list (default and maximum: 100)"],
+    ["--cursor <cursor>", "Only the requests before this one"],
+  ],
+  csv: true,
+  onAnyReplica: true,
+}).onOpen(async ({ cli, shared, library }, flags: AuditQuery) => {
+  const { items, next } = await library.readAuditLog(await library.RequestStore.open(shared), flags);
+  const rows = items.map((it) => ({ ...it, transactions: cli.out.items(it.transactions, " ") }));
+  cli.out.list(
+    ["cursor", "created", "caller", "task", "status", "transactions", "input"],
+    rows,
+    "No requests.",
+  );
+  if (next !== undefined && !cli.session.isJson)
+    cli.session.io.err(`For older requests, add --cursor ${next}.\n`);
+});
+
+const promoteCommand = databaseCommand("integrations promote", {
+  summary: "Make this replica the primary, after the primary's data directory is lost",
+  details: "Stop the old primary first. Its webhooks and its EPCIS, bank and sign-up data are not copied.",
+  examples: ["integrations promote --as mia"],
+  onAnyReplica: true,
+}).onOpen(async ({ cli, shared, db, library }) => {
+  await library.promote(shared, db);
+  cli.done({
+    message: "This replica is now the primary. Remove `secondary` from its configuration, and restart it.",
+  });
+});
+
 export const addIntegrationCommands = commands(
   serveCommand,
   createCommand,
   setQuotaCommand,
+  setLimitCommand,
   listCommand,
   revokeCommand,
+  auditCommand,
+  promoteCommand,
   addWebhookCommands,
   addBankCommands,
   eraseCommand,

@@ -24,13 +24,10 @@ const ENVELOPE = envelopeSchema(registry);
 /** The most that the ledger lets these signed operations spend, now or after an approval. */
 function costOf({ ops }: Transaction): Outflow | undefined {
   const [first, last] = [ops[0], ops.at(-1)];
-  if (ops.length === 1 && isOpOf("approval.request", first)) return first.cost;
-  if (isOpOf("pay.cap", last)) return last.cost;
-  throw new HttpError(
-    403,
-    "COST_UNKNOWN",
-    "This task has no known cost. Use an API key without a spending limit.",
-  );
+  // The key got its limit during this attempt. The next attempt adds the cap.
+  if (!isOpOf("pay.cap", last))
+    throw new HttpError(503, "COST_UNKNOWN", "The transaction has no cap on its cost");
+  return last.cost ?? (isOpOf("approval.request", first) ? first.cost : undefined);
 }
 
 /** A cost counts for one period after its transaction's last valid moment, so the limit holds in every window. */

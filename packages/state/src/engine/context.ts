@@ -31,7 +31,7 @@ import {
   parameterOf,
   parameters,
 } from "../records/parameters.ts";
-import type { ApprovalRequest } from "../records/staff.ts";
+import type { ApprovalRequest, Outflow } from "../records/staff.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
@@ -342,6 +342,11 @@ export class RunContext implements Context {
   countOutflow(payer: Id<"acct">, currency: string, amount: number): void {
     if (this.actor?.staffRoles !== undefined && amount > 0 && equalBytes(payer, this.acting))
       this.staffEffects.push({ kind: "outflow", currency, amount: Amount.of(amount) });
+  }
+
+  capCost(cost: Outflow | undefined): void {
+    if (this.actor?.staffRoles === undefined) refuse("NOT_PERMITTED");
+    this.staffEffects.push({ kind: "cap", cost });
   }
 
   requireApproval(): void {

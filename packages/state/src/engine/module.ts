@@ -25,7 +25,7 @@ import {
 import type { LedgerSecret } from "../merkle/ledger-secret.ts";
 import type { RefusalCode } from "../records/all.ts";
 import type { ParameterName, ParameterValue } from "../records/parameters.ts";
-import type { ApprovalRequest } from "../records/staff.ts";
+import type { ApprovalRequest, Outflow } from "../records/staff.ts";
 import type { Keyspace, Visibility } from "../store/keyspace.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
@@ -153,6 +153,8 @@ export interface Context {
   countOutflow(payer: Id<"acct">, currency: string, amount: number): void;
   /** I-21: a staff member needs an approval for this transaction, because no limit can measure what it gives away. */
   requireApproval(): void;
+  /** I-21: sets the most that this transaction may cost. Refuses a sender that is not staff. */
+  capCost(cost: Outflow | undefined): void;
   /** I-22: the rest of the transaction runs as this request, with the requester's role. */
   continueApproved(request: ApprovalRequest, roles: readonly StaffRole[]): void;
   /**

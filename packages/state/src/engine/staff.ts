@@ -33,13 +33,14 @@ import { OPS_MAX } from "./transaction.ts";
 
 export const STAFF_CHECK: Pick<Operation, "name" | "codes"> = {
   name: "staff limit",
-  codes: ["APPROVAL_NEEDED", "APPROVAL_MISMATCH", "APPROVER_LIMIT"],
+  codes: ["APPROVAL_NEEDED", "APPROVAL_MISMATCH", "APPROVER_LIMIT", "COST_ABOVE_CAP", "COST_UNKNOWN"],
 };
 
 /** What a staff member's operations have done so far. */
 export type StaffEffect =
   | ({ readonly kind: "outflow" } & Outflow)
   | { readonly kind: "unmeasured" }
+  | { readonly kind: "cap"; readonly cost: Outflow | undefined }
   | { readonly kind: "created"; readonly opIndex: number; readonly id: Uint8Array };
 
 /** The kinds of new record that get a list of actions. Other records get one when an operation names them. */
@@ -58,11 +59,15 @@ export function finishStaffTransaction(
   effects: readonly StaffEffect[],
 ): void {
   const cost = totalOutflow(effects);
+  const { requests } = rightsOf(must(staffRoles, "the roles of a staff member"));
+  const isMeasured =
+    !ops.some((op) => requests.includes(op.kind)) && !effects.some((it) => it.kind === "unmeasured");
+  for (const cap of effects.filter((it) => it.kind === "cap")) {
+    check(isMeasured, "COST_UNKNOWN");
+    check(isWithin(cost, cap.cost), "COST_ABOVE_CAP", { ...cost });
+  }
   if (approval === undefined) {
-    const { requests } = rightsOf(must(staffRoles, "the roles of a staff member"));
-    const isAlone =
-      !ops.some((op) => requests.includes(op.kind)) && !effects.some((it) => it.kind === "unmeasured");
-    if (!isAlone || !chargeLimit(ctx, delegate, cost)) refuse("APPROVAL_NEEDED", { ...cost });
+    if (!isMeasured || !chargeLimit(ctx, delegate, cost)) refuse("APPROVAL_NEEDED", { ...cost });
   } else {
     requireAsRequested(registry, approval, ops.slice(1), cost);
     if (!chargeLimit(ctx, delegate, cost)) refuse("APPROVER_LIMIT", { ...cost });
@@ -78,9 +83,9 @@ export function finishStaffTransaction(
     for (const record of [...(objects?.(op) ?? []), ...created])
       addAction(ctx, record, { ...who, operation });
   }
-  const last = must(ops.at(-1), "an operation").kind;
+  const last = ops.findLast((it) => it.kind !== "pay.cap")?.kind;
   // A request has its own record, and many of them must not push payments out of the log.
-  if (last.startsWith("approval.")) return;
+  if (last === undefined || last.startsWith("approval.")) return;
   const entry = { ...who, operation: registry.operation(last).number, cost, txid: ctx.cause };
   ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));
 }
@@ -110,9 +115,11 @@ function requireAsRequested(
   cost: Outflow | undefined,
 ): void {
   check(equalBytes(encode(requestedOperations(registry), ops), request.operations), "APPROVAL_MISMATCH");
-  if (cost === undefined) return;
-  const isCovered = cost.currency === request.cost?.currency && cost.amount <= request.cost.amount;
-  check(isCovered, "APPROVAL_MISMATCH", { ...cost });
+  check(isWithin(cost, request.cost), "APPROVAL_MISMATCH", { ...cost });
+}
+
+function isWithin(cost: Outflow | undefined, max: Outflow | undefined): boolean {
+  return cost === undefined || (cost.currency === max?.currency && cost.amount <= max.amount);
 }
 
 /** Returns false if the limit is too low. The company's own key, which is no delegate, has no limit. */

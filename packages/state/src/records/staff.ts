@@ -254,6 +254,12 @@ export const staffManifest = {
       "The appointment is outside the administrator's bounds",
       "Grant fewer roles, remove someone, or widen the bounds with the company's own key.",
     ],
+    COST_ABOVE_CAP: [3340, "The cost exceeds the transaction's cap", "Check the price, and send it again."],
+    COST_UNKNOWN: [
+      3341,
+      "No spending limit can measure what this gives away",
+      "Send it without a cap, or with an API key that has no spending limit.",
+    ],
     APPROVER_LIMIT: [
       2802,
       "The cost exceeds what is left of the approver's limit",

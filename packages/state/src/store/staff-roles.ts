@@ -274,6 +274,7 @@ const DEPARTMENTS = {
 const INTEGRATION_SENDS = new Set([
   ...Object.values(DEPARTMENTS).flatMap((it) => it.sends),
   ...verbs({
+    pay: ["cap"],
     part: ["share", "setBill"],
     purchase: ["confirm", "propose", "agree"],
     lot: ["offer", "rescind", "lose", "withdraw"],

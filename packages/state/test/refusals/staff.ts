@@ -1,10 +1,13 @@
 import { DAY, Duration } from "@touchmark/core";
+import { idIn } from "../modules/certification/world.ts";
 import { Company } from "../modules/identity/staff-world.ts";
 import { code, later } from "../modules/identity/world.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";
 import { ENVELOPE } from "../support/transition-table.ts";
 import { type Case, casesOf } from "./cases.ts";
+
+const FREE = { kind: "pay.cap", cost: undefined } as const;
 
 function setup(options: LedgerOptions): Company {
   return new Company(fundedLedger({ Cy: 1_000 }, options))
@@ -26,6 +29,17 @@ export const STAFF: readonly Case[] = casesOf(setup, {
   [ENVELOPE]: {
     APPROVAL_NEEDED: (it) => it.code("Ada", it.pay(11)),
     APPROVAL_MISMATCH: (it) => it.code("Ben", requested(it), it.pay(49)),
+    COST_ABOVE_CAP: (it) => it.hire("Moe", "integration", 10).code("Moe", it.pay(1), FREE),
+    COST_UNKNOWN: (it) => {
+      const terms = {
+        ...it.pay(1),
+        releaser: it.id,
+        payee: it.ledger.id("Max"),
+        until: later(it.ledger, DAY),
+      };
+      const hold = idIn(it.send("Cy", [{ ...terms, kind: "pay.hold" }]), "pay.held", "hold", "hold");
+      return it.hire("Moe", "integration", 10).code("Moe", { kind: "pay.void", hold }, FREE);
+    },
     APPROVER_LIMIT: (it) => it.code("Ben", requested(it, 101), it.pay(101)),
   },
   "delegation.invite": {
@@ -35,6 +49,10 @@ export const STAFF: readonly Case[] = casesOf(setup, {
     DEADLINE_OUT_OF_BOUNDS: (it) =>
       it.code("Cy", { ...it.inviteOp("Moe", "viewer"), period: Duration.of(1n) }),
     DEADLINE_PASSED: (it) => it.code("Cy", { ...it.inviteOp("Moe", "viewer"), until: it.ledger.now }),
+  },
+  "pay.cap": {
+    ok: (it) => it.hire("Moe", "integration").code("Moe", FREE),
+    NOT_PERMITTED: (it) => it.code("Cy", FREE),
   },
   "approval.request": {
     ok: (it) => requested(it),

@@ -2,15 +2,8 @@
 
 import { budgetWaitText, ClientError, op, TransactionError } from "@touchmark/client";
 import { encode, must, SECOND } from "@touchmark/core";
-import {
-  IMPORT_ROWS_MAX,
-  OPS_MAX,
-  type Op,
-  PARTS_PER_OPERATION_MAX,
-  QUOTA_PERIOD,
-  registry,
-} from "@touchmark/state";
-import { OPERATION_BYTES_MAX } from "../runtime/batches.ts";
+import { IMPORT_ROWS_MAX, type Op, PARTS_PER_OPERATION_MAX, QUOTA_PERIOD, registry } from "@touchmark/state";
+import { OPERATION_BYTES_MAX, STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import type { Row } from "./row.ts";
@@ -58,7 +51,7 @@ export function packChanges(changes: readonly Change[], quota: number): readonly
     const [last, bytes, units] = [transactions.at(-1), sizeOf(change), change.cost.quotaUnits];
     const fits =
       last !== undefined &&
-      last.changes.length < (ITEMS_MAX[change.op.kind] ?? OPS_MAX) &&
+      last.changes.length < (ITEMS_MAX[change.op.kind] ?? STEP_OPS_MAX) &&
       last.bytes + bytes <= OPERATION_BYTES_MAX &&
       last.units + units <= quota * QUOTA_SHARE_MAX;
     if (fits) {

@@ -10,7 +10,6 @@ import {
   designVersions,
   type Machine,
   machines,
-  OPS_MAX,
   orders,
   type PublicUnit,
   TRANSACTION_BYTES_MAX,
@@ -26,7 +25,7 @@ import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
-import { batchesOf } from "../runtime/batches.ts";
+import { batchesOf, STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { type Run, storageName } from "../runtime/run.ts";
@@ -268,7 +267,7 @@ function inspectionBatches(inspections: readonly UnitInspection[]): readonly (re
     INSPECTION_BYTES_MAX + VALUE_BYTES_MAX * Math.max(...inspections.map((it) => it.results.length));
   return batchesOf(
     inspections,
-    Math.min(OPS_MAX, Math.floor((TRANSACTION_BYTES_MAX - ENVELOPE_BYTES_MAX) / bytes)),
+    Math.min(STEP_OPS_MAX, Math.floor((TRANSACTION_BYTES_MAX - ENVELOPE_BYTES_MAX) / bytes)),
   );
 }
 

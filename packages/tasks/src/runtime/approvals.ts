@@ -54,8 +54,10 @@ export async function submitForCompany(
   }
 }
 
-/** A node can misreport the cost, but the user sees it, and the ledger lets the operations spend no more. */
-function costIn({ details: { currency = "", amount } }: TransactionError): Outflow | undefined {
+/** A node can misreport the cost, but the ledger lets the operations spend no more. */
+export function costIn({
+  details: { currency = "", amount },
+}: Pick<TransactionError, "details">): Outflow | undefined {
   const value = Number(amount);
   return isCurrencyCode(currency) && Amount.is(value) ? { currency, amount: value } : undefined;
 }

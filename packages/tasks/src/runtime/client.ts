@@ -10,6 +10,7 @@ import {
   InputError,
   isSafeToSignAgain,
   type Outcome,
+  op,
   previewError,
   type RunStore,
   readProvenEntries,
@@ -64,7 +65,7 @@ import {
   versionSchedule,
   versions,
 } from "@touchmark/state";
-import { submitForCompany } from "./approvals.ts";
+import { costIn, submitForCompany } from "./approvals.ts";
 import { batchesOf } from "./batches.ts";
 import { Confirmations } from "./confirmations.ts";
 import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
@@ -183,6 +184,8 @@ const STALE_RETRY_MS = 100;
 /** L-54: the delay doubles with each retry, to about a minute in total. */
 const RESUMING_RETRIES_MAX = 7;
 const RESUMING_RETRY_MS = 500;
+/** A cost can rise between two transactions, for example by interest. */
+const CAP_RETRIES_MAX = 3;
 const BUSY_WAIT_MS_MAX = 2_000;
 const RECENT_KEYS_MAX = 32;
 /** L-8: the refusals that a session key can get for a step that the participant's key may sign. */
@@ -551,7 +554,8 @@ export class TaskClient {
       // Unlocking the key can also wait for the user.
       const finished = await finish();
       if (signal.aborted) throw new ClientError("ABORTED", "signing");
-      const transaction = await buildTransaction({ chainId, ...sender }, finished);
+      const cap = this.options.capsCost ? [op("pay.cap", { cost: step.cost })] : [];
+      const transaction = await buildTransaction({ chainId, ...sender }, [...finished, ...cap]);
       this.options.onSigned?.(finished);
       return transaction;
     };
@@ -572,6 +576,11 @@ export class TaskClient {
       this.progress({ message: "Waiting for the chain to extend its deadlines" });
       await this.sleep(RESUMING_RETRY_MS * 2 ** retries);
       return await this.submitStep(step, refusal, retries + 1);
+    }
+    // Only the ledger can measure the cost, because a preview may not read the other party's records.
+    if (outcome.code === "COST_ABOVE_CAP" && retries < CAP_RETRIES_MAX) {
+      const cost = costIn(await failureDetails(this.api, outcome));
+      return await this.submitStep({ ...step, cost }, refusal, retries + 1);
     }
     const mayTryOtherKey = chosen !== undefined && signer === undefined && refusal === undefined;
     if (mayTryOtherKey && SCOPE_REFUSALS.includes(outcome.code) && isSafeToSignAgain(outcome))

@@ -14,7 +14,7 @@ import {
 } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { assert, bytesToHex, equalBytes, portableHasher } from "@touchmark/core";
-import type { Op } from "@touchmark/state";
+import type { Op, Outflow } from "@touchmark/state";
 import type { StepReceipt } from "./receipt.ts";
 import { getOrCreate } from "./store.ts";
 
@@ -42,6 +42,8 @@ export interface StepRequest extends StepOptions {
   readonly build: BuildStep;
   /** Whether the task has no other step. */
   readonly isOnly: boolean;
+  /** With the client option `capsCost`, the most that the step may cost. The default is nothing. */
+  readonly cost?: Outflow | undefined;
   /** Receives the outcome of each transaction that is stored under `key`. */
   readonly onOutcome: (key: string, transaction: Uint8Array, outcome: Outcome) => void;
 }

@@ -1,7 +1,7 @@
 import type { Module } from "../../engine/module.ts";
 import { approveCredit, attest, burn, mint, setMinimum } from "./currency.ts";
 import { honour, lock, redeem, redemptionExpires, refund } from "./redemptions.ts";
-import { freeze, hold, holdExpires, post, transfer, unfreeze, voidHold } from "./transfers.ts";
+import { cap, freeze, hold, holdExpires, post, transfer, unfreeze, voidHold } from "./transfers.ts";
 
 /** Currencies, transfers and holds. */
 export const paymentsModule = {
@@ -16,6 +16,7 @@ export const paymentsModule = {
     "currency.honour": honour,
     "currency.refund": refund,
     "pay.transfer": transfer,
+    "pay.cap": cap,
     "pay.hold": hold,
     "pay.post": post,
     "pay.void": voidHold,

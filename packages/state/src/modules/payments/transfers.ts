@@ -15,6 +15,7 @@ import {
   type HoldOwner,
   holds,
 } from "../../records/payments.ts";
+import { approvalRequestFields } from "../../records/staff.ts";
 import { either, named } from "../../store/visibility.ts";
 import {
   addDependent,
@@ -100,6 +101,17 @@ function refundHold(ctx: Context, id: Id<"hold">, { payer, currency, owner }: Ho
   if (owner.kind === "parties") removeDependent(ctx, owner.payee);
   ctx.emit(holdReleased, { currency, amount, hold: id, payer });
 }
+
+export const cap = operation({
+  name: "pay.cap",
+  number: 3340,
+  fields: { cost: approvalRequestFields.cost },
+  who: "An integration server, acting for its company",
+  description:
+    "Refuse this transaction if it costs the company more than `cost`, or anything at all without `cost`.",
+  events: [],
+  run: (ctx, { cost }) => ctx.capCost(cost),
+});
 
 export const hold = operation({
   name: "pay.hold",

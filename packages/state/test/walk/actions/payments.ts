@@ -191,6 +191,7 @@ export const paymentActions: ActionTable<keyof (typeof paymentsModule)["operatio
       );
     },
   ],
+  "pay.cap": [0.1, (world) => world.by(world.anyParticipant(), { kind: "pay.cap", cost: undefined })],
   "pay.void": [
     2,
     (world) =>

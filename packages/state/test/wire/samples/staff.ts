@@ -26,6 +26,7 @@ export const staffSamples: Samples = {
     { kind: "delegation.renewDevices", keys: [key], until: SAMPLE_TIME },
     { kind: "delegation.revokeAll" },
     { kind: "approval.request", operations: Uint8Array.of(0x90), cost: money },
+    { kind: "pay.cap", cost: money },
     { kind: "approval.approve", approval },
     { kind: "approval.reject", approval },
     { kind: "notification.set", registrar: by },
