@@ -37,7 +37,12 @@ export const STAFF: readonly Case[] = casesOf(setup, {
         payee: it.ledger.id("Max"),
         until: later(it.ledger, DAY),
       };
-      const hold = idIn(it.send("Cy", [{ ...terms, kind: "pay.hold" }]), "pay.held", "hold", "hold");
+      const hold = idIn(
+        it.ledger.sendAny({ by: "Max", ops: [{ ...terms, kind: "pay.hold" }] }),
+        "pay.held",
+        "hold",
+        "hold",
+      );
       return it.hire("Moe", "integration", 10).code("Moe", { kind: "pay.void", hold }, FREE);
     },
     APPROVER_LIMIT: (it) => it.code("Ben", requested(it, 101), it.pay(101)),
