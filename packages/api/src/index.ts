@@ -11,6 +11,7 @@ export {
   STREAM_TYPE,
   urlOf,
 } from "./declaration/endpoint.ts";
+export { type JsonSchema, jsonSchemaOf } from "./declaration/json-schema.ts";
 export {
   CURSOR_PATTERN,
   NAME_CHARACTERS_MAX,
@@ -20,8 +21,17 @@ export {
   pageOf,
   recordOf,
   SEARCH_PAGE_MAX,
+  searchLimit,
 } from "./declaration/pages.ts";
-export { choiceParameter, type Parameter, type Parameters, type ValuesOf } from "./declaration/parameters.ts";
+export {
+  choiceParameter,
+  integerParameter,
+  type Parameter,
+  type Parameters,
+  requiredText,
+  textParameter,
+  type ValuesOf,
+} from "./declaration/parameters.ts";
 export * from "./declaration/problems.ts";
 export * from "./endpoints/blocks.ts";
 export * from "./endpoints/designs.ts";
@@ -44,4 +54,4 @@ export * from "./endpoints/trade.ts";
 export * from "./endpoints/transactions.ts";
 export * from "./endpoints/units.ts";
 export { type ContractStep, firstClaim, nextContractStep } from "./next-steps.ts";
-export { openApi } from "./openapi.ts";
+export { openApi, parametersOf, pascalCase } from "./openapi.ts";

@@ -31,7 +31,7 @@ function responsesOf({ response, otherResponses }: Endpoint): readonly [string, 
 }
 
 /** Converts words with any separators to PascalCase. */
-function pascalCase(text: string): string {
+export function pascalCase(text: string): string {
   return text.replaceAll(/(?:^|[^A-Za-z0-9]+)([A-Za-z0-9]?)/g, (_, first: string) => first.toUpperCase());
 }
 
@@ -104,7 +104,10 @@ const BODY_PROBLEMS = [
   "NODE_BUSY",
 ];
 
-function parametersOf(location: "path" | "query", parameters: Parameters = {}): readonly JsonSchema[] {
+export function parametersOf(
+  location: "path" | "query" | "header",
+  parameters: Parameters = {},
+): readonly JsonSchema[] {
   return Object.entries(parameters).map(([name, { description, schema, isRequired }]) => {
     return { name, in: location, required: isRequired, description, schema };
   });

@@ -6,6 +6,7 @@ import { ntag } from "./ntag/integration.ts";
 import { passports } from "./passports/integration.ts";
 import { registrar } from "./registrar/integration.ts";
 import type { Integration } from "./server/integration.ts";
+import { tasks } from "./tasks/integration.ts";
 import { webhooks } from "./webhooks/integration.ts";
 
 /** The features of the integration server. */
@@ -17,5 +18,6 @@ export const INTEGRATIONS: readonly Integration[] = [
   ntag,
   passports,
   registrar,
+  tasks,
   webhooks,
 ];

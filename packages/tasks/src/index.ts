@@ -27,6 +27,7 @@ export type {
   Fields,
   Input,
   RecordControl,
+  Structure,
   Values,
   Viewer,
 } from "./runtime/field.ts";

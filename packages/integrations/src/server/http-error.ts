@@ -1,4 +1,5 @@
 /** Errors as RFC 9457 problem details. */
+import { STATUS_CODES } from "node:http";
 import { ApiError, ClientError, InputError } from "@touchmark/client";
 
 export class HttpError extends Error {
@@ -7,6 +8,7 @@ export class HttpError extends Error {
   readonly code: string;
   /** The problem's `type` URI, for standards that define their own. */
   readonly type: string | undefined;
+  field: string | undefined;
 
   /** `detail` says what is wrong and how to fix it. */
   constructor(status: number, code: string, detail: string, type?: string) {
@@ -15,6 +17,24 @@ export class HttpError extends Error {
     this.code = code;
     this.type = type;
   }
+
+  /** Names the input that is wrong, such as `lines[0].quantity`. */
+  about(field: string | undefined): this {
+    this.field = field;
+    return this;
+  }
+}
+
+/** Without an error, describes an internal one. */
+export function problemOf(error: HttpError | undefined, typeOf?: (status: number) => string) {
+  const {
+    status,
+    code,
+    message,
+    field,
+    type = typeOf?.(status) ?? "about:blank",
+  } = error ?? new HttpError(500, "INTERNAL", "The server failed. Its log has the cause.");
+  return { type, title: `${STATUS_CODES[status]}`, status, code, detail: message, ...(field && { field }) };
 }
 
 function fromNodeError({ status, code }: ApiError): HttpError {

@@ -1,13 +1,12 @@
 /** The HTTP listener. It checks a route's access before it reads the body. */
 import { readFileSync } from "node:fs";
-import { STATUS_CODES } from "node:http";
 import { inputErrorFrom } from "@touchmark/client";
 import type { TaskClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
 import { reasonOf } from "./background.ts";
-import { HttpError, toHttpError } from "./http-error.ts";
-import type { Call, Logger, Route } from "./integration.ts";
+import { HttpError, problemOf, toHttpError } from "./http-error.ts";
+import type { Call, Logger, Route, ScopedAccess } from "./integration.ts";
 import { RATE_WINDOW_MS, RateLimit } from "./rate-limit.ts";
 import { isLoopback, type ServerSettings } from "./settings.ts";
 
@@ -114,7 +113,7 @@ export class HttpServer {
       onRequest: async (request, reply) => {
         reply.headers(headers);
         if (access === "public") this.limitRate(request, reply);
-        else await this.authorise(request, reply, access.scope);
+        else await this.authorise(request, reply, access);
       },
       errorHandler: (error, _, reply) => this.sendError(reply, error, route.problemType),
       handler: async (request, reply) => (await this.handle(route, request, reply)) ?? reply.send(),
@@ -138,7 +137,7 @@ export class HttpServer {
   private async handle(route: Route, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
     if (route.access !== "public") {
       // The key may have been revoked while the body arrived.
-      const caller = await this.authorise(request, reply, route.access.scope);
+      const caller = await this.authorise(request, reply, route.access);
       reply.header("cache-control", "no-store");
       return await route.handle(callOf(request, reply, this.options.organisation), caller);
     }
@@ -159,10 +158,14 @@ export class HttpServer {
     throw new HttpError(429, "RATE_LIMITED", "Too many requests from your address. Try again in a minute.");
   }
 
-  private async authorise(request: FastifyRequest, reply: FastifyReply, scope: string): Promise<ApiKey> {
+  private async authorise(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    { scope, alternatives = [] }: ScopedAccess,
+  ): Promise<ApiKey> {
     const [, secret = ""] = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? "") ?? [];
     const key = await this.options.keys.find(secret);
-    if (key?.scopes.includes(scope)) return key;
+    if (key?.scopes.some((it) => it === scope || alternatives.includes(it))) return key;
     if (key !== undefined)
       throw new HttpError(403, "SCOPE_MISSING", `The API key ${key.name} lacks the scope ${scope}.`);
     this.limitRate(request, reply);
@@ -181,13 +184,11 @@ export class HttpServer {
       const reason = (known === undefined && error instanceof Error && error.stack) || reasonOf(error);
       this.options.log.warn(`${method} ${routeOptions.url} failed: ${reason}`);
     }
-    const { status, code, message, type } =
-      known ?? new HttpError(500, "INTERNAL", "The server failed. Its log has the cause.");
-    const title = STATUS_CODES[status];
+    const problem = problemOf(known, typeOf);
     reply
-      .code(status)
+      .code(problem.status)
       .header("cache-control", "no-store")
       .type("application/problem+json")
-      .send({ type: type ?? typeOf?.(status) ?? "about:blank", title, status, code, detail: message });
+      .send(problem);
   }
 }

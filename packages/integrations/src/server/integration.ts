@@ -32,6 +32,12 @@ interface RouteBase {
   readonly problemType?: (status: number) => string;
 }
 
+export interface ScopedAccess {
+  readonly scope: string;
+  /** Other scopes that also give access. */
+  readonly alternatives?: readonly string[];
+}
+
 /** A handler returns the response body. An object is sent as JSON. It throws `HttpError` for a bad request. */
 export type Route = RouteBase &
   (
@@ -41,7 +47,7 @@ export type Route = RouteBase &
         readonly cors?: true;
         handle(call: Call): unknown;
       }
-    | { readonly access: { readonly scope: string }; handle(call: Call, caller: ApiKey): unknown }
+    | { readonly access: ScopedAccess; handle(call: Call, caller: ApiKey): unknown }
   );
 
 export interface Logger {

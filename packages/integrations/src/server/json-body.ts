@@ -1,7 +1,8 @@
-import { fromJson, isRejection, type Schema } from "@touchmark/core";
+import { fromJson, isRejection, type Json, type Schema } from "@touchmark/core";
 import { HttpError } from "./http-error.ts";
 
-function parseJson(body: Uint8Array): unknown {
+/** Undefined if the body is not JSON. */
+export function parseJson(body: Uint8Array): Json | undefined {
   try {
     return JSON.parse(new TextDecoder().decode(body));
   } catch {

@@ -45,7 +45,7 @@ export const lineIndex = integer(0, PURCHASE_LINES_MAX - 1);
 export const itemIndex = integer(0, SHIPMENT_ITEMS_MAX - 1);
 
 /** `amount` for each `per` base units, so a unit can cost a fraction of a cent. */
-const unitPrice = tuple({ amount: Amount.schema, per: integer(1, Number.MAX_SAFE_INTEGER) });
+export const unitPrice = tuple({ amount: Amount.schema, per: integer(1, Number.MAX_SAFE_INTEGER) });
 export type UnitPrice = ValueOf<typeof unitPrice>;
 
 /** PO-5: the amount for a quantity, rounded half up. The ledger checks that an order's total is an `Amount`. */

@@ -174,6 +174,7 @@ export const disclose = task({
     'supply WINCH-1 --title "Winch" --as mia',
     "supply WINCH-1 --include inspections --include materials --out winch.json --as mia",
   ],
+  isLocal: true,
   input: {
     channel: disclosingChannel,
     subject: field

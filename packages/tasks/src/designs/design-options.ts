@@ -19,6 +19,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId, lookUpParticipant } from "../fields/records.ts";
+import { NAMED_VALUE, PART_QUANTITY } from "../fields/structures.ts";
 import { WITHOUT_CUSTODIANS } from "../files/store-file.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { Field, type FieldContext, type Input } from "../runtime/field.ts";
@@ -172,7 +173,7 @@ export const DESIGN_OPTIONS = {
     .file("Licence text", "The text of the legal licence, which is public")
     .optional()
     .under(TERMS),
-  coAuthors: coAuthor.list().optional().flag("co-author").under(TERMS),
+  coAuthors: coAuthor.structured(NAMED_VALUE).list().optional().flag("co-author").under(TERMS),
   parents: parent.list().optional().flag("remix-of").under(REMIXES),
   remix: field
     .choice("Who may remix it", "Who may remix it. A new design is open to remixes unless it is private", [
@@ -200,11 +201,12 @@ export const DESIGN_OPTIONS = {
       argument: "name=range",
       parse: parseMaterial,
     })
+    .structured(NAMED_VALUE)
     .list()
     .optional()
     .flag("material")
     .under(PRODUCTION),
-  parts: part.list().optional().flag("part").under(PRODUCTION),
+  parts: part.structured(PART_QUANTITY).list().optional().flag("part").under(PRODUCTION),
   tolerances: flatList(
     "Tolerances",
     "What an inspector measures, such as bore=8mm+-0.1mm. width=+-0.2mm uses the model's width, and +-0.2mm its width, depth and height",

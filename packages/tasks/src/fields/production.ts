@@ -13,6 +13,7 @@ import { resolveAnyLot, resolveStandard } from "../records/production-names.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { field } from "./field.ts";
 import type { RecordOptions } from "./records.ts";
+import { NAMED_VALUE } from "./structures.ts";
 
 /** Among machines with one serial number, the default prefers those that the caller owns or is offered. */
 export function machineField(options: RecordOptions<"mach", Machine> = {}) {
@@ -58,6 +59,7 @@ export function measurementField(label: string, hint?: string) {
 export function measurementsField(label: string, hint?: string) {
   return field
     .parsed<NamedMeasurement>(label, hint, { argument: "name=value", parse: parseNamedMeasurement })
+    .structured(NAMED_VALUE)
     .list()
     .optional()
     .flag("measure");

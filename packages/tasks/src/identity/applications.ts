@@ -80,6 +80,7 @@ export const approveApplication = task({
   summary: "Register and verify an applicant from your server's queue, as a registrar",
   details: "Only the roles that you name are granted. The server tells the applicant by email.",
   examples: ["3f9c… --role maker --as registrar"],
+  isLocal: true,
   input: { application: applicationField, ...APPROVAL_FIELDS },
   async execute(client, input, run) {
     // The server drops the application once the key is registered, so a resumed run needs its own copy.
@@ -106,6 +107,7 @@ export const rejectApplication = task({
   title: "Reject the application",
   summary: "Reject an application and erase it from your server, as a registrar",
   examples: ['3f9c… --reason "The register number is unknown." --as registrar'],
+  isLocal: true,
   input: {
     application: applicationField,
     reason: field.text("Reason", "It is sent to the applicant", { bytesMax: REASON_BYTES_MAX }).optional(),

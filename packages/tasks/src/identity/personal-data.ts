@@ -74,6 +74,7 @@ export const erasePersonalData = task({
   summary: "Erase your name, email address and passkeys from the registrars' servers",
   details: ERASURE_NOTES.join(" "),
   examples: ["--as dana"],
+  isLocal: true,
   input: {},
   async execute(client) {
     const lines = [{ label: "Erased", value: "your name, email address and passkeys" }];

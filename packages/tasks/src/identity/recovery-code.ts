@@ -36,6 +36,7 @@ export const setRecoveryCode = task({
   summary:
     "Replace your recovery code as a private customer, and choose whether your bank account can recover",
   examples: ["--as dana", "--by-bank --as dana"],
+  isLocal: true,
   input: {
     byBank: field.flag(
       "Allow recovery by bank transfer",

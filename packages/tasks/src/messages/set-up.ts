@@ -7,6 +7,7 @@ export const setUpMessages = task({
   summary: "Register the keys with which others encrypt messages to you",
   details: "The keys derive from your participant key. Signing in to the web app also registers them.",
   examples: ["--as dana"],
+  isLocal: true,
   input: {},
   execute: (client, _, run) => ensureUsableMessageKey(client, run),
   report: "You can send and receive messages.",

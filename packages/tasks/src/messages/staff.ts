@@ -37,6 +37,7 @@ export const shareOrderMessages = task({
   details:
     "It applies to staff and delegates that may send order.note and have set up messages. An invitation and a sign-in to the web app do the same.",
   examples: ["--as mia"],
+  isLocal: true,
   input: {},
   async execute(client, _, run) {
     await ensureMessageKey(client, run);

@@ -21,6 +21,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
+import { BILL_LINE, NAMED_VALUE } from "../fields/structures.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { batchesOf } from "../runtime/batches.ts";
@@ -64,8 +65,8 @@ async function parseLine(client: TaskClient, text: string, output: number): Prom
   return { item, min, max, per, isOptional: false, isInstalled: false };
 }
 
-function linesField(label: string, hint: string) {
-  return field.text(label, hint).list().optional();
+function linesField(label: string, hint: string, structure = BILL_LINE) {
+  return field.text(label, hint).structured(structure).list().optional();
 }
 
 export const setBill = task({
@@ -80,7 +81,9 @@ export const setBill = task({
     lines: linesField("Parts", "Parts that are taken from stock, such as SCREW-M4=4").positional(),
     optional: linesField("Optional parts", "Parts that a job may leave out"),
     installed: linesField("Installed parts", "Parts that are installed as units with serial numbers"),
-    materials: linesField("Materials", "Classes of material, such as steel=90g..110g").flag("material"),
+    materials: linesField("Materials", "Classes of material, such as steel=90g..110g", NAMED_VALUE).flag(
+      "material",
+    ),
     per: measurementField(
       "Output",
       "The quantity that the lines make. The default is 1 piece, kg, m or l",

@@ -43,6 +43,7 @@ export const withdrawMoney = task({
   details:
     "Only the currency's issuer receives the IBAN and the name. The ledger stores a salted digest of them.",
   examples: ['100.00 EUR --iban "DE02 1203 0000 0000 2020 51" --holder "Mia Huber" --as mia'],
+  isLocal: true,
   input: {
     ...MONEY_FIELDS,
     iban: field.parsed<string>("IBAN", "The account that receives the money", { parse: requireIban }),

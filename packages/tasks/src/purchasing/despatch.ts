@@ -29,6 +29,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
+import { LOT_QUANTITY, NAMED_VALUE, PART_QUANTITY } from "../fields/structures.ts";
 import { unitField } from "../fields/units.ts";
 import { partField } from "../fields/version.ts";
 import { storeDocument } from "../files/documents.ts";
@@ -97,12 +98,14 @@ const FIELDS = {
     "Parts",
     "For example PIN-8=500. Leave out all goods to fill the order from stock",
     partField(),
-  ),
+  ).structured(PART_QUANTITY),
   lots: wantedField(
     "Lots",
     "A batch number or lot id, with or without a quantity, as in B200=500",
     field.record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN" }),
-  ).under("Specific goods"),
+  )
+    .structured(LOT_QUANTITY)
+    .under("Specific goods"),
   serials: serialsField("Pieces of one lot, such as SN-001..SN-500").optional().under("Specific goods"),
   units: unitField({ label: "Units" }).list().optional().flag("unit").under("Specific goods"),
   until: field.deadline("Deadline", "If nobody has received it by then, you can take it back").default("30d"),
@@ -140,6 +143,7 @@ const FIELDS = {
       argument: "range",
       parse: parseLimit,
     })
+    .structured(NAMED_VALUE)
     .list()
     .optional()
     .flag("limit")

@@ -12,6 +12,7 @@ import {
   unitOfVersion,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { PURCHASE_LINE } from "../fields/structures.ts";
 import { versionField } from "../fields/version.ts";
 import type { Deadline, TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Viewer } from "../runtime/field.ts";
@@ -97,7 +98,11 @@ export function linesField(hint: string, orderOf: (context: FieldContext) => Pro
       due: due === undefined ? undefined : await field.deadline("Due date").kind.parse([due], context),
     };
   };
-  return field.parsed<LineInput>("Lines", hint, { argument: "part=quantity", parse }).list().flag("line");
+  return field
+    .parsed<LineInput>("Lines", hint, { argument: "part=quantity", parse })
+    .structured(PURCHASE_LINE)
+    .list()
+    .flag("line");
 }
 
 /** The index of the order's line that the input names. Undefined if no line has its part. */

@@ -21,6 +21,7 @@ import {
   shipments,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { ITEM_QUANTITY } from "../fields/structures.ts";
 import { requireNoRecalledLots } from "../production/lot-recalls.ts";
 import { acknowledgementFor } from "../recalls/recall-remedies.ts";
 import { participantName, resolve } from "../records/names.ts";
@@ -110,11 +111,13 @@ const RECEIPT_FIELDS = {
   shipment: shipmentField((it, { isMe }) => isMe(it.receiver)),
   missing: field
     .text("Missing", "An SSCC, a serial number or range, or a quantity such as PIN-8=5")
+    .structured(ITEM_QUANTITY)
     .list()
     .optional(),
-  damaged: field.text("Damaged", "Written like missing goods").list().optional(),
+  damaged: field.text("Damaged", "Written like missing goods").structured(ITEM_QUANTITY).list().optional(),
   rejected: field
     .text("Rejected", "Goods that you refuse for another reason, such as PIN-8=all")
+    .structured(ITEM_QUANTITY)
     .list()
     .optional(),
   scans: field

@@ -156,6 +156,8 @@ export interface TaskClientOptions {
    * executed transaction throws the same error.
    */
   readonly preview?: boolean | undefined;
+  /** The key that will sign these operations elsewhere, if the client's key will not. Previews use it as the sender. */
+  readonly externalSender?: ((ops: readonly Op[]) => Promise<Uint8Array | undefined>) | undefined;
   /** Throws `DryRunStop` instead of signing, and never changes `store`. It can leave files in `spool`. */
   readonly dryRun?: boolean | undefined;
   /** Receives the operations of each signed transaction. A step that has passed `review` can still fail before that. */
@@ -615,9 +617,10 @@ export class TaskClient {
   }
 
   private async preview(ops: readonly Op[], signer: AsyncSigner | undefined): Promise<Preview> {
+    const sender = signer?.publicKey ?? (await this.options.externalSender?.(ops));
     return await preview(this, ops, {
-      sender: signer?.publicKey ?? (await this.publicKey()),
-      for: signer === undefined ? this.options.for : undefined,
+      sender: sender ?? (await this.publicKey()),
+      for: sender === undefined ? this.options.for : undefined,
       account: this.account,
       likelyKeys: this.recentKeys,
     });

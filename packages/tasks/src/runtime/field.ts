@@ -72,6 +72,21 @@ export interface FieldKind<V> {
   identify?(value: V): unknown;
 }
 
+interface Member {
+  readonly hint: string;
+  /** Precedes the member in the text, such as "=". */
+  readonly prefix?: string;
+  readonly isOptional?: boolean;
+  readonly isList?: boolean;
+}
+
+/** The members of a text such as "PIN-8=500 at 0.12", in order. Over HTTP, the entry is a JSON object. */
+export interface Structure {
+  /** The name of its class in generated clients. */
+  readonly name: string;
+  readonly members: Readonly<Record<string, Member>>;
+}
+
 export interface FieldOptions {
   readonly label: string;
   readonly hint?: string | undefined;
@@ -81,6 +96,7 @@ export interface FieldOptions {
   /** A currency field that is left out gets the currency of the task, unless it is optional. */
   readonly isInferred?: boolean;
   readonly isList?: boolean;
+  readonly structure?: Structure;
   readonly isPositional?: boolean;
   /** The command's flag, without dashes. The default is the field's name with hyphens. */
   readonly flag?: string;
@@ -121,6 +137,10 @@ export class Field<V, IsRequired extends boolean = true> {
 
   flag(flag: string): Field<V, IsRequired> {
     return this.with({ flag });
+  }
+
+  structured(structure: Structure): Field<V, IsRequired> {
+    return this.with({ structure });
   }
 
   under(section: string): Field<V, IsRequired> {

@@ -19,6 +19,7 @@ import {
   unitUsage,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { NAMED_VALUE } from "../fields/structures.ts";
 import { unitFields } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
@@ -74,6 +75,7 @@ export function parseReadings(text: string): readonly SignedReading[] {
 export function meterValuesField(label: string, hint: string) {
   return field
     .parsed<MeterValues[number]>(label, hint, { argument: "meter=value", parse: parseMeterValue })
+    .structured(NAMED_VALUE)
     .list();
 }
 

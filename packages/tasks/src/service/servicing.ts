@@ -24,6 +24,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { standardField } from "../fields/production.ts";
+import { NAMED_VALUE } from "../fields/structures.ts";
 import { selectedUnits, unitField, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
 import { versionField } from "../fields/version.ts";
 import { documentDigest, storeDocument, submitWithDocument } from "../files/documents.ts";
@@ -93,6 +94,7 @@ const METER_FIELDS = {
       "Lets a unit count a meter with its own device, such as hours=1/1h. A part counts the usage of its assembly",
       { argument: "meter=amount/period", parse: parseRate },
     )
+    .structured(NAMED_VALUE)
     .list()
     .optional(),
   serviceEvery: meterValuesField(
@@ -154,6 +156,7 @@ export const declareServicePlan = task({
         "A sensor report outside a range, such as temperature=2C..8C, requires an inspection",
         { argument: "name=min..max", parse: parseCondition },
       )
+      .structured(NAMED_VALUE)
       .list()
       .optional()
       .flag("condition")
@@ -291,6 +294,7 @@ export const recordService = task({
         "A slot and the part to put in, such as rotor=IMPELLER-2",
         { argument: "slot=part", parse: parseInstallation },
       )
+      .structured(NAMED_VALUE)
       .list()
       .optional()
       .flag("install"),

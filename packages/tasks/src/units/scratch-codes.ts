@@ -67,6 +67,7 @@ export const createCodes = task({
   summary: "Create a scratch-off code for each of your unsold units",
   details: "The codes are shown once. Print each one under a scratch-off layer, and then delete them.",
   examples: ["WHEEL-HUB-1 --as mia"],
+  isLocal: true,
   input: UNSOLD_UNITS,
   async execute(client, input, run) {
     const ids = await selectedUnits(client, input, run);
@@ -136,6 +137,7 @@ export const checkCode = task({
   details:
     "Your key relays the use. The item is genuine only if this is the first use, and the unit has no warning.",
   examples: ["WHEEL-HUB-1 7K2MQ-9XW4T-B0HZC-5RD8N --as cy"],
+  isLocal: true,
   input: {
     ...unitFields(),
     code: field

@@ -157,6 +157,7 @@ export const activateByTap = task({
   title: "Activate the seal",
   summary: "Confirm with a tap that a new tag is on the right unit",
   examples: ["tap.txt --as ivo"],
+  isLocal: true,
   input: TAP_FIELDS,
   async execute(client, input) {
     const tap = await tapOf(input);
@@ -175,6 +176,7 @@ export const receiveByTap = task({
   summary: "Confirm the receipt of a unit with a tap, as its buyer",
   details: "Take custody first. The order settles once you have tapped every seal of its units.",
   examples: ["tap.txt --as cy"],
+  isLocal: true,
   input: TAP_FIELDS,
   async execute(client, input) {
     const tap = await tapOf(input);

@@ -1,0 +1,89 @@
+/** Every task and record as a JSON endpoint (ADR 151). */
+import { JSON_TYPE } from "@touchmark/api";
+import { must } from "@touchmark/core";
+import { DOMAINS, findTask } from "@touchmark/tasks/domains";
+import { Requests } from "../journal/requests.ts";
+import { problemOf } from "../server/http-error.ts";
+import type { Integration, Route, ServerContext } from "../server/integration.ts";
+import { openApiDocument } from "./openapi.ts";
+import { type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
+import { isServed, notServed, perform } from "./perform.ts";
+import { taskProblem } from "./problems.ts";
+import { readOperations } from "./reads.ts";
+import { Uploads, uploadOperations } from "./uploads.ts";
+import { requestOperation, taskOperation, taskPath } from "./writes.ts";
+
+const ANY_WRITE_SCOPE = ["tasks:write", ...Object.keys(DOMAINS).map((it) => `${it}:write`)] as const;
+
+function routeOf({ method, path, scopes: [scope, ...alternatives], query, body, handle }: Operation): Route {
+  return {
+    method,
+    path: path.replace("{reference}", ":reference"),
+    access: { scope, alternatives },
+    ...(body && { bodyBytesMax: body.bytesMax }),
+    async handle(call, caller) {
+      if (path.includes("{"))
+        readParameters(PATH_PARAMETERS, new URLSearchParams({ reference: call.param("reference") }));
+      try {
+        return await handle(call, readParameters(query, call.query), caller);
+      } catch (error) {
+        throw taskProblem(error, Object.fromEntries(call.query)) ?? error;
+      }
+    },
+  };
+}
+
+async function start(server: ServerContext): Promise<void> {
+  const uploads = await Uploads.open(server.shared);
+  const requests = await Requests.start(server, {
+    async perform(client, request) {
+      const task = must(await findTask(request.task), "the request's task");
+      const response = await perform(client, uploads, { ...request, task });
+      return { status: "unsigned" in response ? "requires_signature" : "succeeded", response };
+    },
+    describe(error, { id, body, transactions }) {
+      const known = taskProblem(error, body);
+      if (known === undefined)
+        server.log.warn(`${id} failed: ${error instanceof Error ? error.stack : error}`);
+      return { ...problemOf(known), request: id, transactions };
+    },
+  });
+  const operations = [
+    requestOperation(requests, ANY_WRITE_SCOPE),
+    ...uploadOperations(uploads, ANY_WRITE_SCOPE),
+    ...readOperations(server.settings.nodeUrl),
+  ];
+  const refuse = () => Promise.reject(notServed());
+  for (const [domain, { load }] of Object.entries(DOMAINS))
+    for (const task of await load())
+      if (isServed(task)) operations.push(taskOperation({ server, requests, uploads }, domain, task));
+      else server.route({ method: "POST", path: taskPath(task), access: "public", handle: refuse });
+  for (const it of operations) server.route(routeOf(it));
+  let document: string | undefined;
+  server.route({
+    method: "GET",
+    path: "/v1/openapi.json",
+    access: "public",
+    cors: true,
+    handle({ reply }) {
+      document ??= JSON.stringify(openApiDocument(operations, server.settings.publicUrl));
+      reply.type(JSON_TYPE);
+      return document;
+    },
+  });
+}
+
+export const tasks: Integration = {
+  name: "tasks",
+  isReplicated: true,
+  scopes: Object.fromEntries([
+    ["tasks:read", "Read the records of all domains"],
+    ["tasks:write", "Run the tasks of all domains"],
+    ["labels:read", "Download labels"],
+    ...Object.entries(DOMAINS).flatMap(([name, { title }]) => [
+      [`${name}:read`, `${title}: read records`],
+      [`${name}:write`, `${title}: run tasks`],
+    ]),
+  ]),
+  configure: () => start,
+};

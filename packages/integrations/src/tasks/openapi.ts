@@ -1,0 +1,92 @@
+/** The OpenAPI document. It has no `oneOf` and no unnamed objects, because client generators handle those badly. */
+import { isDeepStrictEqual } from "node:util";
+import { BYTES_TYPE, JSON_TYPE, type JsonSchema, parametersOf } from "@touchmark/api";
+import { assert } from "@touchmark/core";
+import { arrayOf, BYTES, type Operation, objectOf, PATH_PARAMETERS, TEXT } from "./operation.ts";
+
+export const PROBLEM = objectOf(
+  "Problem",
+  {
+    type: TEXT,
+    title: TEXT,
+    status: { type: "integer" },
+    code: { ...TEXT, description: "For programs, such as INPUT_INVALID or INSUFFICIENT_FUNDS." },
+    detail: { ...TEXT, description: "What is wrong, and how to fix it." },
+    field: { ...TEXT, description: "The input that is wrong, such as lines[0].quantity." },
+    request: {
+      ...TEXT,
+      description: "Set if the failure is final. Another attempt needs a new idempotency key.",
+    },
+    transactions: { ...arrayOf(TEXT), description: "The earlier steps that have taken effect." },
+  },
+  ["status", "code", "detail"],
+);
+
+function contentOf(schema: JsonSchema): JsonSchema {
+  return { [schema === BYTES ? BYTES_TYPE : JSON_TYPE]: { schema } };
+}
+
+function describe(operation: Operation): JsonSchema {
+  const { id, path, tag, summary, description = "", scopes, headers, query, body, response } = operation;
+  const content = contentOf(response);
+  const problem = { "application/problem+json": { schema: PROBLEM } };
+  return {
+    operationId: id,
+    tags: [tag],
+    summary,
+    description: `${description} Scope: ${scopes[0]}.`.trim(),
+    parameters: [
+      ...parametersOf("path", path.includes("{") ? PATH_PARAMETERS : {}),
+      ...parametersOf("header", headers),
+      ...parametersOf("query", query),
+    ],
+    requestBody: body && { required: true, content: contentOf(body.schema) },
+    responses: {
+      200: { description: "The result.", content },
+      ...(operation.isAsynchronous && {
+        202: { description: "The task has not taken effect yet.", content },
+      }),
+      "4XX": { description: "The request was refused.", content: problem },
+      "5XX": { description: "Repeat the same request later.", content: problem },
+    },
+  };
+}
+
+/** Moves each schema that has a title to `schemas`, and leaves a reference. */
+function withReferences(value: unknown, schemas: Map<string, unknown>): unknown {
+  if (Array.isArray(value)) return value.map((it) => withReferences(it, schemas));
+  if (typeof value !== "object" || value === null) return value;
+  const copy = Object.fromEntries(
+    Object.entries(value).map(([key, it]) => [key, withReferences(it, schemas)]),
+  );
+  const { title, description, ...schema } = copy;
+  // Java clients use 32 bits for an integer without a format.
+  if (schema["type"] === "integer" && Number(schema["maximum"]) >= 2 ** 31)
+    return { ...copy, format: "int64" };
+  if (typeof title !== "string") return copy;
+  assert(isDeepStrictEqual(schemas.get(title) ?? schema, schema), `two schemas are named ${title}`);
+  schemas.set(title, schema);
+  return { $ref: `#/components/schemas/${title}`, description };
+}
+
+export function openApiDocument(operations: readonly Operation[], url: string): JsonSchema {
+  const schemas = new Map<string, unknown>();
+  const paths = operations.map((it) => [it.path, { [it.method.toLowerCase()]: describe(it) }]);
+  return {
+    openapi: "3.1.0",
+    info: {
+      title: "Touchmark",
+      version: "1",
+      description:
+        "Runs tasks and reads records for one company. Amounts and quantities are decimal strings.",
+    },
+    servers: [{ url }],
+    security: [{ bearer: [] }],
+    tags: [...new Set(operations.map((it) => it.tag))].map((name) => ({ name })),
+    paths: withReferences(Object.fromEntries(paths), schemas),
+    components: {
+      schemas: Object.fromEntries(schemas),
+      securitySchemes: { bearer: { type: "http", scheme: "bearer", description: "An API key." } },
+    },
+  };
+}

@@ -1,0 +1,190 @@
+/** Rewrites the ledger's JSON with decimal strings, ISO 8601 times and part numbers. */
+import { type JsonSchema, jsonSchemaOf, pascalCase } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
+import { baseUnitsOf, formatDecimal, formatUnit } from "@touchmark/client/text";
+import {
+  Amount,
+  type FieldShapes,
+  fromJson,
+  isRejection,
+  MILLISECOND,
+  must,
+  Quantity,
+  type Shape,
+} from "@touchmark/core";
+import {
+  currencyCode,
+  designVersions,
+  type Keyspace,
+  publicLots,
+  type UnitPrice,
+  unitOfVersion,
+  unitPrice,
+} from "@touchmark/state";
+import { currencyOfRecord, type TaskClient } from "@touchmark/tasks";
+import { purchaseCurrency } from "@touchmark/tasks/purchasing";
+import { arrayOf, objectOf, TEXT, TIME } from "./operation.ts";
+
+const DECIMALS_MAX = 18;
+
+type Untyped = Readonly<Record<string, unknown>>;
+
+interface Context {
+  readonly client: TaskClient;
+  /** The reads of one response, by id or currency code. */
+  readonly reads: Map<unknown, Promise<unknown>>;
+  readonly currency?: string | undefined;
+  readonly unit?: string | undefined;
+}
+
+interface Output {
+  readonly schema: JsonSchema;
+  write(json: unknown, context: Context): unknown;
+}
+
+function once<T>(context: Context, key: unknown, read: () => Promise<T>): Promise<T>;
+function once({ reads }: Context, key: unknown, read: () => Promise<unknown>): Promise<unknown> {
+  const result = reads.get(key) ?? read();
+  reads.set(key, result);
+  return result;
+}
+
+async function linked<K, V>(context: Context, space: Keyspace<K, V>, id: unknown): Promise<V | undefined> {
+  const key = fromJson(space.key, id);
+  if (isRejection(key)) return undefined;
+  return await once(context, id, () => context.client.get(space, key).catch(ignoreDenial));
+}
+
+async function decimalsOf(context: Context): Promise<number> {
+  const code = must(context.currency, "the amount's currency");
+  return (await once(context, code, () => purchaseCurrency(context.client, code))).decimals;
+}
+
+function quotient(dividend: bigint, divisor: bigint): string {
+  const fraction = `${((dividend % divisor) * 10n ** BigInt(DECIMALS_MAX)) / divisor}`;
+  return `${dividend / divisor}.${fraction.padStart(DECIMALS_MAX, "0")}`.replace(/\.?0*$/, "");
+}
+
+function scaleOf({ unit }: Context): bigint {
+  return BigInt(unit === undefined ? 1 : baseUnitsOf(unit));
+}
+
+const MONEY: Output = {
+  schema: { ...TEXT, description: "A decimal amount." },
+  write: async (json, context) => formatDecimal(Number(json), await decimalsOf(context)),
+};
+
+const QUANTITY: Output = {
+  schema: { ...TEXT, description: "A decimal number of `unit`, or of base units if that is absent." },
+  write: (json, context) => quotient(BigInt(Number(json)), scaleOf(context)),
+};
+
+const PRICE: Output = {
+  schema: { ...TEXT, description: "The decimal price of one `unit`." },
+  write: async ({ amount, per }: UnitPrice, context) =>
+    quotient(BigInt(amount) * scaleOf(context), BigInt(per) * 10n ** BigInt(await decimalsOf(context))),
+};
+
+function present(shape: Shape | undefined): Shape | undefined {
+  return shape?.kind === "optional" ? shape.of : shape;
+}
+
+/** Matches `currencyOfRecord`. */
+function namesCurrency({ currency, terms, agreement }: FieldShapes): boolean {
+  const inner = terms ?? agreement;
+  return currency === currencyCode.shape || (inner?.kind === "tuple" && namesCurrency(inner.fields));
+}
+
+function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boolean) {
+  const isCurrency = fields["id"] === currencyCode.shape;
+  const hasCurrency = hasOuterCurrency || isCurrency || namesCurrency(fields);
+  const hasQuantity = Object.values(fields).some((it) => present(it) === Quantity.schema.shape);
+  const hasPart = present(fields["version"])?.kind === "id";
+  const outputs = Object.entries(fields).map(([name, shape]) => {
+    // A payment's amount has a sign, so it is not an `Amount`.
+    const isMoney = hasCurrency && name === "amount" && shape.kind === "integer" && shape.min < 0;
+    // A list and a single read share the schema of their record.
+    const inner = name === "record" ? title.replace(/PageItems$|Response$/, "") : title;
+    return [name, isMoney ? MONEY : outputOf(shape, inner + pascalCase(name), hasCurrency)] as const;
+  });
+  const properties: Record<string, JsonSchema> = {
+    ...Object.fromEntries(outputs.map(([name, it]) => [name, it.schema])),
+    ...(hasQuantity && { unit: TEXT }),
+    ...(hasPart && { partNumber: TEXT, partRevision: TEXT }),
+  };
+  const write = async (json: Untyped, outer: Context) => {
+    const version = await linked(outer, designVersions, json["version"]);
+    const unit = hasQuantity ? await unitOf(json, fields, outer) : outer.unit;
+    const currency = isCurrency ? `${json["id"]}` : (currencyOfRecord(json) ?? outer.currency);
+    const written: Record<string, unknown> = {};
+    for (const [name, output] of outputs)
+      if (json[name] !== undefined)
+        written[name] = await output.write(json[name], { ...outer, currency, unit });
+    if (hasQuantity) written["unit"] = unit && formatUnit(unit);
+    return { ...written, partNumber: version?.part?.number, partRevision: version?.part?.revision };
+  };
+  const required = Object.keys(fields).filter((it) => fields[it]?.kind !== "optional");
+  return { schema: objectOf(title, properties, required), properties, write };
+}
+
+/** The base unit of an object's quantities. */
+async function unitOf(json: Untyped, fields: FieldShapes, outer: Context): Promise<string | undefined> {
+  if (fields["unit"]?.kind === "text") return `${json["unit"]}`;
+  const version = await linked(outer, designVersions, json["version"]);
+  if (version !== undefined) return unitOfVersion(version);
+  return outer.unit ?? (await linked(outer, publicLots, json["lot"]))?.unit;
+}
+
+/** One object with the fields of all kinds. A field whose type differs between kinds can have any type. */
+function variantOutput(
+  kinds: Readonly<Record<string, FieldShapes>>,
+  title: string,
+  hasCurrency: boolean,
+): Output {
+  const outputs = new Map(
+    Object.entries(kinds).map(([kind, it]) => [kind, tupleOutput(it, title, hasCurrency)]),
+  );
+  const properties: Record<string, JsonSchema> = { kind: choiceSchema(Object.keys(kinds)) };
+  for (const [name, schema] of [...outputs.values()].flatMap((it) => Object.entries(it.properties)))
+    properties[name] = JSON.stringify(properties[name] ?? schema) === JSON.stringify(schema) ? schema : {};
+  return {
+    schema: objectOf(title, properties, ["kind"]),
+    write: async ({ kind, ...json }: Untyped, context) => ({
+      kind,
+      ...(await outputs.get(`${kind}`)?.write(json, context)),
+    }),
+  };
+}
+
+/** With `enum`, a generated client would reject a value that a later release adds. */
+function choiceSchema(names: readonly string[]): JsonSchema {
+  return { ...TEXT, description: `One of: ${names.join(", ")}.` };
+}
+
+function scalarSchema(shape: Shape): JsonSchema {
+  if (shape.kind === "choice") return choiceSchema(shape.names);
+  if (shape === Amount.schema.shape)
+    return { ...jsonSchemaOf(shape), description: "In minor units, such as cents." };
+  return shape.kind === "integer" || shape.kind === "boolean" ? jsonSchemaOf(shape) : TEXT;
+}
+
+export function outputOf(shape: Shape, title: string, hasCurrency = false): Output {
+  if (shape === Amount.schema.shape && hasCurrency) return MONEY;
+  if (shape === unitPrice.shape && hasCurrency) return PRICE;
+  if (shape === Quantity.schema.shape) return QUANTITY;
+  if (shape.kind === "optional") return outputOf(shape.of, title, hasCurrency);
+  if (shape.kind === "tuple") return tupleOutput(shape.fields, title, hasCurrency);
+  if (shape.kind === "variant") return variantOutput(shape.kinds, title, hasCurrency);
+  if (shape.kind === "u64")
+    return { schema: TIME, write: (json) => new Date(Number(BigInt(`${json}`) / MILLISECOND)).toISOString() };
+  if (shape.kind !== "list") return { schema: scalarSchema(shape), write: (json) => json };
+  const item = outputOf(shape.of, title, hasCurrency);
+  return {
+    schema: arrayOf(item.schema),
+    async write(json: readonly unknown[], context) {
+      const items: unknown[] = [];
+      for (const it of json) items.push(await item.write(it, context));
+      return items;
+    },
+  };
+}

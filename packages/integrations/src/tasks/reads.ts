@@ -1,0 +1,310 @@
+/** Renders the ledger's entities, and the node's lists for one company, as endpoints. */
+import {
+  BYTES_TYPE,
+  choiceParameter,
+  type Endpoint,
+  getInbox,
+  getTrace,
+  type JsonResponse,
+  listBalances,
+  listMovements,
+  listParts,
+  listRecalledLots,
+  listRecalledUnits,
+  listRecords,
+  listStock,
+  listWarnings,
+  type Parameters,
+  pascalCase,
+  recordOf,
+  requiredText,
+  searchLimit,
+  textParameter,
+} from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
+import { entityOfKind } from "@touchmark/client/text";
+import { fromJson, type Id, type IdKind, idToText, isRejection, toId, toJson } from "@touchmark/core";
+import {
+  balances,
+  ENTITIES,
+  type Entity,
+  hasColumns,
+  isLinked,
+  type Keyspace,
+  lots,
+  recalls,
+} from "@touchmark/state";
+import {
+  participantName,
+  recordName,
+  resolve,
+  resolveParticipant,
+  resolveVersion,
+  type TaskClient,
+} from "@touchmark/tasks";
+import type { DomainName } from "@touchmark/tasks/domains";
+import { printLabels } from "@touchmark/tasks/labels";
+import { describeBill } from "@touchmark/tasks/parts";
+import { findShipment } from "@touchmark/tasks/purchasing";
+import type { Call } from "../server/integration.ts";
+import { arrayOf, BYTES, LINE, type Operation, objectOf, operation, scopesOf, TEXT } from "./operation.ts";
+import { outputOf } from "./output.ts";
+
+/** By the path of the entity. The entities of custom modules need `tasks:read`. */
+const RECORDS: Partial<Record<DomainName, readonly string[]>> = {
+  identity: ["participants", "sessions", "credentials", "approvals"],
+  payments: ["currencies", "holds"],
+  files: ["files", "requests"],
+  governance: ["proposals"],
+  certification: ["standards", "accreditations", "programmes", "audits", "certificates"],
+  designs: ["designs", "kits", "licences"],
+  parts: ["versions"],
+  trade: ["orders", "offers", "rfqs", "bids"],
+  purchasing: ["purchases", "shipments"],
+  shop: ["rate-cards"],
+  production: ["machines", "lots", "jobs"],
+  units: ["units", "seals"],
+  service: ["services", "core-deposits", "warranty-claims"],
+  recalls: ["recalls"],
+  contracts: ["contracts"],
+  finance: ["invoices", "receivables", "advances"],
+  rewards: ["rewards", "reward-claims"],
+  channels: ["channels", "disclosures"],
+};
+
+const NAMED_ID = /(?<=")(?:acct|lot|pord|ship|unit)1[a-z0-9]+(?=")/g;
+const NAMES_MAX = 100;
+const NAMES = {
+  type: "object",
+  additionalProperties: TEXT,
+  description: `The names, batch numbers and references of up to ${NAMES_MAX} ids in the record.`,
+};
+
+function reading(domain: string, path: string, id: string, summary: string) {
+  return {
+    method: "GET",
+    path: `/v1/${path}`,
+    id,
+    tag: domain,
+    summary,
+    scopes: scopesOf(domain, "read"),
+  } as const;
+}
+
+function hasIds(entity: Entity): entity is Entity<Id<IdKind>> {
+  return entity.idKind !== undefined;
+}
+
+async function keyOf(client: TaskClient, entity: Entity, reference: string): Promise<unknown> {
+  if (entity.idKind === "acct") return await resolveParticipant(client, reference);
+  if (entity.idKind === "vers") return (await resolveVersion(client, reference)).id;
+  if (entity.idKind === "ship") return (await findShipment(client, reference)).id;
+  return hasIds(entity)
+    ? (await resolve(client, entity, reference)).id
+    : (await client.currency(reference)).code;
+}
+
+async function nameOf(client: TaskClient, text: string): Promise<string | undefined> {
+  const kind = text.slice(0, text.indexOf("1"));
+  const entity = entityOfKind(kind);
+  const id = entity && hasIds(entity) ? fromJson(entity.key, text) : undefined;
+  if (entity === undefined || id === undefined || isRejection(id)) return undefined;
+  if (kind === "acct") return await participantName(client, toId("acct", id));
+  // A lot of another company is private, but its batch number can still be readable.
+  return await recordName(client, kind, id, await client.get(entity, id).catch(ignoreDenial));
+}
+
+function recordOperation(domain: string, entity: Entity): Operation {
+  const [name, item] = [pascalCase(entity.noun), recordOf(entity)];
+  const { schema, write } = outputOf(item.shape, `${name}Response`);
+  return operation({
+    ...reading(domain, `records/${entity.path}/{reference}`, `get${name}`, `Get one ${entity.noun}`),
+    description: "The record is verified against the validators' signatures.",
+    query: {},
+    response: { ...schema, properties: { ...Object(schema["properties"]), names: NAMES } },
+    async handle({ client, param }) {
+      const id = await keyOf(client, entity, param("reference"));
+      const json = toJson(item, { id, record: await client.require(entity, id) });
+      const names: Record<string, string | undefined> = {};
+      for (const it of [...new Set(JSON.stringify(json).match(NAMED_ID))].slice(0, NAMES_MAX))
+        names[it] = await nameOf(client, it).catch(ignoreDenial);
+      return { ...Object(await write(json, { client, reads: new Map() })), names };
+    },
+  });
+}
+
+type ListEndpoint<T> = Endpoint<
+  Parameters,
+  Parameters,
+  undefined,
+  JsonResponse<{ readonly items: readonly T[] }>
+>;
+
+interface List<T> {
+  /** The parameters of the node's endpoint that the caller cannot set. */
+  readonly omit?: readonly string[];
+  /** The parameter that receives the company's id. */
+  readonly company?: string;
+  /** The entity of the path's `{reference}`. */
+  readonly of?: Entity;
+  /** Replaces the node's items with proven ones. */
+  prove?(client: TaskClient, items: readonly T[]): Promise<readonly T[]>;
+}
+
+function listOperation<T>(
+  route: ReturnType<typeof reading>,
+  title: string,
+  endpoint: ListEndpoint<T>,
+  { omit = [], company, of, prove }: List<T> = {},
+): Operation {
+  const { schema, write } = outputOf(endpoint.response.schema.shape, `${title}Page`);
+  const { after, limit, part, ...filters } = endpoint.query ?? {};
+  const supplied = async ({ client, param }: Call) => ({
+    ...(company && { [company]: await client.me() }),
+    ...(of && { id: await keyOf(client, of, param("reference")) }),
+  });
+  return operation<Parameters>({
+    ...route,
+    description: prove
+      ? "Each record is verified, but the node could leave some out."
+      : "The list is not verified.",
+    query: {
+      ...(part && { part: textParameter("Only this part, by number or id.", LINE) }),
+      ...Object.fromEntries(Object.entries(filters).filter(([it]) => it !== company && !omit.includes(it))),
+      ...(limit && { limit: searchLimit }),
+      ...(after && { cursor: after }),
+    },
+    response: schema,
+    async handle(call, { cursor: _, part: number, ...query }) {
+      const { client } = call;
+      const page = await client.api.call(endpoint, {
+        ...query,
+        ...(await supplied(call)),
+        after: call.query.get("cursor") ?? undefined,
+        part: number && (await resolveVersion(client, `${number}`)).id,
+      });
+      const items = (await prove?.(client, page.items)) ?? page.items;
+      return await write(toJson(endpoint.response.schema, { ...page, items }), { client, reads: new Map() });
+    },
+  });
+}
+
+function provenIn<K, V>(space: Keyspace<K, V>) {
+  return async <T extends { readonly id: K; readonly record: V }>(
+    client: TaskClient,
+    items: readonly T[],
+  ) => {
+    const records = await client.getMany(
+      space,
+      items.map((it) => it.id),
+    );
+    return items.flatMap((it, at) => (records[at] === undefined ? [] : [{ ...it, record: records[at] }]));
+  };
+}
+
+function entityOperations(entity: Entity): readonly Operation[] {
+  const { path, noun } = entity;
+  const domain = Object.entries(RECORDS).find(([, it]) => it.includes(path))?.[0] ?? "tasks";
+  const route = reading(domain, `records/${path}`, `list${pascalCase(path)}`, `List ${path}`);
+  const options = { omit: isLinked(entity) ? [] : ["of", "status"], prove: provenIn(entity) };
+  const lists = hasColumns(entity)
+    ? [listOperation(route, pascalCase(noun), listRecords(entity), options)]
+    : [];
+  return [recordOperation(domain, entity), ...lists];
+}
+
+function companyLists(): readonly Operation[] {
+  const list = <T>(domain: string, path: string, name: string, ...rest: [ListEndpoint<T>, List<T>?]) => {
+    const title = pascalCase(name);
+    return listOperation(reading(domain, path, `list${title}`, `List the company's ${name}`), title, ...rest);
+  };
+  return [
+    list("parts", "parts", "parts", listParts, { company: "id" }),
+    list("production", "stock", "stock", listStock, { company: "owner", prove: provenIn(lots) }),
+    list("production", "trace", "trace", getTrace),
+    list("payments", "balances", "balances", listBalances, {
+      company: "id",
+      omit: ["height"],
+      async prove(client, items) {
+        const account = await client.me();
+        const proven = await client.getMany(
+          balances,
+          items.map(({ currency }) => ({ account, currency })),
+        );
+        return items.flatMap((it, at) => (proven[at] ? [{ ...it, balance: proven[at] }] : []));
+      },
+    }),
+    list("payments", "movements", "movements", listMovements, { company: "id" }),
+    list("recalls", "warnings", "warnings", listWarnings),
+    list("recalls", "records/recalls/{reference}/lots", "recalled lots", listRecalledLots, { of: recalls }),
+    list("recalls", "records/recalls/{reference}/units", "recalled units", listRecalledUnits, {
+      of: recalls,
+    }),
+    list("tasks", "inbox", "inbox", getInbox, { company: "participant" }),
+  ];
+}
+
+const companyOperation = operation({
+  ...reading("identity", "me", "getCompany", "Get the company for which this server acts"),
+  query: {},
+  response: objectOf("Company", { id: TEXT, name: TEXT, chainId: TEXT }),
+  async handle({ client }) {
+    const id = await client.me();
+    return { id: idToText("acct", id), name: await participantName(client, id), chainId: client.chainId };
+  },
+});
+
+const BILL_ROW = {
+  line: { type: "integer" },
+  version: TEXT,
+  item: TEXT,
+  quantity: TEXT,
+  per: TEXT,
+  notes: TEXT,
+};
+
+const billOperation = operation({
+  ...reading(
+    "parts",
+    "records/versions/{reference}/bill",
+    "getBill",
+    "Get a part's verified bill of materials",
+  ),
+  query: {},
+  response: objectOf("Bill", { items: arrayOf(objectOf("BillRow", BILL_ROW, ["line", "item", "quantity"])) }),
+  async handle({ client, param }) {
+    const rows = await describeBill(client, (await resolveVersion(client, param("reference"))).id);
+    return { items: rows.map((it) => ({ ...it, version: it.version && idToText("vers", it.version) })) };
+  },
+});
+
+function labelsOperation(url: string): Operation {
+  return operation({
+    ...reading("labels", "labels", "getLabels", "Download labels to print"),
+    query: {
+      goods: requiredText("A batch number, a lot, a unit or a shipment.", LINE),
+      serials: textParameter("Only this piece, or a range such as SN-001..SN-500.", LINE),
+      format: choiceParameter("pdf for A4 sheets, or zpl for a label printer.", ["pdf", "zpl"], "pdf"),
+      barcode: choiceParameter("qr or datamatrix.", ["qr", "datamatrix"], "qr"),
+      dpi: choiceParameter("The ZPL printer's resolution: 203, 300 or 600.", ["203", "300", "600"], "203"),
+    },
+    response: BYTES,
+    async handle({ client, reply }, { goods, serials, dpi, ...rest }) {
+      const request = { ...rest, url, goods: [goods], serials: serials ? [serials] : [], dpi: Number(dpi) };
+      const { bytes } = await printLabels(client, request);
+      reply.type(BYTES_TYPE).header("content-disposition", `attachment; filename=labels.${rest.format}`);
+      return bytes;
+    },
+  });
+}
+
+/** Labels link to the passports at `passportUrl`. */
+export function readOperations(passportUrl: string): readonly Operation[] {
+  return [
+    ...ENTITIES.flatMap(entityOperations),
+    ...companyLists(),
+    companyOperation,
+    billOperation,
+    labelsOperation(passportUrl),
+  ];
+}

@@ -1,0 +1,167 @@
+/** Renders a task as an endpoint. */
+import { integerParameter, type Parameter, pascalCase, requiredText } from "@touchmark/api";
+import type { AnyTask } from "@touchmark/tasks";
+import type { Requests, TaskRequest } from "../journal/requests.ts";
+import { HttpError } from "../server/http-error.ts";
+import type { Call, ServerContext } from "../server/integration.ts";
+import { parseJson } from "../server/json-body.ts";
+import { INPUT_BYTES_MAX, inputOf } from "./input.ts";
+import { PROBLEM } from "./openapi.ts";
+import {
+  arrayOf,
+  type Operation,
+  objectOf,
+  operation,
+  readParameters,
+  scopesOf,
+  TEXT,
+  TIME,
+} from "./operation.ts";
+import { perform } from "./perform.ts";
+import { taskProblem } from "./problems.ts";
+import type { Uploads } from "./uploads.ts";
+
+const WAIT_SECONDS_MAX = 60;
+/** Generated Java clients stop waiting for a response after 10 seconds. */
+const DEFAULT_WAIT_SECONDS = 8;
+
+const KEY_HEADER = "Idempotency-Key";
+const HEADERS = {
+  [KEY_HEADER]: requiredText(
+    "A header of up to 255 ASCII characters that is unique to this request. A repeat returns the first result.",
+    /^[ -~]{1,255}$/,
+  ),
+};
+
+const DRY_RUN: Parameter<boolean> = {
+  description: "If true, checks the first transaction and signs nothing.",
+  schema: { type: "boolean" },
+  isRequired: false,
+  defaultValue: false,
+  read: (text) => [true, false].find((it) => `${it}` === text.toLowerCase()),
+  write: String,
+};
+
+function waitParameter(defaultValue: number) {
+  const description = `How many seconds to wait for the result, at most ${WAIT_SECONDS_MAX}.`;
+  return integerParameter(description, { max: WAIT_SECONDS_MAX, defaultValue });
+}
+
+const ANY_OBJECT = { type: "object", additionalProperties: true };
+const TASK_REQUEST = objectOf(
+  "TaskRequest",
+  {
+    id: TEXT,
+    url: TEXT,
+    task: TEXT,
+    status: {
+      ...TEXT,
+      enum: ["running", "succeeded", "failed", "awaiting_approval", "requires_signature", "dry_run"],
+    },
+    created: TIME,
+    message: TEXT,
+    result: { ...ANY_OBJECT, description: "The ids of new records, and other results." },
+    summary: { ...arrayOf(TEXT), description: "What a person would have been asked to confirm." },
+    warnings: arrayOf(TEXT),
+    transactions: arrayOf(TEXT),
+    unsigned: objectOf("UnsignedRequest", {
+      chainId: TEXT,
+      account: TEXT,
+      operations: arrayOf(ANY_OBJECT),
+      needsCompanyKey: { type: "boolean" },
+      isChecked: { type: "boolean", description: "False if the result cannot be predicted." },
+    }),
+    error: PROBLEM,
+  },
+  ["task", "status"],
+);
+
+function describe({ id, task, status, created, transactions, response }: TaskRequest) {
+  const request = { id, url: `/v1/requests/${id}`, task, status, created, transactions };
+  const stored: Readonly<Record<string, unknown>> = Object(response);
+  if (status === "failed") return { ...request, error: response };
+  return { ...request, ...("detail" in stored ? { message: stored["detail"] } : stored) };
+}
+
+function respond({ reply }: Call, request: TaskRequest): unknown {
+  const described = describe(request);
+  reply.headers({ location: described.url, "idempotent-replayed": `${request.isReplay}` });
+  if (request.status === "failed") {
+    reply.code(Object(request.response).status).type("application/problem+json");
+    return request.response;
+  }
+  reply.code(request.status === "succeeded" ? 200 : 202);
+  return described;
+}
+
+export function taskPath({ name }: AnyTask): string {
+  return `/v1/tasks/${name.replaceAll(".", "/")}`;
+}
+
+interface Services {
+  readonly server: ServerContext;
+  readonly requests: Requests;
+  readonly uploads: Uploads;
+}
+
+export function taskOperation(
+  { server, requests, uploads }: Services,
+  domain: string,
+  task: AnyTask,
+): Operation {
+  const input = inputOf(task);
+  return operation({
+    method: "POST",
+    path: taskPath(task),
+    id: pascalCase(task.name).replace(/^./, (it) => it.toLowerCase()),
+    tag: domain,
+    summary: task.summary,
+    description: task.details,
+    scopes: scopesOf(domain, "write"),
+    headers: HEADERS,
+    query: { dryRun: DRY_RUN, wait: waitParameter(DEFAULT_WAIT_SECONDS) },
+    body: { schema: input.schema, bytesMax: INPUT_BYTES_MAX },
+    response: TASK_REQUEST,
+    isAsynchronous: true,
+    async handle(call, { dryRun, wait }, caller) {
+      if (call.client.options.for === undefined)
+        throw new HttpError(
+          403,
+          "DELEGATED_KEY_REQUIRED",
+          "This server has the company's own key, so it runs no tasks. Its operator must run `touchmark integrations init`.",
+        );
+      const body = parseJson(call.body) ?? "";
+      input.read(body, "");
+      if (dryRun) {
+        const result = await perform(server.clientWith({ dryRun }), uploads, {
+          task,
+          caller: caller.name,
+          body,
+        }).catch((error: unknown) => Promise.reject(taskProblem(error, body) ?? error));
+        return { task: task.name, status: "dry_run", ...result };
+      }
+      const key = call.request.headers[KEY_HEADER.toLowerCase()];
+      const headers = readParameters(HEADERS, new URLSearchParams(key ? { [KEY_HEADER]: `${key}` } : {}));
+      const request = { idempotencyKey: headers[KEY_HEADER], task: task.name, body };
+      return respond(call, await requests.submit(caller, request, wait * 1_000));
+    },
+  });
+}
+
+export function requestOperation(requests: Requests, scopes: Operation["scopes"]): Operation {
+  return operation({
+    method: "GET",
+    path: "/v1/requests/{reference}",
+    id: "getTaskRequest",
+    tag: "requests",
+    summary: "Get the status of a task that this API key has requested",
+    scopes,
+    query: { wait: waitParameter(0) },
+    response: TASK_REQUEST,
+    async handle({ param }, { wait }, caller) {
+      const request = await requests.find(caller, param("reference"), wait * 1_000);
+      if (request !== undefined) return describe(request);
+      throw new HttpError(404, "NOT_FOUND", "This API key has no request with this id.");
+    },
+  });
+}

@@ -1,0 +1,45 @@
+import { importParts } from "@touchmark/tasks/imports";
+import { setBill } from "@touchmark/tasks/parts";
+import { createPurchase } from "@touchmark/tasks/purchasing";
+import { expect, test } from "vitest";
+import { inputOf } from "../src/tasks/input.ts";
+import { readOperations } from "../src/tasks/reads.ts";
+
+const line = { part: "PIN-8", quantity: "500" };
+const order = { reference: "P1", lines: [line] };
+
+test("objects become the texts that the fields parse, whatever the order of their members", () => {
+  const lines = [{ due: "2027-02-01", price: "0.12", ...line }];
+  expect(inputOf(createPurchase).read({ ...order, lines, supplier: null }, "")).toMatchObject({
+    lines: ["PIN-8=500 at 0.12 by 2027-02-01"],
+    supplier: [],
+  });
+  const bill = { part: "A", lines: [{ ...line, substitutes: ["B", "C"], maxQuantity: "510" }], optional: [] };
+  expect(inputOf(setBill).read(bill, "")).toMatchObject({ lines: ["PIN-8|B|C=500..510"], optional: [] });
+});
+
+test.each([
+  ["body", []],
+  ["constructor", { ...order, constructor: "x" }],
+  ["supplier", { ...order, supplier: "" }],
+  ["reference", { ...order, reference: "\ud800" }],
+  ["payment", { ...order, payment: "cash" }],
+  ["hidesPrices", { ...order, hidesPrices: "yes" }],
+  ["lines", { ...order, lines: [] }],
+  ["lines[0].price", { ...order, lines: [{ ...line, price: 0.1 }] }],
+  ["lines[1].quantity", { ...order, lines: [line, { ...line, quantity: "5 at 0" }] }],
+])("invalid input names the field %s", (field, body) => {
+  expect(() => inputOf(createPurchase).read(body, "")).toThrow(
+    expect.objectContaining({ status: 400, field }),
+  );
+});
+
+test.each(["/etc/passwd", { name: "/etc/passwd" }, { preset: "/etc/passwd" }, { url: "http://localhost" }])(
+  "the file %j is refused",
+  (file) => expect(() => inputOf(importParts).read({ file }, "")).toThrow(/^file/),
+);
+
+test("every kind of record has the read scope of a domain", () => {
+  const general = readOperations("").filter((it) => it.scopes[0] === "tasks:read");
+  expect(general.map((it) => it.path)).toEqual(["/v1/inbox"]);
+});
