@@ -299,6 +299,10 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     ...["lots", "units", "progress"].map(
       (it) => [`GET /v1/recalls/{id}/${it}`, caseOf([401, 200, 200, 200], `${recall}/${it}`)] as const,
     ),
+    [
+      "GET /v1/participants/{id}/staff",
+      caseOf(PARTY_KEY, `/v1/participants/${cy}/staff`, { evidence: "items" }),
+    ],
     ["GET /v1/stock", caseOf(PARTY_KEY, `/v1/stock?owner=${cy}`, { evidence: "items" })],
     ["GET /v1/diversions", caseOf(PARTY_KEY, `/v1/diversions?participant=${cy}`, { evidence: "items" })],
     [

@@ -379,7 +379,7 @@ export class World {
     await send("cy", op("session.grant", { key: reader.publicKey, proof, ...scope }));
     await send("cy", op("notification.set", { registrar: idOf("acct", this.account("registrar")) }));
     const [owner, clerk] = [await this.devnet.actors.as("cy"), await this.devnet.actors.as("otto")];
-    await inviteStaff(owner, { member: await clerk.me(), role: "buyer" });
+    await inviteStaff(owner, { member: await clerk.me(), roles: ["buyer"] });
     await acceptStaffInvitation(clerk, { company: cy });
     await send(
       "otto",

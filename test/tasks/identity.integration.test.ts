@@ -8,6 +8,7 @@ import { listServers, TaskClient } from "@touchmark/tasks";
 import * as identity from "@touchmark/tasks/identity";
 import { expect } from "vitest";
 import { SIGN_UP_STORIES } from "./support/sign-up-stories.ts";
+import { STAFF_STORIES } from "./support/staff-stories.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 async function admitDana(story: Story): Promise<void> {
@@ -61,6 +62,7 @@ async function succeeding(
 
 taskStories("identity", {
   ...SIGN_UP_STORIES,
+  ...STAFF_STORIES,
   async "a registrar admits a participant, and manages roles, affiliations and suspensions"(story) {
     await admitDana(story);
     expect(await show(story, "dana")).toMatchObject({ status: "VERIFIED", roles: [{ role: "designer" }] });
@@ -146,6 +148,7 @@ taskStories("identity", {
   async "a staff member pays within a limit, and an approver decides on larger payments"(story) {
     const changes = await story.watchBalances("cy", "mia");
     await story.example(identity.inviteStaff);
+    expect(await story.run("inbox --as ben")).toContain("staff accept");
     await story.example(identity.acceptStaffInvitation);
     await hire(story, "ada", "approver --limit 500");
     await story.run("pay transfer mia 60 --as ben --for cy");
@@ -158,8 +161,9 @@ taskStories("identity", {
     // The same payment again is a new request, and not the approved one.
     const rejected = await request(story, "pay transfer mia 60 --as ben --for cy");
     await story.example(identity.rejectRequest, { "aprq1…": rejected });
+    await story.example(identity.changeStaff);
     expect(await story.run("participant staff list --as cy")).toMatch(
-      /ben +finance +100.00 EUR in any 30 days +60.00 EUR/,
+      /ben +finance buyer +100.00 EUR in any 30 days +60.00 EUR/,
     );
     await story.example(identity.removeStaff);
     expect(await story.failure("pay transfer mia 1 --as ben --for cy")).toContain("NOT_DELEGATED");

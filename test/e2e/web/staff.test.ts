@@ -41,7 +41,7 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   await button(owner, "Invite a staff member").click();
   const form = owner.locator("dialog");
   await form.getByLabel("Person").fill(clerk.name);
-  await form.getByLabel("Role").selectOption("finance");
+  await form.getByLabel("Finance").first().check();
   await form.getByLabel("Limit").fill("100");
   await checkLayout(owner, "staff invite");
   await press(form, "Continue");

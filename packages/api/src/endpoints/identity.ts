@@ -12,7 +12,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { CHAIN_ID_BYTES_MAX, chainDigest, participants, reputations } from "@touchmark/state";
+import { CHAIN_ID_BYTES_MAX, chainDigest, delegations, participants, reputations } from "@touchmark/state";
 import { schemaBody } from "../declaration/body.ts";
 import { get, jsonResponse, post, visibilityOf } from "../declaration/endpoint.ts";
 import {
@@ -102,6 +102,15 @@ export const getParticipant = get("/v1/participants/{id}", {
   query: AS_OF_QUERY,
   response: jsonResponse("The participant.", participantResponse),
   problems: ["RECORD_NOT_FOUND", ...AS_OF_PROBLEMS],
+});
+
+export const listStaffMembers = get("/v1/participants/{id}/staff", {
+  visibility: visibilityOf(delegations),
+  description:
+    "Lists the accounts on a company's staff, including invited ones. A page can be short or empty before the last one. In members mode, only the company and its administrators can read the list.",
+  parameters: { id: idParameter("acct") },
+  query: PAGE_QUERY,
+  response: pageResponse(pageOf(participants.key)),
 });
 
 const reputationResponse = tuple({

@@ -49,6 +49,11 @@ export class ProofBuilder {
     return this.possession("session", signer, grantor);
   }
 
+  /** Proof of possession for `delegation.appoint` and `delegation.addDevice`. */
+  deviceKey<Proof>(signer: AsyncSigner<Proof>, company: Id<"acct">): Proof {
+    return this.possession("device", signer, company);
+  }
+
   /** Proof of possession for `validator.rotate` and for a proposal that adds a validator. */
   validatorKey<Proof>(signer: AsyncSigner<Proof>, participant: Id<"acct">): Proof {
     return this.possession("validator", signer, participant);

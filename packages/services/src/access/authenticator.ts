@@ -28,7 +28,14 @@ import {
   variant,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { participants, resolveActor, resolveReader, type StateView } from "@touchmark/state";
+import {
+  delegations,
+  managedAccounts,
+  participants,
+  resolveActor,
+  resolveReader,
+  type StateView,
+} from "@touchmark/state";
 import type { Payer } from "../scheduling/scheduler.ts";
 import { type AccessMode, ANONYMOUS, type Caller } from "./caller.ts";
 import { isChannel, isOpenOnChannel, resolveChannelKey } from "./channel-access.ts";
@@ -61,11 +68,11 @@ type Claim = ValueOf<typeof claimSchema>;
 
 const DENIALS = {
   UNKNOWN_SENDER: "The key is not registered on this chain, or has been replaced.",
-  NOT_DELEGATED: "A delegate signs in as itself.",
+  NOT_DELEGATED: "The key's account no longer works for its company.",
   NOT_PERMITTED: "It is a validator, recovery, previous or community fund key.",
   SUSPENDED: "The participant is suspended.",
   CLOSED: "The participant's account is closed.",
-  SESSION_OVER: "The session has expired or was revoked.",
+  SESSION_OVER: "The session or device key has expired or was revoked.",
   OUT_OF_SCOPE: "The session was granted without the read scope.",
   UNVERIFIED: "No registrar of the channel has verified the participant.",
   REMOVED: "The participant, or the member that registered it, was removed from the channel.",
@@ -150,8 +157,13 @@ export class Authenticator {
     const caller = this.callerOf(authorization);
     if (!("participant" in caller))
       return { group: caller === OPERATOR ? "member" : "anonymous", id: address };
-    const isVerified = this.state.get(participants, caller.participant)?.status === "VERIFIED";
-    return { group: isVerified ? "member" : "customer", id: bytesToKey(caller.participant) };
+    const { state } = this;
+    const company = state.get(managedAccounts, caller.participant)?.company;
+    const staff = company && state.get(delegations, { from: company, to: caller.participant })?.staff;
+    // A company's server reads on its budget. An administrator can open many accounts, which count as customers.
+    const id = company !== undefined && staff?.appointedBy === undefined ? company : caller.participant;
+    const isVerified = state.get(participants, id)?.status === "VERIFIED";
+    return { group: isVerified ? "member" : "customer", id: bytesToKey(id) };
   }
 
   /** N-490: the error for a request that a channel's node must not serve. It never depends on the path. */

@@ -2,7 +2,7 @@
 
 import { createCipheriv, createDecipheriv, createHmac } from "node:crypto";
 import { Problem } from "@touchmark/api";
-import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/core";
+import { bytesToHex, concatBytes, encode, type Height, hexToBytes, type Id, idSchema } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
@@ -33,6 +33,14 @@ export interface PageQuery {
 const SCAN_BYTES_MAX = 8 * PAGE_BYTES;
 
 /** One page of a keyspace, ordered by store key. The order is stable but has no meaning. */
+/** W-3: the header of a two-element array. */
+const PAIR_HEADER = Uint8Array.of(0x92);
+
+/** The start of each key that is a pair with this account first. */
+export function pairPrefix(account: Id<"acct">): Uint8Array {
+  return concatBytes(PAIR_HEADER, encode(idSchema("acct"), account));
+}
+
 export async function entryPage<K, V>(
   chain: ChainReader,
   space: Keyspace<K, V>,

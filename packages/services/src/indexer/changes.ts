@@ -13,7 +13,7 @@ import { type CompactRow, categoryOf, eventRow, insertEvents, replaceParties } f
 import { insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
 import { refreshDesigns } from "./designs/catalogue.ts";
 import { adjustCustodyCounts } from "./files/custody.ts";
-import { indexedEntities, storedId } from "./ids.ts";
+import { accountText, indexedEntities, storedId } from "./ids.ts";
 import { timeOfReceipt } from "./payments/statement-rows.ts";
 import { flowRows } from "./production/flows.ts";
 import { transferOf } from "./production/trading-partners.ts";
@@ -49,6 +49,7 @@ export class Changes {
   /** The events that show where a unit is, each with its position and time. */
   private readonly locating: (readonly [LocatingEvent, NewRow])[] = [];
   private readonly transfers: NewRow[] = [];
+  private readonly invitations: NewRow[] = [];
   private readonly flows: NewRow[] = [];
   /** The designs whose owner has changed. */
   private readonly withNewOwner = new Set<string>();
@@ -91,6 +92,7 @@ export class Changes {
     await insertEvents(sql, this.events);
     await insert(sql, "unit_locations", this.locations(state));
     await insert(sql, "transfers", this.transfers);
+    await insert(sql, "invitations", this.invitations);
     await insert(sql, "flows", this.flows);
     await insert(
       sql,
@@ -145,6 +147,8 @@ export class Changes {
 
   private addEvent(event: Named, receipt: Receipt, height: Height, position: number): void {
     if (isEvent(event, "design.accepted")) this.withNewOwner.add(idToText("dsgn", event.design));
+    if (isEvent(event, "delegation.offered"))
+      this.invitations.push({ member: accountText(event.to), company: accountText(event.from), height });
     const time = toMilliseconds(timeOfReceipt(receipt));
     if (isLocatingEvent(event)) this.locating.push([event, { height, position, time }]);
     const transfer = transferOf(event);

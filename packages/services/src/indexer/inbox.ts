@@ -60,7 +60,7 @@ import {
   auditorEntries,
   delegationEntries,
 } from "./identity/inbox.ts";
-import { accountText } from "./ids.ts";
+import { accountText, storedId } from "./ids.ts";
 import { type InboxContext, type InboxEntry, isMe } from "./inbox-rule.ts";
 import { holdEntries } from "./payments/inbox.ts";
 import { jobEntries, lotEntries, machineEntries } from "./production/inbox.ts";
@@ -197,12 +197,29 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   );
   await inbox.apply("file", files, { party, roles: ["owner"], statuses: ["LIVE"] }, fileEntries);
   await inbox.apply("hold", holds, { party, roles: ["owner"] }, holdEntries);
-  await inbox.apply("acct", participants, { party, roles: ["delegates"] }, (ctx, _, id) =>
-    delegationEntries(ctx, id),
-  );
+  await addInvitations(inbox);
   await inbox.apply("acct", participants, { party, roles: ["auditor"] }, (ctx, _, id) =>
     auditorEntries(ctx, id),
   );
+}
+
+/** A company's record lists its delegates, but only events name the staff that it has invited. */
+async function addInvitations(inbox: Collector): Promise<void> {
+  const { sql, ctx } = inbox;
+  const delegators = await inbox.find("acct", participants, { party: ctx.acting, roles: ["delegates"] });
+  const invited = await sql.query(
+    "SELECT company FROM invitations WHERE member = ? ORDER BY height DESC LIMIT ?",
+    [accountText(ctx.acting), INBOX_CANDIDATES_MAX],
+  );
+  inbox.isComplete &&= invited.length < INBOX_CANDIDATES_MAX;
+  const texts = [
+    ...delegators.map((it) => accountText(it.id)),
+    ...invited.map((it) => textIn(it, "company")),
+  ];
+  for (const text of new ReadBudget(REPORT_BYTES).take([...new Set(texts)])) {
+    const id = storedId("acct", text);
+    inbox.add("acct", id, delegationEntries(ctx, id));
+  }
 }
 
 /** Any business can send unconfirmed orders and shipments, so those come last. */

@@ -38,6 +38,7 @@ export const HISTORY_TABLES: readonly TableName[] = [
   "unit_locations",
   "transfers",
   "flows",
+  "invitations",
   "movement_blocks",
   "earnings",
 ];

@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 14;
+export const SCHEMA_VERSION = 15;
 
 /** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
 export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
@@ -67,6 +67,7 @@ const TABLES = {
     is_waiting INTEGER NOT NULL, PRIMARY KEY (subject, recall, party)`,
   unit_locations: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, unit TEXT NOT NULL,
     source TEXT NOT NULL, country TEXT NOT NULL, PRIMARY KEY (height, position)`,
+  invitations: "member TEXT NOT NULL, company TEXT NOT NULL, height INTEGER NOT NULL",
   meter_readings: `unit TEXT NOT NULL, meter TEXT NOT NULL, height INTEGER NOT NULL, position INTEGER NOT NULL,
     time INTEGER NOT NULL, source TEXT NOT NULL, total INTEGER NOT NULL, PRIMARY KEY (unit, meter, height, position)`,
   holds:
@@ -139,6 +140,8 @@ const INDEXES = {
   flows_by_height: "flows (height)",
   marks_by_party: "recall_marks (party, recall, subject)",
   waiting_marks: "recall_marks (party, is_waiting, recall)",
+  invitations_by_member: "invitations (member, height)",
+  invitations_by_height: "invitations (height)",
   readings_by_height: "meter_readings (height)",
   holds_by_payer: "holds (payer, record, purpose)",
   movements_by_participant: "movement_blocks (participant, height)",

@@ -14,7 +14,7 @@ import { nativeVerifier } from "@touchmark/core/native";
 import {
   allows,
   type ChainHasher,
-  delegations,
+  currentDelegation,
   hasRole,
   isCustomer,
   isMessageKeyActive,
@@ -70,7 +70,7 @@ function isSignedBy(key: MessageKey | undefined, message: Uint8Array, signature:
 
 /** MS-12 */
 function handlesOrders({ state, now }: RuleContext, from: Id<"acct">, to: Id<"acct">): boolean {
-  const scope = state.get(delegations, { from, to });
+  const scope = currentDelegation(state, from, to);
   const isSuspended = state.get(participants, to)?.status === "SUSPENDED";
   return scope?.accepted === true && now <= scope.until && coversOrderMessages(scope) && !isSuspended;
 }
@@ -119,7 +119,7 @@ function isAllowedNow(context: RuleContext, header: MessageHeader, isReply: () =
     case "block":
       return true;
     case "orderKeys":
-      return state.get(delegations, { from, to }) !== undefined;
+      return currentDelegation(state, from, to) !== undefined;
     case "application":
       return sender.status !== "SUSPENDED" && (has(to, "registrar") || has(from, "registrar"));
     case "enquiry":
@@ -147,7 +147,7 @@ function expiryOf({ state, now, retention }: RuleContext, header: MessageHeader)
     case "enquiry":
       return addNanos(sentAt, retention);
     case "orderKeys":
-      return state.get(delegations, { from, to }) === undefined ? now : undefined;
+      return currentDelegation(state, from, to) === undefined ? now : undefined;
     case "secret":
     case "block":
       return state.get(participants, from)?.status === "CLOSED" ? now : undefined;

@@ -158,6 +158,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get("/v1/participants/{id}", `/v1/participants/${unknownAccount}`, 404),
     get("/v1/participants/{id}", "/v1/participants/Ada", 400),
     get("/v1/participants/{id}/parts", `/v1/participants/${ada}/parts?q=hub`),
+    get("/v1/participants/{id}/staff", `/v1/participants/${ada}/staff`),
     get("/v1/participants/{id}/reputation", `/v1/participants/${ada}/reputation`),
     get("/v1/participants/{id}/reputation", `/v1/participants/${unknownAccount}/reputation`, 404),
     get("/v1/participants/{id}/reputation", `/v1/participants/${unknownProposal}/reputation`, 400),

@@ -46,7 +46,8 @@ function reading(...areas: readonly Area[]): Area {
 
 const ORDERS: Area = {
   reads: [
-    ...["accountUsage", "staffActions", "orders", "orderDocuments", "orderProposals", "orderOutcomes"],
+    ...["accountUsage", "allowanceUsage", "budgetUsage", "stateUsage", "storageLimits"],
+    ...["staffActions", "orders", "orderDocuments", "orderProposals", "orderOutcomes"],
     ...["orderBonuses", "subOrders", "arbiterDraws", "orderReviews"],
     ...["purchaseOrders", "purchaseReferences", "shipments", "shipmentReferences", "usedSsccs"],
   ],
@@ -128,11 +129,10 @@ const ORDER_CHANGES = verbs({ order: ["propose", "approve"], purchase: ["propose
 /** What a company reads beyond the other areas, except for its keys, its auditors and the secrets of its bank. */
 const COMPANY: Area = {
   reads: [
-    ...["allowanceUsage", "budgetUsage", "stateUsage", "storageLimits", "machineStorageUsage"],
     ...["credentials", "failedAudits", "reputation", "creditRecords", "freezes", "openRedemptions"],
     ...["designOffers", "versionReaders", "contests", "remixApprovals", "fileGrantees", "partReaders"],
     ...["pieceSeeds", "serviceAuthorisations", "rightsOfUse", "disputedOrderCounts", "ordersLeft"],
-    ...["rewards", "rewardClaims", "claimedWork", "rewardTotals", "firstKits"],
+    ...["rewards", "rewardClaims", "claimedWork", "rewardTotals", "firstKits", "machineStorageUsage"],
   ],
   events: ["programme", "audit", "reward", "rateCard"],
 };

@@ -31,7 +31,7 @@ export const createDelegation = task({
       await client.confirm({ title: `Let ${name} act for you`, lines: await describeScope(client, scope) });
       return op("delegation.offer", { to, ...scope });
     });
-    await shareOrderKeys(client);
+    await shareOrderKeys(client, [to]);
     return { delegation: receipt.event("delegation.offered").delegation };
   },
   report: async ({ client, shown, result }) => ({
@@ -77,10 +77,10 @@ export async function provenDelegation(
 ): Promise<Delegation | undefined> {
   const isListed = async () =>
     (await client.get(participants, pair.from))?.delegates.some((it) => equalBytes(it, pair.to));
-  if (!(await isListed())) return undefined;
+  const wasListed = await isListed();
   const record = await client.get(delegations, pair);
   // The delegation may have ended between the reads.
-  if (record === undefined && (await isListed()))
+  if (record === undefined && wasListed && (await isListed()))
     throw new ClientError("UNPROVEN", delegations.name, "a listed delegation is missing");
   return record;
 }

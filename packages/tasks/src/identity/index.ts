@@ -1,3 +1,4 @@
+export * from "../records/staff.ts";
 export * from "./applications.ts";
 export * from "./approvals.ts";
 export * from "./auditors.ts";

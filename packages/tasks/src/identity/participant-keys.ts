@@ -49,25 +49,27 @@ export const rotateKey = task({
     signer: newKeyField,
     endDelegations: field.flag(
       "End all delegations",
-      "Also remove your staff and delegates. Choose this if the old key may have been stolen",
+      "Also remove your staff, delegates and auditors. Choose this if the old key may have been stolen",
     ),
   },
   async execute(client, { signer, endDelegations }, run) {
     const { publicKey: key } = signer;
     const me = await client.me();
-    if (equalBytes((await client.require(participants, me)).key, key)) {
+    const { key: current } = await client.require(participants, me);
+    if (equalBytes(current, key)) {
       // The proven key decides, so the caller can finish even if no node still knows the earlier transaction.
       if (!(await run.hasEffects())) return;
       client.reportResumed();
       return client.warn(OLD_KEY_OPENS_FILES);
     }
+    // I-6: the ledger ends the delegations by itself if the recovery key signs.
+    const isRecovery = !equalBytes(current, await client.publicKey());
     await run.submitOnly(async () => {
       const title = `Replace the key of ${await participantName(client, me)}`;
-      const { key: current, delegates, pendingRecoveryKey } = await client.require(participants, me);
-      // I-6: the ledger ends them by itself if the recovery key signs.
-      const isRecovery = !equalBytes(current, await client.publicKey());
+      const { staffGeneration, delegates, pendingRecoveryKey } = await client.require(participants, me);
       const label = isRecovery || endDelegations ? "Loses its access" : "Keeps its access";
       const names = await Promise.all(delegates.map((it) => participantName(client, it)));
+      if (staffGeneration !== undefined) names.push("Your staff");
       // In members mode, a recovery key cannot list machines.
       const machineIds = isRecovery ? [] : await activeMachineIds(client, me);
       await client.confirm({
@@ -81,10 +83,9 @@ export const rotateKey = task({
           ...(pendingRecoveryKey === undefined ? [] : [PENDING_KEY_DISCARDED]),
         ],
       });
-      const ended = endDelegations && !isRecovery ? delegates : [];
       const proof = await client.proofs.participantKey(signer, me);
       return [
-        ...ended.map((to) => op("delegation.revoke", { from: me, to })),
+        ...(endDelegations && !isRecovery ? [op("delegation.revokeAll", {})] : []),
         op("participant.rotate", { key, proof }),
         ...(await renewMessageKey(client, signer)),
       ];
@@ -95,6 +96,8 @@ export const rotateKey = task({
       client.warn(
         `${await participantName(client, delegate)} can still act for you. Revoke the delegation if you did not grant it.`,
       );
+    if (rotated.staffGeneration !== undefined && !isRecovery && !endDelegations)
+      client.warn("Your staff can still act for you. If the old key was stolen, remove them all.");
     // Only a verified participant can register machines.
     if (rotated.memberSince !== undefined) client.warn(MACHINES_KEEP_KEYS);
     client.warn(OLD_KEY_OPENS_FILES);

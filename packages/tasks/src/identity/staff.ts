@@ -1,22 +1,27 @@
-/** A company's staff (I-19): delegates with a role and a limit. */
+/** A company's staff (I-19): delegates with roles and a limit. */
 
 import { InputError, op } from "@touchmark/client";
-import { durationInWords } from "@touchmark/client/text";
-import { DAY, HOUR, type Id, idToText } from "@touchmark/core";
+import { durationInWords, timeToText } from "@touchmark/client/text";
+import { type Amount, DAY, HOUR, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
-  type Delegation,
-  employers,
-  participants,
+  APPOINTABLE_ROLES,
+  managedAccounts,
+  STAFF_MAX,
   STAFF_ROLES,
-  type Staff,
   type StaffRole,
+  type StaffTerms,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { lookUpParticipant } from "../fields/records.ts";
 import { shareOrderKeys } from "../messages/staff.ts";
 import { participantName } from "../records/names.ts";
+import { staffMember } from "../records/staff.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { provenDelegation } from "./delegations.ts";
+import { requireUnusedKey } from "./checks.ts";
+import { newKeyField } from "./participant-keys.ts";
 
 export const STAFF_ROLE_TEXTS: Readonly<Record<StaffRole, string>> = {
   buyer: "Orders products, asks for quotes and confirms deliveries",
@@ -32,94 +37,131 @@ export const STAFF_ROLE_TEXTS: Readonly<Record<StaffRole, string>> = {
 
 const TERM_RANGE = { min: HOUR, max: 730n * DAY };
 
-export interface StaffMember extends Pick<Delegation, "id" | "accepted" | "until"> {
-  readonly company: Id<"acct">;
-  readonly member: Id<"acct">;
-  readonly staff: Staff;
-}
+const BOUNDS = "For an administrator";
 
-/** An invitation or a current appointment. */
-export async function staffMember(
-  client: TaskClient,
-  company: Id<"acct">,
-  member: Id<"acct">,
-): Promise<StaffMember | undefined> {
-  const record = await provenDelegation(client, { from: company, to: member });
-  if (record?.staff === undefined || client.now() > record.until) return undefined;
-  const { id, accepted, until, staff } = record;
-  return { id, accepted, until, staff, company, member };
-}
+const periodField = field.duration("Period", "The limit applies to any period of this length", TERM_RANGE);
+const validForField = field
+  .deadline("Valid for", "How long the appointment lasts", TERM_RANGE)
+  .flag("expires");
 
-/** The caller's staff, including open invitations. The list is proven to be complete. */
-export async function listStaff(client: TaskClient): Promise<readonly StaffMember[]> {
-  const company = await client.me();
-  const { delegates } = await client.require(participants, company);
-  const found = await Promise.all(delegates.map((it) => staffMember(client, company, it)));
-  return found.filter((it) => it !== undefined);
-}
+export const STAFF_FIELDS = {
+  roles: field.choice("Roles", "What they may do and read", STAFF_ROLES).list().flag("role"),
+  limit: field
+    .money("Limit", "The most that they can spend alone or, as an approver, approve", { mayBeZero: true })
+    .optional(),
+  currency: field.currency(),
+  period: periodField.default("30d"),
+  validFor: validForField.default("365d"),
+  mayGrant: field
+    .choice("May grant", "The roles that an administrator may give to others", APPOINTABLE_ROLES)
+    .list()
+    .optional()
+    .under(BOUNDS),
+  people: field
+    .integer("People", "The most people that an administrator may appoint", 1, STAFF_MAX)
+    .optional()
+    .under(BOUNDS),
+  cap: field
+    .money("Shared cap", "The most that all of them together can spend alone in a period", {
+      mayBeZero: true,
+    })
+    .optional()
+    .under(BOUNDS),
+};
 
-/** The companies for which the caller works. */
-export async function listEmployers(client: TaskClient): Promise<readonly StaffMember[]> {
-  const me = await client.me();
-  const companies = (await client.get(employers, me)) ?? [];
-  const found = await Promise.all(companies.map((it) => staffMember(client, it, me)));
-  return found.filter((it) => it !== undefined);
-}
+/** Unlike a participant, a managed account has no record in which to look up its id. */
+const memberField = field
+  .parsed<Id<"acct">>("Person", "Their account's name or id", {
+    control: { kind: "participant", role: undefined },
+    argument: "participant",
+    parse(text, context) {
+      const id = idFromText("acct", text);
+      return isRejection(id) ? lookUpParticipant(context, text) : id;
+    },
+    display: (id, { client }) => participantName(client, id),
+  })
+  .flag("participant")
+  .positional();
 
 /** For example "500.00 EUR in any 30 days". */
 export async function limitText(
   client: TaskClient,
-  { limit, period }: Omit<Staff, "spent">,
+  { limit, period }: Pick<StaffTerms, "limit" | "period">,
 ): Promise<string> {
   if (limit === undefined) return "Nothing";
   return `${await client.money(limit.amount, limit.currency)} in any ${durationInWords(period)}`;
 }
 
-async function describeStaff(
-  client: TaskClient,
-  staff: Omit<Staff, "spent">,
-): Promise<readonly SummaryLine[]> {
-  return [
-    { label: "Role", value: `${staff.role}: ${STAFF_ROLE_TEXTS[staff.role].toLowerCase()}` },
+export async function describeStaff(client: TaskClient, terms: StaffTerms): Promise<readonly SummaryLine[]> {
+  const { roles, period, administers } = terms;
+  const lines = [
+    ...roles.map((it) => ({ label: `Role: ${it}`, value: STAFF_ROLE_TEXTS[it] })),
     {
-      label: staff.role === "approver" ? "May approve" : "May spend alone",
-      value: await limitText(client, staff),
+      label: roles.includes("approver") ? "May approve" : "May spend alone",
+      value: await limitText(client, terms),
     },
   ];
+  if (administers === undefined) return lines;
+  return [
+    ...lines,
+    { label: "May appoint", value: `Up to ${administers.peopleMax}, as ${administers.roles.join(", ")}` },
+    {
+      label: "Appointees together may spend",
+      value: await limitText(client, { limit: administers.cap, period }),
+    },
+  ];
+}
+
+/** Builds and confirms the terms of an appointment. Limits and bounds that are left out come from `before`. */
+export async function confirmStaffTerms(
+  client: TaskClient,
+  title: string,
+  input: Values<typeof STAFF_FIELDS>,
+  notes: readonly string[] = [],
+  before?: StaffTerms,
+) {
+  const money = async (amount: Amount | undefined, old: StaffTerms["limit"]) =>
+    amount === undefined ? old : { amount, currency: (await client.currency(input.currency)).code };
+  const [roles, old] = [[...new Set(input.roles)], before?.administers];
+  const { period, mayGrant = old?.roles, people: peopleMax = old?.peopleMax } = input;
+  let administers: StaffTerms["administers"];
+  if (roles.includes("administrator")) {
+    if (mayGrant === undefined || peopleMax === undefined)
+      throw new InputError(
+        "an administrator needs bounds",
+        "Give the roles that it may grant, and the number of people.",
+      );
+    administers = { roles: [...new Set(mayGrant)], peopleMax, cap: await money(input.cap, old?.cap) };
+  } else if ((input.mayGrant ?? input.people ?? input.cap) !== undefined)
+    throw new InputError(
+      "only an administrator has bounds",
+      "Add the role administrator, or leave them out.",
+    );
+  const terms = {
+    roles,
+    limit: await money(input.limit, before?.limit),
+    period,
+    administers,
+    until: client.after(input.validFor),
+  };
+  const lines = [...(await describeStaff(client, terms)), { label: "Ends", value: timeToText(terms.until) }];
+  await client.confirm({ title, lines, notes });
+  return terms;
 }
 
 export const inviteStaff = task({
   name: "participant.staff.invite",
   title: "Invite a staff member",
-  summary: "Let a person work for your company with their own key, a role and a limit",
-  details: "To change a role or a limit, remove the person and invite them again.",
+  summary: "Let a person work for your company with their own account, roles and a limit",
   examples: ["ben --role finance --limit 100 --period 30d --as cy"],
-  input: {
-    member: field.participant("Person", "Their account's name or id").flag("participant").positional(),
-    role: field.choice("Role", "What they may do and read", STAFF_ROLES),
-    limit: field.money("Limit", "The most that they can spend alone or, as an approver, approve").optional(),
-    currency: field.currency(),
-    period: field
-      .duration("Period", "The limit applies to any period of this length", TERM_RANGE)
-      .default("30d"),
-    validFor: field
-      .deadline("Valid for", "How long the appointment lasts", TERM_RANGE)
-      .default("365d")
-      .flag("expires"),
-  },
-  async execute(client, { member: to, role, limit: amount, currency, period, validFor }, run) {
+  input: { member: memberField, ...STAFF_FIELDS },
+  async execute(client, { member: to, ...input }, run) {
     const receipt = await run.submitOnly(async () => {
-      const limit =
-        amount === undefined ? undefined : { amount, currency: (await client.currency(currency)).code };
-      const terms = { role, limit, period };
-      await client.confirm({
-        title: `Invite ${await participantName(client, to)} to your staff`,
-        lines: await describeStaff(client, terms),
-        notes: ["Check with the person that this account is theirs."],
-      });
-      return op("delegation.invite", { to, ...terms, until: client.after(validFor) });
+      const title = `Invite ${await participantName(client, to)} to your staff`;
+      const notes = ["Check with the person that this account is theirs."];
+      return op("delegation.invite", { to, ...(await confirmStaffTerms(client, title, input, notes)) });
     });
-    await shareOrderKeys(client);
+    await shareOrderKeys(client, [to]);
     return receipt;
   },
   report: async ({ client, shown }) => ({
@@ -154,21 +196,105 @@ export const acceptStaffInvitation = task({
   }),
 });
 
+export const appointStaff = task({
+  name: "participant.staff.appoint",
+  title: "Create a managed account",
+  summary: "Create an account and a key that can only work for your company",
+  details: "It needs no registrar. An administrator can do this within its bounds.",
+  examples: ["dock --role warehouse --role quality --as cy"],
+  input: { ...STAFF_FIELDS, signer: newKeyField },
+  async execute(client, { signer, ...input }, run) {
+    const receipt = await run.submitOnly(async () => {
+      await requireUnusedKey(client, signer.publicKey);
+      const terms = await confirmStaffTerms(client, "Create a managed account", input);
+      const proof = await client.proofs.deviceKey(signer, await client.me());
+      return op("delegation.appoint", { ...terms, key: signer.publicKey, proof, keyUntil: terms.until });
+    });
+    return { member: receipt.event("delegation.appointed").to };
+  },
+  report: ({ result }) => ({
+    message: "Created a managed account.",
+    fields: { member: idToText("acct", result.member) },
+  }),
+});
+
+const APPOINTEES_END = "Everyone whom they appointed loses access too.";
+
+export const changeStaff = task({
+  name: "participant.staff.change",
+  title: "Change the appointment",
+  summary: "Change a staff member's roles, limit, bounds or end date",
+  details: "Anything that you leave out stays as it is. What they have spent still counts.",
+  examples: ["ben --role finance --role buyer --as cy"],
+  input: {
+    member: memberField,
+    ...STAFF_FIELDS,
+    roles: STAFF_FIELDS.roles.optional(),
+    period: periodField.optional(),
+    validFor: validForField.optional(),
+  },
+  async execute(client, { member: to, ...input }, run) {
+    const receipt = await run.submitOnly(async () => {
+      const [old, name] = [
+        await staffMember(client, await client.me(), to),
+        await participantName(client, to),
+      ];
+      if (old === undefined)
+        throw new InputError(`${name} is not on your staff`, "Check the name.", "NOT_FOUND", {
+          fix: suggest("participant.staff.list"),
+        });
+      const { roles = old.staff.roles, period = old.staff.period, validFor = { at: old.until } } = input;
+      const notes = old.staff.administers && !roles.includes("administrator") ? [APPOINTEES_END] : [];
+      const values = { ...input, roles, period, validFor };
+      const terms = await confirmStaffTerms(
+        client,
+        `Change the appointment of ${name}`,
+        values,
+        notes,
+        old.staff,
+      );
+      // A key that lasted as long as the appointment still does. Short-lived keys keep their expiry.
+      const devices = (await getIfReadable(client, managedAccounts, to))?.devices ?? [];
+      const keys = devices
+        .filter((it) => old.until <= it.until && it.until < terms.until)
+        .map((it) => it.key);
+      const renewal = keys.length === 0 ? [] : [op("delegation.renewDevices", { keys, until: terms.until })];
+      return [op("delegation.update", { to, ...terms }), ...renewal];
+    });
+    await shareOrderKeys(client, [to]);
+    return receipt;
+  },
+  report: ({ shown }) => `Changed the appointment of ${shown.member}.`,
+});
+
 export const removeStaff = task({
   name: "participant.staff.remove",
   title: "Remove the staff member",
   summary: "End a person's work for your company, with their access and their open requests",
   examples: ["ben --as cy"],
-  input: { member: field.participant("Person").flag("participant").positional() },
+  input: { member: memberField },
   execute: (client, { member }, run) =>
     run.submitOnly(async () => {
-      const [from, name] = [await client.me(), await participantName(client, member)];
-      if ((await staffMember(client, from, member)) === undefined)
-        throw new InputError(`${name} is not on your staff`, "Check the name.", "NOT_FOUND", {
-          fix: suggest("participant.staff.list"),
-        });
-      await client.confirm({ title: `Remove ${name} from your staff`, lines: [] });
-      return op("delegation.revoke", { from, to: member });
+      // T-19: a node can deny that an appointment exists, so only the ledger may refuse this.
+      const found = await staffMember(client, await client.me(), member);
+      const title = `Remove ${await participantName(client, member)} from your staff`;
+      await client.confirm({ title, lines: [], notes: found?.staff.administers ? [APPOINTEES_END] : [] });
+      return op("delegation.dismiss", { to: member });
     }),
   report: ({ shown }) => `Removed ${shown.member} from your staff.`,
+});
+
+export const removeAllStaff = task({
+  name: "participant.staff.remove-all",
+  title: "Remove everyone",
+  summary: "End the access of all staff, servers, delegates and auditors, for example after a theft",
+  examples: ["--as cy"],
+  input: {},
+  execute: (client, _, run) =>
+    run.submitOnly(async () => {
+      const title = "Remove all staff, servers, delegates and auditors";
+      await client.confirm({ title, lines: [], notes: ["This cannot be undone."] });
+      return op("delegation.revokeAll", {});
+    }),
+  report: "Removed all staff, servers, delegates and auditors.",
 });

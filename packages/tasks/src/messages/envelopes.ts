@@ -20,7 +20,7 @@ import {
   portableVerifier,
   validate,
 } from "@touchmark/core";
-import { type MessageKey, messageKeys, participants, replacedMessageKeys } from "@touchmark/state";
+import { employers, type MessageKey, messageKeys, participants, replacedMessageKeys } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import {
   type MessageBody,
@@ -76,12 +76,13 @@ export async function sealMessage(client: TaskClient, draft: Draft): Promise<Env
   return { header, signature: current.signer.sign(messageId(client, header)), box };
 }
 
-/** False if another participant signed for the sender, and the ledger does not list it as a delegate now. */
+/** False if another participant signed for the sender, and the ledger does not list it as staff or a delegate. */
 export async function isAuthorConfirmed(
   client: TaskClient,
   { author, from }: MessageHeader,
 ): Promise<boolean> {
   if (equalBytes(author, from)) return true;
+  if ((await client.get(employers, author))?.some((it) => equalBytes(it, from))) return true;
   return ((await client.get(participants, from))?.delegates ?? []).some((it) => equalBytes(it, author));
 }
 

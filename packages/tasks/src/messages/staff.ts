@@ -1,28 +1,41 @@
 /** MS-12: a company shares the keys of its order conversations with the delegates that handle orders. */
 import { coversOrderMessages } from "@touchmark/api";
-import { equalBytes, type Id } from "@touchmark/core";
-import { delegations, participants } from "@touchmark/state";
+import type { Id } from "@touchmark/core";
+import { currentDelegation, participants } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
+import { listStaff } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
 import { task } from "../runtime/task.ts";
 import { activeMessageKey, ensureMessageKey, findKeyring } from "./keys.ts";
 import { postMessage, readHeaders, timeAfter } from "./mailbox.ts";
+
+/** The delegates, and the first page of the staff. A larger company names the others. */
+async function defaultRecipients(client: TaskClient): Promise<readonly Id<"acct">[]> {
+  const { delegates, staffGeneration } = await client.require(participants, await client.me());
+  const staff = staffGeneration === undefined ? [] : (await listStaff(client)).items;
+  return [...delegates, ...staff.filter(coversOrderMessages).map((it) => it.member)];
+}
 
 /**
  * Returns the delegates that have the keys now. It skips those without a message key, and does nothing unless
  * the client has the company's own message key.
  */
-export async function shareOrderKeys(client: TaskClient): Promise<readonly Id<"acct">[]> {
-  const from = await client.me();
-  const { delegates } = await client.require(participants, from);
-  const keyring = delegates.length === 0 ? undefined : await findKeyring(client);
-  if (keyring === undefined || !equalBytes(keyring.owner, from)) return [];
+export async function shareOrderKeys(
+  client: TaskClient,
+  people?: readonly Id<"acct">[],
+): Promise<readonly Id<"acct">[]> {
+  if (client.options.for !== undefined) return [];
+  const [from, recipients] = [await client.me(), people ?? (await defaultRecipients(client))];
+  const keyring = recipients.length === 0 ? undefined : await findKeyring(client);
+  if (keyring === undefined) return [];
   const body = { kind: "orderKeys", secrets: keyring.all.map((it) => it.orders.secret) } as const;
   const shared: Id<"acct">[] = [];
-  for (const to of delegates) {
-    const scope = await client.get(delegations, { from, to });
-    if (scope === undefined || client.now() > scope.until || !coversOrderMessages(scope)) continue;
+  for (const to of recipients) {
     if ((await activeMessageKey(client, to)) === undefined) continue;
+    const scope = await withProvenState(client, (state) => currentDelegation(state, from, to));
+    if (scope === undefined || client.now() > scope.until || !coversOrderMessages(scope)) continue;
     const sentAt = timeAfter(client, (await readHeaders(client, { kinds: ["orderKeys"], peer: to })).at(-1));
     await postMessage(client, { topic: { kind: "orderKeys" }, to, body, sentAt });
     shared.push(to);
@@ -38,10 +51,16 @@ export const shareOrderMessages = task({
     "It applies to staff and delegates that may send order.note and have set up messages. An invitation and a sign-in to the web app do the same.",
   examples: ["--as mia"],
   isLocal: true,
-  input: {},
-  async execute(client, _, run) {
+  input: {
+    people: field
+      .participant("People", "Needed only if you have more than 100 staff")
+      .list()
+      .optional()
+      .flag("with"),
+  },
+  async execute(client, { people }, run) {
     await ensureMessageKey(client, run);
-    return await shareOrderKeys(client);
+    return await shareOrderKeys(client, people);
   },
   async report({ client, result }) {
     const names = await Promise.all(result.map((it) => participantName(client, it)));

@@ -189,10 +189,11 @@ function linesOf(purchase: Field<Id<"pord">>, hint: string) {
 
 async function changedLines(
   client: TaskClient,
+  run: Run,
   order: PurchaseOrder,
   changes: readonly LineInput[],
 ): Promise<readonly LineTerms[]> {
-  const lines = (await pricedLines(client, order)).map(({ version, quantity, dueAt, price }) => ({
+  const lines = (await pricedLines(client, order, run)).map(({ version, quantity, dueAt, price }) => ({
     version,
     quantity,
     dueAt,
@@ -224,7 +225,11 @@ export const changePurchase = task({
   async execute(client, { purchase, lines }, run) {
     const order = await client.require(purchaseOrders, purchase);
     const { buyer, supplier, reference, revision } = order;
-    const draft = { ...order, title: `Change ${reference}`, lines: await changedLines(client, order, lines) };
+    const draft = {
+      ...order,
+      title: `Change ${reference}`,
+      lines: await changedLines(client, run, order, lines),
+    };
     const reader = equalBytes(await client.me(), buyer) ? supplier : buyer;
     await submitDraft(client, run, draft, order.hiddenPrices && { reader }, (change) =>
       op("purchase.propose", { purchase, revision, change }),

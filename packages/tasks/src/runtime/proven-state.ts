@@ -6,14 +6,13 @@ import { isAccessDenied } from "./ledger-reads.ts";
 /**
  * Runs one of the ledger's own synchronous functions on proven entries. `read` must have no side effects: it is
  * repeated after each entry that it needs has been fetched. With `isDenialAbsent`, an entry that the caller
- * may not read appears not to exist.
+ * may not read appears not to exist. `entries` are already proven, and are keyed by store key.
  */
 export async function withProvenState<T>(
   client: TaskClient,
   read: (state: StateView) => T,
-  { isDenialAbsent = false } = {},
+  { isDenialAbsent = false, entries = new Map<string, Uint8Array | undefined>() } = {},
 ): Promise<T> {
-  const entries = new Map<string, Uint8Array | undefined>();
   for (;;) {
     const missing: Uint8Array[] = [];
     const get = (key: Uint8Array) => {

@@ -1,18 +1,21 @@
 import { getInbox } from "@touchmark/api";
-import { bytesToHex, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
+import { bytesToHex, type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import { STAFF_ROLES, spentBy, staffLog } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
+import { collectPages, type SummaryLine, type TaskClient } from "@touchmark/tasks";
 import {
   type AuditorAccess,
   acceptAuditorAccess,
   acceptStaffInvitation,
+  appointStaff,
+  changeStaff,
+  describeStaff,
   grantAuditorAccess,
   inviteStaff,
   leaveAudit,
-  limitText,
   listAuditorAccess,
   listEmployers,
   listStaff,
+  removeAllStaff,
   removeStaff,
   revokeAuditorAccess,
   revokeDelegations,
@@ -21,8 +24,9 @@ import {
   staffMember,
 } from "@touchmark/tasks/identity";
 import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { type Me, workFor } from "../account/account.ts";
+import { type Me, useWorkplace, workFor } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -39,16 +43,17 @@ import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { showToast } from "../ui/toasts.tsx";
 import { ApprovalList } from "./approval-list.tsx";
+import { NewKeyButton } from "./new-key-button.tsx";
 import { OwnAccount } from "./own-account.tsx";
 
-type Shown = StaffMember & { readonly limit: string; readonly used: number };
+type Shown = StaffMember & { readonly lines: readonly SummaryLine[]; readonly now: Nanos };
 
 function withLimits(client: TaskClient, members: readonly StaffMember[]): Promise<readonly Shown[]> {
   return Promise.all(
     members.map(async (it) => ({
       ...it,
-      limit: await limitText(client, it.staff),
-      used: spentBy(it.staff, client.now()),
+      lines: await describeStaff(client, it.staff),
+      now: client.now(),
     })),
   );
 }
@@ -75,8 +80,8 @@ interface ItemProps {
   readonly children: ComponentChildren;
 }
 
-function Item({ shown: { staff, accepted, until, limit, used }, title, children }: ItemProps) {
-  const isLimited = staff.role !== "viewer";
+function Item({ shown: { staff, accepted, until, lines, now }, title, children }: ItemProps) {
+  const { limit, administers } = staff;
   return (
     <li class="stack-tight">
       <div class="row-between">
@@ -87,9 +92,15 @@ function Item({ shown: { staff, accepted, until, limit, used }, title, children 
       </div>
       <Details
         items={[
-          ["Role", `${capitalize(staff.role)}. ${STAFF_ROLE_TEXTS[staff.role]}.`],
-          [staff.role === "approver" ? "May approve" : "May spend alone", isLimited && limit],
-          ["Used", accepted && staff.limit && <Money amount={used} currency={staff.limit.currency} />],
+          ...lines.map((it) => [it.label, it.value] as const),
+          ["Used", accepted && limit && <Money amount={spentBy(staff, now)} currency={limit.currency} />],
+          ["Appointees", administers && `${administers.people}`],
+          [
+            "Used by appointees",
+            administers?.cap && (
+              <Money amount={spentBy(administers, now)} currency={administers.cap.currency} />
+            ),
+          ],
           ["Ends", <Time value={until} />],
         ]}
       />
@@ -150,29 +161,70 @@ function Employers({ me }: { readonly me: Me }) {
   );
 }
 
-function OwnStaff() {
+const PAGE_STAFF = 20;
+
+async function readStaff(client: TaskClient, after: string | undefined) {
+  const { items, next } = await collectPages((page) => listStaff(client, page), { after, limit: PAGE_STAFF });
+  return { items: await withLimits(client, items), next };
+}
+
+function Member({ shown }: { readonly shown: Shown }) {
+  const fixed = { member: idToText("acct", shown.member) };
+  return (
+    <Item shown={shown} title={<ParticipantName id={shown.member} />}>
+      <TaskButton small task={changeStaff} fixed={fixed} initial={{ roles: shown.staff.roles }}>
+        Change
+      </TaskButton>
+      <TaskButton small task={removeStaff} fixed={fixed}>
+        Remove
+      </TaskButton>
+    </Item>
+  );
+}
+
+/** An administrator sees this too, without the tasks that need the company's key. */
+function OwnStaff({ isCompany }: { readonly isCompany: boolean }) {
+  const [after, setAfter] = useState<string>();
   const roles = <Details items={STAFF_ROLES.map((it) => [capitalize(it), STAFF_ROLE_TEXTS[it]])} />;
   return (
     <Card
       title="Your staff"
-      description="Each person signs with their own key. Above their limit, you or an approver must agree."
-      actions={<TaskButton task={inviteStaff} note={roles} />}
+      description="Each person signs with their own key. Above their limit, the company or an approver must agree."
+      actions={isCompany && <TaskButton task={inviteStaff} note={roles} />}
     >
-      <Read live inline read={async (client) => withLimits(client, await listStaff(client))}>
-        {(all) =>
-          all.length > 0 && (
-            <ul class="items">
-              {all.map((it) => (
-                <Item key={bytesToHex(it.id)} shown={it} title={<ParticipantName id={it.member} />}>
-                  <TaskButton small task={removeStaff} fixed={{ member: idToText("acct", it.member) }}>
-                    Remove
-                  </TaskButton>
-                </Item>
-              ))}
-            </ul>
-          )
-        }
+      <Read key={after} live inline read={(client) => readStaff(client, after)}>
+        {({ items, next }) => (
+          <>
+            {items.length > 0 && (
+              <ul class="items">
+                {items.map((it) => (
+                  <Member key={bytesToHex(it.id)} shown={it} />
+                ))}
+              </ul>
+            )}
+            {(next ?? after) !== undefined && (
+              <div class="row">
+                <Button small onClick={() => setAfter(next)}>
+                  {next === undefined ? "First page" : "Next page"}
+                </Button>
+                <TaskButton small task={[changeStaff, removeStaff]}>
+                  Choose a person by account
+                </TaskButton>
+              </div>
+            )}
+          </>
+        )}
       </Read>
+      <div class="row">
+        <NewKeyButton
+          task={appointStaff}
+          fileName="staff-key.json"
+          note="The file is the key of the new account. Give it to the person or program that will use it."
+        >
+          {appointStaff.title}
+        </NewKeyButton>
+        {isCompany && <TaskButton task={removeAllStaff}>End all access</TaskButton>}
+      </div>
     </Card>
   );
 }
@@ -240,6 +292,12 @@ function Activity({ me }: { readonly me: Me }) {
 }
 
 export function StaffPage() {
+  if (useWorkplace()?.role === "administrator")
+    return (
+      <Page narrow title="Staff">
+        <OwnStaff isCompany={false} />
+      </Page>
+    );
   return (
     <Page narrow title="Staff and approvals">
       <OwnAccount to="manage staff">
@@ -247,7 +305,7 @@ export function StaffPage() {
           <>
             <ApprovalList />
             <Employers me={me} />
-            <OwnStaff />
+            <OwnStaff isCompany />
             <Auditors me={me} />
             <Activity me={me} />
           </>

@@ -11,5 +11,6 @@ export const TASK_PAGES: Readonly<Record<string, string>> = {
   "unit.seal.create": "/workshop/seals",
   "participant.rotate": "/account",
   "participant.session.create": "/account",
+  "participant.staff.appoint": "/account/staff",
   "participant.set-recovery-key": "/account",
 };

@@ -4,13 +4,22 @@ import {
   getParticipant,
   getReputation,
   listParticipants,
+  listStaffMembers,
   Problem,
 } from "@touchmark/api";
 import { hexToBytes, type Id, idFromText, isRejection } from "@touchmark/core";
-import { keys, NO_REPUTATION, participants, reputations, type Side } from "@touchmark/state";
+import {
+  currentDelegation,
+  delegations,
+  keys,
+  NO_REPUTATION,
+  participants,
+  reputations,
+  type Side,
+} from "@touchmark/state";
 import { type Route, route } from "../router.ts";
 import type { Service } from "../service.ts";
-import { type AsOf, recordAt } from "../state-queries.ts";
+import { type AsOf, entryPage, pairPrefix, recordAt } from "../state-queries.ts";
 import { listRoute } from "./records.ts";
 
 /** Resolves a participant id, or a public key that belonged to the participant at that height. */
@@ -38,6 +47,14 @@ export const IDENTITY_ROUTES: readonly Route[] = [
     const record = await recordAt(service.chain, participants, id, query);
     if (record === undefined) throw new Problem("RECORD_NOT_FOUND", path.id);
     return { id, record };
+  }),
+  route(listStaffMembers, async ({ chain }, { path: { id }, query, viewer }) => {
+    viewer.requireSelf(id, (it) => it.reads.includes(delegations.name));
+    const { items, next } = await entryPage(chain, delegations, { ...query, keyPrefix: pairPrefix(id) });
+    return {
+      items: items.map((it) => it.id.to).filter((it) => currentDelegation(chain.view, id, it)?.staff),
+      next,
+    };
   }),
   route(getReputation, async ({ chain }, { path: { id }, query, viewer }) => {
     if (!viewer.canSeeEntry(reputations, { who: id, side: "maker" }, undefined)) throw viewer.denial();

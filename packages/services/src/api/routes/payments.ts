@@ -16,11 +16,8 @@ import { findEarnings, findHolds, findMovements } from "../../indexer/payments/s
 import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import type { Service } from "../service.ts";
-import { type AsOf, entryPage, type PageQuery, recordAt } from "../state-queries.ts";
+import { type AsOf, entryPage, type PageQuery, pairPrefix, recordAt } from "../state-queries.ts";
 import { listRoute } from "./records.ts";
-
-/** W-3: A balance key is the array [account, currency]. This byte is the header of a two-element array. */
-const BALANCE_KEY_PREFIX = Uint8Array.of(0x92);
 
 /** Each past balance costs a scan. */
 const PAST_BALANCES_MAX = 100;
@@ -28,7 +25,7 @@ const PAST_BALANCES_MAX = 100;
 type BalanceQuery = AsOf & PageQuery;
 
 async function latestBalances(chain: ChainReader, account: Id<"acct">, query: BalanceQuery) {
-  const keyPrefix = concatBytes(BALANCE_KEY_PREFIX, encode(idSchema("acct"), account));
+  const keyPrefix = pairPrefix(account);
   const { items, next } = await entryPage(chain, balances, { ...query, keyPrefix });
   return { items: items.map(({ id: { currency }, record }) => ({ currency, balance: record })), next };
 }

@@ -3,7 +3,7 @@ import { equalBytes, type Id } from "@touchmark/core";
 import {
   type ApprovalRequest,
   auditorGrants,
-  delegations,
+  currentDelegation,
   isIndependent,
   type Participant,
 } from "@touchmark/state";
@@ -21,7 +21,7 @@ export function* accountEntries({ recovery, pendingRecoveryKey }: Participant): 
 }
 
 export function* delegationEntries(ctx: InboxContext, from: Id<"acct">): Iterable<InboxEntry> {
-  const delegation = ctx.get(delegations, { from, to: ctx.acting });
+  const delegation = currentDelegation(ctx, from, ctx.acting);
   if (delegation?.accepted === false)
     yield entry(
       delegation.staff === undefined ? "delegation.accept" : "staff.accept",
@@ -38,7 +38,7 @@ export function* auditorEntries(ctx: InboxContext, company: Id<"acct">): Iterabl
 /** For the company and its approvers. */
 export function* approvalEntries(ctx: InboxContext, request: ApprovalRequest): Iterable<InboxEntry> {
   const { company: from, requester: to, status, until } = request;
-  const delegation = ctx.get(delegations, { from, to });
+  const delegation = currentDelegation(ctx, from, to);
   if (status === "PENDING" && delegation !== undefined && equalBytes(delegation.id, request.delegation))
     yield entry("approval.decide", until, "The request expires.");
 }

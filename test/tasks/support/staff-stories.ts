@@ -1,0 +1,103 @@
+import { writeFileSync } from "node:fs";
+import { collectPages } from "@touchmark/tasks";
+import * as identity from "@touchmark/tasks/identity";
+import { expect } from "vitest";
+import type { Story } from "./story.ts";
+
+/** Creates a managed account, and returns a function that runs commands with its key. */
+async function appoint(story: Story, key: string, company: string, terms: string) {
+  await story.run(`participant staff appoint ${key} --role ${terms} --as ${company}`);
+  return (line: string) => story.run(`${line} --as ${key} --for ${company}`);
+}
+
+export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<void>>> = {
+  async "servers, the warehouse and quality go from a part to a recall without an approval"(story) {
+    const seller = await appoint(story, "seller", "max", "integration");
+    const buyer = await appoint(story, "buyer", "mia", "integration --limit 50");
+    const packer = await appoint(story, "packer", "max", "warehouse");
+    const dock = await appoint(story, "dock", "mia", "warehouse");
+    const quality = await appoint(story, "quality", "max", "quality");
+
+    writeFileSync("parts.csv", "number,name\nPIN,Pin\nWIRE,Wire\n");
+    writeFileSync("stock.csv", "part,quantity,batch\nWIRE,500,W1\n");
+    for (const kind of ["parts", "stock"]) await seller(`import ${kind} ${kind}.csv`);
+    await seller("part bill set PIN WIRE=1");
+    await seller("part share PIN --with mia");
+    await buyer("part create AXLE --name Axle");
+    await buyer("part map AXLE --to max/PIN");
+    await buyer('purchase create PO1 --from max --line "AXLE=50 at 0.10" --payment invoice');
+    await seller("purchase confirm PO1");
+    await buyer('purchase change PO1 --line "line 1=60"');
+    await seller("purchase accept-change PO1");
+    await seller("production batch create PIN 100 --number B1 --serials P-001..P-100");
+    await quality("production batch inspect B1 --sample 10 --defective 0 --accept 1");
+    await quality("production lot quarantine B1");
+    await quality("production lot release B1");
+
+    await story.run("unit gtin confirm-prefix 9529999 max --as registrar");
+    await packer("label print B1 --serial P-001 --out piece.zpl");
+    await packer("shipment despatch DN1 --purchase PO1 --per-pallet 30");
+    await packer("label print DN1 --out pallets.zpl");
+    expect(await dock("shipment show DN1")).toMatch(/pallet +30pcs/);
+    await dock("shipment receive DN1");
+    const changes = await story.watchBalances("mia");
+    const { id } = JSON.parse(await buyer("finance invoice list --json"));
+    await buyer(`finance invoice pay ${id}`);
+    expect(await story.failure("pay transfer max 39 --as buyer --for mia")).toContain("APPROVAL_PENDING");
+    expect(await changes()).toEqual({ mia: -600 });
+    await seller("shipment despatch DN2 --to mia --part PIN=40");
+    await buyer("shipment receive DN2");
+
+    await quality("service recall create --lot B1 --reason Brittle");
+    await seller("service recall create --lot W1 --reason Rust");
+    expect(await seller("production trace B1")).toContain("shipped to mia");
+    expect(await buyer("production stock --part AXLE")).toMatch(/recalled/i);
+
+    const { file } = JSON.parse(await seller("file create report.pdf --grant mia --json"));
+    await seller(`file download ${file} --out own.bin`);
+    await buyer(`file download ${file} --out granted.bin`);
+
+    // The grant of hidden prices opens only with the company's key, so a server asks for its own copy.
+    await buyer('purchase create PO2 --from max --line "AXLE=10 at 777" --currency USD --hide-prices');
+    const change = 'purchase change PO2 --line "line 1=9"';
+    expect(await story.failure(`${change} --as seller --for max`)).toContain("KEY_PENDING");
+    await buyer(`file release ${/freq1\w+/.exec(await buyer("inbox --json"))?.[0]}`);
+    await seller(change);
+    expect(await seller("purchase show PO2")).toContain("777.00 USD");
+  },
+
+  async "an administrator manages staff within its bounds, and they leave with it"(story) {
+    await story.example(identity.appointStaff);
+    const admin = await appoint(
+      story,
+      "admin",
+      "cy",
+      "administrator --may-grant finance --people 1 --cap 10",
+    );
+    const { member } = JSON.parse(
+      await admin("participant staff appoint clerk --role finance --expires 1d --json"),
+    );
+    await admin(`participant staff change ${member} --limit 99 --expires 9d`);
+    for (const [line, code] of [
+      ["appoint other --role finance", "ADMINISTRATOR_LIMIT"],
+      ["change clerk --role buyer", "ADMINISTRATOR_LIMIT"],
+      ["remove dock", "NOT_YOURS"],
+    ])
+      expect(await story.failure(`participant staff ${line} --as admin --for cy`)).toContain(code);
+    story.advance("2d");
+    await story.run("pay transfer mia 10 --as clerk --for cy");
+    expect(await story.failure("pay transfer mia 1 --as clerk --for cy")).toContain("APPROVAL_PENDING");
+    expect(await admin("participant staff list")).toContain(member);
+    expect(await story.failure("participant staff list --as clerk --for cy")).toContain("ACCESS_DENIED");
+
+    const cy = await story.as("cy");
+    const count = async () =>
+      (await collectPages((it) => identity.listStaff(cy, it), { pageSize: 1 })).items.length;
+    expect(await count()).toBe(3);
+    await story.run("participant staff remove admin --as cy");
+    expect(await count()).toBe(1);
+    expect(await story.run("inbox --as cy")).not.toContain("aprq1");
+    await story.example(identity.removeAllStaff);
+    expect(await count()).toBe(0);
+  },
+};
