@@ -240,6 +240,40 @@ test("N-168 a session's token ends when the session expires or is revoked", asyn
   expect(await readWith(node, token)).toBe("401 TOKEN_INVALID");
 });
 
+test("N-168 a device's token and event stream end when its key expires or its account is removed", async () => {
+  const node = await startMembersNode();
+  const { builder } = node.loop;
+  const [key, period] = [keyOf("laptop"), Duration.of(DAY)];
+  const keyUntil = addNanos(START, period);
+  const proof = new ProofBuilder(builder.start.chain.chainId).deviceKey(
+    signerOf("laptop"),
+    builder.idOf("Ada"),
+  );
+  const terms = { limit: undefined, period, administers: undefined, until: addNanos(keyUntil, period) };
+  await execute(node, "Ada", {
+    kind: "delegation.appoint",
+    roles: ["viewer"],
+    ...terms,
+    key,
+    proof,
+    keyUntil,
+  });
+  const untilMs = Number(keyUntil / 1_000_000n);
+  const now = vi.spyOn(Date, "now").mockReturnValue(untilMs);
+  const signedIn = await new Api({ url: node.url }).signIn(signerOf("laptop"));
+  const token = bytesToHex(signedIn.token);
+  const expiring = await subscribe(node, token);
+  now.mockReturnValue(untilMs + 1);
+  await node.loop.commit([payment(node.loop)]);
+  expect(await expiring.text).not.toContain("data:");
+  expect(await readWith(node, token)).toBe("401 TOKEN_INVALID");
+  now.mockReturnValue(untilMs);
+  const removed = await subscribe(node, token);
+  await execute(node, "Ada", { kind: "delegation.dismiss", to: signedIn.participant });
+  expect(await removed.text).not.toContain("data:");
+  expect(await readWith(node, token)).toBe("401 TOKEN_INVALID");
+});
+
 test("N-169 revoking an API key ends its requests and its idle event stream", async () => {
   const node = await startNode({ access: "members", limits: { heartbeatMs: 10 } });
   expect(await readWith(node, API_KEY)).toBe("401 API_KEY_INVALID");

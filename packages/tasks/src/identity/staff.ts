@@ -255,10 +255,9 @@ export const changeStaff = task({
       );
       // A key that lasted as long as the appointment still does. Short-lived keys keep their expiry.
       const devices = (await getIfReadable(client, managedAccounts, to))?.devices ?? [];
-      const keys = devices
+      const renewal = devices
         .filter((it) => old.until <= it.until && it.until < terms.until)
-        .map((it) => it.key);
-      const renewal = keys.length === 0 ? [] : [op("delegation.renewDevices", { keys, until: terms.until })];
+        .map(({ key }) => op("delegation.renewDevices", { keys: [key], until: terms.until }));
       return [op("delegation.update", { to, ...terms }), ...renewal];
     });
     await shareOrderKeys(client, [to]);
