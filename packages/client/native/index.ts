@@ -54,3 +54,4 @@ export { readModelInNode } from "./read-model.ts";
 export { saveStream } from "./save-stream.ts";
 export * from "./sql.ts";
 export { bytesOf, Sqlite, type SqliteParameters, type SqliteRow } from "./sqlite.ts";
+export { WebApp, webFileOf } from "./web-app.ts";

@@ -7,6 +7,7 @@ import { passports } from "./passports/integration.ts";
 import { registrar } from "./registrar/integration.ts";
 import type { Integration } from "./server/integration.ts";
 import { tasks } from "./tasks/integration.ts";
+import { web } from "./web/integration.ts";
 import { webhooks } from "./webhooks/integration.ts";
 
 /** The features of the integration server. */
@@ -19,5 +20,6 @@ export const INTEGRATIONS: readonly Integration[] = [
   passports,
   registrar,
   tasks,
+  web,
   webhooks,
 ];

@@ -15,6 +15,7 @@ export * from "./records/related.ts";
 export * from "./records/servers.ts";
 export { confirmRemoval, readUnitUsage, unitSerial } from "./records/unit-usage.ts";
 export * from "./records/warnings.ts";
+export { batchesOf } from "./runtime/batches.ts";
 export * from "./runtime/client.ts";
 export { ALREADY_SIGNED, DryRunStop } from "./runtime/dry-run.ts";
 export type {

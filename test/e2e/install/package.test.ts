@@ -193,6 +193,20 @@ describe("the archive", () => {
     expect((await touchmark(create)).stderr).toContain("has no shape");
   });
 
+  test("the integration server hosts the web app from the archive's files", async () => {
+    const [cwd, port] = [scratchDirectory(), (await claimPorts()) + 1];
+    writeFileSync(
+      join(cwd, "integrations.yaml"),
+      `{ port: ${port}, data: data, history: none, web: { enabled: true } }`,
+    );
+    const args = ["integrations", "serve", "--as", "mia", "--home", home];
+    const server = spawn(join(archive, "bin/touchmark"), args, { cwd, stdio: "ignore" });
+    onTestFinished(() => void server.kill("SIGKILL"));
+    await expect
+      .poll(async () => await (await fetch(`http://127.0.0.1:${port}`)).text(), WAIT)
+      .toBe(read("lib/web/dist/index.html"));
+  });
+
   test("the image's command runs a node that becomes healthy, and SIGTERM stops it cleanly", async () => {
     const image = readImage(archive);
     const healthCheck = shellLine(image.healthCheck);

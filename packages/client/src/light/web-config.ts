@@ -1,19 +1,21 @@
-/** What a node tells the pages that it serves. */
-import { optional, text, tuple, type ValueOf } from "@touchmark/core";
+/** What a node or an integration server tells the pages that it serves. */
+import { idSchema, optional, text, trailing, tuple, type ValueOf } from "@touchmark/core";
 import { chainName, choice } from "@touchmark/state";
 import { trustPoint } from "./trust-point.ts";
 
 export const WEB_CONFIG_PATH = "/web.json";
 
-const URL_BYTES_MAX = 64;
+const URL_BYTES_MAX = 512;
 
 export const webConfig = tuple({
-  /** The validators of the genesis. */
+  /** A node sends the validators of the genesis. An integration server sends the newest set that it has verified. */
   trusted: trustPoint,
   access: choice(["public", "members"]),
   /** The name of the node's channel. Absent on the main chain. */
   channel: optional(chainName),
   /** The origin of the service that has a devnet's test keys. Absent on every other network. */
   devnetService: optional(text(1, URL_BYTES_MAX)),
+  /** Present if a company's integration server hosts the app. `node` is the origin of the API, and `signOnFor` the company. */
+  hosted: trailing(tuple({ node: text(1, URL_BYTES_MAX), signOnFor: optional(idSchema("acct")) })),
 });
 export type WebConfig = ValueOf<typeof webConfig>;

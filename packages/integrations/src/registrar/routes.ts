@@ -32,24 +32,20 @@ export function addOpenRoute<Request, Response>(
 export function addSignedRoute<Request, Response>(
   server: ServerContext,
   route: RegistrarRoute<Request, Response>,
-  handle: (request: Request, key: Uint8Array) => Response | Promise<Response>,
+  handle: (request: Request, key: Uint8Array, call: Call) => Response | Promise<Response>,
 ): void {
   const { client, organisation: registrar } = server;
-  addOpenRoute(server, { ...route, request: signedRegistrarRequest }, ({ signature, ...fields }) => {
+  addOpenRoute(server, { ...route, request: signedRegistrarRequest }, ({ signature, ...fields }, call) => {
     const message = registrarRequestDigest(client.chainId, { registrar, path: route.path, ...fields });
     if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: fields.key, message, signature }))
-      throw new HttpError(
-        403,
-        "SIGNATURE_INVALID",
-        "The request is not signed for this registrar and route.",
-      );
+      throw new HttpError(403, "SIGNATURE_INVALID", "The request is not signed for this server and route.");
     const age = client.now() - fields.at;
     if (age > CLOCK_DIFFERENCE_MAX || -age > CLOCK_DIFFERENCE_MAX)
       throw new HttpError(403, "REQUEST_EXPIRED", "The request's time is wrong. Check your device's clock.");
     const request = decode(route.request, fields.body);
     if (isRejection(request))
       throw new HttpError(400, "BODY_MALFORMED", `The request is invalid (${request}).`);
-    return handle(request, fields.key);
+    return handle(request, fields.key, call);
   });
 }
 

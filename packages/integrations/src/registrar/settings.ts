@@ -1,8 +1,7 @@
 /** The `registrar` section of the configuration file. */
-import { readFileSync } from "node:fs";
 import type { ConfigSection } from "@touchmark/client";
 import { ORIGINS_MAX } from "@touchmark/tasks/identity";
-import type { ServerSettings } from "../server/settings.ts";
+import { readSecretFile, type ServerSettings } from "../server/settings.ts";
 
 export interface SmtpSettings {
   readonly host: string;
@@ -28,12 +27,7 @@ const PASSWORD_FILE = "smtp-password-file";
 function readAuth(config: ConfigSection): SmtpSettings["auth"] {
   if (!config.has("smtp-user") && !config.has(PASSWORD_FILE)) return undefined;
   const user = config.text("smtp-user") ?? config.missing("smtp-user");
-  const path = config.path(PASSWORD_FILE) ?? config.missing(PASSWORD_FILE);
-  try {
-    return { user, pass: readFileSync(path, "utf8").trim() };
-  } catch {
-    return config.fail(PASSWORD_FILE, `cannot read ${path}`);
-  }
+  return { user, pass: readSecretFile(config, PASSWORD_FILE) };
 }
 
 function readOrigins(config: ConfigSection, { nodeUrl }: ServerSettings): readonly string[] {

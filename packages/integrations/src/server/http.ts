@@ -1,6 +1,7 @@
 /** The HTTP listener. It checks a route's access before it reads the body. */
 import { readFileSync } from "node:fs";
 import { inputErrorFrom } from "@touchmark/client";
+import { type WebApp, webFileOf } from "@touchmark/client/native";
 import type { TaskClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
@@ -17,7 +18,11 @@ const CONNECTIONS_MAX = 2_048;
 const PATH_PARAMETER_MAX = 2_048;
 /** Above this, public requests get 503, so that they cannot use up the server's rate limit at the node. */
 const PUBLIC_REQUESTS_MAX = 64;
-const NO_SNIFF = { "x-content-type-options": "nosniff" };
+/** Responses contain text from the ledger. It must never run on this origin, where the web app keeps its keys. */
+const SECURITY_HEADERS = {
+  "x-content-type-options": "nosniff",
+  "content-security-policy": "default-src 'none'; frame-ancestors 'none'",
+};
 /** No route uses cookies, so a page of another origin gains nothing that it could not request itself. */
 const CORS = {
   "access-control-allow-origin": "*",
@@ -47,13 +52,19 @@ function readPem(path: string): Buffer {
   }
 }
 
-function callOf(request: FastifyRequest, reply: FastifyReply, client: TaskClient): Call {
+function callOf(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  client: TaskClient,
+  liftLimits = (): void => undefined,
+): Call {
   const params = new Map(Object.entries(request.params ?? {}));
   const start = request.url.indexOf("?");
   return {
     request,
     reply,
     client,
+    liftLimits,
     param: (name) => String(params.get(name) ?? ""),
     query: new URLSearchParams(start < 0 ? "" : request.url.slice(start)),
     body: request.body instanceof Uint8Array ? request.body : new Uint8Array(),
@@ -64,7 +75,9 @@ export class HttpServer {
   private readonly options: HttpOptions;
   private readonly app: FastifyInstance;
   private readonly rateLimit: RateLimit;
-  private publicRequests = 0;
+  private readonly publicRequests = new Set<FastifyRequest>();
+  private readonly publicPaths = new Set<string | undefined>();
+  private webApp: WebApp | undefined;
 
   constructor(options: HttpOptions) {
     const { tls, trustedProxies, requestsPerMinute } = options.settings;
@@ -77,15 +90,17 @@ export class HttpServer {
       connectionTimeout: IDLE_TIMEOUT_MS,
       forceCloseConnections: true,
       // Hooks do not run for a URL that the router rejects.
-      frameworkErrors: (error, _, reply) => this.sendError(reply.headers(NO_SNIFF), error),
+      frameworkErrors: (error, _, reply) => this.sendError(reply.headers(SECURITY_HEADERS), error),
       routerOptions: { maxParamLength: PATH_PARAMETER_MAX, ignoreTrailingSlash: true },
     });
     this.app.server.maxConnections = CONNECTIONS_MAX;
     this.app.removeAllContentTypeParsers();
     this.app.addContentTypeParser("*", { parseAs: "buffer" }, (_, body, done) => done(null, body));
-    this.app.addHook("onRequest", (_, reply, done) => {
-      reply.headers(NO_SNIFF);
-      done();
+    this.app.addHook("onRequest", async (request, reply) => {
+      reply.headers(SECURITY_HEADERS);
+      const file = this.webFileOf(request);
+      const response = file === undefined ? undefined : await this.webApp?.respond(file, request);
+      return response && reply.headers(response.headers).send(response.body);
     });
     this.app.setNotFoundHandler(({ method }, reply) =>
       this.sendError(
@@ -106,6 +121,7 @@ export class HttpServer {
     const headers = route.access === "public" && route.cors ? CORS : {};
     if (headers === CORS && !this.app.hasRoute({ method: "OPTIONS", url }))
       this.app.options(url, (_, reply) => reply.code(204).headers(CORS).send());
+    if (access === "public") this.publicPaths.add(url);
     this.app.route({
       method: route.method,
       url,
@@ -118,6 +134,10 @@ export class HttpServer {
       errorHandler: (error, _, reply) => this.sendError(reply, error, route.problemType),
       handler: async (request, reply) => (await this.handle(route, request, reply)) ?? reply.send(),
     });
+  }
+
+  host(app: WebApp): void {
+    this.webApp = app;
   }
 
   async listen(): Promise<void> {
@@ -134,6 +154,12 @@ export class HttpServer {
     return this.app.close();
   }
 
+  /** Some pages have the path of a route that needs an API key. The app also replaces the redirect to a node's passport. */
+  private webFileOf(request: FastifyRequest): string | undefined {
+    const isPublicRoute = this.publicPaths.has(request.routeOptions.url) && !request.url.startsWith("/p/");
+    return isPublicRoute || request.headers.authorization !== undefined ? undefined : webFileOf(request);
+  }
+
   private async handle(route: Route, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
     if (route.access !== "public") {
       // The key may have been revoked while the body arrived.
@@ -141,13 +167,16 @@ export class HttpServer {
       reply.header("cache-control", "no-store");
       return await route.handle(callOf(request, reply, this.options.organisation), caller);
     }
-    if (this.publicRequests >= PUBLIC_REQUESTS_MAX)
+    if (this.publicRequests.size >= PUBLIC_REQUESTS_MAX)
       throw new HttpError(503, "BUSY", "The server is busy. Try again later.");
-    this.publicRequests++;
+    this.publicRequests.add(request);
+    const liftLimits = (): void => {
+      if (this.publicRequests.delete(request)) this.rateLimit.refund(request.ip);
+    };
     try {
-      return await route.handle(callOf(request, reply, this.options.anonymous));
+      return await route.handle(callOf(request, reply, this.options.anonymous, liftLimits));
     } finally {
-      this.publicRequests--;
+      this.publicRequests.delete(request);
     }
   }
 

@@ -1,5 +1,6 @@
 /** The interface between the server and its features. */
 import type { ConfigSection } from "@touchmark/client";
+import type { WebApp } from "@touchmark/client/native";
 import type { Id } from "@touchmark/core";
 import type { TaskClient, TaskClientOptions } from "@touchmark/tasks";
 import type { FastifyReply, FastifyRequest } from "fastify";
@@ -19,6 +20,8 @@ export interface Call {
   readonly body: Uint8Array;
   /** Anonymous on a public route, and the organisation's on any other. */
   readonly client: TaskClient;
+  /** Stops counting a public request whose caller has been identified, because a whole office can share one address. */
+  liftLimits(): void;
 }
 
 interface RouteBase {
@@ -69,6 +72,7 @@ export interface ServerContext {
   /** Like `client`, with options such as an idempotency key or a timeout. */
   clientWith(options: Partial<TaskClientOptions>): TaskClient;
   route(route: Route): void;
+  host(app: WebApp): void;
   /** Releases a resource after the listener and the background tasks have stopped. */
   onStop(release: () => void): void;
   /** Runs a task until the signal is aborted. A task that throws is logged, shown by `/health` and restarted. */

@@ -31,4 +31,9 @@ export class RateLimit {
     this.counts.set(network, count);
     return count <= this.limit;
   }
+
+  refund(address: string): void {
+    const count = this.counts.get(networkOf(address)) ?? 0;
+    if (count > 0) this.counts.set(networkOf(address), count - 1);
+  }
 }

@@ -131,6 +131,7 @@ export async function startServer(
       ...{ settings, shared, keys, db, log, organisation, client, clientWith },
       events: new EventLog(db),
       route: (route) => http.add(route),
+      host: (app) => http.host(app),
       onStop: (release) => void cleanups.unshift(release),
       background: (name, task) => background.start(name, task),
     };

@@ -1,4 +1,5 @@
 /** The top-level keys of the configuration file. */
+import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import type { ConfigSection } from "@touchmark/client";
 import { DAY, Duration, MILLISECOND, SECOND } from "@touchmark/core";
@@ -40,6 +41,24 @@ const EVENT_RETENTION_MAX = Duration.of(3_650n * DAY);
 
 export function isLoopback(address: string): boolean {
   return ipaddr.isValid(address) && ipaddr.process(address).range() === "loopback";
+}
+
+/** HTTPS, or HTTP on this host. */
+export function isSecureUrl(text: string): boolean {
+  const url = URL.parse(text);
+  return (
+    url?.protocol === "https:" ||
+    (url?.protocol === "http:" && ["127.0.0.1", "localhost"].includes(url.hostname))
+  );
+}
+
+export function readSecretFile(config: ConfigSection, key: string): string {
+  const path = config.path(key) ?? config.missing(key);
+  try {
+    return readFileSync(path, "utf8").trim();
+  } catch {
+    return config.fail(key, `cannot read ${path}`);
+  }
 }
 
 function readTls(config: ConfigSection): ServerSettings["tls"] {

@@ -11,6 +11,7 @@ import {
   submitTransaction,
 } from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { WebApp, webFileOf } from "@touchmark/client/native";
 import type { Duration, Hasher, Height } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
@@ -34,7 +35,7 @@ import { CSV_TYPE } from "./http/csv.ts";
 import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./http/http-server.ts";
 import { allowUnlistedOrigin } from "./http/passport-cors.ts";
 import { TransactionRateLimiter } from "./http/rate-limit.ts";
-import { WebApp, type WebSettings, webFileOf } from "./http/web-app.ts";
+import type { WebSettings } from "./http/web-app.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
 import { parameterTexts, type Route } from "./router.ts";
@@ -126,7 +127,8 @@ export class ApiServer {
     this.replayHeight = options.replayHeight ?? finalHeight;
     this.rateLimiter = new TransactionRateLimiter(options.transactionsPerSecond ?? 0);
     const scheduler = new Scheduler(options);
-    this.web = options.web && new WebApp(options.web);
+    const { web } = options;
+    this.web = web && new WebApp(() => web.config, web.directory);
     this.finality = new FinalityTracker(chain, finalHeight);
     const feed = new EventFeed({ chain, finality: this.finality, scheduler, limits, onFailure });
     const salts = { ...options.ledger, hasher };
@@ -255,7 +257,12 @@ export class ApiServer {
     }
     const payer = this.payerOf(request);
     const release = this.service.requestSlots.acquire(request.origin.source, payer.group, 0);
-    return this.schedule(payer, 0, () => web.send(path, request, reply)).finally(release);
+    return this.schedule(payer, 0, async () => {
+      if (!(await web.isBuilt())) throw new Problem("WEB_APP_MISSING");
+      const response = await web.respond(path, request);
+      if (response === undefined) throw new Problem("ROUTE_NOT_FOUND", path);
+      reply.headers(response.headers).send(response.body);
+    }).finally(release);
   }
 
   private payerOf({ origin, headers }: FastifyRequest, route?: Route): Payer {

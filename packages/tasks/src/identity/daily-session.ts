@@ -67,7 +67,11 @@ export interface SessionState {
 }
 
 /** I-8: a key rotation or a suspension revokes a session without changing its record. */
-async function sessionState(client: TaskClient, id: Id<"sess">, record: Session): Promise<SessionState> {
+export async function sessionState(
+  client: TaskClient,
+  id: Id<"sess">,
+  record: Session,
+): Promise<SessionState> {
   const { sessionGeneration } = await client.require(participants, record.grantor);
   const left = record.until - client.now();
   if (record.revoked || record.generation !== sessionGeneration || left < 0n)

@@ -19,5 +19,6 @@ export * from "./registration.ts";
 export { describeScope, operationNamed, type ScopeInput } from "./scopes.ts";
 export * from "./servers.ts";
 export * from "./sessions.ts";
+export * from "./sign-on-api.ts";
 export * from "./sign-up.ts";
 export * from "./staff.ts";

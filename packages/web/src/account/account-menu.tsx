@@ -30,7 +30,7 @@ function DevnetSwitcher() {
       class="input devnet-switcher"
       aria-label="Act as"
       title="Devnet only: act as a test participant"
-      value={key?.kind === "devnet" ? key.name : (key?.file.publicKey ?? "")}
+      value={key?.kind === "stored" ? key.file.publicKey : (key?.name ?? "")}
       onChange={(event) => void choose(event.currentTarget.value).catch(fail)}
     >
       <option value="">Act as…</option>
@@ -54,32 +54,39 @@ function DevnetSwitcher() {
   );
 }
 
+/** It also signs out at the provider, which would otherwise sign in the next person at this browser. */
+async function signOutOfCompany(): Promise<void> {
+  const { endSignOn } = await import("./sign-on.ts");
+  const url = await endSignOn().catch(() =>
+    showToast("The server did not answer. Also sign out of your company's directory.", "warning"),
+  );
+  switchTo(undefined);
+  if (typeof url === "string") location.assign(url);
+}
+
 function Menu({ me, connection }: { readonly me: Me; readonly connection: Connection }) {
   const id = useId();
   const menu = useRef<HTMLDivElement>(null);
+  const { name, roles } = connection.key.kind === "device" ? connection.key : me;
   const hide = () => menu.current?.hidePopover();
   const leave = async (): Promise<void> => {
     hide();
+    if (connection.key.kind === "device") return await signOutOfCompany();
     const stored = connection.key.kind === "stored" ? storedKey(connection.key.file.publicKey) : undefined;
     if (stored === undefined) switchTo(undefined);
     else await (await import("./sessions.ts")).signOut(connection, stored);
   };
   return (
     <>
-      <button
-        type="button"
-        class="account-button"
-        popoverTarget={id}
-        aria-label={`Account menu for ${me.name}`}
-      >
-        <span aria-hidden="true">{[...me.name][0]?.toUpperCase()}</span>
+      <button type="button" class="account-button" popoverTarget={id} aria-label={`Account menu for ${name}`}>
+        <span aria-hidden="true">{[...name][0]?.toUpperCase()}</span>
       </button>
       <div ref={menu} id={id} popover="auto" class="account-menu">
         <div>
           <strong>
-            <bdi>{me.name}</bdi>
+            <bdi>{name}</bdi>
           </strong>
-          <p class="muted small">{me.roles.map(humanize).join(", ") || "Customer"}</p>
+          <p class="muted small">{roles.map(humanize).join(", ") || "Customer"}</p>
         </div>
         <a href="/account" onClick={hide}>
           <Settings size={16} /> Account and security

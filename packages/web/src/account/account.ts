@@ -1,10 +1,13 @@
 /** The participant that this tab acts as. */
 import { computed, signal } from "@preact/signals";
+import { staffHandlesOrders } from "@touchmark/api";
 import { equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
-import { auditorGrants, delegations, participants, type Role, type StaffRole } from "@touchmark/state";
+import { auditorGrants, participants, type Role, type StaffRole } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { chainText, currentChain, isInChannel } from "../network/chains.ts";
+import { signOnCompany } from "../network/network.ts";
 import { ledgerRevision } from "../network/updates.ts";
+import { capitalize } from "../ui/text.ts";
 import { showToast } from "../ui/toasts.tsx";
 import {
   type AccountKey,
@@ -36,9 +39,13 @@ const SIGNED_IN_AS = "touchmark.key";
 /** The company that this tab works for. It survives a reload. */
 const WORKING_FOR = "touchmark.company";
 
+/** The value of `SIGNED_IN_AS` for a company account. */
+const DEVICE = "device";
+const DEVICE_CHECK_MS = 20_000;
+
 interface Workplace {
   readonly company: Holder;
-  readonly role: StaffRole | "auditor";
+  readonly roles: readonly (StaffRole | "auditor")[];
   /** The staff member who chose it. */
   readonly member: Id<"acct">;
 }
@@ -48,15 +55,16 @@ const visitor = computed(() => anonymousClient(currentChain()));
 
 const chosenWorkplace = signal<Workplace | undefined>(undefined);
 
-const workplace = computed(() => {
+const workplace = computed((): Workplace | undefined => {
   const [own, chosen] = [connection.value, chosenWorkplace.value];
+  if (own?.key.kind === "device") return { company: own, roles: own.key.roles, member: own.key.account };
   return own !== undefined && chosen !== undefined && equalBytes(chosen.member, own.id) ? chosen : undefined;
 });
 
 /** I-19: a staff member keeps its own key and session, and reads and signs for the company. */
 const acting = computed((): Connection | undefined => {
   const [own, company] = [connection.value, workplace.value?.company];
-  if (own === undefined || company === undefined) return own;
+  if (own === undefined || company === undefined || company === own) return own;
   return { ...own, ...company, client: new TaskClient({ ...own.client.options, for: company.id }) };
 });
 
@@ -86,6 +94,11 @@ export async function loadAccount(): Promise<void> {
   } catch (error) {
     showToast(`You are not signed in: ${error instanceof Error ? error.message : error}.`, "warning");
   }
+  if (signOnCompany() !== undefined) {
+    await followDevice();
+    setInterval(followDevice, DEVICE_CHECK_MS);
+    addEventListener("storage", followDevice);
+  }
   let revision = ledgerRevision.peek();
   ledgerRevision.subscribe((latest) => {
     if (latest !== revision) void refreshRecord();
@@ -93,6 +106,30 @@ export async function loadAccount(): Promise<void> {
   });
   storedKeys.subscribe(followOtherTabs);
   addEventListener("storage", followOtherTabs);
+}
+
+/** Keeps a company account signed in, and shows a change of its roles or the end of its access. */
+async function followDevice(): Promise<void> {
+  const before = connection.peek();
+  if (before !== undefined && before.key.kind !== "device") return;
+  const summaryOf = (key: AccountKey | undefined) =>
+    key?.kind === "device" && `${key.signer.publicKey} ${key.roles}`;
+  try {
+    const key =
+      localStorage.getItem(SIGNED_IN_AS) === DEVICE
+        ? await (await import("./sign-on.ts")).currentDevice()
+        : undefined;
+    if (summaryOf(key) === summaryOf(before?.key)) return;
+    const next = key && (await connect(key));
+    if (connection.peek() === before) connection.value = next;
+  } catch (error) {
+    if (before === undefined || connection.peek() !== before) return;
+    connection.value = undefined;
+    showToast(
+      `You are signed out. ${capitalize(error instanceof Error ? error.message : `${error}`)}.`,
+      "warning",
+    );
+  }
 }
 
 function devnetKey(name: string): AccountKey | undefined {
@@ -123,29 +160,29 @@ async function refreshRecord(): Promise<void> {
   );
   if (summaries[0] !== summaries[1]) connection.value = { ...before, record };
   const current = workplace.peek();
-  if (current === undefined) return;
-  const latest = await roleAt(before, current.company.id).catch(() => current.role);
-  if (latest !== current.role && workplace.peek() === current) stopWorking();
+  if (current === undefined || before.key.kind === "device") return;
+  const latest = await rolesAt(before, current.company.id).catch(() => current.roles);
+  if (latest?.join() !== current.roles.join() && workplace.peek() === current) stopWorking();
 }
 
-async function roleAt(
+async function rolesAt(
   { client, id }: Connection,
   company: Id<"acct">,
-): Promise<Workplace["role"] | undefined> {
-  const delegation = await client.get(delegations, { from: company, to: id });
-  if (delegation?.accepted === true && delegation.staff !== undefined) return delegation.staff.roles[0];
+): Promise<Workplace["roles"] | undefined> {
+  const member = await (await import("@touchmark/tasks/identity")).staffMember(client, company, id);
+  if (member?.accepted === true) return member.staff.roles;
   const grant = await client.get(auditorGrants, { company, auditor: id });
-  return grant?.accepted === true && client.now() <= grant.until ? "auditor" : undefined;
+  return grant?.accepted === true && client.now() <= grant.until ? ["auditor"] : undefined;
 }
 
 /** Makes the tab act for a company, if the participant is on its staff or audits it. */
 export async function workFor(id: Id<"acct">): Promise<void> {
   const own = connection.peek();
-  const role = own && (await roleAt(own, id));
-  if (own === undefined || role === undefined) return stopWorking();
+  const roles = own && (await rolesAt(own, id));
+  if (own === undefined || roles === undefined) return stopWorking();
   const company = { id, record: await own.client.require(participants, id) };
   sessionStorage.setItem(WORKING_FOR, idToText("acct", id));
-  chosenWorkplace.value = { company, role, member: own.id };
+  chosenWorkplace.value = { company, roles, member: own.id };
 }
 
 export function stopWorking(): void {
@@ -155,6 +192,11 @@ export function stopWorking(): void {
 
 export function useWorkplace(): Workplace | undefined {
   return workplace.value;
+}
+
+/** MS-12: only some roles have the company's order messages. A managed account has no message keys. */
+export function useHasMessages(): boolean {
+  return connection.value?.key.kind !== "device" && (workplace.value?.roles.some(staffHandlesOrders) ?? true);
 }
 
 /** Like `useConnection`, but for the company if the participant works for one. */
@@ -169,7 +211,8 @@ export function switchTo(next: Connection | undefined): void {
   if (next === undefined && connection.peek() !== undefined) void deleteCheckout();
   localStorage.setItem(ACTING_AS, key?.kind === "devnet" ? key.name : "");
   // A test participant leaves the user's own key signed in for other tabs.
-  if (key?.kind !== "devnet") localStorage.setItem(SIGNED_IN_AS, key?.file.publicKey ?? "");
+  if (key?.kind !== "devnet")
+    localStorage.setItem(SIGNED_IN_AS, key?.kind === "device" ? DEVICE : (key?.file.publicKey ?? ""));
   stopWorking();
   connection.value = next;
 }

@@ -73,7 +73,7 @@ export function reportInterruptedAction(): void {
 }
 
 function keysOf({ chain, key, client }: Connection, unlocked: AsyncSigner | undefined): TaskKeys {
-  if (key.kind === "devnet")
+  if (key.kind !== "stored")
     return {
       unlocked: key.signer,
       methods: undefined,

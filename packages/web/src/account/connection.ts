@@ -5,6 +5,7 @@ import { participantLabel } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
 import { keys, type Participant, participants } from "@touchmark/state";
 import { requireChannelId, TaskClient } from "@touchmark/tasks";
+import type { SignedOn } from "@touchmark/tasks/identity";
 import { type Chain, currentChain } from "../network/chains.ts";
 import { ownerOn, type StoredKey } from "./database.ts";
 import { runStore } from "./run-store.ts";
@@ -12,7 +13,9 @@ import { sessionSigner, signInOf, storedKey } from "./stored-keys.ts";
 
 export type AccountKey =
   | { readonly kind: "stored"; readonly file: StoredKey["file"] }
-  | { readonly kind: "devnet"; readonly name: string; readonly signer: Signer };
+  | { readonly kind: "devnet"; readonly name: string; readonly signer: Signer }
+  /** A managed account has no record of its own, so its connection has the company's. */
+  | ({ readonly kind: "device"; readonly company: Id<"acct">; readonly signer: AsyncSigner } & SignedOn);
 
 export interface Holder {
   readonly id: Id<"acct">;
@@ -76,8 +79,13 @@ export function nameOfHolder({ id, record }: Holder): string {
 /** What the app calls its own user. A private person's name is known only to this browser. */
 export function ownNameOf(connection: Connection): string {
   const { key, record } = connection;
-  if (key.kind === "devnet") return key.name;
+  if (key.kind !== "stored") return key.name;
   return record.name ?? storedKey(key.file.publicKey)?.name ?? nameOfHolder(connection);
+}
+
+/** The key that signs without asking the user, if there is one. */
+export function readingSigner({ key, chain }: Pick<Connection, "key" | "chain">): AsyncSigner | undefined {
+  return key.kind === "stored" ? sessionSigner(key.file.publicKey, chain) : key.signer;
 }
 
 /** A client that can look up a key. Undefined if a channel's node does not let the key sign in. */
@@ -99,21 +107,28 @@ export async function connect(
   chain = currentChain(),
   unlocked?: AsyncSigner,
 ): Promise<Connection | undefined> {
-  const publicKey = key.kind === "devnet" ? key.signer.publicKey : publicKeyOfFile(key.file);
-  const tokens = tokensOf(chain, () =>
-    key.kind === "devnet" ? key.signer : (unlocked ?? sessionSigner(key.file.publicKey, chain)),
-  );
+  const device = key.kind === "device" ? key : undefined;
+  if (device !== undefined && chain.channel !== undefined) return undefined;
+  const publicKey = key.kind !== "stored" ? key.signer.publicKey : publicKeyOfFile(key.file);
+  const tokens = tokensOf(chain, () => unlocked ?? readingSigner({ key, chain }));
   const reader = await readerOf(chain, tokens);
-  const holder = reader && (await findHolder(reader, publicKey));
+  if (reader === undefined) return undefined;
+  const holder =
+    device === undefined
+      ? await findHolder(reader, publicKey)
+      : { id: device.company, record: await reader.require(participants, device.company) };
   if (holder === undefined) return undefined;
   const client: TaskClient = new TaskClient({
     apis: [nodeApi(chain, tokens)],
     trusted: chain.trusted,
-    messageSecret: async () =>
-      key.kind === "devnet"
+    for: device?.company,
+    async messageSecret() {
+      if (key.kind === "stored") return signInOf(storedKey(key.file.publicKey), chain).messageSecret;
+      return key.kind === "devnet"
         ? (await import("@touchmark/tasks/overview")).messageSecretOf(client, key.signer)
-        : signInOf(storedKey(key.file.publicKey), chain).messageSecret,
-    store: runStore(ownerOn(chain.trusted.chainId, idToText("acct", holder.id))),
+        : undefined;
+    },
+    store: runStore(ownerOn(chain.trusted.chainId, idToText("acct", device?.account ?? holder.id))),
     key: {
       // A run is named after the participant's key, so it resumes under a new session.
       publicKey: () => Promise.resolve(publicKey),

@@ -6,6 +6,7 @@ import type { OutboxEntry } from "@touchmark/client";
 import type { Geometry, LengthUnit } from "@touchmark/client/files";
 import type { KeyFile, WebCryptoKey, WrappedKey } from "@touchmark/client/keys";
 import type { Amount, Id } from "@touchmark/core";
+import type { SignedOn } from "@touchmark/tasks/identity";
 import type { DeliveryAddress } from "@touchmark/tasks/messages";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import { network } from "../network/network.ts";
@@ -30,6 +31,14 @@ export interface StoredKey extends SignIn {
   readonly hasBackup: boolean;
   /** By chain id. */
   readonly channels?: Readonly<Record<string, SignIn>> | undefined;
+}
+
+/** I-30: this browser's key of a managed account. */
+export interface Device {
+  readonly key: WebCryptoKey;
+  readonly person: SignedOn;
+  /** When the company's server last confirmed the person, in milliseconds since 1970. */
+  readonly checkedAt: number;
 }
 
 /** An order that the user has chosen but not yet placed. */
@@ -63,6 +72,8 @@ interface Tables extends DBSchema {
   chunks: { key: [owner: string, name: string, index: number]; value: { blob: Blob; savedAt: number } };
   checkout: { key: string; value: Checkout };
   checkoutFile: { key: string; value: File };
+  device: { key: "current"; value: Device };
+  signOnAttempt: { key: "current"; value: { key: WebCryptoKey; next: string } };
 }
 
 const VERSION = 1;
@@ -80,6 +91,8 @@ export function database(): Promise<IDBPDatabase<Tables>> {
       db.createObjectStore("chunks");
       db.createObjectStore("checkout");
       db.createObjectStore("checkoutFile");
+      db.createObjectStore("device");
+      db.createObjectStore("signOnAttempt");
     },
   });
   return opened;

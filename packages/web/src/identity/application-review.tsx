@@ -12,8 +12,8 @@ import {
 import { Inbox, RefreshCw } from "lucide-preact";
 import { useState } from "preact/hooks";
 import type { Connection } from "../account/connection.ts";
+import { readingSigner } from "../account/connection.ts";
 import { useRead } from "../account/reads.tsx";
-import { sessionSigner } from "../account/stored-keys.ts";
 import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -67,7 +67,7 @@ function Review({
 }
 
 async function readApplications({ client, key, chain }: Connection): Promise<readonly QueuedApplication[]> {
-  const signer = key.kind === "devnet" ? key.signer : sessionSigner(key.file.publicKey, chain);
+  const signer = readingSigner({ key, chain });
   if (signer !== undefined) return await listApplications(client, signer);
   throw new InputError("the list of applications needs a session", "Start one on your account page.");
 }

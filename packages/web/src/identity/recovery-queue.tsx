@@ -4,8 +4,8 @@ import { participants } from "@touchmark/state";
 import { listRecoveryRequests, type QueuedRecovery, recoverAccount } from "@touchmark/tasks/identity";
 import { useAction } from "../account/action.tsx";
 import type { Connection } from "../account/connection.ts";
+import { readingSigner } from "../account/connection.ts";
 import { Read, useLiveRead } from "../account/reads.tsx";
-import { sessionSigner } from "../account/stored-keys.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
@@ -55,7 +55,7 @@ function Item({ queued, chainId }: { readonly queued: QueuedRecovery; readonly c
 
 export function RecoveryQueue({ connection: { client, key, chain } }: { readonly connection: Connection }) {
   const read = async () => {
-    const signer = key.kind === "devnet" ? key.signer : sessionSigner(key.file.publicKey, chain);
+    const signer = readingSigner({ key, chain });
     return signer === undefined ? [] : await listRecoveryRequests(client, signer);
   };
   return (

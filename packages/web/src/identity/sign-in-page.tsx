@@ -7,11 +7,13 @@ import type { StoredKey } from "../account/database.ts";
 import { isApplicant, storedKeys } from "../account/stored-keys.ts";
 import { currentAddress } from "../network/address.ts";
 import { isInChannel } from "../network/chains.ts";
+import { signOnCompany } from "../network/network.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { ChannelSignIn } from "./channel-sign-in.tsx";
+import { CompanySignIn } from "./company-sign-in.tsx";
 import { SecureContext } from "./key-parts.tsx";
 import { PasskeySignIn } from "./passkey-controls.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
@@ -52,8 +54,9 @@ function StoredKeyCard({ stored, onDone }: { readonly stored: StoredKey; readonl
 
 export function SignInPage() {
   const { path, query, route } = useLocation();
-  const next = query["next"] ?? "";
-  const leave = () => route(APP_PATH.test(next) ? next + currentAddress().hash : "/inbox");
+  const next = (query["next"] ?? "") + currentAddress().hash;
+  const open = (page: string) => route(APP_PATH.test(page) ? page : "/inbox");
+  const leave = () => open(next);
   // In a channel, this page also stands in for the page that a visitor asked for.
   if (isInChannel()) return <ChannelSignIn onDone={() => path === "/sign-in" && leave()} />;
   const registered = storedKeys.value.filter((it) => !isApplicant(it));
@@ -66,6 +69,7 @@ export function SignInPage() {
             This browser has an application. <a href="/join">See its status</a>.
           </Notice>
         )}
+        {signOnCompany() && <CompanySignIn key="company" next={next} onDone={open} />}
         <Card key="passkey" title="Passkey">
           <PasskeySignIn onDone={leave} />
         </Card>

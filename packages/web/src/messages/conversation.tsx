@@ -1,6 +1,5 @@
 /** A conversation, with the form to write in it. Texts are shown as plain text, and never as links or markup. */
 import "./messages.css";
-import { staffHandlesOrders } from "@touchmark/api";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { orders } from "@touchmark/state";
 import { participantName, type TaskClient } from "@touchmark/tasks";
@@ -21,7 +20,7 @@ import {
   unblockSender,
 } from "@touchmark/tasks/messages";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type Me, useClient, useMe, useWorkplace } from "../account/account.ts";
+import { type Me, useClient, useHasMessages, useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { ParticipantName } from "../records/links.tsx";
@@ -255,11 +254,10 @@ function Thread({ subject, me, peer, others = [] }: Context & Pick<ConversationP
 }
 
 export function Conversation({ subject: given, title = "Messages", ...props }: ConversationProps) {
-  const [me, workplace] = [useMe(), useWorkplace()];
+  const [me, workplace, hasMessages] = [useMe(), useWorkplace(), useHasMessages()];
   const subject: Subject = given instanceof Uint8Array ? { kind: "order", id: given } : given;
   // MS-12: staff have only the company's order messages, and only in some roles.
-  if (workplace !== undefined && !(subject.kind === "order" && staffHandlesOrders(workplace.role)))
-    return null;
+  if (workplace !== undefined && !(subject.kind === "order" && hasMessages)) return null;
   return (
     <Card title={title} description="Messages are encrypted, so the network cannot read them.">
       {me === undefined ? (

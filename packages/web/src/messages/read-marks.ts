@@ -1,10 +1,9 @@
 /** Which messages this browser has shown. Nodes do not learn what has been read. */
 import { signal } from "@preact/signals";
-import { staffHandlesOrders } from "@touchmark/api";
 import type { Nanos } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import type { ConversationSummary } from "@touchmark/tasks/messages";
-import { useMe, useWorkplace } from "../account/account.ts";
+import { useHasMessages, useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import type { Load } from "../network/use-load.ts";
 import { usePolling } from "../ui/use-polling.ts";
@@ -41,8 +40,7 @@ async function readOverview(client: TaskClient): Promise<readonly ConversationSu
 }
 
 export function useConversations(): Load<readonly ConversationSummary[] | undefined> {
-  const role = useWorkplace()?.role;
-  const mayRead = role === undefined || staffHandlesOrders(role);
+  const mayRead = useHasMessages();
   const load = useRead(async (client) => (mayRead ? await readOverview(client) : []), [mayRead]);
   usePolling(load.reload);
   return load;

@@ -4,7 +4,7 @@ import { LightApi } from "@touchmark/client";
 import { LightClient, readAnchoredSet, type WebConfig } from "@touchmark/client/light";
 import { equalBytes, fromJson, type Id, idToText, isRejection, toJson } from "@touchmark/core";
 import { type ChannelNode, channelNodes } from "@touchmark/tasks";
-import { network } from "./network.ts";
+import { network, nodeUrl } from "./network.ts";
 import { withTrustStore } from "./trust-store.ts";
 
 export interface Chain extends Pick<WebConfig, "trusted" | "access"> {
@@ -24,7 +24,7 @@ function storageKey(): string {
 /** N-157: the store is named by the channel's id, because anyone can register a channel with another chain's id. */
 function withChannelTrust(node: ChannelNode): ChannelNode {
   const readCheckpoint = () =>
-    readAnchoredSet(new LightClient(new LightApi({ url: location.origin }), network().trusted), node.id);
+    readAnchoredSet(new LightClient(new LightApi({ url: nodeUrl() }), network().trusted), node.id);
   const trusted = withTrustStore({ ...node.trusted, readCheckpoint }, idToText("chan", node.id));
   return { ...node, trusted };
 }
@@ -66,7 +66,7 @@ export function forgetChannel(id: Id<"chan">): void {
 export function servedChain(): Chain {
   const { trusted, access, channel: name } = network();
   return {
-    url: location.origin,
+    url: nodeUrl(),
     trusted,
     access,
     channel: name === undefined ? name : { name, id: undefined },

@@ -3,13 +3,14 @@ import { ApiError, ClientError, InputError, LightApi } from "@touchmark/client";
 import { type ChipChallenge, LightClient, type TrustPoint } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
 import { checkTap } from "@touchmark/tasks";
+import { nodeUrl } from "../network/network.ts";
 
 export async function challengeOfTap(
   trusted: TrustPoint,
   seal: Id<"seal">,
   url: string,
 ): Promise<ChipChallenge | undefined> {
-  const api = new LightApi({ url: location.origin });
+  const api = new LightApi({ url: nodeUrl() });
   try {
     return await checkTap({ api, light: new LightClient(api, trusted) }, seal, url);
   } catch (error) {

@@ -5,7 +5,7 @@ import { idToText } from "@touchmark/core";
 import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useState } from "preact/hooks";
-import { loadNetwork, network } from "../network/network.ts";
+import { loadNetwork, network, nodeUrl } from "../network/network.ts";
 import { subjectWithOwnScan } from "../network/own-scan.ts";
 import { tapInAddress } from "../network/tap-address.ts";
 import { Card } from "../ui/card.tsx";
@@ -20,10 +20,9 @@ import type { Site } from "./site.ts";
 import { ProofFileField } from "./source-picker.tsx";
 import type { PassportTarget } from "./use-passport.ts";
 
-const NODES = [location.origin];
-
 interface NodePassportProps {
   readonly site: Site;
+  readonly nodes: readonly string[];
   readonly id: string;
   readonly subject: PassportTarget | undefined;
 }
@@ -34,7 +33,6 @@ function NodePassport(props: NodePassportProps) {
     <>
       <PassportRouter
         {...props}
-        nodes={NODES}
         loadDisclosurePage={async () => (await import("./disclosure-page.tsx")).DisclosurePage}
         file={file}
         onOpen={(id) => location.assign(id.startsWith("/") ? id : `/p/${id}`)}
@@ -63,7 +61,7 @@ async function content() {
     publicUrlOf: (product) => unitUrl(location.origin, product),
     Model: ModelButton,
   };
-  return <NodePassport site={site} id={text} subject={subject} />;
+  return <NodePassport site={site} nodes={[nodeUrl()]} id={text} subject={subject} />;
 }
 
 applyTheme();

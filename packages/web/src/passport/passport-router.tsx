@@ -2,6 +2,7 @@
 import { LightApi } from "@touchmark/client";
 import { isDisclosureProof, LightClient, parseDisclosureId, refreshTrust } from "@touchmark/client/light";
 import { useMemo } from "preact/hooks";
+import { nodeUrl } from "../network/network.ts";
 import type { DisclosurePage } from "./disclosure-page.tsx";
 import { IdLookup } from "./lookup.tsx";
 import { PassportPage } from "./passport-page.tsx";
@@ -25,7 +26,7 @@ interface RouterProps {
 /** N-157: a node's page starts from the genesis, whose validators could forge a file after they have retired. */
 function updateValidators({ kind, trusted }: Site): Promise<void> {
   return kind === "node"
-    ? new LightClient(new LightApi({ url: location.origin }), trusted).readCurrentSet()
+    ? new LightClient(new LightApi({ url: nodeUrl() }), trusted).readCurrentSet()
     : refreshTrust(trusted);
 }
 

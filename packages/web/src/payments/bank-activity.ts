@@ -1,8 +1,8 @@
 import { type BankActivity, readBankActivity } from "@touchmark/tasks/payments";
 import { useEffect } from "preact/hooks";
 import { useConnection } from "../account/account.ts";
+import { readingSigner } from "../account/connection.ts";
 import { useRead } from "../account/reads.tsx";
-import { sessionSigner } from "../account/stored-keys.ts";
 import type { Load } from "../network/use-load.ts";
 import { usePolling } from "../ui/use-polling.ts";
 
@@ -16,7 +16,7 @@ export function useBankActivity(currency: string, revision: unknown): Load<BankA
     async (client) => {
       if (connection === undefined) return undefined;
       const { key, chain } = connection;
-      const signer = key.kind === "devnet" ? key.signer : sessionSigner(key.file.publicKey, chain);
+      const signer = readingSigner({ key, chain });
       return signer && (await readBankActivity(client, currency, signer));
     },
     [currency],

@@ -18,9 +18,10 @@ export function AccountNotices() {
   const [connection, workplace] = [useConnection(), useWorkplace()];
   if (connection === undefined) return null;
   const { recovery } = connection.record;
+  const isManaged = connection.key.kind === "device";
   return (
     <>
-      {recovery && (
+      {recovery && !isManaged && (
         <Notice tone="danger" title="Someone has asked to take over your account with a new key">
           <div class="row-between">
             <p>
@@ -43,11 +44,13 @@ export function AccountNotices() {
               <strong>
                 <bdi>{nameOfHolder(workplace.company)}</bdi>
               </strong>{" "}
-              in the role {workplace.role}.
+              in the {workplace.roles.length === 1 ? "role" : "roles"} {workplace.roles.join(", ")}.
             </p>
-            <Button small onClick={stopWorking}>
-              Switch to my account
-            </Button>
+            {!isManaged && (
+              <Button small onClick={stopWorking}>
+                Switch to my account
+              </Button>
+            )}
           </div>
         </Notice>
       )}

@@ -33,7 +33,7 @@ const PASSPHRASE_REASONS: Readonly<Record<PassphraseReason, string>> = {
 
 const SIGNERS: Readonly<Record<Review["signedBy"], string>> = {
   session: "this browser's session key",
-  participant: "your participant key",
+  participant: "your own key",
   machine: "the machine's key",
 };
 

@@ -1,0 +1,193 @@
+/** I-30: the managed accounts that the server keeps on the ledger, as the company's administrator. */
+import { InputError, ignoreDenial, op, TransactionError } from "@touchmark/client";
+import { parseMoney } from "@touchmark/client/text";
+import {
+  bytesToHex,
+  DAY,
+  encode,
+  equalBytes,
+  type Id,
+  MILLISECOND,
+  MINUTE,
+  Nanos,
+  tuple,
+} from "@touchmark/core";
+import {
+  keys,
+  managedAccounts,
+  type Op,
+  RENEWALS_MAX,
+  STAFF_ROLES,
+  type StaffTerms,
+  staffFields,
+} from "@touchmark/state";
+import { batchesOf, type TaskClient } from "@touchmark/tasks";
+import { SIGN_ON_RENEWAL_MS, type StaffMember, staffMember } from "@touchmark/tasks/identity";
+import { HttpError } from "../server/http-error.ts";
+import type { ServerContext } from "../server/integration.ts";
+import type { SignOnSettings } from "./settings.ts";
+
+/** Access must end within 15 minutes. One minute is left for a clock that is ahead of the ledger's. */
+export const ACCESS_MS = 14 * 60_000;
+const EXTENSION_MIN = 3n * MINUTE;
+/** A key with less time left could expire before the app asks again, so it does not wait for a batch. */
+const URGENT = BigInt(SIGN_ON_RENEWAL_MS) * MILLISECOND + MINUTE;
+/** An unused account frees its place. It outlasts the limit's period by this much, so that resets no spending. */
+const IDLE_TERM = 30n * DAY;
+const LEDGER_TIMEOUT_MS = 30_000;
+
+const termsSchema = tuple(staffFields);
+
+interface Device {
+  readonly key: Uint8Array;
+  readonly until: Nanos;
+}
+
+type GroupTerms = Pick<StaffTerms, "roles" | "limit"> & { readonly name: string };
+
+/** Checks the groups against the bounds that the company's key has set. */
+async function readGroups({ client, organisation }: ServerContext, { groups }: SignOnSettings) {
+  const own = await client.get(keys, await client.publicKey());
+  const member = own?.kind === "device" ? await staffMember(client, organisation, own.id) : undefined;
+  const refuse = (problem: string): never => {
+    throw new InputError(
+      problem,
+      "With the company's key, run `touchmark integrations init` with --may-grant, --people and --cap.",
+    );
+  };
+  const { roles: allowed, cap } =
+    member?.staff.administers ?? refuse("sign-on needs a server key with the role administrator");
+  const format = cap && (await client.currency(cap.currency));
+  return groups.map(({ name, roles, limit }): GroupTerms => {
+    const denied = roles.find((it) => !allowed.includes(it));
+    if (denied !== undefined)
+      refuse(`the group ${name} has the role ${denied}, which this server may not grant`);
+    if (limit === undefined) return { name, roles, limit };
+    if (format === undefined)
+      return refuse(`the group ${name} has a limit, but this server has no spending cap`);
+    return { name, roles, limit: { currency: format.code, amount: parseMoney(limit, format) } };
+  });
+}
+
+export class Accounts {
+  private readonly client: TaskClient;
+  private readonly groups: readonly GroupTerms[];
+  private readonly period: StaffTerms["period"];
+  /** By key. A crash loses only a renewal that the app asks for again before its key expires. */
+  private readonly renewals = new Map<string, Device>();
+  private submissions = 0;
+
+  private constructor(client: TaskClient, groups: readonly GroupTerms[], { period }: SignOnSettings) {
+    this.client = client;
+    this.groups = groups;
+    this.period = period;
+  }
+
+  static async open(server: ServerContext, settings: SignOnSettings): Promise<Accounts> {
+    // The preview keeps a sign-in that the ledger would refuse from using the company's budget.
+    const client = server.clientWith({ store: undefined, preview: true, timeoutMs: LEDGER_TIMEOUT_MS });
+    return new Accounts(client, await readGroups(server, settings), settings);
+  }
+
+  /** Call it before asking the provider, so that a slow answer cannot lengthen the access. */
+  accessEnd(): Nanos {
+    return Nanos.of(this.client.now() + BigInt(ACCESS_MS) * MILLISECOND);
+  }
+
+  /** The roles of all the groups, and the highest of their limits. Undefined if no group is mapped. */
+  termsOf(names: readonly unknown[]): StaffTerms | undefined {
+    const groups = this.groups.filter((it) => names.includes(it.name));
+    const roles = STAFF_ROLES.filter((role) => groups.some((it) => it.roles.includes(role)));
+    const [limit] = groups.flatMap((it) => it.limit ?? []).sort((a, b) => b.amount - a.amount);
+    return groups.length === 0 ? undefined : { roles, limit, period: this.period, administers: undefined };
+  }
+
+  /** Adds the device to the account, or to a new one if the account has ended. */
+  async admit(
+    account: Id<"acct"> | undefined,
+    terms: StaffTerms,
+    { key, until }: Device,
+    proof: Uint8Array,
+  ): Promise<Id<"acct">> {
+    const current = account && (await this.member(account));
+    if (current === undefined) {
+      const appoint = op("delegation.appoint", {
+        ...terms,
+        until: this.termEnd(),
+        key,
+        proof,
+        keyUntil: until,
+      });
+      return (await this.submit([appoint])).event("delegation.appointed").to;
+    }
+    await this.submit([
+      ...this.updates(current, terms),
+      op("delegation.addDevice", { to: current.member, key, proof, until }),
+    ]);
+    return current.member;
+  }
+
+  /** Returns the key's expiry on the ledger, or undefined if the key or its account has been removed. */
+  async renew(account: Id<"acct">, terms: StaffTerms, { key, until }: Device): Promise<Nanos | undefined> {
+    const [current, device] = await Promise.all([this.member(account), this.device(account, key)]);
+    if (current === undefined || device === undefined) return undefined;
+    const updates = this.updates(current, terms);
+    if (updates.length > 0 || device.until - this.client.now() < URGENT) {
+      await this.submit([...updates, op("delegation.renewDevices", { keys: [key], until })]);
+      return until;
+    }
+    if (until - device.until >= EXTENSION_MIN) this.renewals.set(bytesToHex(key), { key, until });
+    return device.until;
+  }
+
+  async sendRenewals(): Promise<void> {
+    const waiting = [...this.renewals.values()];
+    this.renewals.clear();
+    for (const batch of batchesOf(waiting, RENEWALS_MAX)) {
+      const until = batch.map((it) => it.until).reduce((a, b) => (a < b ? a : b));
+      await this.submit([op("delegation.renewDevices", { keys: batch.map((it) => it.key), until })], true);
+    }
+  }
+
+  /** An expired key needs no transaction, because only this server would renew it. */
+  async remove(key: Uint8Array): Promise<void> {
+    const use = await this.client.get(keys, key);
+    const device = use?.kind === "device" ? await this.device(use.id, key) : undefined;
+    if (device !== undefined && this.client.now() <= device.until)
+      await this.submit([op("delegation.removeDevice", { key })]);
+  }
+
+  async member(account: Id<"acct">): Promise<StaffMember | undefined> {
+    const member = await staffMember(this.client, await this.client.me(), account);
+    return member?.accepted === true ? member : undefined;
+  }
+
+  private async device(account: Id<"acct">, key: Uint8Array): Promise<Device | undefined> {
+    const record = await this.client.get(managedAccounts, account).catch(ignoreDenial);
+    return record?.devices.find((it) => equalBytes(it.key, key));
+  }
+
+  private termEnd(): Nanos {
+    return Nanos.of(this.client.now() + this.period + IDLE_TERM);
+  }
+
+  private updates(current: StaffMember, terms: StaffTerms): readonly Op[] {
+    const until = this.termEnd();
+    const isSame = equalBytes(encode(termsSchema, current.staff), encode(termsSchema, terms));
+    if (isSame && until - current.until < IDLE_TERM / 2n) return [];
+    return [op("delegation.update", { to: current.member, ...terms, until })];
+  }
+
+  private async submit(ops: readonly Op[], skipsPreview = false) {
+    try {
+      return await this.client.submit("sign-on", this.submissions++, () => ops, { skipsPreview });
+    } catch (error) {
+      if (!(error instanceof TransactionError)) throw error;
+      throw new HttpError(
+        409,
+        "LEDGER_REFUSED",
+        `The ledger did not accept the change to your account. Tell your administrator: ${error.message}.`,
+      );
+    }
+  }
+}
