@@ -41,7 +41,7 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     expect(await dock("shipment show DN1")).toMatch(/pallet +30pcs/);
     await dock("shipment receive DN1");
     const changes = await story.watchBalances("mia");
-    const { id } = JSON.parse(await buyer("finance invoice list --json"));
+    const { id } = await story.json("finance invoice list --as buyer --for mia");
     await buyer(`finance invoice pay ${id}`);
     expect(await story.failure("pay transfer max 39 --as buyer --for mia")).toContain("APPROVAL_PENDING");
     expect(await changes()).toEqual({ mia: -600 });
@@ -53,7 +53,7 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     expect(await seller("production trace B1")).toContain("shipped to mia");
     expect(await buyer("production stock --part AXLE")).toMatch(/recalled/i);
 
-    const { file } = JSON.parse(await seller("file create report.pdf --grant mia --json"));
+    const { file } = await story.json("file create report.pdf --grant mia --as seller --for max");
     await seller(`file download ${file} --out own.bin`);
     await buyer(`file download ${file} --out granted.bin`);
 
@@ -74,8 +74,8 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
       "cy",
       "administrator --may-grant finance --people 1 --cap 10",
     );
-    const { member } = JSON.parse(
-      await admin("participant staff appoint clerk --role finance --expires 1d --json"),
+    const { member } = await story.json(
+      "participant staff appoint clerk --role finance --expires 1d --as admin --for cy",
     );
     await admin(`participant staff change ${member} --limit 99 --expires 9d`);
     for (const [line, code] of [

@@ -11,7 +11,7 @@ import {
   readConversation,
   type Subject,
 } from "@touchmark/tasks/messages";
-import { command, commands, FOR_FLAG } from "../session/command.ts";
+import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 
 interface ShowFlags {
@@ -29,7 +29,6 @@ function subjectText({ out }: Invocation, subject: Subject): string {
 const list = command("message list", {
   summary: "List your conversations, newest first",
   examples: ["message list --as mia"],
-  flags: [FOR_FLAG],
   csv: true,
 }).onRead(async (cli) => {
   const { client, out } = cli;
@@ -84,7 +83,6 @@ const show = command("message show", {
     ["--rfq <rfq>", "The RFQ's id or id prefix, or the title of its design"],
     ["--application", "Show the messages about applications"],
     ["--with <participant>", "Show only the messages from and to this participant"],
-    FOR_FLAG,
   ],
 }).onRead(async (cli, flags: ShowFlags) => {
   const { client, out } = cli;

@@ -53,7 +53,10 @@ export function command(usage: string, declaration: CommandDeclaration) {
     /** For a command that reads with proofs. */
     onRead<Args extends unknown[]>(handler: Handler<Invocation, Args>): AddCommands {
       return (program, sessionOf) => {
-        const added = addCommand(program, usage, declaration);
+        const added = addCommand(program, usage, {
+          ...declaration,
+          flags: [...new Set([...(declaration.flags ?? []), FOR_FLAG])],
+        });
         added.action((...args: Args) =>
           withInvocation(sessionOf(added), added.opts<SigningFlags>(), async (cli) => {
             await handler(cli, ...args);

@@ -138,8 +138,9 @@ export class Invocation {
     return (this.flags.as ?? io.env["TOUCHMARK_AS"]) !== undefined || keys.names().length === 1;
   }
 
-  /** The participant whose key is selected. Undefined without a key, or if it is not registered. */
+  /** The participant of --for or of the selected key. Undefined without a key, or if it is not registered. */
   async reader(): Promise<Id<"acct"> | undefined> {
+    if (this.client.options.for !== undefined) return this.client.options.for;
     return this.hasKey ? await this.client.holderOf(await this.client.publicKey()) : undefined;
   }
 

@@ -69,6 +69,19 @@ test("PO-2 a staff key cannot create debt above its limit, and a session can cre
   expect(it.trySend(key, it.createOp({ lines: [it.line(2)] }))).toBe("NOT_PERMITTED");
 });
 
+test("PO-2 an integration trades freely outside the ledger, but commits no ledger money above its limit", () => {
+  const cy = new Company(it.ledger).hire("Ada", "integration", 10);
+  for (const terms of [OUTSIDE, { ...OUTSIDE, ...hiddenTerms() }, { ...OUTSIDE, currency: "USD" }])
+    expect(cy.code("Ada", it.createOp(terms))).toBe("ok");
+  const purchase = it.confirmed(INVOICED);
+  const raises = [it.proposed("Mia", purchase, it.line(2, 25, 1)), it.proposeOp(purchase)];
+  const terms = { ...NET_60, lateInterest: { bpsPerYear: 800, capBps: 1_001 } };
+  const highInterest = it.createOp({ lines: [it.line(2)], payment: { kind: "invoice", terms } });
+  for (const op of [it.createOp(INVOICED), it.createOp({}), highInterest, ...raises])
+    expect(cy.code("Ada", op)).toBe("APPROVAL_NEEDED");
+  expect(cy.code("Ada", it.createOp({ ...INVOICED, lines: [it.line(2)] }))).toBe("ok");
+});
+
 test("PO-2 a raise counts against the approver's limit, from either party and even if the total stays", () => {
   const cy = new Company(it.ledger).hire("Ada", "buyer", 10).hire("Ben", "approver", 40);
   const purchase = it.confirmed(INVOICED);

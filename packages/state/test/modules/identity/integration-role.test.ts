@@ -1,0 +1,64 @@
+import { expect, test } from "vitest";
+import { isDelegable } from "../../../src/engine/actor.ts";
+import { DEFAULT_VIA } from "../../../src/engine/module.ts";
+import { registry } from "../../../src/modules/all.ts";
+import { roleCovers, STAFF_RIGHTS } from "../../../src/store/staff-roles.ts";
+
+/** These manage staff, exercise an office, change rights to designs, or make lasting commitments. */
+const DENIED = {
+  accreditation: "grant reinstate revoke suspend",
+  approval: "approve",
+  arbiter: "reject",
+  audit: "record",
+  certificate: "issue revoke",
+  channel:
+    "acknowledge anchor claim confirmClosure deposit disclose payOut receive refund reportFork withdraw",
+  contract: "accept acceptReturn cancel dispute offer reportOutage restore return rule terminate",
+  core: "dispute rule",
+  delegation: "addDevice appoint dismiss removeDevice renewDevices update",
+  design:
+    "accept addRepresentation appeal approveRemix assign claim confirm contest offer register reprice rescind resolve revise",
+  evidence: "deposit submit",
+  file: "rekey replace restrict rule setFee",
+  gtin: "deauthorize",
+  kit: "publish reprice retire",
+  licence: "grantRemanufacture",
+  lot: "block unblock",
+  machine: "rescind retire",
+  meter: "bind certify",
+  order: "rule",
+  passport: "consent",
+  programme: "amend apply certify reinstate revoke suspend",
+  reward: "approve claim open reject",
+  seal: "attest clear provision report reportClone resume retire suspend",
+  service: "authorise plan revoke",
+  standard: "publish supersede withdraw",
+  unit: "pledge release",
+  warranty: "rule",
+};
+
+test("I-20 each operation that can be delegated is either in the integration role or listed as denied", () => {
+  const uncovered = registry.operations
+    .filter(({ name, by = DEFAULT_VIA }) => isDelegable(name) && by.includes("delegation"))
+    .map((it) => it.name)
+    .filter((it) => !roleCovers(["integration"], it));
+  const denied = Object.entries(DENIED).flatMap(([noun, verbs]) =>
+    verbs.split(" ").map((it) => `${noun}.${it}`),
+  );
+  expect(new Set(uncovered)).toEqual(new Set(denied));
+});
+
+test("I-21 an integration needs an approval to release money or claims that no limit measures", () => {
+  const unmeasured = [
+    "order.propose",
+    "order.approve",
+    "pay.void",
+    "receivable.offer",
+    "receivable.waive",
+    "advance.consent",
+    "recall.fund",
+    "recall.offerRemedy",
+    "core.refund",
+  ];
+  expect(STAFF_RIGHTS.integration.requests).toEqual(expect.arrayContaining(unmeasured));
+});
