@@ -1,6 +1,6 @@
 /** UNTP credentials and AAS nameplates, from real ledger records with real Merkle proofs. */
-import { exportPassport, PassportProof } from "@touchmark/client/light";
-import { bytesToHex, type Id, idToText, MILLISECOND, must, utf8ToBytes } from "@touchmark/core";
+import { endorse, exportPassport, PassportProof } from "@touchmark/client/light";
+import { bytesToHex, type Id, idToText, MILLISECOND, must, Nanos, utf8ToBytes } from "@touchmark/core";
 import {
   didDocument,
   issueCredential,
@@ -52,8 +52,8 @@ function proofOf(unit: Id<"unit">) {
   return exportPassport(api, trusted, { unit }, { ...crypto, now });
 }
 
-async function issue(unit: Id<"unit">, by = "Mia"): Promise<string> {
-  const input = { proof: await proofOf(unit), trusted, crypto, did: DID, baseUrl: BASE_URL };
+async function issue(unit: Id<"unit">, by = "Mia", endorsement?: string): Promise<string> {
+  const input = { proof: await proofOf(unit), trusted, crypto, did: DID, baseUrl: BASE_URL, endorsement };
   return (await issueCredential(input, signerOf(by))).jwt;
 }
 
@@ -99,6 +99,17 @@ describe("a credential", () => {
     expect(product).not.toHaveProperty("countryOfProduction");
     expect(conformityClaim).toMatchObject([{ conformance: true }, { conformance: true }]);
     expect(materialsProvenance).toEqual([{ type: ["Material"], name: "PA12" }]);
+  });
+
+  test.each([
+    ["the maker's endorsement", "maker", "Mia", "Cy", 0n],
+    ["an expired endorsement", "third party", "Mia", "Cy", -1n],
+    ["the endorsement of another key", "third party", "Mia", "Reg", 0n],
+    ["its own endorsement", "third party", "Cy", "Cy", 0n],
+  ])("N-605 from a key with %s has the role %s", async (_, role, by, endorsed, timeLeft) => {
+    const { time } = (await verify(await issue(units.sound))).passport;
+    const endorsement = await endorse(light.chain, signerOf(by), keyOf(endorsed), Nanos.of(time + timeLeft));
+    expect(await verify(await issue(units.sound, "Cy", endorsement), "Cy")).toMatchObject({ role });
   });
 
   test("N-603 does not name the owner, although the node disclosed the sale", async () => {

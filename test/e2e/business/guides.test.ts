@@ -1,9 +1,8 @@
 import { execFile } from "node:child_process";
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
-import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { parsePage } from "../../support/guides/page.ts";
 import { readGuide, runGuide, runMarkdown } from "../../support/guides/run-page.ts";
 import { OTHER_PAGES } from "./support/guide-groups.ts";
@@ -26,25 +25,14 @@ test.each([
   await expect(runMarkdown(devnet, markdown)).rejects.toThrow(message);
 });
 
-test("the Python program in other-languages.md makes a payment", async () => {
-  const page = readGuide("other-languages.md");
-  const block = (language: string) =>
-    new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, "ms").exec(page)?.[1] ?? "";
-  const cwd = scratchDirectory();
-  writeFileSync(join(cwd, "pay.py"), block("python"));
-  const functions = 'touchmark() { "$NODE_BINARY" "$CLI" "$@"; }; python3() { "$PYTHON" "$@"; }';
-  const env = {
-    ...process.env,
-    TOUCHMARK_HOME: devnet.home,
-    TOUCHMARK_NODE: devnet.url,
-    NODE_BINARY: process.execPath,
-    CLI: join(import.meta.dirname, "../../../scripts/touchmark.ts"),
-    // Debian installs the two packages for this interpreter.
-    PYTHON: process.env["PYTHON"] ?? "/usr/bin/python3",
-  };
-  const script = `set -euo pipefail; ${functions}\n${block("bash")}`;
-  const { stdout } = await promisify(execFile)("bash", ["-c", script], { cwd, env });
-  expect(stdout).toMatch(/^status +ok$.*^Verified/ms);
+test("a Python program that follows the wire format makes a payment", async () => {
+  const { trusted, devnet: settings } = devnet.actors;
+  const program = join(import.meta.dirname, "support/pay.py");
+  const args = [program, devnet.url, trusted.chainId, `${settings.accounts["ben"]}`, "125"];
+  // Debian installs `cryptography` and `msgpack` for this interpreter.
+  const payment = promisify(execFile)(process.env["PYTHON"] ?? "/usr/bin/python3", args);
+  payment.child.stdin?.end((await devnet.attempt("key export ada --secret")).out);
+  expect(await devnet.run(`chain tx get ${(await payment).stdout}`)).toMatch(/^status +ok$.*^Verified/ms);
 });
 
 test("the tutorial has at most 20 commands, without inline JSON, hexadecimal or nanoseconds", () => {

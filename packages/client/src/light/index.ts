@@ -181,3 +181,4 @@ export {
 } from "./usage.ts";
 export { readVerifiedEvents, type VerifiedFeedOptions } from "./verified-events.ts";
 export { WEB_CONFIG_PATH, type WebConfig, webConfig } from "./web-config.ts";
+export { endorse, isEndorsed } from "./endorsement.ts";

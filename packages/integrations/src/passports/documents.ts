@@ -90,7 +90,8 @@ export class PassportDocuments {
     if ((await this.roleFor(client, unit)) === undefined)
       throw notFound("This server issues passports only for units that its organisation made or designed.");
     const { trusted, crypto } = client.options;
-    const issuer = { did: this.config.did, baseUrl: this.server.settings.publicUrl };
+    const { publicUrl, endorsement } = this.server.settings;
+    const issuer = { did: this.config.did, baseUrl: publicUrl, endorsement };
     const { jwt } = await this.queue(async () => {
       const proof = await exportPassport(client.api, trusted, { unit }, crypto);
       return await issueCredential({ proof, trusted, crypto, ...issuer }, await this.server.client.signer());

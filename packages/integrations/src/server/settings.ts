@@ -16,6 +16,9 @@ export interface ServerSettings {
   /** A PostgreSQL URL. Without it, the shared database is a SQLite file in the data directory. */
   readonly databaseUrl?: string | undefined;
   readonly isSecondary: boolean;
+  readonly keyFile: string | undefined;
+  /** N-605: lets the server's key issue product credentials in the organisation's name. */
+  readonly endorsement: string | undefined;
   readonly tls: { readonly certificateFile: string; readonly keyFile: string } | undefined;
   readonly trustedProxies: readonly string[];
   /** For each client address. It applies to requests without a valid API key. */
@@ -126,6 +129,8 @@ export function readSettings(config: ConfigSection, defaults: SettingDefaults): 
     nodeUrl: readOrigin(config, "public-node-url") ?? defaults.nodeUrl,
     dataDirectory: config.path("data") ?? defaults.dataDirectory,
     ...readReplication(config),
+    keyFile: config.path("key-file"),
+    endorsement: config.text("endorsement"),
     tls,
     trustedProxies,
     requestsPerMinute:

@@ -3,6 +3,7 @@ import { InputError } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import {
   designTitle,
+  isEndorsed,
   type LightCrypto,
   type PassportParty,
   PassportProof,
@@ -46,6 +47,8 @@ export interface CredentialInput {
   readonly did: string;
   /** The address of a resolver, a node or a static passport. The product's id is built from it. */
   readonly baseUrl: string;
+  /** From `endorse`, if the signing key is that of a company's server. */
+  readonly endorsement?: string | undefined;
 }
 
 export interface CredentialContents {
@@ -56,10 +59,11 @@ export interface CredentialContents {
   readonly party: PassportParty | undefined;
 }
 
-async function issuerOf(source: PassportProof, { product }: ProvenPassport, publicKey: Uint8Array) {
+async function issuerOf(source: PassportProof, { product, time }: ProvenPassport, key: Uint8Array, endorsement: string | undefined) {
   for (const party of [product.maker, ...product.design.designers]) {
     const { value } = await source.read(participants, party.id);
-    if (value !== undefined && equalBytes(value.key, publicKey))
+    if (value === undefined) continue;
+    if (equalBytes(value.key, key) || isEndorsed(source.chain, endorsement, { key, by: value.key, at: time }))
       return { party, role: party === product.maker ? "maker" : "designer" } as const;
   }
   return { party: undefined, role: "third party" } as const;
@@ -67,13 +71,13 @@ async function issuerOf(source: PassportProof, { product }: ProvenPassport, publ
 
 /** Verifies the proof and derives the credential from it. The same input always gives the same credential. */
 export async function deriveCredential(input: CredentialInput, publicKey: Uint8Array) {
-  const { proof, trusted, crypto, did, baseUrl } = input;
+  const { proof, trusted, crypto, did, baseUrl, endorsement } = input;
   const source = new PassportProof(trusted, proof, crypto);
   if (!("unit" in source.subject))
     throw new InputError("the ledger proof is that of a seal", "Use the proof of the seal's unit.");
   const passport = await readProvenPassport(source, source.subject.unit);
   const { product, time, chainId } = passport;
-  const { party, role } = await issuerOf(source, passport, publicKey);
+  const { party, role } = await issuerOf(source, passport, publicKey, endorsement);
   const credential = {
     "@context": CONTEXTS,
     type: ["DigitalProductPassport", "VerifiableCredential"],
@@ -95,6 +99,7 @@ export async function deriveCredential(input: CredentialInput, publicKey: Uint8A
         chainId,
         claimsVersion: CLAIMS_VERSION,
         issuerRole: role,
+        endorsement,
         ledgerProof: proof,
       },
     ],

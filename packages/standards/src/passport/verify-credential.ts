@@ -64,7 +64,9 @@ export async function verifyCredential(jwt: string, options: VerifyOptions): Pro
   const productUrl = field(credential, "credentialSubject", "product", "id");
   const baseUrl = typeof productUrl === "string" ? baseUrlOf(productUrl) : undefined;
   if (baseUrl === undefined) throw invalid("the credential's product id is not the address of a passport");
-  const derived = await deriveCredential({ proof, trusted, crypto, did, baseUrl }, publicKey).catch(
+  const stated = field(evidence, "endorsement");
+  const endorsement = typeof stated === "string" ? stated : undefined;
+  const derived = await deriveCredential({ proof, trusted, crypto, did, baseUrl, endorsement }, publicKey).catch(
     (error: unknown) => {
       if (isTrustError(error) || !(error instanceof ClientError || error instanceof InputError)) throw error;
       throw invalid(
