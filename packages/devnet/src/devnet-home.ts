@@ -123,7 +123,7 @@ export function channelPortBase({ portBase, validators }: Devnet): number {
   return portBase + PORT_STRIDE * (validators + 1);
 }
 
-/** The ports in the first node's range that the node does not use. */
+/** The ports in the ranges of the first two nodes that a node does not use. */
 const SERVICE_PORT_OFFSETS = {
   registrar: 4,
   issuer: 5,
@@ -131,6 +131,7 @@ const SERVICE_PORT_OFFSETS = {
   mailViewer: 7,
   testBank: 8,
   service: 9,
+  maker: 14,
 } as const;
 
 export function servicePort(

@@ -31,6 +31,6 @@ export { NodeProcesses } from "./node-processes.ts";
 export { withOperatorApis } from "./operator-apis.ts";
 export { listedParticipants } from "./participants.ts";
 export { publishRateCards } from "./rate-cards.ts";
-export { DevnetServers } from "./servers.ts";
+export { DevnetServers, type MakerServer } from "./servers.ts";
 export { DevnetService } from "./service.ts";
 export { setUp } from "./setup.ts";

@@ -1,12 +1,14 @@
-/** The registrar's and the issuer's integration servers. They run in the devnet's process. */
-import { appendFileSync } from "node:fs";
+/** The integration servers of the registrar, the issuer and the demo's maker. They run in the devnet's process. */
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
-import { Duration, MINUTE } from "@touchmark/core";
+import { Amount, Duration, MINUTE } from "@touchmark/core";
+import { writeDurably } from "@touchmark/client/native";
+import type { ServerPlan } from "@touchmark/integrations";
 import { serverOf } from "@touchmark/tasks";
-import { createSession, sessionOfKey, setServer } from "@touchmark/tasks/identity";
+import { appointServer, findServer, requestAppointment, createSession, sessionOfKey, setServer } from "@touchmark/tasks/identity";
 import type { Actors } from "./actors.ts";
-import { servicePort, webUrl } from "./devnet-home.ts";
+import { CURRENCY, servicePort, webUrl } from "./devnet-home.ts";
 import { MAIL_HOST, startMail } from "./mail.ts";
 
 /** The session with which the registrar's server admits customers. */
@@ -14,14 +16,36 @@ const ADMISSION_KEY = "registrar-server";
 /** Every request comes from the same address. */
 const CODES_PER_HOUR = 1_000;
 
+const MAKER = "mia";
+const MAKER_KEY = "mia-erp";
+const MAKER_LIMIT = Amount.of(500_000);
+/** The receiver of examples/erp-tryton. */
+const WEBHOOK_ORIGIN = "http://127.0.0.1:8000";
+
+export interface MakerServer {
+  readonly url: string;
+  readonly apiKey: string;
+}
+
 interface ServerOptions {
-  /** The participant that runs the server. */
-  readonly owner: string;
+  /** Names the data directory and the log. */
+  readonly name: string;
   readonly port: number;
   /** The features' sections of the configuration file. */
   readonly sections: object;
-  /** The name of the key that the server signs with. The default is the owner's. */
+  /** The name of the key that the server signs with. The default is `name`. */
   readonly key?: string;
+}
+
+async function createApiKey(settings: ServerPlan["settings"]): Promise<string> {
+  const { ApiKeys, openSharedDatabase } = await import("@touchmark/integrations");
+  const shared = await openSharedDatabase(settings);
+  try {
+    // A name is never reused, and the file of an earlier key may have been deleted.
+    return await (await ApiKeys.open(shared)).create(`demo-${Date.now()}`, ["tasks:read", "tasks:write", "webhooks"]);
+  } finally {
+    await shared.close();
+  }
 }
 
 export class DevnetServers {
@@ -45,6 +69,21 @@ export class DevnetServers {
     this.starting = undefined;
   }
 
+  /** Its configuration is in no file. To manage it, pass `--as mia-erp` to `touchmark integrations`. */
+  async startMaker(): Promise<MakerServer> {
+    const { actors } = this;
+    const client = await actors.as(MAKER);
+    const { publicKey } = await actors.signer(MAKER_KEY);
+    if ((await findServer(client, publicKey)) === undefined) actors.deleteKey(MAKER_KEY);
+    const request = await requestAppointment(client, await actors.signer(MAKER_KEY), actors.account(MAKER));
+    const { endorsement } = await appointServer(client, { request, limit: MAKER_LIMIT, currency: CURRENCY });
+    const sections = { endorsement, webhooks: { "allowed-origins": [WEBHOOK_ORIGIN] } };
+    const settings = await this.serve({ name: MAKER_KEY, port: servicePort(actors.devnet, "maker"), sections });
+    const file = join(actors.devnet.directory, "api-key");
+    if (!existsSync(file)) writeDurably(file, await createApiKey(settings));
+    return { url: settings.publicUrl, apiKey: readFileSync(file, "utf8") };
+  }
+
   private async startRegistrar(): Promise<void> {
     const port = servicePort(this.actors.devnet, "registrar");
     const { devnet } = this.actors;
@@ -57,7 +96,7 @@ export class DevnetServers {
       "app-origins": Array.from({ length: devnet.validators }, (_, index) => webUrl(devnet, index)),
       "codes-per-client-per-hour": CODES_PER_HOUR,
     };
-    await this.serve({ owner: "registrar", port, sections: { registrar }, key: ADMISSION_KEY });
+    await this.publish({ name: "registrar", port, sections: { registrar }, key: ADMISSION_KEY });
   }
 
   /** A key can have only one session, so a session that ends soon is replaced together with its key. */
@@ -80,29 +119,35 @@ export class DevnetServers {
     const bank = new TestBank(this.actors);
     this.cleanups.push(() => bank.stop());
     this.cleanups.push(await serveTestBank(bank, servicePort(this.actors.devnet, "testBank")));
-    await this.serve({ owner: "bank", port, sections: { bank: bank.issuerSettings() } });
+    await this.publish({ name: "bank", port, sections: { bank: bank.issuerSettings() } });
   }
 
-  /** The data directory is the default of `touchmark integrations --as OWNER`, so those commands work on it. */
-  private async serve({ owner, port, sections, key = owner }: ServerOptions): Promise<void> {
+  /** Starts the server of the participant `name`, and lists its address on the ledger. */
+  private async publish(options: ServerOptions): Promise<void> {
+    const { publicUrl: url } = await this.serve(options);
+    const client = await this.actors.as(options.name);
+    if ((await serverOf(client, await client.me())) !== url) await setServer(client, { url });
+  }
+
+  /** The data directory is the default of `touchmark integrations --as NAME`, so those commands work on it. */
+  private async serve({ name, port, sections, key = name }: ServerOptions): Promise<ServerPlan["settings"]> {
     // Imported only now, so that other commands start quickly.
     const { INTEGRATIONS, planServer, startServer } = await import("@touchmark/integrations");
     const { actors } = this;
     const { directory } = actors.devnet;
     const config = ConfigSection.parse(
-      `${owner}.yaml`,
+      `${name}.yaml`,
       JSON.stringify({ port, history: "none", ...sections }),
       "",
     );
-    const dataDirectory = join(directory, "integrations", owner);
+    const dataDirectory = join(directory, "integrations", name);
     const plan = planServer(INTEGRATIONS, config, { nodeUrl: webUrl(actors.devnet, 0), dataDirectory });
     const logAt = (level: string) => (message: string) =>
-      appendFileSync(join(directory, "logs", `${owner}-server.log`), `${level}  ${message}\n`);
+      appendFileSync(join(directory, "logs", `${name}-server.log`), `${level}  ${message}\n`);
     const log = { info: logAt("info"), warn: logAt("warn") };
     const { options } = await actors.as(key);
     const server = await startServer(plan, { ...options, onWarning: log.warn }, log);
     this.cleanups.push(() => server.stop());
-    const [client, url] = [await actors.as(owner), plan.settings.publicUrl];
-    if ((await serverOf(client, actors.account(owner))) !== url) await setServer(client, { url });
+    return plan.settings;
   }
 }

@@ -18,3 +18,4 @@ export { openSharedDatabase, type SharedDatabase } from "./server/shared-databas
 export { startCursor } from "./webhooks/cursor.ts";
 export { readWebhookSettings } from "./webhooks/settings.ts";
 export { type Webhook, WebhookStore } from "./webhooks/store.ts";
+export { readSettings } from "./server/settings.ts";

@@ -130,7 +130,7 @@ function samples(): readonly string[] {
 test("importing every statement twice, with kill -9 and the loss of the database in between, mints each credit once", async () => {
   await devnet.servers.stop();
   const config = `bank: { currency: EUR, iban: ${ISSUER_IBAN}, holder: Issuer, inbox: in, outbox: out, poll-interval: 50ms }`;
-  const server = await TestServer.create(devnet, "bank", config);
+  const server = await TestServer.withoutInit(devnet, "bank", config);
   onTestFinished(() => server.close());
   const text = payInReference(devnet.actors.account("ben"));
   const credits = Array.from({ length: 12 }, (_, index) => ({ amount: "1.00", ref: `R${index}`, text }));

@@ -18,7 +18,7 @@ function startVerifier(config: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const onOut = (text: string) => void (text.includes("Press Ctrl-C") && resolve());
     const options = { onOut, interrupted: interrupt.signal };
-    const ended = devnet.run(`integrations serve --config ${config} --as auditor`, options).catch(reject);
+    const ended = devnet.run(`integrations serve --config ${config} --as verifier`, options).catch(reject);
     onTestFinished(async () => {
       interrupt.abort("SIGINT");
       await ended;
@@ -41,6 +41,7 @@ async function attachTag(unit: string): Promise<() => Promise<string>> {
   );
   await devnet.run(`unit ntag register ${uid} --verifier auditor --maker max --as sealer`);
   await devnet.run(`unit ntag attach ${uid} ${unit} --as max`);
+  await devnet.run("participant session create verifier --allow seal.attest --read --expires 90d --as auditor");
   await startVerifier(config);
   return async () => (await devnet.attempt(`unit ntag tap ${tag}`)).out.trim();
 }

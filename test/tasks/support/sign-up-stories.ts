@@ -236,9 +236,11 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     expect(people.find({ account: participant })).toBeUndefined();
   },
 
-  async "I-18 the server does not start with the registrar's own key"(story) {
+  async "I-18 the server does not start with the registrar's own key, or with a wider session"(story) {
     writeFileSync("registrar.yaml", "registrar:\n  smtp-host: 127.0.0.1\n  from: registrar@example.org\n");
     const error = await story.failure("integrations serve --config registrar.yaml --as registrar");
-    expect(error).toContain("can only admit customers");
+    expect(error).toContain("must not sign with a participant's own key");
+    await story.run("participant session create wide --allow participant.admit --allow pay.transfer --limit 1EUR --read --as registrar");
+    expect(await story.failure("integrations serve --config registrar.yaml --as wide")).toContain("can only send participant.admit");
   },
 };

@@ -71,7 +71,7 @@ export function addDevnetCommand(
     )
     .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
     .option("--protocol <file>", "Run a consensus fork: a file that exports createReplica")
-    .option("--no-servers", "Do not start the registrar's and the issuer's servers")
+    .option("--no-servers", "Do not start the servers of the registrar, the issuer and the demo's maker")
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
       const session = sessionOf(command);
@@ -184,8 +184,10 @@ async function runDevnet(
       );
       return undefined;
     });
-    if (hasServers && exit !== true && !signal.aborted) await servers.start();
-    printWelcome(session, devnet, { selection, unit, hasServers: hasServers === true && exit !== true });
+    const startsServers = hasServers === true && exit !== true && !signal.aborted;
+    if (startsServers) await servers.start();
+    const maker = startsServers && demo !== undefined ? await servers.startMaker() : undefined;
+    printWelcome(session, devnet, { selection, unit, maker, hasServers: startsServers });
     if (exit !== true) await watch(session, nodes, signal);
     failed.throwIfAborted();
   } catch (error) {

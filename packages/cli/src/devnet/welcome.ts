@@ -6,6 +6,7 @@ import {
   apiUrl,
   type Devnet,
   listedParticipants,
+  type MakerServer,
   mailViewerUrl,
   testBankUrl,
   webUrl,
@@ -39,6 +40,7 @@ interface Welcome {
   readonly selection: string | undefined;
   /** The unit that the demo made. */
   readonly unit: Id<"unit"> | undefined;
+  readonly maker: MakerServer | undefined;
   readonly hasServers: boolean;
 }
 
@@ -50,7 +52,7 @@ export function demoReportPath({ directory }: Devnet): string {
 export function printWelcome(
   { io, out }: Session,
   devnet: Devnet,
-  { selection, unit, hasServers }: Welcome,
+  { selection, unit, maker, hasServers }: Welcome,
 ): void {
   const url = webUrl(devnet, 0);
   // A checkout has no `touchmark` on the PATH.
@@ -69,6 +71,7 @@ export function printWelcome(
     ...(hasServers
       ? [`  Test mailbox ${mailViewerUrl(devnet)}/`, `  Test bank    ${testBankUrl(devnet)}/`]
       : []),
+    ...(maker === undefined ? [] : [`  Mia's API    ${maker.url}/v1/openapi.json`, `  API key      ${maker.apiKey}`]),
     ...(unit === undefined ? [] : [`  Demo report  ${demoReportPath(devnet)}`]),
     "",
     "In another terminal, try:",

@@ -9,6 +9,8 @@ import { command, commands } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect, type Flag, parseDuration } from "../terminal/flags.ts";
 import { addBankCommands } from "./bank.ts";
+import { signerOf } from "@touchmark/client/keys";
+import { addInitCommands } from "./init.ts";
 import { eraseCommand } from "./erase.ts";
 import { databaseCommand, INTEGRATION_FLAGS, type IntegrationFlags, loadIntegrations } from "./settings.ts";
 import { addWebhookCommands } from "./webhook.ts";
@@ -16,8 +18,8 @@ import { addWebhookCommands } from "./webhook.ts";
 const serveCommand = command("integrations serve", {
   summary: "Run the integration server until interrupted",
   details:
-    "The server provides EPCIS, GS1 Digital Link, product passports, NFC tag checks, invoices and webhooks for one organisation. Routes that need an API key read the ledger with your key. Public routes read it anonymously.",
-  examples: ["integrations serve --as mia", "integrations serve --config integrations.yaml --as mia"],
+    "The server provides every task over HTTP, EPCIS, GS1 Digital Link, product passports, NFC tag checks, invoices and webhooks for one organisation. Run `touchmark integrations init` first.",
+  examples: ["integrations serve", "integrations serve --config integrations.yaml"],
   flags: [["--check", "Check the configuration and exit"], ...INTEGRATION_FLAGS],
 }).onRead(async (cli, flags: IntegrationFlags & { check?: true }) => {
   const { session, client } = cli;
@@ -26,7 +28,9 @@ const serveCommand = command("integrations serve", {
   const logAt = (level: string) => (message: string) =>
     session.out.log({ level, message }, `${level}  ${message}`);
   const log = { info: logAt("info"), warn: logAt("warn") };
-  const { apis, trusted, crypto, key, spool, timeoutMs } = client.options;
+  const { apis, trusted, crypto, spool, timeoutMs } = client.options;
+  const { keyFile } = plan.settings;
+  const key = keyFile === undefined ? client.options.key : signerOf(await session.keys.readFile(keyFile));
   const options = { apis, trusted, crypto, key, spool, timeoutMs, onWarning: log.warn };
   const server = await library.startServer(plan, options, log);
   log.info(`The integration server is running at ${plan.settings.publicUrl}. Press Ctrl-C to stop it.`);
@@ -183,6 +187,7 @@ const promoteCommand = databaseCommand("integrations promote", {
 });
 
 export const addIntegrationCommands = commands(
+  addInitCommands,
   serveCommand,
   createCommand,
   setQuotaCommand,

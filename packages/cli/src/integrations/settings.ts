@@ -21,13 +21,27 @@ interface LoadedIntegrations {
   readonly plan: Integrations.ServerPlan;
 }
 
-const DEFAULT_CONFIG = "integrations.yaml";
+export const DEFAULT_CONFIG = "integrations.yaml";
 const ADVICE = "See docs/guide/integrations/README.md for the settings.";
 
 export const INTEGRATION_FLAGS: readonly Flag[] = [
   ["--config <file>", `Configuration file (default: ${DEFAULT_CONFIG}, if it exists)`],
-  ["--as <key>", "Your organisation's key, if you have several (env: TOUCHMARK_AS)"],
+  ["--as <key>", "The server's key, unless the configuration has key-file (env: TOUCHMARK_AS)"],
 ];
+
+export function parseConfig(file: string, text: string): ConfigSection {
+  return ConfigSection.parse(file, text, ADVICE);
+}
+
+export function defaultDataDirectory(session: Session, name: string): string {
+  return join(session.journalHome, "integrations", name);
+}
+
+async function dataDirectoryOfKey(session: Session, name: string): Promise<string> {
+  // Fails for an unknown key, before its name becomes part of a path.
+  await session.publicKey(name);
+  return defaultDataDirectory(session, name);
+}
 
 /** Imports the server only now, so that other commands start quickly. */
 export async function loadIntegrations(
@@ -37,14 +51,11 @@ export async function loadIntegrations(
   const library = await import("@touchmark/integrations");
   const file = flags.config ?? DEFAULT_CONFIG;
   const text = flags.config === undefined && !existsSync(file) ? "" : await readText(session.io, file);
-  const config = ConfigSection.parse(file, text, ADVICE);
-  const name = session.keyName(flags.as);
-  // Fails for an unknown key, before its name becomes part of a path.
-  await session.publicKey(name);
-  const defaults = {
-    nodeUrl: session.api.url,
-    dataDirectory: join(session.journalHome, "integrations", name),
-  };
+  const config = parseConfig(file, text);
+  const dataDirectory = config.has("key-file")
+    ? (config.path("data") ?? config.missing("data"))
+    : await dataDirectoryOfKey(session, session.keyName(flags.as));
+  const defaults = { nodeUrl: session.api.url, dataDirectory };
   return { library, config, plan: library.planServer(library.INTEGRATIONS, config, defaults) };
 }
 

@@ -13,7 +13,7 @@ import {
   tuple,
 } from "@touchmark/core";
 import { type ChainHasher, chainDigestOfParts } from "@touchmark/state";
-import type { AsyncSigner } from "../keys/signer.ts";
+import type { AsyncSigner } from "../keys/keys.ts";
 
 const endorsementSchema = tuple({ until: Nanos.schema, signature: binary(SIGNATURE_BYTES) });
 

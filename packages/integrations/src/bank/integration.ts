@@ -61,6 +61,8 @@ function applyEvents(bank: Bank, events: EventLog): void {
 export const bankTransfers: Integration = {
   name: "bank",
   scopes: {},
+  // The ledger accepts locks and refunds, and clients accept pay-in details, only from the issuer's own key.
+  needsOwnKey: true,
   configure(config) {
     if (config.keys().length === 0) return () => undefined;
     const settings = requireBankSettings(config);

@@ -14,6 +14,7 @@ import { requireOwnRole } from "@touchmark/tasks";
 import { toHttpError } from "../server/http-error.ts";
 import type { Call, Integration, ServerContext } from "../server/integration.ts";
 import { parseBody } from "../server/json-body.ts";
+import { requireSessionFor } from "../server/signing-key.ts";
 import { errorPage } from "./error-page.ts";
 import { TapVerifier } from "./verifier.ts";
 
@@ -89,6 +90,7 @@ export const ntag: Integration = {
     const keys = sunKeysOf(readMasterKey(config, config.path(KEY_FILE) ?? config.missing(KEY_FILE)));
     return async (server) => {
       await requireOwnRole(server.client, "sealVerifier");
+      await requireSessionFor(server, "seal.attest");
       const verifier = new TapVerifier(server, { keys, peers });
       server.route({
         method: "GET",

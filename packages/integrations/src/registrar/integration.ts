@@ -1,6 +1,5 @@
 /** I-18: a registrar's applications, email confirmation, passkeys and personal data. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { InputError } from "@touchmark/client";
 import { publicKeyOfFile } from "@touchmark/client/keys";
 import { MILLISECOND, Nanos } from "@touchmark/core";
 import { isCustomer, participants } from "@touchmark/state";
@@ -8,13 +7,12 @@ import { participantName, requireOwnRole } from "@touchmark/tasks";
 import {
   CODE_VALID_MINUTES,
   OPEN_ROUTES,
-  operationNamed,
   PASSKEYS_MAX,
   SIGNED_ROUTES,
-  sessionOfKey,
 } from "@touchmark/tasks/identity";
 import { HttpError } from "../server/http-error.ts";
-import type { Integration, ServerContext } from "../server/integration.ts";
+import type { Integration } from "../server/integration.ts";
+import { requireSessionFor } from "../server/signing-key.ts";
 import { Applications } from "./applications.ts";
 import { EmailCodes } from "./email-codes.ts";
 import { erasePerson } from "./erasure.ts";
@@ -37,19 +35,6 @@ const MAINTENANCE_INTERVAL_MS = 15_000;
 
 function timeOf(ms: number): Nanos {
   return Nanos.of(BigInt(ms) * MILLISECOND);
-}
-
-/** A server on the internet must not hold a key that can verify participants, grant roles or start recoveries. */
-async function requireAdmissionKey({ client }: ServerContext): Promise<void> {
-  await requireOwnRole(client, "registrar");
-  const session = await sessionOfKey(client, await client.publicKey());
-  const [only, other] = session?.record.ops ?? [];
-  if (only === operationNamed("participant.admit") && other === undefined) return;
-  throw new InputError(
-    "the registrar's server needs a session key that can only admit customers",
-    "Create one with `touchmark participant session create server --allow participant.admit --read --expires 90d`, and pass --as server.",
-    "NOT_PERMITTED",
-  );
 }
 
 function addSignUpRoutes(
@@ -143,7 +128,9 @@ export const registrar: Integration = {
     if (config.keys().length === 0) return () => undefined;
     const settings = readRegistrarSettings(config, serverSettings);
     return async (server) => {
-      await requireAdmissionKey(server);
+      await requireOwnRole(server.client, "registrar");
+      // A server on the internet must not hold a key that can verify participants, grant roles or start recoveries.
+      await requireSessionFor(server, "participant.admit");
       const name = await participantName(server.client, server.organisation);
       const mailer = await smtpMailer(settings.smtp);
       const people = new People(serverSettings.dataDirectory);

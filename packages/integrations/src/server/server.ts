@@ -1,6 +1,6 @@
 /** Starts the integration server for one organisation. */
 import { Api, type ConfigSection, InputError } from "@touchmark/client";
-import { type Id, idToText } from "@touchmark/core";
+import { idToText } from "@touchmark/core";
 import { TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { ApiKeys } from "./api-keys.ts";
 import { Background } from "./background.ts";
@@ -14,10 +14,12 @@ import { requireOwner, requirePrimary } from "./replicas.ts";
 import { RUN_ENTRIES_TABLE, sharedRunStore } from "./run-store.ts";
 import { readSettings, type ServerSettings, type SettingDefaults } from "./settings.ts";
 import { openSharedDatabase } from "./shared-database.ts";
+import { requireDelegatedKey, watchExpiry } from "./signing-key.ts";
 
 export interface ServerPlan {
   readonly settings: ServerSettings;
   readonly features: readonly ReturnType<Integration["configure"]>[];
+  readonly usesOwnKey: boolean;
 }
 
 interface RunningServer {
@@ -33,12 +35,17 @@ export function planServer(
   defaults: SettingDefaults,
 ): ServerPlan {
   const settings = readSettings(config, defaults);
-  const features = integrations.flatMap((it) => {
+  const configured = integrations.filter((it) => config.section(it.name).keys().length > 0);
+  const alone = configured.find((it) => it.needsOwnKey);
+  const other = configured.find((it) => it !== alone)?.name ?? (settings.keyFile && "key-file");
+  if (alone !== undefined && other !== undefined)
+    config.fail(other, `a server with \`${alone.name}\` signs with your own key, and runs nothing else`, "Use a second server.");
+  const features = (alone === undefined ? integrations : [alone]).flatMap((it) => {
     const start = it.configure(config.section(it.name), settings);
     return settings.isSecondary && !it.isReplicated ? [] : [start];
   });
   config.rejectUnknownKeys();
-  return { settings, features };
+  return { settings, features, usesOwnKey: alone !== undefined };
 }
 
 /** Ties the database to one chain and one organisation. Returns the cursor at which its event log starts. */
@@ -53,15 +60,17 @@ function claimDatabase(db: Database, owner: string, start: string, directory: st
   );
 }
 
-async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
+async function clientsOf(options: TaskClientOptions, signal: AbortSignal, usesOwnKey: boolean) {
   const { apis, trusted, crypto } = options;
   const key = await new TaskClient(options).signer();
   // If signing in fails, reads must fail too. Anonymous reads would silently skip the organisation's events.
   const signedIn = apis.map(
     ({ url, timeoutMs }) => new Api({ url, timeoutMs, credentials: { signer: key } }),
   );
+  const base = { ...options, apis: signedIn, key, signal, preview: false };
+  const authority = usesOwnKey ? undefined : await requireDelegatedKey(new TaskClient(base));
   const clientWith = (more: Partial<TaskClientOptions>) =>
-    new TaskClient({ ...options, apis: signedIn, key, signal, preview: false, ...more });
+    new TaskClient({ ...base, for: authority?.company, ...more });
   const anonymous = new TaskClient({
     apis: apis.map(({ url, timeoutMs }) => new Api({ url, timeoutMs })),
     trusted,
@@ -74,10 +83,10 @@ async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
 async function addCore(
   context: ServerContext,
   background: Background,
-  organisation: Id<"acct">,
   head: number,
+  usesOwnKey: boolean,
 ): Promise<void> {
-  const { shared, db, events, client, settings } = context;
+  const { shared, db, events, client, settings, organisation } = context;
   const owner = `${idToText("acct", organisation)} on ${client.chainId}`;
   const wanted = settings.history === "all" ? "0.0" : `${head + 1}.0`;
   const start = claimDatabase(db, owner, wanted, settings.dataDirectory);
@@ -89,6 +98,7 @@ async function addCore(
       followEvents({ client, log: events, start, signal, onDisconnect }),
     );
   }
+  const isKeyExpiring = usesOwnKey ? () => false : watchExpiry(context);
   context.route({
     method: "GET",
     path: "/health",
@@ -96,14 +106,14 @@ async function addCore(
     handle({ reply }) {
       const { failing } = background;
       reply.code(failing.length === 0 ? 200 : 503);
-      return { isHealthy: failing.length === 0, failing };
+      return { isHealthy: failing.length === 0, failing, isKeyExpiring: isKeyExpiring() };
     },
   });
 }
 
-/** `options` must have the organisation's key. The shared database replaces its `store`. */
+/** `options` must have the server's key. The shared database replaces its `store`. */
 export async function startServer(
-  { settings, features }: ServerPlan,
+  { settings, features, usesOwnKey }: ServerPlan,
   options: TaskClientOptions,
   log: Logger,
 ): Promise<RunningServer> {
@@ -122,7 +132,7 @@ export async function startServer(
     );
     await shared.define(RUN_ENTRIES_TABLE);
     const [keys, store] = [await ApiKeys.open(shared), sharedRunStore(shared)];
-    const { client, clientWith, anonymous } = await clientsOf({ ...options, store }, background.signal);
+    const { client, clientWith, anonymous } = await clientsOf({ ...options, store }, background.signal, usesOwnKey);
     const organisation = await client.me();
     const { header } = await client.light.readHead();
     const http = new HttpServer({ settings, keys, log, anonymous, organisation: client });
@@ -135,7 +145,7 @@ export async function startServer(
       onStop: (release) => void cleanups.unshift(release),
       background: (name, task) => background.start(name, task),
     };
-    await addCore(context, background, organisation, header.height);
+    await addCore(context, background, header.height, usesOwnKey);
     for (const start of features) await start(context);
     // Pruning starts last, when every feature has registered as a reader of the log.
     const { eventRetentionMs } = settings;

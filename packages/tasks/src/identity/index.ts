@@ -22,3 +22,4 @@ export * from "./sessions.ts";
 export * from "./sign-on-api.ts";
 export * from "./sign-up.ts";
 export * from "./staff.ts";
+export * from "./server-appointment.ts";

@@ -38,6 +38,7 @@ function keyRequestSchema() {
     registration: [1, { ...applicant, registrar: idSchema("acct"), ...common }],
     recovery: [2, { participant: idSchema("acct"), ...common, codeProof: trailing(common.proof) }],
     validator: [3, { participant: idSchema("acct"), ...common }],
+    device: [4, { participant: idSchema("acct"), ...common }],
   });
 }
 
@@ -87,7 +88,7 @@ export function verifyKeyRequest(client: TaskClient, request: KeyRequest): void 
     request.kind === "registration" ? firstKeyBinding(request, request.registrar) : request.participant;
   const message = possessionDigest(
     client.light.chain,
-    kind === "validator" ? kind : "participant",
+    kind === "validator" || kind === "device" ? kind : "participant",
     key,
     binding,
   );

@@ -25,8 +25,15 @@ export class TestServer {
     this.flags = `--home ${devnet.home} --as ${as} --config ${this.configFile}`;
   }
 
-  /** `as` is the organisation's key. `config` has further lines of YAML. */
-  static async create(devnet: TestDevnet, as: string, config = ""): Promise<TestServer> {
+  /** `as` is the organisation's key. `config` has further lines of YAML, and `init` the flags of `integrations init`. */
+  static async create(devnet: TestDevnet, as: string, config = "", init = "--limit 10000"): Promise<TestServer> {
+    const server = await TestServer.withoutInit(devnet, as, config);
+    await server.run(`init ${init}`);
+    return server;
+  }
+
+  /** The server signs with the key `as`, unless `config` has `key-file`. */
+  static async withoutInit(devnet: TestDevnet, as: string, config = ""): Promise<TestServer> {
     const network = await TcpProxy.start(Number(new URL(devnet.url).port));
     return new TestServer(devnet, network, as, (await claimPorts()) + 1, config);
   }
