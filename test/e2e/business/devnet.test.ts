@@ -1,12 +1,13 @@
 /** `touchmark devnet` as a user starts it: a process with four validators and the default home. */
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { EXIT, TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { stoppedDevnet } from "../../support/devnet.ts";
-import { runGuide } from "../../support/guides/run-page.ts";
+import { readGuide, runGuide } from "../../support/guides/run-page.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { GOVERNANCE_PAGE } from "./support/guide-groups.ts";
 
@@ -75,6 +76,16 @@ describe("a new devnet", () => {
 
   test.each([GOVERNANCE_PAGE, "load-testing.md"])("runs the commands in %s", async (page) => {
     await runGuide({ home: join(user.directory, ".touchmark/devnet") }, page);
+  });
+
+  test("prints the maker's address and API key, and answers the README's curl call", async () => {
+    const [call = ""] = /^curl [^`]+/m.exec(readGuide("../../README.md")) ?? [];
+    const script = call.replace(/:77(\d\d)/, (_, offset) => `:${portBase + Number(offset)}`);
+    expect(devnet.output()).toContain(/http:\S+?\/v1/.exec(script)?.[0]);
+    expect(devnet.output()).toContain(readFileSync(join(user.directory, ".touchmark/devnet/api-key"), "utf8"));
+    const env = { ...process.env, HOME: user.directory };
+    const send = async () => JSON.parse((await promisify(execFile)("bash", ["-c", script], { env })).stdout);
+    await expect.poll(send, EVENTUALLY).toMatchObject({ task: "part.create", status: "succeeded" });
   });
 
   test("serves a follower", async () => {

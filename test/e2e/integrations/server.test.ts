@@ -1,13 +1,16 @@
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Amount } from "@touchmark/core";
+import { Amount, DAY, MILLISECOND } from "@touchmark/core";
+import { accountId } from "@touchmark/devnet";
+import { managedAccounts } from "@touchmark/state";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory, scratchFile, type TestDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { eventually } from "./support/command.ts";
+import { eventually, RunningCommand } from "./support/command.ts";
 import { Caller } from "./support/epcis.ts";
+import { quickStartBlocks, startQuickStart } from "./support/quick-start.ts";
 import { TestServer } from "./support/server.ts";
 import { expectOrderedDelivery } from "./support/webhook-stream.ts";
 
@@ -151,4 +154,61 @@ test("the server prunes old events, answers a pruned cursor with 410, and keeps 
   });
   await expect(pruning.run(`webhook add ${url} --from 0.0`)).rejects.toThrow("has pruned its events");
   expect(await epcis.events()).toEqual(events);
+});
+
+test("the server refuses the company's own key, also beside the bank feature, which needs it", async () => {
+  await expect(devnet.failure("integrations serve --as sue")).resolves.toMatch(/own key.*integrations init/s);
+  const config = scratchFile("both.yaml", "bank:\n  currency: EUR\nwebhooks:\n  allowed-origins: []\n");
+  expect(await devnet.failure(`integrations serve --config ${config} --as bank`)).toContain("runs nothing else");
+});
+
+test("a host without the company's key requests an appointment, warns before it expires, and does not start after a dismissal", async () => {
+  const [home, port] = [scratchDirectory(), (await claimPorts()) + 1];
+  const host = `--home ${home} --trust ${join(devnet.home, "genesis.json")} --config ${join(home, "server.yaml")}`;
+  const { out, err } = await devnet.attempt(`integrations request sue --port ${port} --insecure-plain-keys ${host}`);
+  expect(err).toContain("appoint-server");
+  const appoint = `participant staff appoint-server ${scratchFile("server.json", out)}`;
+  expect(await devnet.failure(`integrations serve ${host}`)).toContain("no current appointment");
+  expect(await devnet.failure(`${appoint} --as max`)).toContain("another company");
+  const { member } = await devnet.json(`${appoint} --expires 2d --as sue`);
+  const running = new RunningCommand(devnet, `integrations serve ${host}`, "interrupt");
+  onTestFinished(async () => void (await running.stop()));
+  await running.logged("Press Ctrl-C");
+  await running.logged("The server's key expires at");
+  expect(await (await fetch(`http://127.0.0.1:${port}/health`)).json()).toMatchObject({ isKeyExpiring: true });
+  await running.stop();
+  await devnet.run(`participant staff remove ${member} --as sue`);
+  expect(await devnet.failure(`integrations serve ${host}`)).toContain("no current appointment");
+  expect(await devnet.failure(`${appoint} --as sue`)).toContain("Move the server's key file");
+});
+
+test("repeating `integrations init` renews the same account, and keeps its bounds and the file's other lines", async () => {
+  const file = scratchFile("integrations.yaml", "# Our server\nhistory: none\n");
+  const init = `integrations init --config ${file} --as ada`;
+  const first = await devnet.json(`${init} --limit 5 --period 90d --may-grant buyer --people 9 --cap 7 --expires 2d`);
+  const before = readFileSync(file, "utf8");
+  const summary = await devnet.run(init);
+  expect(summary).toMatch(/Renew.*5\.00 EUR in any 90 days.*Up to 9, as buyer.*7\.00 EUR/s);
+  const account = await (await devnet.actors.as("ada")).get(managedAccounts, accountId(`${first["member"]}`));
+  expect(account?.devices[0]?.until).toBeGreaterThan(BigInt(Date.now()) * MILLISECOND + 364n * DAY);
+  const after = readFileSync(file, "utf8");
+  expect(after).toMatch(/^# Our server\nhistory: none\ndata: .+\nkey-file: .+\nendorsement: \w+\n$/);
+  expect(after).not.toBe(before);
+});
+
+test("the quick start's curl calls go from a part to a received shipment, and repeating them pays once", async () => {
+  const { shell } = await startQuickStart(devnet);
+  const balance = async () => (await devnet.json<{ free: number }>("pay balance --as max")).free;
+  const before = await balance();
+  const calls = quickStartBlocks("curl").flatMap((it) => it.split(/^(?=curl)/m));
+  const writes = calls.slice(0, -1);
+  for (const write of [...writes, ...writes]) {
+    let response: { status: unknown };
+    do response = JSON.parse(await shell(write));
+    while (response.status === "running");
+    expect(response.status, JSON.stringify(response)).toBe("succeeded");
+  }
+  const { record } = JSON.parse(await shell(calls.at(-1) ?? ""));
+  expect(record.lines).toMatchObject([{ partNumber: "PIN-8", received: "500" }]);
+  expect(await balance()).toBe(before + 6_000);
 });
