@@ -30,7 +30,9 @@ async function startVerifier(story: Story): Promise<string> {
   const port = (await claimPorts()) + 1;
   await story.run("unit ntag create-key master.key");
   writeFileSync("integrations.yaml", `port: ${port}\nntag:\n  master-key-file: master.key\n`);
-  await story.run("participant session create verifier --allow seal.attest --read --expires 90d --as auditor");
+  await story.run(
+    "participant session create verifier --allow seal.attest --read --expires 90d --as auditor",
+  );
   const [interrupt, ready] = [new AbortController(), Promise.withResolvers<void>()];
   const onOut = (text: string) => void (text.includes("Press Ctrl-C") && ready.resolve());
   const ended = story.run("integrations serve --as verifier", { onOut, interrupted: interrupt.signal });

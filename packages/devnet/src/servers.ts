@@ -2,11 +2,18 @@
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
-import { Amount, Duration, MINUTE } from "@touchmark/core";
 import { writeDurably } from "@touchmark/client/native";
+import { Amount, Duration, MINUTE } from "@touchmark/core";
 import type { ServerPlan } from "@touchmark/integrations";
 import { serverOf } from "@touchmark/tasks";
-import { appointServer, findServer, requestAppointment, createSession, sessionOfKey, setServer } from "@touchmark/tasks/identity";
+import {
+  appointServer,
+  createSession,
+  findServer,
+  requestAppointment,
+  sessionOfKey,
+  setServer,
+} from "@touchmark/tasks/identity";
 import type { Actors } from "./actors.ts";
 import { CURRENCY, servicePort, webUrl } from "./devnet-home.ts";
 import { MAIL_HOST, startMail } from "./mail.ts";
@@ -42,7 +49,11 @@ async function createApiKey(settings: ServerPlan["settings"]): Promise<string> {
   const shared = await openSharedDatabase(settings);
   try {
     // A name is never reused, and the file of an earlier key may have been deleted.
-    return await (await ApiKeys.open(shared)).create(`demo-${Date.now()}`, ["tasks:read", "tasks:write", "webhooks"]);
+    return await (await ApiKeys.open(shared)).create(`demo-${Date.now()}`, [
+      "tasks:read",
+      "tasks:write",
+      "webhooks",
+    ]);
   } finally {
     await shared.close();
   }
@@ -78,7 +89,11 @@ export class DevnetServers {
     const request = await requestAppointment(client, await actors.signer(MAKER_KEY), actors.account(MAKER));
     const { endorsement } = await appointServer(client, { request, limit: MAKER_LIMIT, currency: CURRENCY });
     const sections = { endorsement, webhooks: { "allowed-origins": [WEBHOOK_ORIGIN] } };
-    const settings = await this.serve({ name: MAKER_KEY, port: servicePort(actors.devnet, "maker"), sections });
+    const settings = await this.serve({
+      name: MAKER_KEY,
+      port: servicePort(actors.devnet, "maker"),
+      sections,
+    });
     const file = join(actors.devnet.directory, "api-key");
     if (!existsSync(file)) writeDurably(file, await createApiKey(settings));
     return { url: settings.publicUrl, apiKey: readFileSync(file, "utf8") };

@@ -82,7 +82,9 @@ describe("a new devnet", () => {
     const [call = ""] = /^curl [^`]+/m.exec(readGuide("../../README.md")) ?? [];
     const script = call.replace(/:77(\d\d)/, (_, offset) => `:${portBase + Number(offset)}`);
     expect(devnet.output()).toContain(/http:\S+?\/v1/.exec(script)?.[0]);
-    expect(devnet.output()).toContain(readFileSync(join(user.directory, ".touchmark/devnet/api-key"), "utf8"));
+    expect(devnet.output()).toContain(
+      readFileSync(join(user.directory, ".touchmark/devnet/api-key"), "utf8"),
+    );
     const env = { ...process.env, HOME: user.directory };
     const send = async () => JSON.parse((await promisify(execFile)("bash", ["-c", script], { env })).stdout);
     await expect.poll(send, EVENTUALLY).toMatchObject({ task: "part.create", status: "succeeded" });

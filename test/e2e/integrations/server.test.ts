@@ -2,7 +2,6 @@ import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, DAY, MILLISECOND } from "@touchmark/core";
-import { accountId } from "@touchmark/devnet";
 import { managedAccounts } from "@touchmark/state";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -159,13 +158,17 @@ test("the server prunes old events, answers a pruned cursor with 410, and keeps 
 test("the server refuses the company's own key, also beside the bank feature, which needs it", async () => {
   await expect(devnet.failure("integrations serve --as sue")).resolves.toMatch(/own key.*integrations init/s);
   const config = scratchFile("both.yaml", "bank:\n  currency: EUR\nwebhooks:\n  allowed-origins: []\n");
-  expect(await devnet.failure(`integrations serve --config ${config} --as bank`)).toContain("runs nothing else");
+  expect(await devnet.failure(`integrations serve --config ${config} --as bank`)).toContain(
+    "runs nothing else",
+  );
 });
 
 test("a host without the company's key requests an appointment, warns before it expires, and does not start after a dismissal", async () => {
   const [home, port] = [scratchDirectory(), (await claimPorts()) + 1];
   const host = `--home ${home} --trust ${join(devnet.home, "genesis.json")} --config ${join(home, "server.yaml")}`;
-  const { out, err } = await devnet.attempt(`integrations request sue --port ${port} --insecure-plain-keys ${host}`);
+  const { out, err } = await devnet.attempt(
+    `integrations request sue --port ${port} --insecure-plain-keys ${host}`,
+  );
   expect(err).toContain("appoint-server");
   const appoint = `participant staff appoint-server ${scratchFile("server.json", out)}`;
   expect(await devnet.failure(`integrations serve ${host}`)).toContain("no current appointment");
@@ -175,7 +178,9 @@ test("a host without the company's key requests an appointment, warns before it 
   onTestFinished(async () => void (await running.stop()));
   await running.logged("Press Ctrl-C");
   await running.logged("The server's key expires at");
-  expect(await (await fetch(`http://127.0.0.1:${port}/health`)).json()).toMatchObject({ isKeyExpiring: true });
+  expect(await (await fetch(`http://127.0.0.1:${port}/health`)).json()).toMatchObject({
+    isKeyExpiring: true,
+  });
   await running.stop();
   await devnet.run(`participant staff remove ${member} --as sue`);
   expect(await devnet.failure(`integrations serve ${host}`)).toContain("no current appointment");
@@ -185,11 +190,16 @@ test("a host without the company's key requests an appointment, warns before it 
 test("repeating `integrations init` renews the same account, and keeps its bounds and the file's other lines", async () => {
   const file = scratchFile("integrations.yaml", "# Our server\nhistory: none\n");
   const init = `integrations init --config ${file} --as ada`;
-  const first = await devnet.json(`${init} --limit 5 --period 90d --may-grant buyer --people 9 --cap 7 --expires 2d`);
+  const first = await devnet.json(
+    `${init} --limit 5 --period 90d --may-grant buyer --people 9 --cap 7 --expires 2d`,
+  );
   const before = readFileSync(file, "utf8");
   const summary = await devnet.run(init);
   expect(summary).toMatch(/Renew.*5\.00 EUR in any 90 days.*Up to 9, as buyer.*7\.00 EUR/s);
-  const account = await (await devnet.actors.as("ada")).get(managedAccounts, accountId(`${first["member"]}`));
+  const account = await (await devnet.actors.as("ada")).get(
+    managedAccounts,
+    devnet.actors.account(`${first["member"]}`),
+  );
   expect(account?.devices[0]?.until).toBeGreaterThan(BigInt(Date.now()) * MILLISECOND + 364n * DAY);
   const after = readFileSync(file, "utf8");
   expect(after).toMatch(/^# Our server\nhistory: none\ndata: .+\nkey-file: .+\nendorsement: \w+\n$/);

@@ -41,7 +41,9 @@ async function attachTag(unit: string): Promise<() => Promise<string>> {
   );
   await devnet.run(`unit ntag register ${uid} --verifier auditor --maker max --as sealer`);
   await devnet.run(`unit ntag attach ${uid} ${unit} --as max`);
-  await devnet.run("participant session create verifier --allow seal.attest --read --expires 90d --as auditor");
+  await devnet.run(
+    "participant session create verifier --allow seal.attest --read --expires 90d --as auditor",
+  );
   await startVerifier(config);
   return async () => (await devnet.attempt(`unit ntag tap ${tag}`)).out.trim();
 }

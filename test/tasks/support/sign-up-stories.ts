@@ -240,7 +240,11 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     writeFileSync("registrar.yaml", "registrar:\n  smtp-host: 127.0.0.1\n  from: registrar@example.org\n");
     const error = await story.failure("integrations serve --config registrar.yaml --as registrar");
     expect(error).toContain("must not sign with a participant's own key");
-    await story.run("participant session create wide --allow participant.admit --allow pay.transfer --limit 1EUR --read --as registrar");
-    expect(await story.failure("integrations serve --config registrar.yaml --as wide")).toContain("can only send participant.admit");
+    await story.run(
+      "participant session create wide --allow participant.admit --allow pay.transfer --limit 1EUR --read --as registrar",
+    );
+    expect(await story.failure("integrations serve --config registrar.yaml --as wide")).toContain(
+      "can only send participant.admit",
+    );
   },
 };

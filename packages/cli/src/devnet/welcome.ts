@@ -71,7 +71,9 @@ export function printWelcome(
     ...(hasServers
       ? [`  Test mailbox ${mailViewerUrl(devnet)}/`, `  Test bank    ${testBankUrl(devnet)}/`]
       : []),
-    ...(maker === undefined ? [] : [`  Mia's API    ${maker.url}/v1/openapi.json`, `  API key      ${maker.apiKey}`]),
+    ...(maker === undefined
+      ? []
+      : [`  Mia's API    ${maker.url}/v1/openapi.json`, `  API key      ${maker.apiKey}`]),
     ...(unit === undefined ? [] : [`  Demo report  ${demoReportPath(devnet)}`]),
     "",
     "In another terminal, try:",

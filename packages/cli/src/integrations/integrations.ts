@@ -1,6 +1,7 @@
 /** Runs the integration server and manages its API keys. */
 
 import { once } from "node:events";
+import { signerOf } from "@touchmark/client/keys";
 import { formatSize, parseMoney, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
 import { DAY, Duration, durationToText, HOUR, MILLISECOND } from "@touchmark/core";
 import type { AuditQuery, SpendingLimit } from "@touchmark/integrations";
@@ -9,9 +10,8 @@ import { command, commands } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect, type Flag, parseDuration } from "../terminal/flags.ts";
 import { addBankCommands } from "./bank.ts";
-import { signerOf } from "@touchmark/client/keys";
-import { addInitCommands } from "./init.ts";
 import { eraseCommand } from "./erase.ts";
+import { addInitCommands } from "./init.ts";
 import { databaseCommand, INTEGRATION_FLAGS, type IntegrationFlags, loadIntegrations } from "./settings.ts";
 import { addWebhookCommands } from "./webhook.ts";
 

@@ -40,5 +40,10 @@ export function isEndorsed(
   const parsed = decode(endorsementSchema, hexToBytes(endorsement ?? "") ?? new Uint8Array());
   if (isRejection(parsed) || at > parsed.until) return false;
   const message = digestOf(chain, key, parsed.until);
-  return portableVerifier.verify({ algorithm: "ed25519", publicKey: by, message, signature: parsed.signature });
+  return portableVerifier.verify({
+    algorithm: "ed25519",
+    publicKey: by,
+    message,
+    signature: parsed.signature,
+  });
 }

@@ -57,6 +57,7 @@ export {
   verifyDisclosureProof,
   withCurrentStatus,
 } from "./disclosure/verification.ts";
+export { endorse, isEndorsed } from "./endorsement.ts";
 export {
   findBatchByGtin,
   findCompanyPrefix,
@@ -181,4 +182,3 @@ export {
 } from "./usage.ts";
 export { readVerifiedEvents, type VerifiedFeedOptions } from "./verified-events.ts";
 export { WEB_CONFIG_PATH, type WebConfig, webConfig } from "./web-config.ts";
-export { endorse, isEndorsed } from "./endorsement.ts";

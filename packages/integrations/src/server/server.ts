@@ -39,7 +39,11 @@ export function planServer(
   const alone = configured.find((it) => it.needsOwnKey);
   const other = configured.find((it) => it !== alone)?.name ?? (settings.keyFile && "key-file");
   if (alone !== undefined && other !== undefined)
-    config.fail(other, `a server with \`${alone.name}\` signs with your own key, and runs nothing else`, "Use a second server.");
+    config.fail(
+      other,
+      `a server with \`${alone.name}\` signs with your own key, and runs nothing else`,
+      "Use a second server.",
+    );
   const features = (alone === undefined ? integrations : [alone]).flatMap((it) => {
     const start = it.configure(config.section(it.name), settings);
     return settings.isSecondary && !it.isReplicated ? [] : [start];
@@ -132,7 +136,11 @@ export async function startServer(
     );
     await shared.define(RUN_ENTRIES_TABLE);
     const [keys, store] = [await ApiKeys.open(shared), sharedRunStore(shared)];
-    const { client, clientWith, anonymous } = await clientsOf({ ...options, store }, background.signal, usesOwnKey);
+    const { client, clientWith, anonymous } = await clientsOf(
+      { ...options, store },
+      background.signal,
+      usesOwnKey,
+    );
     const organisation = await client.me();
     const { header } = await client.light.readHead();
     const http = new HttpServer({ settings, keys, log, anonymous, organisation: client });

@@ -59,7 +59,12 @@ export interface CredentialContents {
   readonly party: PassportParty | undefined;
 }
 
-async function issuerOf(source: PassportProof, { product, time }: ProvenPassport, key: Uint8Array, endorsement: string | undefined) {
+async function issuerOf(
+  source: PassportProof,
+  { product, time }: ProvenPassport,
+  key: Uint8Array,
+  endorsement: string | undefined,
+) {
   for (const party of [product.maker, ...product.design.designers]) {
     const { value } = await source.read(participants, party.id);
     if (value === undefined) continue;

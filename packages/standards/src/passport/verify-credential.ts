@@ -66,15 +66,16 @@ export async function verifyCredential(jwt: string, options: VerifyOptions): Pro
   if (baseUrl === undefined) throw invalid("the credential's product id is not the address of a passport");
   const stated = field(evidence, "endorsement");
   const endorsement = typeof stated === "string" ? stated : undefined;
-  const derived = await deriveCredential({ proof, trusted, crypto, did, baseUrl, endorsement }, publicKey).catch(
-    (error: unknown) => {
-      if (isTrustError(error) || !(error instanceof ClientError || error instanceof InputError)) throw error;
-      throw invalid(
-        `the credential's ledger proof is invalid: ${error.message}`,
-        "Check that you use the genesis of the unit's network. If you do, do not rely on this credential.",
-      );
-    },
-  );
+  const derived = await deriveCredential(
+    { proof, trusted, crypto, did, baseUrl, endorsement },
+    publicKey,
+  ).catch((error: unknown) => {
+    if (isTrustError(error) || !(error instanceof ClientError || error instanceof InputError)) throw error;
+    throw invalid(
+      `the credential's ledger proof is invalid: ${error.message}`,
+      "Check that you use the genesis of the unit's network. If you do, do not rely on this credential.",
+    );
+  });
   const difference = firstDifference(derived.credential, credential)?.slice(0, PATH_CHARACTERS_MAX);
   if (difference !== undefined) throw invalid(`the ledger proof does not support the claim at ${difference}`);
   return derived.contents;

@@ -10,7 +10,7 @@ import { type StaffMember, staffMember } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
-import { confirmStaffTerms, STAFF_FIELDS } from "./staff.ts";
+import { confirmStaffTerms, DEFAULT_PERIOD, periodField, STAFF_FIELDS } from "./staff.ts";
 
 const { roles: _, ...TERM_FIELDS } = STAFF_FIELDS;
 
@@ -34,7 +34,7 @@ function unusableKey(): InputError {
   return new InputError(
     "the server's appointment has ended, or its key belongs to another account",
     "Move the server's key file away, and set up the server again. It keeps its data.",
-    "KEY_IN_USE",
+    "KEY_USED",
   );
 }
 
@@ -43,11 +43,13 @@ export const appointServer = task({
   title: "Appoint an integration server",
   summary: "Let an integration server act for your company, within a limit",
   details:
-    "For single sign-on, also give it an administrator's bounds. Repeat this to renew the appointment. Amounts and bounds that you leave out then stay as they are.",
+    "The default period is 30 days. For single sign-on, also give it an administrator's bounds. Repeat this to renew the appointment. Limits and bounds that you leave out then stay as they are.",
   examples: ["server.json --limit 1000 --as mia"],
+  isLocal: true,
   input: {
-    request: keyRequestField("device", "Request", "The request that was created on the server"),
+    request: keyRequestField("device", "Server request", "The request that was created on the server"),
     ...TERM_FIELDS,
+    period: periodField.optional(),
   },
   async execute(client, { request, ...input }, run) {
     const { key, proof } = request;
@@ -61,7 +63,8 @@ export const appointServer = task({
       const roles: StaffRole[] = bounds === undefined ? ["integration"] : ["integration", "administrator"];
       const title = `${old === undefined ? "Appoint" : "Renew"} your integration server`;
       const notes = [`Its key is ${bytesToHex(key)}.`, "It can also issue product passports in your name."];
-      const terms = await confirmStaffTerms(client, title, { ...input, roles }, notes, old?.staff);
+      const { period = old?.staff.period ?? DEFAULT_PERIOD } = input;
+      const terms = await confirmStaffTerms(client, title, { ...input, roles, period }, notes, old?.staff);
       if (old === undefined) return op("delegation.appoint", { ...terms, key, proof, keyUntil: terms.until });
       return [
         op("delegation.update", { to: old.member, ...terms }),

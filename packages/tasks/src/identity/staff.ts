@@ -2,7 +2,17 @@
 
 import { InputError, op } from "@touchmark/client";
 import { durationInWords, timeToText } from "@touchmark/client/text";
-import { type Amount, DAY, HOUR, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
+import {
+  type Amount,
+  DAY,
+  Duration,
+  durationToText,
+  HOUR,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+} from "@touchmark/core";
 import {
   APPOINTABLE_ROLES,
   managedAccounts,
@@ -39,7 +49,12 @@ const TERM_RANGE = { min: HOUR, max: 730n * DAY };
 
 const BOUNDS = "For an administrator";
 
-const periodField = field.duration("Period", "The limit applies to any period of this length", TERM_RANGE);
+export const DEFAULT_PERIOD = Duration.of(30n * DAY);
+export const periodField = field.duration(
+  "Period",
+  "The limit applies to any period of this length",
+  TERM_RANGE,
+);
 const validForField = field
   .deadline("Valid for", "How long the appointment lasts", TERM_RANGE)
   .flag("expires");
@@ -50,7 +65,7 @@ export const STAFF_FIELDS = {
     .money("Limit", "The most that they can spend alone or, as an approver, approve", { mayBeZero: true })
     .optional(),
   currency: field.currency(),
-  period: periodField.default("30d"),
+  period: periodField.default(durationToText(DEFAULT_PERIOD)),
   validFor: validForField.default("365d"),
   mayGrant: field
     .choice("May grant", "The roles that an administrator may give to others", APPOINTABLE_ROLES)

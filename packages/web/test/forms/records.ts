@@ -4,7 +4,12 @@ import { idToText, must } from "@touchmark/core";
 import { kits, orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { requestValidator } from "@touchmark/tasks/governance";
-import { keyRequestToJson, requestRecovery, requestRegistration } from "@touchmark/tasks/identity";
+import {
+  keyRequestToJson,
+  requestAppointment,
+  requestRecovery,
+  requestRegistration,
+} from "@touchmark/tasks/identity";
 import { scratchFile, type TestDevnet } from "../../../../test/support/devnet.ts";
 import type { Records, Samples } from "./answers.ts";
 
@@ -24,6 +29,7 @@ async function requestFiles({ actors }: TestDevnet): Promise<Samples> {
   return {
     "participant.approve: Application": fileOf(await requestRegistration(client, profile)),
     "Recovery request": fileOf(await requestRecovery(client, { participant: await client.me(), signer })),
+    "Server request": fileOf(await requestAppointment(client, signer, actors.account("mia"))),
     "Validator request": fileOf(await requestValidator(client, { signer })),
   };
 }

@@ -46,7 +46,9 @@ export class TagWorkshop {
     const [config, dataDirectory] = [join(this.directory, `${as}.yaml`), join(this.directory, as)];
     const fromGuide = readFileSync(join(this.directory, "integrations.yaml"), "utf8");
     writeFileSync(config, `port: ${port}\ndata: ${as}\n${fromGuide}  peers: ${JSON.stringify(peers)}\n`);
-    await this.devnet.run(`participant session create ${as}-server --allow seal.attest --read --expires 90d --as ${as}`);
+    await this.devnet.run(
+      `participant session create ${as}-server --allow seal.attest --read --expires 90d --as ${as}`,
+    );
     let interrupt = new AbortController();
     let ended: Promise<unknown> | undefined;
     const start = () =>
@@ -54,7 +56,9 @@ export class TagWorkshop {
         interrupt = new AbortController();
         const onOut = (text: string) => void (text.includes("Press Ctrl-C") && resolve());
         const options = { onOut, interrupted: interrupt.signal };
-        ended = this.devnet.run(`integrations serve --config ${config} --as ${as}-server`, options).catch(reject);
+        ended = this.devnet
+          .run(`integrations serve --config ${config} --as ${as}-server`, options)
+          .catch(reject);
       });
     const stop = async () => {
       interrupt.abort("SIGINT");

@@ -26,7 +26,12 @@ export class Company {
 
   /** Call `server.close()` before the devnet stops. */
   static async start(devnet: TestDevnet, name: string, options: CompanyOptions = {}): Promise<Company> {
-    const server = await TestServer.create(devnet, name, `history: none\n${options.config ?? ""}`, options.init);
+    const server = await TestServer.create(
+      devnet,
+      name,
+      `history: none\n${options.config ?? ""}`,
+      options.init,
+    );
     const scopes = INTEGRATIONS.flatMap((it) => Object.keys(it.scopes)).map((it) => `--scope ${it}`);
     const apiKey = await server.run(`key create erp ${scopes.join(" ")}`);
     return new Company(await server.start(options.ending), apiKey);

@@ -26,7 +26,12 @@ export class TestServer {
   }
 
   /** `as` is the organisation's key. `config` has further lines of YAML, and `init` the flags of `integrations init`. */
-  static async create(devnet: TestDevnet, as: string, config = "", init = "--limit 10000"): Promise<TestServer> {
+  static async create(
+    devnet: TestDevnet,
+    as: string,
+    config = "",
+    init = "--limit 10000",
+  ): Promise<TestServer> {
     const server = await TestServer.withoutInit(devnet, as, config);
     await server.run(`init ${init}`);
     return server;
