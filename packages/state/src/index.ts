@@ -42,7 +42,7 @@ export {
   secretRotations,
   wasSecretUsed,
 } from "./engine/secret-rotation.ts";
-export { type Share, split } from "./engine/split.ts";
+export { bpsOf, type Share, split } from "./engine/split.ts";
 export { requestedOperations } from "./engine/staff.ts";
 export {
   diffStores,
@@ -182,7 +182,6 @@ export { needsConsent } from "./modules/orders/financing.ts";
 export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
 export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/orders/settlement.ts";
 export {
-  bpsOf,
   chargesOf,
   type Division,
   dividePayment,

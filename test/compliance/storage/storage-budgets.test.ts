@@ -10,6 +10,7 @@ import {
   storageLimits,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { Company } from "../../../packages/state/test/modules/identity/staff-world.ts";
 import {
   machineRegistration,
   sendOk,
@@ -22,7 +23,7 @@ import { SAMPLES } from "../../../packages/state/test/wire/samples/all.ts";
 
 const MIB = 1_048_576;
 /** The figure in docs/guide/storage-budgets.md. */
-const DOCUMENTED_BYTES_PER_DAY = 864 * MIB;
+const DOCUMENTED_BYTES_PER_DAY = 1_472 * MIB;
 /** What four validators store for a transaction that is alone in its block, apart from its body. */
 const MEASURED_OVERHEAD = 4_600;
 const LARGE = 64 * 1_024;
@@ -83,12 +84,15 @@ test("N-650 a participant that floods every validator for a day, with all its ke
   ];
   for (const name of sessions) sendOk(ledger, "Cy", sessionGrant(ledger, ledger.id("Cy"), name, 2n * DAY));
   for (const name of machines) sendOk(ledger, "Cy", machineRegistration(ledger, "Cy", name));
+  const [cy, staff, appointees] = [new Company(ledger), ["a1", "a2", "a3"], ["p1", "p2", "p3"]];
+  for (const name of staff) cy.appoint("Cy", name, "administrator");
+  for (const name of appointees) cy.appoint("a1", name, "buyer");
   let stored = 0;
   for (const end = ledger.now + DAY; ledger.now <= end; ledger.wait(HOUR)) {
     // The worst case: every validator has just restarted, and accepts a full burst before any gossip arrives.
     const validators = Array.from({ length: 4 }, () => network.startValidator());
     const sent: Omit<Sent, "time">[] = [];
-    for (const by of ["Cy", ...sessions, ...machines])
+    for (const by of ["Cy", ...sessions, ...machines, ...staff, ...appointees])
       for (const op of [ORDINARY, sample("pay.transfer"), ESSENTIAL]) {
         const body = network.body(by, [op], { bytes: LARGE });
         const count = validators.reduce((sum, it) => sum + flood(it, body), 0);

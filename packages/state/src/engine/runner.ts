@@ -252,7 +252,9 @@ export class Runner {
       overlay.revert(mark);
       return refusedReceipt(transaction, time, failed.refusal, failed.opIndex);
     }
-    const overQuota = this.deps.encodeOutput(() => meter.addResults(mark, context.events, context.timersSet));
+    const overQuota = this.deps.encodeOutput(() =>
+      meter.addResults(mark, context.events, context.timersSet, actor.staffRoles && actor.participant),
+    );
     if (overQuota !== undefined) {
       overlay.revert(mark);
       return refusedReceipt(transaction, time, overQuota);

@@ -1,5 +1,7 @@
 /** L-21: divides an amount in proportion to weights. Every payout uses this rounding rule. */
 import { Amount, assert, must } from "@touchmark/core";
+import { BPS } from "../records/designs.ts";
+import { refuse } from "./refusal.ts";
 
 /** A recipient and its weight, usually in basis points. */
 export interface Share<Name> {
@@ -45,4 +47,13 @@ export function split<Name>(
 function compareRemainders<Name>(a: Part<Name>, b: Part<Name>): number {
   if (a.remainder !== b.remainder) return a.remainder > b.remainder ? -1 : 1;
   return a.index - b.index;
+}
+
+/** `bps` basis points of the amount, rounded to the nearest integer. A half rounds up. */
+export function bpsOf(amount: Amount, bps: number): Amount {
+  const [part] = split(amount, [
+    { name: "part", weight: bps },
+    { name: "rest", weight: BPS - bps },
+  ]);
+  return part?.amount ?? refuse("OVERFLOW");
 }

@@ -1,5 +1,6 @@
 /** Identity invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { includesId } from "../../src/engine/checks.ts";
 import type { Registry } from "../../src/engine/registry.ts";
 import { registry as ledger } from "../../src/modules/all.ts";
 import {
@@ -15,6 +16,7 @@ import {
   usageOf,
 } from "../../src/records/identity.ts";
 import { balances } from "../../src/records/payments.ts";
+import { employers, managedAccounts } from "../../src/records/staff.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
@@ -31,6 +33,7 @@ export function identityViolations(reader: Reader, registry: Registry = ledger):
     ...machineViolations(scan),
     ...sessionViolations(scan),
     ...delegationViolations(scan),
+    ...staffViolations(scan, registry),
     ...credentialViolations(scan),
   ];
 }
@@ -92,6 +95,8 @@ function keyViolations({ reader, view }: Scan): readonly Violation[] {
     // Seal keys are checked by the seals module.
     const hasHolder =
       record.kind === "seal" ||
+      // A device key outlasts its managed account.
+      record.kind === "device" ||
       ((record.kind === "participant" || record.kind === "validator") &&
         view.get(participants, record.id) !== undefined) ||
       (record.kind === "machine" && view.get(machines, record.id) !== undefined) ||
@@ -220,15 +225,46 @@ function sessionViolations(scan: Scan): readonly Violation[] {
 
 function delegationViolations(scan: Scan): readonly Violation[] {
   const { reader, view } = scan;
-  return [...readAll(reader, delegations)].flatMap(([{ from, to }, { id, until }]) => {
+  return [...readAll(reader, delegations)].flatMap(([{ from, to }, { id, until, staff, accepted }]) => {
     const listed = view.get(participants, from)?.delegates.filter((it) => equalBytes(it, to)) ?? [];
     return labelled("delegation", id, [
-      listed.length !== 1 && "is not listed exactly once by its grantor",
-      view.get(participants, to) === undefined && "delegate does not exist",
+      staff !== undefined &&
+        accepted !== includesId(view.get(employers, to) ?? [], from) &&
+        "does not match the member's employers",
+      listed.length !== (staff === undefined ? 1 : 0) && "is not listed exactly once by its grantor",
+      (view.get(participants, to) ?? view.get(managedAccounts, to)) === undefined &&
+        "delegate does not exist",
       equalBytes(from, to) && "grantor and delegate are the same",
       !hasTimer(scan, "delegation.expires", until, from, to) && "has no expiry timer",
     ]);
   });
+}
+
+function staffViolations({ reader, view }: Scan, { timerSpace }: Registry): readonly Violation[] {
+  const expiries = new Set(
+    [...readAll(reader, timerSpace)].flatMap(([{ due }, { timer }]) =>
+      timer.kind === "delegation.devicesExpire"
+        ? (timer["keys"] as Uint8Array[]).map((it) => timerText("", due, [it]))
+        : [],
+    ),
+  );
+  const accounts = [...readAll(reader, managedAccounts)].flatMap(([to, { company: from, devices }]) =>
+    labelled("managed account", to, [
+      view.get(delegations, { from, to })?.staff?.roles.includes("approver") !== false &&
+        "is an approver, or has no appointment",
+      devices.some((it) => !it.isExpired && !expiries.has(timerText("", it.until, [it.key]))) &&
+        "has a device without a timer",
+    ]),
+  );
+  const all = [...readAll(reader, delegations)].flatMap(([, it]) => it.staff ?? []);
+  const counts = all.flatMap(({ administers: bounds }) => {
+    if (bounds === undefined) return [];
+    const people = all.filter((it) => it.appointedBy && equalBytes(it.appointedBy.term, bounds.term));
+    return labelled("administrator", bounds.term, [
+      people.length !== bounds.people && "miscounts its appointees",
+    ]);
+  });
+  return [...accounts, ...counts];
 }
 
 function credentialViolations({ reader, view }: Scan): readonly Violation[] {

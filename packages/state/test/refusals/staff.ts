@@ -4,6 +4,7 @@ import { Company } from "../modules/identity/staff-world.ts";
 import { code, later } from "../modules/identity/world.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";
+import { keyOf } from "../support/parties.ts";
 import { ENVELOPE } from "../support/transition-table.ts";
 import { type Case, casesOf } from "./cases.ts";
 
@@ -12,7 +13,9 @@ const FREE = { kind: "pay.cap", cost: undefined } as const;
 function setup(options: LedgerOptions): Company {
   return new Company(fundedLedger({ Cy: 1_000 }, options))
     .hire("Ada", "finance", 10)
-    .hire("Ben", "approver", 100);
+    .hire("Ben", "approver", 100)
+    .appoint("Cy", "server", "administrator")
+    .appoint("server", "clerk", "finance");
 }
 
 function requested(cy: Company, value = 50) {
@@ -59,6 +62,31 @@ export const STAFF: readonly Case[] = casesOf(setup, {
     ok: (it) => it.hire("Moe", "integration").code("Moe", FREE),
     NOT_PERMITTED: (it) => it.code("Cy", FREE),
   },
+  "delegation.appoint": {
+    ok: (it) => it.appoint("server", "new", "buyer"),
+    ADMINISTRATOR_LIMIT: (it) => it.code("server", it.appointOp("new", "viewer")),
+    KEY_USED: (it) => it.code("server", it.appointOp("Ben", "buyer")),
+    POSSESSION_UNPROVEN: (it) => it.code("server", { ...it.appointOp("new", "buyer"), key: keyOf("other") }),
+  },
+  "delegation.update": {
+    ok: (it) => it.code("server", it.updateOp("clerk", "buyer")),
+    ADMINISTRATOR_LIMIT: (it) => it.code("server", it.updateOp("clerk", "viewer")),
+  },
+  "delegation.dismiss": {
+    ok: (it) => it.code("Cy", it.dismissOp("clerk")),
+    NOT_YOURS: (it) => it.code("server", it.dismissOp("Ben")),
+  },
+  "delegation.addDevice": { ok: (it) => it.code("server", it.addDeviceOp("clerk", "phone")) },
+  "delegation.removeDevice": {
+    ok: (it) => it.code("Cy", { kind: "delegation.removeDevice", key: keyOf("clerk") }),
+  },
+  "delegation.renewDevices": {
+    ok: (it) => it.code("server", it.renewOp("clerk")),
+    DEADLINE_OUT_OF_BOUNDS: (it) =>
+      it.code("Cy", { ...it.renewOp("clerk", "server"), until: later(it.ledger, DAY) }),
+  },
+  "delegation.devicesExpire": { ok: (it) => [it.code("server", it.renewOp("clerk")), it.ledger.wait(DAY)] },
+  "delegation.revokeAll": { ok: (it) => it.code("Cy", { kind: "delegation.revokeAll" }) },
   "approval.request": {
     ok: (it) => requested(it),
     NOT_PERMITTED: (it) => it.code("Cy", it.requestOp(50, it.pay(50))),

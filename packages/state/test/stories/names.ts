@@ -49,7 +49,7 @@ const DURATION = new RegExp(`^${LENGTH}$`);
 /** `@8 d` is relative to genesis and `+8 d` to the current row. */
 const RELATIVE_TIME = new RegExp(`^([@+])(${LENGTH})$`);
 const OFFSET_TIME = new RegExp(`^([@+]${LENGTH}|[a-z]\\w*) ([+-]) (${LENGTH})$`);
-const KEY_TYPES = ["participant", "machine", "session", "validator"] as const;
+const KEY_TYPES = ["participant", "machine", "session", "validator", "device"] as const;
 
 function durationOf(text: string): Duration {
   const parts = [...text.matchAll(/(\d+) (\w+)/g)];

@@ -169,10 +169,11 @@ export class Ledger {
     this.restart();
   }
 
-  /** The id of the participant that owns the named key. */
+  /** The id of the participant or managed account that owns the named key. */
   id(name: string): Id<"acct"> {
     const record = this.store.find(keys, keyOf(name));
-    if (record?.kind !== "participant") throw new Error(`${name} is not a participant`);
+    if (record?.kind !== "participant" && record?.kind !== "device")
+      throw new Error(`${name} is not a participant`);
     return record.id;
   }
 

@@ -16,6 +16,7 @@ afterEach(() => vi.restoreAllMocks());
 
 /** Every other timer is a period for a response. */
 const NEVER_MOVED = [
+  "delegation.devicesExpire",
   ...["session.expires", "delegation.expires", "participant.suspensionEnds", "accreditation.expires"],
   ...[
     "programme.lapses",

@@ -160,7 +160,7 @@ const LIFECYCLES: readonly Lifecycle[] = [
   // L-7: a key never changes its holder.
   lifecycle(keys, {
     statusOf: (it) => it.kind,
-    transitions: { participant: [], machine: [], session: [], seal: [], validator: [] },
+    transitions: { participant: [], machine: [], session: [], seal: [], validator: [], device: [] },
     fieldViolation: (previous, current) =>
       equalBytes(previous.id, current.id) ? undefined : "key holder changed",
   }),

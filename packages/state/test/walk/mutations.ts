@@ -26,6 +26,7 @@ import { holds } from "../../src/records/payments.ts";
 import { purchaseOrders, shipments } from "../../src/records/purchasing.ts";
 import { bids, rfqs } from "../../src/records/rfqs.ts";
 import { seals } from "../../src/records/seals.ts";
+import { managedAccounts } from "../../src/records/staff.ts";
 import { units } from "../../src/records/units.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
 import { signerOf } from "./keys.ts";
@@ -151,7 +152,8 @@ export function delegatedRoute(
   const delegateRoutes = world
     .all(delegations)
     .filter(([{ from }, it]) => it.accepted && isSame(from, own) && isAllowed(it))
-    .map(([{ to }]) => ({ sender: world.keyOf(to), for: own }));
+    .flatMap(([{ to }]) => world.find(managedAccounts, to)?.devices.map((it) => it.key) ?? [world.keyOf(to)])
+    .map((sender) => ({ sender, for: own }));
   const routes: readonly Route[] = [...sessionRoutes, ...delegateRoutes];
   return routes.length === 0 ? undefined : world.pick(routes);
 }

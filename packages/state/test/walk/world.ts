@@ -168,7 +168,7 @@ export class World {
 
   /** I-2: a new key and its proof of possession for this binding. */
   newKeyFor(
-    owner: "participant" | "machine" | "session" | "validator",
+    owner: "participant" | "machine" | "session" | "validator" | "device",
     binding: Uint8Array,
   ): { readonly key: Uint8Array; readonly proof: Uint8Array } {
     const signer = this.newKey();
@@ -177,7 +177,7 @@ export class World {
 
   provePossession(
     signer: Signer,
-    owner: "participant" | "machine" | "session" | "validator",
+    owner: "participant" | "machine" | "session" | "validator" | "device",
     binding: Uint8Array,
   ): { readonly key: Uint8Array; readonly proof: Uint8Array } {
     const key = signer.publicKey;

@@ -6,6 +6,7 @@ import {
   DAY,
   equalBytes,
   HOUR,
+  ID_BYTES,
   type Id,
   type Nanos,
   optional,
@@ -14,7 +15,7 @@ import {
 } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { countSchema, levelAt, rateUsage, withCharge } from "../../records/fields.ts";
-import { acct, limitFor, type Participant, participants } from "../../records/identity.ts";
+import { acct, keys, limitFor, type Participant, participants } from "../../records/identity.ts";
 import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../../records/parameters.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties, membersAnd } from "../../store/visibility.ts";
@@ -23,6 +24,7 @@ import { readValidatorSet, type StateWriter } from "../validators.ts";
 import {
   type Charged,
   chargedSchema,
+  isManaged,
   isShared,
   KEYS_PER_SHARED_QUOTA,
   type Payer,
@@ -55,8 +57,8 @@ const budgetId = tuple({
   payer: chargedSchema,
   /** L-57: the budget for essential transactions. */
   isReserve: boolean,
-  /** Set for one key's part of a budget that sessions or machines share. */
-  key: optional(binary(32)),
+  /** Set for one key's or one managed account's part of a shared budget. */
+  key: optional(binary(ID_BYTES, 32)),
 });
 export type BudgetId = ValueOf<typeof budgetId>;
 
@@ -178,7 +180,7 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
   // ADR 39: one stolen key must not be able to stop the others.
   if (payer !== undefined && isShared(payer))
     regular.push({
-      id: { payer, isReserve: false, key: sender },
+      id: { payer, isReserve: false, key: isManaged(payer) ? state.get(keys, sender)?.id : sender },
       bytesPerDay: budget.bytesPerDay / KEYS_PER_SHARED_QUOTA,
     });
   const registrar = sharingRegistrarOf(participant);

@@ -37,7 +37,12 @@ export type Charged = Payer | undefined;
 
 /** A participant can have many sessions, machines and managed accounts. The keys of each kind share one quota. */
 export function isShared({ by }: Payer): boolean {
-  return by === "session" || by === "machine" || by === "staff" || by === "appointee";
+  return by === "session" || by === "machine" || isManaged({ by });
+}
+
+/** I-30: managed accounts that the company's key, or an administrator, has appointed. */
+export function isManaged({ by }: Pick<Payer, "by">): boolean {
+  return by === "staff" || by === "appointee";
 }
 
 /** How many keys it takes to use up a shared quota. */

@@ -1,5 +1,5 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
-import { encodeTo, type Nanos, SECOND, Writer } from "@touchmark/core";
+import { encodeTo, type Id, type Nanos, SECOND, Writer } from "@touchmark/core";
 import { accountUsage } from "../../records/identity.ts";
 import { balances } from "../../records/payments.ts";
 import { unitEvents } from "../../records/units.ts";
@@ -77,12 +77,20 @@ export class StorageMeter {
     return new Refusal("DAILY_BUDGET", { waitSeconds: Number(wait / SECOND) });
   }
 
-  /** Counts the writes since `mark`, the events and the new timers, unless they exceed a limit. */
-  addResults(mark: number, events: readonly Named[], timers: number): Refusal | undefined {
+  /**
+   * Counts the writes since `mark`, the events and the new timers, unless they exceed a limit. The state that staff
+   * add counts against their `company`.
+   */
+  addResults(
+    mark: number,
+    events: readonly Named[],
+    timers: number,
+    company?: Id<"acct">,
+  ): Refusal | undefined {
     const { overlay, registry } = this;
     // A timer is removed when it runs, and no transaction would get its bytes back.
     const growth = overlay.growthSince(mark, (it) => it !== registry.timerSpace.number && !UNCOUNTED.has(it));
-    const refusal = growth === 0 ? undefined : this.addState(growth);
+    const refusal = growth === 0 ? undefined : this.addState(growth, company ?? this.payer?.account);
     if (refusal !== undefined) return refusal;
     writer.reset();
     for (const event of events) encodeTo(writer, registry.eventSchema, event);
@@ -108,9 +116,9 @@ export class StorageMeter {
     this.overlay.commit();
   }
 
-  private addState(growth: number): Refusal | undefined {
+  private addState(growth: number, account: Id<"acct"> | undefined): Refusal | undefined {
     const { overlay, allowance } = this;
-    const key = { account: this.payer?.account };
+    const key = { account };
     const used = overlay.get(stateUsage, key) ?? 0;
     const max = storageLimitOf(overlay, key.account, "stateQuotaMiB");
     if (growth > 0 && used + growth > max) {

@@ -12,14 +12,16 @@ import {
   pieceSeeds,
   pieceSiblings,
 } from "../../records/materials.ts";
-import { serialText, unitId } from "../../records/units.ts";
+import { serialText, unitId, units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
 import { pieceSecret, unitOfPiece, verifyPieces } from "../materials/piece-tokens.ts";
 import { movePieces } from "../materials/pieces.ts";
 import { offerLapsed, PIECE_CODES, removeFromLot, requireOpenLot } from "../materials/stock.ts";
 import { made as unitMade } from "../unit-lifecycle/events.ts";
+import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
+import { startWarrantyOnConversion } from "../unit-lifecycle/warranties.ts";
 import { createUnit } from "./new-units.ts";
 
 const converted = event(
@@ -37,7 +39,7 @@ export const convertPiece = operation({
   description:
     "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root. The maker must have no unit with that serial number.",
   codes: [...PIECE_CODES, "LOT_RESERVED"],
-  events: [converted, unitMade, markAdded, offerLapsed],
+  events: [converted, unitMade, markAdded, offerLapsed, warrantyStarted],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, position, serial, siblings }) {
     const lot = requireOpenLot(ctx, id);
@@ -69,6 +71,7 @@ export const convertPiece = operation({
     };
     createUnit(ctx, job, ctx.require(jobs, job), fields, unit);
     linkInput(ctx, { kind: "lot", id }, { kind: "unit", id: unit });
+    startWarrantyOnConversion(ctx, unit, ctx.require(units, unit));
     ctx.emit(converted, { lot: id, owner, position, into: unit });
   },
 });

@@ -7,7 +7,7 @@ import { Amount, addNanos, DAY, Duration, type Id, must, type Nanos } from "@tou
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { split } from "../../engine/split.ts";
+import { bpsOf, split } from "../../engine/split.ts";
 import { businessTime } from "../../engine/timers/outages.ts";
 import {
   creditRecords,
@@ -30,7 +30,6 @@ import {
   recourseEnded,
 } from "../invoice-lifecycle/events.ts";
 import { MATURITY_TIMER, putReceivable } from "../invoice-lifecycle/transitions.ts";
-import { bpsOf } from "../orders/terms.ts";
 import { refundEscrow } from "../payments/escrow.ts";
 import { addToHold, balanceOf, DEBIT_CODES, passOnHold, takeHold } from "../payments/money.ts";
 import { holdReleased } from "../payments/transfers.ts";

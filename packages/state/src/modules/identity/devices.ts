@@ -1,5 +1,5 @@
 /** I-30: the keys of a managed account. They expire unless they are renewed, so access ends by default. */
-import { equalBytes, type Id, list, Nanos, type TupleOf } from "@touchmark/core";
+import { equalBytes, HOUR, type Id, list, Nanos, type TupleOf } from "@touchmark/core";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { acct, currentDelegation, delegations, keys, publicKey } from "../../records/identity.ts";
@@ -7,6 +7,8 @@ import { DEVICES_MAX, type Device, managedAccounts, RENEWALS_MAX } from "../../r
 import { named } from "../../store/visibility.ts";
 import { requireAppointer, requireManages, requireWithinStaffTerm } from "./employment.ts";
 import { claimKey, proofSchema } from "./key-registry.ts";
+
+const BATCH_RENEWAL_MAX = HOUR;
 
 const keyList = list(publicKey, 1, RENEWALS_MAX);
 const deviceFields = { to: acct, key: publicKey, proof: proofSchema, until: Nanos.schema } as const;
@@ -97,11 +99,15 @@ export const renewDevices = operation({
   fields: { keys: keyList, until: Nanos.schema },
   who: MANAGER,
   description:
-    "Set the expiry of up to 512 device keys, even if they have expired. Keys that no longer belong to the company's staff are skipped.",
+    "Set the expiry of up to 512 device keys, even if they have expired. Several keys can be renewed for at most an hour. Keys that no longer belong to the company's staff are skipped.",
   events: [],
   run(ctx, { keys: renewed, until }) {
     const by = requireAppointer(ctx);
     requireWithinStaffTerm(ctx, until);
+    // No state quota counts timers, so large ones must not accumulate.
+    check(renewed.length === 1 || until - ctx.now <= BATCH_RENEWAL_MAX, "DEADLINE_OUT_OF_BOUNDS", {
+      reason: "several keys can be renewed for at most an hour",
+    });
     for (const key of renewed) {
       const to = findDevice(ctx, key)?.to;
       const staff = to && ctx.get(delegations, { from: ctx.acting, to })?.staff;

@@ -3,6 +3,7 @@ import { Amount, addNanos, Duration, durationToText, type Id } from "@touchmark/
 import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { bpsOf } from "../../engine/split.ts";
 import {
   creditRecords,
   INVOICE_PARTS_MAX,
@@ -107,11 +108,13 @@ export function checkPaymentTerms(ctx: Context, { period }: PaymentTerms): void 
   });
 }
 
-const STAFF_INTEREST_CAP_BPS_MAX = 1_000;
-
-/** I-21: late interest counts against no limit, so staff need an approval for a high cap. */
-export function requireInterestApproval(ctx: Context, { lateInterest }: PaymentTerms): void {
-  if (lateInterest.capBps > STAFF_INTEREST_CAP_BPS_MAX) ctx.requireApproval();
+/** I-21: no limit applies when late interest is collected, so the most that a new debt can earn counts now. */
+export function countLateInterest(
+  ctx: Context,
+  { debtor, currency, amount }: Pick<Debt, "debtor" | "currency" | "amount">,
+  { lateInterest }: PaymentTerms,
+): void {
+  if (lateInterest.bpsPerYear > 0) ctx.countOutflow(debtor, currency, bpsOf(amount, lateInterest.capBps));
 }
 
 export function requireNoDefault(ctx: Context, debtor: Id<"acct">): void {

@@ -206,9 +206,18 @@ export function changeOwner(ctx: Context, id: Id<"lot">, to: Id<"acct">, status:
   openObject(ctx, to);
   ctx.put(lots, id, { ...lot, owner: to, transferred: true, offer: undefined });
   // BA-6: the seller may have split the lot off before the failure, or released it.
-  const hasFailed = lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL";
-  setLotStatus(ctx, id, hasFailed ? "QUARANTINED" : status);
+  setLotStatus(ctx, id, hasFailed(ctx, lot) ? "QUARANTINED" : status);
   if (!equalBytes(lot.owner, to)) reportMarks(ctx, { kind: "lot", id }, to);
+}
+
+function hasFailed(ctx: Context, { batch }: Lot): boolean {
+  return batch !== undefined && ctx.require(batches, batch).verdict === "FAIL";
+}
+
+/** BA-6: a lot can be open although its batch has failed, if it was split off earlier or released. */
+function requireUsable(ctx: Context, id: Id<"lot">, lot: Lot): void {
+  check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
+  check(!hasFailed(ctx, lot), "WRONG_STATUS", { lot: id, reason: "the lot's batch failed its inspection" });
 }
 
 /** B-3, SH-3: nobody can accept a lot that is blocked or has inherited a block. */
@@ -249,7 +258,7 @@ export function reserveLot(
 ): void {
   const lot = requireLot(ctx, id);
   check(equalBytes(lot.owner, owner), "NOT_YOURS");
-  check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
+  requireUsable(ctx, id, lot);
   requirePositiveQuantity(quantity);
   requireUnreserved(lot, quantity);
   ctx.put(lots, id, { ...lot, reserved: addQuantities(lot.reserved, quantity) });
@@ -269,7 +278,7 @@ export function releaseLot(ctx: Context, { lot: id, quantity }: LotQuantity): vo
 export function consumeLot(ctx: Context, job: Id<"job">, { lot: id, ...portion }: LotQuantity): void {
   const lot = ctx.require(lots, id);
   const { quantity } = portion;
-  check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
+  requireUsable(ctx, id, lot);
   if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
   const released = { ...lot, reserved: subtractQuantities(lot.reserved, quantity) };
   const positions = removeFromLot(ctx, id, released, portion, "consumed");

@@ -53,8 +53,8 @@ import {
 } from "../identity/guards.ts";
 import {
   checkPaymentTerms,
+  countLateInterest,
   requireCreditworthy,
-  requireInterestApproval,
 } from "../invoice-lifecycle/transitions.ts";
 import { granted, RESERVE_QUOTA_CODES, releaseQuota, reserveQuota } from "../licences/module.ts";
 import { HOLDING_CODES, multiplyAmount } from "../payments/money.ts";
@@ -144,9 +144,7 @@ export function checkPlacement(ctx: Context, terms: Terms): void {
   });
   checkRoles(ctx, terms);
   checkIndependence(ctx, terms);
-  if (terms.paymentTerms === undefined) return;
-  requireCreditworthy(ctx);
-  requireInterestApproval(ctx, terms.paymentTerms);
+  if (terms.paymentTerms !== undefined) requireCreditworthy(ctx);
 }
 
 /** Validates the amounts and deadlines. Amendments and RFQs use this too. */
@@ -280,7 +278,11 @@ export function openOrder(
   const { buyer, maker, currency, qty } = terms;
   const escrow = escrowTotal(terms);
   // I-21: the order can settle by itself, and no limit applies when its invoice is debited.
-  if (terms.paymentTerms !== undefined) ctx.countOutflow(buyer, currency, deferredTotal(terms));
+  if (terms.paymentTerms !== undefined) {
+    const amount = deferredTotal(terms);
+    ctx.countOutflow(buyer, currency, amount);
+    countLateInterest(ctx, { debtor: buyer, currency, amount }, terms.paymentTerms);
+  }
   const order: Order = {
     ...NEW_ORDER,
     terms,

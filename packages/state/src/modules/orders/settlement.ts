@@ -17,6 +17,7 @@ import {
 import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { bpsOf } from "../../engine/split.ts";
 import { certificates } from "../../records/certificates.ts";
 import { unitCertificates } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
@@ -86,7 +87,7 @@ import {
   TIMERS,
 } from "./lifecycle.ts";
 import { lacksParts, mayBeDeniedParts, stopProduction } from "./sub-orders.ts";
-import { bpsOf, type Division, dividePayment } from "./terms.ts";
+import { type Division, dividePayment } from "./terms.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
 export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };

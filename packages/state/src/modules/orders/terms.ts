@@ -1,7 +1,6 @@
 /** Amounts and deadlines computed from an order's terms. Nothing here reads state. */
 import { Amount, addNanos, DAY, type Nanos } from "@touchmark/core";
-import { refuse } from "../../engine/refusal.ts";
-import { split } from "../../engine/split.ts";
+import { bpsOf } from "../../engine/split.ts";
 import { BPS } from "../../records/designs.ts";
 import type { Charges, Ruling, Terms } from "../../records/orders.ts";
 import { royaltyPerUnit } from "../designs/royalty-split.ts";
@@ -63,15 +62,6 @@ export function finalDeadline({ dueAt, lateMax }: Pick<Terms, "dueAt" | "lateMax
 /** Whether the unit price covers the royalties, the kit fee and the fund's share. */
 export function priceCoversDues(terms: Dues): boolean {
   return duesPerUnit(terms) <= BigInt(terms.unitPrice);
-}
-
-/** `bps` basis points of the amount, rounded to the nearest integer. A half rounds up. */
-export function bpsOf(amount: Amount, bps: number): Amount {
-  const [part] = split(amount, [
-    { name: "part", weight: bps },
-    { name: "rest", weight: BPS - bps },
-  ]);
-  return part?.amount ?? refuse("OVERFLOW");
 }
 
 /** The division of the units' price. The rest of the escrow is refunded to the buyer. */

@@ -1,12 +1,12 @@
 /** The buyer commits to an amount when it orders (PO-2), and pays when it receives (PO-5). */
-import { type Amount, Duration, type Id, must } from "@touchmark/core";
+import { Amount, Duration, type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import type { PaymentTerms } from "../../records/finance.ts";
 import { currencies } from "../../records/payments.ts";
 import type { PurchaseOrder } from "../../records/purchasing.ts";
 import { staffOf } from "../../records/staff.ts";
 import { requireOwnKey } from "../identity/guards.ts";
-import { issueInvoice, requireInterestApproval, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
+import { countLateInterest, issueInvoice, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { payCommitment } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 
@@ -31,7 +31,8 @@ export function commitBuyer(
     else ctx.requireApproval();
     return;
   }
-  if (payment.kind === "invoice") requireInterestApproval(ctx, payment.terms);
+  if (payment.kind === "invoice")
+    countLateInterest(ctx, { debtor: buyer, currency, amount: Amount.of(amount) }, payment.terms);
   if (amount === 0) return;
   const isStaff = ctx.delegate !== undefined && staffOf(ctx, buyer, ctx.delegate, ctx.now) !== undefined;
   if (!isStaff) requireOwnKey(ctx);

@@ -1,6 +1,6 @@
 /** Starting warranties (RM-10, RM-11). Sales and order settlement start the original one. */
 
-import { Amount, addNanos, type Duration, type Id, type Nanos } from "@touchmark/core";
+import { Amount, addNanos, Duration, type Id, type Nanos } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { type BusinessTime, businessTime, withoutPauses } from "../../engine/timers/outages.ts";
@@ -70,11 +70,25 @@ function originalTermsOf(ctx: Context, version: Id<"vers">, committedAt: Nanos |
 
 /** RM-10: the maker's first sale from stock. No arbiters were agreed, so each dispute draws its own. */
 export function startWarrantyOnSale(ctx: Context, id: Id<"unit">, unit: Unit): void {
-  const { maker, owner, version, job } = unit;
-  if (!isSameId(owner, maker)) return;
+  if (isSameId(unit.owner, unit.maker)) startOriginalWarranty(ctx, id, unit, ctx.now);
+}
+
+/** PC-4: a piece has no date of sale. Its term counts from production, so converting it late gains nothing. */
+export function startWarrantyOnConversion(ctx: Context, id: Id<"unit">, unit: Unit): void {
+  if (!isSameId(unit.owner, unit.maker)) startOriginalWarranty(ctx, id, unit, unit.madeOn);
+}
+
+function startOriginalWarranty(
+  ctx: Context,
+  id: Id<"unit">,
+  { maker, version, job }: Unit,
+  from: Nanos,
+): void {
   const original = originalTermsOf(ctx, version, ctx.get(jobPeriods, job)?.from);
   if (original === undefined || ctx.get(unitWarranties, id)?.hasOriginalStarted === true) return;
-  startWarranty(ctx, id, original.term, {
+  const left = from + original.term - ctx.now;
+  if (left < 0n) return;
+  startWarranty(ctx, id, Duration.of(left), {
     basis: "original",
     warrantor: maker,
     arbiters: [],

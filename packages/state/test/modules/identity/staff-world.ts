@@ -1,12 +1,14 @@
-import { DAY, Duration, encode, type Id, type Nanos } from "@touchmark/core";
+import { DAY, Duration, encode, type Id, MINUTE, type Nanos } from "@touchmark/core";
+import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import { requestedOperations } from "../../../src/engine/staff.ts";
 import type { StaffRole } from "../../../src/store/staff-roles.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
+import { keyOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
-import { later, sendOk } from "./world.ts";
+import { later, proofOf, sendOk } from "./world.ts";
 
 export const BOUNDS = {
   roles: ["finance", "buyer"],
@@ -25,9 +27,47 @@ export class Company {
   }
 
   inviteOp(name: string, role: StaffRole, limit?: number) {
+    return { kind: "delegation.invite", to: this.ledger.id(name), ...this.terms(role, limit) } as const;
+  }
+
+  updateOp(name: string, role: StaffRole, limit?: number) {
+    return { ...this.inviteOp(name, role, limit), kind: "delegation.update" } as const;
+  }
+
+  dismissOp(name: string) {
+    return { kind: "delegation.dismiss", to: this.ledger.id(name) } as const;
+  }
+
+  /** A managed account has the name of its first key. */
+  appointOp(name: string, role: StaffRole, limit?: number) {
+    const terms = this.terms(role, limit);
+    return { kind: "delegation.appoint", ...terms, ...this.device(name), keyUntil: terms.until } as const;
+  }
+
+  appoint(by: string, name: string, role: StaffRole, limit?: number): this {
+    expect(this.code(by, this.appointOp(name, role, limit))).toBe("ok");
+    return this;
+  }
+
+  addDeviceOp(name: string, key: string) {
+    const until = later(this.ledger, DAY);
+    return { kind: "delegation.addDevice", to: this.ledger.id(name), ...this.device(key), until } as const;
+  }
+
+  renewOp(...names: readonly string[]) {
     return {
-      kind: "delegation.invite",
-      to: this.ledger.id(name),
+      kind: "delegation.renewDevices",
+      keys: names.map(keyOf),
+      until: later(this.ledger, 15n * MINUTE),
+    } as const;
+  }
+
+  private device(name: string) {
+    return { key: keyOf(name), proof: proofOf(this.ledger, "device", name, this.id) };
+  }
+
+  private terms(role: StaffRole, limit?: number) {
+    return {
       roles: [role],
       administers: role === "administrator" ? BOUNDS : undefined,
       limit: limit === undefined ? undefined : { currency: "EUR", amount: amount(limit) },

@@ -189,8 +189,8 @@ describe("the limit", () => {
 
   test("I-21 choosing a bid with payment terms also counts the part of the price that is invoiced later", () => {
     const fixture = new RfqFixture();
-    // 3 units at 59.00, 12.00 for third parties and the arbiter's fee of 6.00.
-    const cy = new Company(fixture.ledger).hire("Ada", "buyer", 19_499).hire("Ben", "buyer", 19_500);
+    // 3 units at 59.00, 12.00 for third parties, the arbiter's fee of 6.00, and late interest of 5% on 161.46.
+    const cy = new Company(fixture.ledger).hire("Ada", "buyer", 20_306).hire("Ben", "buyer", 20_307);
     const rfq = fixture.publish({ chooseBy: fixture.after(3n * DAY), paymentTerms: NET_60 });
     const bid = fixture.commit("Max", rfq, { price: 5_900 });
     fixture.ledger.wait(DAY);

@@ -15,7 +15,7 @@ import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 /** A proof of possession signed by the named test key. */
 export function proofOf(
   ledger: Ledger,
-  keyKind: "participant" | "machine" | "session",
+  keyKind: "participant" | "machine" | "session" | "device",
   key: string,
   binding: Uint8Array,
 ): Uint8Array {

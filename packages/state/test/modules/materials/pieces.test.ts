@@ -1,4 +1,4 @@
-import { DAY, must, Prng } from "@touchmark/core";
+import { DAY, Duration, must, Nanos, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { expect, test } from "vitest";
 import {
@@ -13,10 +13,12 @@ import {
   parseToken,
   recallCounts,
   serialRanges,
+  servicePlans,
   subtractPositions,
   tokenToText,
   toPositions,
   unitePositions,
+  unitWarranties,
   verifyPieces,
 } from "../../../src/index.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -173,6 +175,27 @@ test("PC-4 a buyer's unit inherits the batch's date, verdict and paid royalty, a
   });
   expect(world.view.get(recallCounts, { kind: "unit", id })?.open).toBe(1);
   world.expectInvariants();
+});
+
+test("PC-4 RM-10 a sold piece gets the rest of its warranty, however late it is converted", () => {
+  const { world, batch } = start();
+  const { version, madeOn } = must(world.view.get(batches, batch.id), "the batch");
+  const plan = { meters: [], unmeteredMax: Duration.of(DAY), conditions: [], standard: undefined };
+  world.ledger.plant(servicePlans, version, {
+    ...plan,
+    warranty: Duration.of(30n * DAY),
+    declaredAt: Nanos.of(0n),
+  });
+  const lot = batch.split([3, 4]);
+  world.mustSend("Mia", { kind: "lot.offer", lot, to: world.ledger.id("Max"), until: world.after(DAY) });
+  world.mustSend("Max", { kind: "lot.accept", lot, quantity: 2 });
+  const endOfWarranty = (position: number, by: string) =>
+    world.view.get(unitWarranties, batch.convert(position, by))?.warranties[0]?.until;
+  expect(endOfWarranty(1, "Mia")).toBeUndefined();
+  world.ledger.wait(20n * DAY);
+  expect(endOfWarranty(3, "Max")).toBe(madeOn + 30n * DAY);
+  world.ledger.wait(20n * DAY);
+  expect(endOfWarranty(4, "Max")).toBeUndefined();
 });
 
 test("PC-4 attack: a piece that is a unit, consumed or lost can be neither converted nor split off for sale", () => {

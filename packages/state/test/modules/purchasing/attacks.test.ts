@@ -2,6 +2,7 @@
 import { Amount, DAY, type Id, Quantity } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { invoices } from "../../../src/records/finance.ts";
+import { purchaseTotal } from "../../../src/records/purchasing.ts";
 import { change } from "../../refusals/cases.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";
 import { idIn, REASON } from "../certification/world.ts";
@@ -66,14 +67,25 @@ test("B-3 an offer cannot be accepted after a block of the lot that it came from
   expect(it.trySend("Max", { kind: "lot.accept", lot, quantity: 4 })).toBe("WRONG_STATUS");
 });
 
-test("I-21 staff need an approval for late interest of more than 10%", () => {
+test("I-21 the highest possible late interest counts against a buyer's limit", () => {
   const it = new PurchasingFixture();
-  const cy = new Company(it.ledger).hire("Ada", "buyer", 1_000);
-  const codes = [1_000, 1_001].map((capBps) => {
-    const terms = { ...NET_60, lateInterest: { bpsPerYear: 800, capBps } };
-    return cy.code("Ada", it.createOp({ payment: { kind: "invoice", terms } }));
-  });
-  expect(codes).toEqual(["ok", "APPROVAL_NEEDED"]);
+  const total = purchaseTotal([it.line()]);
+  const cy = new Company(it.ledger)
+    .hire("Ada", "buyer", total + total / 10 - 1)
+    .hire("Ben", "buyer", total + total / 10);
+  const terms = { ...NET_60, lateInterest: { bpsPerYear: 800, capBps: 1_000 } };
+  const op = it.createOp({ payment: { kind: "invoice", terms } });
+  expect([cy.code("Ada", op), cy.code("Ben", op)]).toEqual(["APPROVAL_NEEDED", "ok"]);
+});
+
+test("BA-6 no job can use a lot that was split off before its batch failed", () => {
+  const it = new BatchFixture();
+  const batch = it.imported();
+  const lot = it.split(batch, 100);
+  const use = () => it.trySend("Mia", it.declareBatchOp({ version: it.part() }, lot));
+  expect(use()).toBe("ok");
+  it.mustSend("Mia", it.sampleOp(batch, 2));
+  expect([it.lot(lot).status, use()]).toEqual(["OPEN", "WRONG_STATUS"]);
 });
 
 test("BA-6 a laboratory can fail a batch only with its own lot that the maker split off", () => {

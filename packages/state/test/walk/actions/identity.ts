@@ -1,5 +1,5 @@
 import { DAY, Duration, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { registry } from "../../../src/modules/all.ts";
+import { type Op, registry } from "../../../src/modules/all.ts";
 import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identity/key-registry.ts";
 import type { identityModule } from "../../../src/modules/identity/module.ts";
 import { consentDigest } from "../../../src/modules/identity/participants.ts";
@@ -15,7 +15,7 @@ import {
   sessions,
 } from "../../../src/records/identity.ts";
 import { balances, currencies } from "../../../src/records/payments.ts";
-import { auditorGrants } from "../../../src/records/staff.ts";
+import { auditorGrants, managedAccounts } from "../../../src/records/staff.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { machineActions } from "./machines.ts";
@@ -246,14 +246,36 @@ function delegationOffer(world: World): WalkAction {
 
 function inviteViewer(world: World): WalkAction {
   const from = grantor(world);
-  const terms = {
+  return world.by(from, { kind: "delegation.invite", to: world.otherThan(from), ...viewerTerms(world) });
+}
+
+function viewerTerms(world: World) {
+  const until = world.deadline(100n * DAY);
+  return {
     roles: ["viewer"],
     administers: undefined,
     limit: undefined,
     period: Duration.of(DAY),
+    until,
   } as const;
-  const until = world.deadline(100n * DAY);
-  return world.by(from, { kind: "delegation.invite", to: world.otherThan(from), ...terms, until });
+}
+
+function appointViewer(world: World): WalkAction {
+  const from = grantor(world);
+  const device = { ...world.newKeyFor("device", from), keyUntil: world.deadline(DAY) };
+  return world.by(from, { kind: "delegation.appoint", ...viewerTerms(world), ...device });
+}
+
+type Managed = Readonly<{ company: Id<"acct">; to: Id<"acct">; key: Uint8Array }>;
+
+/** An action of a company on one of its managed accounts. */
+function onManaged(opOf: (world: World, account: Managed) => Op) {
+  return (world: World): WalkAction | undefined => {
+    const found = world.pickMatching(managedAccounts, () => true);
+    if (found === undefined) return undefined;
+    const [to, { company, devices }] = found;
+    return world.by(company, opOf(world, { company, to, key: devices[0]?.key ?? world.digest() }));
+  };
 }
 
 function decideUnknown(world: World, kind: "approval.approve" | "approval.reject"): WalkAction {
@@ -264,6 +286,7 @@ function delegationAccept(world: World): WalkAction | undefined {
   const found = world.pickLikely(delegations, (it) => !it.accepted && world.now <= it.until);
   if (found === undefined) return undefined;
   const [{ from, to }, { id }] = found;
+  if (world.find(participants, to) === undefined) return undefined;
   return world.by(to, {
     kind: "delegation.accept",
     from,
@@ -275,7 +298,11 @@ function delegationRevoke(world: World): WalkAction | undefined {
   const all = world.all(delegations);
   if (all.length === 0) return undefined;
   const [{ from, to }] = world.pick(all);
-  return world.by(world.pick([from, to]), { kind: "delegation.revoke", from, to });
+  return world.by(world.find(participants, to) ? world.pick([from, to]) : from, {
+    kind: "delegation.revoke",
+    from,
+    to,
+  });
 }
 
 const CREDENTIAL_ISSUERS: readonly Role[] = ["registrar", "certifier", "standards", "auditor"];
@@ -399,6 +426,31 @@ export const identityActions: ActionTable<keyof (typeof identityModule)["operati
   "delegation.accept": [2, delegationAccept],
   "delegation.revoke": [0.5, delegationRevoke],
   "delegation.invite": [0.5, inviteViewer],
+  "delegation.appoint": [0.5, appointViewer],
+  "delegation.update": [
+    0.2,
+    onManaged((world, { to }) => ({ kind: "delegation.update", to, ...viewerTerms(world) })),
+  ],
+  "delegation.dismiss": [0.1, onManaged((_, { to }) => ({ kind: "delegation.dismiss", to }))],
+  "delegation.addDevice": [
+    0.3,
+    onManaged((world, { company, to }) => ({
+      kind: "delegation.addDevice",
+      to,
+      ...world.newKeyFor("device", company),
+      until: world.deadline(DAY),
+    })),
+  ],
+  "delegation.removeDevice": [0.1, onManaged((_, { key }) => ({ kind: "delegation.removeDevice", key }))],
+  "delegation.renewDevices": [
+    0.2,
+    onManaged((world, { key }) => ({
+      kind: "delegation.renewDevices",
+      keys: [key],
+      until: world.deadline(DAY),
+    })),
+  ],
+  "delegation.revokeAll": [0.1, (world) => world.by(grantor(world), { kind: "delegation.revokeAll" })],
   // The tests in modules/identity/staff.test.ts cover staff that act for a company.
   "approval.request": [
     0.1,

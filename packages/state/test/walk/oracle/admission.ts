@@ -116,7 +116,7 @@ export class AdmissionModel {
     for (const it of this.costs)
       if (it.quotaKey === quotaKey) bySender.set(it.sender, (bySender.get(it.sender) ?? 0n) + it.cost);
     const limit = this.getParameter(quotaKey === "unregistered" ? "unregisteredOps" : "quotaOps");
-    const perSender = / (?:session|machine)$/.test(quotaKey ?? "") ? limit / 2n : limit;
+    const perSender = / (?:session|machine|staff|appointee)$/.test(quotaKey ?? "") ? limit / 2n : limit;
     const spent = [...bySender.values()].reduce((sum, it) => sum + (it < perSender ? it : perSender), 0n);
     return spent + ops > limit || (bySender.get(sender) ?? 0n) + ops > perSender ? "QUOTA" : undefined;
   }

@@ -66,7 +66,7 @@ export interface OracleOptions {
 
 /** L-18: operations that a suspended participant may still send. */
 const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
-  "delegation.revoke",
+  ...["revoke", "revokeAll", "dismiss", "removeDevice"].map((it) => `delegation.${it}`),
   "auditor.revoke",
   "participant.object",
   "pay.post",
@@ -380,6 +380,7 @@ export class Oracle {
     const follower = this.createContext({ acting, scope, now: time, cause, opIndex: Math.max(at, 0) });
     this.follow(follower, events, ops as readonly Op[]);
     this.checkEvents(txid, [...expectedEvents, ...follower.events], events);
+    this.identities.observeStaff(show(sender), acting ?? "", ops as readonly Op[], events);
     this.noteEvents(events, time);
   }
 
@@ -450,6 +451,8 @@ export class Oracle {
       this.check(isFirst, `L-10 ${next?.kind} of ${next?.entity} should have run first`, receipt);
       if (timer.kind === "participant.previousKeyExpires")
         this.identities.previousKeyExpires(show(timer["participant"]));
+      if (timer.kind === "delegation.devicesExpire")
+        this.identities.staff.expire(timer["keys"] as Uint8Array[], due);
       if (timer.kind === "proposal.executes") this.runProposal(ctx, show(timer["proposal"]), events);
       this.follow(ctx, events, []);
       this.checkEvents(`${timer.kind} due ${due}`, ctx.events, events);

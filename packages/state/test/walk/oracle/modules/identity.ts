@@ -1,5 +1,7 @@
 import type { Named } from "../../../../src/engine/registry.ts";
+import type { Op } from "../../../../src/modules/all.ts";
 import { show } from "../encoding.ts";
+import { StaffModel } from "./staff.ts";
 
 interface ModelParticipant {
   readonly key: string;
@@ -15,7 +17,7 @@ interface KeyOwner {
   readonly id: string;
 }
 
-/** L-7: tracks keys, sessions and delegations from events alone. */
+/** L-7: tracks keys, sessions and delegations from events, and staff from operations too. */
 export class IdentityModel {
   /** Maps each standard to its standards body. */
   readonly bodies = new Map<string, string>();
@@ -25,6 +27,7 @@ export class IdentityModel {
   private readonly sessions = new Map<string, { grantor: string; until: bigint; isEnded: boolean }>();
   /** Keyed by grantor and delegate. */
   private readonly delegations = new Map<string, { accepted: boolean; until: bigint }>();
+  readonly staff = new StaffModel();
   private readonly validatorKeys = new Set<string>();
 
   addValidatorKey(key: string, operator: string): void {
@@ -65,6 +68,7 @@ export class IdentityModel {
 
   /** L-9: identifies the quota that this key's transactions are charged to. An inactive key has none. */
   payerOf(key: string): string | undefined {
+    if (this.staff.isDevice(key)) return this.staff.payerOf(key);
     if (!this.keyOwners.has(key)) return "unregistered";
     const owner = this.ownerOf(key);
     if (owner === undefined) return undefined;
@@ -103,6 +107,7 @@ export class IdentityModel {
 
   /** L-7: the expected refusal code for this sender, if any. */
   refusal(key: string, actsFor: string | undefined, now: bigint): string | undefined {
+    if (this.staff.isDevice(key)) return this.staff.refusal(key, actsFor, now);
     const use = this.keyOwners.get(key);
     if (use === undefined) return actsFor === undefined ? undefined : "UNKNOWN_SENDER";
     if (use.kind === "participant") return this.refusalOfPerson(use.id, key, actsFor, now);
@@ -133,7 +138,8 @@ export class IdentityModel {
     if (person.key !== key) return "NOT_DELEGATED";
     if (person.status !== "active" && person.status !== "fund") return person.status;
     const delegation = this.delegations.get(`${actsFor} ${id}`);
-    if (delegation?.accepted !== true || now > delegation.until) return "NOT_DELEGATED";
+    if (delegation?.accepted !== true || this.staff.hasEnded(actsFor, id) || now > delegation.until)
+      return "NOT_DELEGATED";
     return this.participants.get(actsFor)?.status === "CLOSED" ? "CLOSED" : undefined;
   }
 
@@ -150,7 +156,20 @@ export class IdentityModel {
     this.change(id, { previousKey: undefined });
   }
 
+  /** Call this with a successful transaction, before `observe` gets its events. */
+  observeStaff(sender: string, company: string, ops: readonly Op[], events: readonly Named[]): void {
+    const signer = this.keyOwners.get(sender)?.id ?? this.staff.accountOf(sender);
+    const appointed = events.filter((it) => it.kind === "delegation.appointed").map((it) => show(it["to"]));
+    for (const op of ops) {
+      if (op.kind === "participant.rotate" && this.isRecoveryKey(sender)) this.staff.endAll(company);
+      if (op.kind === "delegation.appoint")
+        this.staff.appoint(company, appointed.shift() ?? "", signer === company ? undefined : signer, op);
+      else this.staff.apply(company, op);
+    }
+  }
+
   observe(event: Named, now: bigint, rotationObjection: bigint): void {
+    this.staff.observe(event);
     const field = (name: string) => show(event[name]);
     const id = field("participant");
     const key = field("key");
@@ -219,6 +238,8 @@ export class IdentityModel {
     if (event.kind === "delegation.offered")
       this.delegations.set(pair, { accepted: false, until: BigInt(show(event["until"])) });
     const delegation = this.delegations.get(pair);
+    if (event.kind === "delegation.updated" && delegation !== undefined)
+      delegation.until = BigInt(show(event["until"]));
     if (event.kind === "delegation.accepted" && delegation !== undefined) delegation.accepted = true;
     if (/^delegation.(?:revoked|expired)$/.test(event.kind)) this.delegations.delete(pair);
   }

@@ -21,7 +21,7 @@ import { checkMass, checkMaterials } from "../series/mass-balance.ts";
 import { noteShares } from "../shares.ts";
 import { findById } from "../stakes.ts";
 import { depositEffect } from "./cores.ts";
-import { lotOf, removeFromLot } from "./lots.ts";
+import { hasFailed, lotOf, removeFromLot } from "./lots.ts";
 import {
   addFree,
   checkCredit,
@@ -78,7 +78,7 @@ export function checkReservations(ctx: OracleContext, lots: readonly LotQuantity
     if (lot === undefined) continue;
     ctx.check(quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
     ctx.check(lot.owner === ctx.acting, "NOT_YOURS");
-    ctx.check(lot.status === "OPEN", "WRONG_STATUS");
+    ctx.check(lot.status === "OPEN" && !hasFailed(ctx.model, id), "WRONG_STATUS");
   }
 }
 
@@ -224,7 +224,8 @@ export function checkOutput(ctx: OracleContext, job: ModelJob, { made, scrap, co
   ctx.check(made + scrap > 0n && consumed.every((it) => it.quantity > 0n), "QUANTITY_ZERO");
   ctx.check(job.made + made <= job.qty, "QUANTITY_EXCEEDED");
   for (const left of reservedAfter(job, consumed).values()) ctx.check(left >= 0n, "QUANTITY_EXCEEDED");
-  for (const { lot } of consumed) ctx.check(ctx.model.lots.get(lot)?.status === "OPEN", "WRONG_STATUS");
+  for (const { lot } of consumed)
+    ctx.check(ctx.model.lots.get(lot)?.status === "OPEN" && !hasFailed(ctx.model, lot), "WRONG_STATUS");
   checkMass(ctx, job.version, consumed, made + scrap);
 }
 

@@ -67,8 +67,11 @@ export function setStatus(model: Model, id: string, status: ModelLot["status"]):
 
 /** BA-6: applies to a lot that has changed owner. */
 export function quarantineIfFailed(model: Model, id: string): void {
-  const batch = model.series.batches.get(lotOf(model, id).batch ?? "");
-  if (batch?.verdict === "FAIL") setStatus(model, id, "QUARANTINED");
+  if (hasFailed(model, id)) setStatus(model, id, "QUARANTINED");
+}
+
+export function hasFailed(model: Model, id: string): boolean {
+  return model.series.batches.get(lotOf(model, id).batch ?? "")?.verdict === "FAIL";
 }
 
 /** B-1: a lot with nothing left becomes EXHAUSTED. Returns the removed pieces. */
