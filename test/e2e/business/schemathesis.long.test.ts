@@ -1,25 +1,18 @@
 /** Schemathesis generates valid and invalid requests from the OpenAPI document of a node with data. */
-import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { promisify } from "node:util";
 import { getOpenApi, streamEvents } from "@touchmark/api";
 import { bytesToHex } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { casesOf } from "../../support/access-cases.ts";
 import { ANONYMOUS, World } from "../../support/access-world.ts";
-import { privateDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
+import { privateDevnet, scratchFile } from "../../support/devnet.ts";
+import { installSchemathesis, runSchemathesis } from "../integrations/support/schemathesis.ts";
 
-const ENVIRONMENT = join(tmpdir(), "touchmark-schemathesis");
-const BINARY = join(ENVIRONMENT, "bin/schemathesis");
-const { EXAMPLES = "25", SEED = "1", PYTHON = "python3" } = process.env;
+const { EXAMPLES = "25" } = process.env;
 
 interface Document {
   readonly paths: Record<string, Record<string, { parameters?: { name: string; schema: unknown }[] }>>;
 }
 
-const execute = promisify(execFile);
 const devnet = await privateDevnet("manufacturing");
 const world = new World(devnet);
 let documentPath = "";
@@ -43,10 +36,7 @@ async function documentWithIds(): Promise<Document> {
 }
 
 beforeAll(async () => {
-  if (!existsSync(BINARY)) {
-    await execute(PYTHON, ["-m", "venv", ENVIRONMENT]);
-    await execute(join(ENVIRONMENT, "bin/pip"), ["install", "--quiet", "schemathesis==4.32.*"]);
-  }
+  await installSchemathesis();
   await world.prepare();
   documentPath = scratchFile("openapi.json", JSON.stringify(await documentWithIds()));
 });
@@ -63,20 +53,13 @@ test.each(["cy", ANONYMOUS])(
   async (caller) => {
     const headers = caller === ANONYMOUS ? {} : { authorization: await signIn(caller) };
     const args = [
-      ...["run", documentPath, "--url", devnet.url, "--checks", "not_a_server_error", "--no-color"],
-      ...["--phases", "coverage,fuzzing", "--max-examples", EXAMPLES, "--seed", SEED],
-      ...["--suppress-health-check", "all", "--generation-with-security-parameters", "false"],
+      ...[documentPath, "--url", devnet.url, "--checks", "not_a_server_error"],
+      ...["--phases", "coverage,fuzzing", "--max-examples", EXAMPLES],
       // The response to a valid subscription never ends.
       ...["--exclude-path", streamEvents.path],
       ...Object.entries(headers).flatMap((it) => ["--header", it.join(":")]),
     ];
-    const {
-      code = 0,
-      stdout,
-      stderr,
-    } = await execute(BINARY, args, { cwd: scratchDirectory() }).catch((it) => it);
-    process.stdout.write(stdout);
-    expect(code, stderr).toBe(0);
+    await runSchemathesis(args);
     const metrics = await (
       await fetch(`http://127.0.0.1:${devnet.actors.devnet.portBase + 3}/metrics`)
     ).text();

@@ -1,0 +1,100 @@
+/** Schemathesis generates valid and invalid requests for every operation of an integration server. */
+import { readFileSync } from "node:fs";
+import { ENTITIES, hasColumns } from "@touchmark/state";
+import type { Control } from "@touchmark/tasks";
+import { loadAllTasks } from "@touchmark/tasks/domains";
+import { afterAll, expect, test } from "vitest";
+import { privateDevnet, scratchFile } from "../../support/devnet.ts";
+import { Company } from "./support/company.ts";
+import { installSchemathesis, runSchemathesis } from "./support/schemathesis.ts";
+
+const { EXAMPLES = "10", PATHS = "." } = process.env;
+
+/** Random text names no record, so three of four requests get existing ones, and reach the task's own code. */
+const HOOKS = `
+import itertools, json, os, schemathesis
+
+known = json.load(open(os.environ["KNOWN"]))
+counter = itertools.count()
+
+@schemathesis.hook
+def before_call(context, case, kwargs):
+    number = next(counter)
+    if case.path.startswith("/v1/tasks/"):
+        case.headers["Idempotency-Key"] = str(number)
+        case.query = {"wait": 60, "dryRun": number % 5 == 0}
+    for name, value in known.get(case.path, {}).items():
+        for given in (case.body, case.path_parameters):
+            if number % 4 and isinstance(given, dict) and name in given:
+                given[name] = value
+
+@schemathesis.hook
+def after_call(context, case, response):
+    with open(os.environ["STATUSES"], "a") as file:
+        print(response.status_code, file=file)
+`;
+
+const devnet = await privateDevnet("manufacturing");
+const mia = await Company.start(devnet, "mia", { init: "--limit 500", ending: "kill" });
+
+afterAll(async () => {
+  await mia.server.close();
+  await devnet.stop();
+});
+
+const SAMPLES: Partial<Record<Control["kind"], unknown>> = {
+  participant: "sue",
+  money: "1.50",
+  currency: "EUR",
+  duration: "2d",
+  number: 1,
+  file: { name: "a.csv", text: "number,quantity\nA,1\n" },
+};
+
+/** Valid values, by path and field. */
+async function knownValues() {
+  await mia.task("part/create", { number: "NUT" });
+  await mia.task("production/lot/import", { version: "NUT", quantity: "90" });
+  const lines = [{ part: "NUT", quantity: "5", price: "0.1" }];
+  await mia.task("purchase/create", { reference: "P1", outsideSupplier: "Acme", lines });
+  const known: Record<string, object> = {};
+  const ids = new Map<string, string | undefined>();
+  for (const { path } of ENTITIES.filter(hasColumns)) {
+    const { status, body } = await mia.get(`/v1/records/${path}`);
+    expect(status, path).toBe(200);
+    ids.set(path, body.items[0]?.id);
+    known[`/v1/records/${path}/{reference}`] = { reference: ids.get(path) };
+  }
+  for (const { name, input } of await loadAllTasks()) {
+    const values = Object.entries(input).map(([field, { kind, options }]) => {
+      const { control } = kind;
+      const value = control.kind === "record" ? ids.get(control.entity.path) : SAMPLES[control.kind];
+      return [field, value && options.isList ? [value] : value];
+    });
+    known[`/v1/tasks/${name.replaceAll(".", "/")}`] = Object.fromEntries(values);
+  }
+  return known;
+}
+
+test("generated requests cause no 5xx response, and every response fits the document", async () => {
+  await installSchemathesis();
+  const statuses = scratchFile("statuses.txt", "");
+  await runSchemathesis(
+    [
+      ...[`${mia.server.url}/v1/openapi.json`, "--header", `authorization:Bearer ${mia.apiKey}`],
+      ...["--checks", "not_a_server_error,response_schema_conformance", "--include-path-regex", PATHS],
+      ...["--phases", "fuzzing", "--max-examples", EXAMPLES, "--no-shrink", "--request-timeout", "90"],
+    ],
+    {
+      SCHEMATHESIS_HOOKS: scratchFile("hooks.py", HOOKS),
+      KNOWN: scratchFile("known.json", JSON.stringify(await knownValues())),
+      STATUSES: statuses,
+    },
+  ).finally(() => {
+    const counts = Map.groupBy(readFileSync(statuses, "utf8").trim().split("\n").sort(), (it) => it);
+    for (const [status, { length }] of counts) process.stdout.write(`Status ${status}: ${length}\n`);
+    process.stdout.write(mia.server.output);
+  });
+  // A task that fails after its response, or that is retried, shows only in the log.
+  expect(mia.server.output).not.toMatch(/ failed: |Retrying/);
+});

@@ -1,0 +1,174 @@
+/** Tasks and records over HTTP. */
+import { ENTITIES, hasColumns } from "@touchmark/state";
+import { loadAllTasks } from "@touchmark/tasks/domains";
+import { afterAll, expect, test } from "vitest";
+import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";
+import { eventually } from "./support/command.ts";
+import { Company } from "./support/company.ts";
+
+const devnet = await inProcessDevnet();
+const max = await Company.start(devnet, "max", {
+  init: "--limit 500 --may-grant buyer --people 5 --cap 100",
+});
+const authorization = `Bearer ${max.apiKey}`;
+
+afterAll(async () => {
+  await max.server.close();
+  await devnet.stop();
+});
+
+function post(task: string, body: unknown, headers?: Record<string, string>) {
+  return max.post(`/v1/tasks/${task}?wait=60`, body, headers);
+}
+
+function expectRead(path: string, expected: object) {
+  return eventually(async () => {
+    const { body } = await max.get(path);
+    expect(body, JSON.stringify(body)).toMatchObject(expected);
+    return body;
+  });
+}
+
+test("the document has every task except those that need the user's computer, which are refused", async () => {
+  const { body } = await max.get("/v1/openapi.json", { authorization: "" });
+  const paths = (await loadAllTasks()).map((it) => it.name.replaceAll(".", "/"));
+  const missing = paths.filter((it) => !(`/v1/tasks/${it}` in body.paths));
+  expect(missing).toMatchInlineSnapshot(`
+    [
+      "participant/application/approve",
+      "participant/application/reject",
+      "participant/erase",
+      "participant/rotate",
+      "participant/session/create",
+      "participant/set-recovery-code",
+      "participant/set-recovery-key",
+      "pay/withdraw",
+      "message/set-up",
+      "message/share",
+      "production/machine/accept",
+      "production/machine/create",
+      "production/machine/rotate",
+      "unit/code/check",
+      "unit/code/create",
+      "unit/ntag/activate",
+      "unit/ntag/receive",
+      "unit/seal/create",
+      "channel/create",
+      "channel/disclose",
+      "channel/join",
+    ]
+  `);
+  for (const it of missing) expect((await post(it, {})).body.code).toBe("TASK_NOT_SERVED");
+  const text = JSON.stringify(body);
+  expect(text.match(/.{0,40}(oneOf|anyOf| --[a-z]|`touchmark ).{0,40}/g)).toBeNull();
+  const ids = text.match(/"operationId":"\w+"/g) ?? [];
+  expect(new Set(ids).size).toBe(Object.keys(body.paths).length);
+  (await import("node:fs")).writeFileSync("/tmp/w/http-openapi.json", text);
+});
+
+test("a supplier goes from a part to a received shipment with its own references", async () => {
+  await max.task("part/create", { number: "WIRE", unit: "kg" });
+  await max.task("part/create", { number: "PIN-8" });
+  await max.task("part/bill/set", { part: "PIN-8", lines: [{ part: "WIRE", quantity: "2.5 g" }] });
+  await max.task("part/share", { parts: ["PIN-8"], with: "mia" });
+  await max.task("production/lot/import", { version: "WIRE", quantity: "20 kg", number: "W1" });
+  await devnet.run('purchase create PO/7 --from max --line "max/PIN-8=500 at 0.0042" --as mia');
+  const line = { partNumber: "PIN-8", quantity: "500", unit: "pcs", price: "0.0042" };
+  const { record, names } = await expectRead("/v1/records/purchases/PO%2F7", { record: { lines: [line] } });
+  expect(names[record.buyer]).toBe("mia");
+  expect(new Date(record.placedAt).toISOString()).toBe(record.placedAt);
+  await expectRead("/v1/inbox", { items: [{ action: "purchase.confirm" }] });
+  await max.task("purchase/confirm", { purchase: "PO/7" });
+  await max.task("production/batch/create", { version: "PIN-8", quantity: "500", number: "B200" });
+  await expectRead("/v1/stock?part=WIRE", {
+    items: [{ number: "W1", record: { left: "18.75", unit: "kg" } }],
+  });
+  await expectRead("/v1/stock?batch=B200", { items: [{ number: "B200" }] });
+  const labels = await fetch(`${max.server.url}/v1/labels?goods=B200&format=zpl`, {
+    headers: { authorization },
+  });
+  expect(await labels.text()).toMatch(/\^XA[\s\S]*B200/);
+  const lots = [{ lot: "B200", quantity: "400" }];
+  const { shipment } = await max.task("shipment/despatch", { reference: "DN-1", purchase: "PO/7", lots });
+  await devnet.run(`shipment receive ${shipment} --as mia`);
+  await expectRead("/v1/records/shipments/DN-1", { record: { items: [{ receipt: { accepted: "400" } }] } });
+  await expectRead("/v1/records/versions/PIN-8/bill", { items: [{ quantity: "2.5g" }] });
+  const { next } = await expectRead("/v1/parts?limit=1", { items: [{ partNumber: "PIN-8" }] });
+  await expectRead(`/v1/parts?limit=1&cursor=${next}`, { items: [{ partNumber: "WIRE" }] });
+});
+
+test("every kind of record can be listed", async () => {
+  for (const { path } of ENTITIES.filter(hasColumns))
+    await expectRead(`/v1/records/${path}?limit=2`, { items: expect.any(Array) });
+});
+
+test("a problem names the field", async () => {
+  await max.task("part/create", { number: "NUT" });
+  const good = { part: "NUT", quantity: "1" };
+  for (const [change, status, field] of [
+    [{ reference: undefined }, 400, "reference"],
+    [{ supplier: "nobody" }, 404, "supplier"],
+    [{ lines: [good, { ...good, part: "BOLT" }] }, 404, "lines[1].part"],
+    [{ lines: [good, { ...good, quantity: "2 kg" }] }, 400, "lines[1].quantity"],
+    [{ lines: [{ ...good, due: "2020-01-01" }] }, 400, "lines"],
+  ] as const) {
+    const order = { reference: "P", supplier: "sue", lines: [good], ...change };
+    expect(await post("purchase/create", order)).toMatchObject({ status, body: { field } });
+  }
+  const part = { number: "A" };
+  expect((await post("part/create", part, { "idempotency-key": "" })).body.field).toBe("Idempotency-Key");
+  expect((await max.post("/v1/tasks/part/create?dry_run=true", part)).body.field).toBe("dry_run");
+});
+
+test("a dry run pays nothing, and a repeated payment is made once", async () => {
+  const free = async () => Number((await max.get("/v1/balances")).body.items[0].balance.free);
+  const [before, payment, key] = [await free(), { to: "sue", amount: "2.50" }, { "idempotency-key": "once" }];
+  const dry = await max.post("/v1/tasks/pay/transfer?dryRun=true", payment, key);
+  expect(dry.body).toMatchObject({
+    status: "dry_run",
+    unsigned: { isChecked: true, needsCompanyKey: false },
+  });
+  const started = await max.post("/v1/tasks/pay/transfer?wait=0", payment, key);
+  expect(started.status).toBe(202);
+  const done = await expectRead(`${started.headers.get("location")}`, { status: "succeeded" });
+  expect((await post("pay/transfer", payment, key)).body).toEqual(done);
+  expect((await post("pay/transfer", { ...payment, to: "mia" }, key)).status).toBe(422);
+  expect(await free()).toBeCloseTo(before - 2.5);
+  await expectRead("/v1/movements?limit=1", { items: [{ amount: "-2.50" }] });
+  const large = await post("pay/transfer", { ...payment, amount: "600" });
+  expect(large).toMatchObject({ status: 202, body: { status: "awaiting_approval" } });
+});
+
+test("a file is uploaded, stored and downloaded, and other keys stay within their scopes", async () => {
+  const { body: upload } = await max.post("/v1/uploads?name=note.json", "secret");
+  const { file } = await max.task("file/create", { file: { upload: upload.id } });
+  const { download } = await max.task("file/download", { file });
+  expect((await max.get(download.url)).body).toBe("secret");
+  const other = await max.server.apiKey("cad", "imports:write", "parts:read");
+  expect((await max.get(download.url, other)).status).toBe(404);
+  expect((await post("import/parts", { file: { upload: upload.id } }, other)).body.field).toBe("file");
+  expect((await max.get("/v1/parts", other)).status).toBe(200);
+  for (const path of ["balances", "inbox", "records/purchases", "labels?goods=B200"])
+    expect((await max.get(`/v1/${path}`, other)).body.code).toBe("SCOPE_MISSING");
+  expect((await post("part/create", { number: "B" }, other)).body.code).toBe("SCOPE_MISSING");
+  await max.task("import/parts", { file: { name: "parts.csv", text: "number,name\nZ1,Washer\n" } });
+  await expectRead("/v1/records/versions/Z1", { record: { part: { name: "Washer" } } });
+});
+
+test("a change of staff is returned unsigned, and the company's key signs it in the CLI", async () => {
+  const { body } = await post("participant/staff/invite", { member: "cy", roles: ["viewer"] });
+  expect(body, JSON.stringify(body)).toMatchObject({
+    status: "requires_signature",
+    transactions: [],
+    unsigned: { isChecked: true },
+  });
+  const request = scratchFile("request.json", JSON.stringify(body.unsigned.operations));
+  const { transaction = "" } = await devnet.json(`chain tx sign ${request} --as max`);
+  const signed = scratchFile("signed.txt", transaction);
+  expect(await devnet.run(`chain tx decode ${signed}`)).toContain("delegation.invite");
+  await devnet.run(`chain tx send ${signed}`);
+  await devnet.run("participant staff accept max --as cy");
+  // The server is an administrator too, and that role can send this operation.
+  const removal = await post("participant/staff/remove", { member: "cy" });
+  expect(removal.body).toMatchObject({ status: "requires_signature", transactions: [] });
+});
