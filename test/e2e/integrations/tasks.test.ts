@@ -126,7 +126,7 @@ test("a dry run pays nothing, and a repeated payment is made once", async () => 
   const dry = await max.post("/v1/tasks/pay/transfer?dryRun=true", payment, key);
   expect(dry.body).toMatchObject({
     status: "dry_run",
-    unsigned: { isChecked: true, needsCompanyKey: false },
+    isChecked: true,
   });
   const started = await max.post("/v1/tasks/pay/transfer?wait=0", payment, key);
   expect(started.status).toBe(202);
@@ -160,7 +160,8 @@ test("a change of staff is returned unsigned, and the company's key signs it in 
   expect(body, JSON.stringify(body)).toMatchObject({
     status: "requires_signature",
     transactions: [],
-    unsigned: { isChecked: true },
+    isChecked: true,
+    unsigned: { isOnlyStep: true },
   });
   const request = scratchFile("request.json", JSON.stringify(body.unsigned.operations));
   const { transaction = "" } = await devnet.json(`chain tx sign ${request} --as max`);

@@ -164,12 +164,22 @@ function notationOf(control: Control): string | undefined {
   return `A duration such as 14d${control.acceptsDate ? ", or an ISO 8601 date or UTC time" : ""}`;
 }
 
+/** Rewrites an example such as `width=40mm`, and drops a hint that only explains the packed text. */
+function hintWithObjects(hint: string, { members }: Structure): string | undefined {
+  if (hint.includes("=QUANTITY")) return undefined;
+  const names = Object.keys(members);
+  const value = names.find((it) => members[it]?.prefix === "=");
+  return hint.replaceAll(
+    /(?:"([^"=]+)|([\w-]+))=([^\s",]*[^\s",.])"?/g,
+    `{"${names[0]}": "$1$2", "${value}": "$3"}`,
+  );
+}
+
 function propertyOf(field: AnyField): Property<Entry | UploadEntry> {
   const { label, hint, defaultText, condition, isRequired, isList, structure } = field.options;
   const sentences = [
     label,
-    // Such a hint explains the packed text, which this API does not take.
-    structure && hint?.includes("=") ? undefined : hint,
+    structure && hint ? hintWithObjects(hint, structure) : hint,
     notationOf(field.kind.control),
     condition && `Only if ${condition.field} is ${condition.texts.join(" or ")}`,
     // Generated clients would send a `default` of the schema, even if the field does not apply.

@@ -8,6 +8,7 @@ import {
   type Entry,
   performTask,
   preview,
+  type StepToSign,
   type Summary,
   TaskClient,
   type TaskClientOptions,
@@ -44,19 +45,29 @@ function needsCompanyKey(ops: readonly Op[]): boolean {
   return !ops.every((it) => roleCovers(["integration"], it.kind));
 }
 
+async function companyKey(client: TaskClient): Promise<Uint8Array> {
+  return (await client.require(participants, await client.me())).key;
+}
+
+class SignatureRequired extends Error {
+  readonly step: StepToSign;
+
+  constructor(step: StepToSign) {
+    super("the company's key must sign this step");
+    this.step = step;
+  }
+}
+
 function restricted(client: TaskClient): TaskClientOptions {
-  const companyKey = async () => (await client.require(participants, await client.me())).key;
   return {
     ...client.options,
     // The computer that runs the server may have other keys, including the company's.
     ...{ localKey: undefined, clientOn: undefined, chips: undefined, alias: undefined },
-    externalSender: async (ops) => (needsCompanyKey(ops) ? await companyKey() : undefined),
+    externalSender: async (ops) => (needsCompanyKey(ops) ? await companyKey(client) : undefined),
     async review(step) {
-      const { ops, isAuthorization } = step;
-      if (isAuthorization) throw notServed();
-      if (!needsCompanyKey(ops)) return await client.options.review?.(step);
-      const sender = await companyKey();
-      throw await DryRunStop.after(client, ops, await preview(client, ops, { sender, for: undefined }));
+      if (step.isAuthorization) throw notServed();
+      if (needsCompanyKey(step.ops)) throw new SignatureRequired(step);
+      return await client.options.review?.(step);
     },
   };
 }
@@ -93,26 +104,28 @@ function linesOf({ title, lines, notes = [] }: Summary): readonly string[] {
   return [title, ...lines.map((it) => `${it.label}: ${it.value}`), ...notes];
 }
 
-async function describeStop(client: TaskClient, { ops, preview: result, refusal }: DryRunStop) {
+function describeStop({ ops, preview: result, refusal }: DryRunStop) {
   if (refusal !== undefined) throw refusal;
   const prediction =
     result.kind === "unknown"
       ? `The result cannot be predicted, because ${result.reason}.`
-      : "The ledger would accept this transaction. Later steps were not checked.";
+      : "The ledger would accept the transaction.";
+  const message = needsCompanyKey(ops) ? `The company's key must sign. ${prediction}` : prediction;
+  return { message, isChecked: result.kind === "ok" };
+}
+
+async function describeUnsigned(client: TaskClient, { ops, isOnly = false }: StepToSign) {
+  const result = await preview(client, ops, { sender: await companyKey(client), for: undefined });
   const unsigned = {
     chainId: client.chainId,
     account: idToText("acct", await client.me()),
     operations: ops.map((it) => toJson(registry.operationSchema, it)),
-    needsCompanyKey: needsCompanyKey(ops),
-    isChecked: result.kind === "ok",
+    isOnlyStep: isOnly,
   };
-  return {
-    message: `${unsigned.needsCompanyKey ? "The company's key must sign. " : ""}${prediction}`,
-    unsigned,
-  };
+  return { ...describeStop(await DryRunStop.after(client, ops, result)), unsigned };
 }
 
-/** The response has `unsigned` if the task stopped before a signature. */
+/** The response has `unsigned` if the task stopped at a step for the company's key. */
 export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall) {
   const summary: string[] = [];
   const warnings: string[] = [];
@@ -138,7 +151,10 @@ export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall
     );
     return { message: report.message, result, summary, warnings };
   } catch (error) {
-    if (error instanceof DryRunStop) return { ...(await describeStop(client, error)), summary, warnings };
+    // A dry run is not in the audit log, so it must not return the operations, which can hold keys of files.
+    if (error instanceof DryRunStop) return { ...describeStop(error), summary, warnings };
+    if (error instanceof SignatureRequired)
+      return { ...(await describeUnsigned(client, error.step)), summary, warnings };
     throw error;
   }
 }

@@ -278,6 +278,9 @@ const billOperation = operation({
   },
 });
 
+/** Drawing barcodes blocks the server's other requests. */
+const LABELS_MAX = 500;
+
 function labelsOperation(url: string): Operation {
   return operation({
     ...reading("labels", "labels", "getLabels", "Download labels to print"),
@@ -291,7 +294,7 @@ function labelsOperation(url: string): Operation {
     response: BYTES,
     async handle({ client, reply }, { goods, serials, dpi, ...rest }) {
       const request = { ...rest, url, goods: [goods], serials: serials ? [serials] : [], dpi: Number(dpi) };
-      const { bytes } = await printLabels(client, request);
+      const { bytes } = await printLabels(client, request, LABELS_MAX);
       reply.type(BYTES_TYPE).header("content-disposition", `attachment; filename=labels.${rest.format}`);
       return bytes;
     },

@@ -68,9 +68,12 @@ const TASK_REQUEST = objectOf(
       chainId: TEXT,
       account: TEXT,
       operations: arrayOf(ANY_OBJECT),
-      needsCompanyKey: { type: "boolean" },
-      isChecked: { type: "boolean", description: "False if the result cannot be predicted." },
+      isOnlyStep: {
+        type: "boolean",
+        description: "False if the task may have more steps, which will not run.",
+      },
     }),
+    isChecked: { type: "boolean", description: "Whether the unsigned transaction is predicted to succeed." },
     error: PROBLEM,
   },
   ["task", "status"],
@@ -133,7 +136,8 @@ export function taskOperation(
       const body = parseJson(call.body) ?? "";
       input.read(body, "");
       if (dryRun) {
-        const result = await perform(server.clientWith({ dryRun }), uploads, {
+        // A dry run never removes its encrypted files, so they must not reach the spool on disk.
+        const result = await perform(server.clientWith({ dryRun, spool: undefined }), uploads, {
           task,
           caller: caller.name,
           body,

@@ -77,6 +77,7 @@ function selectSerials(goods: readonly (Item | LogisticUnit)[], serials: readonl
 export async function printLabels(
   client: TaskClient,
   { goods, serials = [], format = "pdf", barcode = "qr", dpi = 203, url = client.api.url }: LabelRequest,
+  labelsMax = LABELS_MAX,
 ): Promise<{ readonly bytes: Uint8Array; readonly count: number }> {
   if (!BASE_URL.test(url))
     throw new InputError(
@@ -85,6 +86,8 @@ export async function printLabels(
     );
   const found = await readGoods(client, goods, url);
   const chosen = serials.length === 0 ? found : selectSerials(found, serials);
+  if (chosen.length > labelsMax)
+    throw new InputError(`one file holds at most ${labelsMax} labels`, "Choose a range of serial numbers.");
   const labels = chosen.map((it) => ("sscc" in it ? logisticLabel(it) : itemLabel(it, barcode)));
   if (labels.length === 0) throw new InputError("there is nothing to label", "Name goods that are in stock.");
   if (new Set(labels.map((it) => it.width)).size > 1)

@@ -105,6 +105,8 @@ export interface StepToSign {
   readonly signer: AsyncSigner | undefined;
   /** Why the ledger refused this step under the key that `review` returned before. */
   readonly refusal: string | undefined;
+  /** Whether the task has no other step. */
+  readonly isOnly?: boolean;
   /** N-614: a message that lets others act in the participant's name. It needs the participant's own key. */
   readonly isAuthorization?: boolean;
 }
@@ -546,7 +548,7 @@ export class TaskClient {
     let chosen: AsyncSigner | undefined;
     const sign = async () => {
       const { ops, finish } = await this.prepareStep(step);
-      chosen = await review?.({ ops, signer, refusal });
+      chosen = await review?.({ ops, signer, refusal, isOnly: step.isOnly });
       const sender =
         signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
       await this.storage.check({
