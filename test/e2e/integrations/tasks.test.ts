@@ -42,6 +42,8 @@ test("the document has every task except those that need the user's computer, wh
       "participant/session/create",
       "participant/set-recovery-code",
       "participant/set-recovery-key",
+      "participant/staff/appoint",
+      "participant/staff/appoint-server",
       "pay/withdraw",
       "message/set-up",
       "message/share",
@@ -63,7 +65,6 @@ test("the document has every task except those that need the user's computer, wh
   expect(text.match(/.{0,40}(oneOf|anyOf| --[a-z]|`touchmark ).{0,40}/g)).toBeNull();
   const ids = text.match(/"operationId":"\w+"/g) ?? [];
   expect(new Set(ids).size).toBe(Object.keys(body.paths).length);
-  (await import("node:fs")).writeFileSync("/tmp/w/http-openapi.json", text);
 });
 
 test("a supplier goes from a part to a received shipment with its own references", async () => {
@@ -124,10 +125,10 @@ test("a dry run pays nothing, and a repeated payment is made once", async () => 
   const free = async () => Number((await max.get("/v1/balances")).body.items[0].balance.free);
   const [before, payment, key] = [await free(), { to: "sue", amount: "2.50" }, { "idempotency-key": "once" }];
   const dry = await max.post("/v1/tasks/pay/transfer?dryRun=true", payment, key);
-  expect(dry.body).toMatchObject({
-    status: "dry_run",
-    isChecked: true,
-  });
+  expect(dry.body.status).toBe("dry_run");
+  const refused = await max.post("/v1/tasks/pay/transfer?dryRun=true", { ...payment, amount: "99999999" });
+  expect(refused).toMatchObject({ status: 422, body: { code: "INSUFFICIENT_FUNDS" } });
+  expect((await max.post("/v1/tasks/part/create?dryRun=true", { number: "D" })).body.isChecked).toBe(true);
   const started = await max.post("/v1/tasks/pay/transfer?wait=0", payment, key);
   expect(started.status).toBe(202);
   const done = await expectRead(`${started.headers.get("location")}`, { status: "succeeded" });
