@@ -13,6 +13,7 @@ import {
   tuple,
 } from "@touchmark/core";
 import {
+  delegations,
   keys,
   managedAccounts,
   type Op,
@@ -121,7 +122,7 @@ export class Accounts {
       return (await this.submit([appoint])).event("delegation.appointed").to;
     }
     await this.submit([
-      ...this.updates(current, terms),
+      ...(await this.updates(current, terms)),
       op("delegation.addDevice", { to: current.member, key, proof, until }),
     ]);
     return current.member;
@@ -131,7 +132,7 @@ export class Accounts {
   async renew(account: Id<"acct">, terms: StaffTerms, { key, until }: Device): Promise<Nanos | undefined> {
     const [current, device] = await Promise.all([this.member(account), this.device(account, key)]);
     if (current === undefined || device === undefined) return undefined;
-    const updates = this.updates(current, terms);
+    const updates = await this.updates(current, terms);
     if (updates.length > 0 || device.until - this.client.now() < URGENT) {
       await this.submit([...updates, op("delegation.renewDevices", { keys: [key], until })]);
       return until;
@@ -171,10 +172,12 @@ export class Accounts {
     return Nanos.of(this.client.now() + this.period + IDLE_TERM);
   }
 
-  private updates(current: StaffMember, terms: StaffTerms): readonly Op[] {
+  private async updates(current: StaffMember, terms: StaffTerms): Promise<readonly Op[]> {
+    // `current.until` is cut off at the end of the server's own appointment, which no update would change.
+    const record = await this.client.require(delegations, { from: current.company, to: current.member });
     const until = this.termEnd();
     const isSame = equalBytes(encode(termsSchema, current.staff), encode(termsSchema, terms));
-    if (isSame && until - current.until < IDLE_TERM / 2n) return [];
+    if (isSame && until - record.until < IDLE_TERM / 2n) return [];
     return [op("delegation.update", { to: current.member, ...terms, until })];
   }
 

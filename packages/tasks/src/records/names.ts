@@ -128,8 +128,12 @@ export async function resolveParticipant(client: TaskClient, text: string): Prom
 }
 
 /** A participant's name for display. The short id follows a name that is shared, or that could imitate another. */
-export function participantName(client: TaskClient, id: Id<"acct">): Promise<string> {
-  return provenName(client.light.chain, (space, key) => client.get(space, key), id);
+export async function participantName(client: TaskClient, id: Id<"acct">): Promise<string> {
+  const { staffName } = client.options;
+  // Only a managed account lacks a record, so an unproven name cannot replace a participant's.
+  const name =
+    staffName && (await client.get(participants, id)) === undefined ? await staffName(id) : undefined;
+  return name ?? (await provenName(client.light.chain, (space, key) => client.get(space, key), id));
 }
 
 export function kindOf<Kind extends IdKind, V>(entity: Entity<Id<Kind>, V>): Kind;

@@ -173,6 +173,8 @@ export interface TaskClientOptions {
   readonly onWarning?: ((message: string) => void) | undefined;
   /** Looks up the user's own names for participants. They take precedence over names on the ledger. */
   readonly alias?: ((name: string) => Promise<Id<"acct"> | undefined>) | undefined;
+  /** Looks up the name of a managed account, which is not on the ledger. */
+  readonly staffName?: ((id: Id<"acct">) => Promise<string | undefined>) | undefined;
   /** Makes a finished task return its earlier result when it is called again with the same key. */
   readonly idempotencyKey?: string | undefined;
   readonly signal?: AbortSignal | undefined;

@@ -23,7 +23,7 @@ function company(): Id<"acct"> {
 }
 
 /** A company's server checks signed requests as a registrar's does. */
-export function callSignOn<Request, Response>(
+function callSignOn<Request, Response>(
   signer: AsyncSigner,
   route: RegistrarRoute<Request, Response>,
   request: Request,

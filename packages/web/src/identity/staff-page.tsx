@@ -1,4 +1,5 @@
 import { getInbox } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
 import { bytesToHex, type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import { STAFF_ROLES, spentBy, staffLog } from "@touchmark/state";
 import { collectPages, type SummaryLine, type TaskClient } from "@touchmark/tasks";
@@ -26,7 +27,7 @@ import {
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { type Me, useWorkplace, workFor } from "../account/account.ts";
+import { type Me, useMe, useWorkplace, workFor } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -264,7 +265,7 @@ function Auditors({ me }: { readonly me: Me }) {
 
 function Activity({ me }: { readonly me: Me }) {
   return (
-    <Read live inline read={async (client) => (await client.get(staffLog, me.id)) ?? []}>
+    <Read live inline read={async (client) => (await client.get(staffLog, me.id).catch(ignoreDenial)) ?? []}>
       {(log) =>
         log.length > 0 && (
           <Card title="Latest activity of your staff">
@@ -292,7 +293,8 @@ function Activity({ me }: { readonly me: Me }) {
 }
 
 export function StaffPage() {
-  if (useWorkplace()?.role === "administrator")
+  const [me, workplace] = [useMe(), useWorkplace()];
+  if (workplace?.roles.includes("administrator"))
     return (
       <Page narrow title="Staff">
         <OwnStaff isCompany={false} />
@@ -311,6 +313,7 @@ export function StaffPage() {
           </>
         )}
       </OwnAccount>
+      {workplace && me && <Activity me={me} />}
     </Page>
   );
 }

@@ -1,11 +1,8 @@
 /** Links that show a record's verified name. */
 import { shortId } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText } from "@touchmark/core";
-import { type Participant, participants, publicUnits } from "@touchmark/state";
+import { type Participant, publicUnits } from "@touchmark/state";
 import { participantName, versionTitle } from "@touchmark/tasks";
-import { useConnection } from "../account/account.ts";
-import { isInChannel } from "../network/chains.ts";
-import { signOnCompany } from "../network/network.ts";
 import type { Load } from "../network/use-load.ts";
 import { statusBadge } from "../ui/badge.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -20,16 +17,7 @@ export function Name({ load, fallback }: { readonly load: Load<string>; readonly
 }
 
 export function ParticipantName({ id }: { readonly id: Id<"acct"> }) {
-  const connection = useConnection();
-  const load = useCached(`name ${idToText("acct", id)}`, async (client) => {
-    const hasStaffNames = connection !== undefined && signOnCompany() !== undefined && !isInChannel();
-    // Only a managed account lacks a record, so the server cannot rename a participant.
-    const isManaged = hasStaffNames && (await client.get(participants, id)) === undefined;
-    const name = isManaged
-      ? await (await import("../account/staff-names.ts")).staffName(connection, id)
-      : undefined;
-    return name ?? (await participantName(client, id));
-  });
+  const load = useCached(`name ${idToText("acct", id)}`, (client) => participantName(client, id));
   return <Name load={load} fallback={shortId("acct", id)} />;
 }
 
