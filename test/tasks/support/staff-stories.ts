@@ -36,12 +36,12 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
 
     await story.run("unit gtin confirm-prefix 9529999 max --as registrar");
     await packer("label print B1 --serial P-001 --out piece.zpl");
-    await packer("shipment despatch DN1 --purchase PO1 --per-pallet 30");
+    await packer("shipment despatch DN1 --purchase PO1 --per-pallet 30 --prefix 9529999");
     await packer("label print DN1 --out pallets.zpl");
     expect(await dock("shipment show DN1")).toMatch(/pallet +30pcs/);
     await dock("shipment receive DN1");
     const changes = await story.watchBalances("mia");
-    const { id } = await story.json("finance invoice list --as buyer --for mia");
+    const { id } = await story.json("finance invoice list --of mia --as buyer");
     await buyer(`finance invoice pay ${id}`);
     expect(await story.failure("pay transfer max 39 --as buyer --for mia")).toContain("APPROVAL_PENDING");
     expect(await changes()).toEqual({ mia: -600 });

@@ -53,7 +53,7 @@ export const addDownloadCommand = taskCommand(downloadFile, {
     const { client } = cli;
     const { saveCiphertext, saveKey } = flags;
     // A public file needs no registered key, so the task's own field cannot look it up.
-    const licensee = client.options.for ?? (await cli.reader());
+    const licensee = await cli.reader();
     const id = await resolveFile(client, { text: `${entries["file"]}`, isKit: flags.kit, licensee });
     const out = flags.out ?? (await defaultFileName(client, id));
     // The designer chooses the default name, so it must never replace a file.

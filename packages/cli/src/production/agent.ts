@@ -6,7 +6,7 @@ import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
 import { machines } from "@touchmark/state";
 import type { TaskClientOptions } from "@touchmark/tasks";
 import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
-import { command, FOR_FLAG, KEY_FLAG } from "../session/command.ts";
+import { command, KEY_FLAG } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
@@ -78,7 +78,6 @@ export const addAgentCommands = command("production agent [policy]", {
     ["--until-idle", "Exit when nothing more can be done now"],
     ["--interval <duration>", "How often to look for work", "5s"],
     KEY_FLAG,
-    FOR_FLAG,
   ],
 }).onRead(async (cli, path: string | undefined, flags: AgentFlags) => {
   const { client, session } = cli;

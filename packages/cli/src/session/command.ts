@@ -55,7 +55,7 @@ export function command(usage: string, declaration: CommandDeclaration) {
       return (program, sessionOf) => {
         const added = addCommand(program, usage, {
           ...declaration,
-          flags: [...new Set([...(declaration.flags ?? []), FOR_FLAG])],
+          flags: [...(declaration.flags ?? []), FOR_FLAG],
         });
         added.action((...args: Args) =>
           withInvocation(sessionOf(added), added.opts<SigningFlags>(), async (cli) => {
