@@ -226,7 +226,19 @@ describe("records and lists", () => {
       const visitor = readBy(memberViewer(ledger.view, undefined, now));
       expect(readBy(memberViewer(ledger.view, id, now))).toEqual(visitor);
       expect(visitor).not.toContain("machines");
-      const staff = { role: "finance", limit: undefined, period: HOUR, spent: [] } as const;
+      const staff = {
+        roles: ["finance"],
+        limit: undefined,
+        period: HOUR,
+        spent: [],
+        administers: undefined,
+        appointedBy: undefined,
+        generation: 0,
+      } as const;
+      ledger.plant(participants, company, {
+        ...must(ledger.view.get(participants, company), "the company"),
+        staffGeneration: 0,
+      });
       const scope = { ops: [], objects: undefined, limits: [], until: now };
       ledger.plant(
         delegations,

@@ -75,8 +75,8 @@ test("PO-2 an integration trades freely outside the ledger, but commits no ledge
     expect(cy.code("Ada", it.createOp(terms))).toBe("ok");
   const purchase = it.confirmed(INVOICED);
   const raises = [it.proposed("Mia", purchase, it.line(2, 25, 1)), it.proposeOp(purchase)];
-  const terms = { ...NET_60, lateInterest: { bpsPerYear: 800, capBps: 1_001 } };
-  const highInterest = it.createOp({ lines: [it.line(2)], payment: { kind: "invoice", terms } });
+  const terms = { ...NET_60, lateInterest: { bpsPerYear: 800, capBps: 1_000 } };
+  const highInterest = it.createOp({ lines: [it.line(20)], payment: { kind: "invoice", terms } });
   for (const op of [it.createOp(INVOICED), it.createOp({}), highInterest, ...raises])
     expect(cy.code("Ada", op)).toBe("APPROVAL_NEEDED");
   expect(cy.code("Ada", it.createOp({ ...INVOICED, lines: [it.line(2)] }))).toBe("ok");
@@ -88,7 +88,7 @@ test("PO-2 a raise counts against the approver's limit, from either party and ev
   const agreement = it.proposed("Mia", purchase, it.line(2, 25, 1));
   for (const op of [agreement, it.proposeOp(purchase)]) {
     expect(cy.code("Ada", op)).toBe("APPROVAL_NEEDED");
-    expect(cy.code("Ben", cy.request("Ada", 50, op), op)).toBe("APPROVER_LIMIT");
+    expect(cy.code("Ben", cy.request("Ada", 60, op), op)).toBe("APPROVER_LIMIT");
   }
 });
 
