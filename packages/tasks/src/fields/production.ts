@@ -7,9 +7,10 @@ import {
   parseMeasurement,
   parseNamedMeasurement,
 } from "@touchmark/client/text";
-import { equalBytes } from "@touchmark/core";
+import { equalBytes, type Id } from "@touchmark/core";
 import { batches, lots, type Machine, machines, type Standard, standards } from "@touchmark/state";
 import { resolveAnyLot, resolveStandard } from "../records/production-names.ts";
+import type { Field, FieldContext } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { field } from "./field.ts";
 import type { RecordOptions } from "./records.ts";
@@ -63,4 +64,30 @@ export function measurementsField(label: string, hint?: string) {
     .list()
     .optional()
     .flag("measure");
+}
+
+/** Without a quantity, it means all that is in stock and, with an order, still to be delivered. */
+export interface Wanted<Kind extends "vers" | "lot"> {
+  readonly id: Id<Kind>;
+  readonly quantity?: Measurement | undefined;
+}
+
+export function wantedField<Kind extends "vers" | "lot">(
+  label: string,
+  hint: string,
+  record: Field<Id<Kind>>,
+) {
+  const parse = async (text: string, context: FieldContext): Promise<Wanted<Kind>> => {
+    const [, name = text, amount] = /^(.+)=(.+)$/.exec(text) ?? [];
+    return {
+      id: await record.kind.parse([name.trim()], context),
+      quantity: amount === undefined ? undefined : parseMeasurement(amount),
+    };
+  };
+  const { argument } = record.kind;
+  return field
+    .parsed<Wanted<Kind>>(label, hint, { argument: `${argument}=quantity`, parse })
+    .list()
+    .optional()
+    .flag(argument);
 }

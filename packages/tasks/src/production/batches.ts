@@ -28,7 +28,14 @@ import {
 } from "@touchmark/state";
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { field } from "../fields/field.ts";
-import { batchField, machineField, measurementField, measurementsField } from "../fields/production.ts";
+import {
+  batchField,
+  machineField,
+  measurementField,
+  measurementsField,
+  wantedField,
+} from "../fields/production.ts";
+import { LOT_QUANTITY } from "../fields/structures.ts";
 import { partField } from "../fields/version.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
@@ -123,6 +130,14 @@ const BATCH_FIELDS = {
   )
     .flag("used")
     .under("Material"),
+  consumed: wantedField(
+    "Exact consumption",
+    "Every lot that was used, with its quantity, as in B200=1.5kg. A lot alone means all of it",
+    ownLotField(["OPEN"]),
+  )
+    .structured(LOT_QUANTITY)
+    .flag("consumed")
+    .under("Material"),
   acknowledgeRecall: acknowledgeLotField.under("Material"),
   programme: field
     .record(programmes, { hint: "A programme of yours whose capacity the batch uses" })
@@ -157,7 +172,7 @@ async function produceOps(
       `the job makes ${await versionTitle(client, job.version)}`,
       "Choose a job for this part.",
     );
-  if (input.lots !== undefined || input.passport !== undefined || input.acknowledgeRecall)
+  if ((input.lots ?? input.consumed ?? input.passport) !== undefined || input.acknowledgeRecall)
     throw new InputError(
       "the job already has its lots, passport and acknowledged recalls",
       "Leave them out.",
@@ -171,11 +186,29 @@ async function produceOps(
   ];
 }
 
+async function declaredConsumption(client: TaskClient, input: BatchInput, total: number) {
+  const { version, consumed, used } = input;
+  if (consumed === undefined) {
+    const available = await lotsToReserve(client, version, total, input.lots);
+    return await lotsToConsume(client, version, total, available, used);
+  }
+  if ((input.lots ?? used) !== undefined)
+    throw new InputError(
+      "the material is given twice",
+      "Give the exact consumption, or lots and totals.",
+      "MATERIAL_MISMATCH",
+    );
+  const stated = [];
+  for (const { id, quantity } of consumed) {
+    const { unit, left, reserved } = await client.require(lots, id);
+    stated.push({ lot: id, quantity: quantity ? quantityIn(quantity, unit) : Quantity.of(left - reserved) });
+  }
+  return stated;
+}
+
 async function declareOp(client: TaskClient, run: Run, input: BatchInput, output: BatchOutput) {
   const { version, passport } = input;
-  const total = output.quantity + output.scrap;
-  const available = await lotsToReserve(client, version, total, input.lots);
-  const consumed = await lotsToConsume(client, version, total, available, input.used);
+  const consumed = await declaredConsumption(client, input, output.quantity + output.scrap);
   const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeRecall);
   const terms = await agreeTerms(client, run, version, output.quantity);
   return op("batch.declare", { ...terms, ...output, consumed, passport, acknowledged });

@@ -1,5 +1,4 @@
 import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
-import { parseMeasurement } from "@touchmark/client/text";
 import {
   assert,
   binary,
@@ -28,7 +27,7 @@ import {
   toSsccBlocks,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { measurementField } from "../fields/production.ts";
+import { measurementField, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY, NAMED_VALUE, PART_QUANTITY } from "../fields/structures.ts";
 import { unitField } from "../fields/units.ts";
 import { partField } from "../fields/version.ts";
@@ -37,7 +36,7 @@ import { serialsField } from "../production/pieces.ts";
 import { participantName } from "../records/names.ts";
 import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Field, FieldContext, Values } from "../runtime/field.ts";
+import type { Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { describeContent, type Goods, packByRows, packBySize, parsePackingFile } from "./packing.ts";
@@ -50,25 +49,9 @@ import {
   PACKING_BYTES_MAX,
   type Pallet,
 } from "./packing-list.ts";
-import { pickGoods, type Wanted } from "./picking.ts";
+import { pickGoods } from "./picking.ts";
 import { purchaseField } from "./purchase-fields.ts";
 import { newSsccs, parseSscc } from "./sscc.ts";
-
-function wantedField<Kind extends "vers" | "lot">(label: string, hint: string, record: Field<Id<Kind>>) {
-  const parse = async (text: string, context: FieldContext): Promise<Wanted<Kind>> => {
-    const [, name = text, amount] = /^(.+)=(.+)$/.exec(text) ?? [];
-    return {
-      id: await record.kind.parse([name.trim()], context),
-      quantity: amount === undefined ? undefined : parseMeasurement(amount),
-    };
-  };
-  const { argument } = record.kind;
-  return field
-    .parsed<Wanted<Kind>>(label, hint, { argument: `${argument}=quantity`, parse })
-    .list()
-    .optional()
-    .flag(argument);
-}
 
 function parseLimit(text: string) {
   const [, measure, from, to] =

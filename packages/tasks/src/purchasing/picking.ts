@@ -1,7 +1,7 @@
 /** Chooses the lots and pieces for a shipment, and the order line that each fills. */
 
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, type Measurement, quantityIn, shortId } from "@touchmark/client/text";
+import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { bytesToKey, equalBytes, type Id, Quantity } from "@touchmark/core";
 import {
   batches,
@@ -20,6 +20,7 @@ import {
   unitOfVersion,
   units,
 } from "@touchmark/state";
+import type { Wanted } from "../fields/production.ts";
 import { findOpenLots } from "../production/job-lots.ts";
 import { byExpiryThenAge } from "../production/job-materials.ts";
 import { isLotMarked } from "../production/lot-recalls.ts";
@@ -30,12 +31,6 @@ import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Goods } from "./packing.ts";
 import { describeItem } from "./shipment-page.ts";
-
-/** Without a quantity, it means all that is in stock and, with an order, still to be delivered. */
-export interface Wanted<Kind extends "vers" | "lot"> {
-  readonly id: Id<Kind>;
-  readonly quantity?: Measurement | undefined;
-}
 
 interface Selection {
   readonly parts: readonly Wanted<"vers">[] | undefined;

@@ -103,6 +103,7 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
     Case: vers,
     "Design's title or id": vers,
     "Eligible designs": vers,
+    "Exact consumption": lot,
     Lots: lot,
     "shipment: Parts": `${vers}=2`,
     "purchase: Lines": `${vers}=2`,
