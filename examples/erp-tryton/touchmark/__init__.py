@@ -1,0 +1,1 @@
+"""A Tryton module that connects one company to its Touchmark integration server."""

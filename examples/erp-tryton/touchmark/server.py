@@ -1,0 +1,107 @@
+"""Runs Tryton, receives webhooks, and processes the queued messages one at a time, oldest first."""
+import json
+import logging
+import os
+import threading
+import time
+from uuid import uuid4
+
+from standardwebhooks import Webhook, WebhookVerificationError
+from trytond.application import app
+from trytond.backend import DatabaseOperationalError
+from trytond.pool import Pool
+from trytond.transaction import Transaction
+from werkzeug import Response
+from werkzeug.serving import make_server
+
+from . import api, outgoing
+from .incoming import HANDLERS, notify
+from .models import create, find
+
+DATABASE = "erp"
+PORT = int(os.environ.get("TRYTON_PORT", 8000))
+CONTEXT = {"company": 1, "from_touchmark": True, "active_test": False, "_skip_warnings": True}
+TEMPORARY_ERRORS = (api.Unavailable, DatabaseOperationalError)
+POLL_SECONDS = 1
+webhook = None
+
+
+def transaction():
+    return Transaction().start(DATABASE, 0, context=CONTEXT)
+
+
+def load(reference):
+    model, number = reference.split(",")
+    return Pool().get(model)(int(number))
+
+
+def update(record, **values):
+    record.write(record.browse([record.id]), values)
+
+
+@app.route("/touchmark/webhook", methods=["POST"])
+def receive(request):
+    if webhook is None:
+        return Response(status=503)
+    try:
+        event = webhook.verify(request.get_data(), dict(request.headers))["data"]
+    except WebhookVerificationError:
+        return Response(status=401)
+    subject = event.get("purchase") or event.get("shipment") or event["subject"]["id"]
+    with transaction():
+        if not find("touchmark.message", key=request.headers["webhook-id"]):
+            create("touchmark.message", key=request.headers["webhook-id"], kind=event["kind"], subject=subject,
+                   title=event.get("reference", subject), body=json.dumps(event), state="pending")
+    return Response(status=204)
+
+
+def process(reference, me):
+    with transaction():
+        message = load(reference)
+        if message.kind in HANDLERS:
+            HANDLERS[message.kind](json.loads(message.body), me)
+            return update(message, state="done")
+        if not message.body:
+            # The request is committed before it is sent, so that a restart repeats it exactly.
+            update(message, body=json.dumps(getattr(outgoing, message.kind)(load(message.subject)), default=str))
+        key, (task, body, target) = message.key, json.loads(message.body)
+    result = api.run_task(task, body, key)
+    with transaction():
+        if target:
+            update(load(target), touchmark_id=result.get("lot") or result["version"])
+        update(message, state="done")
+
+
+def process_pending(me):
+    with transaction():
+        pending = [(str(it), it.kind, it.title) for it in find("touchmark.message", state="pending")]
+    for reference, kind, title in pending:
+        try:
+            process(reference, me)
+            print(f"Done: {kind} {title}")
+        except TEMPORARY_ERRORS:
+            raise
+        except Exception as error:  # One bad record must not stop the others.
+            with transaction():
+                message = load(reference)
+                update(message, state="failed", error=" ".join(str(error).split()))
+                if kind not in HANDLERS and isinstance(error, api.Refused):
+                    update(message, key=str(uuid4()), body=None)
+                notify(message, f"Touchmark: {kind} {title} failed", message.error)
+            print(f"Failed: {kind} {title}: {error!r}")
+
+
+if __name__ == "__main__":
+    logging.getLogger("werkzeug").setLevel(logging.WARNING)
+    Pool(DATABASE).init()
+    threading.Thread(target=make_server("127.0.0.1", PORT, app, threaded=True).serve_forever, daemon=True).start()
+    while True:
+        try:
+            if webhook is None:
+                me = api.call("/v1/me")["id"]
+                webhook = Webhook(api.subscribe(f"http://127.0.0.1:{PORT}/touchmark/webhook", list(HANDLERS)))
+                print(f"Tryton is connected, and serves http://127.0.0.1:{PORT}")
+            process_pending(me)
+        except TEMPORARY_ERRORS as error:
+            print(f"Trying again: {error}")
+        time.sleep(POLL_SECONDS)

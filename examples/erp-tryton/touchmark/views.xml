@@ -1,0 +1,76 @@
+<?xml version="1.0"?>
+<tryton>
+  <data>
+    <record model="ir.ui.view" id="message_list">
+      <field name="model">touchmark.message</field>
+      <field name="type">tree</field>
+      <field name="data"><![CDATA[
+        <tree>
+          <field name="kind"/><field name="title" expand="1"/><field name="state"/><field name="error" expand="2"/>
+          <button name="retry"/>
+        </tree>
+      ]]></field>
+    </record>
+    <record model="ir.action.act_window" id="message_action">
+      <field name="name">Touchmark Messages</field>
+      <field name="res_model">touchmark.message</field>
+    </record>
+    <record model="ir.action.act_window.view" id="message_action_list">
+      <field name="view" ref="message_list"/>
+      <field name="act_window" ref="message_action"/>
+    </record>
+    <menuitem id="message_menu" action="message_action"/>
+
+    <!-- A user who could write a message could send any task with the connector's API key. -->
+    <record model="ir.model.access" id="message_access">
+      <field name="model">touchmark.message</field>
+    </record>
+    <record model="ir.model.access" id="message_access_admin">
+      <field name="model">touchmark.message</field>
+      <field name="group" ref="res.group_admin"/>
+      <field name="perm_read" eval="True"/>
+    </record>
+    <record model="ir.model.button" id="retry_button">
+      <field name="model">touchmark.message</field>
+      <field name="name">retry</field>
+      <field name="string">Retry</field>
+    </record>
+    <record model="ir.model.button-res.group" id="retry_button_admin">
+      <field name="button" ref="retry_button"/>
+      <field name="group" ref="res.group_admin"/>
+    </record>
+
+    <record model="ir.ui.view" id="party_form">
+      <field name="model">party.party</field>
+      <field name="inherit" ref="party.party_view_form"/>
+      <field name="data"><![CDATA[
+        <data><xpath expr="/form" position="inside">
+          <newline/>
+          <label name="touchmark_id"/><field name="touchmark_id"/>
+        </xpath></data>
+      ]]></field>
+    </record>
+    <record model="ir.ui.view" id="product_form">
+      <field name="model">product.product</field>
+      <field name="inherit" ref="product.product_view_form"/>
+      <field name="data"><![CDATA[
+        <data><xpath expr="/form" position="inside">
+          <newline/>
+          <label name="touchmark_id"/><field name="touchmark_id"/>
+          <label name="touchmark_source"/><field name="touchmark_source"/>
+        </xpath></data>
+      ]]></field>
+    </record>
+    <record model="ir.ui.view" id="lot_form">
+      <field name="model">stock.lot</field>
+      <field name="inherit" ref="stock_lot.lot_view_form"/>
+      <field name="data"><![CDATA[
+        <data><xpath expr="/form" position="inside">
+          <newline/>
+          <label name="touchmark_id"/><field name="touchmark_id"/>
+          <label name="touchmark_recalls"/><field name="touchmark_recalls" readonly="1"/>
+        </xpath></data>
+      ]]></field>
+    </record>
+  </data>
+</tryton>
