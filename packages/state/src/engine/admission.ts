@@ -75,7 +75,10 @@ const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map
 ]);
 
 /** The store keys whose writes can change `allowanceOfSender`. `before` is the state without the writes. */
-export function admissionChanges(before: Reader, writes: readonly Write[]): readonly Uint8Array[] {
+export function admissionChanges(
+  before: Pick<Reader, "get">,
+  writes: readonly Write[],
+): readonly Uint8Array[] {
   return writes.flatMap(({ key, value }) => {
     const fingerprint = FINGERPRINTS.get(numberOfKey(key));
     if (fingerprint === undefined) return [];
