@@ -11,6 +11,18 @@ async function appoint(story: Story, key: string, company: string, terms: string
 }
 
 export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<void>>> = {
+  async "a company appoints a server from a request"(story) {
+    writeFileSync("server.json", (await story.attempt("integrations request mia")).out);
+    const { member = "" } = await story.example(identity.appointServer);
+    const { actors } = story;
+    const server = await identity.staffMember(
+      await story.as("mia"),
+      actors.account("mia"),
+      actors.account(member),
+    );
+    expect(server?.staff).toMatchObject({ roles: ["integration"], limit: { amount: 100_000 } });
+  },
+
   async "servers, the warehouse and quality go from a part to a recall without an approval"(story) {
     const seller = await appoint(story, "seller", "max", "integration");
     const buyer = await appoint(story, "buyer", "mia", "integration --limit 50");

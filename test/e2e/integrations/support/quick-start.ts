@@ -9,6 +9,7 @@ import { claimPorts } from "../../../support/ports.ts";
 import { RunningCommand } from "./command.ts";
 
 const GUIDE = readGuide("integrations/quick-start.md");
+const OUTPUT_BYTES_MAX = 2 ** 24;
 
 /** The `bash` blocks under a heading. */
 export function quickStartBlocks(heading: string): readonly string[] {
@@ -32,6 +33,11 @@ export async function startQuickStart(devnet: TestDevnet) {
     .replace(":7800", `:${port}`)
     .replace("~/.touchmark/devnet", devnet.home);
   const shell = async (script: string) =>
-    (await promisify(execFile)("bash", ["-euc", exports + script], { cwd: directory })).stdout;
+    (
+      await promisify(execFile)("bash", ["-euc", exports + script], {
+        cwd: directory,
+        maxBuffer: OUTPUT_BYTES_MAX,
+      })
+    ).stdout;
   return { directory, shell };
 }

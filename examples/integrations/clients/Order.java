@@ -1,0 +1,58 @@
+import touchmark.ApiClient;
+import touchmark.ApiException;
+import touchmark.api.*;
+import touchmark.model.*;
+
+/** Mia orders 500 nuts from Max, and receives them. See docs/guide/integrations/quick-start.md. */
+public class Order {
+  public static void main(String[] args) throws ApiException {
+    var supplier = connect("MAX");
+    var parts = new PartsApi(supplier);
+    var production = new ProductionApi(supplier);
+    var selling = new PurchasingApi(supplier);
+    var buying = new PurchasingApi(connect("MIA"));
+
+    run(parts::partCreate, "create-nut", new PartCreateInput().number("NUT-6").name("Nut"));
+    run(parts::partShare, "share-nut", new PartShareInput().addPartsItem("NUT-6").with("mia"));
+
+    var order = new PurchaseCreateInput()
+        .reference("PO3001")
+        .supplier("max")
+        .payment(PurchaseCreateInput.PaymentEnum.RECEIPT)
+        .addLinesItem(new PurchaseLine().part("max/NUT-6").quantity("500").price("0.12"));
+    run(buying::purchaseCreate, "order-3001", order);
+    run(selling::purchaseConfirm, "confirm-3001", new PurchaseConfirmInput().purchase("PO3001"));
+
+    var batch = new ProductionBatchCreateInput().version("NUT-6").quantity("500").number("B3001");
+    run(production::productionBatchCreate, "make-3001", batch);
+    var shipment = new ShipmentDespatchInput().reference("DN3001").purchase("PO3001");
+    run(selling::shipmentDespatch, "despatch-3001", shipment);
+    run(buying::shipmentReceive, "receive-3001", new ShipmentReceiveInput().shipment("DN3001"));
+
+    var filled = buying.getPurchase("PO3001").getRecord().getLines().get(0);
+    System.out.println("PO3001: received " + filled.getReceived() + " " + filled.getUnit());
+  }
+
+  static ApiClient connect(String name) {
+    var client = new ApiClient();
+    client.updateBaseUri(System.getenv(name));
+    var authorization = "Bearer " + System.getenv(name + "_KEY");
+    return client.setRequestInterceptor(request -> request.header("Authorization", authorization));
+  }
+
+  interface Task<Input> {
+    TaskRequest send(String idempotencyKey, Input input, Boolean dryRun, Integer wait) throws ApiException;
+  }
+
+  /** Repeats the request until it has finished. A refusal throws ApiException. */
+  static <Input> void run(Task<Input> task, String idempotencyKey, Input input) throws ApiException {
+    TaskRequest request;
+    do {
+      request = task.send(idempotencyKey, input, null, null);
+    } while (request.getStatus() == TaskRequest.StatusEnum.RUNNING);
+    if (request.getStatus() != TaskRequest.StatusEnum.SUCCEEDED) {
+      throw new IllegalStateException(request.getTask() + " is " + request.getStatus() + ": " + request.getMessage());
+    }
+    System.out.println(request.getMessage());
+  }
+}
