@@ -174,10 +174,10 @@ export class Accounts {
 
   private async updates(current: StaffMember, terms: StaffTerms): Promise<readonly Op[]> {
     // `current.until` is cut off at the end of the server's own appointment, which no update would change.
-    const record = await this.client.require(delegations, { from: current.company, to: current.member });
+    const record = await this.client.get(delegations, { from: current.company, to: current.member });
     const until = this.termEnd();
     const isSame = equalBytes(encode(termsSchema, current.staff), encode(termsSchema, terms));
-    if (isSame && until - record.until < IDLE_TERM / 2n) return [];
+    if (isSame && until - (record ?? current).until < IDLE_TERM / 2n) return [];
     return [op("delegation.update", { to: current.member, ...terms, until })];
   }
 
