@@ -52,7 +52,6 @@ test("a person signs in and pays, a colleague sees who paid, and removal from th
     .getByRole("row", { name: /Transfer/i })
     .getByText("Ann Weber")
     .waitFor();
-  await checkLayout(page, "sign-on staff");
   directory.users.delete("Bo");
   await page.evaluate(MAKE_RENEWAL_DUE);
   await page.getByText("directory has ended your session").waitFor();

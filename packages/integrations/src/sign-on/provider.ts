@@ -14,7 +14,7 @@ export interface Identity {
   readonly groups: readonly unknown[];
 }
 
-type Tokens = Awaited<ReturnType<typeof oidc.refreshTokenGrant>>;
+type Tokens = oidc.TokenEndpointResponse & oidc.TokenEndpointResponseHelpers;
 
 const TIMEOUT_SECONDS = 10;
 const CHARACTER_BYTES_MAX = 4;

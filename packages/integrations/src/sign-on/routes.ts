@@ -121,6 +121,8 @@ export async function startSignOn(server: ServerContext, settings: SignOnSetting
   await server.shared.define(SIGN_ON_TABLES);
   const provider = new Provider(settings, server.settings.publicUrl + SIGN_ON_RETURN_PATH, server.log);
   const [store, accounts] = [new SignOnStore(server.shared), await Accounts.open(server, settings)];
+  const own = await server.client.get(keys, await server.client.publicKey());
+  if (own?.kind === "device") await store.saveName(own.id, "Integration server");
   const signOn = { ...server, provider, store, accounts };
   addSignedRoute(server, SIGN_ON_ROUTES.start, async (_, key) => ({ url: await provider.signInUrl(key) }));
   addSignedRoute(server, SIGN_ON_ROUTES.finish, (request, key, call) => finish(signOn, request, key, call));

@@ -65,9 +65,13 @@ export class SignOnStore {
   async savePerson(subject: string, id: Id<"acct">, name: string): Promise<void> {
     const account = idToText("acct", id);
     await this.db.query("UPDATE sign_on_people SET account = ? WHERE subject = ?", [account, subject]);
+    await this.saveName(id, name);
+  }
+
+  async saveName(id: Id<"acct">, name: string): Promise<void> {
     await this.db.query(
       "INSERT INTO sign_on_names VALUES (?, ?) ON CONFLICT (account) DO UPDATE SET name = excluded.name",
-      [account, name],
+      [idToText("acct", id), name],
     );
   }
 
