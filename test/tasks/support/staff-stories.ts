@@ -1,4 +1,5 @@
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { collectPages } from "@touchmark/tasks";
 import * as identity from "@touchmark/tasks/identity";
 import { expect } from "vitest";
@@ -29,6 +30,8 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     const packer = await appoint(story, "packer", "max", "warehouse");
     const dock = await appoint(story, "dock", "mia", "warehouse");
     const quality = await appoint(story, "quality", "max", "quality");
+    // The command line would otherwise open files with the companies' keys.
+    for (const company of ["max", "mia"]) rmSync(join(story.home, "keys", `${company}.json`));
 
     writeFileSync("parts.csv", "number,name\nPIN,Pin\nWIRE,Wire\n");
     writeFileSync("stock.csv", "part,quantity,batch\nWIRE,500,W1\n");
@@ -52,11 +55,11 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     await packer("label print DN1 --out pallets.zpl");
     expect(await dock("shipment show DN1")).toMatch(/pallet +30pcs/);
     await dock("shipment receive DN1");
-    const changes = await story.watchBalances("mia");
     const { id } = await story.json("finance invoice list --of mia --as buyer");
     await buyer(`finance invoice pay ${id}`);
+    // The order and its payment have each used 6.00 of the limit.
     expect(await story.failure("pay transfer max 39 --as buyer --for mia")).toContain("APPROVAL_PENDING");
-    expect(await changes()).toEqual({ mia: -600 });
+    await buyer("pay transfer max 38");
     await seller("shipment despatch DN2 --to mia --part PIN=40");
     await buyer("shipment receive DN2");
 
