@@ -110,7 +110,7 @@ export const listStaffMembers = get("/v1/participants/{id}/staff", {
     "Lists the accounts on a company's staff, including invited ones. A page can be short or empty before the last one. In members mode, only the company and its administrators can read the list.",
   parameters: { id: idParameter("acct") },
   query: PAGE_QUERY,
-  response: pageResponse(pageOf(participants.key)),
+  response: pageResponse(pageOf(tuple({ member: participants.key }))),
 });
 
 const reputationResponse = tuple({

@@ -70,7 +70,7 @@ export class ProofBuilder {
   }
 
   private possession<Proof>(
-    keyKind: "participant" | "machine" | "session" | "validator",
+    keyKind: "participant" | "machine" | "session" | "device" | "validator",
     signer: AsyncSigner<Proof>,
     binding: Uint8Array,
   ): Proof {

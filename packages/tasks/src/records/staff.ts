@@ -58,7 +58,7 @@ export async function listStaff(
   return {
     items: await currentStaff(
       client,
-      items.map((member) => ({ company, member })),
+      items.map(({ member }) => ({ company, member })),
     ),
     next,
   };

@@ -52,7 +52,9 @@ export const IDENTITY_ROUTES: readonly Route[] = [
     viewer.requireSelf(id, (it) => it.reads.includes(delegations.name));
     const { items, next } = await entryPage(chain, delegations, { ...query, keyPrefix: pairPrefix(id) });
     return {
-      items: items.map((it) => it.id.to).filter((it) => currentDelegation(chain.view, id, it)?.staff),
+      items: items
+        .map((it) => ({ member: it.id.to }))
+        .filter((it) => currentDelegation(chain.view, id, it.member)?.staff),
       next,
     };
   }),
