@@ -7,7 +7,7 @@ import {
   listMovements,
   Problem,
 } from "@touchmark/api";
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { balances, currencies } from "@touchmark/state";
 import type { RoleTest, Viewer } from "../../access/viewer.ts";
