@@ -2,7 +2,7 @@
 import { Api, systemTimer } from "@touchmark/client";
 import { type AsyncSigner, newKey, signerOf } from "@touchmark/client/keys";
 import { Amount, equalBytes, HOUR, MINUTE, must } from "@touchmark/core";
-import { balances, keys, managedAccounts } from "@touchmark/state";
+import { balances, keys, managedAccounts, staffLog } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import {
   callRegistrarAs,
@@ -186,6 +186,7 @@ test("a move changes the roles, and leaving the groups ends access without reset
 
 test("a removed user who avoids the server loses access within 15 minutes, while a batch renews the others", async () => {
   const [removed, ...others] = [await signIn("Ed"), await signIn("Flo"), await signIn("Gil")] as const;
+  const activity = await company.get(staffLog, companyId);
   directory.users.delete("Ed");
   await passMinutes(4);
   for (const it of others) expect((await it.device.renew()).until).toBe(it.until);
@@ -194,6 +195,7 @@ test("a removed user who avoids the server loses access within 15 minutes, while
   due.abort();
   for (const it of others)
     await eventually(async () => expect(await expiryOf(it)).toBeGreaterThan(it.until + 3n * MINUTE));
+  expect(await company.get(staffLog, companyId)).toEqual(activity);
   expect(await removed.device.hasAccess()).toEqual([true, true]);
   await passMinutes(11);
   expect(await removed.device.hasAccess()).toEqual([false, false]);

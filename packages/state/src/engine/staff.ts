@@ -31,6 +31,9 @@ import { check, refuse } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
 
+/** Single sign-on changes devices all day, which would push the payments out of the log. */
+const UNLOGGED = ["pay.cap", "delegation.addDevice", "delegation.removeDevice", "delegation.renewDevices"];
+
 export const STAFF_CHECK: Pick<Operation, "name" | "codes"> = {
   name: "staff limit",
   codes: ["APPROVAL_NEEDED", "APPROVAL_MISMATCH", "APPROVER_LIMIT", "COST_ABOVE_CAP", "COST_UNKNOWN"],
@@ -83,7 +86,7 @@ export function finishStaffTransaction(
     for (const record of [...(objects?.(op) ?? []), ...created])
       addAction(ctx, record, { ...who, operation });
   }
-  const last = ops.findLast((it) => it.kind !== "pay.cap")?.kind;
+  const last = ops.findLast((it) => !UNLOGGED.includes(it.kind))?.kind;
   // A request has its own record, and many of them must not push payments out of the log.
   if (last === undefined || last.startsWith("approval.")) return;
   const entry = { ...who, operation: registry.operation(last).number, cost, txid: ctx.cause };
