@@ -219,8 +219,8 @@ test("nothing is renewed while the provider is down, and the device continues af
 
 test("the company and an approver's session read names, but a rival and a revoked session do not", async () => {
   const { account } = await signIn("Ida");
-  const read = (signer: AsyncSigner, session?: SessionProof) =>
-    new Device(signer).call(ROUTES.names, { accounts: [account], session });
+  const read = (key: AsyncSigner, shown?: SessionProof) =>
+    new Device(key).call(ROUTES.names, { accounts: [account], session: shown });
   const [ben, signer] = [await devnet.actors.as("ben"), signerOf(newKey())];
   const { session } = await createSession(ben, { signer, mayRead: true, validFor: HOUR });
   const proof = must(await proveSession(ben, signer.publicKey), "a proof");

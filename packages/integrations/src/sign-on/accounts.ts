@@ -186,11 +186,8 @@ export class Accounts {
       return await this.client.submit("sign-on", this.submissions++, () => ops, { skipsPreview });
     } catch (error) {
       if (!(error instanceof TransactionError)) throw error;
-      throw new HttpError(
-        409,
-        "LEDGER_REFUSED",
-        `The ledger did not accept the change to your account. Tell your administrator: ${error.message}.`,
-      );
+      const detail = `The ledger did not accept the change to your account. Tell your administrator: ${error.message}.`;
+      throw Object.assign(new HttpError(409, "LEDGER_REFUSED", detail), { cause: error });
     }
   }
 }

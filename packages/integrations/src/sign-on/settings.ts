@@ -4,7 +4,7 @@ import { DAY, Duration, HOUR } from "@touchmark/core";
 import { APPOINTABLE_ROLES, type StaffRole } from "@touchmark/state";
 import { isSecureUrl, readSecretFile } from "../server/settings.ts";
 
-export interface Group {
+interface Group {
   readonly name: string;
   readonly roles: readonly StaffRole[];
   /** A decimal amount in the currency of the server's spending cap. */

@@ -293,7 +293,7 @@ function Activity({ me }: { readonly me: Me }) {
 }
 
 export function StaffPage() {
-  const [me, workplace] = [useMe(), useWorkplace()];
+  const [company, workplace] = [useMe(), useWorkplace()];
   if (workplace?.roles.includes("administrator"))
     return (
       <Page narrow title="Staff">
@@ -313,7 +313,7 @@ export function StaffPage() {
           </>
         )}
       </OwnAccount>
-      {workplace && me && <Activity me={me} />}
+      {workplace && company && <Activity me={company} />}
     </Page>
   );
 }
