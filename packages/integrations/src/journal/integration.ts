@@ -1,7 +1,7 @@
 /** The audit log and the retention of requests. */
 import { InputError, systemTimer } from "@touchmark/client";
 import { DAY, Duration, MILLISECOND } from "@touchmark/core";
-import type { Integration } from "../server/integration.ts";
+import type { Call, Integration } from "../server/integration.ts";
 import { RequestStore } from "./request-store.ts";
 
 const SCOPE = "audit";
@@ -41,7 +41,7 @@ export const journal: Integration = {
         method: "GET",
         path: "/v1/audit",
         access: { scope: SCOPE },
-        handle: ({ query }) => readAuditLog(store, Object.fromEntries(query)),
+        handle: ({ query }: Call) => readAuditLog(store, Object.fromEntries(query)),
       });
       background("request retention", async (signal) => {
         while (!signal.aborted) {

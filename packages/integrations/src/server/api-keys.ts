@@ -1,7 +1,7 @@
 /** The API keys that the organisation gives to its own systems and to partners. */
 import { createHash, randomBytes } from "node:crypto";
 import { InputError } from "@touchmark/client";
-import { type Row, type Sql, type SqlValue } from "@touchmark/client/native";
+import type { Row, Sql, SqlValue } from "@touchmark/client/native";
 import type { SharedDatabase } from "./shared-database.ts";
 
 /** The most that a key may spend in any period of this length. It may spend no other currency. */

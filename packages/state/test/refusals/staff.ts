@@ -34,10 +34,11 @@ export const STAFF: readonly Case[] = casesOf(setup, {
     APPROVAL_MISMATCH: (it) => it.code("Ben", requested(it), it.pay(49)),
     COST_ABOVE_CAP: (it) => it.hire("Moe", "integration", 10).code("Moe", it.pay(1), FREE),
     COST_UNKNOWN: (it) => {
+      it.code("Cy", it.pay(1));
       const terms = {
         ...it.pay(1),
-        releaser: it.id,
-        payee: it.ledger.id("Max"),
+        releaser: it.ledger.id("Max"),
+        payee: it.id,
         until: later(it.ledger, DAY),
       };
       const hold = idIn(

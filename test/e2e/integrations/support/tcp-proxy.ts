@@ -46,6 +46,7 @@ export class TcpProxy {
   }
 
   restore(): void {
+    this.trigger = undefined;
     this.isCut = false;
   }
 
