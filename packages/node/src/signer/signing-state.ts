@@ -173,10 +173,15 @@ export class SigningState {
     if (isNew) writePrivateFile(path, "");
     const text = readCompleteLines(path);
     const state = new SigningState(path, await open(path, "a"), slotsMax);
-    for (const line of text.split("\n").slice(0, -1)) state.loadLine(line);
-    // A signer that was killed may have written lines without syncing them, and they now count as persisted.
-    await state.file.datasync();
-    return state;
+    try {
+      for (const line of text.split("\n").slice(0, -1)) state.loadLine(line);
+      // A signer that was killed may have written lines without syncing them, and they now count as persisted.
+      await state.file.datasync();
+      return state;
+    } catch (error) {
+      await state.close();
+      throw error;
+    }
   }
 
   /** N-577: Rejects other chains even before the first slot is signed. */
