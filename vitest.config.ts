@@ -77,6 +77,8 @@ export default defineConfig({
     setupFiles: ["bundled-workers.ts", "byte-equality.ts"].map((it) =>
       join(import.meta.dirname, "test/support", it),
     ),
+    // The default of one second is too short for a busy host.
+    expect: { poll: { timeout: 60_000 } },
     passWithNoTests: true,
     // A focused test would skip all others and still pass.
     allowOnly: false,

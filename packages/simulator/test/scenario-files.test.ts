@@ -2,6 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../test/support/sample-size.ts";
 import { PLANTED_FAULTS } from "../src/planted-faults/planted-faults.ts";
 import { parseScenario } from "../src/scenario/parse.ts";
 import { runScenario } from "../src/scenario/run.ts";
@@ -14,6 +15,13 @@ const NAMES = globSync(`**/*${ENDING}`, { cwd: DIRECTORY })
   .map((file) => file.slice(0, -ENDING.length))
   .sort();
 const TRACES = "abcdefghijklmnopqrstuvwxy";
+/** These take seconds for each run, so only `pnpm test:long` repeats them with their planted faults. */
+const SLOW = [
+  "faults/alternating-slow-leader",
+  "faults/withheld-batches",
+  "traces/o-overload",
+  "traces/r-idle-then-full",
+];
 
 function load(name: string): Scenario {
   const scenario = parseScenario(readFileSync(join(DIRECTORY, name + ENDING), "utf8"));
@@ -28,7 +36,8 @@ describe.each(NAMES)("scenario %s", (name) => {
     expect(runScenario(scenario)).toEqual([]);
   });
 
-  test.each(scenario.expectedFailures)(
+  const full = scenario.expectedFailures;
+  test.each(sampleSize({ quick: SLOW.includes(name) ? [] : full, full }))(
     "fails with $plantedFault by $violation",
     ({ plantedFault, violation }) => {
       const violations = runScenario(scenario, {

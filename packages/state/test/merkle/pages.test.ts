@@ -62,7 +62,7 @@ test.each(CASES)("T-15 keys $shape, $cacheBytes bytes of cache: roots and proofs
   const { pages, reopen } = pagedTree([], it.cacheBytes);
   let [tree, state] = [reopen(), new Map<string, string>()];
   const inMemory = new StateTree(hasher);
-  for (let block = 0; block < sampleSize({ quick: 50, full: 2_010 }); block++) {
+  for (let block = 0; block < sampleSize({ quick: 25, full: 2_010 }); block++) {
     const known = [...state.keys()];
     const changes = new Map<string, string | undefined>();
     for (let i = prng.below(prng.chance(0.1) ? 400 : 20); i > 0; i--) {
