@@ -48,10 +48,11 @@ def receive(request):
     except WebhookVerificationError:
         return Response(status=401)
     subject = event.get("purchase") or event.get("shipment") or event["subject"]["id"]
+    title = " ".join(event.get("reference", subject).split())  # Tryton refuses line breaks in this field.
     with transaction():
         if not find("touchmark.message", key=request.headers["webhook-id"]):
             create("touchmark.message", key=request.headers["webhook-id"], kind=event["kind"], subject=subject,
-                   title=event.get("reference", subject), body=json.dumps(event), state="pending")
+                   title=title, body=json.dumps(event), state="pending")
     return Response(status=204)
 
 
