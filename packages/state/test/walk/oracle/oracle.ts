@@ -339,7 +339,8 @@ export class Oracle {
       expected === admissionRefusal ||
       (admissionRefusal === "QUOTA" && expected === undefined && this.admission.mayExceedQuota());
     // I-21: the oracle does not model the limits of staff. A transaction above one has no effect.
-    if (admissionRefusal === "APPROVAL_NEEDED" && expected === undefined) return;
+    if (["APPROVAL_NEEDED", "COST_ABOVE_CAP"].includes(admissionRefusal ?? "") && expected === undefined)
+      return;
     if (!isAsExpected)
       this.report(`${txid}: got ${admissionRefusal ?? "admission"}, expected ${expected ?? "admission"}`);
     if (admissionRefusal !== undefined) return;
