@@ -245,7 +245,7 @@ describe("records and lists", () => {
         { from: company, to: id },
         { id: toId("dlgt", id), accepted: true, ...scope, staff },
       );
-      ledger.plant(employers, id, [company]);
+      ledger.plant(employers, id, [{ company, generation: 0 }]);
       expect(readBy(memberViewer(ledger.view, id, now))).toContain("machines");
       expect(readBy(memberViewer(ledger.view, id, addNanos(now, HOUR)))).toEqual(visitor);
     },

@@ -207,6 +207,12 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     expect(await messages.readConversation(buyer, { kind: "order", id: first.id })).toMatchObject([
       { isAuthorConfirmed: false },
     ]);
+
+    await story.run("participant staff invite max --role production --as mia");
+    await story.run("participant staff accept mia --as max");
+    expect(await messages.readTracking(buyer, first.id)).toBeDefined();
+    await story.run("participant staff remove-all --as mia");
+    expect(await messages.readTracking(buyer, first.id)).toBeUndefined();
   },
 
   async "MS-10 MS-13 the arbiter verifies shown messages after a rotation, and messages end with the retention"(

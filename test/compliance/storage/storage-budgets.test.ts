@@ -23,7 +23,7 @@ import { SAMPLES } from "../../../packages/state/test/wire/samples/all.ts";
 
 const MIB = 1_048_576;
 /** The figure in docs/guide/storage-budgets.md. */
-const DOCUMENTED_BYTES_PER_DAY = 1_472 * MIB;
+const DOCUMENTED_BYTES_PER_DAY = 1_664 * MIB;
 /** What four validators store for a transaction that is alone in its block, apart from its body. */
 const MEASURED_OVERHEAD = 4_600;
 const LARGE = 64 * 1_024;

@@ -155,7 +155,8 @@ export class Viewer {
   companies(): readonly Id<"acct">[] {
     const { participant, present } = this;
     if (participant === undefined) return [];
-    return [employers, auditedCompanies].flatMap((it) => present.state.get(it, participant) ?? []);
+    const employing = (present.state.get(employers, participant) ?? []).map((it) => it.company);
+    return [...employing, ...(present.state.get(auditedCompanies, participant) ?? [])];
   }
 
   /** Denies a request about a participant's private records, unless the viewer may read them all. */

@@ -32,7 +32,6 @@ export interface PageQuery {
 /** One scan loads at most this much, even if every record has its largest size. */
 const SCAN_BYTES_MAX = 8 * PAGE_BYTES;
 
-/** One page of a keyspace, ordered by store key. The order is stable but has no meaning. */
 /** W-3: the header of a two-element array. */
 const PAIR_HEADER = Uint8Array.of(0x92);
 
@@ -41,6 +40,7 @@ export function pairPrefix(account: Id<"acct">): Uint8Array {
   return concatBytes(PAIR_HEADER, encode(idSchema("acct"), account));
 }
 
+/** One page of a keyspace, ordered by store key. The order is stable but has no meaning. */
 export async function entryPage<K, V>(
   chain: ChainReader,
   space: Keyspace<K, V>,

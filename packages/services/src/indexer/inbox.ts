@@ -236,7 +236,8 @@ async function addApprovals(inbox: Collector): Promise<void> {
   const { ctx } = inbox;
   const approvesFor = (company: Id<"acct">) =>
     staffOf(ctx, company, ctx.acting, ctx.now)?.roles.includes("approver") === true;
-  for (const party of [ctx.acting, ...(ctx.get(employers, ctx.acting) ?? []).filter(approvesFor)])
+  const companies = (ctx.get(employers, ctx.acting) ?? []).map((it) => it.company);
+  for (const party of [ctx.acting, ...companies.filter(approvesFor)])
     await inbox.apply(
       "aprq",
       approvalRequests,

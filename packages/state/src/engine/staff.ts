@@ -31,9 +31,6 @@ import { check, refuse } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
 
-/** Single sign-on changes devices all day, which would push the payments out of the log. */
-const UNLOGGED = ["pay.cap", "delegation.addDevice", "delegation.removeDevice", "delegation.renewDevices"];
-
 export const STAFF_CHECK: Pick<Operation, "name" | "codes"> = {
   name: "staff limit",
   codes: ["APPROVAL_NEEDED", "APPROVAL_MISMATCH", "APPROVER_LIMIT", "COST_ABOVE_CAP", "COST_UNKNOWN"],
@@ -48,6 +45,9 @@ export type StaffEffect =
 
 /** The kinds of new record that get a list of actions. Other records get one when an operation names them. */
 export const TRACKED_ID_KINDS: readonly string[] = ["ordr", "pord", "ship", "rfq", "job", "file"];
+
+/** These cost nothing, and many requests or sign-ins must not push payments out of the log. */
+const UNLOGGED_OPERATIONS = /^(?:pay\.cap|approval\.\w+|delegation\.\w+Devices?)$/;
 
 /** The encoding of the operations in an approval request. The approval itself is one more operation. */
 export function requestedOperations(registry: Pick<Registry, "operationSchema">): Schema<readonly Named[]> {
@@ -86,9 +86,8 @@ export function finishStaffTransaction(
     for (const record of [...(objects?.(op) ?? []), ...created])
       addAction(ctx, record, { ...who, operation });
   }
-  const last = ops.findLast((it) => !UNLOGGED.includes(it.kind))?.kind;
-  // A request has its own record, and many of them must not push payments out of the log.
-  if (last === undefined || last.startsWith("approval.")) return;
+  const last = ops.findLast((it) => !UNLOGGED_OPERATIONS.test(it.kind))?.kind;
+  if (last === undefined) return;
   const entry = { ...who, operation: registry.operation(last).number, cost, txid: ctx.cause };
   ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));
 }

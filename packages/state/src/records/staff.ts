@@ -25,12 +25,15 @@ import { entity, type Manifest } from "./manifest.ts";
 
 export const EMPLOYERS_MAX = 8;
 
-/** I-19: the companies whose staff an account has joined. An appointment may have ended since. */
+const employer = tuple({ company: acct, generation: countSchema });
+export type Employer = ValueOf<typeof employer>;
+
+/** I-19: the companies whose staff an account has joined. An entry of an earlier generation has ended. */
 export const employers = keyspace(
   "employers",
   750,
   acct,
-  list(acct, 1, EMPLOYERS_MAX),
+  list(employer, 1, EMPLOYERS_MAX),
   {
     // MS-12: the other party to an order must be able to prove for whom the author of a message works.
     who: "The staff member and, unless it is a managed account, every participant",
@@ -60,8 +63,6 @@ export const managedAccounts = keyspace(
   "blinded",
 );
 
-const employer = tuple({ company: acct, generation: countSchema });
-export type Employer = ValueOf<typeof employer>;
 const staffLink = variant({
   companies: [1, { first: employer, second: employer }],
   legalEntity: [2, { employer, legalDigest: digestSchema }],
@@ -93,7 +94,7 @@ export function staffOf(
 export function isBusiness(state: StateView, id: Id<"acct">, now: Nanos): boolean {
   const isVerified = (it: Id<"acct">) => state.get(participants, it)?.status === "VERIFIED";
   const isEmployer = (it: Id<"acct">) => isVerified(it) && staffOf(state, it, id, now) !== undefined;
-  return isVerified(id) || (state.get(employers, id) ?? []).some(isEmployer);
+  return isVerified(id) || (state.get(employers, id) ?? []).some((it) => isEmployer(it.company));
 }
 
 /** I-21: how much of the limit is in use at `now`. */

@@ -251,13 +251,15 @@ const DEPARTMENTS = {
         shipment: ["reportBreach"],
         recall: ["open"],
         service: ["reportDamage"],
-        machine: ["suspend", "resume"],
+        machine: ["suspend"],
         seal: ["prove"],
         file: ["register", "request"],
       }),
     ],
     requests: verbs({
       recall: ["withdraw", "fund", "offerRemedy"],
+      // The company may have suspended the machine because its key was stolen.
+      machine: ["resume"],
       lot: ["offer", "lose"],
       unit: ["scrap"],
       file: ["grant"],
@@ -293,7 +295,7 @@ const INTEGRATION_SENDS = new Set([
       "refurbish",
       "recycle",
     ],
-    file: ["attach", "grant", "revoke", "accept", "release"],
+    file: ["grant", "revoke", "accept", "release"],
     recall: ["acceptRemedy"],
     service: ["record"],
     meter: ["submit", "refresh"],
@@ -305,7 +307,12 @@ const INTEGRATION_SENDS = new Set([
 
 const INTEGRATION_REQUESTS = new Set([
   ...Object.values(DEPARTMENTS).flatMap((it) => it.requests),
-  ...verbs({ design: ["retire"], file: ["remove"], licence: ["grant", "revoke"], core: ["refund"] }),
+  ...verbs({
+    design: ["retire"],
+    file: ["attach", "remove"],
+    licence: ["grant", "revoke"],
+    core: ["refund"],
+  }),
 ]);
 
 export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {

@@ -229,7 +229,7 @@ function delegationViolations(scan: Scan): readonly Violation[] {
     const listed = view.get(participants, from)?.delegates.filter((it) => equalBytes(it, to)) ?? [];
     return labelled("delegation", id, [
       staff !== undefined &&
-        accepted !== includesId(view.get(employers, to) ?? [], from) &&
+        accepted !== includesId(view.get(employers, to)?.map((it) => it.company) ?? [], from) &&
         "does not match the member's employers",
       listed.length !== (staff === undefined ? 1 : 0) && "is not listed exactly once by its grantor",
       (view.get(participants, to) ?? view.get(managedAccounts, to)) === undefined &&

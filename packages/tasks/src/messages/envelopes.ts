@@ -82,8 +82,10 @@ export async function isAuthorConfirmed(
   { author, from }: MessageHeader,
 ): Promise<boolean> {
   if (equalBytes(author, from)) return true;
-  if ((await client.get(employers, author))?.some((it) => equalBytes(it, from))) return true;
-  return ((await client.get(participants, from))?.delegates ?? []).some((it) => equalBytes(it, author));
+  const { delegates = [], staffGeneration } = (await client.get(participants, from)) ?? {};
+  if (delegates.some((it) => equalBytes(it, author))) return true;
+  const companies = (await client.get(employers, author)) ?? [];
+  return companies.some((it) => equalBytes(it.company, from) && it.generation === staffGeneration);
 }
 
 /** Verifies the messages of one read. It reads each author's key once. */

@@ -71,6 +71,6 @@ export async function listEmployers(client: TaskClient): Promise<readonly StaffM
   const companies = (await client.get(employers, member)) ?? [];
   return await currentStaff(
     client,
-    companies.map((company) => ({ company, member })),
+    companies.map(({ company }) => ({ company, member })),
   );
 }

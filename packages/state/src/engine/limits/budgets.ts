@@ -141,6 +141,8 @@ export interface Budget {
 export interface Allowance {
   /** A transaction is charged to all of these. */
   readonly regular: readonly Budget[];
+  /** These replace `regular` for a renewal, so that a server's renewals and its other work cannot stop each other. */
+  readonly renewals?: readonly Budget[] | undefined;
   /** L-57: pays for essential transactions while a regular budget is used up. */
   readonly reserve: Budget;
   /** The bytes charged for each transaction and timer, in addition to its own size. */
@@ -149,6 +151,9 @@ export interface Allowance {
 
 /** The other kinds of key can send only a few operations. */
 const BUSINESS_KEYS: ReadonlySet<Payer["by"]> = new Set(["key", "session", "machine", "staff", "appointee"]);
+
+/** A company has many more people than servers, and each sends less. */
+const APPOINTEES_PER_BUDGET = 8;
 
 /** The daily budget that applies to a participant with this status, whose limit is `limit` bytes. */
 function dailyBudgetOf(status: Participant["status"] | undefined, limit: number): number {
@@ -181,15 +186,18 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
   if (payer !== undefined && isShared(payer))
     regular.push({
       id: { payer, isReserve: false, key: isManaged(payer) ? state.get(keys, sender)?.id : sender },
-      bytesPerDay: budget.bytesPerDay / KEYS_PER_SHARED_QUOTA,
+      bytesPerDay:
+        budget.bytesPerDay / (payer.by === "appointee" ? APPOINTEES_PER_BUDGET : KEYS_PER_SHARED_QUOTA),
     });
   const registrar = sharingRegistrarOf(participant);
   const stage = payer && registrar ? allowanceStageOf(state.get(allowanceUsage, payer) ?? 0) : "any";
   const customers = registrar && ({ account: registrar, by: "customers" } as const);
   if (stage !== "any") regular.push(sharedBudgetOf(state, customers));
   const reserve = { payer: stage === "none" ? customers : payer, isReserve: true, key: undefined };
+  const renewer = payer?.by === "staff" ? ({ ...payer, by: "renewals" } as const) : undefined;
   return {
     regular,
+    renewals: renewer && regular.map((it) => ({ ...it, id: { ...it.id, payer: renewer } })),
     reserve: { id: reserve, bytesPerDay: SMALL_BUDGET_BYTES },
     overhead: blockOverhead(state),
   };
@@ -230,22 +238,23 @@ export function isSharedByCustomers({ id }: Budget): boolean {
   return id.payer?.by === "customers";
 }
 
-/** L-57: how much of the reserve a transaction may use. */
-export type ReserveShare = "all" | "half" | "none";
+/** L-57: how much of the reserve a transaction may use. A renewal of devices uses none. */
+export type ReserveShare = "all" | "half" | "none" | "renewals";
 
 /** The levels and the limit that the ledger, a validator or a client applies to one transaction. */
 export interface BudgetCheck {
   readonly levelMax: bigint;
   levelOf(budget: Budget): bigint;
-  /** Called only if the reserve is needed, because it may decode the transaction. */
+  /** Called only when needed, because it may decode the transaction. */
   reserveShare(): ReserveShare;
 }
 
 /** How far the reserve's level is above its limit. Undefined if the reserve never pays for the transaction. */
 function reserveExcess({ regular, reserve }: Allowance, check: BudgetCheck): bigint | undefined {
   const share = check.reserveShare();
+  if (share === "none" || share === "renewals") return undefined;
   // I-26: the rest of a customer's allowance does not refill, so it is kept for essential transactions.
-  if (share === "none" || (share === "half" && regular.some(isSharedByCustomers))) return undefined;
+  if (share === "half" && regular.some(isSharedByCustomers)) return undefined;
   return check.levelOf(reserve) - (share === "half" ? check.levelMax / 2n : check.levelMax);
 }
 
@@ -255,15 +264,20 @@ export function mayUseReserve(allowance: Allowance, check: BudgetCheck): boolean
   return excess !== undefined && excess <= 0n;
 }
 
+export function regularBudgets({ regular, renewals }: Allowance, check: BudgetCheck): readonly Budget[] {
+  return renewals !== undefined && check.reserveShare() === "renewals" ? renewals : regular;
+}
+
 /** The budgets that pay for a transaction, or undefined if they are used up. */
 export function selectBudgets(allowance: Allowance, check: BudgetCheck): readonly Budget[] | undefined {
-  if (allowance.regular.every((it) => check.levelOf(it) <= check.levelMax)) return allowance.regular;
+  const regular = regularBudgets(allowance, check);
+  if (regular.every((it) => check.levelOf(it) <= check.levelMax)) return regular;
   return mayUseReserve(allowance, check) ? [allowance.reserve] : undefined;
 }
 
 /** How long it takes until `selectBudgets` accepts the transaction, if nothing else is charged. */
 export function budgetWait(allowance: Allowance, check: BudgetCheck): bigint {
-  const regular = allowance.regular
+  const regular = regularBudgets(allowance, check)
     .map((it) => check.levelOf(it) - check.levelMax)
     .reduce((max, it) => (it > max ? it : max), 0n);
   const reserve = reserveExcess(allowance, check) ?? regular;

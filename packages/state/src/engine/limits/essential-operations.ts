@@ -76,6 +76,8 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "gtin.revokePrefix",
   "gtin.deauthorize",
   "pay.freeze",
+  // A server adds this to any transaction.
+  "pay.cap",
 ]);
 
 /**
@@ -104,6 +106,7 @@ export function isSingleEssential(registry: Registry, ops: readonly Named[]): bo
 
 function shareOfSingle(operation: Operation): ReserveShare {
   if (isEssentialOperation(operation)) return "all";
+  if (operation.name === "delegation.renewDevices") return "renewals";
   return BASIC_OPERATIONS.has(operation.name) ? "half" : "none";
 }
 

@@ -8,7 +8,7 @@ import type { StateView } from "../../store/keyspace.ts";
 import { UndoLog } from "../../store/undo-log.ts";
 import { ChargeQueue } from "./charge-queue.ts";
 
-/** "customers" is not a key. It names the quota and budgets that a registrar's customers share (I-26). */
+/** Two are not keys: a registrar's "customers" share limits (I-26), and "renewals" have their own budgets (L-55). */
 const KEY_KINDS = [
   "key",
   "recovery",
@@ -19,6 +19,7 @@ const KEY_KINDS = [
   "customers",
   "staff",
   "appointee",
+  "renewals",
 ] as const;
 
 /**

@@ -21,6 +21,7 @@ import {
   LEVEL_MAX,
   mayUseReserve,
   overflowBudgetOf,
+  regularBudgets,
   selectBudgets,
   stateUsage,
   storageLimitOf,
@@ -110,7 +111,7 @@ export class StorageMeter {
 
   /** Charges the transaction, even if it was refused, because nodes store it all the same. */
   finish(): void {
-    const budgets = this.budgets ?? this.allowance.regular;
+    const budgets = this.budgets ?? regularBudgets(this.allowance, this.check);
     for (const budget of budgets) chargeBudget(this.overlay, budget, this.bytes, this.now);
     chargeAllowance(this.overlay, this.payer, budgets, this.bytes);
     this.overlay.commit();

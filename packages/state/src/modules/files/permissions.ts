@@ -61,7 +61,9 @@ export const grant = operation({
   events: [granted],
   objects: (fields) => [fields.file],
   run(ctx, { file, grantee, copy }) {
-    requireOwnEncryptedFile(ctx, file);
+    const record = requireOwnEncryptedFile(ctx, file);
+    // I-21: this waives the licence and the fee of a published design or kit.
+    if (record.attachedTo !== undefined && !isPartFile(ctx, record)) ctx.requireApproval();
     requireNotClosed(ctx, grantee);
     check(addGrant(ctx, file, ctx.acting, grantee, copy), "LIST_FULL", { max: FILE_GRANTS_MAX });
   },

@@ -1,6 +1,6 @@
 /** Who may manage a staff member (I-31), and the records that change when one joins or leaves. */
 import { addNanos, DAY, Duration, type Id, type Nanos } from "@touchmark/core";
-import { isSameId, withoutId } from "../../engine/checks.ts";
+import { isSameId } from "../../engine/checks.ts";
 import { addToCounter } from "../../engine/counter.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -43,15 +43,16 @@ export function requireManages(by: Appointer, staff: Staff | undefined): asserts
 
 /** The delegation must exist. */
 export function joinStaff(ctx: Context, company: Id<"acct">, member: Id<"acct">): void {
-  const others = ctx.get(employers, member) ?? [];
+  const others = employersOf(ctx, member);
   check(others.length < EMPLOYERS_MAX, "TOO_MANY_OPEN");
   countMember(ctx, company, member, 1);
-  ctx.put(employers, member, [...others, company]);
+  const { generation } = staffRecord(ctx, company, member);
+  ctx.put(employers, member, [...others, { company, generation }]);
 }
 
 /** The delegation must still exist. */
 export function leaveStaff(ctx: Context, company: Id<"acct">, member: Id<"acct">): void {
-  const others = withoutId(ctx.require(employers, member), company);
+  const others = employersOf(ctx, member).filter((it) => !isSameId(it.company, company));
   if (others.length === 0) ctx.remove(employers, member);
   else ctx.put(employers, member, others);
   countMember(ctx, company, member, -1);
@@ -64,8 +65,7 @@ export function linkVerifiedStaff(ctx: Context, member: Id<"acct">): void {
 }
 
 function employersOf(ctx: Context, member: Id<"acct">): readonly Employer[] {
-  const companies = ctx.get(employers, member) ?? [];
-  return companies.map((company) => ({ company, generation: staffRecord(ctx, company, member).generation }));
+  return ctx.get(employers, member) ?? [];
 }
 
 /** Call this while `employers` lists only the member's other companies. */

@@ -3,9 +3,10 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { payerOf, resolveReader } from "../../../src/engine/actor.ts";
 import { acceptsSender, admissionChanges, allowanceOfSender } from "../../../src/engine/admission.ts";
 import { stateUsage } from "../../../src/engine/limits/budgets.ts";
+import type { Named } from "../../../src/engine/registry.ts";
 import { isIndependent } from "../../../src/modules/identity/guards.ts";
 import { delegations, participants } from "../../../src/records/identity.ts";
-import { managedAccounts } from "../../../src/records/staff.ts";
+import { managedAccounts, staffLog } from "../../../src/records/staff.ts";
 import { viewOf } from "../../../src/store/store.ts";
 import { allows } from "../../../src/store/visibility.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
@@ -43,6 +44,13 @@ function affiliate(a: string, b: string): void {
     other: ledger.id(b),
     consent: undefined,
   });
+}
+
+function exhaust(by: string, op: Named): void {
+  const send = () => codeOf(ledger.sendAny({ by, for: cy.id, ops: [op], bytes: 65_536 }));
+  let result = send();
+  for (let left = 200; left > 0 && result !== "DAILY_BUDGET"; left--) result = send();
+  expect(result).toBe("DAILY_BUDGET");
 }
 
 describe("a dishonest administrator", () => {
@@ -241,21 +249,40 @@ describe("managed accounts", () => {
     expect(["Cy", "clerk", "Max"].map(reads)).toEqual([true, true, false]);
   });
 
-  test("L-55 attack: appointees share one budget, and cannot use up the budget that removes them", () => {
+  test("L-55 attack: it takes eight appointees to use up their budget, and they can still be removed", () => {
     const probe = cy.requestOp(1, cy.pay(1));
-    const exhaust = (by: string) => ledger.sendAny({ by, for: cy.id, ops: [probe], bytes: 9 * 1_048_576 });
-    cy.appoint("server", "second", "finance").appoint("server", "third", "finance");
+    const administers = { ...BOUNDS, peopleMax: 9 };
+    sendOk(ledger, "Cy", { ...cy.updateOp("server", "administrator"), administers });
+    for (const name of [..."abcdef", "second", "third"]) cy.appoint("server", name, "finance");
     sendOk(ledger, "Cy", cy.addDeviceOp("clerk", "phone"));
     expect(payerOf(ledger.view, keyOf("phone"))).toEqual({ account: cy.id, by: "appointee" });
-    exhaust("clerk");
+    for (const name of ["clerk", ..."abcdef"]) exhaust(name, probe);
     expect([cy.code("phone", probe), cy.code("third", probe)]).toEqual(["DAILY_BUDGET", "ok"]);
-    exhaust("second");
+    exhaust("second", probe);
     expect(cy.code("third", probe)).toBe("DAILY_BUDGET");
     ledger.plant(stateUsage, { account: cy.id }, 2 ** 40);
     expect(cy.code("server", cy.dismissOp("clerk"), cy.renewOp("third"))).toBe("ok");
-    exhaust("server");
+    exhaust("server", probe);
     expect(cy.code("Cy", cy.dismissOp("server"))).toBe("ok");
   });
+});
+
+test("L-55 a server's renewals cannot use up the budget for its other work", () => {
+  exhaust("server", cy.renewOp("clerk"));
+  expect(cy.code("server", cy.updateOp("clerk", "buyer"))).toBe("ok");
+});
+
+test("L-55 a server's other work cannot use the budget for its renewals", () => {
+  const other = cy.updateOp("clerk", "buyer");
+  exhaust("server", other);
+  expect(cy.code("server", cy.renewOp("clerk"), other)).toBe("DAILY_BUDGET");
+  expect(cy.code("server", cy.renewOp("clerk"))).toBe("ok");
+});
+
+test("I-23 attack: neither a request nor sign-ins hide a payment from the log", () => {
+  expect(cy.code("clerk", cy.pay(60), cy.requestOp(undefined))).toBe("ok");
+  expect(cy.code("server", cy.addDeviceOp("clerk", "phone"), cy.renewOp("clerk"))).toBe("ok");
+  expect(ledger.view.get(staffLog, cy.id)?.at(-1)?.cost?.amount).toBe(60);
 });
 
 test("L-56 the state that invited staff add counts against the company", () => {

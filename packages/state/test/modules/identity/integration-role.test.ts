@@ -1,8 +1,14 @@
 import { expect, test } from "vitest";
 import { isDelegable } from "../../../src/engine/actor.ts";
+import { reserveShareOf } from "../../../src/engine/limits/essential-operations.ts";
 import { DEFAULT_VIA } from "../../../src/engine/module.ts";
 import { registry } from "../../../src/modules/all.ts";
 import { roleCovers, STAFF_RIGHTS } from "../../../src/store/staff-roles.ts";
+import { codeOf } from "../../support/ledger.ts";
+import { digestOf } from "../../support/parties.ts";
+import { FileFixture } from "../files/file-fixture.ts";
+import { Company } from "./staff-world.ts";
+import { proofOf, sendOk } from "./world.ts";
 
 /** These manage staff, exercise an office, change rights to designs, or make lasting commitments. */
 const DENIED = {
@@ -61,4 +67,27 @@ test("I-21 an integration needs an approval to release money or claims that no l
     "core.refund",
   ];
   expect(STAFF_RIGHTS.integration.requests).toEqual(expect.arrayContaining(unmeasured));
+});
+
+test("I-20 attack: a stolen server key cannot give away or replace the file of a published design", () => {
+  const it = new FileFixture();
+  const { ledger } = it;
+  const [ada, grantee] = [ledger.id("Ada"), ledger.id("Max")];
+  const proof = proofOf(ledger, "device", "server", ada);
+  sendOk(ledger, "Ada", { ...new Company(ledger).appointOp("server", "integration"), proof });
+  const codes = [
+    { kind: "file.grant", file: it.file, grantee },
+    it.attachOp(it.store("Ada", it.version(it.subject.id).contentDigest), "content"),
+    { kind: "file.grant", file: it.store("Ada", digestOf("packing list")), grantee },
+  ].map((op) => codeOf(ledger.sendAny({ by: "server", for: ada, ops: [op] })));
+  expect(codes).toEqual(["APPROVAL_NEEDED", "APPROVAL_NEEDED", "ok"]);
+});
+
+test("I-20 no staff member alone can restore the key of a suspended machine", () => {
+  expect(Object.values(STAFF_RIGHTS).flatMap((it) => it.sends)).not.toContain("machine.resume");
+});
+
+test("L-57 a recall with a cost cap is still essential", () => {
+  const ops = [{ kind: "recall.open" }, { kind: "pay.cap" }];
+  expect(reserveShareOf(registry, { ops, bytes: 500 })).toBe("all");
 });

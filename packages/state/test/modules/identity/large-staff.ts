@@ -35,9 +35,8 @@ export class LargeStaff {
   /** How long the server's budgets need to refill. */
   get serverLevel(): bigint {
     const { view, now } = this.ledger;
-    const levels = must(allowanceOfSender(view, keyOf("server")), "budgets").regular.map((it) =>
-      budgetLevel(view, it, now),
-    );
+    const { regular, renewals = [] } = must(allowanceOfSender(view, keyOf("server")), "budgets");
+    const levels = [...regular, ...renewals].map((it) => budgetLevel(view, it, now));
     return levels.reduce((a, b) => (a > b ? a : b));
   }
 

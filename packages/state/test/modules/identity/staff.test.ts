@@ -52,7 +52,7 @@ describe("appointment", () => {
     const ada = cy.ledger.id("Ada");
     plantAccount(cy.ledger, ada, { status: "ADMITTED", name: undefined, memberSince: undefined, roles: [] });
     expect(cy.hire("Ada", "finance", 100).code("Ada", cy.pay(10))).toBe("ok");
-    expect(cy.ledger.view.get(employers, ada)).toEqual([cy.id]);
+    expect(cy.ledger.view.get(employers, ada)).toEqual([{ company: cy.id, generation: 0 }]);
     expect(cy.remove("Ada").code("Ada", cy.pay(10))).toBe("NOT_DELEGATED");
     expect(cy.ledger.view.get(employers, ada)).toBeUndefined();
     expectInvariants(cy.ledger);
