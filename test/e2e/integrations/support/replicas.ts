@@ -41,7 +41,7 @@ async function transfersUpTo(devnet: TestDevnet, height: number, last: number): 
   const amounts: number[] = [];
   const feed = readVerifiedEvents({ apis, trusted, from: `${height + 1}.0`, onWithheld: () => undefined });
   for await (const { event } of feed) {
-    if (event.kind === "pay.transferred") amounts.push(event.amount);
+    if (event.kind === "pay.transferred") amounts.push(Number(event["amount"]));
     if (amounts.at(-1) === last) break;
   }
   return amounts;
