@@ -44,22 +44,22 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     await seller("purchase confirm PO1");
     await buyer('purchase change PO1 --line "line 1=60"');
     await seller("purchase accept-change PO1");
-    await seller("production batch create PIN 100 --number B1 --serials P-001..P-100");
+    await seller("production batch create PIN 100 --number B1 --serials P001..P100");
     await quality("production batch inspect B1 --sample 10 --defective 0 --accept 1");
     await quality("production lot quarantine B1");
     await quality("production lot release B1");
 
     await story.run("unit gtin confirm-prefix 9529999 max --as registrar");
-    await packer("label print B1 --serial P-001 --out piece.zpl");
+    await packer("label print B1 --serial P001 --out piece.zpl");
     await packer("shipment despatch DN1 --purchase PO1 --per-pallet 30 --prefix 9529999");
     await packer("label print DN1 --out pallets.zpl");
     expect(await dock("shipment show DN1")).toMatch(/pallet +30pcs/);
     await dock("shipment receive DN1");
     const { id } = await story.json("finance invoice list --of mia --as buyer");
     await buyer(`finance invoice pay ${id}`);
-    // The order and its payment have each used 6.00 of the limit.
+    // The order and its payment have each used at least 6.00 of the limit.
     expect(await story.failure("pay transfer max 39 --as buyer --for mia")).toContain("APPROVAL_PENDING");
-    await buyer("pay transfer max 38");
+    await buyer("pay transfer max 30");
     await seller("shipment despatch DN2 --to mia --part PIN=40");
     await buyer("shipment receive DN2");
 

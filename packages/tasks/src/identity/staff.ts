@@ -135,8 +135,8 @@ export async function confirmStaffTerms(
   notes: readonly string[] = [],
   before?: StaffTerms,
 ) {
-  const money = async (amount: Amount | undefined, old: StaffTerms["limit"]) =>
-    amount === undefined ? old : { amount, currency: (await client.currency(input.currency)).code };
+  const money = async (amount: Amount | undefined, kept: StaffTerms["limit"]) =>
+    amount === undefined ? kept : { amount, currency: (await client.currency(input.currency)).code };
   const [roles, old] = [[...new Set(input.roles)], before?.administers];
   const { period, mayGrant = old?.roles, people: peopleMax = old?.peopleMax } = input;
   let administers: StaffTerms["administers"];
