@@ -145,6 +145,8 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
   const { file } = await max.task("file/create", { file: { upload: upload.id } });
   const { download } = await max.task("file/download", { file });
   expect((await max.get(download.url)).body).toBe("secret");
+  // The unsigned operation would hold the file's key.
+  expect((await post("file/rekey", { file })).body.code).toBe("TASK_NOT_SERVED");
   const other = await max.server.apiKey("cad", "imports:write", "parts:read");
   expect((await max.get(download.url, other)).status).toBe(404);
   expect((await post("import/parts", { file: { upload: upload.id } }, other)).body.field).toBe("file");

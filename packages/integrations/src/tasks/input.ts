@@ -12,7 +12,7 @@ const TEXT_CHARACTERS_MAX = 16_384;
 const MEMBER_CHARACTERS_MAX = 256;
 
 /** A file that is read only when the task runs. */
-export interface UploadEntry {
+interface UploadEntry {
   readonly upload: string;
   readonly field: string;
 }

@@ -131,7 +131,7 @@ export function taskOperation(
         throw new HttpError(
           403,
           "DELEGATED_KEY_REQUIRED",
-          "This server has the company's own key, so it runs no tasks. Its operator must run `touchmark integrations init`.",
+          "This server has the company's own key, so it runs no tasks. Use a server with a delegated key.",
         );
       const body = parseJson(call.body) ?? "";
       input.read(body, "");
