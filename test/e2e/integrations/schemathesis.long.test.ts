@@ -10,7 +10,7 @@ import { installSchemathesis, runSchemathesis } from "./support/schemathesis.ts"
 
 const { EXAMPLES = "10", PATHS = "." } = process.env;
 
-/** Random text names no record, so three of four requests get existing ones, and reach the task's own code. */
+/** Random text names no record, so nine of ten requests get existing ones, and reach the task's own code. */
 const HOOKS = `
 import itertools, json, os, schemathesis
 
@@ -22,10 +22,10 @@ def before_call(context, case, kwargs):
     number = next(counter)
     if case.path.startswith("/v1/tasks/"):
         case.headers["Idempotency-Key"] = str(number)
-        case.query = {"wait": 60, "dryRun": number % 5 == 0}
+        case.query = {"wait": 60, "dryRun": number % 5 == 1}
     for name, value in known.get(case.path, {}).items():
         for given in (case.body, case.path_parameters):
-            if number % 4 and isinstance(given, dict) and name in given:
+            if number % 10 and isinstance(given, dict) and name in given:
                 given[name] = value
 
 @schemathesis.hook
@@ -54,9 +54,11 @@ const SAMPLES: Partial<Record<Control["kind"], unknown>> = {
 /** Valid values, by path and field. */
 async function knownValues() {
   await mia.task("part/create", { number: "NUT" });
-  await mia.task("production/lot/import", { version: "NUT", quantity: "90" });
-  const lines = [{ part: "NUT", quantity: "5", price: "0.1" }];
+  const { lot } = await mia.task("production/lot/import", { version: "NUT", quantity: "90" });
+  const lines = [{ part: "NUT", quantity: "5" }];
   await mia.task("purchase/create", { reference: "P1", outsideSupplier: "Acme", lines });
+  await mia.task("shipment/despatch", { reference: "D1", to: "sue", lots: [{ lot, quantity: "5" }] });
+  const byArgument: Record<string, unknown> = { part: "NUT", lot, quantity: "2", "part=quantity": lines[0] };
   const known: Record<string, object> = {};
   const ids = new Map<string, string | undefined>();
   for (const { path } of ENTITIES.filter(hasColumns)) {
@@ -68,7 +70,8 @@ async function knownValues() {
   for (const { name, input } of await loadAllTasks()) {
     const values = Object.entries(input).map(([field, { kind, options }]) => {
       const { control } = kind;
-      const value = control.kind === "record" ? ids.get(control.entity.path) : SAMPLES[control.kind];
+      const sample = control.kind === "record" ? ids.get(control.entity.path) : SAMPLES[control.kind];
+      const value = byArgument[kind.argument] ?? sample;
       return [field, value && options.isList ? [value] : value];
     });
     known[`/v1/tasks/${name.replaceAll(".", "/")}`] = Object.fromEntries(values);
