@@ -84,16 +84,16 @@ test("N-650 a participant that floods every validator for a day, with all its ke
   ];
   for (const name of sessions) sendOk(ledger, "Cy", sessionGrant(ledger, ledger.id("Cy"), name, 2n * DAY));
   for (const name of machines) sendOk(ledger, "Cy", machineRegistration(ledger, "Cy", name));
-  const [cy, staff, appointees] = [new Company(ledger), ["a1", "a2", "a3"], ["p1", "p2", "p3"]];
+  const [cy, staff, appointees] = [new Company(ledger), ["a1", "a2", "a3"], [..."pqrstuvw"]];
   for (const name of staff) cy.appoint("Cy", name, "administrator");
-  for (const name of appointees) cy.appoint("a1", name, "buyer");
+  for (const [index, name] of appointees.entries()) cy.appoint(`a${1 + (index % 3)}`, name, "buyer");
   let stored = 0;
   for (const end = ledger.now + DAY; ledger.now <= end; ledger.wait(HOUR)) {
     // The worst case: every validator has just restarted, and accepts a full burst before any gossip arrives.
     const validators = Array.from({ length: 4 }, () => network.startValidator());
     const sent: Omit<Sent, "time">[] = [];
     for (const by of ["Cy", ...sessions, ...machines, ...staff, ...appointees])
-      for (const op of [ORDINARY, sample("pay.transfer"), ESSENTIAL]) {
+      for (const op of [ORDINARY, sample("pay.transfer"), ESSENTIAL, cy.renewOp("p")]) {
         const body = network.body(by, [op], { bytes: LARGE });
         const count = validators.reduce((sum, it) => sum + flood(it, body), 0);
         sent.push(...Array.from({ length: count }, () => ({ by, ops: [op], bytes: LARGE })));
