@@ -1,7 +1,7 @@
 /** Single sign-on without a browser. Two replicas share PostgreSQL, and each step goes to another one. */
-import { Api, systemTimer } from "@touchmark/client";
+import { Api, Submitter, systemTimer, unsignedError } from "@touchmark/client";
 import { type AsyncSigner, newKey, signerOf } from "@touchmark/client/keys";
-import { Amount, equalBytes, HOUR, MINUTE, must } from "@touchmark/core";
+import { Amount, equalBytes, HOUR, idToText, MINUTE, must } from "@touchmark/core";
 import { balances, keys, managedAccounts, staffLog } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import {
@@ -16,6 +16,7 @@ import {
 } from "@touchmark/tasks/identity";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { scratchFile } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { PostgresServer } from "../../support/postgres.ts";
 import { eventually } from "./support/command.ts";
@@ -80,8 +81,9 @@ class Device {
     return must(await directory.visit((await this.call(ROUTES.start, {})).url, user), "a response").search;
   }
 
-  async finish(query: string, url = secondary) {
-    return await this.call(ROUTES.finish, { query, proof: await deviceProof(company, this.signer) }, url);
+  async finish(query: string, url = secondary, previous?: Uint8Array) {
+    const proof = await deviceProof(company, this.signer);
+    return await this.call(ROUTES.finish, { query, proof, previous }, url);
   }
 
   renew(url = primary) {
@@ -188,7 +190,7 @@ test("a removed user who avoids the server loses access within 15 minutes, while
   const [removed, ...others] = [await signIn("Ed"), await signIn("Flo"), await signIn("Gil")] as const;
   const activity = await company.get(staffLog, companyId);
   directory.users.delete("Ed");
-  await passMinutes(4);
+  await passMinutes(8);
   for (const it of others) expect((await it.device.renew()).until).toBe(it.until);
   const due = batchTimer;
   batchTimer = new AbortController();
@@ -197,13 +199,66 @@ test("a removed user who avoids the server loses access within 15 minutes, while
     await eventually(async () => expect(await expiryOf(it)).toBeGreaterThan(it.until + 3n * MINUTE));
   expect(await company.get(staffLog, companyId)).toEqual(activity);
   expect(await removed.device.hasAccess()).toEqual([true, true]);
-  await passMinutes(11);
+  await passMinutes(7);
   expect(await removed.device.hasAccess()).toEqual([false, false]);
   expect(
     await codeOf(removed.device.call(ROUTES.names, { accounts: [removed.account], session: undefined })),
   ).toBe("NOT_PERMITTED");
   expect(await codeOf(removed.device.renew())).toBe("SIGN_ON_ENDED");
   expect(await others[0].device.hasAccess()).toEqual([true, true]);
+});
+
+test("a person whom the company has dismissed cannot sign in until it readmits them", async () => {
+  const account = idToText("acct", (await signIn("Lee")).account);
+  await devnet.run(`participant staff remove ${account} --as financier`);
+  expect(await codeOf(signIn("Lee"))).toBe("ACCOUNT_ENDED");
+  await devnet.run(
+    `integrations readmit ${account} --config ${scratchFile("a.yaml", config)} --as financier`,
+  );
+  expect(await codeOf(signIn("Lee"))).toBe("ok");
+});
+
+test("an account whose creation the server did not learn of gives no second limit", async () => {
+  directory.users.set("Mo", ["accounts"]);
+  const [device, { submit }] = [new Device(), Submitter.prototype];
+  const lost = vi.spyOn(Submitter.prototype, "submit");
+  onTestFinished(() => lost.mockRestore());
+  lost.mockImplementationOnce(async function (this: Submitter, ...args) {
+    await submit.apply(this, args);
+    throw new Error("the outcome was lost");
+  });
+  await expect(device.finish(await device.responseFor("Mo"))).rejects.toThrow();
+  expect(await company.get(keys, device.signer.publicKey)).toBeDefined();
+  expect(await device.pay(1)).toBe("APPROVAL_PENDING");
+});
+
+test("a returning browser keeps its key, but a colleague at that browser does not get it", async () => {
+  const { device } = await signIn("Ned");
+  const previous = device.signer.publicKey;
+  await passMinutes(15);
+  directory.users.set("Oz", ["stores"]);
+  const [colleague, owner] = [new Device(), new Device()];
+  await colleague.finish(await colleague.responseFor("Oz"), primary, previous);
+  expect(await device.hasAccess()).toEqual([false, false]);
+  await owner.finish(await owner.responseFor("Ned"), primary, previous);
+  expect(await company.get(keys, owner.signer.publicKey)).toBeUndefined();
+  await device.renew();
+  expect(await device.hasAccess()).toEqual([true, true]);
+});
+
+test("a renewal waits for the company's budget", async () => {
+  const { device } = await signIn("Pat");
+  await passMinutes(15);
+  const refusal = unsignedError("DAILY_BUDGET", { operation: undefined, details: { waitSeconds: "0" } });
+  const submit = vi.spyOn(TaskClient.prototype, "submit").mockRejectedValueOnce(refusal);
+  onTestFinished(() => submit.mockRestore());
+  expect((await device.renew()).until).toBeGreaterThan(company.now());
+});
+
+test("a label's link opens the server's own app", async () => {
+  const path = "/00/106141411234567897";
+  const get = (url: string) => fetch(url, { headers: { accept: "text/html" }, redirect: "manual" });
+  expect((await get(primary + path)).headers.get("location")).toBe(`${primary}${path}?view=app`);
 });
 
 test("nothing is renewed while the provider is down, and the device continues afterwards", async () => {

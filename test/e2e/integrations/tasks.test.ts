@@ -1,4 +1,6 @@
 /** Tasks and records over HTTP. */
+import { once } from "node:events";
+import { request } from "node:http";
 import { ENTITIES, hasColumns } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/domains";
 import { afterAll, expect, test } from "vitest";
@@ -156,6 +158,20 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
   expect((await post("part/create", { number: "B" }, other)).body.code).toBe("SCOPE_MISSING");
   await max.task("import/parts", { file: { name: "parts.csv", text: "number,name\nZ1,Washer\n" } });
   await expectRead("/v1/records/versions/Z1", { record: { part: { name: "Washer" } } });
+});
+
+test("one API key cannot fill the server's memory with unfinished uploads", async () => {
+  const [path, key] = ["/v1/uploads?name=a", await max.server.apiKey("greedy", "parts:write")];
+  const options = { method: "POST", headers: { ...key, "content-type": "text/plain" } };
+  const open = Array.from({ length: 9 }, () =>
+    request(max.server.url + path, options).on("error", () => undefined),
+  );
+  for (const it of open) it.write("a");
+  const [refusal] = await Promise.any(open.map((it) => once(it, "response")));
+  expect(refusal.statusCode).toBe(429);
+  expect((await max.post(path, "a")).status).toBe(200);
+  for (const it of open) it.destroy();
+  await eventually(async () => expect((await max.post(path, "a", key)).status).toBe(200));
 });
 
 test("a change of staff is returned unsigned, and the company's key signs it in the CLI", async () => {

@@ -34,6 +34,8 @@ test("a person signs in and pays, a colleague sees who paid, and removal from th
   const before = (await balanceOf(company)).free;
   const page = await openBrowser(url, "/sign-in?code=planted&state=planted&next=//evil.example");
   await page.getByText("was not started in this browser").waitFor();
+  await page.getByText("only for company accounts").waitFor();
+  expect(await page.getByText(/Restore a backup|Passkey/).count()).toBe(0);
   await checkLayout(page, "sign-on");
   await signIn(page, "Ann");
   expect(page.url()).toBe(`${url}/inbox`);
@@ -56,6 +58,8 @@ test("a person signs in and pays, a colleague sees who paid, and removal from th
   await page.evaluate(MAKE_RENEWAL_DUE);
   await page.getByText("directory has ended your session").waitFor();
   await page.getByText("You are working for").waitFor({ state: "detached" });
+  await goTo(page, "/join");
+  await page.getByText("only for company accounts").waitFor();
 });
 
 test("a hostile node supplies neither code nor validators on the company's origin", async () => {
@@ -78,7 +82,13 @@ test("a hostile node supplies neither code nor validators on the company's origi
   expect(await (await get("/web.json")).json()).toMatchObject({
     trusted: { validators: company.options.trusted.validators.map(bytesToHex), expiry: expect.any(Object) },
   });
-  for (const path of ["/", "/p/1", "/webhooks"])
+  for (const path of [
+    "/",
+    "/p/1",
+    "/webhooks",
+    "/00/106141411234567897?view=app",
+    "/01/09506000134352?view=app",
+  ])
     expect((await get(path)).headers.get("content-security-policy")).toContain("script-src 'self';");
   for (const path of ["/v1/status", "/assets/hostile.js", "/assets/..%2finputs.sha256"]) {
     const { status, headers } = await get(path);

@@ -174,6 +174,16 @@ const auditCommand = databaseCommand("integrations audit", {
     cli.session.io.err(`For older requests, add --cursor ${next}.\n`);
 });
 
+const readmitCommand = databaseCommand("integrations readmit <account>", {
+  summary: "Let a person whose account has ended sign in again, with a new account and limit",
+  examples: ["integrations readmit acct1… --as mia"],
+  onAnyReplica: true,
+}).onOpen(async ({ cli, shared, library }, account: string) => {
+  if (!(await (await library.SignOnStore.open(shared)).readmit(account)))
+    throw usageError(`nobody signs in as ${account}`, "Use the full id that the refused sign-in shows.");
+  cli.done({ message: "The person can sign in again.", fields: { account } });
+});
+
 const promoteCommand = databaseCommand("integrations promote", {
   summary: "Make this replica the primary, after the primary's data directory is lost",
   details: "Stop the old primary first. Its webhooks and its EPCIS, bank and sign-up data are not copied.",
@@ -195,6 +205,7 @@ export const addIntegrationCommands = commands(
   listCommand,
   revokeCommand,
   auditCommand,
+  readmitCommand,
   promoteCommand,
   addWebhookCommands,
   addBankCommands,

@@ -15,7 +15,15 @@ export const webConfig = tuple({
   channel: optional(chainName),
   /** The origin of the service that has a devnet's test keys. Absent on every other network. */
   devnetService: optional(text(1, URL_BYTES_MAX)),
-  /** Present if a company's integration server hosts the app. `node` is the origin of the API, and `signOnFor` the company. */
-  hosted: trailing(tuple({ node: text(1, URL_BYTES_MAX), signOnFor: optional(idSchema("acct")) })),
+  /** Present if a company's integration server hosts the app. `node` is the origin of the API. */
+  hosted: trailing(
+    tuple({
+      node: text(1, URL_BYTES_MAX),
+      /** The company whose staff sign in here. */
+      signOnFor: optional(idSchema("acct")),
+      /** The server that has the names of the company's staff. */
+      names: optional(tuple({ participant: idSchema("acct"), url: text(1, URL_BYTES_MAX) })),
+    }),
+  ),
 });
 export type WebConfig = ValueOf<typeof webConfig>;

@@ -89,8 +89,8 @@ export class Resolver {
         "DIGITAL_LINK_INVALID",
         "Use /00/SSCC, with 18 digits and a correct check digit.",
       );
-    const { publicUrl, nodeUrl } = this.server.settings;
-    const [anchor, href] = [`${publicUrl}/00/${sscc}`, `${nodeUrl}/00/${sscc}`];
+    const { publicUrl } = this.server.settings;
+    const [anchor, href] = [`${publicUrl}/00/${sscc}`, this.server.pageUrl(`/00/${sscc}`)];
     const page = {
       linkType: "traceability",
       href,
@@ -142,7 +142,7 @@ export class Resolver {
     const { gtin, serial } = link;
     const unit = await findUnitByGtin(client, link);
     if (unit === undefined) return undefined;
-    const href = passportUrl(this.server.settings.nodeUrl, unit);
+    const href = this.server.pageUrl(passportUrl("", unit));
     return {
       anchor: this.uriOf({ gtin, serial }),
       description: `GTIN ${gtin}, serial number ${serial}`,
@@ -158,7 +158,7 @@ export class Resolver {
     const { gtin, batch, serial } = link;
     const subject = await findBatchByGtin(new NodePassportSource(api, light), link);
     if (subject === undefined) return undefined;
-    const href = subjectUrl(this.server.settings.nodeUrl, subject);
+    const href = this.server.pageUrl(subjectUrl("", subject));
     return {
       anchor: this.uriOf({ gtin, batch, serial }),
       description: `GTIN ${gtin}, ${serial === undefined ? "one batch" : `serial number ${serial}`}`,
@@ -169,7 +169,7 @@ export class Resolver {
   private async lotContext(client: TaskClient, gtin: string, batch: string) {
     const lot = await findLotByGtin(client, { gtin, batch });
     if (lot === undefined) return undefined;
-    const href = `${this.server.settings.nodeUrl}/explorer/records/${idToText("lot", lot)}`;
+    const href = this.server.pageUrl(`/explorer/records/${idToText("lot", lot)}`);
     return {
       anchor: this.uriOf({ gtin, batch }),
       description: `GTIN ${gtin}, batch ${batch}`,
@@ -185,7 +185,7 @@ export class Resolver {
     gtin: string,
     isUnverified: boolean,
   ): Promise<LinkContext | undefined> {
-    const href = this.server.settings.nodeUrl + digitalLinkPath({ gtin });
+    const href = this.server.pageUrl(digitalLinkPath({ gtin }));
     const page = {
       linkType: "recallStatus",
       href,

@@ -1,5 +1,6 @@
 /** The HTTP listener. It checks a route's access before it reads the body. */
 import { readFileSync } from "node:fs";
+import { finished } from "node:stream";
 import { inputErrorFrom } from "@touchmark/client";
 import { type WebApp, webFileOf } from "@touchmark/client/native";
 import type { TaskClient } from "@touchmark/tasks";
@@ -8,7 +9,7 @@ import type { ApiKey, ApiKeys } from "./api-keys.ts";
 import { reasonOf } from "./background.ts";
 import { HttpError, problemOf, toHttpError } from "./http-error.ts";
 import type { Call, Logger, Route, ScopedAccess } from "./integration.ts";
-import { RATE_WINDOW_MS, RateLimit } from "./rate-limit.ts";
+import { ConcurrencyLimit, RATE_WINDOW_MS, RateLimit } from "./rate-limit.ts";
 import { isLoopback, type ServerSettings } from "./settings.ts";
 
 const BODY_BYTES_MAX = 64 * 1_024;
@@ -31,6 +32,9 @@ const CORS = {
   "cache-control": "no-store",
   "referrer-policy": "no-referrer",
 };
+
+/** The resolver and the app share the paths of GS1 Digital Links. This query selects the app. */
+const APP_QUERY = "?view=app";
 
 export interface HttpOptions {
   readonly settings: ServerSettings;
@@ -77,6 +81,7 @@ export class HttpServer {
   private readonly rateLimit: RateLimit;
   private readonly publicRequests = new Set<FastifyRequest>();
   private readonly publicPaths = new Set<string | undefined>();
+  private readonly transfers = new ConcurrencyLimit("uploads and downloads");
   private webApp: WebApp | undefined;
 
   constructor(options: HttpOptions) {
@@ -128,8 +133,9 @@ export class HttpServer {
       bodyLimit: route.bodyBytesMax ?? BODY_BYTES_MAX,
       onRequest: async (request, reply) => {
         reply.headers(headers);
-        if (access === "public") this.limitRate(request, reply);
-        else await this.authorise(request, reply, access);
+        if (access === "public") return this.limitRate(request, reply);
+        const { name } = await this.authorise(request, reply, access);
+        if (route.holdsFile) finished(reply.raw, this.transfers.enter(name));
       },
       errorHandler: (error, _, reply) => this.sendError(reply, error, route.problemType),
       handler: async (request, reply) => (await this.handle(route, request, reply)) ?? reply.send(),
@@ -138,6 +144,12 @@ export class HttpServer {
 
   host(app: WebApp): void {
     this.webApp = app;
+  }
+
+  pageUrl(path: string): string {
+    const { nodeUrl, publicUrl } = this.options.settings;
+    if (this.webApp === undefined) return nodeUrl + path;
+    return publicUrl + path + (/^\/0[01]\//.test(path) ? APP_QUERY : "");
   }
 
   async listen(): Promise<void> {
@@ -156,7 +168,8 @@ export class HttpServer {
 
   /** Some pages have the path of a route that needs an API key. The app also replaces the redirect to a node's passport. */
   private webFileOf(request: FastifyRequest): string | undefined {
-    const isPublicRoute = this.publicPaths.has(request.routeOptions.url) && !request.url.startsWith("/p/");
+    const isPage = request.url.startsWith("/p/") || request.url.includes(APP_QUERY);
+    const isPublicRoute = this.publicPaths.has(request.routeOptions.url) && !isPage;
     return isPublicRoute || request.headers.authorization !== undefined ? undefined : webFileOf(request);
   }
 

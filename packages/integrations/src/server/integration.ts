@@ -31,6 +31,8 @@ interface RouteBase {
   readonly path: string;
   /** The default is 64 KiB. */
   readonly bodyBytesMax?: number;
+  /** Each request holds a whole file in memory, so an API key can have only a few open. */
+  readonly holdsFile?: boolean;
   /** The problem `type` of errors that have none, such as a missing API key. */
   readonly problemType?: (status: number) => string;
 }
@@ -73,6 +75,8 @@ export interface ServerContext {
   clientWith(options: Partial<TaskClientOptions>): TaskClient;
   route(route: Route): void;
   host(app: WebApp): void;
+  /** The address of a page in this server's web app or, without one, in the node's. */
+  pageUrl(path: string): string;
   /** Releases a resource after the listener and the background tasks have stopped. */
   onStop(release: () => void): void;
   /** Runs a task until the signal is aborted. A task that throws is logged, shown by `/health` and restarted. */

@@ -1,7 +1,8 @@
-/** Limits the requests of callers without an API key, because each can cost many requests to the node. */
 import ipaddr from "ipaddr.js";
+import { HttpError } from "./http-error.ts";
 
 export const RATE_WINDOW_MS = 60_000;
+const CONCURRENT_MAX = 8;
 const ADDRESSES_MAX = 100_000;
 /** A subscriber usually controls a whole IPv6 /64 network. */
 const IPV6_PREFIX_BYTES = 8;
@@ -11,6 +12,28 @@ export function networkOf(address: string): string {
   return ipaddr.process(address).toByteArray().slice(0, IPV6_PREFIX_BYTES).join(".");
 }
 
+/** Limits the costly requests that each API key has in progress. */
+export class ConcurrencyLimit {
+  private readonly noun: string;
+  private readonly counts = new Map<string, number>();
+
+  constructor(noun: string) {
+    this.noun = noun;
+  }
+
+  /** Returns the function to call when the request has ended. */
+  enter(caller: string): () => void {
+    if (this.counts.get(caller) === CONCURRENT_MAX) {
+      const detail = `This API key has ${CONCURRENT_MAX} ${this.noun} in progress. Repeat this one later.`;
+      throw new HttpError(429, "RATE_LIMITED", detail);
+    }
+    const add = (change: number) => void this.counts.set(caller, (this.counts.get(caller) ?? 0) + change);
+    add(1);
+    return () => add(-1);
+  }
+}
+
+/** Limits the requests of callers without an API key, because each can cost many requests to the node. */
 export class RateLimit {
   private readonly limit: number;
   private readonly counts = new Map<string, number>();

@@ -150,6 +150,7 @@ export async function startServer(
       events: new EventLog(db),
       route: (route) => http.add(route),
       host: (app) => http.host(app),
+      pageUrl: (path) => http.pageUrl(path),
       onStop: (release) => void cleanups.unshift(release),
       background: (name, task) => background.start(name, task),
     };

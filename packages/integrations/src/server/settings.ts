@@ -80,7 +80,7 @@ function readProxies(config: ConfigSection): readonly string[] {
   return proxies;
 }
 
-function readOrigin(config: ConfigSection, key: string): string | undefined {
+export function readOrigin(config: ConfigSection, key: string): string | undefined {
   const url = config.url(key);
   if (url === undefined) return undefined;
   const { origin, href } = new URL(url);

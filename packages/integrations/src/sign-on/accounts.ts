@@ -7,6 +7,7 @@ import {
   encode,
   equalBytes,
   type Id,
+  idToText,
   MILLISECOND,
   MINUTE,
   Nanos,
@@ -30,12 +31,15 @@ import type { SignOnSettings } from "./settings.ts";
 
 /** Access must end within 15 minutes. One minute is left for a clock that is ahead of the ledger's. */
 export const ACCESS_MS = 14 * 60_000;
-const EXTENSION_MIN = 3n * MINUTE;
-/** A key with less time left could expire before the app asks again, so it does not wait for a batch. */
+/** Only every second request of an open app extends its key, which halves the cost. */
+const EXTENSION_MIN = 7n * MINUTE;
+/** A key with less time left could expire before the app asks again, so it starts the next batch. */
 const URGENT = BigInt(SIGN_ON_RENEWAL_MS) * MILLISECOND + MINUTE;
 /** An unused account frees its place. It outlasts the limit's period by this much, so that resets no spending. */
-const IDLE_TERM = 30n * DAY;
+const IDLE_TERM = 180n * DAY;
 const LEDGER_TIMEOUT_MS = 30_000;
+/** The default budget pays for a full batch in this time. */
+const BUDGET_WAIT_SECONDS_MAX = 30;
 
 const termsSchema = tuple(staffFields);
 
@@ -47,7 +51,7 @@ interface Device {
 type GroupTerms = Pick<StaffTerms, "roles" | "limit"> & { readonly name: string };
 
 /** Checks the groups against the bounds that the company's key has set. */
-async function readGroups({ client, organisation }: ServerContext, { groups }: SignOnSettings) {
+async function readBounds({ client, organisation }: ServerContext, { groups }: SignOnSettings) {
   const own = await client.get(keys, await client.publicKey());
   const member = own?.kind === "device" ? await staffMember(client, organisation, own.id) : undefined;
   const refuse = (problem: string): never => {
@@ -56,10 +60,13 @@ async function readGroups({ client, organisation }: ServerContext, { groups }: S
       "With the company's key, run `touchmark integrations init` with --may-grant, --people and --cap.",
     );
   };
-  const { roles: allowed, cap } =
-    member?.staff.administers ?? refuse("sign-on needs a server key with the role administrator");
+  const {
+    roles: allowed,
+    cap,
+    term,
+  } = member?.staff.administers ?? refuse("sign-on needs a server key with the role administrator");
   const format = cap && (await client.currency(cap.currency));
-  return groups.map(({ name, roles, limit }): GroupTerms => {
+  const terms = groups.map(({ name, roles, limit }): GroupTerms => {
     const denied = roles.find((it) => !allowed.includes(it));
     if (denied !== undefined)
       refuse(`the group ${name} has the role ${denied}, which this server may not grant`);
@@ -68,26 +75,40 @@ async function readGroups({ client, organisation }: ServerContext, { groups }: S
       return refuse(`the group ${name} has a limit, but this server has no spending cap`);
     return { name, roles, limit: { currency: format.code, amount: parseMoney(limit, format) } };
   });
+  return { groups: terms, term };
 }
 
 export class Accounts {
   private readonly client: TaskClient;
   private readonly groups: readonly GroupTerms[];
+  private readonly term: Id<"dlgt">;
   private readonly period: StaffTerms["period"];
   /** By key. A crash loses only a renewal that the app asks for again before its key expires. */
   private readonly renewals = new Map<string, Device>();
+  private lastBatch: Promise<unknown> = Promise.resolve();
+  private nextBatch: Promise<void> | undefined;
   private submissions = 0;
 
-  private constructor(client: TaskClient, groups: readonly GroupTerms[], { period }: SignOnSettings) {
+  private constructor(
+    client: TaskClient,
+    { groups, term }: Awaited<ReturnType<typeof readBounds>>,
+    { period }: SignOnSettings,
+  ) {
     this.client = client;
     this.groups = groups;
+    this.term = term;
     this.period = period;
   }
 
   static async open(server: ServerContext, settings: SignOnSettings): Promise<Accounts> {
     // The preview keeps a sign-in that the ledger would refuse from using the company's budget.
     const client = server.clientWith({ store: undefined, preview: true, timeoutMs: LEDGER_TIMEOUT_MS });
-    return new Accounts(client, await readGroups(server, settings), settings);
+    return new Accounts(client, await readBounds(server, settings), settings);
+  }
+
+  /** Accounts end with their administrator's appointment, so a newly appointed server starts with no people. */
+  personOf(subject: string): string {
+    return `${bytesToHex(this.term)} ${subject}`;
   }
 
   /** Call it before asking the provider, so that a slow answer cannot lengthen the access. */
@@ -103,29 +124,34 @@ export class Accounts {
     return groups.length === 0 ? undefined : { roles, limit, period: this.period, administers: undefined };
   }
 
-  /** Adds the device to the account, or to a new one if the account has ended. */
-  async admit(
-    account: Id<"acct"> | undefined,
+  /** The account gets its limit only after `save`, so a crash or a lost outcome cannot give a person two. */
+  async create(
     terms: StaffTerms,
-    { key, until }: Device,
+    { key, until: keyUntil }: Device,
     proof: Uint8Array,
+    save: (account: Id<"acct">) => Promise<void>,
   ): Promise<Id<"acct">> {
-    const current = account && (await this.member(account));
-    if (current === undefined) {
-      const appoint = op("delegation.appoint", {
-        ...terms,
-        until: this.termEnd(),
-        key,
-        proof,
-        keyUntil: until,
-      });
-      return (await this.submit([appoint])).event("delegation.appointed").to;
-    }
+    const until = this.termEnd();
+    const appoint = op("delegation.appoint", { ...terms, limit: undefined, until, key, proof, keyUntil });
+    const { to } = (await this.submit([appoint])).event("delegation.appointed");
+    await save(to);
+    if (terms.limit !== undefined) await this.submit([op("delegation.update", { to, ...terms, until })]);
+    return to;
+  }
+
+  /** An ended account is not replaced: the company may have dismissed the person, or a node may hide it (T-19). */
+  async addDevice(to: Id<"acct">, terms: StaffTerms, device: Device, proof: Uint8Array): Promise<void> {
+    const current = await this.member(to);
+    if (current === undefined)
+      throw new HttpError(
+        403,
+        "ACCOUNT_ENDED",
+        `Your account ${idToText("acct", to)} was removed or has expired. Ask your administrator to readmit you.`,
+      );
     await this.submit([
       ...(await this.updates(current, terms)),
-      op("delegation.addDevice", { to: current.member, key, proof, until }),
+      op("delegation.addDevice", { to, ...device, proof }),
     ]);
-    return current.member;
   }
 
   /** Returns the key's expiry on the ledger, or undefined if the key or its account has been removed. */
@@ -133,15 +159,24 @@ export class Accounts {
     const [current, device] = await Promise.all([this.member(account), this.device(account, key)]);
     if (current === undefined || device === undefined) return undefined;
     const updates = await this.updates(current, terms);
-    if (updates.length > 0 || device.until - this.client.now() < URGENT) {
-      await this.submit([...updates, op("delegation.renewDevices", { keys: [key], until })]);
-      return until;
-    }
+    if (updates.length > 0) await this.submit(updates);
     if (until - device.until >= EXTENSION_MIN) this.renewals.set(bytesToHex(key), { key, until });
-    return device.until;
+    if (device.until - this.client.now() >= URGENT) return device.until;
+    await this.sendRenewals();
+    return (await this.device(account, key))?.until;
   }
 
-  async sendRenewals(): Promise<void> {
+  /** One batch is sent at a time. While it waits for the budget, the next one grows, so each key costs less. */
+  sendRenewals(): Promise<void> {
+    this.nextBatch ??= this.lastBatch.then(() => {
+      this.nextBatch = undefined;
+      return this.sendWaiting();
+    });
+    this.lastBatch = this.nextBatch.catch(() => undefined);
+    return this.nextBatch;
+  }
+
+  private async sendWaiting(): Promise<void> {
     const waiting = [...this.renewals.values()];
     this.renewals.clear();
     for (const batch of batchesOf(waiting, RENEWALS_MAX)) {
@@ -182,8 +217,15 @@ export class Accounts {
   }
 
   private async submit(ops: readonly Op[], skipsPreview = false) {
+    const send = () => this.client.submit("sign-on", this.submissions++, () => ops, { skipsPreview });
     try {
-      return await this.client.submit("sign-on", this.submissions++, () => ops, { skipsPreview });
+      return await send().catch(async (error: unknown) => {
+        if (!(error instanceof TransactionError && error.code === "DAILY_BUDGET")) throw error;
+        const seconds = Number(error.details["waitSeconds"] ?? Infinity);
+        if (seconds > BUDGET_WAIT_SECONDS_MAX) throw error;
+        await this.client.sleep(seconds * 1_000);
+        return await send();
+      });
     } catch (error) {
       if (!(error instanceof TransactionError)) throw error;
       const detail = `The ledger did not accept the change to your account. Tell your administrator: ${error.message}.`;

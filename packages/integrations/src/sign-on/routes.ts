@@ -1,6 +1,6 @@
 /** Staff sign in through the company's provider. A device key works only while the provider keeps confirming them. */
 import { systemTimer } from "@touchmark/client";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText, type ValueOf } from "@touchmark/core";
 import { keys, sessions, storeKey } from "@touchmark/state";
 import {
   type SessionProof,
@@ -17,7 +17,7 @@ import type { Call, ServerContext } from "../server/integration.ts";
 import { ACCESS_MS, Accounts } from "./accounts.ts";
 import { Provider } from "./provider.ts";
 import type { SignOnSettings } from "./settings.ts";
-import { SIGN_ON_TABLES, SignOnStore } from "./store.ts";
+import { SignOnStore } from "./store.ts";
 
 const BATCH_INTERVAL_MS = 30_000;
 const NO_GROUP = "You are in no group that may use Touchmark. Ask your administrator to add you to one.";
@@ -31,10 +31,10 @@ interface SignOn extends ServerContext {
 
 async function finish(
   { provider, store, accounts, log }: SignOn,
-  { query, proof }: { readonly query: string; readonly proof: Uint8Array },
+  { query, proof, previous }: ValueOf<typeof SIGN_ON_ROUTES.finish.request>,
   key: Uint8Array,
   call: Call,
-): Promise<SignedOn> {
+): Promise<ValueOf<typeof SIGN_ON_ROUTES.finish.response>> {
   const until = accounts.accessEnd();
   // A provider that sees a code twice revokes the tokens that it issued the first time.
   if ((await store.device(key)) !== undefined)
@@ -45,13 +45,20 @@ async function finish(
     log.info(`Refused ${name}, because none of these groups is mapped: ${JSON.stringify(groups)}.`);
     throw new HttpError(403, "NO_GROUP", NO_GROUP);
   }
-  return await store.withPerson(subject, "signIn", async (known) => {
+  const person = accounts.personOf(subject);
+  return await store.withPerson(person, "signIn", async (known) => {
     call.liftLimits();
-    const account = await accounts.admit(known, terms, { key, until }, proof);
-    await store.savePerson(subject, account, name);
-    await store.addDevice(key, subject, refreshToken);
+    // A renewal shares a transaction with others, so it costs far less than a new key.
+    const renewed = known && previous && (await accounts.renew(known, terms, { key: previous, until }));
+    const kept = renewed === undefined ? undefined : previous;
+    if (known !== undefined && kept === undefined)
+      await accounts.addDevice(known, terms, { key, until }, proof);
+    const account =
+      known ?? (await accounts.create(terms, { key, until }, proof, (it) => store.saveAccount(person, it)));
+    await store.saveName(account, name);
+    await store.addDevice(kept ?? key, person, refreshToken);
     log.info(`${name} (${subject}) signed in as ${idToText("acct", account)}: ${terms.roles.join(", ")}.`);
-    return { account, name, roles: terms.roles, until };
+    return { account, name, roles: terms.roles, until: renewed ?? until, keepsPrevious: kept !== undefined };
   });
 }
 
@@ -76,7 +83,7 @@ async function renew(signOn: SignOn, key: Uint8Array, call: Call): Promise<Signe
     if (device === undefined || account === undefined) return await end(SIGNED_OUT);
     const wanted = { key, until: accounts.accessEnd() };
     const person = await provider.confirm(device.refreshToken, (next) => store.saveToken(key, next));
-    if (person?.subject !== subject)
+    if (person === undefined || accounts.personOf(person.subject) !== subject)
       return await end("Your company's directory has ended your session. Sign in again.");
     const terms = accounts.termsOf(person.groups) ?? (await end(NO_GROUP));
     const until = (await accounts.renew(account, terms, wanted)) ?? (await end(SIGNED_OUT));
@@ -118,9 +125,8 @@ async function isColleague(
 }
 
 export async function startSignOn(server: ServerContext, settings: SignOnSettings): Promise<void> {
-  await server.shared.define(SIGN_ON_TABLES);
   const provider = new Provider(settings, server.settings.publicUrl + SIGN_ON_RETURN_PATH, server.log);
-  const [store, accounts] = [new SignOnStore(server.shared), await Accounts.open(server, settings)];
+  const [store, accounts] = [await SignOnStore.open(server.shared), await Accounts.open(server, settings)];
   const own = await server.client.get(keys, await server.client.publicKey());
   if (own?.kind === "device") await store.saveName(own.id, "Integration server");
   const signOn = { ...server, provider, store, accounts };

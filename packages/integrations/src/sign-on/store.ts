@@ -3,7 +3,7 @@ import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { HttpError } from "../server/http-error.ts";
 import type { SharedDatabase } from "../server/shared-database.ts";
 
-export const SIGN_ON_TABLES = `
+const TABLES = `
   CREATE TABLE IF NOT EXISTS sign_on_people (
     subject TEXT PRIMARY KEY, account TEXT, locked_until BIGINT NOT NULL, period BIGINT NOT NULL, used BIGINT NOT NULL);
   CREATE TABLE IF NOT EXISTS sign_on_names (account TEXT PRIMARY KEY, name TEXT NOT NULL);
@@ -23,8 +23,13 @@ const IDLE_MS_MAX = 7 * 24 * 3_600_000;
 export class SignOnStore {
   private readonly db: SharedDatabase;
 
-  constructor(db: SharedDatabase) {
+  private constructor(db: SharedDatabase) {
     this.db = db;
+  }
+
+  static async open(db: SharedDatabase): Promise<SignOnStore> {
+    await db.define(TABLES);
+    return new SignOnStore(db);
   }
 
   /**
@@ -61,11 +66,15 @@ export class SignOnStore {
     }
   }
 
-  /** The name of a person's earlier account stays, because records still refer to that account. */
-  async savePerson(subject: string, id: Id<"acct">, name: string): Promise<void> {
+  async saveAccount(subject: string, id: Id<"acct">): Promise<void> {
     const account = idToText("acct", id);
     await this.db.query("UPDATE sign_on_people SET account = ? WHERE subject = ?", [account, subject]);
-    await this.saveName(id, name);
+  }
+
+  /** Lets the account's person get a new one. Its name stays, because records refer to it. False if it is unknown. */
+  async readmit(account: string): Promise<boolean> {
+    const update = "UPDATE sign_on_people SET account = NULL WHERE account = ? RETURNING subject";
+    return (await this.db.query(update, [account])).length > 0;
   }
 
   async saveName(id: Id<"acct">, name: string): Promise<void> {
@@ -98,6 +107,7 @@ export class SignOnStore {
   }
 
   async addDevice(key: Uint8Array, subject: string, refreshToken: string): Promise<void> {
+    await this.deleteDevice(key);
     await this.db.query("INSERT INTO sign_on_devices VALUES (?, ?, ?, ?)", [
       key,
       subject,

@@ -5,8 +5,9 @@ import { DOMAINS, findTask } from "@touchmark/tasks/domains";
 import { Requests } from "../journal/requests.ts";
 import { problemOf } from "../server/http-error.ts";
 import type { Integration, Route, ServerContext } from "../server/integration.ts";
+import { ConcurrencyLimit } from "../server/rate-limit.ts";
 import { openApiDocument } from "./openapi.ts";
-import { type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
+import { BYTES, type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
 import { isServed, notServed, perform } from "./perform.ts";
 import { taskProblem } from "./problems.ts";
 import { readOperations } from "./reads.ts";
@@ -15,12 +16,21 @@ import { requestOperation, taskOperation, taskPath } from "./writes.ts";
 
 const ANY_WRITE_SCOPE = ["tasks:write", ...Object.keys(DOMAINS).map((it) => `${it}:write`)] as const;
 
-function routeOf({ method, path, scopes: [scope, ...alternatives], query, body, handle }: Operation): Route {
+function routeOf({
+  method,
+  path,
+  scopes: [scope, ...alternatives],
+  query,
+  body,
+  response,
+  handle,
+}: Operation): Route {
   return {
     method,
     path: path.replace("{reference}", ":reference"),
     access: { scope, alternatives },
     ...(body && { bodyBytesMax: body.bytesMax }),
+    holdsFile: body?.schema === BYTES || response === BYTES,
     async handle(call, caller) {
       if (path.includes("{"))
         readParameters(PATH_PARAMETERS, new URLSearchParams({ reference: call.param("reference") }));
@@ -53,10 +63,12 @@ async function start(server: ServerContext): Promise<void> {
     ...uploadOperations(uploads, ANY_WRITE_SCOPE),
     ...readOperations(server.settings.nodeUrl),
   ];
+  const dryRuns = new ConcurrencyLimit("dry runs");
   const refuse = () => Promise.reject(notServed());
   for (const [domain, { load }] of Object.entries(DOMAINS))
     for (const task of await load())
-      if (isServed(task)) operations.push(taskOperation({ server, requests, uploads }, domain, task));
+      if (isServed(task))
+        operations.push(taskOperation({ server, requests, uploads, dryRuns }, domain, task));
       else server.route({ method: "POST", path: taskPath(task), access: "public", handle: refuse });
   for (const it of operations) server.route(routeOf(it));
   let document: string | undefined;

@@ -5,6 +5,7 @@ import type { Requests, TaskRequest } from "../journal/requests.ts";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";
 import { parseJson } from "../server/json-body.ts";
+import type { ConcurrencyLimit } from "../server/rate-limit.ts";
 import { INPUT_BYTES_MAX, inputOf } from "./input.ts";
 import { PROBLEM } from "./openapi.ts";
 import {
@@ -105,10 +106,12 @@ interface Services {
   readonly server: ServerContext;
   readonly requests: Requests;
   readonly uploads: Uploads;
+  /** The journal's limits do not apply to dry runs. */
+  readonly dryRuns: ConcurrencyLimit;
 }
 
 export function taskOperation(
-  { server, requests, uploads }: Services,
+  { server, requests, uploads, dryRuns }: Services,
   domain: string,
   task: AnyTask,
 ): Operation {
@@ -136,12 +139,15 @@ export function taskOperation(
       const body = parseJson(call.body) ?? "";
       input.read(body, "");
       if (dryRun) {
+        const leave = dryRuns.enter(caller.name);
         // A dry run never removes its encrypted files, so they must not reach the spool on disk.
         const result = await perform(server.clientWith({ dryRun, spool: undefined }), uploads, {
           task,
           caller: caller.name,
           body,
-        }).catch((error: unknown) => Promise.reject(taskProblem(error, body) ?? error));
+        })
+          .catch((error: unknown) => Promise.reject(taskProblem(error, body) ?? error))
+          .finally(leave);
         return { task: task.name, status: "dry_run", ...result };
       }
       const key = call.request.headers[KEY_HEADER.toLowerCase()];

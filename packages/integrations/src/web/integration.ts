@@ -6,7 +6,7 @@ import { InputError, systemTimer } from "@touchmark/client";
 import type { WebConfig } from "@touchmark/client/light";
 import { WebApp } from "@touchmark/client/native";
 import type { Integration, ServerContext } from "../server/integration.ts";
-import { isSecureUrl } from "../server/settings.ts";
+import { isSecureUrl, readOrigin } from "../server/settings.ts";
 import { startSignOn } from "../sign-on/routes.ts";
 import { readSignOnSettings } from "../sign-on/settings.ts";
 
@@ -14,7 +14,11 @@ const TRUST_REFRESH_MS = 600_000;
 const NODE_TIMEOUT_MS = 10_000;
 
 /** N-157: the browser starts from the set that this server has verified, so retired keys cannot deceive it. */
-function configOf({ client, settings, organisation }: ServerContext, hasSignOn: boolean): WebConfig {
+function configOf(
+  { client, settings, organisation }: ServerContext,
+  hasSignOn: boolean,
+  namesUrl: string | undefined,
+): WebConfig {
   const { chainId, epoch, validators, expiry, forks } = client.light.trusted;
   return {
     trusted: { chainId, epoch, validators, expiry, forks },
@@ -22,7 +26,11 @@ function configOf({ client, settings, organisation }: ServerContext, hasSignOn: 
     access: "members",
     channel: undefined,
     devnetService: undefined,
-    hosted: { node: settings.nodeUrl, signOnFor: hasSignOn ? organisation : undefined },
+    hosted: {
+      node: settings.nodeUrl,
+      signOnFor: hasSignOn ? organisation : undefined,
+      names: namesUrl === undefined ? undefined : { participant: organisation, url: namesUrl },
+    },
   };
 }
 
@@ -46,6 +54,7 @@ export const web: Integration = {
   isReplicated: true,
   configure(config, { publicUrl, nodeUrl }) {
     const signOn = config.has("sign-on") ? readSignOnSettings(config.section("sign-on")) : undefined;
+    const namesUrl = signOn === undefined ? readOrigin(config, "names-url") : publicUrl;
     if (!(config.boolean("enabled") ?? signOn !== undefined)) return () => undefined;
     for (const [key, url] of Object.entries({ "public-url": publicUrl, "public-node-url": nodeUrl }))
       if (!isSecureUrl(url))
@@ -54,7 +63,7 @@ export const web: Integration = {
           `Set ${key} to an https address.`,
         );
     return async (server) => {
-      const app = new WebApp(() => configOf(server, signOn !== undefined));
+      const app = new WebApp(() => configOf(server, signOn !== undefined, namesUrl));
       if (!(await app.isBuilt())) server.log.warn("The web app has not been built. Run `pnpm build`.");
       server.host(app);
       server.background("node's allowed origins", (signal) => warnIfNodeRefusesOrigin(server, signal));

@@ -4,10 +4,12 @@ import { proofResponse } from "@touchmark/api";
 import { HEAD_KEY } from "@touchmark/client/light";
 import {
   binary,
+  boolean,
   idSchema,
   list,
   Nanos,
   optional,
+  PUBLIC_KEY_BYTES,
   type Schema,
   SIGNATURE_BYTES,
   text,
@@ -19,20 +21,23 @@ import type { TaskClient } from "../runtime/client.ts";
 
 /** The page of the web app to which the provider sends the browser back. */
 export const SIGN_ON_RETURN_PATH = "/sign-in";
-/** The error code after which a device key is never renewed again. */
+/** The error code after which a device must sign in again. */
 export const SIGN_ON_ENDED = "SIGN_ON_ENDED";
 /** How often an open app asks for renewal. */
 export const SIGN_ON_RENEWAL_MS = 240_000;
 export const STAFF_NAMES_MAX = 100;
 export const STAFF_NAME_BYTES_MAX = 256;
 const URL_BYTES_MAX = 8_192;
+/** A request can wait for a batch of renewals. */
+const TIMEOUT_MS = 90_000;
 
 const nothing = tuple({});
 const url = text(1, URL_BYTES_MAX);
 const name = text(1, STAFF_NAME_BYTES_MAX);
 
 /** `until` is the expiry of the device key on the ledger. */
-const signedOn = tuple({ account: idSchema("acct"), name, roles: staffFields.roles, until: Nanos.schema });
+const signedOnFields = { account: idSchema("acct"), name, roles: staffFields.roles, until: Nanos.schema };
+const signedOn = tuple(signedOnFields);
 export type SignedOn = ValueOf<typeof signedOn>;
 
 const sessionProof = tuple({ head: proofResponse, entry: proofResponse });
@@ -49,13 +54,24 @@ export async function proveSession(client: TaskClient, key: Uint8Array): Promise
 }
 
 function route<Request, Response>(path: string, request: Schema<Request>, response: Schema<Response>) {
-  return { path: `/sign-on/${path}`, request, response };
+  return { path: `/sign-on/${path}`, request, response, timeoutMs: TIMEOUT_MS };
 }
 
 export const SIGN_ON_ROUTES = {
   start: route("start", nothing, tuple({ url })),
-  /** `query` is the provider's response, and `proof` the device key's proof of possession. */
-  finish: route("finish", tuple({ query: url, proof: binary(SIGNATURE_BYTES) }), signedOn),
+  /**
+   * `query` is the provider's response, and `proof` the new key's proof of possession. If the browser's `previous`
+   * key belongs to the same person, the server renews that one instead.
+   */
+  finish: route(
+    "finish",
+    tuple({
+      query: url,
+      proof: binary(SIGNATURE_BYTES),
+      previous: optional(binary(PUBLIC_KEY_BYTES.ed25519)),
+    }),
+    tuple({ ...signedOnFields, keepsPrevious: boolean }),
+  ),
   renew: route("renew", nothing, signedOn),
   /** `url` is the provider's sign-out page. */
   end: route("end", nothing, tuple({ url: optional(url) })),

@@ -7,7 +7,7 @@ import { keys, type Participant, participants } from "@touchmark/state";
 import { requireChannelId, TaskClient } from "@touchmark/tasks";
 import type { SignedOn } from "@touchmark/tasks/identity";
 import { type Chain, currentChain } from "../network/chains.ts";
-import { signOnCompany } from "../network/network.ts";
+import { staffNameServer } from "../network/network.ts";
 import { ownerOn, type StoredKey } from "./database.ts";
 import { runStore } from "./run-store.ts";
 import { sessionSigner, signInOf, storedKey } from "./stored-keys.ts";
@@ -119,16 +119,16 @@ export async function connect(
       ? await findHolder(reader, publicKey)
       : { id: device.company, record: await reader.require(participants, device.company) };
   if (holder === undefined) return undefined;
-  const company = chain.channel === undefined ? signOnCompany() : undefined;
+  const server = chain.channel === undefined ? staffNameServer() : undefined;
   const client: TaskClient = new TaskClient({
     apis: [nodeApi(chain, tokens)],
     trusted: chain.trusted,
     for: device?.company,
     staffName:
-      company &&
+      server &&
       (async (id) => {
         const signer = readingSigner({ key, chain });
-        return signer && (await import("./staff-names.ts")).staffName({ client, company, signer }, id);
+        return signer && (await import("./staff-names.ts")).staffName({ client, server, signer }, id);
       }),
     async messageSecret() {
       if (key.kind === "stored") return signInOf(storedKey(key.file.publicKey), chain).messageSecret;

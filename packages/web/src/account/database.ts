@@ -72,7 +72,7 @@ interface Tables extends DBSchema {
   chunks: { key: [owner: string, name: string, index: number]; value: { blob: Blob; savedAt: number } };
   checkout: { key: string; value: Checkout };
   checkoutFile: { key: string; value: File };
-  device: { key: "current"; value: Device };
+  device: { key: "current" | "previous"; value: Device };
   signOnAttempt: { key: "current"; value: { key: WebCryptoKey; next: string } };
 }
 

@@ -55,12 +55,12 @@ export async function finishSignOn(
   const signer = webCryptoSigner(key);
   const proof = await signer.sign(possessionDigest(chain, "device", key.publicKey, company()));
   return await navigator.locks.request(LOCK, async () => {
-    const device = {
-      key,
-      person: await callSignOn(signer, SIGN_ON_ROUTES.finish, { query, proof }),
-      checkedAt: Date.now(),
-    };
+    const previous = (await db.get("device", "previous"))?.key;
+    const request = { query, proof, previous: previous?.publicKey };
+    const { keepsPrevious, ...person } = await callSignOn(signer, SIGN_ON_ROUTES.finish, request);
+    const device = { key: (keepsPrevious && previous) || key, person, checkedAt: Date.now() };
     await db.put("device", device, "current");
+    await db.delete("device", "previous");
     await db.delete("signOnAttempt", "current");
     return { key: accountKeyOf(device), next };
   });
@@ -79,9 +79,13 @@ export async function currentDevice(): Promise<AccountKey | undefined> {
       await db.put("device", renewed, "current");
       return accountKeyOf(renewed);
     } catch (error) {
-      if (error instanceof InputError && error.code === SIGN_ON_ENDED) await db.delete("device", "current");
+      if (error instanceof InputError && error.code === SIGN_ON_ENDED) {
+        await db.put("device", device, "previous");
+        await db.delete("device", "current");
+        throw error;
+      }
       // A short outage of the server or the provider does not interrupt the work.
-      else if (anonymousClient(servedChain()).now() < device.person.until) return accountKeyOf(device);
+      if (anonymousClient(servedChain()).now() < device.person.until) return accountKeyOf(device);
       throw error;
     }
   });

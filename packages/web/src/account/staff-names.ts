@@ -7,7 +7,7 @@ import { callRegistrarAs, proveSession, SIGN_ON_ROUTES, STAFF_NAMES_MAX } from "
 
 interface Reader {
   readonly client: TaskClient;
-  readonly company: Id<"acct">;
+  readonly server: { readonly participant: Id<"acct">; readonly url: string };
   readonly signer: AsyncSigner;
 }
 
@@ -16,10 +16,9 @@ const GATHER_MS = 50;
 
 let batch: { readonly accounts: Id<"acct">[]; readonly people: ReturnType<typeof readNames> } | undefined;
 
-async function readNames({ client, company, signer }: Reader, accounts: readonly Id<"acct">[]) {
+async function readNames({ client, server, signer }: Reader, accounts: readonly Id<"acct">[]) {
   await new Promise((resolve) => setTimeout(resolve, GATHER_MS));
   if (batch?.accounts === accounts) batch = undefined;
-  const server = { participant: company, url: location.origin };
   const session = await proveSession(client, signer.publicKey);
   return (await callRegistrarAs(client, { server, signer }, SIGN_ON_ROUTES.names, { accounts, session }))
     .people;

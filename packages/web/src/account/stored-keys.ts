@@ -4,6 +4,7 @@ import { InputError } from "@touchmark/client";
 import { type AsyncSigner, decryptKeyFile, type KeyFile, webCryptoSigner } from "@touchmark/client/keys";
 import { must, type SecretKey } from "@touchmark/core";
 import { type Chain, servedChain } from "../network/chains.ts";
+import { signOnCompany } from "../network/network.ts";
 import { DURABLE, database, ownerOn, type SignIn, type StoredKey, startingWith } from "./database.ts";
 
 const otherTabs = new BroadcastChannel("touchmark.keys");
@@ -16,6 +17,8 @@ async function readKeys(): Promise<void> {
 
 /** Reads the keys, and reads them again whenever another tab changes them. */
 export async function watchStoredKeys(): Promise<void> {
+  // ADR 153: a key from before sign-on was turned on must not be unlocked here.
+  if (signOnCompany() !== undefined) return;
   otherTabs.onmessage = readKeys;
   await readKeys();
 }

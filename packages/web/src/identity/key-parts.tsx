@@ -4,6 +4,7 @@ import { KEY_FINGERPRINT_BYTES } from "@touchmark/state";
 import type { ComponentChildren } from "preact";
 import type { StoredKey } from "../account/database.ts";
 import { updateKey } from "../account/stored-keys.ts";
+import { signOnCompany } from "../network/network.ts";
 import { download } from "../ui/download.ts";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -14,6 +15,14 @@ const FINGERPRINT_DIGITS = 2 * KEY_FINGERPRINT_BYTES;
 
 /** Browsers offer WebCrypto only to pages that the network cannot alter. */
 export function SecureContext({ children }: { readonly children: ComponentChildren }) {
+  // ADR 153: an intruder on a server that acts for staff must not also get the keys that approve their requests.
+  if (signOnCompany() !== undefined)
+    return (
+      <Notice title="This site is only for company accounts">
+        Never enter a key or its passphrase here. To approve requests or use your own key, ask your
+        administrator for the address of the approvers' app.
+      </Notice>
+    );
   if (isSecureContext) return <>{children}</>;
   return (
     <Notice tone="danger" title="Keys need a secure connection">

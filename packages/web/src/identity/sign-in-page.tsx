@@ -63,13 +63,13 @@ export function SignInPage() {
   const isApplying = registered.length < storedKeys.value.length;
   return (
     <Page narrow title="Sign in">
+      {signOnCompany() && <CompanySignIn next={next} onDone={open} />}
       <SecureContext>
         {isApplying && (
           <Notice>
             This browser has an application. <a href="/join">See its status</a>.
           </Notice>
         )}
-        {signOnCompany() && <CompanySignIn key="company" next={next} onDone={open} />}
         <Card key="passkey" title="Passkey">
           <PasskeySignIn onDone={leave} />
         </Card>

@@ -28,6 +28,10 @@ export function nodeUrl(): string {
   return loaded?.hosted?.node ?? location.origin;
 }
 
+export function staffNameServer(): NonNullable<WebConfig["hosted"]>["names"] {
+  return loaded?.hosted?.names;
+}
+
 /** The company whose staff can sign in here with its accounts. */
 export function signOnCompany(): Id<"acct"> | undefined {
   return loaded?.hosted?.signOnFor;
