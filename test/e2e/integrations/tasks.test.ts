@@ -47,8 +47,13 @@ test("the document has every task except those that need the user's computer, wh
       "participant/staff/appoint",
       "participant/staff/appoint-server",
       "pay/withdraw",
+      "shop/buy",
+      "message/block",
+      "message/disclose",
+      "message/send",
       "message/set-up",
       "message/share",
+      "message/unblock",
       "production/machine/accept",
       "production/machine/create",
       "production/machine/rotate",
@@ -100,6 +105,17 @@ test("a supplier goes from a part to a received shipment with its own references
   await expectRead(`/v1/parts?limit=1&cursor=${next}`, { items: [{ partNumber: "WIRE" }] });
 });
 
+test("a design is found in the catalogue and ordered", async () => {
+  await devnet.run(`design create ${scratchFile("knob.txt", "knob")} --title Knob --price 2.50 --as ada`);
+  const { items } = await expectRead("/v1/catalogue?q=knob", { items: [{ title: "Knob", price: "2.50" }] });
+  const { order } = await max.task("order/create", {
+    version: items[0].version,
+    maker: "mia",
+    unitPrice: "9.00",
+  });
+  await expectRead(`/v1/records/orders/${order}`, { record: { status: "PLACED" } });
+});
+
 test("every kind of record can be listed", async () => {
   for (const { path } of ENTITIES.filter(hasColumns))
     await expectRead(`/v1/records/${path}?limit=2`, { items: expect.any(Array) });
@@ -113,11 +129,14 @@ test("a problem names the field", async () => {
     [{ supplier: "nobody" }, 404, "supplier"],
     [{ lines: [good, { ...good, part: "BOLT" }] }, 404, "lines[1].part"],
     [{ lines: [good, { ...good, quantity: "2 kg" }] }, 400, "lines[1].quantity"],
-    [{ lines: [{ ...good, due: "2020-01-01" }] }, 400, "lines"],
+    [{ lines: [{ ...good, due: "2020-01-01" }] }, 400, "lines[0].due"],
+    [{ lines: [{ ...good, price: "1 USD" }] }, 400, "lines[0].price"],
   ] as const) {
     const order = { reference: "P", supplier: "sue", lines: [good], ...change };
     expect(await post("purchase/create", order)).toMatchObject({ status, body: { field } });
   }
+  expect((await max.get("/v1/records/purchases?status=OPN")).body.field).toBe("status");
+  expect((await max.get("/v1/records/purchases?status=COMPLETED")).status).toBe(200);
   const part = { number: "A" };
   expect((await post("part/create", part, { "idempotency-key": "" })).body.field).toBe("Idempotency-Key");
   expect((await max.post("/v1/tasks/part/create?dry_run=true", part)).body.field).toBe("dry_run");
@@ -140,6 +159,9 @@ test("a dry run pays nothing, and a repeated payment is made once", async () => 
   await expectRead("/v1/movements?limit=1", { items: [{ amount: "-2.50" }] });
   const large = await post("pay/transfer", { ...payment, amount: "600" });
   expect(large).toMatchObject({ status: 202, body: { status: "awaiting_approval" } });
+  const polled = max.get(`${large.body.url}?wait=60`);
+  await devnet.run(`participant approval approve ${large.body.approval} --as max`);
+  expect((await polled).body.status).toBe("succeeded");
 });
 
 test("a file is uploaded, stored and downloaded, and other keys stay within their scopes", async () => {

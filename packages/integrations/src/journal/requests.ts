@@ -66,14 +66,19 @@ export class Requests {
   async submit(caller: Pick<ApiKey, "name">, request: NewRequest, waitMs: number): Promise<TaskRequest> {
     const { id, isReplay } = await this.store.add(caller.name, request);
     if (!isReplay) this.changes.emit(WORK);
-    return { ...must(await this.find(caller, id, waitMs), "the stored request"), isReplay };
+    return { ...must(await this.find(caller, id, waitMs, ["running"]), "the stored request"), isReplay };
   }
 
   /** Another key's request counts as missing. */
-  async find(caller: Pick<ApiKey, "name">, id: string, waitMs = 0): Promise<TaskRequest | undefined> {
+  async find(
+    caller: Pick<ApiKey, "name">,
+    id: string,
+    waitMs = 0,
+    waitWhile: readonly StoredRequest["status"][] = ["running", "awaiting_approval"],
+  ): Promise<TaskRequest | undefined> {
     for (const deadlineMs = Date.now() + waitMs; ; await this.nextChange(id)) {
       const request = await this.store.get(caller.name, id);
-      if (request?.status !== "running" || Date.now() >= deadlineMs)
+      if (request === undefined || !waitWhile.includes(request.status) || Date.now() >= deadlineMs)
         return request && { ...request, isReplay: false };
     }
   }

@@ -1,6 +1,8 @@
 /** Every task and record as a JSON endpoint (ADR 151). */
 import { JSON_TYPE } from "@touchmark/api";
+import { InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { APPROVAL_PENDING } from "@touchmark/tasks";
 import { DOMAINS, findTask } from "@touchmark/tasks/domains";
 import { Requests } from "../journal/requests.ts";
 import { problemOf } from "../server/http-error.ts";
@@ -52,6 +54,12 @@ async function start(server: ServerContext): Promise<void> {
       return { status: "unsigned" in response ? "requires_signature" : "succeeded", response };
     },
     describe(error, { id, body, transactions }) {
+      // The task's own advice is to start again, but the server runs the remaining steps itself.
+      if (error instanceof InputError && error.code === APPROVAL_PENDING)
+        return {
+          message: "The task continues when an approver agrees. Do not send a new request.",
+          approval: must(error.fix?.record, "the approval's id"),
+        };
       const known = taskProblem(error, body);
       if (known === undefined)
         server.log.warn(`${id} failed: ${error instanceof Error ? error.stack : error}`);

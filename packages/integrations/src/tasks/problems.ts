@@ -24,7 +24,10 @@ function fieldOf(error: Error, input: unknown): string | undefined {
   const field = error instanceof InputError ? error.field : undefined;
   const subject = error instanceof ClientError ? error.subject : undefined;
   const quoted = textsIn(field === undefined ? input : Object(input)[field], field ?? "").filter(
-    ({ text }) => error.message.includes(JSON.stringify(text)) || text.replace(" ", "") === subject,
+    ({ text }) =>
+      error.message.includes(JSON.stringify(text)) ||
+      error.message.startsWith(`${text} is `) ||
+      text.replace(" ", "") === subject,
   );
   return quoted.length === 1 ? quoted[0]?.path : field;
 }
@@ -39,6 +42,8 @@ export function taskProblem(error: unknown, input: unknown): HttpError | undefin
   if (!(isInvalidValue || error instanceof InputError || error instanceof TransactionError))
     return toHttpError(error);
   const code = isInvalidValue || error.code === "USAGE" ? INPUT_INVALID : error.code;
-  const detail = `${error.message}. ${error.advice}`.trim();
+  const advice =
+    code === "APPROVAL_NEEDED" ? "Without dryRun, the server requests the approval." : error.advice;
+  const detail = `${error.message}. ${advice}`.trim();
   return new HttpError(STATUSES.get(code) ?? 422, code, detail).about(fieldOf(error, input));
 }

@@ -18,6 +18,7 @@ import {
   pascalCase,
   recordOf,
   requiredText,
+  searchDesigns,
   searchLimit,
   textParameter,
 } from "@touchmark/api";
@@ -143,6 +144,8 @@ type ListEndpoint<T> = Endpoint<
 interface List<T> {
   /** The parameters of the node's endpoint that the caller cannot set. */
   readonly omit?: readonly string[];
+  /** Replaces parameters of the node's endpoint with stricter ones. */
+  readonly stricter?: Parameters;
   /** The parameter that receives the company's id. */
   readonly company?: string;
   /** The entity of the path's `{reference}`. */
@@ -155,7 +158,7 @@ function listOperation<T>(
   route: ReturnType<typeof reading>,
   title: string,
   endpoint: ListEndpoint<T>,
-  { omit = [], company, of, prove }: List<T> = {},
+  { omit = [], stricter, company, of, prove }: List<T> = {},
 ): Operation {
   const { schema, write } = outputOf(endpoint.response.schema.shape, `${title}Page`);
   const { after, limit, part, ...filters } = endpoint.query ?? {};
@@ -170,7 +173,9 @@ function listOperation<T>(
       : "The list is not verified.",
     query: {
       ...(part && { part: textParameter("Only this part, by number or id.", LINE) }),
-      ...Object.fromEntries(Object.entries(filters).filter(([it]) => it !== company && !omit.includes(it))),
+      ...Object.fromEntries(
+        Object.entries({ ...filters, ...stricter }).filter(([it]) => it !== company && !omit.includes(it)),
+      ),
       ...(limit && { limit: searchLimit }),
       ...(after && { cursor: after }),
     },
@@ -202,11 +207,23 @@ function provenIn<K, V>(space: Keyspace<K, V>) {
   };
 }
 
+/** The node answers a misspelled status with an empty list. */
+function statusFilter({ value: { shape } }: Entity): Parameters {
+  const status = shape.kind === "tuple" ? shape.fields["status"] : undefined;
+  if (status?.kind !== "choice") return {};
+  const { names } = status;
+  return { status: textParameter(`One of: ${names.join(", ")}.`, new RegExp(`^(?:${names.join("|")})$`)) };
+}
+
 function entityOperations(entity: Entity): readonly Operation[] {
   const { path, noun } = entity;
   const domain = Object.entries(RECORDS).find(([, it]) => it.includes(path))?.[0] ?? "tasks";
   const route = reading(domain, `records/${path}`, `list${pascalCase(path)}`, `List ${path}`);
-  const options = { omit: isLinked(entity) ? [] : ["of", "status"], prove: provenIn(entity) };
+  const options = {
+    omit: isLinked(entity) ? [] : ["of", "status"],
+    stricter: statusFilter(entity),
+    prove: provenIn(entity),
+  };
   const lists = hasColumns(entity)
     ? [listOperation(route, pascalCase(noun), listRecords(entity), options)]
     : [];
@@ -306,6 +323,11 @@ export function readOperations(passportUrl: string): readonly Operation[] {
   return [
     ...ENTITIES.flatMap(entityOperations),
     ...companyLists(),
+    listOperation(
+      reading("designs", "catalogue", "searchCatalogue", "Search the designs that can be ordered"),
+      "Catalogue",
+      searchDesigns,
+    ),
     companyOperation,
     billOperation,
     labelsOperation(passportUrl),

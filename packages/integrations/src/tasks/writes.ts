@@ -65,6 +65,7 @@ const TASK_REQUEST = objectOf(
     summary: { ...arrayOf(TEXT), description: "What a person would have been asked to confirm." },
     warnings: arrayOf(TEXT),
     transactions: arrayOf(TEXT),
+    approval: { ...TEXT, description: "The id of the approval for which the task waits." },
     unsigned: objectOf("UnsignedRequest", {
       chainId: TEXT,
       account: TEXT,
@@ -83,8 +84,7 @@ const TASK_REQUEST = objectOf(
 function describe({ id, task, status, created, transactions, response }: TaskRequest) {
   const request = { id, url: `/v1/requests/${id}`, task, status, created, transactions };
   const stored: Readonly<Record<string, unknown>> = Object(response);
-  if (status === "failed") return { ...request, error: response };
-  return { ...request, ...("detail" in stored ? { message: stored["detail"] } : stored) };
+  return { ...request, ...(status === "failed" ? { error: response } : stored) };
 }
 
 function respond({ reply }: Call, request: TaskRequest): unknown {

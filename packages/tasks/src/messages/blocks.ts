@@ -33,6 +33,7 @@ async function setBlocked(client: TaskClient, run: Run, id: Id<"acct">, isBlocke
 
 export const blockSender = task({
   name: "message.block",
+  isLocal: true,
   title: "Block a sender",
   summary: "Refuse further messages from a participant",
   details: "The delivery address of an order still arrives.",
@@ -44,6 +45,7 @@ export const blockSender = task({
 
 export const unblockSender = task({
   name: "message.unblock",
+  isLocal: true,
   title: "Unblock a sender",
   summary: "Accept messages from a blocked participant again",
   examples: ["cy --as mia"],

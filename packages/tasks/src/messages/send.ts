@@ -15,6 +15,7 @@ const SUBJECT = "Subject";
 
 export const sendMessage = task({
   name: "message.send",
+  isLocal: true,
   title: "Send a message",
   summary: "Send a signed and encrypted message",
   details:
