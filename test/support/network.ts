@@ -117,6 +117,8 @@ interface NodeProcess {
   readonly key: SecretKey;
   readonly portBase: number;
   process: ChildProcess | undefined;
+  /** Resolves to the exit code once all output has been read, which can be later than the exit. */
+  closed?: Promise<number | null>;
   /** Output since the latest start. */
   output: string;
   /** Output of all starts. */
@@ -330,9 +332,7 @@ export class TestNetwork {
 
   /** Waits for a started node to exit and returns its exit code. */
   exitCodeOf(i: number): Promise<number | null> {
-    const child = must(must(this.nodes[i], "node").process, "a process");
-    if (child.exitCode !== null) return Promise.resolve(child.exitCode);
-    return new Promise((resolve) => child.once("exit", (code) => resolve(code)));
+    return must(this.nodes[i]?.closed, "a process");
   }
 
   signal(i: number, signal: NodeJS.Signals): void {
@@ -363,6 +363,7 @@ export class TestNetwork {
     ];
     const child = spawn(program, args, { stdio: "pipe", env: { ...this.env, ...env } });
     node.process = child;
+    node.closed = new Promise((resolve) => child.once("close", resolve));
     const record = (chunk: Buffer): void => {
       const text = chunk.toString("utf8");
       node.output += text;
@@ -418,15 +419,12 @@ export class TestNetwork {
 
   /** Sends a signal and waits for the process to exit. */
   kill(i: number, signal: NodeJS.Signals = "SIGKILL"): Promise<number | null> {
-    const node = must(this.nodes[i], "node");
-    const child = node.process;
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null)
-      return Promise.resolve(child?.exitCode ?? null);
-    const exited = new Promise<number | null>((resolve) => child.once("exit", (code) => resolve(code)));
+    const child = must(this.nodes[i], "node").process;
+    if (child === undefined) return Promise.resolve(null);
     child.kill(signal);
     // A process that a test has paused handles no signal until it continues.
     child.kill("SIGCONT");
-    return exited;
+    return this.exitCodeOf(i);
   }
 
   async stop(): Promise<readonly (number | null)[]> {

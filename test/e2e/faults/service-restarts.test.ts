@@ -1,6 +1,6 @@
 import { runNode } from "@touchmark/operator";
 import { afterEach, expect, test } from "vitest";
-import { NODES, RAISED_BUDGET, TestNetwork } from "../../support/network.ts";
+import { RAISED_BUDGET, TestNetwork } from "../../support/network.ts";
 import { prepareNetwork } from "./support/fault-network.ts";
 import { expectNoLoss } from "./support/kills.ts";
 
@@ -15,7 +15,8 @@ afterEach(() => TestNetwork.stopAll());
 test("N-660 all API threads are killed and run out of memory under load, and return with no payment lost", async ({
   annotate,
 }) => {
-  const network = await prepareNetwork({ validators: NODES, parameters: RAISED_BUDGET });
+  // With two validators, every block needs the votes of both.
+  const network = await prepareNetwork({ validators: 2, parameters: RAISED_BUDGET });
   const { validators } = network;
   const viewChanges = () =>
     Promise.all(validators.map((it) => network.metric(it, /events_total.*"viewChange"/)));
@@ -35,6 +36,10 @@ test("N-660 all API threads are killed and run out of memory under load, and ret
       await network.until("a payment", () => load.final.length > 0);
       const before = await viewChanges();
       for (const [at, { signal }] of FAULTS.entries()) {
+        // N-660: the index thread ends with the API thread, and Node can abort if it is still loading then.
+        const height = await network.heightOf(0);
+        const hasIndexed = async () => (await network.metric(0, /index_lag_blocks/)) < height;
+        await network.until("the index thread", hasIndexed);
         for (const node of validators) network.signal(node, signal);
         for (const node of validators) {
           const restarts = () => network.metric(node, /service_restarts_total.*"api"/);

@@ -9,6 +9,7 @@ import { envelopeSchema, type Op, registry, signTransaction } from "@touchmark/s
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { makeUnit, passportAt, UNIT } from "../../support/network-unit.ts";
+import { submitAfterStart } from "../../support/submit.ts";
 import { withClockShift } from "./support/clock-shift.ts";
 import { serveCorruptState } from "./support/corrupt-sync-peer.ts";
 import { launchNetwork } from "./support/fault-network.ts";
@@ -143,15 +144,15 @@ test("U-22 N-710 a passport verifies from the genesis after synced nodes have re
     network.startWith(node, withClockShift(TWO_DAYS_MS), ...SERVES_FOLLOWERS, ...pruning, ...flags);
     await network.healthy(node);
   };
-  const pay = (node: number) => network.api(node).submit(paymentInTwoDays(), { wait: "final" });
   const catchUp = async (node: number, peer: number) => {
-    await pay(peer);
+    await network.api(peer).submit(paymentInTwoDays(), { wait: "final" });
     const height = await network.heightOf(peer);
     const isThere = async () => (await network.heightOf(node)) >= height;
     await network.until(`node ${node} to reach height ${height}`, isThere);
   };
   const syncFrom = async (peer: number, ...flags: readonly string[]) => {
-    for (let i = 0; i <= TEST_PARAMS.snapshotEvery; i++) await pay(peer);
+    for (let i = 0; i <= TEST_PARAMS.snapshotEvery; i++)
+      await submitAfterStart(network.api(peer), paymentInTwoDays(), { wait: "final" });
     const node = await network.addNode([peer]);
     const secretOf = (it: number) => join(network.homeOf(it), "config", "ledger.secret");
     copyFileSync(secretOf(peer), secretOf(node));

@@ -47,7 +47,9 @@ async function startNode(network: TestNetwork, node: number): Promise<void> {
 async function sendOnce(network: TestNetwork, stop: AbortSignal): Promise<readonly Txid[]> {
   const received: Txid[] = [];
   for (let i = 0; !stop.aborted || received.length === 0; i++) {
-    const request = network.api(i % NODES).submit(network.payment(0, 1, 1), { wait: "received" });
+    const request = network
+      .api(i % network.validators.length)
+      .submit(network.payment(0, 1, 1), { wait: "received" });
     const response = await request.catch(() => undefined);
     if (response !== undefined) received.push(response.txid);
     await pause(SEND_ONCE_EVERY_MS);
@@ -92,7 +94,7 @@ function expectOneSignaturePerSlot(network: TestNetwork): void {
   const bySlot = Map.groupBy(lines, (line) => line.slice(0, line.indexOf(" ")));
   expect([...bySlot.values()].filter((it) => it.length > 1)).toEqual([]);
   const voters = [...bySlot.keys()].filter((it) => it.startsWith("commit/")).map((it) => it.split("/")[1]);
-  expect(new Set(voters).size).toBe(NODES);
+  expect(new Set(voters).size).toBe(network.validators.length);
 }
 
 /**
@@ -128,12 +130,11 @@ export async function expectNoLoss(network: TestNetwork, scenario: Scenario): Pr
   const load = new Load(network, scenario.clients);
   const stop = new AbortController();
   const sending = sendOnce(network, stop.signal);
-  try {
-    await scenario.injectFaults(load);
-  } finally {
-    stop.abort();
-    await load.stop();
-  }
+  const faults = scenario.injectFaults(load);
+  await Promise.allSettled([faults]);
+  stop.abort();
+  // An error of the faults has the nodes' logs, so it replaces that of the payments.
+  await load.stop().finally(() => faults);
   const received = await sending;
   for (const txid of received) {
     const isFinal = async () => (await network.api(WITNESS).transaction(txid)).status === "ok";
@@ -147,6 +148,6 @@ export async function expectNoLoss(network: TestNetwork, scenario: Scenario): Pr
   );
   expectOneSignaturePerSlot(network);
   // S-5, P-7: no node logged an equivocation or a state mismatch.
-  for (let i = 0; i < NODES; i++)
+  for (const i of network.validators)
     expect(network.errorsOf(i)).toEqual(scenario.errors?.map((it) => expect.stringContaining(it)) ?? []);
 }
