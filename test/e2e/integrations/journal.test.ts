@@ -1,7 +1,9 @@
-import { Api, InputError, op } from "@touchmark/client";
+import { Api, ClientError, InputError, op } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
 import { Amount, bytesToHex, DAY, must } from "@touchmark/core";
 import { ApiKeys, openSharedDatabase, RequestStore } from "@touchmark/integrations";
 import { TaskClient } from "@touchmark/tasks";
+import { storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { fund } from "../../../packages/devnet/src/faucet.ts";
 import { Requests, RUNNING_PER_KEY_MAX } from "../../../packages/integrations/src/journal/requests.ts";
@@ -142,6 +144,25 @@ test("concurrent payments on two replicas share one limit, until the period has 
   expect(await paid()).toBe(20);
   await shared.query("UPDATE request_transactions SET valid_until_ms = valid_until_ms - 3700000");
   expect(await one.pay("later", { a: 25 })).toMatchObject({ response: "paid" });
+});
+
+test("a replica uploads the encrypted file that a stopped replica has registered", async () => {
+  const { shared, replica } = await setUp(1, postgres.createDatabase());
+  const file = { name: "note.txt", source: bytesSource(new Uint8Array(100)) };
+  const registered = Promise.withResolvers<void>();
+  const onOutcome = () => {
+    registered.resolve();
+    return Promise.reject(new ClientError("ABORTED", "the replica"));
+  };
+  const first = await replica({
+    prepare: (it) => storeFile(new TaskClient({ ...it.options, onOutcome }), file).then(() => it),
+  });
+  await first.pay("k", {}, 0);
+  await registered.promise;
+  await first.stop();
+  const second = await replica({ prepare: (it) => storeFile(it, file).then(() => it) });
+  expect(await second.pay("k", {})).toMatchObject({ status: "succeeded", transactions: { length: 1 } });
+  expect(await shared.query("SELECT name FROM run_entries")).toEqual([]);
 });
 
 test("a node that understates or hides a cost cannot make a key exceed its limit", async () => {

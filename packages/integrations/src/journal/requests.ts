@@ -15,6 +15,7 @@ import {
   type StoredRequest,
 } from "./request-store.ts";
 import { resultOfError } from "./retries.ts";
+import { sharedSpool } from "./shared-spool.ts";
 import { addTransaction, recordOutcome, transactionsOf } from "./transactions.ts";
 
 export interface TaskRequest extends StoredRequest {
@@ -162,6 +163,7 @@ export class Requests {
     const capsCost = (await activeKey(shared, caller))?.limit !== undefined;
     return clientWith({
       store,
+      spool: sharedSpool(clientWith({}).spool, store),
       signal,
       capsCost,
       idempotencyKey: id,

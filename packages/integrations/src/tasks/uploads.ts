@@ -58,8 +58,12 @@ export class Uploads {
     return { id, name, size, url: `/v1/uploads/${id}` };
   }
 
+  /** Each use renews the file, so that it does not expire while its request waits. */
   async get(caller: string, id: string, field?: string) {
-    const [row] = await this.db.query("SELECT * FROM uploads WHERE caller = ? AND id = ?", [caller, id]);
+    const [row] = await this.db.query(
+      "UPDATE uploads SET expires = ? WHERE caller = ? AND id = ? RETURNING *",
+      [Date.now() + RETENTION_DAYS * DAY_MS, caller, id],
+    );
     if (row !== undefined) return { name: textIn(row, "name"), content: bytesOf(row["content"]) };
     throw new HttpError(404, "NOT_FOUND", "This API key has no such upload. Upload the file again.").about(
       field,
