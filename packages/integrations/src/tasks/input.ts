@@ -166,7 +166,7 @@ function notationOf(control: Control): string | undefined {
 
 /** Rewrites an example such as `width=40mm`, and drops a hint that only explains the packed text. */
 function hintWithObjects(hint: string, { members }: Structure): string | undefined {
-  if (hint.includes("=QUANTITY")) return undefined;
+  if (/=QUANTITY|=COLUMN|=[\d.]+:/.test(hint)) return undefined;
   const names = Object.keys(members);
   const value = names.find((it) => members[it]?.prefix === "=");
   return hint.replaceAll(

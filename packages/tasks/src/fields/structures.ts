@@ -47,3 +47,30 @@ export const ITEM_QUANTITY: Structure = {
   name: "ItemQuantity",
   members: { item: { hint: "A part, an SSCC, or a serial number or range" }, quantity: OPTIONAL_QUANTITY },
 };
+
+export const IMPORT_COLUMN: Structure = {
+  name: "ImportColumn",
+  members: {
+    field: { hint: "A field of the import, such as number" },
+    column: { prefix: "=", hint: "The heading of its column" },
+    fallbacks: { prefix: "|", hint: "Other columns to try", isOptional: true, isList: true },
+  },
+};
+
+export const CARD_MATERIAL: Structure = {
+  name: "CardMaterial",
+  members: {
+    name: { hint: "For example PLA" },
+    price: { prefix: "=", hint: 'For one cm³, such as "0.08"' },
+    colours: { prefix: ":", hint: 'For example "black,white"' },
+  },
+};
+
+export const SHIPPING_ZONE: Structure = {
+  name: "ShippingZone",
+  members: {
+    countries: { hint: 'For example "GB,CH", "EU" or "world"' },
+    price: { prefix: "=", hint: 'For example "4.90"' },
+    transitTime: { prefix: ":", hint: "For example 2d" },
+  },
+};

@@ -1,6 +1,7 @@
 /** What every import does: check the whole file, compare it with the ledger, and write what is missing. */
 import { InputError } from "@touchmark/client";
 import { field } from "../fields/field.ts";
+import { IMPORT_COLUMN, NAMED_VALUE } from "../fields/structures.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import type { TaskReport } from "../runtime/task.ts";
@@ -31,12 +32,14 @@ export const IMPORT_INPUT = {
   ),
   columns: field
     .text("Columns", "The column of a field, with fallbacks, as FIELD=COLUMN or FIELD=FIRST|SECOND")
+    .structured(IMPORT_COLUMN)
     .list()
     .optional()
     .flag("column")
     .under(FORMAT),
   defaults: field
     .text("Defaults", "The value for an empty or missing column, as FIELD=VALUE")
+    .structured(NAMED_VALUE)
     .list()
     .optional()
     .flag("default")

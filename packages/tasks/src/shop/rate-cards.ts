@@ -6,6 +6,7 @@ import { type CurrencyFormat, durationInWords } from "@touchmark/client/text";
 import { Amount, DAY, Duration, equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
 import { COORDINATE_SCALE, type RateCard, rateCards, TAX_BPS_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { CARD_MATERIAL, SHIPPING_ZONE } from "../fields/structures.ts";
 import { ensureMessageKey } from "../messages/keys.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { type Found, resolve } from "../records/names.ts";
@@ -82,6 +83,7 @@ const CARD_FIELDS = {
     .parsed("Materials", "A name, the price per cm³ and the colours, such as PLA=0.08:black,white", {
       parse: async (it, context) => parseCardMaterial(it, await context.currency()),
     })
+    .structured(CARD_MATERIAL)
     .list()
     .optional()
     .flag("material"),
@@ -96,6 +98,7 @@ const CARD_FIELDS = {
         parse: async (it, context) => parseZone(it, await context.currency()),
       },
     )
+    .structured(SHIPPING_ZONE)
     .list()
     .optional()
     .flag("shipping"),
