@@ -2,6 +2,7 @@
 import { ApiError, ClientError, InputError, TransactionError } from "@touchmark/client";
 import type { Json } from "@touchmark/core";
 import { APPROVAL_ENDED, APPROVAL_PENDING } from "@touchmark/tasks";
+import { KEY_PENDING } from "@touchmark/tasks/files";
 import { HttpError, toHttpError } from "../server/http-error.ts";
 import type { AttemptResult, StoredRequest } from "./request-store.ts";
 
@@ -43,7 +44,10 @@ export function resultOfError(
   const hasEffects = transactions.length > 0;
   if (isTemporary(error) && (hasEffects || ageMs < START_WITHIN_MS)) return { status, response, dueMs };
   const isRefusal =
-    error instanceof TransactionError || error instanceof HttpError || code === APPROVAL_ENDED;
+    error instanceof TransactionError ||
+    error instanceof HttpError ||
+    code === APPROVAL_ENDED ||
+    code === KEY_PENDING;
   if (isRefusal || !hasEffects) return { status: "failed", response: describe(error) };
   // The task may have done all its work, and then read from a node or an index that lags.
   if (failures < FAILURES_MAX) return { status, response, dueMs, failures: failures + 1 };

@@ -17,6 +17,8 @@ import {
   designVersions,
   type Keyspace,
   publicLots,
+  rewards,
+  rfqs,
   type UnitPrice,
   unitOfVersion,
   unitPrice,
@@ -70,8 +72,11 @@ function scaleOf({ unit }: Context): bigint {
 }
 
 const MONEY: Output = {
-  schema: { ...TEXT, description: "A decimal amount." },
-  write: async (json, context) => formatDecimal(Number(json), await decimalsOf(context)),
+  schema: {
+    ...TEXT,
+    description: "A decimal amount. Absent if the record that names its currency is unreadable.",
+  },
+  write: async (json, context) => context.currency && formatDecimal(Number(json), await decimalsOf(context)),
 };
 
 const QUANTITY: Output = {
@@ -95,9 +100,15 @@ function namesCurrency({ currency, terms, agreement }: FieldShapes): boolean {
   return currency === currencyCode.shape || (inner?.kind === "tuple" && namesCurrency(inner.fields));
 }
 
+/** A bid has the currency of its RFQ, and a claim that of its reward. */
+async function linkedCurrency({ rfq, reward }: Untyped, context: Context): Promise<string | undefined> {
+  return currencyOfRecord((await linked(context, rfqs, rfq)) ?? (await linked(context, rewards, reward)));
+}
+
 function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boolean) {
   const isCurrency = fields["id"] === currencyCode.shape;
-  const hasCurrency = hasOuterCurrency || isCurrency || namesCurrency(fields);
+  const linksCurrency = (fields["rfq"] ?? fields["reward"])?.kind === "id";
+  const hasCurrency = hasOuterCurrency || isCurrency || linksCurrency || namesCurrency(fields);
   const hasQuantity = Object.values(fields).some((it) => present(it) === Quantity.schema.shape);
   const hasPart = present(fields["version"])?.kind === "id";
   const outputs = Object.entries(fields).map(([name, shape]) => {
@@ -115,7 +126,9 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
   const write = async (json: Untyped, outer: Context) => {
     const version = await linked(outer, designVersions, json["version"]);
     const unit = hasQuantity ? await unitOf(json, fields, outer) : outer.unit;
-    const currency = isCurrency ? `${json["id"]}` : (currencyOfRecord(json) ?? outer.currency);
+    const currency = isCurrency
+      ? `${json["id"]}`
+      : (currencyOfRecord(json) ?? outer.currency ?? (await linkedCurrency(json, outer)));
     const written: Record<string, unknown> = {};
     for (const [name, output] of outputs)
       if (json[name] !== undefined)
@@ -123,7 +136,9 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
     if (hasQuantity) written["unit"] = unit && formatUnit(unit);
     return { ...written, partNumber: version?.part?.number, partRevision: version?.part?.revision };
   };
-  const required = Object.keys(fields).filter((it) => fields[it]?.kind !== "optional");
+  const required = outputs.flatMap(([name, it]) =>
+    fields[name]?.kind === "optional" || it === MONEY ? [] : name,
+  );
   return { schema: objectOf(title, properties, required), properties, write };
 }
 

@@ -33,6 +33,7 @@ import {
   isLinked,
   type Keyspace,
   lots,
+  purchaseOrders,
   recalls,
 } from "@touchmark/state";
 import {
@@ -41,12 +42,12 @@ import {
   resolve,
   resolveParticipant,
   resolveVersion,
-  type TaskClient,
+  TaskClient,
 } from "@touchmark/tasks";
 import type { DomainName } from "@touchmark/tasks/domains";
 import { printLabels } from "@touchmark/tasks/labels";
 import { describeBill } from "@touchmark/tasks/parts";
-import { findShipment } from "@touchmark/tasks/purchasing";
+import { findShipment, revealPrices } from "@touchmark/tasks/purchasing";
 import type { Call } from "../server/integration.ts";
 import { arrayOf, BYTES, LINE, type Operation, objectOf, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
@@ -79,6 +80,11 @@ const NAMES = {
   type: "object",
   additionalProperties: TEXT,
   description: `The names, batch numbers and references of up to ${NAMES_MAX} ids in the record.`,
+};
+
+const LOCKED_FILES = {
+  ...arrayOf(TEXT),
+  description: "The documents of hidden prices that the server cannot open. file/download requests a key.",
 };
 
 function reading(domain: string, path: string, id: string, summary: string) {
@@ -115,21 +121,33 @@ async function nameOf(client: TaskClient, text: string): Promise<string | undefi
   return await recordName(client, kind, id, await client.get(entity, id).catch(ignoreDenial));
 }
 
+async function readRecord(client: TaskClient, entity: Entity, id: unknown) {
+  if (entity.idKind !== "pord" || !(id instanceof Uint8Array))
+    return { record: await client.require(entity, id) };
+  // Concurrent reads must not share an entry of the spool on disk.
+  const reader = new TaskClient({ ...client.options, spool: undefined, localKey: undefined });
+  const order = await client.require(purchaseOrders, toId("pord", id));
+  const { record, lockedFiles } = await revealPrices(reader, order);
+  return { record, lockedFiles: lockedFiles.map((it) => idToText("file", it)) };
+}
+
 function recordOperation(domain: string, entity: Entity): Operation {
   const [name, item] = [pascalCase(entity.noun), recordOf(entity)];
   const { schema, write } = outputOf(item.shape, `${name}Response`);
+  const added = { names: NAMES, ...(entity.idKind === "pord" && { lockedFiles: LOCKED_FILES }) };
   return operation({
     ...reading(domain, `records/${entity.path}/{reference}`, `get${name}`, `Get one ${entity.noun}`),
     description: "The record is verified against the validators' signatures.",
     query: {},
-    response: { ...schema, properties: { ...Object(schema["properties"]), names: NAMES } },
+    response: { ...schema, properties: { ...Object(schema["properties"]), ...added } },
     async handle({ client, param }) {
       const id = await keyOf(client, entity, param("reference"));
-      const json = toJson(item, { id, record: await client.require(entity, id) });
+      const { record, lockedFiles } = await readRecord(client, entity, id);
+      const json = toJson(item, { id, record });
       const names: Record<string, string | undefined> = {};
       for (const it of [...new Set(JSON.stringify(json).match(NAMED_ID))].slice(0, NAMES_MAX))
         names[it] = await nameOf(client, it).catch(ignoreDenial);
-      return { ...Object(await write(json, { client, reads: new Map() })), names };
+      return { ...Object(await write(json, { client, reads: new Map() })), names, lockedFiles };
     },
   });
 }

@@ -1,5 +1,6 @@
 export * from "./confidential.ts";
 export { describeCustodyImpact } from "./custodians.ts";
+export { KEY_PENDING } from "./direct-key.ts";
 export * from "./documents.ts";
 export { downloadFile } from "./download.ts";
 export { type FetchFileInput, type FetchFileResult, fetchFile } from "./fetch-file.ts";

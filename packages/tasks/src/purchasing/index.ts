@@ -2,7 +2,7 @@ export * from "./despatch.ts";
 export * from "./differences.ts";
 export { describeContent } from "./packing.ts";
 export { type Pallet, readPackingList, subtractContents } from "./packing-list.ts";
-export { purchaseCurrency } from "./prices.ts";
+export { purchaseCurrency, revealPrices } from "./prices.ts";
 export * from "./purchase-orders.ts";
 export { type PurchasePage, readPurchasePage } from "./purchase-page.ts";
 export {

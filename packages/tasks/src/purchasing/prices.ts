@@ -14,9 +14,11 @@ import {
   isCurrencyCode,
   type LineTerms,
   type PurchaseChange,
+  type PurchaseOrder,
   type UnitPrice,
 } from "@touchmark/state";
 import { findConfidential, readConfidential, storeConfidential } from "../files/confidential.ts";
+import { isFileFault } from "../files/file-key.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 
@@ -101,4 +103,22 @@ export async function pricedLines(
     const isValid = amount !== undefined && per !== undefined && Amount.is(amount);
     return { ...line, price: isValid ? { amount, per } : undefined };
   });
+}
+
+/** Adds the hidden prices that the caller can read, and lists the documents that it cannot open. */
+export async function revealPrices(client: TaskClient, order: PurchaseOrder) {
+  const lockedFiles: Id<"file">[] = [];
+  const reveal = async <T extends PurchaseChange>(terms: T): Promise<T> => {
+    if (terms.hiddenPrices === undefined) return terms;
+    try {
+      return { ...terms, lines: await pricedLines(client, terms) };
+    } catch (error) {
+      if (!(error instanceof InputError || isFileFault(error))) throw error;
+      const file = await findConfidential(client, terms.hiddenPrices.registrant, terms.hiddenPrices.digest);
+      if (file !== undefined) lockedFiles.push(file);
+      return terms;
+    }
+  };
+  const proposal = order.proposal && { ...order.proposal, change: await reveal(order.proposal.change) };
+  return { record: { ...(await reveal(order)), proposal }, lockedFiles };
 }
