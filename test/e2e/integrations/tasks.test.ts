@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { request } from "node:http";
 import { ENTITIES, hasColumns } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/domains";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";
 import { eventually } from "./support/command.ts";
 import { Company } from "./support/company.ts";
@@ -47,6 +47,8 @@ test("the document has every task except those that need the user's computer, wh
       "participant/staff/appoint",
       "participant/staff/appoint-server",
       "pay/withdraw",
+      "design/create",
+      "design/revise",
       "shop/buy",
       "message/block",
       "message/disclose",
@@ -116,6 +118,35 @@ test("a design is found in the catalogue and ordered", async () => {
   await expectRead(`/v1/records/orders/${order}`, { record: { status: "PLACED" } });
 });
 
+test("the server reads its own hidden prices, and the other party's once that releases the key", async () => {
+  await max.task("part/create", { number: "CAP" });
+  await max.task("part/share", { parts: ["CAP"], with: "mia" });
+  const lines = [{ part: "CAP", quantity: "5", price: "0.25" }];
+  const priced = { record: { lines: [{ price: "0.25", received: "0" }] }, lockedFiles: [] };
+  await max.task("purchase/create", { reference: "H1", supplier: "mia", lines, hidesPrices: true });
+  await expectRead("/v1/records/purchases/H1", priced);
+  await devnet.run('purchase create H2 --from max --line "max/CAP=5 at 0.25" --hide-prices --as mia');
+  const { lockedFiles } = await expectRead("/v1/records/purchases/H2", { lockedFiles: [expect.any(String)] });
+  const [file] = lockedFiles;
+  expect((await post("file/download", { file })).body).toMatchObject({ code: "KEY_PENDING" });
+  const { items } = await expectRead("/v1/records/requests", { items: [{ record: { file } }] });
+  await devnet.run(`file release ${items[0].id} --as mia`);
+  await expectRead("/v1/records/purchases/H2", priced);
+});
+
+test("a step is not returned unsigned if its document would never be stored", async () => {
+  const freeze = { account: "sue", currency: "EUR", legalOrder: { name: "order.txt", text: "Freeze it" } };
+  const bank = await Company.start(devnet, "bank");
+  onTestFinished(() => bank.server.close());
+  for (const query of ["dryRun=true", "wait=60"]) {
+    const { body } = await bank.post(`/v1/tasks/pay/currency/freeze?${query}`, freeze);
+    expect(body).toMatchObject({
+      code: "TASK_NOT_SERVED",
+      detail: expect.stringContaining("could not finish"),
+    });
+  }
+});
+
 test("every kind of record can be listed", async () => {
   for (const { path } of ENTITIES.filter(hasColumns))
     await expectRead(`/v1/records/${path}?limit=2`, { items: expect.any(Array) });
@@ -178,7 +209,10 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
   for (const path of ["balances", "inbox", "records/purchases", "labels?goods=B200"])
     expect((await max.get(`/v1/${path}`, other)).body.code).toBe("SCOPE_MISSING");
   expect((await post("part/create", { number: "B" }, other)).body.code).toBe("SCOPE_MISSING");
-  await max.task("import/parts", { file: { name: "parts.csv", text: "number,name\nZ1,Washer\n" } });
+  await max.task("import/parts", {
+    file: { name: "parts.csv", text: "number,Wording\nZ1,Washer\n" },
+    columns: [{ field: "name", column: "Wording" }],
+  });
   await expectRead("/v1/records/versions/Z1", { record: { part: { name: "Washer" } } });
 });
 
@@ -202,7 +236,6 @@ test("a change of staff is returned unsigned, and the company's key signs it in 
     status: "requires_signature",
     transactions: [],
     isChecked: true,
-    unsigned: { isOnlyStep: true },
   });
   const request = scratchFile("request.json", JSON.stringify(body.unsigned.operations));
   const { transaction = "" } = await devnet.json(`chain tx sign ${request} --as max`);

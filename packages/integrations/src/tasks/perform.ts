@@ -61,15 +61,27 @@ class SignatureRequired extends Error {
   }
 }
 
+/** The server discards a request's salts and documents when it returns a step unsigned. */
+function cannotFinish(): HttpError {
+  const detail =
+    "The company's key must sign a step of this task, and the server could not finish the task afterwards. Run it in the web app or the CLI.";
+  return new HttpError(403, "TASK_NOT_SERVED", detail);
+}
+
 function restricted(client: TaskClient): TaskClientOptions {
   return {
     ...client.options,
     // The computer that runs the server may have other keys, including the company's.
     ...{ localKey: undefined, clientOn: undefined, chips: undefined, alias: undefined },
-    externalSender: async (ops) => (needsCompanyKey(ops) ? await companyKey(client) : undefined),
+    async externalSender(ops, isLast) {
+      if (!needsCompanyKey(ops)) return undefined;
+      // A dry run stops before `review`.
+      if (isLast === false) throw cannotFinish();
+      return await companyKey(client);
+    },
     async review(step) {
       if (step.isAuthorization) throw notServed();
-      if (needsCompanyKey(step.ops)) throw new SignatureRequired(step);
+      if (needsCompanyKey(step.ops)) throw step.isLast ? new SignatureRequired(step) : cannotFinish();
       return await client.options.review?.(step);
     },
   };
@@ -117,14 +129,13 @@ function describeStop({ ops, preview: result, refusal }: DryRunStop) {
   return { message, isChecked: result.kind === "ok" };
 }
 
-async function describeUnsigned(client: TaskClient, { ops, isOnly = false }: StepToSign) {
+async function describeUnsigned(client: TaskClient, { ops }: StepToSign) {
   if (ops.some((it) => KEY_OPERATIONS.includes(it.kind))) throw notServed();
   const result = await preview(client, ops, { sender: await companyKey(client), for: undefined });
   const unsigned = {
     chainId: client.chainId,
     account: idToText("acct", await client.me()),
     operations: ops.map((it) => toJson(registry.operationSchema, it)),
-    isOnlyStep: isOnly,
   };
   return { ...describeStop(await DryRunStop.after(client, ops, result)), unsigned };
 }

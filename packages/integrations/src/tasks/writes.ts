@@ -70,10 +70,6 @@ const TASK_REQUEST = objectOf(
       chainId: TEXT,
       account: TEXT,
       operations: arrayOf(ANY_OBJECT),
-      isOnlyStep: {
-        type: "boolean",
-        description: "False if the task may have more steps, which will not run.",
-      },
     }),
     isChecked: { type: "boolean", description: "Whether the unsigned transaction is predicted to succeed." },
     error: PROBLEM,

@@ -119,8 +119,9 @@ export const closeChannel = task({
         "a request for the closure cannot be cancelled",
         "Either cancel your vote or request the closure.",
       );
-    await run.submitOnly(() =>
-      request ? closureRequest(main, channel) : closingVote(main, channel, !cancel),
+    await run.submitOnly(
+      () => (request ? closureRequest(main, channel) : closingVote(main, channel, !cancel)),
+      { isLast: false },
     );
     const record = await main.require(channels, channel);
     if (record.closure !== undefined) await relayClosure(main, channel);

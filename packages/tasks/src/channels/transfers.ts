@@ -142,11 +142,14 @@ async function sendTransfer(
 ): Promise<ChannelTransfer> {
   const { channel: id, amount, currency } = input;
   const clients = await verifiedClientsOf(source, id);
-  const receipt = await run.submitOnly(async () => {
-    await confirmTransfer(clients, from, input);
-    const kind = from === "main" ? "channel.deposit" : "channel.withdraw";
-    return () => op(kind, { channel: id, amount, currency, deadline: source.after(input.deadline) });
-  });
+  const receipt = await run.submitOnly(
+    async () => {
+      await confirmTransfer(clients, from, input);
+      const kind = from === "main" ? "channel.deposit" : "channel.withdraw";
+      return () => op(kind, { channel: id, amount, currency, deadline: source.after(input.deadline) });
+    },
+    { isLast: false },
+  );
   const { kind, seq } = receipt.event("channel.transferSent");
   const sent = await source.get(sentTransfers, { channel: id, seq });
   if (sent === undefined) throw new ClientError("EVENTS_WITHHELD", kind, "the transaction succeeded");

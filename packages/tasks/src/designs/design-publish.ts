@@ -69,6 +69,7 @@ export const createDesign = task({
     'hub.stl --title "Wheel hub" --price 2.50 --material PLA=10g..60g --as ada',
     'hub2.stl --title "Light hub" --remix-of "Wheel hub" --price 3 --as ben',
   ],
+  isLocal: true,
   input: {
     file: DESIGN_FILE,
     ...DESIGN_OPTIONS,
@@ -110,6 +111,7 @@ export const reviseDesign = task({
   summary: "Publish a new version of your design",
   details: "Values that you leave out are those of the newest version. Licences are for one version only.",
   examples: ['"Wheel hub" hub-v2.stl --retire-previous --as ada'],
+  isLocal: true,
   input: {
     version: designField((it, viewer) => it.status !== "CONTESTED" && isOwner(it, viewer)),
     file: DESIGN_FILE,

@@ -109,35 +109,39 @@ export const acceptDesignSale = task({
   inbox: ["design.accept"],
   async execute(client, { version, isUnchecked }, run) {
     const { design } = await client.require(designVersions, version);
-    await run.submitOnly(async () => {
-      const { title, owner, head, current, to, price, offeredAt } = await requireOffer(client, design);
-      if (!equalBytes(to, await client.me()))
-        throw new InputError(
-          `${title} is offered to ${await participantName(client, to)}`,
-          "Only the receiver can accept.",
-          "NOT_YOURS",
-        );
-      if (!isUnchecked || (await hasDirectFiles(client, design))) await requireReadableFiles(client, design);
-      const contested = (await versionsOf(client, design)).filter((it) => it.record.status === "CONTESTED");
-      await client.confirm({
-        title: `Become the owner of ${title}`,
-        lines: [
-          {
-            label: `You pay ${await participantName(client, owner)}`,
-            value: await formatPrice(client, price),
-          },
-          { label: "Available versions", value: `${current}` },
-        ],
-        notes: [
-          SHARES_STAY,
-          isUnchecked
-            ? "You have not checked the files. You get no refund if a file is missing or does not decrypt."
-            : "Every encrypted file decrypts and matches its digest.",
-          ...contested.map((it) => `Version ${it.record.seq} is contested, and an arbiter may retire it.`),
-        ],
-      });
-      return op("design.accept", { design, head, current, price, offeredAt });
-    });
+    await run.submitOnly(
+      async () => {
+        const { title, owner, head, current, to, price, offeredAt } = await requireOffer(client, design);
+        if (!equalBytes(to, await client.me()))
+          throw new InputError(
+            `${title} is offered to ${await participantName(client, to)}`,
+            "Only the receiver can accept.",
+            "NOT_YOURS",
+          );
+        if (!isUnchecked || (await hasDirectFiles(client, design)))
+          await requireReadableFiles(client, design);
+        const contested = (await versionsOf(client, design)).filter((it) => it.record.status === "CONTESTED");
+        await client.confirm({
+          title: `Become the owner of ${title}`,
+          lines: [
+            {
+              label: `You pay ${await participantName(client, owner)}`,
+              value: await formatPrice(client, price),
+            },
+            { label: "Available versions", value: `${current}` },
+          ],
+          notes: [
+            SHARES_STAY,
+            isUnchecked
+              ? "You have not checked the files. You get no refund if a file is missing or does not decrypt."
+              : "Every encrypted file decrypts and matches its digest.",
+            ...contested.map((it) => `Version ${it.record.seq} is contested, and an arbiter may retire it.`),
+          ],
+        });
+        return op("design.accept", { design, head, current, price, offeredAt });
+      },
+      { isLast: false },
+    );
     await rekeyBoughtFiles(client, design);
   },
   report: ({ input, shown }) => versionReport(input.version, `You now own ${shown.version}.`),

@@ -55,12 +55,16 @@ export async function submitWithDocument(
   plan: (digest: Digest) => DocumentPlan | Promise<DocumentPlan>,
 ): Promise<DocumentResult & { readonly receipt: StepReceipt }> {
   const digest = await documentDigest(document);
-  const receipt = await run.submit("with document", async () => {
-    const { readers, ops } = await plan(digest);
-    if (document !== undefined)
-      await client.checkBeforeUpload([ops].flat(), () => run.isSigned("with document"));
-    await storeDocument(client, run, document, readers);
-    return ops;
-  });
+  const receipt = await run.submit(
+    "with document",
+    async () => {
+      const { readers, ops } = await plan(digest);
+      if (document !== undefined)
+        await client.checkBeforeUpload([ops].flat(), () => run.isSigned("with document"));
+      await storeDocument(client, run, document, readers);
+      return ops;
+    },
+    { isLast: true },
+  );
   return { receipt, file: await storeDocument(client, run, document, []) };
 }

@@ -42,7 +42,7 @@ export function proposalTask(kind: ProposalKind<Record<string, Field<unknown, bo
     examples: [`${kind.example} --as operator-0`.trim()],
     input: { ...kind.input, ...VOTING_FIELDS },
     execute: (client, input, run) =>
-      submitProposal(client, run, () => kind.action(input, client), input.votingPeriod),
+      submitProposal(client, run, () => kind.action(input, client), input.votingPeriod, { isLast: true }),
     report: async ({ client, input, result }) => ({
       message: "Opened the proposal.",
       ...(await reportProposal(client, result.proposal, input.wait)),

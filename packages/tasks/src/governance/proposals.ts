@@ -20,7 +20,7 @@ import {
 import type { KeyRequestOf } from "../identity/key-requests.ts";
 import { type Found, participantName, resolve } from "../records/names.ts";
 import type { Deadline, TaskClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
+import type { Run, StepOptions } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { activationOutlook, checkActivation } from "./activation.ts";
 import { describeAction, subjectOf } from "./proposal-text.ts";
@@ -154,26 +154,31 @@ export async function submitProposal(
   run: Run,
   actionOf: () => Action | Promise<Action>,
   votingPeriod: Deadline | undefined,
+  options?: StepOptions,
 ): Promise<{ readonly proposal: ProposalId }> {
-  const receipt = await run.submit("open", async () => {
-    const action = await actionOf();
-    await requireVoter(client);
-    const pending = await client.get(openProposals, openProposalKey(action));
-    if (pending !== undefined)
-      throw new InputError(
-        "a proposal of this kind is already pending for this subject",
-        `Vote on ${idToText("prop", pending)}, or wait until it has ended.`,
-        "DUPLICATE",
-        { fix: suggest("governance.proposal.show", idToText("prop", pending)) },
-      );
-    // The period stays below the limit, in case this clock is ahead of the validators' clocks.
-    const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
-    const closesAt = client.after(votingPeriod ?? Duration.of(longest));
-    if (action.kind === "version.activate") await checkActivation(client, action);
-    const title = `Propose: ${await describeAction(client, action)}`;
-    await client.confirm({ title, ...(await outlookOf(client, action)) });
-    return op("proposal.open", { action, closesAt });
-  });
+  const receipt = await run.submit(
+    "open",
+    async () => {
+      const action = await actionOf();
+      await requireVoter(client);
+      const pending = await client.get(openProposals, openProposalKey(action));
+      if (pending !== undefined)
+        throw new InputError(
+          "a proposal of this kind is already pending for this subject",
+          `Vote on ${idToText("prop", pending)}, or wait until it has ended.`,
+          "DUPLICATE",
+          { fix: suggest("governance.proposal.show", idToText("prop", pending)) },
+        );
+      // The period stays below the limit, in case this clock is ahead of the validators' clocks.
+      const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
+      const closesAt = client.after(votingPeriod ?? Duration.of(longest));
+      if (action.kind === "version.activate") await checkActivation(client, action);
+      const title = `Propose: ${await describeAction(client, action)}`;
+      await client.confirm({ title, ...(await outlookOf(client, action)) });
+      return op("proposal.open", { action, closesAt });
+    },
+    options,
+  );
   return { proposal: receipt.event("proposal.opened").proposal };
 }
 

@@ -32,13 +32,16 @@ export const createCredential = task({
         "ROLE_MISSING",
       );
     const { id: file, digest } = await storeFile(client, { ...document, readers: [subject] }, run);
-    const receipt = await run.submit("issue", () =>
-      op("credential.issue", {
-        subject,
-        type,
-        digest,
-        until: validFor === undefined ? undefined : client.after(validFor),
-      }),
+    const receipt = await run.submit(
+      "issue",
+      () =>
+        op("credential.issue", {
+          subject,
+          type,
+          digest,
+          until: validFor === undefined ? undefined : client.after(validFor),
+        }),
+      { isLast: true },
     );
     return { credential: receipt.event("credential.issued").credential, file };
   },

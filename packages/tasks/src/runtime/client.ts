@@ -105,8 +105,8 @@ export interface StepToSign {
   readonly signer: AsyncSigner | undefined;
   /** Why the ledger refused this step under the key that `review` returned before. */
   readonly refusal: string | undefined;
-  /** Whether the task has no other step. */
-  readonly isOnly?: boolean;
+  /** See `StepOptions`. */
+  readonly isLast?: boolean | undefined;
   /** N-614: a message that lets others act in the participant's name. It needs the participant's own key. */
   readonly isAuthorization?: boolean;
 }
@@ -159,7 +159,9 @@ export interface TaskClientOptions {
    */
   readonly preview?: boolean | undefined;
   /** The key that will sign these operations elsewhere, if the client's key will not. Previews use it as the sender. */
-  readonly externalSender?: ((ops: readonly Op[]) => Promise<Uint8Array | undefined>) | undefined;
+  readonly externalSender?:
+    | ((ops: readonly Op[], isLast?: boolean) => Promise<Uint8Array | undefined>)
+    | undefined;
   /** Throws `DryRunStop` instead of signing, and never changes `store`. It can leave files in `spool`. */
   readonly dryRun?: boolean | undefined;
   /** Receives the operations of each signed transaction. A step that has passed `review` can still fail before that. */
@@ -550,7 +552,7 @@ export class TaskClient {
     let chosen: AsyncSigner | undefined;
     const sign = async () => {
       const { ops, finish } = await this.prepareStep(step);
-      chosen = await review?.({ ops, signer, refusal, isOnly: step.isOnly });
+      chosen = await review?.({ ops, signer, refusal, isLast: step.isLast });
       const sender =
         signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
       await this.storage.check({
@@ -609,7 +611,7 @@ export class TaskClient {
     await this.questions.flush();
     if (this.options.dryRun === true) {
       const { ops } = await this.questions.during(() => buildStep(build));
-      throw await DryRunStop.after(this, ops, await this.preview(ops, signer));
+      throw await DryRunStop.after(this, ops, await this.preview(ops, signer, step.isLast));
     }
     if (this.options.preview === false || skipsPreview)
       return await this.questions.during(() => buildStep(build));
@@ -620,8 +622,12 @@ export class TaskClient {
     });
   }
 
-  private async preview(ops: readonly Op[], signer: AsyncSigner | undefined): Promise<Preview> {
-    const sender = signer?.publicKey ?? (await this.options.externalSender?.(ops));
+  private async preview(
+    ops: readonly Op[],
+    signer: AsyncSigner | undefined,
+    isLast?: boolean,
+  ): Promise<Preview> {
+    const sender = signer?.publicKey ?? (await this.options.externalSender?.(ops, isLast));
     return await preview(this, ops, {
       sender: sender ?? (await this.publicKey()),
       for: sender === undefined ? this.options.for : undefined,

@@ -34,6 +34,8 @@ export interface StepOptions {
   readonly signer?: AsyncSigner | undefined;
   /** Submits the step even if a preview would refuse it. A dry run still shows the preview. */
   readonly skipsPreview?: boolean | undefined;
+  /** Whether the task has nothing left to store or sign afterwards. Only such a step may be signed elsewhere. */
+  readonly isLast?: boolean | undefined;
 }
 
 export interface StepRequest extends StepOptions {
@@ -156,6 +158,7 @@ export class Run {
           key,
           build: buildAgain,
           isOnly: step === ONLY_STEP,
+          isLast: step === ONLY_STEP,
           onOutcome: (stored, bytes, outcome) => {
             if (isSafeToSignAgain(outcome)) this.failed.push(bytes);
             else if (outcome.kind === "ok") this.required.set(stored, { fingerprint: stored, bytes });

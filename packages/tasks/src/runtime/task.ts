@@ -66,7 +66,10 @@ export interface AnyTask {
   readonly input: Fields;
   /** The task reads `client.chips()`, so its command has a flag for chip files. */
   readonly usesChips?: boolean;
-  /** A server must not run the task for a caller: it shows a secret, calls a given URL or signs outside the ledger. */
+  /**
+   * A server must not run the task for a caller: it shows a secret, calls a given URL, signs outside the ledger,
+   * or always needs the company's key for several steps.
+   */
   readonly isLocal?: boolean;
   /** The report has a table, so the command can print CSV. */
   readonly hasTable?: boolean;

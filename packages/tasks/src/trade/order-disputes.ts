@@ -84,10 +84,13 @@ async function submitStatement(
       "too many files",
       `Give at most ${PARTY_DOCUMENTS_MAX - 1}, or put them in one archive.`,
     );
-  await run.submitOnly(async () => [
-    await buildFirst(first.digest),
-    ...others.map(({ digest }) => op("order.note", { order, digest })),
-  ]);
+  await run.submitOnly(
+    async () => [
+      await buildFirst(first.digest),
+      ...others.map(({ digest }) => op("order.note", { order, digest })),
+    ],
+    { isLast: false },
+  );
   const { terms } = await client.require(orders, order);
   return { files: await storeDocuments(client, run, all, documentReaders(terms)) };
 }
