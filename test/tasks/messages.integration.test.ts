@@ -1,7 +1,7 @@
 /** The stories of the messages domain. finance.integration.test.ts explains how to write one. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Envelope, mailboxPage, queryMailbox } from "@touchmark/api";
+import { type Envelope, mailboxPage, messageId, queryMailbox, storeMessage } from "@touchmark/api";
 import { Api, op } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import {
@@ -300,6 +300,49 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     expect(subject.kind === "rfq" && (await revealBid(device, { rfq: subject.id }))).toMatchObject({
       unitPrice: 1_150,
     });
+  },
+
+  async "MS-9 managed accounts buy and accept, and are refused early where they need messages"(story) {
+    await openShop(story);
+    await story.run(
+      "participant staff appoint admin --role administrator --may-grant buyer --people 1 --cap 500 --as cy",
+    );
+    await story.run("participant staff appoint clerk --role buyer --limit 500 --as admin --for cy");
+    await story.run("participant staff appoint server --role integration --limit 500 --as mia");
+    const [cy, mia] = [await story.as("cy"), await story.as("mia")];
+    const buy = 'shop buy --name "Cy Young" --street "Torstr. 1" --postcode 10119 --town Berlin --country DE';
+    const advice = "Ask the holder of the company's key";
+    expect(await story.failure(`${buy} --file hub.stl --as clerk --for cy`)).toContain(advice);
+    await story.interrupted(`${buy} "Wheel hub" --as clerk --for cy`);
+    const { id } = await resolve(cy, orders, "Wheel hub");
+    const byServer = `${idToText("ordr", id)} --as server --for mia`;
+    expect(await messages.readAddress(mia, id)).toMatchObject({ status: "withheld", town: "Berlin" });
+    await story.run(`shop accept ${byServer}`);
+    for (const party of [cy, mia])
+      expect(await messages.readAddress(party, id)).toMatchObject({ status: "complete", address: HOME });
+    await story.run(`shop made ${byServer}`);
+    expect(await story.failure(`shop ship ${byServer} --carrier DHL`)).toContain(advice);
+    expect((await cy.require(orders, id)).shippedAt).toBeUndefined();
+    await story.run(`shop ship ${byServer}`);
+
+    const sent = await listEnvelopes(cy, { kinds: ["address"], id }, true);
+    expect(sent).toHaveLength(2);
+    const { header: original, box } = must(sent[0], "an address");
+    const signedBy = async (name: string, topic = original.topic) => {
+      const header = { ...original, topic, sentAt: cy.now() };
+      const signature = await (await story.actors.signer(name)).sign(messageId(cy, header));
+      return await cy.api.call(storeMessage, { body: { header, signature, box } });
+    };
+    story.advance("1s");
+    await expect(signedBy("server")).rejects.toMatchObject({ code: "MESSAGE_SIGNATURE" });
+    await expect(signedBy("clerk", { kind: "order", id })).rejects.toMatchObject({
+      code: "MESSAGE_SIGNATURE",
+    });
+    await story.run("participant staff remove admin --as cy");
+    await expect(signedBy("clerk")).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
+
+    const own = await story.json(`${buy} --file hub.stl --as cy`);
+    expect(await story.failure(`shop accept ${own.order} --as server --for mia`)).toContain(advice);
   },
 
   async "MS-12 staff read and write the company's order messages, and nothing else, while they are on its staff"(

@@ -19,6 +19,7 @@ import {
   isCustomer,
   isMessageKeyActive,
   type MessageKey,
+  managedAccounts,
   messageKeyAt,
   messageKeys,
   orderOutcomes,
@@ -61,7 +62,11 @@ function activeKey({ state }: RuleContext, id: Id<"acct">): MessageKey | undefin
   return key && participant && isMessageKeyActive(key, participant) ? key : undefined;
 }
 
-function isSignedBy(key: MessageKey | undefined, message: Uint8Array, signature: Uint8Array): boolean {
+function isSignedBy(
+  key: Pick<MessageKey, "signingKey"> | undefined,
+  message: Uint8Array,
+  signature: Uint8Array,
+): boolean {
   return (
     key !== undefined &&
     nativeVerifier.verify({ algorithm: "ed25519", publicKey: key.signingKey, message, signature })
@@ -80,6 +85,22 @@ function signingKeyOf(context: RuleContext, header: MessageHeader, arrival: Arri
   const key = arrival === "new" ? activeKey(context, author) : messageKeyAt(context.state, author, keyNumber);
   const isReplaced = key?.replacedAt !== undefined && sentAt > key.replacedAt + MESSAGE_CLOCK_SKEW_MAX;
   return key?.number === keyNumber && !isReplaced ? key : undefined;
+}
+
+/** MS-9: a managed account has no message key, so it signs an address with the key of a current device. */
+function isSignedByAuthor(
+  context: RuleContext,
+  header: MessageHeader,
+  signature: Uint8Array,
+  arrival: Arrival,
+): boolean {
+  const id = messageId(context, header);
+  const managed =
+    header.topic.kind === "address" ? context.state.get(managedAccounts, header.author) : undefined;
+  if (managed === undefined) return isSignedBy(signingKeyOf(context, header, arrival), id, signature);
+  return managed.devices.some(
+    (it) => context.now <= it.until && isSignedBy({ signingKey: it.key }, id, signature),
+  );
 }
 
 /** The parties of an order and the owner of a secret never change, so these rules also hold for copies. */
@@ -168,8 +189,7 @@ export function checkMessage(
   isReply: () => boolean,
 ): Refusal | undefined {
   const isIntact = box.length > 0 && equalBytes(context.hasher.sha256(box), header.boxDigest);
-  if (!isIntact || !isSignedBy(signingKeyOf(context, header, arrival), messageId(context, header), signature))
-    return "MESSAGE_SIGNATURE";
+  if (!isIntact || !isSignedByAuthor(context, header, signature, arrival)) return "MESSAGE_SIGNATURE";
   const isEarlier = arrival === "copied" && header.sentAt < context.now;
   if (!isEarlier && !isCurrentTime(context, header.sentAt)) return "MESSAGE_TIME";
   // An address counts against its order and not its author, so a third party's copy would use up the buyer's quota.

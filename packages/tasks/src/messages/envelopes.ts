@@ -29,7 +29,7 @@ import {
   SALT_BYTES,
   type SignedPlaintext,
 } from "./content.ts";
-import { requireKeyring, requireMessageKey } from "./keys.ts";
+import { managedAccountOf, requireKeyring, requireMessageKey } from "./keys.ts";
 
 export interface Draft {
   readonly topic: Topic;
@@ -55,13 +55,22 @@ export function requireValidBody(body: MessageBody): void {
     throw new InputError(`the ${body.kind} is invalid: ${checked}`, "Check for empty and very long fields.");
 }
 
+/** MS-9: a managed account can send only an address, which it signs with its device's key. */
+async function authorOf(client: TaskClient, { kind }: Topic) {
+  const managed = kind === "address" ? await managedAccountOf(client) : undefined;
+  if (managed !== undefined) return { author: managed, keyNumber: 0, signer: await client.signer() };
+  const { owner, number, current } = await requireKeyring(client);
+  const ownKey = (isOrderTopic(kind) ? current.orders : current.own).publicKey;
+  return { author: owner, keyNumber: number, signer: current.signer, ownKey };
+}
+
 export async function sealMessage(client: TaskClient, draft: Draft): Promise<Envelope> {
   const { topic, from = await client.me(), to, body, sentAt = client.now() } = draft;
   requireValidBody(body);
-  const { owner: author, number: keyNumber, current } = await requireKeyring(client);
+  const { author, keyNumber, signer, ownKey } = await authorOf(client, topic);
   const readers = await Promise.all(
     (equalBytes(from, to) ? [to] : [from, to]).map(async (it) => {
-      if (equalBytes(it, author)) return (isOrderTopic(topic.kind) ? current.orders : current.own).publicKey;
+      if (ownKey !== undefined && equalBytes(it, author)) return ownKey;
       const key = await requireMessageKey(client, it);
       return isOrderTopic(topic.kind) ? key.orderKey : key.encryptionKey;
     }),
@@ -73,7 +82,7 @@ export async function sealMessage(client: TaskClient, draft: Draft): Promise<Env
   const box = await encryptBytes(plaintext, ...readers);
   const digests = { contentDigest: client.hasher.sha256(plaintext), boxDigest: client.hasher.sha256(box) };
   const header = { topic, from, to, author, keyNumber, sentAt, ...digests };
-  return { header, signature: current.signer.sign(messageId(client, header)), box };
+  return { header, signature: await signer.sign(messageId(client, header)), box };
 }
 
 /** False if another participant signed for the sender, and the ledger does not list it as staff or a delegate. */
@@ -86,6 +95,17 @@ export async function isAuthorConfirmed(
   if (delegates.some((it) => equalBytes(it, author))) return true;
   const companies = (await client.get(employers, author)) ?? [];
   return companies.some((it) => equalBytes(it.company, from) && it.generation === staffGeneration);
+}
+
+export async function decryptBox(
+  { box }: Envelope,
+  keys: readonly EncryptionKeyPair[],
+): Promise<Uint8Array | undefined> {
+  for (const key of keys) {
+    const plaintext = await decryptBytes(box, key);
+    if (plaintext !== undefined) return plaintext;
+  }
+  return undefined;
 }
 
 /** Verifies the messages of one read. It reads each author's key once. */
@@ -123,11 +143,8 @@ export class MessageVerifier {
 
   /** Undefined if none of the keys opens the box, or the message is not authentic. */
   async open(sealed: Envelope, keys: readonly EncryptionKeyPair[]): Promise<Message | undefined> {
-    for (const key of keys) {
-      const plaintext = await decryptBytes(sealed.box, key);
-      if (plaintext !== undefined) return await this.verify({ ...sealed, plaintext });
-    }
-    return undefined;
+    const plaintext = await decryptBox(sealed, keys);
+    return plaintext && (await this.verify({ ...sealed, plaintext }));
   }
 
   private keyOf({ author: participant, keyNumber: number }: MessageHeader): Promise<MessageKey | undefined> {

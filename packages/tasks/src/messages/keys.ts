@@ -79,6 +79,22 @@ async function keyHolder(client: TaskClient): Promise<Id<"acct">> {
   return delegate ?? (await client.me());
 }
 
+/** The managed account whose key the client has, if any. It has no message keys and no mailbox. */
+export async function managedAccountOf(client: TaskClient): Promise<Id<"acct"> | undefined> {
+  if (client.options.for === undefined) return undefined;
+  const holder = await keyHolder(client);
+  return (await client.get(participants, holder)) === undefined ? holder : undefined;
+}
+
+export async function refuseManagedAccount(client: TaskClient, action: string): Promise<void> {
+  if ((await managedAccountOf(client)) === undefined) return;
+  throw new InputError(
+    `a managed account cannot ${action}`,
+    "Ask the holder of the company's key, or a colleague who was invited with their own account.",
+    "NO_MESSAGE_KEY",
+  );
+}
+
 /** MS-2: proven, so that a node cannot substitute a key of its own. */
 export async function activeMessageKey(client: TaskClient, id: Id<"acct">): Promise<MessageKey | undefined> {
   const key = await client.get(messageKeys, id);
@@ -133,9 +149,13 @@ export async function findKeyring(client: TaskClient): Promise<Keyring | undefin
 export async function requireKeyring(client: TaskClient): Promise<Keyring> {
   const keyring = await findKeyring(client);
   if (keyring !== undefined) return keyring;
+  await refuseManagedAccount(
+    client,
+    "use messages, which hold an order's address, tracking and file details",
+  );
   throw new InputError(
     "messages are not set up for this key",
-    "Sign in to the web app again, or set them up with your participant key. A session key or a managed account cannot read messages.",
+    "Sign in to the web app again, or set them up with your participant key. A session key cannot read messages.",
     "NO_MESSAGE_KEY",
     { fix: suggest("message.set-up") },
   );
@@ -196,15 +216,15 @@ async function register(client: TaskClient, run: Run, owner: Id<"acct">): Promis
 
 /** Registers the message keys of the client's key, unless its holder has active ones. */
 export async function ensureMessageKey(client: TaskClient, run: Run): Promise<void> {
+  if ((await managedAccountOf(client)) !== undefined) return;
   const owner = await keyHolder(client);
-  // A managed account has no mailbox.
-  if (client.options.for !== undefined && (await client.get(participants, owner)) === undefined) return;
   if ((await activeMessageKey(client, owner)) === undefined) await register(client, run, owner);
   else if (await run.isSignedEarlier(REGISTRATION_STEP)) client.reportResumed();
 }
 
 /** Like `ensureMessageKey`, but it also replaces active keys that the client's key cannot derive. */
 export async function ensureUsableMessageKey(client: TaskClient, run: Run): Promise<void> {
+  await refuseManagedAccount(client, "use messages");
   if ((await findKeyring(client)) === undefined) await register(client, run, await keyHolder(client));
   else await ensureMessageKey(client, run);
 }

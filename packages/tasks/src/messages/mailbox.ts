@@ -1,6 +1,7 @@
 /** Stores messages on the nodes, and reads them back. */
 import {
   type Envelope,
+  envelope,
   isOrderTopic,
   MAILBOX_PAGE_MAX,
   type MailboxQuery,
@@ -13,9 +14,11 @@ import {
 } from "@touchmark/api";
 import { type Api, ApiError, ClientError, InputError } from "@touchmark/client";
 import { type EncryptionKeyPair, encryptionKeyPairOf } from "@touchmark/client/files";
-import { bytesToHex, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { assert, bytesToHex, decode, encode, equalBytes, type Id, isRejection, Nanos } from "@touchmark/core";
 import type { TaskClient } from "../runtime/client.ts";
-import { type Draft, type Message, MessageVerifier, sealMessage } from "./envelopes.ts";
+import type { Run } from "../runtime/run.ts";
+import { type MessageBody, messageContent } from "./content.ts";
+import { type Draft, decryptBox, type Message, MessageVerifier, sealMessage } from "./envelopes.ts";
 import { requireKeyring } from "./keys.ts";
 
 const STORE_ATTEMPTS_MAX = 6;
@@ -64,6 +67,14 @@ export async function storeEnvelope(client: TaskClient, body: Envelope): Promise
 
 export async function postMessage(client: TaskClient, draft: Draft): Promise<void> {
   await storeEnvelope(client, await sealMessage(client, draft));
+}
+
+/** A resumed run gets the same envelope, which a node stores only once. */
+export async function sealOnce(client: TaskClient, run: Run, name: string, draft: Draft): Promise<Envelope> {
+  const saved = await run.remember(name, async () => encode(envelope, await sealMessage(client, draft)));
+  const sealed = decode(envelope, saved);
+  assert(!isRejection(sealed), "a saved envelope decodes");
+  return sealed;
 }
 
 /** The time for a message that replaces another. The clock of the device that sent the last one may be ahead. */
@@ -126,6 +137,23 @@ async function sharedOrderKeys(
     "Ask the holder of the company's key to sign in to the web app, or to share them on the command line.",
     "NO_MESSAGE_KEY",
   );
+}
+
+/** Decrypts the messages of an order without checking who wrote them. The caller must authenticate each body. */
+export async function unverifiedBodies(
+  client: TaskClient,
+  envelopes: readonly Envelope[],
+): Promise<readonly MessageBody[]> {
+  if (envelopes.length === 0) return [];
+  const [{ owner, all }, me] = [await requireKeyring(client), await client.me()];
+  const keys = equalBytes(me, owner) ? all.map((it) => it.orders) : await sharedOrderKeys(client, me);
+  const bodies: MessageBody[] = [];
+  for (const it of envelopes) {
+    const plaintext = await decryptBox(it, keys);
+    const content = plaintext && decode(messageContent, plaintext);
+    if (content !== undefined && !isRejection(content)) bodies.push(content.body);
+  }
+  return bodies;
 }
 
 const openedByClient = new WeakMap<TaskClient, Map<string, Message>>();

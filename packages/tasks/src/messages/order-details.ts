@@ -13,9 +13,18 @@ import {
 } from "@touchmark/core";
 import { type Order, orders } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
 import { addressFields, destinationFields, type MessageBody, SALT_BYTES, trackingLink } from "./content.ts";
 import { isAuthorConfirmed, type Message, requireValidBody } from "./envelopes.ts";
-import { listEnvelopes, openEnvelopes, postMessage, readMessages } from "./mailbox.ts";
+import {
+  listEnvelopes,
+  openEnvelopes,
+  postMessage,
+  readMessages,
+  sealOnce,
+  storeEnvelope,
+  unverifiedBodies,
+} from "./mailbox.ts";
 
 export interface Destination {
   readonly town: string;
@@ -118,6 +127,31 @@ export async function sendAddress(
   }
 }
 
+/** Like `sendAddress`. A managed account cannot read what it has sent, so the run records it. */
+export async function sendAddressAsManaged(
+  client: TaskClient,
+  run: Run,
+  order: Id<"ordr">,
+  address: DeliveryAddress,
+  salt: Uint8Array,
+): Promise<void> {
+  const [{ terms }, full] = [await client.require(orders, order), addressBody(address, salt)];
+  for (const body of [full, destinationOf(full)]) {
+    const topic = { kind: "address", id: order, isFull: body.kind === "address" } as const;
+    const draft = { topic, to: terms.maker, body };
+    const sealed = await sealOnce(client, run, `${body.kind} envelope`, draft);
+    await run.remember(`${body.kind} sent`, async () => {
+      await storeEnvelope(client, sealed).catch(async (error: unknown) => {
+        // The envelope of an earlier attempt can be too old, or be signed with a key that has expired.
+        if (!(error instanceof ApiError && ["MESSAGE_TIME", "MESSAGE_SIGNATURE"].includes(error.code)))
+          throw error;
+        await postMessage(client, draft);
+      });
+      return Uint8Array.of(1);
+    });
+  }
+}
+
 async function bodiesFrom(client: TaskClient, messages: readonly Message[], sender: Id<"acct">) {
   const bodies: MessageBody[] = [];
   for (const { header, body } of messages)
@@ -129,15 +163,15 @@ async function bodiesFrom(client: TaskClient, messages: readonly Message[], send
 export async function readAddress(client: TaskClient, order: Id<"ordr">): Promise<AddressReading> {
   const record = await client.require(orders, order);
   const envelopes = await listEnvelopes(client, { kinds: ["address"], id: order }, true);
-  const messages = await openEnvelopes(client, envelopes, await client.me());
   // The digest authenticates a match from any sender. Only the buyer's own messages can be a mismatch.
-  const matching = messages.flatMap(({ body }) =>
+  const matching = (await unverifiedBodies(client, envelopes)).flatMap((body) =>
     (body.kind === "address" || body.kind === "destination") && matchesOrder(body, record) ? [body] : [],
   );
   const { address } = matching.find((it) => it.kind === "address") ?? {};
   if (address !== undefined)
     return { status: "complete", address, town: address.town, country: address.country };
   const destination = matching.find((it) => it.kind === "destination");
+  const messages = await openEnvelopes(client, envelopes, await client.me());
   const sent = await bodiesFrom(client, messages, record.terms.buyer);
   if (sent.some((it) => it.kind === "address" || destination === undefined)) return { status: "mismatch" };
   const isWaiting =

@@ -1,15 +1,12 @@
-import { envelope } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
-import { assert, decode, encode, isRejection } from "@touchmark/core";
 import { orders, rfqs } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import { task } from "../runtime/task.ts";
 import { MESSAGE_TEXT_BYTES_MAX } from "./content.ts";
 import { chosenSubject, defaultRecipient } from "./conversations.ts";
-import { sealMessage } from "./envelopes.ts";
 import { ensureMessageKey } from "./keys.ts";
-import { storeEnvelope } from "./mailbox.ts";
+import { sealOnce, storeEnvelope } from "./mailbox.ts";
 
 const SUBJECT = "Subject";
 
@@ -38,12 +35,11 @@ export const sendMessage = task({
     const to = input.to ?? (await defaultRecipient(client, topic));
     if (to === undefined) throw new InputError("the message has no recipient", "Say who it is to.");
     await ensureMessageKey(client, run);
-    // An interrupted run resends the same envelope, which a node stores only once.
-    const saved = await run.remember("envelope", async () =>
-      encode(envelope, await sealMessage(client, { topic, to, body: { kind: "text", text: input.text } })),
-    );
-    const sealed = decode(envelope, saved);
-    assert(!isRejection(sealed), "a saved envelope decodes");
+    const sealed = await sealOnce(client, run, "envelope", {
+      topic,
+      to,
+      body: { kind: "text", text: input.text },
+    });
     await storeEnvelope(client, sealed).catch((error: unknown) => {
       // A node refuses an old envelope, so the next attempt must make a new one.
       throw error instanceof Error ? run.endWith(error) : error;

@@ -8,8 +8,20 @@ import { registerPart } from "../designs/unlisted-part.ts";
 import { field } from "../fields/field.ts";
 import { versionField } from "../fields/version.ts";
 import { checkStorable } from "../files/store-file.ts";
-import { ensureMessageKey, requireKeyring, requireMessageKey } from "../messages/keys.ts";
-import { addressDigest, newAddressSalt, sendAddress, sendPartDetails } from "../messages/order-details.ts";
+import {
+  ensureMessageKey,
+  managedAccountOf,
+  refuseManagedAccount,
+  requireKeyring,
+  requireMessageKey,
+} from "../messages/keys.ts";
+import {
+  addressDigest,
+  newAddressSalt,
+  sendAddress,
+  sendAddressAsManaged,
+  sendPartDetails,
+} from "../messages/order-details.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -77,11 +89,13 @@ export const buyPart = task({
     const address = { name, street, postcode, town, country };
     const salt = await run.remember("address salt", newAddressSalt);
     const digest = addressDigest(address, salt);
+    if (input.file !== undefined) await refuseManagedAccount(client, "order a part from its own file");
     const source = await sourceOf(client, input);
     const receipt = await run.submit(PAYMENT_STEP, () => prepareOrder(client, run, input, source, digest));
     const { order } = receipt.event("order.placed");
     client.progress({ message: "Sending your address to the maker" });
-    await sendAddress(client, order, address, salt);
+    if ((await managedAccountOf(client)) === undefined) await sendAddress(client, order, address, salt);
+    else await sendAddressAsManaged(client, run, order, address, salt);
     if (source.own !== undefined) await sendPartDetails(client, order, partDetails(source.own));
     return { order };
   },
@@ -128,7 +142,7 @@ async function prepareOrder(
   await confirmPurchase(client, input, goods, price, source.own ? describeOwnGoods(source.own) : []);
   await ensureMessageKey(client, run);
   // Without it, the order would be paid for and have no address.
-  await requireKeyring(client);
+  if ((await managedAccountOf(client)) === undefined) await requireKeyring(client);
   const { version } =
     source.own === undefined ? source : await registerPart(client, run, { file: source.own.file, currency });
   return op("order.buy", {

@@ -16,7 +16,7 @@ import {
   unitSerials,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { ensureMessageKey } from "../messages/keys.ts";
+import { ensureMessageKey, managedAccountOf, refuseManagedAccount } from "../messages/keys.ts";
 import { type AddressReading, readAddress, sendTracking, trackingBody } from "../messages/order-details.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { JOB_OPTIONS } from "../production/job-plans.ts";
@@ -91,16 +91,22 @@ export function addressWarning({ status }: AddressReading): string | undefined {
     : undefined;
 }
 
+const ADDRESS_UNREADABLE =
+  "A managed account cannot read or check the delivery address. Get it from the holder of the company's key, or a colleague who was invited with their own account.";
+
 async function confirmAcceptance(client: TaskClient, id: Id<"ordr">, order: PurchaseOrder): Promise<void> {
   const { terms, purchase } = order;
   const { currency } = terms;
+  const isManaged = (await managedAccountOf(client)) !== undefined;
   const [{ size }, address, jobReason] = await Promise.all([
     readOrderedPart(client, id, order),
-    readAddress(client, id),
+    isManaged ? undefined : readAddress(client, id),
     whyJobIsRequired(client, order),
   ]);
   const { ordered, expected, warning } = await checkPurchasePrice(client, order, size);
-  const warnings = [warning, addressWarning(address)].filter((it) => it !== undefined);
+  const warnings = [warning, address ? addressWarning(address) : ADDRESS_UNREADABLE].filter(
+    (it) => it !== undefined,
+  );
   for (const it of warnings) client.warn(it);
   const checkTerm = durationInWords(await client.parameter("fileCheckTerm"));
   await client.confirm({
@@ -109,7 +115,7 @@ async function confirmAcceptance(client: TaskClient, id: Id<"ordr">, order: Purc
       ...(size === undefined ? [] : [{ label: "Stated size", value: describeSize(size) }]),
       {
         label: "Ship to",
-        value: "town" in address ? `${address.town}, ${address.country}` : purchase.country,
+        value: address && "town" in address ? `${address.town}, ${address.country}` : purchase.country,
       },
       await moneyLine(client, "The buyer's price", ordered, currency),
       ...(expected === undefined
@@ -299,6 +305,7 @@ export const shipPurchase = task({
     if (carrier === undefined && (number !== "" || link !== undefined))
       throw new InputError("the tracking details have no carrier", "Name the carrier, such as DHL.");
     const tracking = carrier === undefined ? undefined : trackingBody({ carrier, number, link });
+    if (tracking !== undefined) await refuseManagedAccount(client, "send tracking details");
     const { shippedAt } = await client.require(orders, id);
     const isCorrection = shippedAt !== undefined && tracking !== undefined && !(await run.hasEffects());
     if (isCorrection) {
