@@ -1,6 +1,14 @@
 import { getInbox } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import { bytesToHex, type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
+import {
+  bytesToHex,
+  equalBytes,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  type Nanos,
+} from "@touchmark/core";
 import { STAFF_ROLES, spentBy, staffLog } from "@touchmark/state";
 import { collectPages, type SummaryLine, type TaskClient } from "@touchmark/tasks";
 import {
@@ -171,14 +179,22 @@ async function readStaff(client: TaskClient, after: string | undefined) {
 
 function Member({ shown }: { readonly shown: Shown }) {
   const fixed = { member: idToText("acct", shown.member) };
+  const [administrator, appointer] = [useWorkplace()?.member, shown.staff.appointedBy?.administrator];
+  // I-31: an administrator manages only its own appointees.
+  const mayManage =
+    administrator === undefined || (appointer !== undefined && equalBytes(appointer, administrator));
   return (
     <Item shown={shown} title={<ParticipantName id={shown.member} />}>
-      <TaskButton small task={changeStaff} fixed={fixed} initial={{ roles: shown.staff.roles }}>
-        Change
-      </TaskButton>
-      <TaskButton small task={removeStaff} fixed={fixed}>
-        Remove
-      </TaskButton>
+      {mayManage && (
+        <>
+          <TaskButton small task={changeStaff} fixed={fixed} initial={{ roles: shown.staff.roles }}>
+            Change
+          </TaskButton>
+          <TaskButton small task={removeStaff} fixed={fixed}>
+            Remove
+          </TaskButton>
+        </>
+      )}
     </Item>
   );
 }
