@@ -1,6 +1,6 @@
 /** Tasks and records over HTTP. */
 import { once } from "node:events";
-import { request } from "node:http";
+import { request as httpRequest } from "node:http";
 import { ENTITIES, hasColumns } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/domains";
 import { afterAll, expect, onTestFinished, test } from "vitest";
@@ -220,7 +220,7 @@ test("one API key cannot fill the server's memory with unfinished uploads", asyn
   const [path, key] = ["/v1/uploads?name=a", await max.server.apiKey("greedy", "parts:write")];
   const options = { method: "POST", headers: { ...key, "content-type": "text/plain" } };
   const open = Array.from({ length: 9 }, () =>
-    request(max.server.url + path, options).on("error", () => undefined),
+    httpRequest(max.server.url + path, options).on("error", () => undefined),
   );
   for (const it of open) it.write("a");
   const [refusal] = await Promise.any(open.map((it) => once(it, "response")));

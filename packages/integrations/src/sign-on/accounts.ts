@@ -221,7 +221,7 @@ export class Accounts {
     try {
       return await send().catch(async (error: unknown) => {
         if (!(error instanceof TransactionError && error.code === "DAILY_BUDGET")) throw error;
-        const seconds = Number(error.details["waitSeconds"] ?? Infinity);
+        const seconds = Number(error.details["waitSeconds"] ?? Number.POSITIVE_INFINITY);
         if (seconds > BUDGET_WAIT_SECONDS_MAX) throw error;
         await this.client.sleep(seconds * 1_000);
         return await send();
