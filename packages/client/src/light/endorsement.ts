@@ -18,7 +18,7 @@ import type { AsyncSigner } from "../keys/keys.ts";
 const endorsementSchema = tuple({ until: Nanos.schema, signature: binary(SIGNATURE_BYTES) });
 
 function digestOf(chain: ChainHasher, key: Uint8Array, until: Nanos): Digest {
-  return chainDigestOfParts(chain, "endorsement", [key, encode(Nanos.schema, until)]);
+  return chainDigestOfParts(chain, "issuer", [key, encode(Nanos.schema, until)]);
 }
 
 /** Lets `key` issue product credentials in the company's name. */
