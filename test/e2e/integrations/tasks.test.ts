@@ -49,7 +49,6 @@ test("the document has every task except those that need the user's computer, wh
       "pay/withdraw",
       "design/create",
       "design/revise",
-      "shop/buy",
       "message/block",
       "message/disclose",
       "message/send",

@@ -74,7 +74,6 @@ type Source = { readonly own: OwnGoods } | { readonly own?: undefined; readonly 
 
 export const buyPart = task({
   name: "shop.buy",
-  isLocal: true,
   title: "Buy a part",
   summary: "Have a design or your own file made and delivered, at a rate card's price",
   details:
