@@ -36,7 +36,7 @@ test("N-660 all API threads are killed and run out of memory under load, and ret
       await network.until("a payment", () => load.final.length > 0);
       const before = await viewChanges();
       for (const [at, { signal }] of FAULTS.entries()) {
-        // N-660: the index thread ends with the API thread, and Node can abort if it is still loading then.
+        // A direct `terminate` and unlimited heap growth both skip the wait for a loading index thread.
         const height = await network.heightOf(0);
         const hasIndexed = async () => (await network.metric(0, /index_lag_blocks/)) < height;
         await network.until("the index thread", hasIndexed);

@@ -7,6 +7,7 @@
 import { parentPort, setEnvironmentData, type Transferable, Worker } from "node:worker_threads";
 import { loadedModules, type ModulePackage } from "@touchmark/client/native";
 import { assert, decode, isRejection, must, type Schema } from "@touchmark/core";
+import { markLoaded, trackLoading, waitForChildOf } from "./child-loading.ts";
 import { NodeError, type NodeErrorCode, stackWithCauses } from "./errors.ts";
 import { heapLimitsOf, type WorkerName } from "./heaps.ts";
 import { countWork } from "./work-counters.ts";
@@ -152,7 +153,11 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     this.postCombinedResult = combining(port, (flush) => process.nextTick(flush));
     this.options = options;
     port.on("message", (message) => this.receive(message, this.post));
-    if (port === parentPort) setImmediate(() => this.post(LOADED));
+    if (port === parentPort)
+      setImmediate(() => {
+        markLoaded();
+        this.post(LOADED);
+      });
   }
 
   /** `onServed` receives the time that the handler took, without the wait for the other thread. */
@@ -268,13 +273,8 @@ export function startWorker(
   transferList: Transferable[] = [],
 ): Worker {
   const resourceLimits = heapLimitsOf(name);
-  const worker = new Worker(firstFileOf(url), {
-    name,
-    workerData,
-    transferList,
-    resourceLimits,
-    execArgv: [],
-  });
+  const options = { name, workerData, transferList, resourceLimits, execArgv: [] };
+  const worker = trackLoading(() => new Worker(firstFileOf(url), options));
   loading.set(worker, new Promise((resolve) => worker.once("message", resolve).once("exit", resolve)));
   return worker;
 }
@@ -282,6 +282,7 @@ export function startWorker(
 /** Node can crash the whole process if a worker is terminated while it loads modules, so this waits first. */
 export async function stopWorker(worker: Worker): Promise<void> {
   await loading.get(worker);
+  await waitForChildOf(worker);
   await worker.terminate();
 }
 

@@ -2,6 +2,7 @@
 import { parentPort } from "node:worker_threads";
 import { assert, concatBytes, equalBytes } from "@touchmark/core";
 import type { Write } from "@touchmark/state";
+import { markLoaded } from "../runtime/child-loading.ts";
 import { syncPath } from "../runtime/durable-file.ts";
 import { countWork } from "../runtime/work-counters.ts";
 import { isDamage } from "./damage-reports.ts";
@@ -153,6 +154,8 @@ async function serve({ path, sync, scrubs, port, signal }: LevelThreadData): Pro
       });
   });
 }
+
+setImmediate(markLoaded);
 
 // The next database arrives only after the previous one has closed.
 parentPort?.on("message", (data: LevelThreadData) => {

@@ -102,6 +102,15 @@ test("stopWorker lets a worker finish loading, and returns if the worker fails t
   expect(errors).toHaveLength(1);
 });
 
+test.each(["blocks", "throws"])("N-660 the child of a worker that %s finishes loading", async (fault) => {
+  const isLoaded = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const worker = startWorker(new URL("./parent-worker.ts", import.meta.url), "api", { isLoaded, fault });
+  const errors: string[] = [];
+  await stopWorker(worker.on("error", (it) => errors.push(String(it))));
+  expect(errors).toEqual(fault === "throws" ? ["Error: the parent failed"] : []);
+  expect(isLoaded[0]).toBe(1);
+});
+
 test("N-411 combined calls share one message each way, and a slow or failed call does not affect the others", async () => {
   const { port1, port2 } = new MessageChannel();
   onTestFinished(() => port1.close());

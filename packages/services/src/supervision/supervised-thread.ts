@@ -18,15 +18,16 @@ const DELAY_MS = { min: 250, max: 30_000 };
 const SHORT_RUN_MS = 60_000;
 /** The heap of one thread, including its buffers. */
 const MEMORY_MIB_MAX = 512;
+/** `stopWorker` can wait for a child thread. Above this size, further growth is the greater risk to the process. */
+const STOPPING_MEMORY_MIB_MAX = 1_024;
 const MEMORY_CHECK_MS = 200;
 
 /** Resolves when the worker exceeds the limit, even in an endless loop. Rejects if it exits first. */
-async function exceedsMemoryLimit(worker: Worker): Promise<void> {
-  await once(worker, "online");
+async function exceedsMemoryLimit(worker: Worker, mib: number): Promise<void> {
   for (;;) {
     await sleep(MEMORY_CHECK_MS, undefined, { ref: false });
     const heap = await worker.getHeapStatistics();
-    if (heap.used_heap_size + heap.external_memory > MEMORY_MIB_MAX * 2 ** 20) return;
+    if (heap.used_heap_size + heap.external_memory > mib * 2 ** 20) return;
   }
 }
 
@@ -83,11 +84,16 @@ export class SupervisedThread<Remote extends Methods<Remote>, Local extends Meth
     const failure = Promise.withResolvers<NodeError>();
     onWorkerFailure(worker, this.options.origin, failure.resolve);
     void failure.promise.then((error) => rpc.abort(error));
-    exceedsMemoryLimit(worker).then(
-      () => this.fail(`the thread used more than ${MEMORY_MIB_MAX} MiB of memory`),
-      () => undefined,
-    );
+    this.limitMemory(worker).catch(() => undefined);
     return { worker, rpc, failure };
+  }
+
+  private async limitMemory(worker: Worker): Promise<void> {
+    await once(worker, "online");
+    await exceedsMemoryLimit(worker, MEMORY_MIB_MAX);
+    this.fail(`the thread used more than ${MEMORY_MIB_MAX} MiB of memory`);
+    await exceedsMemoryLimit(worker, STOPPING_MEMORY_MIB_MAX);
+    await worker.terminate();
   }
 
   private async restartUntilClosed(): Promise<void> {
