@@ -201,7 +201,9 @@ function Member({ shown }: { readonly shown: Shown }) {
 
 /** An administrator sees this too, without the tasks that need the company's key. */
 function OwnStaff({ isCompany }: { readonly isCompany: boolean }) {
-  const [after, setAfter] = useState<string>();
+  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const [created, setCreated] = useState<string>();
+  const after = cursors.at(-1);
   const roles = <Details items={STAFF_ROLES.map((it) => [capitalize(it), STAFF_ROLE_TEXTS[it]])} />;
   return (
     <Card
@@ -221,9 +223,16 @@ function OwnStaff({ isCompany }: { readonly isCompany: boolean }) {
             )}
             {(next ?? after) !== undefined && (
               <div class="row">
-                <Button small onClick={() => setAfter(next)}>
-                  {next === undefined ? "First page" : "Next page"}
-                </Button>
+                {after !== undefined && (
+                  <Button small onClick={() => setCursors(cursors.slice(0, -1))}>
+                    Previous page
+                  </Button>
+                )}
+                {next !== undefined && (
+                  <Button small onClick={() => setCursors([...cursors, next])}>
+                    Next page
+                  </Button>
+                )}
                 <TaskButton small task={[changeStaff, removeStaff]}>
                   Choose a person by account
                 </TaskButton>
@@ -236,12 +245,18 @@ function OwnStaff({ isCompany }: { readonly isCompany: boolean }) {
         <NewKeyButton
           task={appointStaff}
           fileName="staff-key.json"
+          onDone={({ fields }) => setCreated(fields?.["member"]?.toString())}
           note="The file is the key of the new account. Give it to the person or program that will use it."
         >
           {appointStaff.title}
         </NewKeyButton>
         {isCompany && <TaskButton task={removeAllStaff}>End all access</TaskButton>}
       </div>
+      {created !== undefined && (
+        <p role="status">
+          Keep the new account's number, to change or remove it later: <Copyable text={created} />
+        </p>
+      )}
     </Card>
   );
 }
