@@ -1,10 +1,13 @@
 /** Tasks and records over HTTP. */
 import { once } from "node:events";
 import { request as httpRequest } from "node:http";
-import { ENTITIES, hasColumns } from "@touchmark/state";
+import { ENTITIES, hasColumns, orders } from "@touchmark/state";
+import { resolve } from "@touchmark/tasks";
 import { loadAllTasks } from "@touchmark/tasks/domains";
+import { readAddress } from "@touchmark/tasks/messages";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";
+import { stl } from "../../support/guides/sample-files.ts";
 import { eventually } from "./support/command.ts";
 import { Company } from "./support/company.ts";
 
@@ -107,7 +110,9 @@ test("a supplier goes from a part to a received shipment with its own references
 });
 
 test("a design is found in the catalogue and ordered", async () => {
-  await devnet.run(`design create ${scratchFile("knob.txt", "knob")} --title Knob --price 2.50 --as ada`);
+  await devnet.run(
+    `design create ${scratchFile("knob.stl", stl("knob"))} --title Knob --policy open --price 2.50 --as ada`,
+  );
   const { items } = await expectRead("/v1/catalogue?q=knob", { items: [{ title: "Knob", price: "2.50" }] });
   const { order } = await max.task("order/create", {
     version: items[0].version,
@@ -115,6 +120,14 @@ test("a design is found in the catalogue and ordered", async () => {
     unitPrice: "9.00",
   });
   await expectRead(`/v1/records/orders/${order}`, { record: { status: "PLACED" } });
+
+  await devnet.run("shop card set --town Munich --country DE --shipping DE=4.90:2d --tax 0% --as mia");
+  await expectRead("/v1/records/rate-cards", { items: [{}] });
+  const address = { name: "Max", street: "Torstr. 1", town: "Berlin", country: "DE" };
+  const bought = await max.task("shop/buy", { version: items[0].version, ...address });
+  const mia = await devnet.actors.as("mia");
+  const { id } = await eventually(() => resolve(mia, orders, bought.order));
+  expect(await readAddress(mia, id)).toMatchObject({ status: "withheld", town: "Berlin" });
 });
 
 test("the server reads its own hidden prices, and the other party's once that releases the key", async () => {
