@@ -342,7 +342,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await expect(signedBy("clerk")).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
 
     const own = await story.json(`${buy} --file hub.stl --as cy`);
-    expect(await story.failure(`shop accept ${own.order} --as server --for mia`)).toContain(advice);
+    expect(await story.failure(`shop accept ${own["order"]} --as server --for mia`)).toContain(advice);
   },
 
   async "MS-12 staff read and write the company's order messages, and nothing else, while they are on its staff"(
