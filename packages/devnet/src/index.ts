@@ -24,7 +24,7 @@ export {
   testBankUrl,
   webUrl,
 } from "./devnet-home.ts";
-export { giveMoney } from "./faucet.ts";
+export { fund, giveMoney } from "./faucet.ts";
 export { PREFIXES } from "./gtins.ts";
 export { emailedCode, mailTo, startMail } from "./mail.ts";
 export { NodeProcesses } from "./node-processes.ts";

@@ -22,6 +22,7 @@ function readerOf({ ledger }: Pick<FinanceFixture, "ledger">): TaskClient {
   return Object.assign(Object.create(TaskClient.prototype), {
     get,
     currency,
+    options: {},
     light: { chain: { hasher } },
   });
 }

@@ -1,14 +1,19 @@
 import { Api, ClientError, InputError, op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import { Amount, bytesToHex, DAY, must } from "@touchmark/core";
-import { ApiKeys, openSharedDatabase, RequestStore } from "@touchmark/integrations";
+import { fund } from "@touchmark/devnet";
+import {
+  ApiKeys,
+  Background,
+  openSharedDatabase,
+  RequestStore,
+  Requests,
+  RUN_ENTRIES_TABLE,
+  RUNNING_PER_KEY_MAX,
+} from "@touchmark/integrations";
 import { TaskClient } from "@touchmark/tasks";
 import { storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { fund } from "../../../packages/devnet/src/faucet.ts";
-import { Requests, RUNNING_PER_KEY_MAX } from "../../../packages/integrations/src/journal/requests.ts";
-import { Background } from "../../../packages/integrations/src/server/background.ts";
-import { RUN_ENTRIES_TABLE } from "../../../packages/integrations/src/server/run-store.ts";
 import { signerOf } from "../../../packages/node/test/execution/test-chain.ts";
 import { type Attack, ByzantineProxy, problem } from "../../support/byzantine-proxy.ts";
 import { inProcessDevnet, scratchDirectory, type TestDevnet } from "../../support/devnet.ts";

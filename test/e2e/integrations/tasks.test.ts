@@ -249,8 +249,8 @@ test("a change of staff is returned unsigned, and the company's key signs it in 
     transactions: [],
     isChecked: true,
   });
-  const request = scratchFile("request.json", JSON.stringify(body.unsigned.operations));
-  const { transaction = "" } = await devnet.json(`chain tx sign ${request} --as max`);
+  const file = scratchFile("request.json", JSON.stringify(body.unsigned.operations));
+  const { transaction = "" } = await devnet.json(`chain tx sign ${file} --as max`);
   const signed = scratchFile("signed.txt", transaction);
   expect(await devnet.run(`chain tx decode ${signed}`)).toContain("delegation.invite");
   await devnet.run(`chain tx send ${signed}`);

@@ -57,7 +57,7 @@ export function itemOf<T>(items: readonly T[], index = 0): T {
 }
 
 /** Bidding lasts `factor` times as long as the steps since `start` took, so that a slow host has time. */
-export function biddingPeriod(start: number, factor: number, minMs = 3_000): Duration {
+export function biddingPeriod(start: number, factor: number, minMs = 6_000): Duration {
   return Duration.of(BigInt(Math.max(minMs, Math.ceil(factor * (performance.now() - start)))) * MILLISECOND);
 }
 

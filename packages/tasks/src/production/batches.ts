@@ -198,7 +198,7 @@ async function declaredConsumption(client: TaskClient, input: BatchInput, total:
       "Give the exact consumption, or lots and totals.",
       "MATERIAL_MISMATCH",
     );
-  const stated = [];
+  const stated: { lot: Id<"lot">; quantity: Quantity }[] = [];
   for (const { id, quantity } of consumed) {
     const { unit, left, reserved } = await client.require(lots, id);
     stated.push({ lot: id, quantity: quantity ? quantityIn(quantity, unit) : Quantity.of(left - reserved) });

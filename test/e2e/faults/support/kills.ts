@@ -134,7 +134,11 @@ export async function expectNoLoss(network: TestNetwork, scenario: Scenario): Pr
   await Promise.allSettled([faults]);
   stop.abort();
   // An error of the faults has the nodes' logs, so it replaces that of the payments.
-  await load.stop().finally(() => faults);
+  try {
+    await load.stop();
+  } finally {
+    await faults;
+  }
   const received = await sending;
   for (const txid of received) {
     const isFinal = async () => (await network.api(WITNESS).transaction(txid)).status === "ok";

@@ -1,9 +1,9 @@
 /** Two replica processes on PostgreSQL, which are killed while clients send and repeat payments. */
 import { readVerifiedEvents } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
+import { fund } from "@touchmark/devnet";
 import { balances } from "@touchmark/state";
 import { expect, onTestFinished, vi } from "vitest";
-import { fund } from "../../../../packages/devnet/src/faucet.ts";
 import type { TestDevnet } from "../../../support/devnet.ts";
 import { TestServer } from "./server.ts";
 
@@ -81,8 +81,8 @@ export async function expectEachWriteOnce(
       return { id, status, code, result, transactions };
     }, WAIT);
   };
-  const work = async (queue: number[]) => {
-    for (let cents = queue.shift(); cents !== undefined; cents = queue.shift()) {
+  const work = async (unpaid: number[]) => {
+    for (let cents = unpaid.shift(); cents !== undefined; cents = unpaid.shift()) {
       const [first, concurrent] = await Promise.all([pay(cents, 0), pay(cents, 1)]);
       expect(first).toMatchObject({
         status: "succeeded",

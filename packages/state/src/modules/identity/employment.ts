@@ -78,9 +78,7 @@ function countMember(ctx: Context, company: Id<"acct">, member: Id<"acct">, chan
   if (by === undefined) return;
   const bounds = ctx.get(delegations, { from: company, to: by.administrator })?.staff?.administers;
   if (bounds === undefined || !isSameId(bounds.term, by.term)) return;
-  const { people, peopleMax } = bounds;
-  check(change < 0 || people < peopleMax, "ADMINISTRATOR_LIMIT", { peopleMax });
-  updateStaff(ctx, company, by.administrator, { administers: { ...bounds, people: people + change } });
+  updateStaff(ctx, company, by.administrator, { administers: { ...bounds, people: bounds.people + change } });
 }
 
 function countLegalEntity(ctx: Context, employer: Employer, member: Id<"acct">, change: 1 | -1): void {

@@ -130,6 +130,9 @@ export const appoint = operation({
     requireVerified(ctx, company);
     const to = ctx.newId("acct");
     putDelegation(ctx, to, { ...newAppointment(ctx, to, terms, by), accepted: true }, appointed);
+    const bounds = by && staffRecord(ctx, company, by.administrator).administers;
+    if (bounds !== undefined)
+      check(bounds.people < bounds.peopleMax, "ADMINISTRATOR_LIMIT", { peopleMax: bounds.peopleMax });
     joinStaff(ctx, company, to);
     ctx.put(managedAccounts, to, { company, devices: [] });
     registerDevice(ctx, { to, key, proof, until: keyUntil });
