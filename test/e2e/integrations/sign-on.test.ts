@@ -292,7 +292,7 @@ test("the company and an approver's session read names, but a rival and a revoke
     expect(await codeOf(read(signer, it))).toBe("NOT_PERMITTED");
 });
 
-test("strangers are limited by address and reach no provider, and staff are limited by person", async () => {
+test("outsiders are limited by address and reach no provider, and staff are limited by person", async () => {
   const url = await serve({ config: `${config}\nsecondary: true\nrequests-per-minute: 2` });
   const [{ device }, direct] = [await signIn("Jo"), fetch];
   const proxy = vi
@@ -307,9 +307,9 @@ test("strangers are limited by address and reach no provider, and staff are limi
     );
   onTestFinished(() => proxy.mockRestore());
   for (let count = 0; count < 3; count++) await device.renew(url);
-  const [before, stranger] = [directory.requests, new Device()];
-  expect(await codeOf(stranger.renew(url))).toBe("SIGN_ON_ENDED");
-  expect(await codeOf(stranger.finish("code=1&state=2", url))).toBe("SIGN_ON_MISMATCH");
+  const [before, outsider] = [directory.requests, new Device()];
+  expect(await codeOf(outsider.renew(url))).toBe("SIGN_ON_ENDED");
+  expect(await codeOf(outsider.finish("code=1&state=2", url))).toBe("SIGN_ON_MISMATCH");
   expect((await fetch(`${url}/sign-on/start`, { method: "POST" })).status).toBe(429);
   expect(directory.requests).toBe(before);
   for (let count = 0; count < 10; count++) await signIn("Jo");

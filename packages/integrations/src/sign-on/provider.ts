@@ -97,7 +97,7 @@ export class Provider {
   private checksOf(key: Uint8Array) {
     const derive = (purpose: string) =>
       createHmac("sha256", this.settings.clientSecret)
-        .update(`touchmark sign-on ${purpose} `)
+        .update(`touchmark/sign-on/${purpose} `)
         .update(key)
         .digest("base64url");
     return {

@@ -43,8 +43,8 @@ test.each([
 
 const FOCUSED_WALKS_MIN = sampleSize({ quick: 1, full: 8 });
 const FOCUSED_WALKS_MAX = 12;
-/** Walks only send these to be refused. modules/identity/staff.test.ts covers the rest. */
-const NEVER_SUCCEEDS = /^approval\./;
+/** Walks only send these to be refused. modules/identity/staff.test.ts and cost-cap.story cover the rest. */
+const NEVER_SUCCEEDS = /^approval\.|^pay\.cap$/;
 
 function transitionsOf(focus: Focus): readonly string[] {
   if (focus === "series") return Object.keys(SERIES_ACTIONS);
