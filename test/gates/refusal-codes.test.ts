@@ -56,6 +56,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "job.produce job.produceBatch",
     "Only a new lot is pending, and `job.open` refuses it.",
   ],
+  ["ADMINISTRATOR_LIMIT", "delegation.invite", "No administrator can send it."],
   ["KIT_MISMATCH", "rfq.publish", "It has no kit."],
   ["KIT_MISMATCH BOND_TOO_LOW TERMS_INCOMPLETE", "offer.take", "`offer.publish` checked these fixed terms."],
   ["BOND_TOO_LOW TERMS_INCOMPLETE", "rfq.bid rfq.commit", "`rfq.publish` checked these fixed terms."],
