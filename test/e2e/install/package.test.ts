@@ -197,10 +197,11 @@ describe("the archive", () => {
     const [cwd, port] = [scratchDirectory(), (await claimPorts()) + 1];
     writeFileSync(
       join(cwd, "integrations.yaml"),
-      `{ port: ${port}, data: data, history: none, web: { enabled: true } }`,
+      `port: ${port}\ndata: data\nhistory: none\nweb: { enabled: true }\n`,
     );
-    const args = ["integrations", "serve", "--as", "mia", "--home", home];
-    const server = spawn(join(archive, "bin/touchmark"), args, { cwd, stdio: "ignore" });
+    const touchmark = join(archive, "bin/touchmark");
+    await run(touchmark, ["integrations", "init", "--yes", "--as", "mia", "--home", home], { cwd });
+    const server = spawn(touchmark, ["integrations", "serve", "--home", home], { cwd, stdio: "ignore" });
     onTestFinished(() => void server.kill("SIGKILL"));
     await expect
       .poll(async () => await (await fetch(`http://127.0.0.1:${port}`)).text(), WAIT)
