@@ -80,7 +80,7 @@ interface Member {
   readonly isList?: boolean;
 }
 
-/** The members of a text such as "PIN-8=500 at 0.12", in order. Over HTTP, the entry is a JSON object. */
+/** The members of a string such as "PIN-8=500 at 0.12", in order. Over HTTP, the entry is a JSON object. */
 export interface Structure {
   /** The name of its class in generated clients. */
   readonly name: string;

@@ -125,7 +125,7 @@ export function isIndependent(state: StateView, a: Id<"acct">, b: Id<"acct">, no
 }
 
 /**
- * Whether anyone in the group is the same legal entity as `other`, judged by their legal digests (hashes that
+ * Whether anyone in the group is the same legal entity as `other`, based on their legal digests (hashes that
  * identify a legal entity). Only digests that a registrar verified count. Otherwise an attacker could
  * register under a victim's digest and affiliate with that account to appear linked to the victim.
  */
