@@ -10,6 +10,7 @@ import { DisclosePrompt } from "../channels/disclose-prompt.tsx";
 import { currentChain } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { FieldList } from "../records/field-list.tsx";
+import { recordKindOf } from "../records/record-kind.ts";
 import { useRecordName } from "../records/record-link.tsx";
 import { WarningNotices } from "../records/warnings.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -23,7 +24,6 @@ import { Page } from "../ui/page.tsx";
 import { ErrorNotice } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { LookupStatus } from "./lookup-failure.tsx";
-import { recordKindOf } from "./record-kind.ts";
 import { ProofBadge } from "./status-badge.tsx";
 
 /** The kinds that have a page of their own elsewhere in the app. */

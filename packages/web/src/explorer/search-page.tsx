@@ -8,6 +8,7 @@ import { useEffect } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
+import { recordKindOf } from "../records/record-kind.ts";
 import { RecordLink, recordPath } from "../records/record-link.tsx";
 import { Card } from "../ui/card.tsx";
 import { shortHex } from "../ui/hex.tsx";
@@ -16,7 +17,6 @@ import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { blockPath, transactionPath } from "./chain-links.tsx";
 import { ExplorerPage } from "./explorer-page.tsx";
-import { recordKindOf } from "./record-kind.ts";
 
 function targetOf(result: LookupResult): { readonly path: string; readonly label: string } {
   switch (result.kind) {

@@ -8,7 +8,7 @@ import { useCached } from "./cache.ts";
 import { ParticipantName } from "./links.tsx";
 
 export function recordPath(id: string): string {
-  return `/explorer/records/${encodeURIComponent(id)}`;
+  return `/records/${encodeURIComponent(id)}`;
 }
 
 async function readName(client: TaskClient, text: string): Promise<string | undefined> {

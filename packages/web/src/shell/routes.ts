@@ -30,6 +30,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
     (await import("../explorer/transaction-page.tsx")).TransactionPage,
   "/explorer/validators": async () => (await import("../explorer/validators-page.tsx")).ValidatorsPage,
   "/explorer/records/:id": async () => (await import("../explorer/record-page.tsx")).RecordPage,
+  "/records/:id": async () => (await import("../explorer/record-page.tsx")).RecordPage,
   "/explorer/search": async () => (await import("../explorer/search-page.tsx")).SearchPage,
   "/explorer/api": async () => (await import("../explorer/api-page.tsx")).ApiPage,
   "/files": async () => (await import("../files/files-page.tsx")).FilesPage,
