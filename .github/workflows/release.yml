@@ -66,6 +66,8 @@ jobs:
     runs-on: ubuntu-24.04
     permissions:
       contents: write
+      # Sigstore certifies this workflow's identity, so the project stores no signing key.
+      id-token: write
     steps:
       - uses: actions/download-artifact@v5
       - name: Add the arm64 archive to the x64 files, which include the npm packages
@@ -74,6 +76,14 @@ jobs:
           grep -e -linux-arm64 arm64/SHA256SUMS >> x64/SHA256SUMS
           cd x64
           sha256sum --check SHA256SUMS
+      - uses: sigstore/cosign-installer@v4.1.2
+      - name: Sign the checksums, and verify them as docs/guide/install.md describes
+        working-directory: x64
+        run: |
+          cosign sign-blob SHA256SUMS --bundle SHA256SUMS.sigstore.json --yes
+          cosign verify-blob SHA256SUMS --bundle SHA256SUMS.sigstore.json \
+            --certificate-identity "https://github.com/$GITHUB_REPOSITORY/.github/workflows/release.yml@refs/tags/$GITHUB_REF_NAME" \
+            --certificate-oidc-issuer https://token.actions.githubusercontent.com
       - name: Create the draft
         env:
           GH_TOKEN: ${{ github.token }}
