@@ -1,4 +1,4 @@
-/** Builds the self-contained archive from the built npm packages. See ADR 113. */
+/** Builds the self-contained archive from the built npm packages. */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { distinctPackages, licencesOf, readLicences } from "../licences.ts";

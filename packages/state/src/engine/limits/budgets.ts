@@ -1,4 +1,4 @@
-/** L-55, L-56: limits on the bytes that a participant adds to each node's disk (ADR 95, ADR 122). */
+/** L-55, L-56: limits on the bytes that a participant adds to each node's disk. */
 
 import {
   binary,
@@ -182,7 +182,7 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
   const payer = wasAccepted ? charged : undefined;
   const budget = budgetOf(state, payer);
   const regular = [budget];
-  // ADR 39: one stolen key must not be able to stop the others.
+  // L-55: one stolen key must not be able to stop the others.
   if (payer !== undefined && isShared(payer))
     regular.push({
       id: { payer, isReserve: false, key: isManaged(payer) ? state.get(keys, sender)?.id : sender },
