@@ -1,7 +1,18 @@
 /** The stories of the recalls domain. finance.integration.test.ts explains how to write one. */
+import { lots, publicUnits } from "@touchmark/state";
+import { type AnyTask, recordFieldOf, resolve, resolveUnit, viewerOf } from "@touchmark/tasks";
+import { findRelatedLots, groupSupplyChain, readSupplyChain } from "@touchmark/tasks/production";
 import * as recalls from "@touchmark/tasks/recalls";
 import { expect } from "vitest";
-import { taskStories } from "./support/story.ts";
+import { type Story, taskStories } from "./support/story.ts";
+
+/** Whether forms and pages offer the task for a lot or unit. */
+async function isOffered(story: Story, task: AnyTask, name: string, as: string) {
+  const [client, control] = [await story.as(as), recordFieldOf(task)?.control];
+  const isUnit = control?.entity.name === publicUnits.name;
+  const { id, record } = await (isUnit ? resolveUnit(client, name) : resolve(client, lots, name));
+  return await control?.fits(record, await viewerOf(client), id);
+}
 
 taskStories("recalls", {
   async "a supplier recalls a lot, pays one refund, repairs one unit and cancels the recall"(story) {
@@ -25,11 +36,17 @@ taskStories("recalls", {
     await story.interrupted("unit accept HOSE-CLAMP-3 --acknowledge-recall --as ben");
 
     const changes = await story.watchBalances("sue", "cy");
+    expect(await isOffered(story, recalls.acceptRemedy, "HOSE-CLAMP-1", "cy")).toBe(false);
     await story.example(recalls.fundRecall);
+    expect(await isOffered(story, recalls.acceptRemedy, "HOSE-CLAMP-1", "cy")).toBe(true);
     await story.example(recalls.acceptRemedy);
     expect(await changes()).toEqual({ sue: -9_000, cy: 450 });
     await story.example(recalls.offerRemedy, { "HOSE-CLAMP-2": await story.labelOf("HOSE-CLAMP-2") });
     await story.run("service recall accept HOSE-CLAMP-2 --remedy repair --as mia");
+    // Two of three units. Only the issuer gets the rate among all holders, and without the counts.
+    const progress = (as: string) => story.run(`service recall show "May crack in frost" --as ${as}`);
+    expect(await progress("sue")).toMatch(/units +0.*60% of the units/s);
+    expect(await progress("mia")).not.toContain("all holders");
 
     story.advance("181d");
     expect(await changes()).toEqual({ sue: 8_550, cy: 0 });
@@ -85,6 +102,75 @@ taskStories("recalls", {
     for (const line of ["production lot show PVDF --as mia", 'order show "Hose clamp" --as mia'])
       expect(await story.run(line), line).toContain("Failed certification");
     expect(await story.run('order show "Hose clamp" --as cy')).not.toContain("Failed certification");
+  },
+
+  async "quality staff trace a bought lot, quarantine the stock and recall what was made from it"(story) {
+    const batch = (at: number) => `production batch create SHIM 100 --number S${at} --as mia`;
+    await story.run("part create STRIP --as max");
+    const { lot } = await story.json("production batch create STRIP 900 --number HEAT-88 --as max");
+    for (const line of [
+      `certification certificate create lot ${lot} --verdict pass --as certifier`,
+      "part share STRIP --with mia --as max",
+      "shipment despatch IN-1 --to mia --lot HEAT-88=600 --as max",
+      "shipment receive IN-1 --as mia",
+      "part create SHIM --as mia",
+      "part bill set SHIM max/STRIP=1 --as mia",
+      ...[1, 2, 3, 4, 5].map(batch),
+      "shipment despatch OUT-1 --to cy --lot S1=100 --lot S2=40 --as mia",
+      "shipment receive OUT-1 --as cy",
+      "shipment despatch OUT-2 --to ben --lot S3=10 --as mia",
+      "production lot transfer HEAT-88 --quantity 30 --to otto --as mia",
+      "production lot accept HEAT-88 --as otto",
+      "participant staff appoint quinn --role quality --as mia",
+    ])
+      await story.run(line);
+    const chainOf = async (goods: string, as: string, limit?: number) =>
+      readSupplyChain(await story.as(as), goods, limit);
+    const arrowsOf = async (goods: string, as: string) =>
+      groupSupplyChain(await chainOf(goods, as)).arrows.map(({ from, to, movements }) => {
+        const ends = [from, to].map(({ first, members }) =>
+          members.length > 1 ? `${members.length} ${first.kind}` : first.name,
+        );
+        return `${ends.join(" > ")}: ${movements.reduce((sum, it) => sum + (it.quantity ?? 0), 0)}`;
+      });
+    expect(new Set(await arrowsOf("HEAT-88", "mia"))).toEqual(
+      new Set([
+        "max > IN-1: 600",
+        "IN-1 > HEAT-88: 600",
+        "HEAT-88 > 5 batch: 500",
+        "HEAT-88 > otto: 30",
+        "5 batch > OUT-1: 140",
+        "OUT-1 > cy: 140",
+        "5 batch > OUT-2: 10",
+        "OUT-2 > ben: 10",
+      ]),
+    );
+    for (const goods of ["HEAT-88", "IN-1"])
+      expect(await arrowsOf(goods, "max")).toEqual(["HEAT-88 > IN-1: 600", "IN-1 > mia: 600"]);
+    const chain = await chainOf("HEAT-88", "mia");
+    expect(chain).toMatchObject({
+      gaps: [],
+      root: { record: { producers: [], certificates: [{ standard: "DEV-1" }] } },
+    });
+    expect((await chainOf("HEAT-88", "mia", 3)).gaps).toEqual(["limit"]);
+    expect((await chainOf("OUT-2", "ben")).gaps).toEqual(["hidden"]);
+    expect(await isOffered(story, recalls.createRecall, chain.root.key, "mia")).toBe(false);
+    expect(await isOffered(story, recalls.createRecall, "S5", "mia")).toBe(true);
+    expect(await story.failure("service recall affected S1 --reason Soft --as cy")).toContain("did not make");
+
+    const asStaff = { "--as mia": "--as quinn --for mia" };
+    await story.example(recalls.quarantineAffected, asStaff);
+    expect((await story.example(recalls.recallAffected, asStaff))["recalls"]).toHaveLength(5);
+    const mia = await story.as("mia");
+    const { stock, deliveries, resold } = recalls.impactOf(await chainOf("HEAT-88", "mia"), await mia.me());
+    expect(stock.map((it) => it.record?.status)).toEqual(new Array(5).fill("QUARANTINED"));
+    expect(resold.map((it) => it.customer.name)).toEqual(["otto"]);
+    expect(deliveries.filter((it) => it.goods.record?.warnings.length === 0)).toEqual(resold);
+
+    expect(await findRelatedLots(mia, chain)).toEqual([]);
+    await story.run(`shipment despatch IN-2 --to mia --lot ${lot}=50 --as max`);
+    await story.run("shipment receive IN-2 --as mia");
+    expect(await findRelatedLots(mia, chain)).toHaveLength(1);
   },
 
   async "a failed or revoked certificate shows with its design until it is put right"(story) {

@@ -5,8 +5,9 @@ import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { expect, test } from "vitest";
-import { goTo, openTab, visit } from "./support/browser.ts";
-import { button, card, fill, press, submitForm } from "./support/controls.ts";
+import { checkLayout } from "./support/accessibility.ts";
+import { alterResponses, goTo, openTab, visit } from "./support/browser.ts";
+import { button, card, fill, press, savedText, submitForm } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
 const { actors } = await webDevnet();
@@ -75,4 +76,26 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
   await goTo(page, "/inbox", "max");
   await page.getByRole("link", { name: "cures too slowly" }).click();
   await card(page, "Affected lots").getByRole("link", { name: "sue" }).waitFor();
+});
+
+test("the supply chain of a lot leads to its customer, a quarantine and a recall, and admits a pruned node", async () => {
+  const [sue, material] = [await clientOf("sue"), uniqueName("Wax")];
+  const { lot } = await createLot(sue, { material, quantity: parseMeasurement("5kg") });
+  const sale = { lot, to: actors.account("max"), quantity: parseMeasurement("2kg"), expires: DAY };
+  await acceptLot(await clientOf("max"), { lot: (await transferLot(sue, sale)).lot });
+  const page = await visit(`/trace/${idToText("lot", lot)}`, "sue");
+  expect(await card(page, "1 customer").innerText()).toMatch(/max\s+2\skg/);
+  await press(page, "Quarantine 1 lot");
+  await submitForm(page, "Recall affected goods", { Reason: `${material} melts` });
+  await button(page, /3\skg in stock.*Recalled.*In quarantine/).waitFor();
+  await card(page, "1 open recall").getByText("50%").waitFor();
+  await checkLayout(page, "supply chain");
+  await page.getByRole("link", { name: "Deliveries" }).click();
+  expect(await savedText(button(page, "Download CSV"))).toContain(`max,,${material},,Sold,2 kg`);
+  await alterResponses(page, "**/v1/trace?*", (it) =>
+    JSON.stringify({ ...JSON.parse(it), isComplete: false }),
+  );
+  await button(page, "Refresh").click();
+  await page.getByText("This node lacks early blocks").waitFor();
+  await card(page, "At least 1 customer").waitFor();
 });

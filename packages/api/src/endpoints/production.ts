@@ -1,5 +1,15 @@
 import { boolean, idSchema, list, optional, Quantity, text, tuple, type ValueOf } from "@touchmark/core";
-import { batchNumber, choice, className, countSchema, lots, PIECES_MAX, unitName } from "@touchmark/state";
+import {
+  batchNumber,
+  CERTIFICATES_MAX,
+  choice,
+  className,
+  countSchema,
+  lots,
+  PIECES_MAX,
+  PRODUCERS_MAX,
+  unitName,
+} from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
@@ -101,6 +111,13 @@ const traceNode = tuple({
   unit: optional(unitName),
   balance: optional(lotBalance),
   outsideSupplier: optional(searchLine),
+  /** Absent once the caller has sold the goods. */
+  owner: optional(idText()),
+  /** RC-1: those of the caller's companies that may recall the record without a certificate. */
+  producers: list(idText(), 0, PRODUCERS_MAX + 1),
+  /** The valid passes. `/v1/warnings` has the failed and revoked ones. */
+  certificates: list(tuple({ id: idText(), standard: searchLine }), 0, CERTIFICATES_MAX),
+  hasFailedInspection: boolean,
   edges: list(traceEdge, 0, SEARCH_PAGE_MAX),
   /** The `after` of this node's next page of edges. */
   next: optional(countSchema),

@@ -1,6 +1,16 @@
 /** Reports on recalls and diversion, and the warnings that accompany a design, lot or unit. */
 
-import { boolean, idSchema, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
+import {
+  boolean,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import {
   ASSEMBLY_DEPTH_MAX,
   choice,
@@ -107,6 +117,8 @@ export const listRecalledUnits = get("/v1/recalls/{id}/units", {
   problems: ["RECORD_NOT_FOUND", ...INDEX_PROBLEMS],
 });
 
+const percent = optional(integer(0, 100));
+
 export const recallProgress = tuple({
   /** The units that the recall has reached, without the assemblies that contain them. */
   units: countSchema,
@@ -115,6 +127,8 @@ export const recallProgress = tuple({
   refunded: countSchema,
   /** Scrapped or retired without a remedy. */
   outOfService: countSchema,
+  /** RC-16: the shares of the lots that cannot be used, and of the units that are remedied or out of service. */
+  overall: optional(tuple({ lots: percent, units: percent })),
   next: cursor,
 });
 export type RecallProgress = ValueOf<typeof recallProgress>;
@@ -133,7 +147,7 @@ export function completionOf({
 export const getRecallProgress = get("/v1/recalls/{id}/progress", {
   visibility: visibilityOf(units),
   description:
-    "Counts the units that a recall has reached, by remedy. In members mode, it counts those that the caller made or holds. A page counts up to 10,000 units, so add up the counts of all pages.",
+    "Counts the units that a recall has reached, by remedy. In members mode, it counts those that the caller made or holds. A page counts up to 10,000 units, so add up the counts of all pages. For the issuer, the first page has `overall`: the percentages of lots in quarantine and of completed units among all holders, rounded down to tens.",
   parameters: { id: idParameter("rcll") },
   query: { after: afterUnit },
   response: jsonResponse("The counts.", recallProgress),

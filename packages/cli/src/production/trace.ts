@@ -1,7 +1,7 @@
 import type { TraceDirection, TraceEdge, TraceNode } from "@touchmark/api";
 import { formatMeasurement, shortIdText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { versionTitle } from "@touchmark/tasks";
+import { describeWarning, versionTitle } from "@touchmark/tasks";
 import { TRACE_EDGES_DEFAULT, type Trace, traceGoods } from "@touchmark/tasks/production";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -99,6 +99,7 @@ async function nameNodes({ client }: Invocation, trace: Trace) {
       version,
       product: version && titles.get(version),
       edges,
+      warnings: node.warnings.map(describeWarning),
       hasMore: next !== undefined,
     });
   }

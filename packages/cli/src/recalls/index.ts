@@ -55,12 +55,16 @@ async function showRecall(cli: Invocation, text: string): Promise<void> {
     `${lots.next === undefined ? "The" : "Some of the"} lots that you may see, according to the node's index:`,
   );
   await printLots(cli, lots.items, "None.");
-  const { units, repaired, replaced, refunded, outOfService } = progress;
+  const { units, repaired, replaced, refunded, outOfService, overall } = progress;
   out.note("", "Of the units that you may see, according to the node's index:");
   out.record({
     ...{ units, repaired, replaced, refunded, "out of service": outOfService },
     completion: units === 0 ? undefined : `${completionOf(progress)}%`,
   });
+  if (overall?.lots !== undefined)
+    out.note(`Among all holders, ${overall.lots}% of the lots are in quarantine.`);
+  if (overall?.units !== undefined)
+    out.note(`Among all holders, ${overall.units}% of the units are complete.`);
   cli.hint(...["lots", "units"].map((it) => `service recall ${it} ${shortId("rcll", id)}`));
 }
 

@@ -11,4 +11,6 @@ export * from "./order-production.ts";
 export * from "./pieces.ts";
 export * from "./qif-import.ts";
 export * from "./serials.ts";
-export * from "./trace.ts";
+export * from "./supply-chain.ts";
+export * from "./supply-chain-groups.ts";
+export { TRACE_EDGES_DEFAULT, type Trace, type TraceOptions, traceGoods } from "./trace.ts";

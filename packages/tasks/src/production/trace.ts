@@ -6,6 +6,7 @@ import {
   type TraceDirection,
   type TraceEdge,
   type TraceNode,
+  type Warning,
 } from "@touchmark/api";
 import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
 import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
@@ -20,7 +21,7 @@ import {
 } from "@touchmark/state";
 import { candidates } from "../records/names.ts";
 import { resolveBatchLabel, resolveUnit } from "../records/production-names.ts";
-import { describeWarning, readWarnings } from "../records/warnings.ts";
+import { readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { positionsOf } from "./pieces.ts";
 
@@ -37,7 +38,7 @@ export interface TraceOptions {
 export interface Trace {
   readonly roots: readonly string[];
   /** By id. An edge can lead to a record that the caller may not see, which is absent here. */
-  readonly nodes: ReadonlyMap<string, TraceNode & { readonly warnings: readonly string[] }>;
+  readonly nodes: ReadonlyMap<string, TraceNode & { readonly warnings: readonly Warning[] }>;
   /** False if the node lacks early blocks, and so the movements in them. */
   readonly isComplete: boolean;
 }
@@ -58,8 +59,14 @@ function readNodes({ api, signal }: TaskClient, ids: readonly string[], query: Q
   return withinRateLimit(() => api.call(getTrace, { ...query, records: ids.join(), signal }));
 }
 
+/** RC-1: whether the caller may recall the lot without a certificate. Only nodes can read a lot's producers. */
+export async function isProducerOf(client: TaskClient, lot: Id<"lot">): Promise<boolean> {
+  const [node] = (await readNodes(client, [idToText("lot", lot)], { limit: 1 })).items;
+  return node?.producers.includes(idToText("acct", await client.me())) ?? false;
+}
+
 /** A batch number names the batch's first lot for its maker, and the received lots for a customer. */
-async function findLots(client: TaskClient, text: string): Promise<readonly Id<"lot">[]> {
+export async function findLots(client: TaskClient, text: string): Promise<readonly Id<"lot">[]> {
   const found = await candidates(client, lots, text);
   if (text.startsWith("lot1")) return found.map((it) => it.id);
   const roots: Id<"lot">[] = [];
@@ -186,9 +193,9 @@ export async function traceGoods(client: TaskClient, subject: string, options: T
       "NOT_FOUND",
     );
   const warnings = await readWarnings(client.api, [...nodes.keys()]);
-  const traced = new Map<string, TraceNode & { warnings: string[] }>(
+  const traced = new Map<string, TraceNode & { warnings: Warning[] }>(
     [...nodes].map(([id, node]) => [id, { ...node, warnings: [] }]),
   );
-  for (const it of warnings) traced.get(it.record)?.warnings.push(describeWarning(it));
+  for (const it of warnings) traced.get(it.record)?.warnings.push(it);
   return { roots: start.roots.filter((it) => nodes.has(it)), nodes: traced, isComplete };
 }

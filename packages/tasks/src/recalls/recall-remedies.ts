@@ -15,10 +15,11 @@ import {
   units,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { unitField, unitFields } from "../fields/units.ts";
+import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";
 import { participantName } from "../records/names.ts";
 import { onlyChoice } from "../records/related.ts";
+import { readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
@@ -123,7 +124,12 @@ export const offerRemedy = task({
 /** The remedies that the unit's owner can accept now. An offered one comes first. */
 export async function availableRemedies(
   client: TaskClient,
-  { id: recall, unit, isInPart, remedy }: UnitRecall,
+  {
+    id: recall,
+    unit,
+    isInPart,
+    remedy,
+  }: Pick<UnitRecall, "id" | "unit" | "isInPart"> & { readonly remedy: unknown },
 ): Promise<readonly Remedy[]> {
   if (isInPart || remedy !== undefined) return [];
   const [offer, refund, full] = await Promise.all([
@@ -140,8 +146,21 @@ export async function availableRemedies(
   ];
 }
 
+async function hasRemedy(client: TaskClient, unit: Id<"unit">): Promise<boolean> {
+  // One request rules out most units, whose passports would each need many proofs.
+  const warnings = await readWarnings(client.api, [idToText("unit", unit)]);
+  if (!warnings.some((it) => it.kind === "recalled")) return false;
+  for (const it of (await verifyAuthenticity(client.light, { unit })).recalls)
+    if ((await availableRemedies(client, it)).length > 0) return true;
+  return false;
+}
+
 const CHOICE_FIELDS = {
-  ...unitFields(),
+  ...unitFields({
+    where: wherePrivate(
+      (it, { client, isMe }, id) => (it.parent !== undefined || isMe(it.owner)) && hasRemedy(client, id),
+    ),
+  }),
   remedy: field
     .choice("Remedy", "The remedy, if you have a choice", ["repair", "replacement", "refund"])
     .optional(),

@@ -24,6 +24,7 @@ import { machineField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
 import { versionField } from "../fields/version.ts";
 import { documentDigest } from "../files/documents.ts";
+import { isProducerOf } from "../production/trace.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
@@ -39,12 +40,14 @@ export async function resolveRecall(client: TaskClient, text: string): Promise<I
 }
 
 /** For example "lot lot1k3v9x2mq (PLA)". */
-async function describeRecallSource(client: TaskClient, source: RecallSource): Promise<string> {
+export async function describeRecallSource(client: TaskClient, source: RecallSource): Promise<string> {
   switch (source.kind) {
     case "version":
       return `every unit of ${await versionTitle(client, source.id)}`;
-    case "job":
-      return `job ${shortId("job", source.id)}`;
+    case "job": {
+      const job = await unlessUnreadable(client.get(jobs, source.id));
+      return `job ${shortId("job", source.id)}${job ? ` (${await versionTitle(client, job.version)})` : ""}`;
+    }
     case "lot":
       return `lot ${shortId("lot", source.id)} (${await recordName(client, "lot", source.id, await client.get(publicLots, source.id))})`;
     case "machine": {
@@ -94,6 +97,7 @@ const SOURCE_FIELDS = {
   lot: field
     .record(lots, {
       hint: "A lot that you supplied, by its id, material or batch number",
+      where: async (_, { client }, id) => (await unlessUnreadable(isProducerOf(client, id))) ?? false,
       find: (text, { client }) => resolveAnyLot(client, text),
     })
     .optional(),
@@ -138,6 +142,20 @@ function sourceOf({
   );
 }
 
+export const recallReasonField = field.text(
+  "Reason",
+  "The defect and what holders should do. Every affected passport shows it",
+  { isLong: true },
+);
+
+export function requireRecallReason(reason: string): void {
+  if (reason === "" || utf8Length(reason) > RECALL_REASON_BYTES_MAX)
+    throw new InputError(
+      `the reason has ${utf8Length(reason)} bytes, expected 1 to ${RECALL_REASON_BYTES_MAX}`,
+      "State the defect and what holders should do in one or two sentences.",
+    );
+}
+
 export const createRecall = task({
   name: "service.recall.create",
   title: "Open a recall",
@@ -150,9 +168,7 @@ export const createRecall = task({
   ],
   input: {
     ...SOURCE_FIELDS,
-    reason: field.text("Reason", "The defect and what holders should do. Every affected passport shows it", {
-      isLong: true,
-    }),
+    reason: recallReasonField,
     notice: field.file("Notice", "The full notice. Only its digest is recorded").optional(),
     certificates: field
       .record(certificates, {
@@ -166,11 +182,7 @@ export const createRecall = task({
   },
   async execute(client, input, run) {
     const [source, { reason, certificates: own = [] }] = [sourceOf(input), input];
-    if (reason === "" || utf8Length(reason) > RECALL_REASON_BYTES_MAX)
-      throw new InputError(
-        `the reason has ${utf8Length(reason)} bytes, expected 1 to ${RECALL_REASON_BYTES_MAX}`,
-        "State the defect and what holders should do in one or two sentences.",
-      );
+    requireRecallReason(reason);
     const receipt = await run.submit("create", async () => {
       const notes = [`The passport of every affected unit will say: ${reason}`];
       await client.confirm({
@@ -203,7 +215,7 @@ export async function readRecallProgress(
     const page = await api.call(getRecallProgress, { id, after, signal });
     return { items: [page], next: page.next };
   });
-  const sum = (name: Exclude<keyof RecallProgress, "next">) =>
+  const sum = (name: Exclude<keyof RecallProgress, "next" | "overall">) =>
     pages.reduce((total, it) => total + it[name], 0);
   return {
     units: sum("units"),
@@ -211,6 +223,7 @@ export async function readRecallProgress(
     replaced: sum("replaced"),
     refunded: sum("refunded"),
     outOfService: sum("outOfService"),
+    overall: pages[0]?.overall,
     next: undefined,
   };
 }

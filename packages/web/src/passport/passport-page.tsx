@@ -9,12 +9,12 @@ import type { ProductProps } from "./documents.tsx";
 import { CertificateHeading, Documents } from "./documents.tsx";
 import { Inspections } from "./inspections.tsx";
 import { Condition } from "./later-life.tsx";
-import { Materials } from "./materials.tsx";
 import { Origin, Parts, ProductCard, Seals } from "./product.tsx";
 import { ProductNotices } from "./product-notices.tsx";
 import { Recalls, ScratchCode } from "./recalls.tsx";
 import { Checking, Result, UnreadableResult, WARNINGS } from "./result.tsx";
 import type { Site } from "./site.ts";
+import { SupplyChain } from "./supply-chain.tsx";
 import { TapNote } from "./tap-note.tsx";
 import { Timeline } from "./timeline.tsx";
 import { Trust } from "./trust.tsx";
@@ -92,7 +92,7 @@ function ProductSections(props: ProductProps) {
           {!isRestricted && (!product.batch || product.inspections.length > 0) && (
             <Inspections product={product} />
           )}
-          {!isRestricted && <Materials product={product} />}
+          {!isRestricted && <SupplyChain product={product} />}
           <Certificates product={product} />
           {!product.batchItem && <Seals product={product} />}
           <ScratchCode product={product} />

@@ -6,15 +6,19 @@ import {
   SEARCH_PAGE_MAX,
   type TracedLot,
 } from "@touchmark/api";
-import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Recall, recallFunds, recalls } from "@touchmark/state";
 import { type Found, type TaskClient, tasksIn } from "@touchmark/tasks";
 import * as recallTasks from "@touchmark/tasks/recalls";
-import { describeRecalled, readRecallProgress, STILL_SPREADING } from "@touchmark/tasks/recalls";
+import {
+  availableRemedies,
+  describeRecalled,
+  readRecallProgress,
+  STILL_SPREADING,
+} from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { useLiveRead, useRead } from "../account/reads.tsx";
+import { Read, useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
@@ -32,6 +36,7 @@ import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { PassportLink, quantityText } from "../units/labels.tsx";
+import { OverallProgress } from "./recall-progress.tsx";
 import { RecallStatus } from "./recall-status.tsx";
 
 const TASKS = tasksIn(recallTasks);
@@ -107,11 +112,11 @@ const COLUMNS: readonly Column<RecalledUnit>[] = [
 const LOT_COLUMNS: readonly Column<TracedLot>[] = [
   {
     header: "Lot",
-    cell: ({ id }) => <a href={`/explorer/records/${idToText("lot", id)}`}>{shortId("lot", id)}</a>,
-  },
-  {
-    header: "Item",
-    cell: (it) => (it.version ? <DesignTitle version={it.version} /> : <bdi>{it.material}</bdi>),
+    cell: ({ id, version, material }) => (
+      <a href={`/trace/${idToText("lot", id)}`}>
+        {version ? <DesignTitle version={version} /> : <bdi>{material}</bdi>}
+      </a>
+    ),
   },
   { header: "Batch", cell: (it) => <bdi>{it.batch}</bdi> },
   { header: "Left", cell: ({ left, unit }) => left !== undefined && quantityText(left, unit) },
@@ -137,12 +142,30 @@ function Reach({ id, record: { isSpreading, isBlock } }: Found<"rcll", Recall>) 
     if (isInPart) return <span class="muted">See its part</span>;
     if (isBlock || !isMe(me, owner)) return <Badge>None yet</Badge>;
     const fixed = { recall, unit: idToText("unit", unit) };
-    return <TaskButton small task={recallTasks.acceptRemedy} fixed={fixed} onDone={load.reload} />;
+    const accept = <TaskButton small task={recallTasks.acceptRemedy} fixed={fixed} onDone={load.reload} />;
+    return (
+      <Read
+        inline
+        live
+        read={(client) => availableRemedies(client, { id, unit, isInPart, remedy })}
+        inputs={[recall]}
+      >
+        {(remedies) => (remedies.length > 0 ? accept : <Badge>None yet</Badge>)}
+      </Read>
+    );
   };
   return (
     <Loaded load={load}>
       {([progress, lots, units]) => (
         <>
+          {progress.overall && (
+            <Card
+              title="Overall progress"
+              description="Among all holders, rounded down to 10% to keep their quantities private."
+            >
+              <OverallProgress {...progress} />
+            </Card>
+          )}
           {lots.items.length > 0 && (
             <Card title="Affected lots">
               <PagedTable

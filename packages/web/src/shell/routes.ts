@@ -78,6 +78,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/maintenance/:unit": async () => (await import("../service/unit-page.tsx")).UnitMaintenancePage,
   "/upload": async () => (await import("../shop/upload-page.tsx")).UploadPage,
   "/checkout": async () => (await import("../shop/checkout-page.tsx")).CheckoutPage,
+  "/trace/:goods": async () => (await import("../supply-chain/trace-page.tsx")).TracePage,
   "/assemblies": async () => (await import("../trade/assemblies-page.tsx")).AssembliesPage,
   "/designs/:version/order": async () => (await import("../trade/place-order-page.tsx")).PlaceOrderPage,
   "/orders": async () => (await import("../trade/orders-page.tsx")).OrdersPage,

@@ -1,5 +1,5 @@
 import { getTrace, listStock, type TraceNode } from "@touchmark/api";
-import type { Id } from "@touchmark/core";
+import { type Id, MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots, partSources, type StateView } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { findStock } from "../../indexer/production/stock.ts";
@@ -29,7 +29,11 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     return { items, next: page.next };
   }),
   route(getTrace, async (service, { query, viewer }) => {
-    const tracer = new Tracer({ sql: await currentIndex(service), state: service.chain.view, viewer }, query);
+    const now = Nanos.of(BigInt(Date.now()) * MILLISECOND);
+    const tracer = new Tracer(
+      { sql: await currentIndex(service), state: service.chain.view, viewer },
+      { ...query, now },
+    );
     const nodes: (TraceNode | undefined)[] = [];
     for (const id of new Set(query.records.split(","))) nodes.push(await tracer.node(id));
     return { items: nodes.filter((it) => it !== undefined), isComplete: service.chain.first <= 1 };

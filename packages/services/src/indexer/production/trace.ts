@@ -7,17 +7,24 @@ import {
   type TraceEdge,
   type TraceNode,
 } from "@touchmark/api";
-import { equalBytes, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
+import { equalBytes, type Id, idFromText, idToText, isRejection, must, type Nanos } from "@touchmark/core";
 import {
   batchDetails,
   batches,
+  certificateStatus,
+  certificates,
+  designs,
+  designVersions,
   jobs,
   type Keyspace,
   type Lot,
+  lotProducers,
   lots,
   orders,
   type ShipmentItem,
   shipments,
+  standards,
+  unitCertificates,
   units,
 } from "@touchmark/state";
 import { type Condition, numberIn, type Row, textIn } from "../database.ts";
@@ -32,6 +39,8 @@ export interface TraceQuery {
   readonly position: number | undefined;
   readonly after: number;
   readonly limit: number;
+  /** The time at which certificates must be valid. */
+  readonly now: Nanos;
 }
 
 /** The columns of `flows` that an edge leads from and to. */
@@ -84,7 +93,8 @@ export class Tracer {
   async node(id: string): Promise<TraceNode | undefined> {
     const found = (await this.lot(id)) ?? (await this.job(id)) ?? (await this.unit(id)) ?? this.shipment(id);
     if (found === undefined) return undefined;
-    const { name = "", version, status, unit, balance, outsideSupplier } = found;
+    const { name = "", version, status, unit, balance, outsideSupplier, owner } = found;
+    const { producers = [], certificates: passes = [], hasFailedInspection = false } = found;
     const { after, limit } = this.query;
     const edges = found.edges.slice(0, limit).map((it) => ({
       kind: it.kind,
@@ -94,7 +104,29 @@ export class Tracer {
       unit: it.unit,
     }));
     const next = found.edges.length > limit ? after + limit : undefined;
-    return { id, name, version, status, unit, balance, outsideSupplier, edges, next };
+    const quality = { producers, certificates: passes, hasFailedInspection };
+    return { id, name, version, status, unit, balance, outsideSupplier, owner, ...quality, edges, next };
+  }
+
+  /** Companies outside the scope are left out, because a buyer must not learn the seller's suppliers. */
+  private producersOf(makers: readonly Id<"acct">[], version: Id<"vers"> | undefined): readonly string[] {
+    const { state } = this.reader;
+    const design = version && state.get(designVersions, version)?.design;
+    const all = [...makers, design && state.get(designs, design)?.owner].filter((it) => it !== undefined);
+    return [...new Set(all.map(accountText))].filter((it) => this.isInScope(it));
+  }
+
+  private validPasses(ids: readonly Id<"cert">[] = []): TraceNode["certificates"] {
+    const { state } = this.reader;
+    return ids
+      .filter((id) => certificateStatus(state, id, this.query.now) === "VALID")
+      .map((id) => {
+        const { standard } = must(state.get(certificates, id), "a listed certificate");
+        return {
+          id: idToText("cert", id),
+          standard: must(state.get(standards, standard), "its standard").code,
+        };
+      });
   }
 
   private async lot(text: string): Promise<Description | undefined> {
@@ -105,14 +137,19 @@ export class Tracer {
     const readable = this.read(lots, id);
     const [incoming, outgoing] = [await this.totals(text, "backward"), await this.totals(text, "forward")];
     if (readable === undefined && incoming.length + outgoing.length === 0) return undefined;
+    const batch = lot.batch && state.get(batches, lot.batch);
     return {
-      name: lot.batch === undefined ? lot.class : (state.get(batches, lot.batch)?.number ?? ""),
+      name: batch?.number ?? lot.class,
       version: lot.version,
       // The status of a sold lot would show whether the customer has used it.
       status: readable?.status,
       unit: lot.unit,
       balance: this.balanceOf(lot, incoming, outgoing) ?? (readable && recordedBalance(lot)),
       outsideSupplier: this.read(batchDetails, id)?.supplier,
+      owner: readable && accountText(readable.owner),
+      producers: this.producersOf(state.get(lotProducers, id) ?? [], lot.version),
+      certificates: this.validPasses(lot.certificates),
+      hasFailedInspection: batch?.verdict === "FAIL",
       edges: await this.edges(text, await this.pieceFilter(text)),
     };
   }
@@ -148,7 +185,8 @@ export class Tracer {
     const job = this.read(jobs, idOf("job", text));
     if (job === undefined) return undefined;
     await this.totals(text, this.query.direction);
-    return { version: job.version, status: job.status, edges: await this.edges(text) };
+    const producers = this.producersOf([job.maker], job.version);
+    return { version: job.version, status: job.status, producers, edges: await this.edges(text) };
   }
 
   private async unit(text: string): Promise<Description | undefined> {
@@ -166,7 +204,16 @@ export class Tracer {
         this.query.direction === "forward" ? [unit.maker, terms.buyer] : [terms.buyer, unit.maker];
       if (this.isInScope(accountText(own))) edges.push({ kind: "ordered", partner, ...ONE_PIECE });
     }
-    return { name: unit.serial, version: unit.version, status: readable?.status, edges };
+    return {
+      name: unit.serial,
+      version: unit.version,
+      status: readable?.status,
+      owner: readable?.owner && accountText(readable.owner),
+      producers: this.producersOf([unit.maker], unit.version),
+      certificates: this.validPasses(id && state.get(unitCertificates, id)),
+      hasFailedInspection: unit.quality === "FAIL",
+      edges,
+    };
   }
 
   private shipment(text: string): Description | undefined {

@@ -8,7 +8,7 @@ import {
   type TracedLot,
 } from "@touchmark/api";
 import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
-import { holdersOf, lots, remedies, type StateView, type Unit, units } from "@touchmark/state";
+import { holdersOf, lots, recalls, remedies, type StateView, type Unit, units } from "@touchmark/state";
 import { categoryOf, NUMBER_OF } from "../compact-rows.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
@@ -92,6 +92,37 @@ export async function findRecalledUnits(
   return { items, next: page.next };
 }
 
+/** RC-16: an exact rate would reveal how many records the other companies have. */
+const RATE_STEP = 10;
+const OUT_OF_SERVICE = ["SCRAPPED", "RETIRED"];
+const OUTCOMES = {
+  lot: { done: ["QUARANTINED", "BLOCKED"], ignored: ["EXHAUSTED", "WITHDRAWN"] },
+  unit: { done: ["repair", "replacement", "refund", ...OUT_OF_SERVICE], ignored: [IN_PART] },
+};
+
+/** Ids are random, so the first page of a larger recall is a fair sample. A sample never yields 100%. */
+async function overallRate(sql: Sql, recall: Id<"rcll">, kind: "lot" | "unit"): Promise<number | undefined> {
+  const { done, ignored } = OUTCOMES[kind];
+  const rows = await sql.query(MARKED, [
+    EVERY_PARTY,
+    idToText("rcll", recall),
+    kind,
+    `${kind}2`,
+    COUNTED_MAX,
+  ]);
+  const outcomes = rows.map((it) => textIn(it, "outcome")).filter((it) => !ignored.includes(it));
+  const total = outcomes.length + (rows.length === COUNTED_MAX ? 1 : 0);
+  if (total === 0) return undefined;
+  const percent = (100 * outcomes.filter((it) => done.includes(it)).length) / total;
+  return RATE_STEP * Math.floor(percent / RATE_STEP);
+}
+
+async function overallRates({ sql, state, viewer }: Reader, recall: Id<"rcll">) {
+  const { issuer } = must(state.get(recalls, recall), "the recall");
+  if (scopeOf(viewer, lots)?.includes(accountText(issuer)) === false) return undefined;
+  return { lots: await overallRate(sql, recall, "lot"), units: await overallRate(sql, recall, "unit") };
+}
+
 export async function findProgress(
   reader: Reader,
   recall: Id<"rcll">,
@@ -105,7 +136,8 @@ export async function findProgress(
     repaired: sum("repair"),
     replaced: sum("replacement"),
     refunded: sum("refund"),
-    outOfService: sum("SCRAPPED", "RETIRED"),
+    outOfService: sum(...OUT_OF_SERVICE),
+    overall: after === undefined ? await overallRates(reader, recall) : undefined,
     next,
   };
 }

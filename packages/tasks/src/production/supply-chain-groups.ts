@@ -1,0 +1,94 @@
+/** Reduces a supply chain of any size to a number of boxes that a person can read. */
+import { must } from "@touchmark/core";
+import type { ChainNode, Movement, SupplyChain } from "./supply-chain.ts";
+
+/** A longer row is grouped by product, or else by kind. */
+const ROW_BOXES_MAX = 4;
+/** Records that are further from the root share the last row. */
+const DISTANCE_MAX = 10;
+
+export interface ChainBox {
+  /** The first member. All members have its kind. */
+  readonly first: ChainNode;
+  readonly members: readonly ChainNode[];
+}
+
+export interface ChainArrow {
+  readonly from: ChainBox;
+  readonly to: ChainBox;
+  readonly movements: readonly Movement[];
+}
+
+function findingsOf(node: ChainNode | undefined): string {
+  const { warnings = [], certificates = [] } = node?.record ?? {};
+  return [...warnings.map((it) => it.source), ...certificates.map((it) => it.id)].join();
+}
+
+/** Draws a job as its only batch, and a lot that was split off for a customer as its parent. */
+function withoutIntermediates({ root, nodes, movements }: SupplyChain): readonly Movement[] {
+  const outgoing = Map.groupBy(movements, (it) => it.from);
+  const replacements = new Map<string, string>();
+  for (const { from, to, kind } of movements) {
+    if (kind === "made" && nodes.get(to)?.kind === "batch" && outgoing.get(from)?.length === 1)
+      replacements.set(from, to);
+    const isDelivered =
+      kind === "split" && outgoing.get(to)?.every((it) => ["shipped", "inTransit", "sold"].includes(it.kind));
+    const part = nodes.get(to);
+    if (
+      isDelivered &&
+      part?.record?.balance?.inStock === 0 &&
+      findingsOf(part) === findingsOf(nodes.get(from))
+    )
+      replacements.set(to, from);
+  }
+  for (const it of nodes.values())
+    if (it === root || it.hasMore || it.kind === "hidden") replacements.delete(it.key);
+  const drawn = (key: string) => replacements.get(key) ?? key;
+  return movements.map((it) => ({ ...it, from: drawn(it.from), to: drawn(it.to) }));
+}
+
+/** The steps from the root, which are negative upstream. */
+function distancesFrom(root: string, movements: readonly Movement[]): ReadonlyMap<string, number> {
+  const [outgoing, incoming] = [
+    Map.groupBy(movements, (it) => it.from),
+    Map.groupBy(movements, (it) => it.to),
+  ];
+  const distances = new Map([[root, 0]]);
+  for (const [key, distance] of distances) {
+    for (const { to } of outgoing.get(key) ?? []) if (!distances.has(to)) distances.set(to, distance + 1);
+    for (const { from } of incoming.get(key) ?? [])
+      if (!distances.has(from)) distances.set(from, distance - 1);
+  }
+  return distances;
+}
+
+function boxesOf(row: readonly ChainNode[]): readonly ChainBox[] {
+  const groupBy = (keyOf: (node: ChainNode) => string) => [...Map.groupBy(row, keyOf).values()];
+  const choices = [groupBy((it) => it.key), groupBy((it) => `${it.kind} ${it.product}`)];
+  const groups = choices.find((it) => it.length <= ROW_BOXES_MAX) ?? groupBy((it) => it.kind);
+  return groups.map((members) => ({ first: must(members[0], "a member"), members }));
+}
+
+export function groupSupplyChain(chain: SupplyChain): {
+  readonly boxes: readonly ChainBox[];
+  readonly arrows: readonly ChainArrow[];
+} {
+  const movements = withoutIntermediates(chain);
+  const distances = distancesFrom(chain.root.key, movements);
+  const rows = Map.groupBy(distances, ([key, distance]) =>
+    key === chain.root.key ? "root" : Math.max(-DISTANCE_MAX, Math.min(DISTANCE_MAX, distance)),
+  );
+  const boxes = [...rows.values()].flatMap((row) =>
+    boxesOf(row.flatMap(([key]) => chain.nodes.get(key) ?? [])),
+  );
+  const byMember = new Map(boxes.flatMap((box) => box.members.map((it) => [it.key, box] as const)));
+  const boxOf = (key: string) => must(byMember.get(key), "the box of a record");
+  const arrows = [...Map.groupBy(movements, (it) => boxOf(it.from))].flatMap(([from, leaving]) =>
+    [...Map.groupBy(leaving, (it) => boxOf(it.to))].map(([to, between]) => ({
+      from,
+      to,
+      movements: between,
+    })),
+  );
+  return { boxes, arrows: arrows.filter((it) => it.from !== it.to) };
+}

@@ -1,0 +1,225 @@
+/** Quarantining and recalling everything of the caller's that contains defective goods. */
+import { InputError, op } from "@touchmark/client";
+import {
+  assert,
+  type Id,
+  type IdKind,
+  idFromText,
+  idToText,
+  isRejection,
+  utf8ToBytes,
+} from "@touchmark/core";
+import { lots, RECALL_UNITS_MAX, type RecallSource } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { describeLot } from "../production/lots.ts";
+import {
+  CHAIN_GAPS,
+  CHAIN_MOVEMENTS,
+  type ChainNode,
+  type Delivery,
+  downstreamOf,
+  readSupplyChain,
+  type SupplyChain,
+} from "../production/supply-chain.ts";
+import { waitForSpread } from "../records/recall-spread.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
+import { viewerOf } from "../runtime/input.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { describeRecallSource, recallReasonField, requireRecallReason } from "./recalls.ts";
+
+/** Well below the number of recalls that one issuer can have spreading (RC-12). */
+const STEP_RECALLS_MAX = 16;
+const NAMED_MAX = 8;
+
+export interface Impact {
+  readonly affected: readonly ChainNode[];
+  readonly deliveries: readonly Delivery[];
+  /** The affected lots and units that the company still has. */
+  readonly stock: readonly ChainNode[];
+  /** The first record on each path that the company may recall. The ledger spreads a recall from there. */
+  readonly sources: readonly ChainNode[];
+  /** Goods that the company only passed on, which its recalls cannot reach. */
+  readonly resold: readonly Delivery[];
+}
+
+function isInStock({ kind, record }: ChainNode): boolean {
+  const statuses = kind === "unit" ? ["MADE", "LIVE"] : ["OPEN", "OFFERED", "QUARANTINED", "BLOCKED"];
+  return statuses.includes(record?.status ?? "");
+}
+
+/** What a defect in the chain's root means for a company. */
+export function impactOf(chain: SupplyChain, company: Id<"acct">): Impact {
+  const me = idToText("acct", company);
+  const canRecall = (it: ChainNode) => it.record?.producers.includes(me) ?? false;
+  const affected = downstreamOf(chain, [chain.root]);
+  const sources = downstreamOf(chain, [chain.root], canRecall).filter(canRecall);
+  const [all, covered] = [new Set(affected), new Set(downstreamOf(chain, sources))];
+  const deliveries = chain.deliveries.filter((it) => all.has(it.goods));
+  const stock = affected.filter((it) => it.record?.owner === me && isInStock(it));
+  return { affected, deliveries, stock, sources, resold: deliveries.filter((it) => !covered.has(it.goods)) };
+}
+
+const TRACE_FIELDS = {
+  goods: field.text("Defective goods", "A lot, batch, unit or shipment, by its name or id").positional(),
+  limit: field
+    .integer("Limit", "The most movements to follow", 1, CHAIN_MOVEMENTS.max)
+    .default(`${CHAIN_MOVEMENTS.default}`)
+    .under("Details"),
+};
+
+interface Plan {
+  readonly ids: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** A resumed run gets the same records, although its first steps have changed the trace. */
+async function rememberPlan(
+  client: TaskClient,
+  { goods, limit }: Values<typeof TRACE_FIELDS>,
+  run: Run,
+  choose: (impact: Impact) => Plan,
+): Promise<Plan> {
+  const saved = await run.remember("plan", async () => {
+    client.progress({ message: "Tracing the goods" });
+    const chain = await readSupplyChain(client, goods, limit);
+    const { ids, notes } = choose(impactOf(chain, await client.me()));
+    const gaps = chain.gaps.map((it) => `The trace is incomplete. ${CHAIN_GAPS[it]}`);
+    return utf8ToBytes([ids.join(), ...notes, ...gaps].join("\n"));
+  });
+  const [ids = "", ...notes] = new TextDecoder().decode(saved).split("\n");
+  return { ids: ids.split(","), notes };
+}
+
+function idsOf<Kind extends IdKind>(kind: Kind, { ids }: Plan): readonly Id<Kind>[] {
+  return ids
+    .filter((it) => it.startsWith(`${kind}1`))
+    .map((text) => {
+      const id = idFromText(kind, text);
+      assert(!isRejection(id), "a traced record has a valid id");
+      return id;
+    });
+}
+
+async function listOf<T>(items: readonly T[], describe: (item: T) => string | Promise<string>) {
+  const named = await Promise.all(items.slice(0, NAMED_MAX).map(describe));
+  return named.join(", ") + (items.length > NAMED_MAX ? ` and ${items.length - NAMED_MAX} more` : "");
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+async function stillOpen(client: TaskClient, ids: readonly Id<"lot">[]): Promise<readonly Id<"lot">[]> {
+  const { isMe } = await viewerOf(client);
+  const records = await Promise.all(ids.map((it) => getIfReadable(client, lots, it)));
+  return ids.filter((_, at) => records[at]?.status === "OPEN" && isMe(records[at].owner));
+}
+
+export const quarantineAffected = task({
+  name: "service.recall.quarantine",
+  title: "Quarantine affected stock",
+  summary: "Put all your lots that contain defective goods in quarantine",
+  examples: ["HEAT-88 --as mia"],
+  input: TRACE_FIELDS,
+  async execute(client, input, run) {
+    const plan = await rememberPlan(client, input, run, ({ stock }) => {
+      const ids = stock.filter((it) => it.record?.status === "OPEN").map((it) => it.key);
+      if (ids.length > 0) return { ids, notes: [] };
+      const advice = "Units, and lots that are offered or in transit, cannot be put in quarantine.";
+      throw new InputError("none of your usable lots contains these goods", advice, "NOT_FOUND");
+    });
+    const all = idsOf("lot", plan);
+    let count = 0;
+    for (const [at, batch] of batchesOf(all).entries()) {
+      const [step, open] = [`lots ${at}`, await stillOpen(client, batch)];
+      if (open.length === 0 && !(await run.isSigned(step))) continue;
+      const isFirst = count === 0;
+      const receipt = await run.submit(step, async () => {
+        if (isFirst)
+          await client.confirm({
+            title: `Put ${counted(all.length, "lot")} in quarantine`,
+            lines: [{ label: "Stock", value: await listOf(all, (it) => describeLot(client, it)) }],
+            notes: ["Nobody can use or ship a lot until you release it.", ...plan.notes],
+          });
+        return open.map((lot) => op("lot.quarantine", { lot }));
+      });
+      count += receipt.eventsOf("lot.quarantined").length;
+    }
+    if (count < all.length) client.warn("Some lots have changed since the trace. Trace the goods again.");
+    return { count, notes: plan.notes };
+  },
+  report: ({ result }) => [`Put ${counted(result.count, "lot")} in quarantine.`, ...result.notes].join(" "),
+});
+
+function planRecalls({ sources, deliveries, resold }: Impact): Plan {
+  if (sources.length === 0)
+    throw new InputError(
+      "you did not make these goods, or anything from them",
+      "Ask their supplier or certifier to recall them.",
+      "NOT_YOURS",
+    );
+  const customersOf = (all: readonly Delivery[]) =>
+    counted(new Set(all.map((it) => it.customer)).size, "direct customer");
+  const notes = [`The goods went to ${customersOf(deliveries)}.`];
+  if (resold.length > 0)
+    notes.push(
+      `Your recall does not reach the goods that you resold to ${customersOf(resold)}. Ask your supplier to recall them.`,
+    );
+  return { ids: sources.map((it) => it.key), notes };
+}
+
+export const recallAffected = task({
+  name: "service.recall.affected",
+  title: "Recall affected goods",
+  summary: "Recall defective goods if you made them, or else everything that you made from them",
+  details:
+    "Only its producer can recall a lot. For a lot that you bought, this opens one recall for each job that used it.",
+  examples: ['HEAT-88 --reason "The steel is too soft" --as mia'],
+  input: { ...TRACE_FIELDS, reason: recallReasonField },
+  async execute(client, input, run) {
+    const { reason } = input;
+    requireRecallReason(reason);
+    const plan = await rememberPlan(client, input, run, planRecalls);
+    const single: readonly RecallSource[] = [
+      ...idsOf("lot", plan).map((id) => ({ kind: "lot", id }) as const),
+      ...idsOf("job", plan).map((id) => ({ kind: "job", id }) as const),
+    ];
+    const steps: readonly (readonly RecallSource[])[] = [
+      ...batchesOf(single, STEP_RECALLS_MAX),
+      ...batchesOf(idsOf("unit", plan), RECALL_UNITS_MAX).map((ids) => [{ kind: "units", ids } as const]),
+    ];
+    const [all, opened] = [steps.flat(), new Array<Id<"rcll">>()];
+    for (const [at, sources] of steps.entries()) {
+      const receipt = await run.submit(`recalls ${at}`, async () => {
+        if (at === 0)
+          await client.confirm({
+            title: `Open ${counted(all.length, "recall")}`,
+            lines: [{ label: "Recalls", value: await listOf(all, (it) => describeRecallSource(client, it)) }],
+            notes: [
+              ...plan.notes,
+              `Your name and the reason are public. Every affected passport will say: ${reason}`,
+            ],
+          });
+        return sources.map((source) =>
+          op("recall.open", { source, reason, notice: undefined, certificates: [] }),
+        );
+      });
+      const added = receipt.eventsOf("recall.opened").map((it) => it.recall);
+      opened.push(...added);
+      for (const recall of added) if (await waitForSpread(client, recall)) break;
+    }
+    return { recalls: opened, notes: plan.notes };
+  },
+  report({ result }) {
+    const ids = result.recalls.map((it) => idToText("rcll", it));
+    return {
+      message: [`Opened ${counted(ids.length, "recall")}.`, ...result.notes].join(" "),
+      fields: { recalls: ids },
+      next: ids.slice(0, 1).map((it) => suggest("service.recall.show", it)),
+    };
+  },
+});

@@ -1,0 +1,23 @@
+import type { RecallProgress } from "@touchmark/api";
+import "./recall-progress.css";
+
+export function Rate({ label, percent }: { readonly label: string; readonly percent: number }) {
+  return (
+    <div class="rate row-between small" style={{ "--done": `${percent}%` }}>
+      {label} <strong>{Math.floor(percent)}%</strong>
+    </div>
+  );
+}
+
+/** Only the issuer gets these rates. */
+export function OverallProgress({ overall }: RecallProgress) {
+  if (overall === undefined) return null;
+  const { lots, units } = overall;
+  return (
+    <>
+      {lots !== undefined && <Rate label="Lots found and in quarantine" percent={lots} />}
+      {units !== undefined && <Rate label="Units remedied or out of service" percent={units} />}
+      {(lots ?? units) === undefined && <p class="muted small">No affected stock or unit was found.</p>}
+    </>
+  );
+}

@@ -1,0 +1,141 @@
+import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel, type Point } from "@dagrejs/dagre";
+import { type ChainBox, groupSupplyChain, type SupplyChain } from "@touchmark/tasks/production";
+import { Maximize, ZoomIn, ZoomOut } from "lucide-preact";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { Button } from "../ui/button.tsx";
+import { formatCount, humanize } from "../ui/text.ts";
+import { Flags, flagsOf, KINDS, stockText, totalText } from "./chain-labels.tsx";
+import { BoxDialog } from "./chain-tables.tsx";
+
+/** In pixels. The heights match supply-chain.css. */
+const BOX = { width: 184, height: 36, line: 16, flag: 22 };
+const LABEL = { character: 7, height: 18 };
+const SPACING = { ranksep: 30, nodesep: 16, marginx: 12, marginy: 16 };
+/** The graph starts no smaller than `legible`, and scrolls instead. */
+const ZOOM = { min: 0.3, legible: 0.8, max: 2, step: 1.25 };
+
+function textsOf({ first, members }: ChainBox) {
+  const isGroup = members.length > 1;
+  const title = isGroup ? `${formatCount(members.length)} ${KINDS[first.kind].plural}` : first.name;
+  const products = [...new Set(members.map((it) => it.product))].filter((it) => it && it !== title);
+  const stock = stockText(members);
+  const about = [!isGroup && humanize(first.kind), ...products].filter(Boolean).join(" · ");
+  return { title, lines: [about || "Select to list them", stock && `${stock} in stock`].filter(Boolean) };
+}
+
+function curveThrough(points: readonly Point[]): string {
+  const steps = points.map(({ x, y }, at) => {
+    const last = points[at - 1];
+    return last ? `C${last.x},${(last.y + y) / 2} ${x},${(last.y + y) / 2} ${x},${y}` : `M${x},${y}`;
+  });
+  return steps.join("");
+}
+
+function layOut(chain: SupplyChain) {
+  const grouped = groupSupplyChain(chain);
+  const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>().setGraph({ ...SPACING });
+  // The layout writes the positions into these objects.
+  const boxes = grouped.boxes.map((box) => {
+    const texts = textsOf(box);
+    const height = BOX.height + BOX.line * texts.lines.length + BOX.flag * flagsOf(box.members).length;
+    const placed = { box, ...texts, width: BOX.width, height, x: 0, y: 0 };
+    graph.setNode(box.first.key, placed);
+    return placed;
+  });
+  const arrows = grouped.arrows.map(({ from, to, movements }) => {
+    const [kind, other] = new Set(movements.map((it) => it.kind));
+    const isUndone = other === undefined && (kind === "removed" || kind === "notAccepted");
+    const text = isUndone ? humanize(kind) : totalText(movements);
+    const label: EdgeLabel = {
+      width: LABEL.character * (text.length + 1),
+      height: LABEL.height,
+      labelpos: "c",
+    };
+    graph.setEdge(from.first.key, to.first.key, label);
+    return { from, to, text, label };
+  });
+  layout(graph);
+  /** The middle of the box's top or bottom, whichever faces the label. */
+  const portOf = ({ first }: ChainBox, label: EdgeLabel): Point => {
+    const { x = 0, y = 0, height } = graph.node(first.key);
+    return { x, y: y + (Math.sign((label.y ?? 0) - y) * height) / 2 };
+  };
+  const { width = 0, height = 0 } = graph.graph();
+  return {
+    size: { width, height },
+    // The tab order follows the goods.
+    boxes: boxes.toSorted((a, b) => a.y - b.y || a.x - b.x),
+    arrows: arrows.map((it) => {
+      const between = it.label.points?.slice(1, -1) ?? [];
+      return { ...it, path: curveThrough([portOf(it.from, it.label), ...between, portOf(it.to, it.label)]) };
+    }),
+  };
+}
+
+export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
+  const { size, boxes, arrows } = useMemo(() => layOut(chain), [chain]);
+  const frame = useRef<HTMLDivElement>(null);
+  const [zoom, setZoom] = useState(1);
+  const [[open, setOpen], [active, setActive]] = [useState<ChainBox>(), useState<ChainBox>()];
+  const zoomTo = (wanted: number, min = ZOOM.min) => setZoom(Math.max(min, Math.min(ZOOM.max, wanted)));
+  const fit = (min?: number) => zoomTo(Math.min(1, (frame.current?.clientWidth ?? 0) / size.width), min);
+  const rootX = boxes.find((it) => it.box.first === chain.root)?.x ?? 0;
+  useLayoutEffect(() => fit(ZOOM.legible), [size.width]);
+  useLayoutEffect(() => {
+    frame.current?.scrollTo({ left: rootX * zoom - frame.current.clientWidth / 2 });
+  }, [rootX, zoom]);
+  return (
+    <div class="stack-tight">
+      <div class="chain-frame" ref={frame}>
+        <div class="chain-canvas" style={{ width: `${size.width}px`, height: `${size.height}px`, zoom }}>
+          <svg {...size} aria-hidden="true">
+            <marker id="chain-arrow" refX="5" refY="3" markerWidth="6" markerHeight="6" orient="auto">
+              <polygon points="0,0 5,3 0,6" />
+            </marker>
+            {arrows.map(({ from, to, path }) => (
+              <path d={path} marker-end="url(#chain-arrow)" data-active={from === active || to === active} />
+            ))}
+            {arrows.map(({ label, text }) => (
+              <text x={label.x} y={label.y}>
+                {text}
+              </text>
+            ))}
+          </svg>
+          {boxes.map(({ box, title, lines, x, y, width, height }) => {
+            const Icon = KINDS[box.first.kind].icon;
+            return (
+              <button
+                type="button"
+                key={box.first.key}
+                class={`chain-box chain-${box.first.kind}`}
+                data-group={box.members.length > 1}
+                aria-current={box.first === chain.root}
+                style={{ left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px` }}
+                onClick={() => setOpen(box)}
+                onFocus={() => setActive(box)}
+                onPointerEnter={() => setActive(box)}
+                onPointerLeave={() => setActive(undefined)}
+              >
+                <Icon size={16} />
+                <strong dir="auto">{title}</strong>
+                {lines.map((it) => (
+                  <span class="muted">{it}</span>
+                ))}
+                <Flags of={box.members} />
+              </button>
+            );
+          })}
+        </div>
+      </div>
+      <div class="row-between">
+        <p class="muted small">Select a box for details.</p>
+        <div class="row">
+          <Button small icon={ZoomOut} label="Zoom out" onClick={() => zoomTo(zoom / ZOOM.step)} />
+          <Button small icon={ZoomIn} label="Zoom in" onClick={() => zoomTo(zoom * ZOOM.step)} />
+          <Button small icon={Maximize} label="Fit to the screen" onClick={fit} />
+        </div>
+      </div>
+      {open && <BoxDialog title={textsOf(open).title} box={open} onClose={() => setOpen(undefined)} />}
+    </div>
+  );
+}

@@ -1,0 +1,81 @@
+/** How the records and quantities of a supply chain appear. */
+import { WARNING_LABELS } from "@touchmark/tasks";
+import type { ChainNode, Movement } from "@touchmark/tasks/production";
+import { Box, Boxes, Building2, Cog, Factory, Layers, Lock, Truck } from "lucide-preact";
+import { recordPath } from "../records/record-link.tsx";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { formatCount } from "../ui/text.ts";
+import { quantityText } from "../units/labels.tsx";
+
+export const KINDS = {
+  supplier: { icon: Factory, plural: "suppliers" },
+  lot: { icon: Layers, plural: "lots" },
+  batch: { icon: Boxes, plural: "batches" },
+  job: { icon: Cog, plural: "jobs" },
+  unit: { icon: Box, plural: "units" },
+  shipment: { icon: Truck, plural: "shipments" },
+  customer: { icon: Building2, plural: "customers" },
+  hidden: { icon: Lock, plural: "private records" },
+} as const;
+
+/** One sum for each unit, such as "1,200 pcs + 3 kg". */
+export function totalText(amounts: readonly Pick<Movement, "quantity" | "unit">[]): string {
+  const known = amounts.filter((it) => it.quantity);
+  return Array.from(
+    Map.groupBy(known, (it) => it.unit ?? ""),
+    ([unit, all]) => {
+      const total = all.reduce((sum, it) => sum + (it.quantity ?? 0), 0);
+      return quantityText(total, unit).replace(/^\d+/, (it) => formatCount(Number(it)));
+    },
+  ).join(" + ");
+}
+
+export function stockText(nodes: readonly ChainNode[]): string {
+  return totalText(nodes.map(({ record }) => ({ quantity: record?.balance?.inStock, unit: record?.unit })));
+}
+
+type Flag = readonly [label: string, tone: Tone];
+
+function ownFlags({ record, hasMore, kind, id }: ChainNode): readonly Flag[] {
+  const flags: readonly (Flag | false | undefined)[] = [
+    ...(record?.warnings ?? []).map((it): Flag => [WARNING_LABELS[it.kind], "danger"]),
+    record?.hasFailedInspection && ["Failed inspection", "danger"],
+    record?.status === "QUARANTINED" && ["In quarantine", "warning"],
+    record?.status === "IN_TRANSIT" && ["In transit", "info"],
+    ...(record?.certificates ?? []).map((it): Flag => [`Certified: ${it.standard}`, "success"]),
+    kind === "supplier" && id === undefined && ["Not verified", "neutral"],
+    hasMore && ["More not shown", "warning"],
+  ];
+  return [...new Map(flags.filter((it) => typeof it === "object"))];
+}
+
+/** A flag that only some of the records have comes with their number. */
+export function flagsOf(nodes: readonly ChainNode[]): readonly Flag[] {
+  const all = nodes.flatMap(ownFlags);
+  return [...new Map(all)].map(([label, tone]) => {
+    const count = all.filter(([it]) => it === label).length;
+    return [count < nodes.length ? `${label} (${count})` : label, tone];
+  });
+}
+
+export function Flags({ of }: { readonly of: readonly ChainNode[] }) {
+  return (
+    <span class="chain-flags">
+      {flagsOf(of).map(([label, tone]) => (
+        <Badge tone={tone}>{label}</Badge>
+      ))}
+    </span>
+  );
+}
+
+/** The caller can no longer read the record of sold goods, but can still trace them. */
+export function NodeLink({ node }: { readonly node: ChainNode | undefined }) {
+  if (node?.id === undefined) return <bdi>{node?.name}</bdi>;
+  const isSold = node.record !== undefined && node.record.status === undefined;
+  return (
+    <a href={isSold ? `/trace/${node.id}` : recordPath(node.id)}>
+      {node.kind === "job" && "Job for "}
+      <bdi>{node.name}</bdi>
+    </a>
+  );
+}

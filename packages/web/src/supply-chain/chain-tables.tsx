@@ -1,0 +1,113 @@
+import { describeWarning } from "@touchmark/tasks";
+import type { ChainBox, ChainNode, Delivery, Movement, SupplyChain } from "@touchmark/tasks/production";
+import { recordPath } from "../records/record-link.tsx";
+import { Button, ButtonLink } from "../ui/button.tsx";
+import { Details, lines } from "../ui/details.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import { actionsColumn, type Column } from "../ui/tables/table.tsx";
+import { humanize } from "../ui/text.ts";
+import { Flags, NodeLink, stockText, totalText } from "./chain-labels.tsx";
+
+const ROWS_SHOWN = 25;
+
+const AMOUNT_COLUMNS: readonly Column<Delivery | Movement>[] = [
+  { header: "Movement", cell: (it) => humanize(it.kind) },
+  { header: "Quantity", number: true, cell: (it) => totalText([it]) },
+];
+
+interface ChainTableProps<Row> {
+  readonly chain: SupplyChain;
+  readonly label: string;
+  readonly rows: readonly Row[];
+  readonly columns: readonly Column<Row>[];
+}
+
+/** The label names the CSV file, which must not pass for a complete list either. */
+function ChainTable<Row extends Delivery | Movement>({ chain, label, rows, columns }: ChainTableProps<Row>) {
+  return (
+    <PagedTable<Row>
+      label={`${label} of ${chain.root.name}${chain.gaps.length > 0 ? ", incomplete" : ""}`}
+      columns={[...columns, ...AMOUNT_COLUMNS]}
+      rows={rows}
+      keyOf={(it) => rows.indexOf(it)}
+      step={ROWS_SHOWN}
+      empty="None were found."
+    />
+  );
+}
+
+export function MovementTable({ chain }: { readonly chain: SupplyChain }) {
+  const columns = (["from", "to"] as const).map((end) => ({
+    header: humanize(end),
+    cell(movement: Movement) {
+      const node = chain.nodes.get(movement[end]);
+      return (
+        <>
+          <NodeLink node={node} /> {node && <Flags of={[node]} />}
+        </>
+      );
+    },
+  }));
+  return <ChainTable chain={chain} label="Movements" rows={chain.movements} columns={columns} />;
+}
+
+const DELIVERY_COLUMNS: readonly Column<Delivery>[] = [
+  { header: "Customer", cell: (it) => <NodeLink node={it.customer} /> },
+  { header: "Product", wideOnly: true, cell: (it) => <bdi>{it.goods.product}</bdi> },
+  { header: "Goods", cell: (it) => <NodeLink node={it.goods} /> },
+  { header: "Shipment", wideOnly: true, cell: (it) => <NodeLink node={it.shipment} /> },
+];
+
+export function DeliveryTable(props: Pick<ChainTableProps<Delivery>, "chain" | "rows">) {
+  return <ChainTable {...props} label="Deliveries" columns={DELIVERY_COLUMNS} />;
+}
+
+const MEMBER_COLUMNS: readonly Column<ChainNode>[] = [
+  { header: "Name", cell: (it) => <NodeLink node={it} /> },
+  { header: "Status", cell: (it) => <Flags of={[it]} /> },
+  { header: "In stock", number: true, wideOnly: true, cell: (it) => stockText([it]) },
+  actionsColumn((it) => it.record && <a href={`/trace/${it.id}`}>Trace</a>),
+];
+
+function NodeDetails({ node }: { readonly node: ChainNode }) {
+  const { balance, unit, status, certificates = [], warnings = [] } = node.record ?? {};
+  const quantities = Object.entries({ ...balance }).filter(([, quantity]) => quantity > 0);
+  return (
+    <Details
+      items={[
+        [humanize(node.kind), <NodeLink node={node} />],
+        ["Product", node.product],
+        ["Status", status && humanize(status)],
+        ...quantities.map(([name, quantity]) => [humanize(name), totalText([{ quantity, unit }])] as const),
+        ["Certificates", lines(certificates.map((it) => <a href={recordPath(it.id)}>{it.standard}</a>))],
+        ["Warnings", lines(warnings.map((it) => <a href={recordPath(it.source)}>{describeWarning(it)}</a>))],
+      ]}
+    />
+  );
+}
+
+interface BoxDialogProps {
+  readonly title: string;
+  readonly box: ChainBox;
+  readonly onClose: () => void;
+}
+
+export function BoxDialog({ title, box: { first, members }, onClose }: BoxDialogProps) {
+  const columns = first.record ? MEMBER_COLUMNS : MEMBER_COLUMNS.slice(0, 1);
+  return (
+    <Dialog title={title} onClose={onClose}>
+      {members.length > 1 ? (
+        <PagedTable label={title} columns={columns} rows={members} keyOf={(it) => it.key} />
+      ) : (
+        <NodeDetails node={first} />
+      )}
+      <div class="dialog-actions">
+        {members.length === 1 && first.record && !location.href.includes(first.key) && (
+          <ButtonLink href={`/trace/${first.id}`}>Trace from here</ButtonLink>
+        )}
+        <Button onClick={onClose}>Close</Button>
+      </div>
+    </Dialog>
+  );
+}

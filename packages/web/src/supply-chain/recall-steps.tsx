@@ -1,0 +1,138 @@
+/** The cards beside the graph: who has the goods, the company's own stock, and the recall. */
+import { roleCovers } from "@touchmark/state";
+import type { ChainNode, SupplyChain } from "@touchmark/tasks/production";
+import {
+  type Impact,
+  quarantineAffected,
+  readRecallProgress,
+  recallAffected,
+} from "@touchmark/tasks/recalls";
+import { ShieldAlert, TriangleAlert } from "lucide-preact";
+import { useWorkplace } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
+import { OverallProgress, Rate } from "../recalls/recall-progress.tsx";
+import { parseId } from "../records/ids.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
+import { Card } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { ShowMore } from "../ui/tables/paged.tsx";
+import { countOf } from "../ui/text.ts";
+import { KINDS, NodeLink, stockText, totalText } from "./chain-labels.tsx";
+
+const CUSTOMERS_SHOWN = 10;
+const RECALLS_SHOWN = 3;
+
+interface StepProps {
+  readonly chain: SupplyChain;
+  readonly impact: Impact;
+  readonly fixed: Readonly<Record<"goods" | "limit", string>>;
+  readonly onDone: () => void;
+}
+
+function useCanSend(operation: string): boolean {
+  const roles = useWorkplace()?.roles.filter((it) => it !== "auditor");
+  return roles === undefined || roleCovers(roles, operation);
+}
+
+function countsText(nodes: readonly ChainNode[]): string {
+  const byKind = Map.groupBy(nodes, (it) => it.kind);
+  return Array.from(byKind, ([kind, all]) => countOf(all.length, kind, KINDS[kind].plural)).join(" and ");
+}
+
+export function Customers({ chain, impact }: StepProps) {
+  const customers = [...Map.groupBy(impact.deliveries, (it) => it.customer)];
+  return (
+    <Card
+      title={`${chain.gaps.length > 0 ? "At least " : ""}${countOf(customers.length, "customer")}`}
+      description="Who has these goods, or products made from them."
+    >
+      <ShowMore items={customers} step={CUSTOMERS_SHOWN}>
+        {([customer, deliveries]) => (
+          <div class="row-between small">
+            <NodeLink node={customer} />
+            <span>{totalText(deliveries)}</span>
+          </div>
+        )}
+      </ShowMore>
+    </Card>
+  );
+}
+
+export function OwnStock({ impact: { stock }, fixed, onDone }: StepProps) {
+  const canSend = useCanSend("lot.quarantine");
+  const having = (...statuses: string[]) => stock.filter((it) => statuses.includes(it.record?.status ?? ""));
+  const [open, held, others] = [
+    having("OPEN"),
+    having("QUARANTINED", "BLOCKED"),
+    having("OFFERED", "MADE", "LIVE"),
+  ];
+  return (
+    <Card title="Your stock" description={stock.length === 0 ? "None was found." : stockText(stock)}>
+      {held.length > 0 && <Rate label="In quarantine" percent={(100 * held.length) / stock.length} />}
+      {others.length > 0 && (
+        <p class="small">
+          Set aside {countsText(others)} yourself. Units and offered lots cannot be put in quarantine.
+        </p>
+      )}
+      {open.length > 0 && canSend && (
+        <TaskButton icon={ShieldAlert} task={quarantineAffected} fixed={fixed} onDone={onDone}>
+          Quarantine {countOf(open.length, "lot")}
+        </TaskButton>
+      )}
+    </Card>
+  );
+}
+
+function scopeText({ root }: SupplyChain, sources: readonly ChainNode[]): string {
+  if (sources.length === 0)
+    return "You have made nothing from these goods. Ask their producer to recall them.";
+  if (sources.includes(root)) return `A recall covers this ${root.kind} and everything made from it.`;
+  return `You can recall what you made: ${countsText(sources)}, with all later products.`;
+}
+
+export function Recall({ chain, impact: { affected, sources, resold }, fixed, onDone }: StepProps) {
+  const canSend = useCanSend("recall.open");
+  const marks = affected
+    .flatMap((it) => it.record?.warnings ?? [])
+    .filter((it) => it.source.startsWith("rcll1"));
+  const recalls = [...Map.groupBy(marks, (it) => it.source).values()].flatMap((it) => it.slice(0, 1));
+  const scope = scopeText(chain, sources);
+  return (
+    <Card title={recalls.length > 0 ? countOf(recalls.length, "open recall") : "Recall"} description={scope}>
+      <ShowMore items={recalls} step={RECALLS_SHOWN}>
+        {({ source, record, detail }) => (
+          <div key={source} class="stack-tight small">
+            <a href={`/recalls/${source}`}>
+              <bdi>{chain.nodes.get(record)?.name}</bdi>: <bdi>{detail}</bdi>
+            </a>
+            <Read
+              inline
+              read={(client) => readRecallProgress(client, parseId("rcll", source))}
+              inputs={[chain]}
+            >
+              {(progress) => <OverallProgress {...progress} />}
+            </Read>
+          </div>
+        )}
+      </ShowMore>
+      {resold.length > 0 && (
+        <Notice tone="warning">
+          You resold {totalText(resold) || "some goods"} unchanged. Only a recall by the producer reaches
+          those customers.
+        </Notice>
+      )}
+      {sources.length > 0 && canSend && (
+        <TaskButton
+          variant={recalls.length > 0 ? undefined : "danger"}
+          icon={TriangleAlert}
+          task={recallAffected}
+          fixed={fixed}
+          note={<Notice>{scope} Every holder is notified.</Notice>}
+          onDone={onDone}
+        >
+          {recalls.length > 0 ? "Open another recall" : undefined}
+        </TaskButton>
+      )}
+    </Card>
+  );
+}

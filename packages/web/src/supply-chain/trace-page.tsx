@@ -1,0 +1,110 @@
+import type { TaskClient } from "@touchmark/tasks";
+import { CHAIN_GAPS, CHAIN_MOVEMENTS, findRelatedLots, readSupplyChain } from "@touchmark/tasks/production";
+import { impactOf } from "@touchmark/tasks/recalls";
+import { RefreshCw } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { useRoute } from "preact-iso";
+import { useMe } from "../account/account.ts";
+import { useRead } from "../account/reads.tsx";
+import { SignedIn } from "../account/signed-in.tsx";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
+import { Tabs, useViews } from "../ui/tabs.tsx";
+import { formatCount } from "../ui/text.ts";
+import { ChainGraph } from "./chain-graph.tsx";
+import { Flags, NodeLink } from "./chain-labels.tsx";
+import { DeliveryTable, MovementTable } from "./chain-tables.tsx";
+import { Customers, OwnStock, Recall } from "./recall-steps.tsx";
+import "./supply-chain.css";
+
+const TITLE = "Supply chain";
+const VIEWS = [
+  { name: "graph", label: "Graph" },
+  { name: "table", label: "Table" },
+  { name: "deliveries", label: "Deliveries" },
+] as const;
+
+async function readPage(client: TaskClient, goods: string, limit: number) {
+  const chain = await readSupplyChain(client, goods, limit);
+  return { chain, impact: impactOf(chain, await client.me()), related: await findRelatedLots(client, chain) };
+}
+
+export function TracePage() {
+  const [me, { goods = "" }] = [useMe(), useRoute().params];
+  if (me !== undefined) return <Trace key={goods} goods={goods} />;
+  return (
+    <Page title={TITLE}>
+      <SignedIn to="trace your goods">{() => null}</SignedIn>
+    </Page>
+  );
+}
+
+function Trace({ goods }: { readonly goods: string }) {
+  const [limit, setLimit] = useState<number>(CHAIN_MOVEMENTS.default);
+  const [view, tabs] = useViews(VIEWS);
+  // A trace takes many requests, so it is not repeated for each block.
+  const load = useRead((client) => readPage(client, goods, limit), [limit]);
+  if (load.status !== "done") return <PendingPage title={TITLE} load={load} />;
+  const { chain, impact, related } = load.value;
+  const { root, gaps } = chain;
+  const step = { chain, impact, fixed: { goods: root.key, limit: `${limit}` }, onDone: load.reload };
+  return (
+    <Page
+      title={`${TITLE} of ${root.name}`}
+      badge={<Flags of={[root]} />}
+      description={
+        <>
+          Where <NodeLink node={root} /> came from and where it went, as far as your direct suppliers and
+          customers.
+        </>
+      }
+      actions={
+        <Button icon={RefreshCw} onClick={load.reload}>
+          Refresh
+        </Button>
+      }
+    >
+      {gaps.length > 0 && (
+        <Notice tone="warning" title="This supply chain is incomplete">
+          <p>{gaps.map((it) => CHAIN_GAPS[it]).join(" ")} Customers, stock and suppliers may be missing.</p>
+          {gaps.includes("limit") && limit < CHAIN_MOVEMENTS.max && (
+            <Button small onClick={() => setLimit(CHAIN_MOVEMENTS.max)}>
+              Read up to {formatCount(CHAIN_MOVEMENTS.max)} movements
+            </Button>
+          )}
+        </Notice>
+      )}
+      {related.length > 0 && (
+        <Notice title="Other lots have the same origin or batch number">
+          <div class="row">
+            This page does not show where they went.
+            {related.map((id, at) => (
+              <a href={`/trace/${id}`}>
+                {chain.nodes.has(id) ? "Trace the original lot" : `Trace lot ${at + 1}`}
+              </a>
+            ))}
+          </div>
+        </Notice>
+      )}
+      <div class="with-aside chain-page">
+        <Card>
+          <Tabs label="Views" tabs={tabs} />
+          {view.name === "graph" && <ChainGraph chain={chain} />}
+          {view.name === "table" && <MovementTable chain={chain} />}
+          {view.name === "deliveries" && <DeliveryTable chain={chain} rows={impact.deliveries} />}
+        </Card>
+        <div class="stack">
+          <Customers {...step} />
+          <OwnStock {...step} />
+          <Recall {...step} />
+          <p class="muted small">
+            Other companies' production and goods on loan are not traced, but a recall reaches them too. This
+            page comes from the node without proofs.
+          </p>
+        </div>
+      </div>
+    </Page>
+  );
+}
