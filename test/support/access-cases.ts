@@ -251,6 +251,29 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       }),
     ],
     [
+      "GET /v1/search/records",
+      caseOf(PARTY_KEY, `/v1/search/records?kinds=ordr&party=${world.account("ivo")}`, {
+        party: "ivo",
+        evidence: order,
+        more: [
+          "include=record",
+          "q=brakcet+wheeel",
+          "sort=name",
+          `party=${world.account("mia")}&scope=all&limit=200`,
+        ].map((it) => `/v1/search/records?${it}`),
+      }),
+    ],
+    [
+      "GET /v1/history/{id}",
+      caseOf(FILTERED, `/v1/history/${order}`, {
+        party: "ivo",
+        evidence: order,
+        more: [...world.ids.values()].flatMap(([id = ""]) =>
+          /^[a-z]+1/.test(id) ? [`/v1/history/${id}`] : [],
+        ),
+      }),
+    ],
+    [
       "GET /v1/participants/{id}/parts",
       caseOf(PARTY_KEY, `/v1/participants/${world.account("cy")}/parts`, { evidence: "items" }),
     ],

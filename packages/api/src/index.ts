@@ -49,6 +49,7 @@ export * from "./endpoints/production.ts";
 export * from "./endpoints/proofs.ts";
 export * from "./endpoints/recalls.ts";
 export * from "./endpoints/records.ts";
+export * from "./endpoints/search.ts";
 export * from "./endpoints/service.ts";
 export * from "./endpoints/trade.ts";
 export * from "./endpoints/transactions.ts";

@@ -55,7 +55,7 @@ export class Sqlite {
   }
 
   /** Defines an SQL function. An error that it throws ends the statement. */
-  defineFunction(name: string, run: () => number): void {
+  defineFunction(name: string, run: (...values: unknown[]) => number): void {
     this.connection.function(name, { varargs: true }, run);
   }
 

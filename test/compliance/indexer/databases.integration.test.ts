@@ -17,6 +17,7 @@ import {
   startNode,
   story,
 } from "./indexing-suite.ts";
+import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
 import { productionSuite } from "./production-suite.ts";
 import { recallSuite } from "./recall-suite.ts";
@@ -71,6 +72,7 @@ describe("PostgreSQL", () => {
   catalogueSuite(newPostgres);
   comparisonSuite(newPostgres);
   productionSuite(newPostgres);
+  listSuite(newPostgres);
   maintenanceSuite(newPostgres);
   recallSuite(newPostgres);
   largeListSuite(newPostgres);

@@ -12,6 +12,7 @@ import {
   combinedResult,
   createToken,
   type EventsProofResponse,
+  type FoundRecord,
   getBlock,
   getChallenge,
   getEntryProofs,
@@ -30,11 +31,13 @@ import {
   type ParticipantResponse,
   type ProofResponse,
   type ReceiptProofResponse,
+  type RecordSearch,
   type ReputationResponse,
   type SharesResponse,
   STREAM_TYPE,
   type StatusResponse,
   type SubmitResponse,
+  searchRecords,
   signInDigest,
   streamEvents,
   submitBatch,
@@ -50,6 +53,7 @@ import {
 } from "@touchmark/api";
 import {
   bytesToHex,
+  decode,
   equalBytes,
   fromJson,
   type Height,
@@ -57,12 +61,13 @@ import {
   type Id,
   idToText,
   isRejection,
+  must,
   type Nanos,
   portableHasher,
   type Txid,
   toId,
 } from "@touchmark/core";
-import type { ListedEntity } from "@touchmark/state";
+import type { Entity, ListedEntity } from "@touchmark/state";
 import type { AsyncSigner } from "../keys/keys.ts";
 import { Authorizer, discard, type TokenSource, UNAUTHORIZED } from "./authorizer.ts";
 import { Combiner } from "./combiner.ts";
@@ -122,6 +127,11 @@ export interface ListingOptions {
   /** The `next` value of the previous page. */
   readonly after?: string;
   readonly limit?: number;
+}
+
+export interface SearchResult<K, V> extends Omit<FoundRecord, "id" | "record"> {
+  readonly id: K;
+  readonly record: V;
 }
 
 /** `call` reaches every endpoint. A method exists where a call needs further checks or options, or is common. */
@@ -210,6 +220,22 @@ export class Api extends LightApi {
     options: CallOptions & ListingOptions = {},
   ): Promise<Page<{ readonly id: K; readonly record: V }>> {
     return this.call(listRecords(entity), options);
+  }
+
+  /** Returns one sorted page of unverified records from the index. More pages may follow a short one. */
+  async search<K, V>(
+    entity: Entity<K, V>,
+    options: CallOptions & RecordSearch = {},
+  ): Promise<Page<SearchResult<K, V>>> {
+    const kinds = [must(entity.idKind, "a kind of record that has ids")];
+    const page = await this.call(searchRecords, { ...options, kinds, include: "record" });
+    const items = page.items.map((it) => {
+      const id = fromJson(entity.key, it.id);
+      const record = decode(entity.value, it.record ?? new Uint8Array());
+      if (isRejection(id) || isRejection(record)) throw this.malformed(`got an invalid ${entity.noun}`);
+      return { ...it, id, record };
+    });
+    return { items, next: page.next };
   }
 
   /** Looks up a participant by account id or public key. */

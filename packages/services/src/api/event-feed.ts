@@ -40,7 +40,7 @@ const CACHED_CHARACTERS_MAX = 4_000_000;
 
 type EventStore = Pick<ChainReader, "outcome" | "events">;
 
-function toFeedEvent({ height, index, event, receipt }: IndexedEvent): ValueOf<typeof feedEvent> {
+export function toFeedEvent({ height, index, event, receipt }: IndexedEvent): ValueOf<typeof feedEvent> {
   const isTransaction = receipt.kind === "transaction";
   return {
     cursor: cursorToText({ height, index: index + 1 }),

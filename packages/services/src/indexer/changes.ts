@@ -9,11 +9,20 @@ import {
   registry,
   type StateView,
 } from "@touchmark/state";
-import { type CompactRow, categoryOf, eventRow, insertEvents, replaceParties } from "./compact-rows.ts";
+import {
+  type CompactRow,
+  categoryOf,
+  eventRow,
+  insertEvents,
+  numberTexts,
+  replaceParties,
+} from "./compact-rows.ts";
 import { insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
 import { refreshDesigns } from "./designs/catalogue.ts";
 import { adjustCustodyCounts } from "./files/custody.ts";
+import { historyRows, type NamedId } from "./history.ts";
 import { accountText, indexedEntities, storedId } from "./ids.ts";
+import { addTitles, metadataTitles, replaceEntries } from "./lists/entries.ts";
 import { timeOfReceipt } from "./payments/statement-rows.ts";
 import { flowRows } from "./production/flows.ts";
 import { transferOf } from "./production/trading-partners.ts";
@@ -30,7 +39,7 @@ const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
   status = excluded.status, name = excluded.name, name_key = excluded.name_key, version = excluded.version,
   first_position = CASE records.first_height WHEN 0 THEN excluded.first_position ELSE records.first_position END,
   first_height = CASE records.first_height WHEN 0 THEN excluded.first_height ELSE records.first_height END
-  RETURNING id, first_height`;
+  RETURNING id, first_height, first_position`;
 
 /** These records change hands with a design, without an event of their own. */
 const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v CROSS JOIN records r
@@ -46,6 +55,7 @@ interface Mention extends Reference {
 export class Changes {
   private readonly mentions = new Map<string, Mention>();
   private readonly events: CompactRow[] = [];
+  private readonly history: CompactRow[] = [];
   /** The events that show where a unit is, each with its position and time. */
   private readonly locating: (readonly [LocatingEvent, NewRow])[] = [];
   private readonly transfers: NewRow[] = [];
@@ -57,7 +67,7 @@ export class Changes {
 
   /** An estimate of the work that `write` has to do, in rows. */
   get size(): number {
-    return this.mentions.size + this.events.length + this.flows.length;
+    return this.mentions.size + Math.max(this.events.length, this.history.length) + this.flows.length;
   }
 
   /** Marks a record as changed, and returns its id as text. The first mention determines its age. */
@@ -90,6 +100,8 @@ export class Changes {
   /** Events say which records changed. The rows come from `state`, which may already be at a later height. */
   async write(sql: Sql, state: StateView): Promise<void> {
     await insertEvents(sql, this.events);
+    await numberTexts(sql, this.history, ["record"]);
+    await insert(sql, "history_rows", this.history, "ON CONFLICT DO NOTHING");
     await insert(sql, "unit_locations", this.locations(state));
     await insert(sql, "transfers", this.transfers);
     await insert(sql, "invitations", this.invitations);
@@ -138,6 +150,16 @@ export class Changes {
       retry,
       metadata.map((it) => it.digest),
     );
+    const versions = found.filter((it) => it.kind === "vers");
+    await addTitles(sql, [
+      ...versions.flatMap(({ text: id, listing: { title } }) => (title === undefined ? [] : [{ id, title }])),
+      ...(await metadataTitles(
+        sql,
+        "id",
+        versions.map((it) => it.text),
+      )),
+    ]);
+    await replaceEntries(sql, state, changed, found, new Map(written.map((it) => [textIn(it, "id"), it])));
     await refreshDesigns(
       sql,
       state,
@@ -154,8 +176,14 @@ export class Changes {
     const transfer = transferOf(event);
     if (transfer !== undefined) this.transfers.push({ height, position, ...transfer });
     const txid = receipt.kind === "timer" ? undefined : receipt.txid;
-    const textOf = (id: Reference) => this.mention(id, height, position);
+    const ids: NamedId[] = [];
+    const textOf = (id: Reference) => {
+      const text = this.mention(id, height, position);
+      ids.push({ kind: id.kind, text });
+      return text;
+    };
     this.events.push(eventRow(event, { height, position, time, txid }, textOf));
+    this.history.push(...historyRows(event, ids, { height, position }));
   }
 
   private locations(state: StateView): readonly NewRow[] {

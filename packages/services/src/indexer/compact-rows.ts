@@ -13,7 +13,11 @@ export const NUMBER_OF = "(SELECT number FROM strings WHERE value = ?)";
 export type CompactRow = Record<string, SqlValue>;
 
 /** Replaces the text in `columns` with numbers. The text must not be free text, because `strings` is never pruned. */
-async function numberTexts(sql: Sql, rows: readonly CompactRow[], columns: readonly string[]): Promise<void> {
+export async function numberTexts(
+  sql: Sql,
+  rows: readonly CompactRow[],
+  columns: readonly string[],
+): Promise<void> {
   const texts = new Set<SqlValue>();
   for (const column of columns) for (const row of rows) texts.add(row[column]);
   texts.delete(undefined);

@@ -171,6 +171,17 @@ function selections({ first }: IndexedChain): readonly Selection[] {
       keys: "(SELECT id AS record FROM records)",
       conditions: [],
     },
+    {
+      table: isPruned ? "(SELECT * FROM lists WHERE list NOT LIKE '% lot % seller') lists" : "lists",
+      columns: ["record", "list", "name", "words", "title", "title_words"],
+      keys: "(SELECT id AS record FROM records)",
+      conditions: [],
+    },
+    {
+      table: "histories",
+      columns: ["height", "position", "record", "is_shared"],
+      conditions: isPruned ? [["height >= ?", first]] : [],
+    },
     { table: "search_terms", columns: ["design", "term"], conditions: [] },
   ];
 }

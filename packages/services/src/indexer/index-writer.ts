@@ -34,6 +34,7 @@ const SCAN_START = firstKeyOf(1);
 /** The index keeps these rows for as long as the node keeps their blocks. */
 export const HISTORY_TABLES: readonly TableName[] = [
   "event_rows",
+  "history_rows",
   "meter_readings",
   "unit_locations",
   "transfers",

@@ -3,6 +3,7 @@ import type { HoldPurpose } from "@touchmark/api";
 import { type Id, type IdKind, MILLISECOND, type Nanos, toId } from "@touchmark/core";
 import { type Keyspace, orders, type StateView } from "@touchmark/state";
 import type { SqlValue } from "./database.ts";
+import { accountText } from "./ids.ts";
 import type { TableName } from "./schema.ts";
 
 export type NewRow = Readonly<Record<string, SqlValue>>;
@@ -39,6 +40,41 @@ export interface Reference {
   readonly id: Uint8Array;
 }
 
+export interface Party {
+  readonly participant: string;
+  readonly role: string;
+}
+
+type ByRole = Readonly<Record<string, Id<"acct"> | readonly Id<"acct">[] | undefined>>;
+
+export function partiesByRole(byRole: ByRole): readonly Party[] {
+  return Object.entries(byRole).flatMap(([role, named = []]) =>
+    [named].flat().map((it) => ({ participant: accountText(it), role })),
+  );
+}
+
+/**
+ * How a record appears in lists. By default it has its own name, version and status, and each party lists it.
+ * A value from another record must never change, unless that record names this one as `related`.
+ */
+export interface Listing {
+  readonly name?: string | undefined;
+  readonly version?: Id<"vers"> | undefined;
+  readonly status?: string | undefined;
+  /** For a part: the title of every record that has it as its version. */
+  readonly title?: string | undefined;
+  /** A search also finds the record by this text, and by the names of these participants. */
+  readonly words?: readonly (string | undefined)[];
+  readonly partners?: readonly (Id<"acct"> | undefined)[];
+  /** Replaces the parties of these roles. A role that may not read the record must be set to undefined. */
+  readonly readers?: ByRole;
+  /** The parties that know the record without reading it, and what they may know besides its name. */
+  readonly byLabel?: Pick<Listing, "version" | "status"> & { readonly parties: ByRole };
+  /** An audience that the record's visibility does not declare. */
+  readonly audience?: "makers" | undefined;
+  readonly isHidden?: boolean;
+}
+
 /** What one kind of record adds to the columns and parties that every record has. */
 export interface Specifics {
   /** The text by which people refer to the record. */
@@ -46,7 +82,8 @@ export interface Specifics {
   /** The design version whose title also names the record. */
   readonly version?: Id<"vers"> | undefined;
   /** Parties that the record does not name itself, by role. */
-  readonly parties?: Readonly<Record<string, Id<"acct"> | readonly Id<"acct">[] | undefined>>;
+  readonly parties?: ByRole;
+  readonly listing?: Listing;
   /** The holds that the record manages. Emptied ones may be included. */
   readonly held?: { readonly [Purpose in HoldPurpose]?: Id<"hold"> | undefined };
   readonly details?: Details;

@@ -16,17 +16,13 @@ import { PRODUCTION_ROWS } from "./production/rows.ts";
 import { PURCHASING_ROWS } from "./purchasing/rows.ts";
 import { RECALL_ROWS } from "./recalls/rows.ts";
 import { REWARD_ROWS } from "./rewards/rows.ts";
-import type { NewRow, Reference, Specifics } from "./row-rule.ts";
+import { type NewRow, type Party, partiesByRole, type Reference, type Specifics } from "./row-rule.ts";
 import { SERVICE_ROWS } from "./service/rows.ts";
 import { TRADE_ROWS } from "./trade/rows.ts";
 import { UNIT_ROWS } from "./units/rows.ts";
 
-interface Party {
-  readonly participant: string;
-  readonly role: string;
-}
-
-export interface RecordRows extends Required<Pick<Specifics, "details" | "related">> {
+export interface RecordRows extends Required<Pick<Specifics, "details" | "related" | "listing">> {
+  readonly record: unknown;
   readonly parties: readonly Party[];
   readonly status: string | undefined;
   readonly name: string | undefined;
@@ -86,12 +82,13 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
   if (record === undefined || isManagedHold) return undefined;
   const specifics = SPECIFICS.get(kind)?.(state, id, text) ?? {};
   const { name, version, held, details, related = [] } = specifics;
-  const parties = partiesIn(entity.value.shape, record);
-  for (const [role, named = []] of Object.entries(specifics.parties ?? {}))
-    for (const party of [named].flat()) parties.push({ participant: accountText(party), role });
-  const status = fieldOf(record, "status");
+  const parties = [...partiesIn(entity.value.shape, record), ...partiesByRole(specifics.parties ?? {})];
+  const stated = fieldOf(record, "status");
+  const status = typeof stated === "string" ? stated : undefined;
   return {
-    status: typeof status === "string" ? status : undefined,
+    record,
+    listing: { name, version, status, ...specifics.listing },
+    status,
     name,
     version: version && idToText("vers", version),
     details: { ...details, ...(held && { holds: holdRows(state, text, held) }) },

@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 15;
+export const SCHEMA_VERSION = 16;
 
 /** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
 export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
@@ -19,6 +19,11 @@ const TABLES = {
     first_height INTEGER NOT NULL, first_position INTEGER NOT NULL`,
   party_rows: `record INTEGER NOT NULL, participant INTEGER NOT NULL, role INTEGER NOT NULL,
     category INTEGER NOT NULL, first_height INTEGER NOT NULL, PRIMARY KEY (record, participant, role)`,
+  list_rows: `list INTEGER NOT NULL, height INTEGER NOT NULL, position INTEGER NOT NULL, record INTEGER NOT NULL,
+    name TEXT NOT NULL, words TEXT NOT NULL, version INTEGER, PRIMARY KEY (list, height, position, record)`,
+  title_rows: "version INTEGER PRIMARY KEY, title TEXT NOT NULL, sort_key TEXT NOT NULL, words TEXT NOT NULL",
+  history_rows: `height INTEGER NOT NULL, position INTEGER NOT NULL, record INTEGER NOT NULL,
+    is_shared INTEGER NOT NULL, PRIMARY KEY (height, position, record)`,
   versions: `id TEXT PRIMARY KEY, design TEXT NOT NULL, seq INTEGER NOT NULL, meta_digest TEXT NOT NULL,
     is_available INTEGER NOT NULL, is_listed INTEGER NOT NULL`,
   bill_lines: "assembly TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (assembly, part)",
@@ -91,7 +96,13 @@ export function columnsOf(table: TableName): readonly string[] {
 }
 
 /** The largest tables. They hold numbers from `strings` instead of text. */
-export const COMPACT_TABLES: readonly TableName[] = ["event_rows", "party_rows"];
+export const COMPACT_TABLES: readonly TableName[] = [
+  "event_rows",
+  "party_rows",
+  "list_rows",
+  "title_rows",
+  "history_rows",
+];
 /** SQLite stores these tables in their primary key, which saves one B-tree. */
 export const TABLES_WITHOUT_ROWID: readonly TableName[] = [...COMPACT_TABLES, "movement_blocks"];
 
@@ -105,6 +116,9 @@ function viewsIn(dialect: Dialect) {
       ${format}(${["template", ...EVENT_ID_COLUMNS].map(text).join(", ")}) || rest AS data FROM event_rows`,
     parties: `SELECT r.value AS record, a.value AS participant, ${text("role")} AS role, ${text("category")} AS category
       FROM strings r JOIN party_rows p ON p.record = r.number JOIN strings a ON a.number = p.participant`,
+    lists: `SELECT r.value AS record, ${text("list")} AS list, e.name, e.words, t.title, t.words AS title_words
+      FROM strings r JOIN list_rows e ON e.record = r.number LEFT JOIN title_rows t ON t.version = e.version`,
+    histories: `SELECT height, position, ${text("record")} AS record, is_shared FROM history_rows`,
   };
 }
 
@@ -113,6 +127,10 @@ const INDEXES = {
   records_by_name: "records (name_key, kind, first_height) WHERE name_key IS NOT NULL",
   records_by_version: "records (version, kind, first_height DESC) WHERE version IS NOT NULL",
   parties_by_participant: "party_rows (participant, category, first_height)",
+  lists_by_record: "list_rows (record)",
+  lists_by_name: "list_rows (list, name, height, position, record)",
+  lists_without_title: "list_rows (version) WHERE name = ''",
+  history_by_record: "history_rows (record, is_shared, height, position)",
   versions_by_design: "versions (design, is_listed, is_available, seq)",
   versions_by_metadata: "versions (meta_digest)",
   bills_by_part: "bill_lines (part, assembly)",

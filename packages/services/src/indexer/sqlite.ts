@@ -9,6 +9,22 @@ const READER_CACHE_KIB = 4_096;
 const CHECKPOINT_PAGES = 16_000;
 const ROWS_EXAMINED_MAX = 1_000_000;
 
+const CACHED_PATTERNS_MAX = 64;
+
+/** SQLite has the REGEXP operator, but leaves its implementation to the application. */
+function defineRegexp(connection: Sqlite): void {
+  const compiled = new Map<unknown, RegExp>();
+  connection.defineFunction("regexp", (pattern, text) => {
+    let expression = compiled.get(pattern);
+    if (expression === undefined) {
+      if (compiled.size === CACHED_PATTERNS_MAX) compiled.clear();
+      expression = new RegExp(String(pattern), "u");
+      compiled.set(pattern, expression);
+    }
+    return Number(expression.test(String(text ?? "")));
+  });
+}
+
 /** Node cannot interrupt SQLite. A temporary view therefore hides each table, and counts the rows read from it. */
 function limitedSqlOf(connection: Sqlite, rowsMax: number): Sql {
   let rowsLeft = Number.POSITIVE_INFINITY;
@@ -41,6 +57,7 @@ export function openSqlite(path: string, rowsExaminedMax = ROWS_EXAMINED_MAX): D
   const writer = new Sqlite(path, { setup });
   try {
     const reader = new Sqlite(path, { readOnly: true, setup: `PRAGMA cache_size = -${READER_CACHE_KIB}` });
+    defineRegexp(reader);
     return {
       writer: sqliteSql(writer),
       reader: sqliteSql(reader),

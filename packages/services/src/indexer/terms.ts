@@ -17,17 +17,21 @@ export function nameKey(name: string): string {
 }
 
 /** Maps an English noun and its regular plural to the same term. The term need not be a word. */
-function withoutPlural(word: string): string {
+export function withoutPlural(word: string): string {
   if (word.length <= 3) return word;
   if (/[^aeiou]ies$/.test(word)) return `${word.slice(0, -3)}y`;
   if (/(?:ss|x|ch|sh)es$/.test(word)) return word.slice(0, -2);
   return /[^s]s$/.test(word) ? word.slice(0, -1) : word;
 }
 
+/** The words of a string, ignoring case, accents and punctuation. */
+export function plainWords(text: string): readonly string[] {
+  return text.normalize("NFKD").replaceAll(/\p{M}/gu, "").toLowerCase().match(WORD) ?? [];
+}
+
 /** The distinct words of a string, ignoring case, accents, punctuation and plurals. */
 export function wordsOf(text: string): readonly string[] {
-  const plain = text.normalize("NFKD").replaceAll(/\p{M}/gu, "").toLowerCase();
-  const words = plain.match(WORD) ?? [];
+  const words = plainWords(text);
   return [...new Set(words.map((it) => withoutPlural(it).slice(0, WORD_CHARACTERS_MAX).toWellFormed()))];
 }
 

@@ -176,6 +176,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get("/v1/proposals/{id}", `/v1/proposals/${unknownProposal}`, 404),
     get("/v1/proposals/{id}", `/v1/proposals/${ada}`, 400),
     ...entitySamples(ada),
+    get("/v1/search/records", "/v1/search/records?kinds=acct&include=record&limit=1"),
+    get("/v1/history/{id}", `/v1/history/${ada}`),
     get("/v1/names", "/v1/names?kind=acct&q=ada"),
     get("/v1/names", "/v1/names?kind=person&q=ada", 400),
     get("/v1/search/designs", "/v1/search/designs?q=hub&sort=price"),

@@ -73,6 +73,7 @@ export class IndexedNode {
     const service: object = {
       chain,
       index,
+      salts: { secret: new Uint8Array(32) },
       finality: { finalHeight: chain.height, horizon: now },
       link: { log: (_: string, __: string, { error }: { error: string }) => this.warnings.push(error) },
       viewerOf: (caller: Caller) => new Viewer(access, caller, { state: chain.view, now: () => now }),

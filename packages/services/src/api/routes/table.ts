@@ -21,6 +21,7 @@ import { PRODUCTION_ROUTES } from "./production.ts";
 import { PROOF_ROUTES } from "./proofs.ts";
 import { RECALL_ROUTES } from "./recalls.ts";
 import { RECORD_ROUTES } from "./records.ts";
+import { SEARCH_ROUTES } from "./search.ts";
 import { SERVICE_ROUTES } from "./service.ts";
 import { TRADE_ROUTES } from "./trade.ts";
 import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
@@ -37,6 +38,7 @@ export const ROUTES: readonly Route[] = [
   ...PAYMENT_ROUTES,
   ...GOVERNANCE_ROUTES,
   ...RECORD_ROUTES,
+  ...SEARCH_ROUTES,
   ...FILE_ROUTES,
   ...MESSAGE_ROUTES,
   ...DESIGN_ROUTES,

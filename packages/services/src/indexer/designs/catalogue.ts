@@ -3,6 +3,7 @@ import type { DesignMetadata } from "@touchmark/client/files";
 import { designs, designVersions, participants, type StateView } from "@touchmark/state";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
+import { addTitles, metadataTitles } from "../lists/entries.ts";
 import { labelTerm, nameKey, titleTerm, wordsOf, writeTerms } from "../terms.ts";
 
 const DESIGN_SOURCES = `
@@ -117,6 +118,7 @@ export async function storeMetadata(
     }
   }
   const found = results.filter((it) => it.status === "ok").map((it) => it.digest);
+  await addTitles(sql, await metadataTitles(sql, "meta_digest", found));
   const titled = await queryEach(sql, "SELECT design FROM versions WHERE meta_digest IN (?)", found);
   await refreshDesigns(sql, state, [...new Set(titled.map((it) => textIn(it, "design")))]);
 }

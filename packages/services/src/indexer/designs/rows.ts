@@ -1,3 +1,4 @@
+import { partLabel } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import {
   type Bill,
@@ -12,7 +13,7 @@ import {
   subjectOwner,
   versionsOfLine,
 } from "@touchmark/state";
-import { partRow } from "../parts/search.ts";
+import { partRow, supplierNumbers } from "../parts/search.ts";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule } from "../row-rule.ts";
 
@@ -22,22 +23,29 @@ function billRows(assembly: string, bill: Bill | undefined) {
 }
 
 export const DESIGN_ROWS: readonly RowRule[] = [
-  rowRule("dsgn", designs, ({ head }, { state, id }) => ({
+  rowRule("dsgn", designs, ({ head, status }, { state, id }) => ({
     version: head,
+    listing: { isHidden: status === "PART" || status === "UNLISTED" },
     parties: { offer: state.get(designOffers, id)?.to },
   })),
   rowRule("vers", designVersions, (version, { state, id, text }) => {
     const { design, seq, metaDigest, status, policy, part } = version;
     const related = [{ kind: "dsgn", id: design }] as const;
     // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
-    if (status === "UNLISTED") return { version: id, related };
+    if (status === "UNLISTED") return { version: id, related, listing: { isHidden: true } };
     const contest = state.get(contests, id);
     const isAvailable = status === "LIVE" || contest?.wasLive === true;
     const row = { id: text, design: idToText("dsgn", design), seq, meta_digest: bytesToHex(metaDigest) };
+    const owner = subjectOwner(state, { kind: "version", id });
     return {
       version: id,
+      listing: {
+        title: part && `${partLabel(part)} ${part.name}`.trim(),
+        words: part === undefined ? [] : supplierNumbers(state, id),
+        readers: { [part === undefined ? "designer" : "partOwner"]: owner },
+      },
       parties: {
-        owner: subjectOwner(state, { kind: "version", id }),
+        owner,
         contester: contest?.contester,
         arbiter: contest?.arbiter,
       },

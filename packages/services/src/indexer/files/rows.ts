@@ -12,7 +12,12 @@ export const FILE_ROWS: readonly RowRule[] = [
       .sort()
       .join(" ");
     const rows = custody === undefined ? [] : [{ file: text, threshold: custody.threshold, custodians }];
-    return { version, parties: { owner: fileOwner(state, file) }, details: { file_custody: rows } };
+    return {
+      version,
+      parties: { owner: fileOwner(state, file) },
+      listing: { readers: { registrant: undefined } },
+      details: { file_custody: rows },
+    };
   }),
   rowRule("freq", fileRequests, ({ hold, status, file }, { state }) => {
     const awaited = status === "WAITING" ? state.get(files, file) : undefined;

@@ -18,7 +18,8 @@ export const FINANCE_ROWS: readonly RowRule[] = [
       due_at: toMilliseconds(invoice.dueAt),
       status,
     };
-    return { version, held: { invoicePool: pool }, details: { invoices: [row] } };
+    const listing = { partners: [invoice.debtor, invoice.creditor] };
+    return { version, listing, held: { invoicePool: pool }, details: { invoices: [row] } };
   }),
   rowRule("rcv", receivables, ({ invoice, holder, amount, unpaid, pledge, status }, { state, text }) => {
     const parties = { holder: accountText(holder), pledged_to: pledge && accountText(pledge.financier) };

@@ -7,6 +7,13 @@ export const IDENTITY_ROWS: readonly RowRule[] = [
     const { completed, late, disputed, ruledAgainst } = reputationOf(state, id, "maker");
     const maker = { id: text, country, completed, late, disputed, ruled_against: ruledAgainst };
     const parties = { auditor: state.get(companyAuditors, id) };
-    return { name, parties, details: { makers: roles.some((it) => it.role === "maker") ? [maker] : [] } };
+    // Anyone can list the accounts that name a participant, and only the company knows its auditors.
+    const listing = { readers: { auditor: undefined } };
+    return {
+      name,
+      parties,
+      listing,
+      details: { makers: roles.some((it) => it.role === "maker") ? [maker] : [] },
+    };
   }),
 ];

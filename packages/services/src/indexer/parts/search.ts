@@ -11,11 +11,14 @@ import { nameKey } from "../terms.ts";
 /** A part number is searched for any substring, which no index supports. One page examines this many parts. */
 const EXAMINED_MAX = 10_000;
 
-export function partRow(state: StateView, id: Id<"vers">, part: Part): NewRow {
-  const owner = ownerOfVersion(state, id);
-  const supplied = (state.get(partSources, id) ?? []).map((it) =>
+export function supplierNumbers(state: StateView, id: Id<"vers">): readonly (string | undefined)[] {
+  return (state.get(partSources, id) ?? []).map((it) =>
     it.kind === "outside" ? it.number : state.get(designVersions, it.version)?.part?.number,
   );
+}
+
+export function partRow(state: StateView, id: Id<"vers">, part: Part): NewRow {
+  const owner = ownerOfVersion(state, id);
   const text = idToText("vers", id);
   return {
     id: text,
@@ -23,7 +26,7 @@ export function partRow(state: StateView, id: Id<"vers">, part: Part): NewRow {
     number_key: nameKey(part.number),
     label_key: nameKey(partLabel(part)),
     sort_key: nameKey([part.number, part.revision, text].join("\t")),
-    words: nameKey([partLabel(part), part.name, ...supplied].join(" ")),
+    words: nameKey([partLabel(part), part.name, ...supplierNumbers(state, id)].join(" ")),
   };
 }
 

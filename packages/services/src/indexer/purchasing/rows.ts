@@ -2,10 +2,14 @@ import { purchaseOrders, shipments } from "@touchmark/state";
 import { type RowRule, rowRule } from "../row-rule.ts";
 
 export const PURCHASING_ROWS: readonly RowRule[] = [
-  rowRule("pord", purchaseOrders, ({ reference }) => ({ name: reference })),
-  // Taking a shipment back changes its lots without naming them in an event.
-  rowRule("ship", shipments, ({ reference, items, status }) => ({
+  rowRule("pord", purchaseOrders, ({ reference, buyer, supplier, outsideSupplier }) => ({
     name: reference,
+    listing: { words: [outsideSupplier], partners: [buyer, supplier] },
+  })),
+  // Taking a shipment back changes its lots without naming them in an event.
+  rowRule("ship", shipments, ({ reference, items, status, sender, receiver }) => ({
+    name: reference,
+    listing: { partners: [sender, receiver] },
     related: status === "TAKEN_BACK" ? items.map((it) => it.goods) : [],
   })),
 ];

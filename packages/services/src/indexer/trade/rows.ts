@@ -7,14 +7,22 @@ import { rowRule, toMilliseconds } from "../row-rule.ts";
 export const TRADE_ROWS: readonly RowRule[] = [
   rowRule("offr", offers, ({ agreement, bonds }) => ({
     version: agreement.version,
+    listing: {
+      readers: { inspector: undefined, carrier: undefined, arbiter: undefined, backupArbiter: undefined },
+    },
     held: { offerBonds: bonds },
   })),
-  rowRule("rfq", rfqs, ({ agreement, budget, deposit, bonus }) => ({
+  rowRule("rfq", rfqs, ({ agreement, budget, deposit, bonus, eligibility, bids: placed }, { state }) => ({
     version: agreement.version,
+    listing: {
+      audience: eligibility.invited.length === 0 ? "makers" : undefined,
+      readers: { bidder: placed.flatMap((it) => state.get(bids, it)?.bidder ?? []) },
+    },
     held: { rfqBudget: budget, rfqDeposit: deposit, bidBonus: bonus?.hold },
   })),
   rowRule("bid", bids, ({ rfq, deposit }, { state }) => ({
     version: state.get(rfqs, rfq)?.agreement.version,
+    listing: { readers: { buyer: state.get(rfqs, rfq)?.buyer } },
     held: { bidDeposit: deposit },
   })),
   rowRule("ordr", orders, (order, { state, id, text }) => {
@@ -33,6 +41,11 @@ export const TRADE_ROWS: readonly RowRule[] = [
     // the destination stays out of the index, which may be shared.
     const charges = { rate_card: purchase && idToText("card", purchase.card), ...chargesOf(terms) };
     const row = { id: text, ...parties, ...goods, ...times, ...charges, status };
-    return { version, held, details: { orders: [{ ...row, parent: parent && idToText("ordr", parent) }] } };
+    return {
+      version,
+      held,
+      listing: { partners: [terms.buyer, terms.maker] },
+      details: { orders: [{ ...row, parent: parent && idToText("ordr", parent) }] },
+    };
   }),
 ];

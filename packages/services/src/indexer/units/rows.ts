@@ -19,10 +19,17 @@ export const UNIT_ROWS: readonly RowRule[] = [
       market: market || undefined,
     };
     const marks = unitMarkRows(state, id, unit);
+    const ordering = orderParties(state, order);
     return {
       name: serial,
+      listing: {
+        version,
+        readers: { maker: undefined, buyer: undefined, inspector: undefined, maintainer: undefined },
+        // U-23: these parties always read the unit's passport, which has its version and status.
+        byLabel: { parties: { maker, ...ordering }, version, status: unit.status },
+      },
       parties: {
-        ...orderParties(state, order),
+        ...ordering,
         // Only these units can have limits that are near, in themselves or in their parts.
         maintainer: children.length > 0 || state.get(unitUsage, id) !== undefined ? owner : undefined,
       },
@@ -38,6 +45,7 @@ export const UNIT_ROWS: readonly RowRule[] = [
   }),
   rowRule("seal", seals, ({ uid }, { state, id }) => ({
     name: bytesToHex(uid),
+    listing: { readers: { lastProof: undefined, suspendedBy: undefined } },
     held: { reportBond: state.get(sealCases, id)?.bond },
   })),
 ];

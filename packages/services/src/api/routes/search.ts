@@ -1,0 +1,52 @@
+import { listHistory, Problem, searchRecords } from "@touchmark/api";
+import { bytesToHex, decode, encode, idFromText, isRejection, type Schema } from "@touchmark/core";
+import { isCustomNumber } from "@touchmark/state";
+import { eventPosition, readHistory } from "../../indexer/history.ts";
+import { indexedEntities } from "../../indexer/ids.ts";
+import { searchCursor, searchLists } from "../../indexer/lists/search.ts";
+import { isCustom } from "../custom-kinds.ts";
+import { toFeedEvent } from "../event-feed.ts";
+import { currentIndex, presentOf } from "../index-access.ts";
+import { type Route, route } from "../router.ts";
+import type { Service } from "../service.ts";
+import { cursorCipher } from "../state-queries.ts";
+
+/** N-174: a cursor can describe a record or an event that the caller may not read. */
+function encryptedCursors<T>({ chain, salts }: Service, schema: Schema<T>) {
+  const { encrypt, decrypt } = cursorCipher(chain, salts);
+  return {
+    write: (cursor: T | undefined) =>
+      cursor === undefined ? undefined : encrypt(bytesToHex(encode(schema, cursor))),
+    read(text: string | undefined): T | undefined {
+      if (text === undefined) return undefined;
+      const cursor = decode(schema, Buffer.from(decrypt(text), "hex"));
+      if (isRejection(cursor))
+        throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
+      return cursor;
+    },
+  };
+}
+
+export const SEARCH_ROUTES: readonly Route[] = [
+  route(searchRecords, async (service, { query, viewer }) => {
+    const cursors = encryptedCursors(service, searchCursor);
+    const context = { sql: await currentIndex(service), ...presentOf(service), viewer };
+    const { items, next } = await searchLists(context, { ...query, after: cursors.read(query.after) });
+    return { items, next: cursors.write(next) };
+  }),
+  route(listHistory, async (service, { path, query: { after, limit }, viewer }) => {
+    const entity = indexedEntities().get(path.id.slice(0, path.id.lastIndexOf("1")));
+    const id = entity && idFromText(entity.idKind, path.id);
+    if (entity === undefined || id === undefined || isRejection(id))
+      throw new Problem("PARAMETER_INVALID", "`id` must be the full id of a record.");
+    const cursors = encryptedCursors(service, eventPosition);
+    const query = { entity, id, after: cursors.read(after), limit };
+    const { items, next } = await readHistory(await currentIndex(service), service.chain, viewer, query);
+    return {
+      // N-475: a client without the chain's custom modules can read the history of a built-in record.
+      items: items.filter((it) => isCustomNumber(entity.number) || !isCustom(it.event)).map(toFeedEvent),
+      next: cursors.write(next),
+      isComplete: service.chain.first <= 1,
+    };
+  }),
+];

@@ -1,0 +1,160 @@
+/** N-174: lists and searches the records that a viewer may know. */
+import { type FoundRecord, Problem, type RecordSort } from "@touchmark/api";
+import { DAY, encode, type Id, MILLISECOND, must, Nanos, tuple, type ValueOf } from "@touchmark/core";
+import { ReadBudget } from "@touchmark/node/execution/read-budget";
+import { choice, hasRole, participants, rfqs } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
+import { numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
+import { accountText, type IndexedEntity, indexedEntities, storedId } from "../ids.ts";
+import { allowsTypos, patternsOf } from "../matching.ts";
+import type { Present } from "../records.ts";
+import { rowsOf } from "../rows.ts";
+import { listPrefix, parseList, sortKey } from "./entries.ts";
+import { entryKey, keyOfEntry, type Merge, mergeLists, type StoredList } from "./merge.ts";
+
+/** SQLite allows 500 statements in a union. */
+const LISTS_MAX = 480;
+
+/** Later pages match the text in the same way as the first. */
+export const searchCursor = tuple({ matching: choice(["prefixes", "name", "typos"]), key: entryKey });
+type SearchCursor = ValueOf<typeof searchCursor>;
+
+export interface SearchQuery {
+  /** These three are separated by commas. */
+  readonly kinds: string | undefined;
+  readonly roles: string | undefined;
+  readonly statuses: string | undefined;
+  readonly party: Id<"acct"> | undefined;
+  readonly scope: "party" | "all";
+  readonly include: "summary" | "record";
+  readonly q: string | undefined;
+  readonly sort: RecordSort;
+  readonly after: SearchCursor | undefined;
+  readonly limit: number;
+}
+
+interface Context extends Present {
+  readonly sql: Sql;
+  readonly viewer: Viewer;
+}
+
+interface SearchPage {
+  readonly items: readonly FoundRecord[];
+  readonly next: SearchCursor | undefined;
+}
+
+function entitiesOf(kinds: string | undefined): readonly IndexedEntity[] {
+  const known = [...indexedEntities().keys()];
+  return (kinds?.split(",") ?? known).map((kind) => {
+    const entity = indexedEntities().get(kind);
+    if (entity === undefined)
+      throw new Problem("PARAMETER_INVALID", `Unknown kind ${kind}. Use ${known.join(", ")}.`);
+    return entity;
+  });
+}
+
+function readsFor(viewer: Viewer, party: Id<"acct">, keyspace: string): boolean {
+  return (
+    viewer.seesEverything || viewer.is(party) || viewer.rightsIn(party)?.reads.includes(keyspace) === true
+  );
+}
+
+function audiencesOf({ viewer, state, now }: Context): readonly string[] {
+  const isMaker = (id: Id<"acct"> | undefined) => {
+    const record = id && readsFor(viewer, id, rfqs.name) ? state.get(participants, id) : undefined;
+    return record !== undefined && hasRole(record, "maker", now);
+  };
+  const mayBid = viewer.seesEverything || [viewer.participant, ...viewer.companies()].some(isMaker);
+  return ["public", ...(viewer.canSeeAll("members") ? ["members"] : []), ...(mayBid ? ["makers"] : [])];
+}
+
+/** By reader: the kinds of record whose lists the query covers. */
+function readersOf(context: Context, query: SearchQuery): ReadonlyMap<string, readonly IndexedEntity[]> {
+  const { viewer } = context;
+  const entities = entitiesOf(query.kinds);
+  const hasShared = query.party === undefined || query.scope === "all";
+  const readers = new Map((hasShared ? audiencesOf(context) : []).map((it) => [it, entities]));
+  const party = query.party ?? viewer.participant;
+  if (party === undefined) return readers;
+  const allowed = entities.filter(
+    (it) => viewer.canSeeAll(it.visibility) || readsFor(viewer, party, it.name),
+  );
+  if (allowed.length === 0 && !hasShared && viewer.rightsIn(party) === undefined) throw viewer.denial();
+  return readers.set(accountText(party), allowed);
+}
+
+const LISTS_OF_READER = `SELECT CAST(? AS TEXT) AS reader, s.number, s.value FROM strings s WHERE s.value > ? AND s.value < ?
+  AND (SELECT 1 FROM list_rows WHERE list = s.number ORDER BY height LIMIT 1) = 1`;
+
+async function findLists(context: Context, query: SearchQuery): Promise<readonly StoredList[]> {
+  const readers = readersOf(context, query);
+  const [statement, ...parameters] = unionOf(
+    Array.from(readers.keys(), (it) => [LISTS_OF_READER, it, `${listPrefix(it)} `, `${listPrefix(it)}!`]),
+  );
+  const [roles, statuses] = [query.roles?.split(","), query.statuses?.split(",")];
+  const lists = (await context.sql.query(statement, parameters))
+    .map((it) => ({
+      ...parseList(textIn(it, "reader"), textIn(it, "value")),
+      number: numberIn(it, "number"),
+    }))
+    .filter((list) => readers.get(list.reader)?.some((it) => it.idKind === list.kind))
+    .filter((list) => roles?.some((it) => list.roles.includes(it)) ?? true)
+    .filter((list) => statuses?.includes(list.status) ?? true)
+    .filter((list) => query.include === "summary" || list.access === "record");
+  if (lists.length > LISTS_MAX) throw new Problem("QUERY_TOO_LARGE", "Search fewer kinds of record.");
+  return lists;
+}
+
+/** Access can end without a change to the record, so it is checked against the latest state. */
+function toItem({ state, viewer }: Context, { include }: SearchQuery, row: Row): FoundRecord | undefined {
+  const text = textIn(row, "id");
+  const entity = must(indexedEntities().get(text.slice(0, text.lastIndexOf("1"))), "an indexed kind");
+  const id = storedId(entity.idKind, text);
+  const current = rowsOf(state, { kind: entity.idKind, id }, text);
+  const isLabel = row["access"] === "label";
+  if (current === undefined || !(isLabel || viewer.canList(entity, id, current.record))) return undefined;
+  const time = row["time"] === null ? undefined : BigInt(numberIn(row, "time")) * MILLISECOND;
+  return {
+    id: text,
+    name: current.listing.name || undefined,
+    title: textIn(row, "title") || undefined,
+    status: textIn(row, "status") || undefined,
+    // A label shows only the day of production.
+    createdAt: time === undefined ? undefined : Nanos.of(isLabel ? time - (time % DAY) : time),
+    record: include === "record" ? encode(entity.value, current.record) : undefined,
+  };
+}
+
+async function readPage(
+  context: Context,
+  query: SearchQuery,
+  lists: readonly StoredList[],
+  matching: SearchCursor["matching"],
+): Promise<SearchPage> {
+  const { q = "", sort, after, limit } = query;
+  const merge: Merge =
+    matching === "name"
+      ? { lists, after: after?.key, sort: "name", patterns: [], namePrefix: sortKey(q) }
+      : { lists, after: after?.key, sort, patterns: patternsOf(q, matching) };
+  const { rows, end } = await mergeLists(context.sql, merge, limit + 1);
+  const items = Array.from(new ReadBudget().take(rows.slice(0, limit)), (it) => toItem(context, query, it));
+  const last = items.length < rows.length ? rows[items.length - 1] : undefined;
+  const key = last === undefined ? end : keyOfEntry(last);
+  return { items: items.filter((it) => it !== undefined), next: key && { matching, key } };
+}
+
+export async function searchLists(context: Context, query: SearchQuery): Promise<SearchPage> {
+  const lists = await findLists(context, query);
+  if (lists.length === 0) return { items: [], next: undefined };
+  const read = (matching: SearchCursor["matching"]) => readPage(context, query, lists, matching);
+  const { q, after } = query;
+  if (q === undefined || after !== undefined) return await read(after?.matching ?? "prefixes");
+  // Text without letters or digits would otherwise match everything.
+  if (patternsOf(q, "prefixes").length === 0) return await read("name");
+  const page = await read("prefixes");
+  if (page.items.length > 0) return page;
+  // The index of names finds an old serial number among millions, which one page cannot examine.
+  const named = page.next === undefined ? page : await read("name");
+  if (named.items.length > 0) return named;
+  return allowsTypos(q) ? await read("typos") : page;
+}

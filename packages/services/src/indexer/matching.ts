@@ -1,0 +1,50 @@
+/** Matches typed words by prefix and with typos. Both databases evaluate the same regular expressions. */
+import type { Condition, Dialect } from "./database.ts";
+import { plainWords, withoutPlural } from "./terms.ts";
+
+/** Any further words of a search are ignored. */
+const PATTERNS_MAX = 12;
+/** A changed digit names another item, and so does a changed letter in a short code such as PLA. */
+const MAY_HAVE_TYPO = /^\p{L}{4,24}$/u;
+
+/** Numbers are separated from letters, so that "BRK100" finds "BRK-100". */
+function tokensOf(text: string): readonly string[] {
+  return plainWords(text).flatMap((it) => it.match(/\d+|\D+/g) ?? []);
+}
+
+/** The stored form of searchable text. A space precedes each word. */
+export function searchText(...texts: readonly (string | undefined)[]): string {
+  return ["", ...tokensOf([...new Set(texts)].join(" "))].join(" ");
+}
+
+/** Matches the word with one letter added, removed, replaced or swapped with the next. */
+export function typoPattern(word: string): string | undefined {
+  if (!MAY_HAVE_TYPO.test(word)) return undefined;
+  const letters = [...word];
+  const variants = letters.map((letter, at) => {
+    const [before, next = "", rest] = [letters.slice(0, at), letters[at + 1], letters.slice(at + 2)];
+    return `${before.join("")}(?:[^ ]?${next}|[^ ]${letter}${next}|${next}${letter})${rest.join("")}`;
+  });
+  return `(?:${variants.join("|")})`;
+}
+
+export type Tolerance = "prefixes" | "typos";
+
+/** One pattern for each typed word. Tokens have only letters and digits, so they need no escaping. */
+export function patternsOf(typed: string, tolerance: Tolerance): readonly string[] {
+  const patternOf = (token: string) => {
+    if (/^\d/.test(token)) return ` 0*${token}`;
+    const withTypo = tolerance === "typos" ? typoPattern(token) : undefined;
+    return ` (?:${[...new Set([withTypo ?? token, withoutPlural(token)])].join("|")})`;
+  };
+  const patterns = typed.split(/\s+/).map((it) => tokensOf(it).map(patternOf).join(""));
+  return [...new Set(patterns)].filter((it) => it !== "").slice(0, PATTERNS_MAX);
+}
+
+export function allowsTypos(typed: string): boolean {
+  return tokensOf(typed).some((it) => MAY_HAVE_TYPO.test(it));
+}
+
+export function matches(dialect: Dialect, expression: string, pattern: string): Condition {
+  return [`(${expression}) ${dialect === "sqlite" ? "REGEXP" : "~"} ?`, pattern];
+}

@@ -1,0 +1,177 @@
+/** Tests of record search and histories. They run on both databases. */
+import { allItems } from "@touchmark/client";
+import { DAY, idToText } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { ANONYMOUS } from "../../../packages/services/test/api/handlers.ts";
+import { plantedBlock } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
+import { plantLots } from "../../../packages/services/test/indexer/planted-lots.ts";
+import { caughtUp, type NewDatabase } from "./indexing-suite.ts";
+import { PlayedStory } from "./stories.ts";
+
+type Query = Readonly<Record<string, string>>;
+type Found = { readonly id: string; readonly name?: string; readonly event?: { readonly kind: string } };
+
+/** Sue sells all of `sold` and ships a part of `kept` to Mia. Otto is a rival, and Cy works for Mia. */
+const TRADE = [
+  "@2 d | Sue | lot.register class=PA12 unit=mg quantity=400 programme=powder producedAt=@2 d digest=digest(a) -> lot sold | ok",
+  "+1 s | Sue | lot.register class=Titanium unit=mg quantity=300 producedAt=@2 d digest=digest(b) -> lot kept | ok",
+  "+1 s | Sue | part.register currency=EUR parts=[{number=BRK-100 revision=A name=Bracket unit=pcs}] -> vers bracket | ok",
+  "+1 s | Sue | lot.import rows=[{version=bracket quantity=30 number=B-0042 isQuarantined=no}] -> lot batch | ok",
+  "+1 s | Cert | certificate.issue subject={lot id=sold} standard=iso verdict=PASS values=[] digest=digest(r) -> cert valid | ok",
+  "+1 s | Cert | certificate.issue subject={lot id=batch} standard=iso verdict=PASS values=[] digest=digest(r) -> cert wrong | ok",
+  "+1 s | Cert | certificate.revoke certificate=wrong reason=digest(mistake) | ok",
+  "+1 s | Sue | lot.offer lot=sold to=Mia until=+9 d | ok",
+  "+1 s | Mia | lot.accept lot=sold quantity=400 | ok",
+  "+1 s | Sue | shipment.despatch reference=DN-1 receiver=Mia ssccs=[] until=+9 d items=[{lot lot=batch quantity=10}] -> ship note | ok",
+  "+1 s | Mia | shipment.receive shipment=note differences=[] isBreachAcknowledged=no | ok",
+  "+1 s | Mia | delegation.invite to=Cy roles=[finance] limit={currency=EUR amount=1} period=1 d until=+9 d -> dlgt clerk | ok",
+  "+1 s | Cy | delegation.accept from=Mia delegation=clerk | ok",
+  "+1 s | Mia | lot.split lot=sold quantities=[10, 20] | ok",
+  "+1 s | Mia | lot.quarantine lot=sold | ok",
+].join("\n");
+/** The last rows of the story are Mia's private work. */
+const PRIVATE_BLOCKS = 2;
+
+let played: PlayedStory | undefined;
+
+async function open(database: NewDatabase, omittedBlocks = 0) {
+  played ??= new PlayedStory("certified-supplier.story", TRADE);
+  const it = played;
+  const node = await caughtUp(it.chain(it.ledger.blocks.length - omittedBlocks), await database());
+  node.now = it.ledger.now;
+  const page = (name: string, query: Query, id?: string) =>
+    node.get<Found>(id === undefined ? "/v1/search/records" : "/v1/history/{id}", {
+      ...(id && { id }),
+      query,
+      as: name === "nobody" ? ANONYMOUS : it.member(name),
+    });
+  const all = (name: string, query: Query, id?: string) =>
+    allItems<Found>(async (after) => {
+      const answer = await page(name, { ...query, ...(after && { after }) }, id);
+      expect(answer.code, `${node.warnings}`).toBeUndefined();
+      return answer;
+    });
+  const names = async (name: string, query: Query) => (await all(name, query)).map((found) => found.name);
+  return { it, node, page, all, names };
+}
+
+function accessTests(database: NewDatabase): void {
+  test("N-174 lists and histories do not change with a customer's or a rival's private work", async () => {
+    const { it, node, page } = await open(database, PRIVATE_BLOCKS);
+    const mia = it.id("acct", "Mia");
+    const probes: readonly Query[] = [
+      { limit: "200" },
+      { kinds: "lot", limit: "1" },
+      { kinds: "lot", sort: "status" },
+      { kinds: "lot", statuses: "QUARANTINED" },
+      { kinds: "lot", roles: "suppliers", limit: "1" },
+      { kinds: "lot", include: "record", limit: "1" },
+      { kinds: "lot,acct", party: mia, scope: "all", limit: "1" },
+      ...["inconel", "inco", "inconle", "titanum"].map((q) => ({ q, limit: "1" })),
+    ];
+    const answers = (name: string) =>
+      Promise.all([
+        ...probes.map((query) => page(name, query)),
+        ...[it.id("lot", "sold"), mia].map((id) => page(name, { limit: "1" }, id)),
+      ]);
+    const outsiders = () => Promise.all(["Sue", "Cert", "Otto", "nobody"].map(answers));
+    const [before, ownBefore] = [await outsiders(), await answers("Mia")];
+    const work = it.ledger.blocks.slice(-PRIVATE_BLOCKS);
+    for (const block of work) node.chain.append(block);
+    const events = work.flatMap((block) => block.receipts).flatMap((receipt) => receipt.events);
+    node.chain.append(plantedBlock([], Array.from({ length: 300 }, () => events).flat()));
+    // An exact match in a hidden lot must not turn off the tolerance of typos.
+    plantLots(node.chain, 3, () => ({ class: "Inconel titanum", programme: undefined }));
+    await node.catchUp();
+    expect(await outsiders()).toEqual(before);
+    expect(await answers("Mia")).not.toEqual(ownBefore);
+  });
+
+  test("N-174 a company's lists are closed to rivals, and open to staff only within their role", async () => {
+    const { it, page, names } = await open(database);
+    const party = it.id("acct", "Mia");
+    expect((await page("Otto", { kinds: "lot", party })).code).toBe("ACCESS_DENIED");
+    expect((await page("nobody", { kinds: "lot", party })).code).toBe("SIGN_IN_REQUIRED");
+    expect(await page("Cy", { kinds: "lot", party, limit: "1" })).toEqual({ items: [] });
+    expect(await names("Cy", { kinds: "lot,ship", party })).toEqual(["DN-1"]);
+    expect(await names("nobody", { kinds: "prog,stnd" })).toEqual(["ISO 9001"]);
+    expect(await names("Otto", { kinds: "prog", party: it.id("acct", "Sue") })).toEqual(["PA12"]);
+    const { next = "" } = await page("Mia", { limit: "1" }, it.id("lot", "sold"));
+    for (const query of [{ after: "00".repeat(24) }, { after: next }, { kinds: "lots" }])
+      expect((await page("Mia", query)).code).toBe("PARAMETER_INVALID");
+  });
+}
+
+export function listSuite(database: NewDatabase): void {
+  accessTests(database);
+
+  test("a certifier finds its programmes' lots and its certificates, and a supplier the lots that it shipped", async () => {
+    const { it, all, names } = await open(database);
+    const sold = {
+      id: it.id("lot", "sold"),
+      name: "PA12",
+      createdAt: `${it.ledger.now - (it.ledger.now % DAY)}`,
+    };
+    expect(await all("Cert", { kinds: "lot", roles: "certifier" })).toEqual([sold]);
+    expect(await all("Cert2", { kinds: "lot,cert,audt" })).toEqual([]);
+    expect(await all("Cert", { kinds: "cert", roles: "issuer" })).toMatchObject([
+      { name: "ISO 9001 for B-0042", title: "BRK-100@A Bracket", status: "REVOKED" },
+      { name: "ISO 9001 for PA12", status: "PASS" },
+    ]);
+    expect(await all("Cert", { kinds: "audt" })).toMatchObject([{ id: it.id("audt", "good") }]);
+    expect(await all("Sue", { kinds: "lot", roles: "seller" })).toEqual([
+      { ...sold, id: expect.any(String), name: "B-0042", title: "BRK-100@A Bracket" },
+      sold,
+    ]);
+    expect(await names("Sue", { kinds: "lot", include: "record" })).toEqual(["B-0042", "Titanium"]);
+    expect(await names("Sue", { kinds: "lot", roles: "maker" })).toEqual(["B-0042"]);
+    const history = async (name: string, id: string) =>
+      (await all(name, { limit: "1" }, id)).map(({ event }) => event?.kind);
+    const certified = ["certificate.revoked", "certificate.issued"];
+    expect(await history("Cert", it.id("lot", "batch"))).toEqual(certified);
+    expect(await history("Cert", it.id("cert", "wrong"))).toEqual(certified);
+    expect((await history("Mia", sold.id)).slice(0, 2)).toEqual(["lot.quarantined", "lot.split"]);
+    expect(await history("Otto", sold.id)).toEqual([]);
+  });
+
+  test("text matches by prefix, and with one typo only if nothing else matches", async () => {
+    const { it, node, names } = await open(database);
+    const classes = ["Bolt", "Belt", "Größe 齿轮箱", "%"];
+    plantLots(node.chain, 4, (at) => ({ owner: it.ledger.id("Sue"), class: `${classes[at]}` }));
+    const cases = {
+      Titanium: ["TITA", "titanum", "titnaium", "ditanium", "titannium"],
+      "B-0042": ["b-00", "42", "B42", "brk100", "brackets 0042", "brakcet"],
+      "DN-1": ["mia"],
+      Bolt: ["bolt"],
+      "Belt,Bolt": ["bilt"],
+      "Größe 齿轮箱": ["große", "轮箱"],
+      "%": ["%"],
+      "": ["B-0043", "ditanum", "bolt belt titanium", ".*", "'; \0 (", "sue"],
+    };
+    for (const [expected, texts] of Object.entries(cases))
+      for (const q of texts)
+        expect((await names("Sue", { kinds: "lot,ship", include: "record", q, limit: "1" })).join(), q).toBe(
+          expected,
+        );
+  });
+
+  test("each order has every record once, at any page size", async () => {
+    const { it, node, all } = await open(database);
+    const statuses = ["QUARANTINED", "EXHAUSTED", "WITHDRAWN"] as const;
+    const fields = (at: number) => ({ class: `${"bAac"[at % 4]}`, status: statuses[at % 3] ?? "EXHAUSTED" });
+    const ids = plantLots(node.chain, 14, (at) => ({ owner: it.ledger.id("Otto"), ...fields(at) }));
+    const oldest = ids.map((id, at) => ({ id: idToText("lot", id), ...fields(at) }));
+    const name = oldest.toSorted((a, b) => a.class.toLowerCase().localeCompare(b.class.toLowerCase()));
+    const newest = oldest.toReversed();
+    const orders = {
+      ...{ oldest, newest, name, "name-desc": name.toReversed() },
+      status: newest.toSorted((a, b) => a.status.localeCompare(b.status)),
+      "status-desc": newest.toSorted((a, b) => b.status.localeCompare(a.status)),
+    };
+    for (const [sort, expected] of Object.entries(orders))
+      for (const limit of ["3", "20"])
+        expect(await all("Otto", { kinds: "lot", sort, limit }), sort).toMatchObject(
+          expected.map(({ id }) => ({ id })),
+        );
+  });
+}
