@@ -1,12 +1,16 @@
 /** The pages on a node in members mode that has no devnet service, as on a real network. */
 import { join } from "node:path";
+import { parseMeasurement } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { activeSessions, revokeSession } from "@touchmark/tasks/identity";
+import { createPart } from "@touchmark/tasks/parts";
+import { createBatch } from "@touchmark/tasks/production";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { goTo, openBrowser } from "./support/browser.ts";
-import { button, card, press, submitForm } from "./support/controls.ts";
+import { button, card, fill, press, submitForm } from "./support/controls.ts";
 import { balanceOf } from "./support/devnet.ts";
 import {
   chooseNewKey,
@@ -89,3 +93,21 @@ test.each(sampleSize({ quick: ["cy"], full: ["cy", "ben", "mia", "operator-0"] }
         .not.toMatch(/Sign in to|Only verified businesses can|You cannot see this/);
   },
 );
+
+test("a certifier opens a private batch by its link, certifies it and revokes the certificate", async () => {
+  const max = await devnet.actors.as("max");
+  const { version } = await createPart(max, { number: "PIN-8" });
+  const { lot } = await createBatch(max, { version, quantity: parseMeasurement("4321"), number: "W52" });
+  const page = await openBrowser(devnet.url, "/certify", "certifier");
+  await fill(page, { "Batch number, label or link": `${devnet.url}/records/${idToText("lot", lot)}` });
+  await button(page, "Look up").click();
+  await page.getByRole("heading", { name: "Batch W52" }).waitFor();
+  await button(page, "Issue a certificate").click();
+  await page.getByLabel("Verdict").selectOption("pass");
+  await press(page, "Continue");
+  await card(page, "Certificates").getByText("Valid", { exact: true }).waitFor();
+  await submitForm(page, "Revoke the certificate", { Reason: "Wrong sample" });
+  await card(page, "Certificates").getByText("Revoked", { exact: true }).waitFor();
+  await card(page, "History").getByText("Certificate revoked by certifier").waitFor();
+  expect(await page.locator("main").innerText()).not.toMatch(/4,?321|Put in quarantine/);
+});

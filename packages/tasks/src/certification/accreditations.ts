@@ -172,14 +172,21 @@ export async function accreditedStandard(
   );
 }
 
-async function onlyAccreditedStandard(client: TaskClient, offices: readonly Office[]) {
-  const held = await findMine(
+function ownAccreditations(client: TaskClient, offices: readonly Office[]) {
+  return findMine(
     client,
     accreditations,
     (it, me) => equalBytes(it.holder, me) && it.status === "ACTIVE" && offices.includes(it.office),
   );
+}
+
+export async function canCertify(client: TaskClient): Promise<boolean> {
+  return (await ownAccreditations(client, ["certifier", "lab"])).length > 0;
+}
+
+async function onlyAccreditedStandard(client: TaskClient, offices: readonly Office[]) {
   const choices = new Map<string, Id<"stnd">>();
-  for (const { record } of held) {
+  for (const { record } of await ownAccreditations(client, offices)) {
     const { code, version, status } = await client.require(standards, record.standard);
     if (status !== "WITHDRAWN")
       choices.set(`${shortId("stnd", record.standard)}  ${code}, edition ${version}`, record.standard);

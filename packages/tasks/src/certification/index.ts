@@ -1,9 +1,11 @@
 export {
+  canCertify,
   createAccreditation,
   reinstateAccreditation,
   revokeAccreditation,
   suspendAccreditation,
 } from "./accreditations.ts";
+export * from "./certificate-page.ts";
 export { createCertificate, revokeCertificate } from "./certificates.ts";
 export * from "./programmes.ts";
 export { createStandard, retireStandard, reviseStandard } from "./standards.ts";

@@ -3,4 +3,6 @@ export * from "./inbox-text.ts";
 export * from "./lookup.ts";
 export * from "./order-page.ts";
 export * from "./record-details.ts";
+export * from "./record-tasks.ts";
+export * from "./record-text.ts";
 export * from "./transaction-details.ts";

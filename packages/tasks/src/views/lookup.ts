@@ -1,11 +1,19 @@
 /** Finds what a search text refers to. The results are the node's word until their pages prove them. */
 
-import { listValidators, NAME_CHARACTERS_MAX, searchDesigns, searchNames } from "@touchmark/api";
+import {
+  listValidators,
+  NAME_CHARACTERS_MAX,
+  searchDesigns,
+  searchNames,
+  searchRecords,
+} from "@touchmark/api";
 import { ApiError } from "@touchmark/client";
+import { batchOf } from "@touchmark/client/light";
 import { entityOfId, entityOfKind, isAccessError } from "@touchmark/client/text";
 import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxid } from "@touchmark/core";
 import { currencies, isCurrencyCode } from "@touchmark/state";
 import { findPart } from "../records/part-lookup.ts";
+import { resolveBatchLabel } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
 export type LookupResult =
@@ -18,6 +26,7 @@ export type LookupResult =
 /** The kinds with a name of their own. Designs are found through the full-text search. */
 const NAMED_KINDS: readonly IdKind[] = ["acct", "unit", "mach", "lot", "stnd", "pord", "ship"];
 const DESIGNS_MAX = 10;
+const LOTS_MAX = 10;
 
 const HEIGHT = /^#?([1-9]\d{0,14})$/;
 const HASH_OR_KEY = /^(?:0x)?([0-9a-f]{64})$/;
@@ -96,4 +105,13 @@ export async function lookUp(client: TaskClient, input: string): Promise<readonl
       : [findVersions(client, text, DESIGNS_MAX).then((ids) => ids.map((it) => record(it)))]),
   ];
   return (await Promise.all(searches.map(orNothing))).flat();
+}
+
+/** The lot or unit that a label or a link names, or else the lots known to the caller that match the text. */
+export async function findGoods(client: TaskClient, text: string) {
+  const label = await resolveBatchLabel(client, text);
+  const labelled = label ? idToText("lot", batchOf(label)) : /(?:lot|unit)1\w{38}/.exec(text)?.[0];
+  if (labelled !== undefined) return { labelled, items: [] };
+  const query = { party: await client.me(), q: text || undefined, limit: LOTS_MAX };
+  return { labelled, items: (await client.api.call(searchRecords, { ...query, kinds: ["lot"] })).items };
 }

@@ -35,3 +35,22 @@ export async function readRecordDetails(client: TaskClient, id: string): Promise
     return readEntry(client, publicKey, true);
   });
 }
+
+/** A certificate or an audit has a verdict instead of a status. */
+export function statusOfRecord(record: unknown): string | undefined {
+  const { status, verdict, revokedBy }: Readonly<Record<string, unknown>> = Object(record);
+  return [status, revokedBy && "REVOKED", verdict].find((it) => typeof it === "string");
+}
+
+/** The record's shape without its status, digests, keys, counters and empty lists. */
+export function keyFieldsOf({ shape, json }: RecordDetails): Shape {
+  if (shape.kind !== "tuple") return shape;
+  const values: Readonly<Record<string, unknown>> = Object(json);
+  const fields = Object.entries(shape.fields).filter(([name, field]) => {
+    const isBinary = (field.kind === "optional" ? field.of : field).kind === "binary";
+    const value = values[name];
+    const isEmpty = value === "" || (Array.isArray(value) && value.length === 0);
+    return !isBinary && !isEmpty && name !== "status" && name !== "seq";
+  });
+  return { ...shape, fields: Object.fromEntries(fields) };
+}

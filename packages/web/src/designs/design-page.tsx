@@ -16,7 +16,6 @@ import { useRoute } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
 import { readModelInWorker } from "../models/examine-model.ts";
 import { valueOfLoad } from "../network/use-load.ts";
-import { PartPage } from "../parts/part-page.tsx";
 import { Confidential } from "../records/confidential.tsx";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
@@ -34,6 +33,7 @@ import { Details, lines } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
+import { Redirect } from "../ui/redirect.ts";
 import { Loaded, LoadFailure, Loading } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
@@ -65,8 +65,7 @@ export function DesignPage() {
     [idText],
   );
   const view = valueOfLoad(load);
-  if (view?.page.version.part)
-    return <PartPage key={view.idText} id={view.id} part={view.page.version.part} />;
+  if (view?.page.version.part) return <Redirect to={`/records/${view.idText}`} />;
   if (view?.page.version.status === "UNLISTED")
     return (
       <Page title={UNLISTED_PART_TITLE} back={BACK}>

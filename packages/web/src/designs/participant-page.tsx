@@ -197,7 +197,7 @@ function Certificates({ qualifications }: Pick<Profile, "qualifications">) {
         empty="This participant has no valid certificates."
         columns={[
           { header: "Standard", cell: (it) => it.standard },
-          { header: "Covers", cell: (it) => <a href={`/explorer/records/${it.id}`}>{it.scope}</a> },
+          { header: "Covers", cell: (it) => <a href={`/records/${it.id}`}>{it.scope}</a> },
           { header: "Issued by", cell: (it) => it.issuer && <ParticipantLink id={it.issuer} /> },
         ]}
       />

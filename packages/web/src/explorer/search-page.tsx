@@ -4,14 +4,14 @@ import { bytesToHex, idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";
-import { useEffect } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { recordKindOf } from "../records/record-kind.ts";
-import { RecordLink, recordPath } from "../records/record-link.tsx";
+import { RecordLink } from "../records/record-link.tsx";
 import { Card } from "../ui/card.tsx";
 import { shortHex } from "../ui/hex.tsx";
+import { Redirect } from "../ui/redirect.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
@@ -27,7 +27,7 @@ function targetOf(result: LookupResult): { readonly path: string; readonly label
     case "validator":
       return { path: "/explorer/validators", label: shortHex(bytesToHex(result.key)) };
     case "record":
-      return { path: recordPath(result.id), label: result.id };
+      return { path: `/explorer/records/${encodeURIComponent(result.id)}`, label: result.id };
   }
 }
 
@@ -50,15 +50,11 @@ async function search(client: TaskClient, text: string): Promise<readonly Lookup
 }
 
 export function SearchPage() {
-  const { query, route } = useLocation();
+  const { query } = useLocation();
   const text = query["q"] ?? "";
   const load = useRead((client) => search(client, text), [text]);
   const [only, other] = valueOfLoad(load) ?? [];
-  const target = only !== undefined && other === undefined ? targetOf(only).path : undefined;
-  useEffect(() => {
-    // Replaces this page in the history, so that the back button does not return to a redirect.
-    if (target !== undefined) route(target, true);
-  }, [target]);
+  if (only !== undefined && other === undefined) return <Redirect to={targetOf(only).path} />;
   const empty = (
     <Empty icon={SearchX} title="Nothing found">
       Search for an id or its start, a block height, a transaction id, a public key, a participant's full

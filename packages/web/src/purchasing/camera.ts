@@ -1,6 +1,5 @@
 import { InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { ssccIn } from "@touchmark/tasks/purchasing";
 import { workerFactory } from "../network/workers.ts";
 import workerUrl from "./barcode-worker.ts?worker&url";
 
@@ -41,8 +40,12 @@ async function openCamera(): Promise<MediaStream> {
   throw new InputError("the camera is not available", "Allow this site to use it, or type the code.");
 }
 
-/** Shows the camera in `video` until it sees an SSCC. A label's other barcodes are ignored. */
-export async function scanWithCamera(video: HTMLVideoElement, signal: AbortSignal): Promise<string> {
+/** Shows the camera in `video` until it sees a wanted code. A label's other barcodes are ignored. */
+export async function scanWithCamera(
+  video: HTMLVideoElement,
+  isWanted: (code: string) => boolean,
+  signal: AbortSignal,
+): Promise<string> {
   const stream = await openCamera();
   const stop = () => {
     for (const track of stream.getTracks()) track.stop();
@@ -58,7 +61,7 @@ export async function scanWithCamera(video: HTMLVideoElement, signal: AbortSigna
       canvas.drawImage(video, 0, 0);
       const codes = await decode(canvas.getImageData(0, 0, width, height));
       signal.throwIfAborted();
-      const code = codes.find((it) => ssccIn(it) !== undefined);
+      const code = codes.find(isWanted);
       if (code !== undefined) return code;
       await new Promise((resolve) => setTimeout(resolve, FRAME_INTERVAL_MS));
     }

@@ -15,9 +15,10 @@ import {
 } from "@touchmark/tasks/purchasing";
 import { useState } from "preact/hooks";
 import { useLocation, useRoute } from "preact-iso";
-import { useClient } from "../account/account.ts";
-import { Read } from "../account/reads.tsx";
+import { useClient, useMe } from "../account/account.ts";
+import { Read, useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
+import { parseId } from "../records/ids.ts";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
@@ -27,11 +28,13 @@ import { Checkbox, TextArea, TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
+import { Redirect } from "../ui/redirect.ts";
 import { capitalize } from "../ui/text.ts";
 import { shipmentHref } from "./lists.tsx";
 import { Scanner } from "./scanner.tsx";
-import { BACK, ShipmentPage, useShipment } from "./shipment-page.tsx";
+import { readShipmentView } from "./shipment-view.ts";
 
+const BACK = { href: "/shipments", label: "Shipments" };
 const KINDS = ["missing", "damaged"] as const;
 
 /** The fields of a pallet's form: "missing" has codes and serial numbers, and "missing 0" a quantity of item 0. */
@@ -210,9 +213,10 @@ function Receiving({
 }
 
 export function ReceivePage() {
-  const load = useShipment();
+  const [id, me] = [useRoute().params["shipment"], useMe()];
+  const load = useLiveRead((client) => readShipmentView(client, parseId("ship", id), me));
   if (load.status !== "done") return <PendingPage title="Receive goods" back={BACK} load={load} />;
-  return load.value.canScan ? <Receiving {...load.value} /> : <ShipmentPage />;
+  return load.value.canScan ? <Receiving {...load.value} /> : <Redirect to={`/shipments/${id}`} />;
 }
 
 /** Finds the shipment of a scanned pallet. It also resolves the GS1 Digital Link of an SSCC. */

@@ -1,3 +1,4 @@
+import { ssccIn } from "@touchmark/tasks/purchasing";
 import { Camera } from "lucide-preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
@@ -7,8 +8,24 @@ import { Form } from "../ui/forms/form.tsx";
 import { ErrorNotice } from "../ui/states.tsx";
 import { scanWithCamera } from "./camera.ts";
 
+const PALLET_CODE = {
+  label: "Pallet code",
+  hint: "Scan the label, or type the 18 digits after (00).",
+  inputMode: "numeric",
+  isWanted: (code: string) => ssccIn(code) !== undefined,
+};
+
+interface ScannerProps {
+  readonly input?: {
+    readonly label: string;
+    readonly hint: string;
+    readonly isWanted: (code: string) => boolean;
+  };
+  readonly onScan: (code: string) => unknown;
+}
+
 /** Takes a code from the camera, or from a scanner that types it and presses Enter. Shows what `onScan` throws. */
-export function Scanner({ onScan }: { readonly onScan: (code: string) => unknown }) {
+export function Scanner({ input: { isWanted, ...input } = PALLET_CODE, onScan }: ScannerProps) {
   const [text, setText] = useState("");
   const [isCameraOn, setCameraOn] = useState(false);
   const [error, setError] = useState<unknown>();
@@ -26,7 +43,7 @@ export function Scanner({ onScan }: { readonly onScan: (code: string) => unknown
   };
   useEffect(() => {
     const stopped = new AbortController();
-    if (video.current) void submit(scanWithCamera(video.current, stopped.signal), stopped.signal);
+    if (video.current) void submit(scanWithCamera(video.current, isWanted, stopped.signal), stopped.signal);
     return () => stopped.abort();
   }, [isCameraOn]);
   // Focusing only when a scanner starts to type keeps a phone's own keyboard closed.
@@ -44,14 +61,7 @@ export function Scanner({ onScan }: { readonly onScan: (code: string) => unknown
       <Form onSubmit={() => submit(text)}>
         {isCameraOn && <video ref={video} muted playsInline width="100%" aria-label="Camera" />}
         <div ref={field}>
-          <TextField
-            label="Pallet code"
-            hint="Scan the label, or type the 18 digits after (00)."
-            inputMode="numeric"
-            required
-            value={text}
-            onChange={setText}
-          />
+          <TextField {...input} required value={text} onChange={setText} />
         </div>
         {error !== undefined && <ErrorNotice error={error} />}
         <div class="row">

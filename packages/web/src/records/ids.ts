@@ -1,7 +1,7 @@
 import { InputError } from "@touchmark/client";
 import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/core";
 
-/** The page of each kind of record that has one. The explorer shows all others. */
+/** The kinds of record that have an address of their own. */
 const RECORD_PAGES: Readonly<Record<string, string>> = {
   acct: "/participants",
   chan: "/channels",
@@ -19,7 +19,7 @@ const RECORD_PAGES: Readonly<Record<string, string>> = {
 };
 
 export function recordHref(id: string): string {
-  return `${RECORD_PAGES[id.slice(0, id.indexOf("1"))] ?? "/explorer/records"}/${encodeURIComponent(id)}`;
+  return `${RECORD_PAGES[id.slice(0, id.indexOf("1"))] ?? "/records"}/${encodeURIComponent(id)}`;
 }
 
 /** Parses an id from a URL. Call it inside `useLoad`, which shows the error. */

@@ -2,10 +2,14 @@ import { entityOfId, shortIdText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import { channelLink, SINGLETON_KEY } from "@touchmark/state";
 import { isNamedKind, recordName, type TaskClient } from "@touchmark/tasks";
+import { recordTitle } from "@touchmark/tasks/views";
 import { currentChain, isInChannel } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
+import { capitalize } from "../ui/text.ts";
 import { useCached } from "./cache.ts";
-import { ParticipantName } from "./links.tsx";
+import { recordHref } from "./ids.ts";
+import { Name, ParticipantName } from "./links.tsx";
+import { recordKindOf } from "./record-kind.ts";
 
 export function recordPath(id: string): string {
   return `/records/${encodeURIComponent(id)}`;
@@ -51,7 +55,7 @@ function AccountLink({ account }: { readonly account: Id<"acct"> }) {
   );
 }
 
-/** Links a full id of any kind to its page in the explorer. */
+/** Links a full id of any kind to its page. */
 export function RecordLink({ id }: { readonly id: string }) {
   const parsed = entityOfId(id);
   if (parsed === undefined) return <code>{id}</code>;
@@ -62,6 +66,17 @@ export function RecordLink({ id }: { readonly id: string }) {
   return (
     <a href={recordPath(id)}>
       <NameWithId id={id} />
+    </a>
+  );
+}
+
+/** A link without the id. Titles are not unique, so a confirmation uses `RecordLink`. */
+export function NamedLink({ id }: { readonly id: string }) {
+  const noun = capitalize(recordKindOf(id));
+  const load = useCached(`record title ${id}`, async (client) => (await recordTitle(client, id)) ?? noun);
+  return (
+    <a href={recordHref(id)}>
+      <Name load={load} fallback={noun} />
     </a>
   );
 }

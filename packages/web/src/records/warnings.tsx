@@ -65,7 +65,7 @@ export function WarningNotices({ of }: WarningProps) {
         <Notice key={source} tone={toneOf(kind)} title={WARNING_LABELS[kind]}>
           <bdi>{detail}</bdi>{" "}
           {source.startsWith("rcll1") && <a href={`/recalls/${source}`}>See the recall</a>}
-          {source.startsWith("cert1") && <a href={`/explorer/records/${source}`}>See the certificate</a>}
+          {source.startsWith("cert1") && <a href={`/records/${source}`}>See the certificate</a>}
         </Notice>
       ))}
     </>

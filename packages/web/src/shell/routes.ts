@@ -6,8 +6,11 @@ export type PageLoader = () => Promise<ComponentType>;
 export const loadSignInPage: PageLoader = async () =>
   (await import("../identity/sign-in-page.tsx")).SignInPage;
 
+const loadRecordPage: PageLoader = async () => (await import("../kinds/record-page.tsx")).RecordPage;
+
 /** The first pattern that matches wins. A page reads its parameters with `useRoute` from preact-iso. */
 export const ROUTES: Readonly<Record<string, PageLoader>> = {
+  "/certify": async () => (await import("../kinds/certify-page.tsx")).CertifyPage,
   "/channels": async () => (await import("../channels/channels-page.tsx")).ChannelsPage,
   "/channels/:channel": async () => (await import("../channels/channel-page.tsx")).ChannelPage,
   // On the main chain, the node answers these two with the separate passport page.
@@ -15,7 +18,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/p/:unit": async () => (await import("../channels/channel-passport.tsx")).ChannelPassport,
   "/contracts": async () => (await import("../contracts/contracts-page.tsx")).ContractsPage,
   "/contracts/new": async () => (await import("../contracts/new-contract-page.tsx")).NewContractPage,
-  "/contracts/:contract": async () => (await import("../contracts/contract-page.tsx")).ContractPage,
+  "/contracts/:contract": loadRecordPage,
   "/": async () => (await import("../designs/catalogue-page.tsx")).CataloguePage,
   "/designs/:version": async () => (await import("../designs/design-page.tsx")).DesignPage,
   "/publish": async () => (await import("../designs/publish-page.tsx")).PublishPage,
@@ -29,16 +32,16 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/explorer/transactions/:txid": async () =>
     (await import("../explorer/transaction-page.tsx")).TransactionPage,
   "/explorer/validators": async () => (await import("../explorer/validators-page.tsx")).ValidatorsPage,
-  "/explorer/records/:id": async () => (await import("../explorer/record-page.tsx")).RecordPage,
-  "/records/:id": async () => (await import("../explorer/record-page.tsx")).RecordPage,
+  "/explorer/records/:id": loadRecordPage,
+  "/records/:id": loadRecordPage,
   "/explorer/search": async () => (await import("../explorer/search-page.tsx")).SearchPage,
   "/explorer/api": async () => (await import("../explorer/api-page.tsx")).ApiPage,
   "/files": async () => (await import("../files/files-page.tsx")).FilesPage,
-  "/files/:file": async () => (await import("../files/file-page.tsx")).FilePage,
+  "/files/:file": loadRecordPage,
   "/invoices": async () => (await import("../finance/invoices-page.tsx")).InvoicesPage,
-  "/invoices/:invoice": async () => (await import("../finance/invoice-page.tsx")).InvoicePage,
+  "/invoices/:invoice": loadRecordPage,
   "/governance": async () => (await import("../governance/governance-page.tsx")).GovernancePage,
-  "/governance/:proposal": async () => (await import("../governance/proposal-page.tsx")).ProposalPage,
+  "/governance/:proposal": loadRecordPage,
   "/join": async () => (await import("../identity/join-page.tsx")).JoinPage,
   "/sign-in": loadSignInPage,
   "/privacy": async () => (await import("../identity/privacy-page.tsx")).PrivacyPage,
@@ -58,10 +61,9 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/workshop/offers/new": async () => (await import("../production/new-offer-page.tsx")).NewOfferPage,
   "/workshop/jobs": async () => (await import("../production/jobs-page.tsx")).JobsPage,
   "/purchase-orders": async () => (await import("../purchasing/lists.tsx")).PurchaseOrdersPage,
-  "/purchase-orders/:purchase": async () =>
-    (await import("../purchasing/purchase-order-page.tsx")).PurchaseOrderPage,
+  "/purchase-orders/:purchase": loadRecordPage,
   "/shipments": async () => (await import("../purchasing/lists.tsx")).ShipmentsPage,
-  "/shipments/:shipment": async () => (await import("../purchasing/shipment-page.tsx")).ShipmentPage,
+  "/shipments/:shipment": loadRecordPage,
   "/shipments/:shipment/receive": async () => (await import("../purchasing/receive-page.tsx")).ReceivePage,
   "/receive": async () => (await import("../purchasing/receive-page.tsx")).ScanPage,
   "/00/:sscc": async () => (await import("../purchasing/receive-page.tsx")).ScanPage,
@@ -70,7 +72,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/parts": async () => (await import("../parts/parts-page.tsx")).PartsPage,
   "/rewards": async () => (await import("../rewards/rewards-page.tsx")).RewardsPage,
   "/rewards/new": async () => (await import("../rewards/new-reward-page.tsx")).NewRewardPage,
-  "/rewards/:reward": async () => (await import("../rewards/reward-page.tsx")).RewardPage,
+  "/rewards/:reward": loadRecordPage,
   "/warranties": async () => (await import("../service/claims-page.tsx")).ClaimsPage,
   "/warranties/cores": async () => (await import("../service/cores-page.tsx")).CoresPage,
   "/warranties/licences": async () => (await import("../service/licences-page.tsx")).LicencesPage,
@@ -84,7 +86,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/orders": async () => (await import("../trade/orders-page.tsx")).OrdersPage,
   "/rfqs": async () => (await import("../trade/rfqs-page.tsx")).RfqsPage,
   "/rfqs/new": async () => (await import("../trade/new-rfq-page.tsx")).NewRfqPage,
-  "/rfqs/:rfq": async () => (await import("../trade/rfq-page.tsx")).RfqPage,
+  "/rfqs/:rfq": loadRecordPage,
   "/units/passport/:unit": async () => (await import("../channels/channel-passport.tsx")).ChannelPassport,
   "/units/check/:seal": async () => (await import("../units/check-chip-page.tsx")).CheckChipPage,
   "/labels": async () => (await import("../units/codes-page.tsx")).CodesPage,

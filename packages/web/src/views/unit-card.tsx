@@ -39,13 +39,13 @@ export function UnitCard({ id, me }: { readonly id: Id<"unit">; readonly me: Me 
   return (
     <li class="card unit-card">
       <Read live read={read} inputs={[idToText("unit", id)]}>
-        {([record, seals]) => <ProvenUnit unit={{ id, record }} seals={seals} me={me} />}
+        {([record, seals]) => <HeldUnit unit={{ id, record }} seals={seals} me={me} />}
       </Read>
     </li>
   );
 }
 
-function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly UnitSeal[] }) {
+export function HeldUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly UnitSeal[] }) {
   const { id, record } = unit;
   const { serial, version, maker, owner, custodian, quality, flag, offer } = record;
   const check = useAuthenticity(id, record.seq);
@@ -62,7 +62,9 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
             <DesignTitle version={version} />
           </h2>
           <p class="muted small">
-            <bdi>{serial}</bdi>
+            <a href={`/records/${idToText("unit", id)}`}>
+              <bdi>{serial}</bdi>
+            </a>
           </p>
           {isDelivery && <Badge tone="info">Shipped</Badge>}
           {flag !== "none" && <Badge tone="danger">Reported {flag}</Badge>}

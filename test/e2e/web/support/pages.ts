@@ -95,6 +95,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/trace/:goods",
   ],
   financier: ["/invoices", "/invoices/:invoice", "/orders/:financedOrder"],
+  certifier: ["/certify", "/records/:id"],
   registrar: ["/registrar"],
   "operator-0": [
     "/governance",

@@ -9,13 +9,11 @@ import {
   readContractPage,
 } from "@touchmark/tasks/contracts";
 import { Download } from "lucide-preact";
-import { useRoute } from "preact-iso";
-import { useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
-import { useLiveRead } from "../account/reads.tsx";
+import { ContractBadge } from "../contracts/contract-badge.tsx";
+import { Statements } from "../contracts/statements.tsx";
 import { DocumentList } from "../records/document-list.tsx";
-import { parseId } from "../records/ids.ts";
-import { CopyableId, DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { AmountRow, Notes } from "../records/payouts.tsx";
@@ -23,12 +21,9 @@ import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
-import { Page, PendingPage } from "../ui/page.tsx";
 import { Time } from "../ui/time.tsx";
-import { ContractBadge } from "./contract-badge.tsx";
-import { Statements } from "./statements.tsx";
+import type { Describe } from "./record-view.ts";
 
-const BACK = { href: "/contracts", label: "Contracts" };
 const PARTIES: readonly ContractParty[] = ["provider", "customer", "arbiter"];
 
 interface PageProps {
@@ -138,74 +133,49 @@ function Escrow({ page: { contract, reserved } }: PageProps) {
   );
 }
 
-function ContractDetails({ page: { id, contract, serial, version, reading } }: PageProps) {
+export const describe: Describe<"ctrt"> = async (client, id, me) => {
+  const page = await readContractPage(client, id);
+  const { serial, contract, termNotes, warnings, documents, version, reading } = page;
   const { terms, account } = contract;
-  return (
-    <Card
-      title="Details"
-      details={[
-        ["Unit", <a href={`/p/${idToText("unit", terms.unit)}`}>{serial}</a>],
-        ["Design", version && <DesignLink version={version} />],
-        ["Provider", <ParticipantLink id={terms.provider} />],
-        ["Customer", <ParticipantLink id={terms.customer} />],
-        ["Arbiter", <ParticipantLink id={terms.arbiter} />],
-        ["Started", account && <Time value={account.start} />],
-        ["Periods settled", account && `${account.settled} of ${account.periods}`],
-        ["Meter", reading && `${reading.total.toLocaleString("en-GB")} ${terms.meter}`],
-        ["Last reading", reading && <Time value={reading.at} />],
-        ["Cap per period", terms.meter && <Money amount={terms.cap} currency={terms.currency} />],
-        ["Id", <CopyableId kind="ctrt" id={id} />],
-      ]}
-    />
-  );
-}
-
-function LoadedContract({ page }: PageProps) {
-  const { serial, contract, termNotes, warnings, documents } = page;
-  const { provider, customer, meter } = contract.terms;
-  const me = useMe();
-  const party = me && PARTIES.find((it) => isMe(me, contract.terms[it]));
-  const description = (
-    <>
-      <ParticipantName id={customer} /> rents this unit from <ParticipantName id={provider} />
-      {meter && `, and pays by the ${meter.slice(0, -1)}`}.
-    </>
-  );
-  return (
-    <Page
-      title={`Contract for ${serial}`}
-      badge={<ContractBadge status={contract.status} />}
-      description={description}
-      back={BACK}
-    >
-      <div class="with-aside">
-        <div class="stack">
-          {warnings.map((it) => (
-            <Notice tone="danger">{it}</Notice>
-          ))}
-          <Progress page={page} party={party} />
-          <Card title="Terms">
-            <Notes notes={termNotes} />
+  const party = PARTIES.find((it) => isMe(me, terms[it]));
+  return {
+    name: `Contract for ${serial}`,
+    status: <ContractBadge status={contract.status} />,
+    description: (
+      <>
+        <ParticipantName id={terms.customer} /> rents this unit from <ParticipantName id={terms.provider} />
+        {terms.meter && `, and pays by the ${terms.meter.slice(0, -1)}`}.
+      </>
+    ),
+    facts: [
+      ["Unit", <a href={`/p/${idToText("unit", terms.unit)}`}>{serial}</a>],
+      ["Design", version && <DesignLink version={version} />],
+      ["Provider", <ParticipantLink id={terms.provider} />],
+      ["Customer", <ParticipantLink id={terms.customer} />],
+      ["Arbiter", <ParticipantLink id={terms.arbiter} />],
+      ["Started", account && <Time value={account.start} />],
+      ["Periods settled", account && `${account.settled} of ${account.periods}`],
+      ["Meter", reading && `${reading.total.toLocaleString("en-GB")} ${terms.meter}`],
+      ["Last reading", reading && <Time value={reading.at} />],
+      ["Cap per period", terms.meter && <Money amount={terms.cap} currency={terms.currency} />],
+    ],
+    aside: <Escrow page={page} />,
+    main: (
+      <>
+        {warnings.map((it) => (
+          <Notice tone="danger">{it}</Notice>
+        ))}
+        <Progress page={page} party={party} />
+        <Card title="Terms">
+          <Notes notes={termNotes} />
+        </Card>
+        {documents.length > 0 && (
+          <Card title="Documents">
+            <DocumentList documents={documents} canRead={() => party !== undefined} />
           </Card>
-          {documents.length > 0 && (
-            <Card title="Documents">
-              <DocumentList documents={documents} canRead={() => party !== undefined} />
-            </Card>
-          )}
-        </div>
-        <div class="stack">
-          <Escrow page={page} />
-          <ContractDetails page={page} />
-        </div>
-      </div>
-      <Statements page={page} />
-    </Page>
-  );
-}
-
-export function ContractPage() {
-  const { params } = useRoute();
-  const page = useLiveRead((client) => readContractPage(client, parseId("ctrt", params["contract"])));
-  if (page.status === "done") return <LoadedContract page={page.value} />;
-  return <PendingPage title="Contract" back={BACK} load={page} />;
-}
+        )}
+      </>
+    ),
+    bottom: <Statements page={page} />,
+  };
+};

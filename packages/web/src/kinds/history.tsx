@@ -1,0 +1,83 @@
+/** A record's events and related records. The node chooses them, so they only inform. */
+import { listHistory } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
+import { type Id, type IdKind, toJson } from "@touchmark/core";
+import type { ListedEntity } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
+import { describeEvent, statusOfRecord } from "@touchmark/tasks/views";
+import { useState } from "preact/hooks";
+import { Read, useLiveRead } from "../account/reads.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
+import { cached } from "../records/cache.ts";
+import { NamedLink } from "../records/record-link.tsx";
+import { RecordStatus } from "../records/record-status.tsx";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { ShowMore } from "../ui/tables/paged.tsx";
+import { Time } from "../ui/time.tsx";
+
+const PAGE_EVENTS = 10;
+const RELATED_MAX = 50;
+const RELATED_SHOWN = 5;
+
+export function History({ id }: { readonly id: string }) {
+  const [after, setAfter] = useState<string>();
+  const read = async (client: TaskClient) => {
+    const page = await client.api.call(listHistory, { id, after, limit: PAGE_EVENTS });
+    const entries = page.items.map(async ({ cursor, event, time }) => ({
+      time,
+      ...(await cached(client, `event ${cursor}`, () => describeEvent(client, event))),
+    }));
+    return { ...page, entries: await Promise.all(entries) };
+  };
+  return (
+    <Card title="History" description="As this node reports it.">
+      <Read live read={read} inputs={[after]}>
+        {({ entries, next, isComplete }) => (
+          <>
+            <ol class="trail small">
+              {entries.map(({ title, details, time }) => (
+                <li class="tone-neutral">
+                  <p>
+                    <strong>{title}</strong> <bdi>{details}</bdi>
+                  </p>
+                  <p class="muted">
+                    <Time value={time} />
+                  </p>
+                </li>
+              ))}
+              {entries.length === 0 && <li class="muted">No events that you may see.</li>}
+            </ol>
+            {!isComplete && <p class="muted small">This node does not keep the oldest events.</p>}
+            {(next ?? after) && (
+              <Button small onClick={() => setAfter(next)}>
+                {next ? "Older events" : "Newest events"}
+              </Button>
+            )}
+          </>
+        )}
+      </Read>
+    </Card>
+  );
+}
+
+export function Related({ of, entity }: { readonly of: string; readonly entity: ListedEntity<Id<IdKind>> }) {
+  const load = useLiveRead(({ api }) => api.list(entity, { of, limit: RELATED_MAX }).catch(ignoreDenial));
+  const { items = [], next } = valueOfLoad(load) ?? {};
+  const rows = items
+    .map((it) => ({ id: `${toJson(entity.key, it.id)}`, status: statusOfRecord(it.record) }))
+    .filter((it) => it.id !== of);
+  if (rows.length === 0) return null;
+  return (
+    <Card title={`Related ${entity.path}`} description={next && "There are more than this page shows."}>
+      <ShowMore items={rows} step={RELATED_SHOWN}>
+        {({ id, status }) => (
+          <p key={id} class="row-between small">
+            <NamedLink id={id} />
+            {status && <RecordStatus status={status} />}
+          </p>
+        )}
+      </ShowMore>
+    </Card>
+  );
+}

@@ -1,0 +1,17 @@
+import { type Id, idToText } from "@touchmark/core";
+import type { TaskClient } from "@touchmark/tasks";
+import { isUnderway, readPacking, readShipmentPage } from "@touchmark/tasks/purchasing";
+import type { Me } from "../account/account.ts";
+import { cached } from "../records/cache.ts";
+import { isMe } from "../records/own-records.tsx";
+
+/** A packing list never changes, so it is downloaded once. */
+export async function readShipmentView(client: TaskClient, id: Id<"ship">, me: Me | undefined) {
+  const page = await readShipmentPage(client, id);
+  const { shipment } = page;
+  const packing = await cached(client, `packing ${idToText("ship", id)}`, () =>
+    readPacking(client, shipment),
+  );
+  const canScan = isMe(me, shipment.receiver) && isUnderway(shipment) && packing.pallets.length > 0;
+  return { ...page, packing, canScan };
+}
