@@ -1,6 +1,7 @@
 export * from "./chips/seal-scans.ts";
 export * from "./chips/submit-tap.ts";
 export { field, parseAmount } from "./fields/field.ts";
+export { performForEach } from "./records/bulk.ts";
 export * from "./records/channel-nodes.ts";
 export { requireOwnRole } from "./records/checks.ts";
 export * from "./records/design-lookup.ts";

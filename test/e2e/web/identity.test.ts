@@ -158,7 +158,7 @@ test("a task waits for another tab, and resends the step that was signed before 
   const name = uniqueName("Rui");
   await approveRegistration(registrar, { request: await newRequest(name), roles: [] });
   const grantRole = async (tab: Page): Promise<void> => {
-    await tab.getByLabel("Search by name").fill(name);
+    await tab.getByLabel("Search this list").fill(name);
     await button(tab, `Roles of ${name}`).click();
     await tab.getByRole("checkbox", { name: /^Carrier/ }).check();
     await button(tab, "Continue").click();

@@ -3,15 +3,22 @@ import { join } from "node:path";
 import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { openChips } from "@touchmark/client/native";
+import { parseMeasurement } from "@touchmark/client/text";
 import { bytesToHex, idToText, must } from "@touchmark/core";
 import { checkSeal, chipOf } from "@touchmark/tasks";
-import { createMachine, readOrderProduction, retireMachine } from "@touchmark/tasks/production";
+import {
+  cancelLot,
+  createLot,
+  createMachine,
+  readOrderProduction,
+  retireMachine,
+} from "@touchmark/tasks/production";
 import { shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { checkLayout } from "./support/accessibility.ts";
-import { actAs, goTo, openBrowser, openTab, visit } from "./support/browser.ts";
+import { actAs, alterResponses, goTo, openBrowser, openTab, visit } from "./support/browser.ts";
 import { amountsIn, button, press, submitForm, upload } from "./support/controls.ts";
 import {
   acceptedOrder,
@@ -131,9 +138,31 @@ test("a supplier registers a lot and offers a part of it, which the maker accept
   await actAs(page, "max");
   await press(row, "Accept the lot");
   expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
-  await page.getByLabel("Batch or material").fill(uniqueName("absent"));
-  await page.keyboard.press("Enter");
-  await page.getByText("No stock found").waitFor();
+  await page.getByLabel("Search this list").fill("unobtainium");
+  await page.getByText("Nothing matches these filters").waitFor();
+});
+
+test("a sorted search shows proven names, and a bulk action asks once and reports the lot that was refused", async () => {
+  const sue = await clientOf("sue");
+  const register = (material: string) => createLot(sue, { material, quantity: parseMeasurement("1kg") });
+  const { lot } = await register("Zirconia-B");
+  await register("Zirconia-C");
+  await register("Zirconia-A");
+  const page = await visit("/unknown", "sue");
+  await alterResponses(page, "**/v1/search/**", (it) => it.replaceAll("Zirconia-A", "Scrap"));
+  await goTo(page, "/lists/lots?q=zirc&sort=name&status=OPEN");
+  await page.getByLabel("Select row 3").waitFor();
+  expect(await page.locator("td a").allInnerTexts()).toEqual(["Zirconia-A", "Zirconia-B", "Zirconia-C"]);
+  await page.getByLabel("Select all on this page").check();
+  await button(page, "Put in quarantine (3)").click();
+  const dialog = page.locator(".action-dialog");
+  await dialog.getByText("Zirconia-A, Zirconia-B, Zirconia-C").waitFor();
+  await cancelLot(sue, { lot });
+  await button(dialog, "Sign").click();
+  expect(await dialog.getByRole("alert").innerText()).toMatch(/^2 of 3 done, 1 failed\s+Zirconia-B: /);
+  await button(dialog, "Close").click();
+  await page.getByLabel("Status").selectOption("In quarantine");
+  await button(page, "Release (2)").waitFor();
 });
 
 test("a maker starts a stock job and a test job from the jobs page", async () => {

@@ -80,3 +80,6 @@ export async function loadMachineKey(
     throw new InputError("cannot decrypt the key file", "The passphrase is wrong, or the file was modified.");
   await storeKey(secret);
 }
+
+/** Supplies the tasks that give a machine a new key. */
+export const provideNewKey = () => ({ newKey: newMachineKey });

@@ -1,6 +1,6 @@
 import { formatSize, shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
-import { storageUsage } from "@touchmark/state";
+import { files, storageUsage } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
   createFile,
@@ -15,6 +15,8 @@ import { useLocation } from "preact-iso";
 import { type Me, useMe } from "../account/account.ts";
 import { Read, useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
+import type { List } from "../lists/list.ts";
+import { RecordList } from "../lists/record-list.tsx";
 import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { Name } from "../records/links.tsx";
@@ -27,42 +29,15 @@ import type { Column } from "../ui/tables/table.tsx";
 import { Tabs, useViews } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 
-interface View {
-  readonly name: string;
-  readonly label: string;
-  readonly empty: readonly [title: string, text: string];
-  includes(isMine: boolean, isEncrypted: boolean): boolean;
-}
-
-const VIEWS: readonly [View, ...View[]] = [
-  {
-    name: "encrypted",
-    label: "Encrypted",
-    empty: [
-      "You have no encrypted files",
-      "Protected designs and private documents that you store appear here.",
-    ],
-    includes: (isMine, isEncrypted) => isMine && isEncrypted,
-  },
-  {
-    name: "public",
-    label: "Public",
-    empty: [
-      "You have no public files",
-      "Open designs, and the pictures and descriptions of your designs, appear here.",
-    ],
-    includes: (isMine, isEncrypted) => isMine && !isEncrypted,
-  },
+const VIEWS = [
+  { name: "encrypted", label: "Encrypted", text: "Protected designs and private documents appear here." },
+  { name: "public", label: "Public", text: "Open designs, pictures and descriptions appear here." },
   {
     name: "shared",
     label: "Shared with me",
-    empty: [
-      "Nobody has shared a file with you",
-      "Files that you were granted, or have opened under a licence, appear here.",
-    ],
-    includes: (isMine) => !isMine,
+    text: "Files that you were granted or have opened appear here.",
   },
-];
+] as const;
 
 function FileLink({ file }: { readonly file: FileRef }) {
   const id = idToText("file", file.id);
@@ -88,41 +63,52 @@ function StorageUse({ me }: { readonly me: Me }) {
     <Loaded load={useLiveRead(read)} inline>
       {([used = 0, quota]) => (
         <p class="muted small">
-          You use {formatSize(used)} of your {formatSize(quota)}. This node lists the files, and each file's
-          page verifies its record.
+          You use {formatSize(used)} of your {formatSize(quota)}.
         </p>
       )}
     </Loaded>
   );
 }
 
-function FileList({ me }: { readonly me: Me }) {
-  const [view, tabs] = useViews(VIEWS);
-  const isShown = ({ record }: FileRef) =>
-    view.includes(equalBytes(record.registrant, me.id), record.plainDigest !== undefined);
-  const empty = (
-    <Empty icon={Files} title={view.empty[0]}>
-      {view.empty[1]}
-    </Empty>
+/** The index does not know a file's readers, so this list comes from the node's links between records. */
+function SharedFiles({ me, text }: { readonly me: Me; readonly text: string }) {
+  return (
+    <Card>
+      <Read live read={(client) => listFilesOf(client, me.id)}>
+        {(all) => (
+          <PagedTable
+            label="Files"
+            columns={COLUMNS}
+            rows={all.filter((it) => !equalBytes(it.record.registrant, me.id))}
+            keyOf={(it) => idToText("file", it.id)}
+            empty={
+              <Empty icon={Files} title="Nobody has shared a file with you">
+                {text}
+              </Empty>
+            }
+          />
+        )}
+      </Read>
+    </Card>
   );
+}
 
+function FileList({ me }: { readonly me: Me }) {
+  const [{ name, text }, tabs] = useViews(VIEWS);
+  const list: List<"file", FileRef["record"]> = {
+    entity: files,
+    title: "Files",
+    searchHint: "Design title",
+    roles: { registrant: "Yours" },
+    statuses: { LIVE: "Stored" },
+    where: (it) => (it.plainDigest === undefined) === (name === "public"),
+    columns: COLUMNS,
+    empty: { icon: Files, title: `You have no ${name} files`, text },
+  };
   return (
     <>
       <Tabs label="Kinds of file" tabs={tabs} />
-      <Card>
-        <Read live read={(client) => listFilesOf(client, me.id)}>
-          {(all) => (
-            <PagedTable
-              key={view.name}
-              label="Files"
-              columns={COLUMNS}
-              rows={all.filter(isShown)}
-              keyOf={(it) => idToText("file", it.id)}
-              empty={empty}
-            />
-          )}
-        </Read>
-      </Card>
+      {name === "shared" ? <SharedFiles me={me} text={text} /> : <RecordList list={list} />}
       <StorageUse me={me} />
     </>
   );

@@ -1,153 +1,145 @@
-import type { Api } from "@touchmark/client";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  type Advance,
-  advances,
-  type Invoice,
-  invoices,
-  type Receivable,
-  receivables,
-} from "@touchmark/state";
-import type { Found } from "@touchmark/tasks";
+import { type Id, idToText } from "@touchmark/core";
+import { advances, type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
 import { ReceiptText } from "lucide-preact";
-import type { Me } from "../account/account.ts";
+import { type ComponentChildren } from "preact";
+import { useMe } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
-import { SignedIn } from "../account/signed-in.tsx";
+import { columnsOf } from "../lists/columns.tsx";
+import { ANY } from "../lists/list.ts";
+import { listPage } from "../lists/record-list.tsx";
+import { ledgerRevision } from "../network/updates.ts";
+import { cached } from "../records/cache.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
-import { readListing } from "../records/listing.ts";
-import { moneyColumn } from "../records/money.tsx";
-import { ListingNote } from "../records/own-records.tsx";
-import { Card } from "../ui/card.tsx";
-import { Page } from "../ui/page.tsx";
-import { EmptyCard } from "../ui/states.tsx";
-import { PagedTable } from "../ui/tables/paged.tsx";
-import type { Column } from "../ui/tables/table.tsx";
+import { Money, moneyColumn } from "../records/money.tsx";
+import { isMe } from "../records/own-records.tsx";
+import { TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { FinanceBadge } from "./status-badges.tsx";
 
-interface InvoiceRow extends Found<"inv", Invoice> {
-  /** The participant's own part of the invoice, as its debtor or as a holder. */
-  readonly amount: number;
-  readonly note?: string | undefined;
-  readonly key: string;
-}
+const [invoice, receivable, advance] = [columnsOf(invoices), columnsOf(receivables), columnsOf(advances)];
 
-function invoiceColumns(party: "debtor" | "creditor"): readonly Column<InvoiceRow>[] {
-  return [
-    {
-      header: "Invoice",
-      cell: ({ id, record, note }) => (
-        <>
-          <a href={`/invoices/${idToText("inv", id)}`}>
-            <DesignTitle version={record.version} />
-          </a>
-          {note && <div class="muted small">{note}</div>}
-        </>
-      ),
-    },
-    { header: "Status", cell: ({ record }) => <FinanceBadge status={record.status} /> },
-    {
-      header: party === "debtor" ? "Debtor" : "Issued to",
-      wideOnly: true,
-      cell: ({ record }) => <ParticipantName id={record[party]} />,
-    },
-    { header: "Due", wideOnly: true, cell: ({ record }) => <Time value={record.dueAt} /> },
-    moneyColumn("Amount", (it) => [it.amount, it.record.currency]),
-  ];
-}
+const SHARED = {
+  tabs: [
+    { href: "/invoices", label: "Invoices" },
+    { href: "/lists/receivables", label: "Receivables" },
+    { href: "/lists/advances", label: "Advances" },
+  ],
+  searchHint: "Design or part",
+  badge: FinanceBadge,
+};
 
-const ADVANCE_COLUMNS: readonly Column<Found<"advn", Advance>>[] = [
-  {
-    header: "Order",
-    cell: ({ record }) => (
-      <a href={`/orders/${idToText("ordr", record.order)}`}>
-        <DesignTitle version={record.version} />
-      </a>
-    ),
+export const InvoicesPage = listPage({
+  ...SHARED,
+  entity: invoices,
+  title: "Invoices",
+  description: "What you owe and have invoiced for orders with payment terms.",
+  roles: { [ANY]: "All", debtor: "To pay", creditor: "Issued by you" },
+  columns: [
+    invoice.link("Invoice", (it) => <DesignTitle version={it.version} />),
+    invoice.status((it) => <FinanceBadge status={it.status} />),
+    invoice.party("Debtor", (it) => it.debtor),
+    invoice.party("Creditor", (it) => it.creditor),
+    invoice.time("Due", (it) => it.dueAt),
+    moneyColumn("Amount", ({ record }) => [record.amount, record.currency]),
+  ],
+  empty: {
+    icon: ReceiptText,
+    title: "You have no invoices yet",
+    text: "An order with payment terms becomes an invoice when it is completed. Invoices that you finance are under Receivables.",
   },
-  { header: "Status", cell: ({ record }) => <FinanceBadge status={record.status} /> },
-  { header: "Maker", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.maker} /> },
-  { header: "Financier", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.financier} /> },
-  moneyColumn("Repayment", ({ record }) => [record.repayment, record.currency]),
-];
+});
 
-/** What a receivable means to the participant. Undefined if it is no longer theirs. */
-function stakeIn({ holder, amount, offer, pledge }: Receivable, me: Id<"acct">) {
-  if (equalBytes(holder, me)) return { amount, note: pledge && "Pledged" };
-  if (pledge && equalBytes(pledge.financier, me)) return { amount: pledge.owed, note: "Pledged to you" };
-  return offer && equalBytes(offer.to, me) ? { amount, note: "Offered to you" } : undefined;
+function InvoiceCell({
+  id,
+  show,
+}: {
+  readonly id: Id<"inv">;
+  readonly show: (invoice: Invoice) => ComponentChildren;
+}) {
+  // The cells of a row share one read for each revision of the ledger.
+  const key = idToText("inv", id);
+  const read = (client: TaskClient) =>
+    cached(client, `${key} ${ledgerRevision.peek()}`, () => client.require(invoices, id));
+  return (
+    <Read inline read={read} inputs={[key]}>
+      {show}
+    </Read>
+  );
 }
 
-async function readLists(api: Api, me: Me) {
-  const filter = { of: me.idText };
-  const listings = await Promise.all([
-    readListing(api, invoices, filter),
-    readListing(api, receivables, filter),
-    readListing(api, advances, filter),
-  ]);
-  const [all, parts, loans] = listings;
-  const newestFirst = all.rows.toSorted((a, b) => Number(b.record.issuedAt - a.record.issuedAt));
-  return {
-    toPay: newestFirst
-      .filter((it) => equalBytes(it.record.debtor, me.id))
-      .map((it) => ({ ...it, amount: it.record.amount, key: idToText("inv", it.id) })),
-    toReceive: newestFirst.flatMap((invoice) =>
-      parts.rows.flatMap(({ id, record }) => {
-        const stake = equalBytes(record.invoice, invoice.id) ? stakeIn(record, me.id) : undefined;
-        return stake === undefined ? [] : [{ ...invoice, ...stake, key: idToText("rcv", id) }];
-      }),
-    ),
-    loans: loans.rows.filter((it) => it.record.status !== "CANCELLED"),
-    isComplete: listings.every((it) => it.isComplete),
-  };
+function ofInvoice(show: (invoice: Invoice) => ComponentChildren) {
+  return (it: Receivable) => <InvoiceCell key={it.status} id={it.invoice} show={show} />;
 }
 
-function Lists({ toPay, toReceive, loans, isComplete }: Awaited<ReturnType<typeof readLists>>) {
-  if (toPay.length + toReceive.length + loans.length === 0)
-    return (
-      <EmptyCard icon={ReceiptText} title="You have no invoices yet">
-        An order with payment terms becomes an invoice when it settles.
-      </EmptyCard>
-    );
-  const sections = [
-    ["To pay", toPay, "creditor"],
-    ["To receive", toReceive, "debtor"],
-  ] as const;
+function Stake({ holder, pledge, currency }: Receivable) {
+  const me = useMe();
+  if (isMe(me, holder)) return <>{pledge && "Pledged"}</>;
+  if (pledge === undefined || !isMe(me, pledge.financier)) return <>Offered to you</>;
   return (
     <>
-      {sections.map(
-        ([title, rows, party]) =>
-          rows.length > 0 && (
-            <Card key={title} title={title}>
-              <PagedTable label={title} columns={invoiceColumns(party)} rows={rows} keyOf={(it) => it.key} />
-            </Card>
-          ),
-      )}
-      {loans.length > 0 && (
-        <Card title="Advances" description="Loans against orders that are in escrow.">
-          <PagedTable
-            label="Advances"
-            columns={ADVANCE_COLUMNS}
-            rows={loans}
-            keyOf={(it) => idToText("advn", it.id)}
-          />
-        </Card>
-      )}
-      <ListingNote isComplete={isComplete} />
+      Pledged to you for <Money amount={pledge.owed} currency={currency} />
     </>
   );
 }
 
-export function InvoicesPage() {
-  return (
-    <Page title="Invoices" description="What you owe and are owed for orders with payment terms.">
-      <SignedIn to="see your invoices">
-        {(me) => (
-          <Read live read={({ api }) => readLists(api, me)}>
-            {(it) => <Lists {...it} />}
-          </Read>
-        )}
-      </SignedIn>
-    </Page>
-  );
-}
+export const ReceivablesPage = listPage({
+  ...SHARED,
+  entity: receivables,
+  title: "Receivables",
+  description: "The parts of invoices that are owed, pledged or offered to you.",
+  roles: {
+    "holder,pledge,offer": "All",
+    holder: "Owed to you",
+    pledge: "Pledged to you",
+    offer: "Offered to you",
+  },
+  columns: [
+    {
+      header: "Invoice",
+      cell: ({ record }) => (
+        <TwoLines
+          first={
+            <a href={`/invoices/${idToText("inv", record.invoice)}`}>
+              {ofInvoice((it) => <DesignTitle version={it.version} />)(record)}
+            </a>
+          }
+          second={<Stake {...record} />}
+        />
+      ),
+    },
+    receivable.status(ofInvoice((it) => <FinanceBadge status={it.status} />)),
+    receivable.detail(
+      "Debtor",
+      ofInvoice((it) => <ParticipantName id={it.debtor} />),
+    ),
+    receivable.detail(
+      "Due",
+      ofInvoice((it) => <Time value={it.dueAt} />),
+    ),
+    moneyColumn("Amount", ({ record }) => [record.amount, record.currency]),
+  ],
+  empty: { icon: ReceiptText, title: "You have no receivables" },
+});
+
+export const AdvancesPage = listPage({
+  ...SHARED,
+  entity: advances,
+  title: "Advances",
+  description: "Loans against orders that are in escrow.",
+  columns: [
+    {
+      header: "Order",
+      cell: ({ record }) => (
+        <a href={`/orders/${idToText("ordr", record.order)}`}>
+          <DesignTitle version={record.version} />
+        </a>
+      ),
+    },
+    advance.status((it) => <FinanceBadge status={it.status} />),
+    advance.party("Maker", (it) => it.maker),
+    advance.party("Financier", (it) => it.financier),
+    moneyColumn("Repayment", ({ record }) => [record.repayment, record.currency]),
+  ],
+  empty: { icon: ReceiptText, title: "You have no advances" },
+});

@@ -1,7 +1,7 @@
 import { participantLabel } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { type Participant, participants, type Role } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
+import { equalBytes, idToText } from "@touchmark/core";
+import { type Participant, participants } from "@touchmark/state";
+import { type Found } from "@touchmark/tasks";
 import {
   grantRoles,
   reinstateParticipant,
@@ -10,39 +10,20 @@ import {
   verifyParticipant,
 } from "@touchmark/tasks/identity";
 import { Search } from "lucide-preact";
-import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.tsx";
+import { columnsOf } from "../lists/columns.tsx";
+import { EVERYONE, type List } from "../lists/list.ts";
+import { listPage, RecordList } from "../lists/record-list.tsx";
 import { ParticipantBadge } from "../records/links.tsx";
-import { readListing } from "../records/listing.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
-import { PagedTable } from "../ui/tables/paged.tsx";
-import { actionsColumn, type Column } from "../ui/tables/table.tsx";
+import { actionsColumn } from "../ui/tables/table.tsx";
 import { countryName } from "./countries.ts";
 import { RoleBadges } from "./roles.tsx";
 
-interface Row {
-  readonly id: Id<"acct">;
-  readonly record: Participant;
-}
-
-/** Bounds the work that a node can cause with an endless list. */
-const REQUESTS_MAX = 20;
-
-/** The node lists by id, so sorting and searching by name need the whole list. */
-async function readAll({ api }: TaskClient): Promise<readonly Row[]> {
-  const { rows } = await readListing(api, participants, {}, REQUESTS_MAX);
-  return rows.filter((it) => it.record.status !== "FUND").sort((a, b) => nameOf(a).localeCompare(nameOf(b)));
-}
+type Row = Found<"acct", Participant>;
 
 function nameOf({ id, record }: Row): string {
   return participantLabel(id, record);
-}
-
-function rolesOf({ record }: Row): readonly Role[] {
-  return record.roles.map((it) => it.role);
 }
 
 const STATUS_TASKS = {
@@ -74,39 +55,27 @@ function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
   );
 }
 
-function Rows({ rows, me }: { readonly rows: readonly Row[]; readonly me: Me }) {
-  const [search, setSearch] = useState("");
+const { link, detail } = columnsOf(participants);
 
-  const found = rows.filter((it) => nameOf(it).toLowerCase().includes(search.trim().toLowerCase()));
-  const columns: readonly Column<Row>[] = [
-    {
-      header: "Name",
-      cell: (it) => (
-        <a href={`/participants/${idToText("acct", it.id)}`}>
-          <bdi>{nameOf(it)}</bdi>
-        </a>
-      ),
-    },
-    { header: "Country", wideOnly: true, cell: (it) => countryName(it.record.country) },
-    { header: "Roles", wideOnly: true, cell: (it) => <RoleBadges roles={rolesOf(it)} /> },
-    { header: "Status", wideOnly: true, cell: (it) => <ParticipantBadge status={it.record.status} /> },
-    actionsColumn((it) => <Actions row={it} me={me} />),
-  ];
-  return (
-    <>
-      <TextField label="Search by name" type="search" value={search} onChange={setSearch} />
-      <PagedTable
-        label="Participants"
-        columns={columns}
-        rows={found}
-        keyOf={(it) => idToText("acct", it.id)}
-        empty={<Empty icon={Search} title="No participant has this name" />}
-      />
-    </>
-  );
-}
+const PARTICIPANTS: List<"acct", Participant> = {
+  entity: participants,
+  title: "Participants",
+  roles: { [EVERYONE]: "All" },
+  badge: ParticipantBadge,
+  sort: "name",
+  columns: [
+    link("Name", (_, row) => nameOf(row)),
+    detail("Country", (it) => countryName(it.country)),
+    detail("Roles", ({ roles }) => <RoleBadges roles={roles.map((it) => it.role)} />),
+    detail("Status", (it) => <ParticipantBadge status={it.status} />),
+  ],
+  empty: { icon: Search, title: "No participants yet" },
+};
 
+export const ParticipantsPage = listPage(PARTICIPANTS);
+
+/** The list with a registrar's actions. */
 export function ParticipantList({ me }: { readonly me: Me }) {
-  const load = useLiveRead(readAll);
-  return <Loaded load={load}>{(rows) => <Rows rows={rows} me={me} />}</Loaded>;
+  const actions = actionsColumn((it: Row) => <Actions row={it} me={me} />);
+  return <RecordList list={{ ...PARTICIPANTS, columns: [...PARTICIPANTS.columns, actions] }} />;
 }

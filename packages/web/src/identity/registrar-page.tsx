@@ -1,7 +1,6 @@
 import { UserCheck } from "lucide-preact";
 import { useConnection } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { EmptyCard } from "../ui/states.tsx";
 import { ApplicationQueue } from "./application-review.tsx";
@@ -18,12 +17,11 @@ export function RegistrarPage() {
             <>
               <ApplicationQueue connection={connection} />
               <RecoveryQueue connection={connection} />
-              <Card
-                title="Participants"
-                description="As the node lists them. You can suspend only participants that you admitted."
-              >
-                <ParticipantList me={me} />
-              </Card>
+              <div>
+                <h2>Participants</h2>
+                <p class="muted small">You can suspend only participants that you admitted.</p>
+              </div>
+              <ParticipantList me={me} />
             </>
           ) : (
             <EmptyCard icon={UserCheck} title="Only registrars can review applications" />

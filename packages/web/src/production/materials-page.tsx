@@ -1,6 +1,5 @@
-import { shortId } from "@touchmark/client/text";
-import { idToText } from "@touchmark/core";
-import { lots } from "@touchmark/state";
+import { batches, type Lot, lots } from "@touchmark/state";
+import { type TaskClient } from "@touchmark/tasks";
 import {
   acceptLot,
   cancelLotTransfer,
@@ -8,153 +7,110 @@ import {
   createLot,
   importLot,
   mergeLots,
+  quarantineLot,
   rejectLot,
   releaseLot,
   transferLot,
 } from "@touchmark/tasks/production";
 import { Layers, Plus } from "lucide-preact";
-import type { Me } from "../account/account.ts";
+import { useMe } from "../account/account.ts";
+import { columnsOf } from "../lists/columns.tsx";
+import { ANY, type List, type ListRow } from "../lists/list.ts";
+import { listPage } from "../lists/record-list.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
-import { isMe, useProven } from "../records/own-records.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
+import { isMe } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
-import { Badge } from "../ui/badge.tsx";
-import { Card } from "../ui/card.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
-import { PagedTable } from "../ui/tables/paged.tsx";
-import type { Column } from "../ui/tables/table.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
-import { dateOf } from "../ui/time.tsx";
 import { OfferPrice, quantityText } from "../units/labels.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
-import { RowTasks } from "./row-tasks.tsx";
-import { type StockRow as Row, StockList } from "./stock-list.tsx";
-import { Workshop } from "./workshop.tsx";
+import { LotStatus } from "./lot-status.tsx";
+import { WORKSHOP_TABS } from "./workshop.ts";
 
-export function MaterialsPage() {
-  return <Workshop>{(me) => <Materials me={me} />}</Workshop>;
+const { link, status, detail, time } = columnsOf(lots);
+const ROW_TASKS = [acceptLot, rejectLot, transferLot, cancelLotTransfer, releaseLot];
+
+async function batchNumbers(client: TaskClient, records: readonly Lot[]) {
+  const ids = records.flatMap((it) => (it.batch ? [it.batch] : []));
+  const found = await client.getMany(batches, ids);
+  return records.map((it) => it.batch && found[ids.indexOf(it.batch)]?.number);
 }
 
-const LOT_COLUMN: Column<Row> = {
-  header: "Item",
-  cell: ({ id, record, number }) => (
-    <TwoLines
-      first={
-        <>
-          {quantityText(record.left, record.unit)} of{" "}
-          {record.version ? <DesignTitle version={record.version} /> : record.class}
-        </>
-      }
-      second={
-        <a href={`/explorer/records/${idToText("lot", id)}`}>
-          {number ? `Batch ${number}` : shortId("lot", id)}
-        </a>
-      }
-    />
-  ),
-};
-
-const STOCK_COLUMNS: readonly Column<Row>[] = [
-  LOT_COLUMN,
-  {
-    header: "Origin",
-    wideOnly: true,
-    cell: ({ record }) => (record.programme === undefined ? "No programme" : "Certified programme"),
-  },
-  { header: "Status", cell: (row) => <LotStatus {...row} /> },
-  {
-    header: "Actions",
-    number: true,
-    cell: (row) => <RowTasks {...row} entity={lots} main={[transferLot, cancelLotTransfer, releaseLot]} />,
-  },
-];
-
-const OFFERED_COLUMNS: readonly Column<Row>[] = [
-  LOT_COLUMN,
-  {
-    header: "From",
-    cell: ({ record }) => (
-      <TwoLines
-        first={<ParticipantLink id={record.owner} />}
-        second={<OfferPrice price={record.offer?.price} />}
-      />
-    ),
-  },
-  { header: "Warnings", cell: ({ id }) => <WarningBadges of={idToText("lot", id)}>None</WarningBadges> },
-  actionsColumn((row) => <RecordTasks {...row} small entity={lots} tasks={[acceptLot, rejectLot]} />),
-];
-
-const keyOf = ({ id }: Row) => idToText("lot", id);
-
-function Materials({ me }: { readonly me: Me }) {
-  const isSupplier = me.roles.includes("supplier");
-  const empty = (
-    <Empty icon={Layers} title="No stock found">
-      {isSupplier
-        ? "Register a lot, then transfer it to a maker."
-        : "When a supplier offers you a lot, you can accept it here."}
-    </Empty>
-  );
+function Commitment({ offer, owner, reserved, unit }: Lot) {
+  const isMine = isMe(useMe(), owner);
+  if (offer === undefined) return <>{reserved > 0 && `${quantityText(reserved, unit)} reserved`}</>;
   return (
     <>
-      <Loaded load={useProven(lots, me, (it) => isMe(me, it.offer?.to))}>
-        {(offered) =>
-          offered.length > 0 && (
-            <Card title="Offered to you">
-              <PagedTable label="Offered lots" columns={OFFERED_COLUMNS} rows={offered} keyOf={keyOf} />
-            </Card>
-          )
-        }
-      </Loaded>
-      <Card
-        title="Stock"
-        description="Your lots of material and batches of parts."
-        actions={
-          <>
-            <PrintLabels />
-            <TaskButton task={importLot} />
-            {me.roles.includes("maker") && <TaskButton task={createBatch} />}
-            {isSupplier && <TaskButton task={createLot} icon={Plus} variant="primary" />}
-          </>
-        }
-      >
-        <StockList me={me}>
-          {(rows) => (
-            <>
-              <PagedTable label="Your lots" columns={STOCK_COLUMNS} rows={rows} keyOf={keyOf} empty={empty} />
-              {rows.length > 1 && <TaskButton task={mergeLots} />}
-            </>
-          )}
-        </StockList>
-      </Card>
+      {isMine ? "To" : "From"} <ParticipantLink id={isMine ? offer.to : owner} />:{" "}
+      <OfferPrice price={offer.price} />
     </>
   );
 }
 
-function LotStatus({ id, record: { offer, bestBefore, reserved, unit, status } }: Row) {
-  if (status === "QUARANTINED" || status === "IN_TRANSIT")
-    return (
-      <>
-        {status === "QUARANTINED" ? (
-          <Badge tone="warning">In quarantine</Badge>
-        ) : (
-          <Badge tone="info">In transit</Badge>
-        )}
-        <WarningBadges of={idToText("lot", id)} />
-      </>
-    );
-  const isExpired = bestBefore !== undefined && dateOf(bestBefore) <= new Date();
-  const stock = isExpired ? <Badge tone="warning">Expired</Badge> : <Badge tone="success">In stock</Badge>;
-  return (
-    <TwoLines
-      first={
-        <WarningBadges of={idToText("lot", id)}>
-          {offer ? <Badge tone="info">Offered</Badge> : stock}
-        </WarningBadges>
-      }
-      second={
-        offer ? <ParticipantLink id={offer.to} /> : reserved > 0 && `${quantityText(reserved, unit)} reserved`
-      }
-    />
-  );
-}
+const STOCK: List<"lot", Lot> = {
+  entity: lots,
+  title: "Stock",
+  description: "Your lots of material and batches of parts.",
+  tabs: WORKSHOP_TABS,
+  actions: ({ roles }) => (
+    <>
+      <PrintLabels />
+      <TaskButton task={importLot} />
+      {roles.includes("maker") && <TaskButton task={createBatch} />}
+      {roles.includes("supplier") && <TaskButton task={createLot} icon={Plus} variant="primary" />}
+    </>
+  ),
+  searchHint: "Batch, part or material",
+  roles: { "owner,offer": "All", owner: "Owned by you", offer: "Offered to you", maker: "Made by you" },
+  statuses: {
+    "OPEN,OFFERED,IN_TRANSIT,QUARANTINED,BLOCKED": "Current",
+    OPEN: "Available",
+    OFFERED: "Offered",
+    IN_TRANSIT: "In transit",
+    QUARANTINED: "In quarantine",
+    BLOCKED: "Blocked",
+    EXHAUSTED: "Used up",
+    [ANY]: "Any status",
+  },
+  columns: [
+    link(
+      "Lot",
+      (it, { name }) => name || it.class,
+      (it) => it.version && <DesignTitle version={it.version} />,
+    ),
+    { header: "Quantity", number: true, cell: ({ record }) => quantityText(record.left, record.unit) },
+    status((it, row) => <TwoLines first={<LotStatus {...row} />} second={<Commitment {...it} />} />),
+    detail("Origin", (it) => (it.programme === undefined ? "No programme" : "Certified programme")),
+    time("Registered", (it) => it.registeredAt),
+    {
+      ...actionsColumn(({ id, record }: ListRow<"lot", Lot>) => (
+        <RecordTasks small entity={lots} id={id} record={record} tasks={ROW_TASKS} />
+      )),
+      wideOnly: true,
+    },
+  ],
+  isProven: true,
+  proveNames: batchNumbers,
+  bulkTasks: [quarantineLot, releaseLot, acceptLot, rejectLot],
+  selectionActions: (ids) => (
+    <>
+      <PrintLabels selected={ids} />
+      {ids.length > 1 && <TaskButton task={mergeLots} fixed={{ lots: ids }} />}
+    </>
+  ),
+  empty: {
+    icon: Layers,
+    title: "No stock yet",
+    text: "The lots that you register, make, receive or are offered appear here.",
+  },
+};
+
+export const MaterialsPage = listPage(STOCK);
+
+export const BatchesPage = listPage({
+  ...STOCK,
+  title: "Batches",
+  description: "The batches that you have made.",
+  roles: { maker: "Made by you" },
+  statuses: { [ANY]: "Any status", ...STOCK.statuses },
+  empty: { icon: Layers, title: "No batches yet" },
+});

@@ -4,51 +4,73 @@ import { designVersions, type Offer, offerSales, offers } from "@touchmark/state
 import type { Found } from "@touchmark/tasks";
 import { cancelOffer } from "@touchmark/tasks/trade";
 import { Plus, Tag } from "lucide-preact";
-import { type Me, useClient } from "../account/account.ts";
+import { useClient } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
+import { columnsOf } from "../lists/columns.tsx";
+import { listPage } from "../lists/record-list.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { moneyColumn } from "../records/money.tsx";
-import { isMe, ListingNote, useLinked } from "../records/own-records.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
-import { PagedTable } from "../ui/tables/paged.tsx";
-import type { Column } from "../ui/tables/table.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
-import { Time } from "../ui/time.tsx";
-import { Workshop } from "./workshop.tsx";
+import { WORKSHOP_TABS } from "./workshop.ts";
 
-type Row = Found<"offr", Offer>;
+const { detail, time } = columnsOf(offers);
 
-export function OffersPage() {
-  return <Workshop>{(me) => <Offers me={me} />}</Workshop>;
-}
-
-const COLUMNS: readonly Column<Row>[] = [
-  {
-    header: "Design",
-    cell: ({ record }) => (
-      <TwoLines
-        first={<DesignLink version={record.agreement.version} />}
-        second={<OfferNote offer={record} />}
-      />
+export const OffersPage = listPage({
+  entity: offers,
+  title: "Offers",
+  description: "Your prices for making designs. Buyers see them on each design's page.",
+  tabs: WORKSHOP_TABS,
+  actions: ({ roles }) =>
+    roles.includes("maker") && (
+      <ButtonLink variant="primary" icon={Plus} href="/workshop/offers/new">
+        Publish an offer
+      </ButtonLink>
     ),
+  searchHint: "Design title",
+  roles: { maker: "Yours" },
+  statuses: { OPEN: "Open", CLOSED: "Closed" },
+  columns: [
+    {
+      header: "Design",
+      cell: ({ record }) => (
+        <TwoLines
+          first={<DesignLink version={record.agreement.version} />}
+          second={record.status === "OPEN" ? <OfferNote offer={record} /> : "Closed"}
+        />
+      ),
+    },
+    detail("Lead time", (it) => durationInWords(it.leadTime)),
+    time("Expires", (it) => it.until, { relative: true }),
+    detail("Units left", (_, row) => <UnitsLeft {...row} />),
+    moneyColumn("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
+    actionsColumn(
+      ({ id, record }) =>
+        record.status === "OPEN" && (
+          <TaskButton
+            small
+            task={cancelOffer}
+            fixed={{ offer: idToText("offr", id) }}
+            label={cancelOffer.title}
+          >
+            Cancel
+          </TaskButton>
+        ),
+    ),
+  ],
+  isProven: true,
+  bulkTasks: [cancelOffer],
+  empty: {
+    icon: Tag,
+    title: "No open offers",
+    text: "When a maker publishes its price for a design, buyers can order it.",
   },
-  { header: "Lead time", wideOnly: true, cell: ({ record }) => durationInWords(record.leadTime) },
-  { header: "Expires", wideOnly: true, cell: ({ record }) => <Time value={record.until} relative /> },
-  { header: "Units left", number: true, wideOnly: true, cell: (it) => <UnitsLeft {...it} /> },
-  moneyColumn("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
-  actionsColumn(({ id: offer }) => (
-    <TaskButton small task={cancelOffer} fixed={{ offer: idToText("offr", offer) }} label={cancelOffer.title}>
-      Cancel
-    </TaskButton>
-  )),
-];
+});
 
-function UnitsLeft({ id, record }: Row) {
+function UnitsLeft({ id, record }: Found<"offr", Offer>) {
   const sold = useLiveRead((client) => client.get(offerSales, id), [idToText("offr", id)]);
   return <>{sold.status === "done" && record.qty - (sold.value ?? 0)}</>;
 }
@@ -61,45 +83,4 @@ function OfferNote({ offer: { agreement, priceSeq, firm } }: { readonly offer: O
   if (version !== undefined && version.priceSeq !== priceSeq)
     return <Badge tone="warning">Void: the royalty changed</Badge>;
   return <>{firm ? "Orders are accepted automatically" : "You accept each order"}</>;
-}
-
-function Offers({ me }: { readonly me: Me }) {
-  const isMaker = me.roles.includes("maker");
-  const empty = (
-    <Empty icon={Tag} title="No open offers">
-      {isMaker
-        ? "Publish your price for a design, and buyers can order it from you."
-        : "Only makers can publish offers."}
-    </Empty>
-  );
-  return (
-    <Loaded load={useLinked(offers, me)}>
-      {({ rows, isComplete }) => (
-        <>
-          <Card
-            title="Offers to make designs"
-            description="Buyers see these on each design's page."
-            actions={
-              isMaker && (
-                <ButtonLink variant="primary" icon={Plus} href="/workshop/offers/new">
-                  Publish an offer
-                </ButtonLink>
-              )
-            }
-          >
-            <PagedTable
-              label="Your offers"
-              columns={COLUMNS}
-              rows={rows
-                .filter(({ record }) => isMe(me, record.maker) && record.status === "OPEN")
-                .sort((a, b) => Number(b.record.publishedAt - a.record.publishedAt))}
-              keyOf={({ id }) => idToText("offr", id)}
-              empty={empty}
-            />
-          </Card>
-          <ListingNote isComplete={isComplete} />
-        </>
-      )}
-    </Loaded>
-  );
 }

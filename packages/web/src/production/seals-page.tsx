@@ -8,19 +8,22 @@ import type { Me } from "../account/account.ts";
 import { chipNamed, deleteChip, storedChips } from "../account/chips.ts";
 import { devnetChips } from "../account/devnet-chips.ts";
 import { useLiveRead } from "../account/reads.tsx";
+import { SignedIn } from "../account/signed-in.tsx";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import { LocalPrompt } from "../records/local-prompt.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
+import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
+import { Tabs } from "../ui/tabs.tsx";
 import { HandOverChip, LoadChips, RestoreChips } from "../units/chip-controls.tsx";
 import { PassportLink, SealBadge } from "../units/labels.tsx";
-import { Workshop } from "./workshop.tsx";
+import { WORKSHOP_TABS } from "./workshop.ts";
 
 interface Row {
   readonly uid: Uint8Array;
@@ -30,7 +33,12 @@ interface Row {
 }
 
 export function SealsPage() {
-  return <Workshop>{(me) => <Seals me={me} />}</Workshop>;
+  return (
+    <Page title="Seals" description="The chips that this browser can use.">
+      <Tabs label="Related lists" tabs={WORKSHOP_TABS} />
+      <SignedIn to="see your seals">{(me) => <Seals me={me} />}</SignedIn>
+    </Page>
+  );
 }
 
 async function listChips(): Promise<readonly Row[]> {

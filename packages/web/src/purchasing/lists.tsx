@@ -1,17 +1,27 @@
 import { type Id, idToText } from "@touchmark/core";
 import { type PurchaseOrder, purchaseOrders, type Shipment, shipments } from "@touchmark/state";
-import { createPurchase, despatchShipment, hasDifferences } from "@touchmark/tasks/purchasing";
-import { ScanLine } from "lucide-preact";
-import { SignedIn } from "../account/signed-in.tsx";
+import {
+  cancelPurchase,
+  closePurchase,
+  confirmPurchase,
+  createPurchase,
+  despatchShipment,
+  hasDifferences,
+} from "@touchmark/tasks/purchasing";
+import { ClipboardList, ScanLine, Truck } from "lucide-preact";
+import { Read } from "../account/reads.tsx";
+import { columnsOf } from "../lists/columns.tsx";
+import { ANY } from "../lists/list.ts";
+import { listPage } from "../lists/record-list.tsx";
 import { ParticipantName } from "../records/links.tsx";
-import { RecordList } from "../records/record-list.tsx";
+import { readListing } from "../records/listing.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge, statusBadge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { Page } from "../ui/page.tsx";
+import { Card } from "../ui/card.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
-import { Time } from "../ui/time.tsx";
 
 export const StatusBadge = statusBadge<PurchaseOrder["status"] | Shipment["status"]>({
   PLACED: ["Not confirmed", "warning"],
@@ -46,78 +56,72 @@ export function textColumns(
   }));
 }
 
-/** `of` is the id of a participant or a purchase order. */
+const [shipment, order] = [columnsOf(shipments), columnsOf(purchaseOrders)];
+
+const SHIPMENT_COLUMNS = [
+  shipment.link("Shipment", (it) => it.reference),
+  { ...shipment.party("From", (it) => it.sender), wideOnly: false },
+  { ...shipment.party("To", (it) => it.receiver), wideOnly: false },
+  shipment.time("Despatched", (it) => it.despatchedAt),
+  shipment.status((it) => <ShipmentBadge shipment={it} />),
+];
+
+/** `of` is the id of a purchase order. */
 export function ShipmentList({ of }: { readonly of: string }) {
   return (
-    <RecordList
-      label="Shipments"
-      kind="ship"
-      entity={shipments}
-      filter={{ of }}
-      compare={(a, b) => Number(b.despatchedAt - a.despatchedAt)}
-      empty="No shipments yet."
-      columns={[
-        { header: "Shipment", cell: (it) => <a href={shipmentHref(it.id)}>{it.record.reference}</a> },
-        { header: "From", cell: (it) => <ParticipantName id={it.record.sender} /> },
-        { header: "To", cell: (it) => <ParticipantName id={it.record.receiver} /> },
-        { header: "Despatched", cell: (it) => <Time value={it.record.despatchedAt} />, wideOnly: true },
-        { header: "Status", cell: (it) => <ShipmentBadge shipment={it.record} /> },
-      ]}
-    />
+    <Card>
+      <Read live read={({ api }) => readListing(api, shipments, { of })} inputs={[of]}>
+        {({ rows }) => (
+          <PagedTable
+            label="Shipments"
+            columns={SHIPMENT_COLUMNS}
+            rows={rows.toSorted((a, b) => Number(b.record.despatchedAt - a.record.despatchedAt))}
+            keyOf={(it) => idToText("ship", it.id)}
+            empty="No shipments yet."
+          />
+        )}
+      </Read>
+    </Card>
   );
 }
 
-export function ShipmentsPage() {
-  const actions = (
+export const ShipmentsPage = listPage({
+  entity: shipments,
+  title: "Shipments",
+  actions: () => (
     <>
       <ButtonLink variant="primary" icon={ScanLine} href="/receive">
         Receive by scan
       </ButtonLink>
       <TaskButton task={despatchShipment} />
     </>
-  );
-  return (
-    <Page title="Shipments" actions={actions}>
-      <SignedIn to="see your shipments">{(me) => <ShipmentList of={me.idText} />}</SignedIn>
-    </Page>
-  );
-}
+  ),
+  searchHint: "Reference",
+  roles: { [ANY]: "All", receiver: "Incoming", sender: "Outgoing" },
+  badge: StatusBadge,
+  columns: SHIPMENT_COLUMNS,
+  empty: { icon: Truck, title: "No shipments yet" },
+});
 
-export function PurchaseOrdersPage() {
-  return (
-    <Page title="Purchase orders" actions={<TaskButton task={createPurchase} variant="primary" />}>
-      <SignedIn to="see your purchase orders">
-        {(me) => (
-          <RecordList
-            label="Purchase orders"
-            kind="pord"
-            entity={purchaseOrders}
-            filter={{ of: me.idText }}
-            compare={(a, b) => Number(b.placedAt - a.placedAt)}
-            empty="No purchase orders yet."
-            columns={[
-              {
-                header: "Order",
-                cell: (it) => (
-                  <a href={`/purchase-orders/${idToText("pord", it.id)}`}>{it.record.reference}</a>
-                ),
-              },
-              { header: "Buyer", cell: (it) => <ParticipantName id={it.record.buyer} /> },
-              {
-                header: "Supplier",
-                cell: ({ record }) =>
-                  record.supplier ? (
-                    <ParticipantName id={record.supplier} />
-                  ) : (
-                    `${record.outsideSupplier} (outside)`
-                  ),
-              },
-              { header: "Placed", cell: (it) => <Time value={it.record.placedAt} />, wideOnly: true },
-              { header: "Status", cell: (it) => <StatusBadge status={it.record.status} /> },
-            ]}
-          />
-        )}
-      </SignedIn>
-    </Page>
-  );
-}
+export const PurchaseOrdersPage = listPage({
+  entity: purchaseOrders,
+  title: "Purchase orders",
+  actions: () => <TaskButton task={createPurchase} variant="primary" />,
+  searchHint: "Order number",
+  roles: { [ANY]: "All", buyer: "Buying", supplier: "Supplying" },
+  badge: StatusBadge,
+  columns: [
+    order.link("Order", (it) => it.reference),
+    order.party("Buyer", (it) => it.buyer),
+    {
+      header: "Supplier",
+      cell: ({ record }) =>
+        record.supplier ? <ParticipantName id={record.supplier} /> : `${record.outsideSupplier} (outside)`,
+    },
+    order.time("Placed", (it) => it.placedAt),
+    order.status((it) => <StatusBadge status={it.status} />),
+  ],
+  isProven: true,
+  bulkTasks: [confirmPurchase, closePurchase, cancelPurchase],
+  empty: { icon: ClipboardList, title: "No purchase orders yet" },
+});

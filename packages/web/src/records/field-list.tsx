@@ -103,7 +103,7 @@ function TimeValue({ text }: { readonly text: string }) {
   return Nanos.is(time) && time > 0n && time < Nanos.max ? <Time value={time} /> : <>Not set</>;
 }
 
-function Value({ shape, json, context = {} }: ValueProps) {
+export function Value({ shape, json, context = {} }: ValueProps) {
   if (shape.kind === "optional") return <Value shape={shape.of} json={json} context={context} />;
   if (shape.kind === "list" && Array.isArray(json))
     return <ListValue shape={shape.of} items={json} context={context} />;

@@ -4,12 +4,6 @@ import type { ListedEntity } from "@touchmark/state";
 import { findRelated } from "@touchmark/tasks";
 import type { Me } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
-import { readListing } from "./listing.ts";
-
-/** The records that mention the participant, without proofs. */
-export function useLinked<K, V>(entity: ListedEntity<K, V>, me: Me) {
-  return useLiveRead((client) => readListing(client.api, entity, { of: me.idText }), [entity]);
-}
 
 /** Proves each record that fits, so that a node cannot make the user hand over one under another's name. */
 export function useProven<Kind extends IdKind, V>(

@@ -1,25 +1,21 @@
-import { idToText } from "@touchmark/core";
 import { type WarrantyClaim, warrantyClaims } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { answerWarrantyClaim, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
 import { ShieldCheck } from "lucide-preact";
-import type { Me } from "../account/account.ts";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
+import { ANY } from "../lists/list.ts";
+import { listPage } from "../lists/record-list.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { useProven } from "../records/own-records.tsx";
 import { statusBadge } from "../ui/badge.tsx";
-import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { EmptyCard, Loaded } from "../ui/states.tsx";
-import { DownloadCsv } from "../ui/tables/download-csv.tsx";
-import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { CaseTasks, DocumentLink, LaterLifePage, openFirst, UnitLink } from "./frame.tsx";
+import { CaseTasks, DocumentLink, LATER_LIFE_TABS, UnitLink } from "./frame.tsx";
 
 type Row = Found<"wclm", WarrantyClaim>;
+
 type Remedy = NonNullable<WarrantyClaim["answer"]>["remedy"];
 
 const ClaimBadge = statusBadge<WarrantyClaim["status"]>({
@@ -32,41 +28,13 @@ const ClaimBadge = statusBadge<WarrantyClaim["status"]>({
   UNDECIDED: ["Undecided", "warning"],
   WITHDRAWN: ["Withdrawn", "neutral"],
 });
+
 const REMEDIES: Readonly<Record<Remedy, string>> = {
   repair: "Repair",
   replacement: "Replacement",
   refund: "Refund",
   none: "No remedy",
 };
-
-export function ClaimsPage() {
-  return <LaterLifePage>{(me) => <Claims me={me} />}</LaterLifePage>;
-}
-
-function Claims({ me }: { readonly me: Me }) {
-  return (
-    <Loaded load={useProven(warrantyClaims, me, () => true)}>
-      {(rows) =>
-        rows.length === 0 ? (
-          <EmptyCard
-            icon={ShieldCheck}
-            title="No warranty claims"
-            actions={<ButtonLink href="/units">Products</ButtonLink>}
-          >
-            Make a claim from a product that you own. Claims under your own warranties also appear here.
-          </EmptyCard>
-        ) : (
-          <>
-            <Paged rows={openFirst(rows)}>
-              {(shown) => shown.map((it) => <Claim key={idToText("wclm", it.id)} {...it} />)}
-            </Paged>
-            <DownloadCsv label="Warranty claims" columns={CSV_COLUMNS} rows={openFirst(rows)} />
-          </>
-        )
-      }
-    </Loaded>
-  );
-}
 
 const CSV_COLUMNS: readonly Column<Row>[] = [
   { header: "Unit", cell: (it) => <UnitLink id={it.record.unit} /> },
@@ -77,8 +45,28 @@ const CSV_COLUMNS: readonly Column<Row>[] = [
   { header: "Answer", cell: ({ record: { answer } }) => answer && REMEDIES[answer.remedy] },
   { header: "Refund", cell: ({ record: { answer } }) => answer?.refund && <Money {...answer.refund} /> },
   { header: "Deadline", cell: ({ record: { until } }) => until !== undefined && <Time value={until} /> },
-  { header: "Id", cell: (it) => idToText("wclm", it.id) },
 ];
+
+export const ClaimsPage = listPage({
+  entity: warrantyClaims,
+  title: "Warranty claims",
+  tabs: LATER_LIFE_TABS,
+  searchHint: "Serial number",
+  roles: { [ANY]: "All", claimant: "Made by you", warrantor: "Owed by you" },
+  badge: ClaimBadge,
+  columns: CSV_COLUMNS,
+  card: ({ id, record }) => (
+    <li>
+      <Claim id={id} record={record} />
+    </li>
+  ),
+  isProven: true,
+  empty: {
+    icon: ShieldCheck,
+    title: "No warranty claims",
+    text: "Make a claim from a product that you own. Claims under your own warranties also appear here.",
+  },
+});
 
 function Claim(props: Row) {
   const { unit, status, claimant, warrantor, arbiters, fee, digest, answer, openedAt, until } = props.record;

@@ -1,22 +1,18 @@
-import { idToText } from "@touchmark/core";
 import { type CoreDeposit, coreDeposits } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { returnCore, ruleOnCore } from "@touchmark/tasks/service";
 import { Undo2 } from "lucide-preact";
-import type { Me } from "../account/account.ts";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
+import { ANY } from "../lists/list.ts";
+import { listPage } from "../lists/record-list.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { useProven } from "../records/own-records.tsx";
 import { statusBadge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { EmptyCard, Loaded } from "../ui/states.tsx";
-import { DownloadCsv } from "../ui/tables/download-csv.tsx";
-import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { CaseTasks, DocumentLink, LaterLifePage, openFirst, UnitLink } from "./frame.tsx";
+import { CaseTasks, DocumentLink, LATER_LIFE_TABS, UnitLink } from "./frame.tsx";
 
 type Row = Found<"core", CoreDeposit>;
 
@@ -28,31 +24,6 @@ const DepositBadge = statusBadge<CoreDeposit["status"]>({
   FORFEITED: ["Kept by the seller", "neutral"],
 });
 
-export function CoresPage() {
-  return <LaterLifePage>{(me) => <Deposits me={me} />}</LaterLifePage>;
-}
-
-function Deposits({ me }: { readonly me: Me }) {
-  return (
-    <Loaded load={useProven(coreDeposits, me, () => true)}>
-      {(rows) =>
-        rows.length === 0 ? (
-          <EmptyCard icon={Undo2} title="No core deposits">
-            A seller can ask for a deposit, which the buyer gets back by returning a used unit: the core.
-          </EmptyCard>
-        ) : (
-          <>
-            <Paged rows={openFirst(rows)}>
-              {(shown) => shown.map((it) => <Deposit key={idToText("core", it.id)} {...it} />)}
-            </Paged>
-            <DownloadCsv label="Core deposits" columns={CSV_COLUMNS} rows={openFirst(rows)} />
-          </>
-        )
-      }
-    </Loaded>
-  );
-}
-
 const CSV_COLUMNS: readonly Column<Row>[] = [
   { header: "Unit", cell: (it) => <UnitLink id={it.record.sold} /> },
   { header: "Status", cell: (it) => <DepositBadge status={it.record.status} /> },
@@ -61,8 +32,28 @@ const CSV_COLUMNS: readonly Column<Row>[] = [
   { header: "Seller", cell: (it) => <ParticipantLink id={it.record.seller} /> },
   { header: "Returned unit", cell: ({ record: { core } }) => core && <UnitLink id={core} /> },
   { header: "Deadline", cell: ({ record: { until } }) => until !== undefined && <Time value={until} /> },
-  { header: "Id", cell: (it) => idToText("core", it.id) },
 ];
+
+export const CoresPage = listPage({
+  entity: coreDeposits,
+  title: "Core deposits",
+  tabs: LATER_LIFE_TABS,
+  searchHint: "Serial number",
+  roles: { [ANY]: "All", buyer: "As buyer", seller: "As seller" },
+  badge: DepositBadge,
+  columns: CSV_COLUMNS,
+  card: (row) => (
+    <li>
+      <Deposit {...row} />
+    </li>
+  ),
+  isProven: true,
+  empty: {
+    icon: Undo2,
+    title: "No core deposits",
+    text: "A seller can ask for a deposit, which the buyer gets back by returning a used unit: the core.",
+  },
+});
 
 function Deposit({ id: deposit, record }: Row) {
   const { status, sold, core, buyer, seller, dispute, until } = record;

@@ -1,43 +1,19 @@
-/** The frame and the parts that the pages for claims, core deposits and licences share. */
+/** The tabs and the parts that the pages for claims, core deposits and licences share. */
 
 import { type Digest, type Id, idToText } from "@touchmark/core";
 import { tasksIn } from "@touchmark/tasks";
 import * as service from "@touchmark/tasks/service";
-import type { ComponentChildren, ComponentProps } from "preact";
-import type { Me } from "../account/account.ts";
+import type { ComponentProps } from "preact";
 import { useLiveRead } from "../account/reads.tsx";
-import { SignedIn } from "../account/signed-in.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { UnitSerial } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { Page } from "../ui/page.tsx";
-import { Tabs } from "../ui/tabs.tsx";
 
-const TABS = [
+export const LATER_LIFE_TABS = [
   { href: "/warranties", label: "Warranty claims" },
   { href: "/warranties/cores", label: "Core deposits" },
   { href: "/warranties/licences", label: "Remanufacturing licences" },
 ];
-
-export function LaterLifePage({ children }: { readonly children: (me: Me) => ComponentChildren }) {
-  return (
-    <Page
-      title="Warranties and returns"
-      description="Claims, returned parts, and the right to remanufacture them."
-    >
-      <Tabs label="Warranties and returns" tabs={TABS} />
-      <SignedIn to="see your claims and deposits">{children}</SignedIn>
-    </Page>
-  );
-}
-
-/** Open records come first, by deadline. */
-export function openFirst<Row extends { readonly record: { readonly until: bigint | undefined } }>(
-  rows: readonly Row[],
-): readonly Row[] {
-  const deadlineOf = (it: Row) => Number(it.record.until ?? Number.MAX_VALUE);
-  return rows.toSorted((a, b) => deadlineOf(a) - deadlineOf(b));
-}
 
 export function UnitLink({ id }: { readonly id: Id<"unit"> }) {
   return (

@@ -1,69 +1,59 @@
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { type Licence, licences, type RemanufactureTerms, remanufactureQuotaAt } from "@touchmark/state";
-import { type Found, findOwnVersions, type TaskClient, versionTitle } from "@touchmark/tasks";
+import { licences, type RemanufactureTerms, remanufactureQuotaAt } from "@touchmark/state";
+import { findOwnVersions, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { grantRemanufacture, revokeLicence } from "@touchmark/tasks/designs";
 import { RefreshCw } from "lucide-preact";
-import { type Me, useClient } from "../account/account.ts";
+import { useClient } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
+import { columnsOf } from "../lists/columns.tsx";
+import { ANY } from "../lists/list.ts";
+import { listPage } from "../lists/record-list.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
-import { moneyColumn } from "../records/money.tsx";
-import { useProven } from "../records/own-records.tsx";
+import { Money } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { Card } from "../ui/card.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
-import { actionsColumn, type Column, Table } from "../ui/tables/table.tsx";
-import { Time } from "../ui/time.tsx";
-import { LaterLifePage } from "./frame.tsx";
+import { actionsColumn } from "../ui/tables/table.tsx";
+import { LATER_LIFE_TABS } from "./frame.tsx";
 
-type Row = Found<"licn", Licence> & { readonly terms: RemanufactureTerms };
-
-export function LicencesPage() {
-  return <LaterLifePage>{(me) => <Licences me={me} />}</LaterLifePage>;
+function Usage(terms: RemanufactureTerms) {
+  const { used } = remanufactureQuotaAt(terms, useClient().now());
+  return <>{`${used} of ${terms.quota} per ${durationInWords(terms.period)}`}</>;
 }
 
-function Licences({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const load = useProven(licences, me, (it) => it.remanufacture !== undefined && it.status === "ACTIVE");
-  const columns: readonly Column<Row>[] = [
+const { detail, time } = columnsOf(licences);
+
+export const LicencesPage = listPage({
+  entity: licences,
+  title: "Remanufacturing licences",
+  tabs: LATER_LIFE_TABS,
+  actions: () => <Grant />,
+  searchHint: "Design title",
+  roles: { [ANY]: "All", grantor: "Granted by you", grantee: "Held by you" },
+  statuses: { ACTIVE: "Active", "REVOKED,EXPIRED": "Ended" },
+  where: (it) => it.remanufacture !== undefined,
+  columns: [
     { header: "Design", cell: (it) => <DesignLink version={it.record.version} /> },
     { header: "Remanufacturer", cell: (it) => <ParticipantLink id={it.record.grantee} /> },
-    {
-      header: "Used in this period",
-      cell: ({ terms }) =>
-        `${remanufactureQuotaAt(terms, client.now()).used} of ${terms.quota} per ${durationInWords(terms.period)}`,
-    },
-    moneyColumn("Royalty", ({ terms }) => [terms.royalty, terms.currency]),
-    { header: "Ends", wideOnly: true, cell: (it) => <Time value={it.record.until} /> },
-    actionsColumn(({ id: licence }) => (
-      <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", licence) }}>
-        End
-      </TaskButton>
-    )),
-  ];
-  return (
-    <Card
-      title="Active licences"
-      description="Licences that you granted or hold. Remanufacture a unit from Products."
-      actions={<Grant />}
-    >
-      <Loaded load={load}>
-        {(found) => (
-          <Table
-            label="Remanufacturing licences"
-            columns={columns}
-            rows={found.flatMap((it) =>
-              it.record.remanufacture === undefined ? [] : [{ ...it, terms: it.record.remanufacture }],
-            )}
-            keyOf={(it) => idToText("licn", it.id)}
-            empty={<Empty icon={RefreshCw} title="No remanufacturing licences" />}
-          />
-        )}
-      </Loaded>
-    </Card>
-  );
-}
+    { header: "Used in this period", cell: ({ record: { remanufacture: it } }) => it && <Usage {...it} /> },
+    detail("Royalty", ({ remanufacture: it }) => it && <Money amount={it.royalty} currency={it.currency} />),
+    time("Ends", (it) => it.until),
+    actionsColumn(
+      ({ id, record }) =>
+        record.status === "ACTIVE" && (
+          <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", id) }}>
+            End
+          </TaskButton>
+        ),
+    ),
+  ],
+  isProven: true,
+  empty: {
+    icon: RefreshCw,
+    title: "No remanufacturing licences",
+    text: "With a licence, you can remanufacture a unit from Products.",
+  },
+});
 
 async function ownDesigns(client: TaskClient) {
   const live = (await findOwnVersions(client)).filter((it) => it.record.status === "LIVE");
@@ -81,7 +71,6 @@ function Grant() {
   if (first === undefined) return null;
   return (
     <TaskButton
-      small
       variant="primary"
       task={grantRemanufacture}
       initial={{ version: first.value }}

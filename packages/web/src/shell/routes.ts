@@ -91,6 +91,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/units/check/:seal": async () => (await import("../units/check-chip-page.tsx")).CheckChipPage,
   "/labels": async () => (await import("../units/codes-page.tsx")).CodesPage,
   "/inbox": async () => (await import("../views/inbox-page.tsx")).InboxPage,
+  "/lists/:route": async () => (await import("../views/list-page.tsx")).AnyListPage,
   "/orders/:order": async () => (await import("../views/order-page.tsx")).OrderPage,
   "/tasks": async () => (await import("../views/tasks-page.tsx")).TasksPage,
   "/tasks/:task": async () => (await import("../views/tasks-page.tsx")).TaskPage,

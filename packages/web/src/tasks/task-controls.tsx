@@ -26,16 +26,20 @@ import { isShown, type TaskFieldsOptions, useTaskFields } from "./task-fields.ts
 interface StartOptions {
   /** Supplies the values that users do not enter, such as a new key. */
   readonly provide?: ((client: TaskClient) => object | Promise<object>) | undefined;
+  /** Replaces one run of the task, as an action on several records does. */
+  readonly perform?: ((client: TaskClient, entries: Entries) => Promise<TaskReport>) | undefined;
   readonly onDone?: ((report: TaskReport) => void) | undefined;
 }
 
 /** Returns the function that starts a task. The action dialog shows its review, its progress and any error. */
 export function useStartTask(): (task: AnyTask, entries: Entries, options?: StartOptions) => Promise<void> {
   const start = useAction();
-  return (task, entries, { provide, onDone } = {}) =>
+  return (task, entries, { provide, perform, onDone } = {}) =>
     start({
       title: task.title,
-      run: async (client) => (await performTask(client, task, entries, await provide?.(client))).report,
+      run: async (client) =>
+        (await perform?.(client, entries)) ??
+        (await performTask(client, task, entries, await provide?.(client))).report,
       success: (report) => report.message,
       onDone,
     });

@@ -1,6 +1,6 @@
 /** A search page keeps its filters and its position in the URL, so that links and the back button work. */
 
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { ButtonLink } from "./button.tsx";
 
@@ -43,10 +43,15 @@ export function useSearchForm() {
 
 export function Pager({ next }: { readonly next: string | undefined }) {
   const { query, linkTo } = useSearchQuery();
+  // A cursor only leads forward, so this remembers the cursor before each one. The first page has "".
+  const earlier = useRef(new Map<string | undefined, string>()).current;
+  if (next !== undefined && !earlier.has(next)) earlier.set(next, query["after"] ?? "");
+  const previous = earlier.get(query["after"]);
   if (next === undefined && query["after"] === undefined) return null;
   return (
     <nav class="row" aria-label="Pages">
       {query["after"] !== undefined && <ButtonLink href={linkTo({})}>First page</ButtonLink>}
+      {previous && <ButtonLink href={linkTo({ after: previous })}>Previous page</ButtonLink>}
       {next !== undefined && <ButtonLink href={linkTo({ after: next })}>Next page</ButtonLink>}
     </nav>
   );

@@ -20,8 +20,14 @@ function listIn(text: string): readonly string[] {
     .filter(Boolean);
 }
 
-/** Without a shipment's id, the form asks for the goods. */
-export function PrintLabels({ shipment }: { readonly shipment?: string }) {
+/** Without a shipment or a selection, the form asks for the goods. */
+export function PrintLabels({
+  shipment,
+  selected,
+}: {
+  readonly shipment?: string;
+  readonly selected?: readonly string[];
+}) {
   const client = useClient();
   const [goods, setGoods] = useState("");
   const [serials, setSerials] = useState("");
@@ -32,7 +38,7 @@ export function PrintLabels({ shipment }: { readonly shipment?: string }) {
     const format = printer === "pdf" ? "pdf" : "zpl";
     const dpi = format === "zpl" ? Number(printer) : undefined;
     const { bytes } = await printLabels(client, {
-      goods: listIn(shipment ?? goods),
+      goods: selected ?? listIn(shipment ?? goods),
       serials: listIn(serials),
       format,
       barcode,
@@ -50,13 +56,15 @@ export function PrintLabels({ shipment }: { readonly shipment?: string }) {
     >
       {shipment === undefined && (
         <>
-          <TextField
-            label="Goods"
-            hint="Batch numbers, lots or units, separated by commas."
-            required
-            value={goods}
-            onChange={setGoods}
-          />
+          {selected === undefined && (
+            <TextField
+              label="Goods"
+              hint="Batch numbers, lots or units, separated by commas."
+              required
+              value={goods}
+              onChange={setGoods}
+            />
+          )}
           <TextField
             label="Serial numbers"
             hint="Only these pieces, such as SN-001..SN-500."

@@ -66,7 +66,7 @@ export function HeldUnit({ unit, seals, me }: UnitProps & { readonly seals: read
               <bdi>{serial}</bdi>
             </a>
           </p>
-          {isDelivery && <Badge tone="info">Shipped</Badge>}
+          {isMe(me, offer?.to) && <Badge tone="info">{isDelivery ? "Shipped" : "Offered to you"}</Badge>}
           {flag !== "none" && <Badge tone="danger">Reported {flag}</Badge>}
           <WarningBadges of={idToText("unit", id)} />
         </div>

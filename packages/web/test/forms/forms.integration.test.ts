@@ -109,7 +109,7 @@ test.each([
   ["/orders/:disputed", "cy", "Propose a solution"],
   ["/orders/:disputed", "arbiter", "Rule on the dispute"],
   ["/rfqs/:rfq", "mia", "Place a bid"],
-  ["/workshop", "mia", "Update the machine"],
+  ["/workshop", "mia", "Register a machine"],
   ["/workshop/jobs", "mia", "Start a stock job"],
   ["/workshop/materials", "sue", "Register a lot"],
   ["/workshop/seals", "sealer", "Issue seals"],

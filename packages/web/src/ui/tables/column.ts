@@ -4,6 +4,8 @@ export interface Column<Row> {
   readonly header: string;
   /** Replaces `header` in CSV. */
   readonly csvHeader?: string;
+  /** Shown instead of `header`. The CSV file leaves such a column out. */
+  readonly control?: ComponentChildren;
   readonly cell: (row: Row) => ComponentChildren;
   /** Aligns the column to the right. */
   readonly number?: boolean;

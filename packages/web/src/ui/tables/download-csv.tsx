@@ -53,7 +53,10 @@ async function saveCsv<Row>({ label, columns, rows: source, keyOf }: DownloadCsv
   const idsOf = (row: Row) => fullIdsIn(`${keyOf?.(row)}`);
   const hasIds = keyOf !== undefined && rows.some((row) => idsOf(row)[0] === keyOf(row));
   const id: Column<Row> = { header: "Id", cell: (row) => idsOf(row)[0] };
-  const exported = [...columns.filter((it) => it.header !== "Actions"), ...(hasIds ? [id] : [])];
+  const exported = [
+    ...columns.filter((it) => it.header !== "Actions" && !it.control),
+    ...(hasIds ? [id] : []),
+  ];
   const cells: (readonly CsvCell[])[] = [];
   for (let at = 0; at < rows.length; at += BATCH_ROWS)
     cells.push(...(await readCsvCells(exported, rows.slice(at, at + BATCH_ROWS), idsOf)));

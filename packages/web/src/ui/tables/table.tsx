@@ -31,7 +31,7 @@ export function Table<Row>({ label, columns, rows, allRows = rows, keyOf, empty 
             <tr>
               {columns.map((column) => (
                 <th scope="col" class={classOf(column)}>
-                  {column.header}
+                  {column.control ?? column.header}
                 </th>
               ))}
             </tr>

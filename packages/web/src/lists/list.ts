@@ -1,0 +1,101 @@
+/** The declaration of a list, and the search that its URL asks for. */
+import { type Id, type IdKind } from "@touchmark/core";
+import type { ListedEntity } from "@touchmark/state";
+import type { AnyTask, Found, TaskClient } from "@touchmark/tasks";
+import type { LucideIcon } from "lucide-preact";
+import type { ComponentChildren } from "preact";
+import type { Me } from "../account/account.ts";
+import type { Tone } from "../ui/badge.tsx";
+import type { Query } from "../ui/search-query.tsx";
+import type { Column } from "../ui/tables/table.tsx";
+import { humanize } from "../ui/text.ts";
+
+/** A record, with the texts that the node's index has for it. */
+export interface ListRow<Kind extends IdKind, V> extends Found<Kind, V> {
+  readonly name?: string | undefined;
+  readonly title?: string | undefined;
+  readonly status?: string | undefined;
+}
+
+/** The value of the filter `role` or `status` that matches everything. */
+export const ANY = "any";
+/** The value of `role` that adds the records that all members can see. */
+export const EVERYONE = "everyone";
+
+/** The labels of a filter's choices, by value. A value lists roles or statuses with commas. The first is the default. */
+type Choices = Readonly<Record<string, string>>;
+
+export interface List<Kind extends IdKind, V> {
+  readonly entity: ListedEntity<Id<Kind>, V>;
+  readonly title: string;
+  readonly description?: string;
+  /** Links to related lists. They appear on the pages that they lead to. */
+  readonly tabs?: readonly { readonly href: string; readonly label: string }[];
+  /** The buttons beside the title. */
+  readonly actions?: (me: Me) => ComponentChildren;
+  readonly columns: readonly Column<ListRow<Kind, V>>[];
+  /** Shows each record as a list item instead of a table row. The CSV file still has the columns. */
+  readonly card?: (row: ListRow<Kind, V>, me: Me) => ComponentChildren;
+  /** Says what the search looks at. */
+  readonly searchHint?: string;
+  /** The user's roles in a record, which are named after the record's fields. */
+  readonly roles?: Choices;
+  /** The default offers each status of the entity. */
+  readonly statuses?: Choices;
+  /** Supplies the labels of the default `statuses`. */
+  readonly badge?: { readonly statuses: Readonly<Record<string, readonly [string, Tone]>> };
+  readonly sort?: Sort;
+  /** A condition that the index cannot apply. */
+  readonly where?: (record: V, me: Me | undefined) => boolean;
+  /** Set it if rows have actions, so that a node cannot make the user act on one record under another's name. */
+  readonly isProven?: boolean;
+  /** Replaces `name` in the proven rows of one page. */
+  readonly proveNames?: (
+    client: TaskClient,
+    records: readonly V[],
+  ) => Promise<readonly (string | undefined)[]>;
+  /** The tasks that can run on each selected record. */
+  readonly bulkTasks?: readonly AnyTask[];
+  /** The buttons that take the whole selection. */
+  readonly selectionActions?: (ids: readonly string[]) => ComponentChildren;
+  readonly empty: { readonly icon: LucideIcon; readonly title: string; readonly text?: ComponentChildren };
+}
+
+export const SORTS = [
+  { value: "newest", label: "Newest first" },
+  { value: "oldest", label: "Oldest first" },
+  { value: "name", label: "Name, A to Z" },
+  { value: "name-desc", label: "Name, Z to A" },
+  { value: "status", label: "Status" },
+] as const;
+
+type Sort = (typeof SORTS)[number]["value"];
+
+function statusChoices<Kind extends IdKind, V>({ entity, badge }: List<Kind, V>): Choices {
+  const { shape } = entity.value;
+  const field = shape.kind === "tuple" ? shape.fields["status"] : undefined;
+  const names = field?.kind === "choice" ? field.names : [];
+  const labels = names.map((it) => [it, badge?.statuses[it]?.[0] ?? humanize(it)]);
+  return { [ANY]: "Any status", ...Object.fromEntries(labels) };
+}
+
+/** A link can set a value that is not declared. It becomes a choice, so that no filter is hidden. */
+function filterOf(choices: Choices, value = Object.keys(choices)[0] ?? ANY) {
+  const declared = Object.entries(choices).map(([value, label]) => ({ value, label }));
+  const values = value.split(",");
+  const linked = Object.hasOwn(choices, value) ? [] : [{ value, label: values.map(humanize).join(", ") }];
+  return { value, options: [...declared, ...linked], values: [ANY, EVERYONE].includes(value) ? [] : values };
+}
+
+export function searchOf<Kind extends IdKind, V>(list: List<Kind, V>, query: Query) {
+  const [q, statuses] = [query["q"]?.trim() || undefined, list.statuses ?? statusChoices(list)];
+  return {
+    q,
+    role: filterOf(list.roles ?? { [ANY]: "Yours" }, query["role"] || undefined),
+    // A search by name must also find a record that has ended, such as a used-up lot.
+    status: filterOf(statuses, query["status"] || (q !== undefined && ANY in statuses ? ANY : undefined)),
+    sort: SORTS.find((it) => it.value === query["sort"])?.value ?? list.sort ?? "newest",
+  };
+}
+
+export type Search = ReturnType<typeof searchOf>;

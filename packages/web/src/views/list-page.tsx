@@ -1,0 +1,92 @@
+/** The page `/lists/ROUTE`, where the route is an entity's path in the API. */
+import { shortId, unitsOf } from "@touchmark/client/text";
+import { type Id, type IdKind, type Json, toJson } from "@touchmark/core";
+import { ENTITIES, type ListedEntity } from "@touchmark/state";
+import { kindOf } from "@touchmark/tasks";
+import { ListX } from "lucide-preact";
+import type { ComponentType } from "preact";
+import { useRoute } from "preact-iso";
+import { columnsOf } from "../lists/columns.tsx";
+import { ANY, EVERYONE } from "../lists/list.ts";
+import { listPage } from "../lists/record-list.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { Value } from "../records/field-list.tsx";
+import { RecordStatus } from "../records/record-status.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { capitalize, humanize } from "../ui/text.ts";
+
+const DECLARED = new Map<string, () => Promise<ComponentType>>([
+  ["advances", async () => (await import("../finance/invoices-page.tsx")).AdvancesPage],
+  ["audits", async () => (await import("./certification-lists.tsx")).AuditsPage],
+  ["batches", async () => (await import("../production/materials-page.tsx")).BatchesPage],
+  ["certificates", async () => (await import("./certification-lists.tsx")).CertificatesPage],
+  ["contracts", async () => (await import("../contracts/contracts-page.tsx")).ContractsPage],
+  ["core-deposits", async () => (await import("../service/cores-page.tsx")).CoresPage],
+  ["files", async () => (await import("../files/files-page.tsx")).FilesPage],
+  ["invoices", async () => (await import("../finance/invoices-page.tsx")).InvoicesPage],
+  ["jobs", async () => (await import("../production/jobs-page.tsx")).JobsPage],
+  ["lots", async () => (await import("../production/materials-page.tsx")).MaterialsPage],
+  ["machines", async () => (await import("../production/machines-page.tsx")).MachinesPage],
+  ["offers", async () => (await import("../production/offers-page.tsx")).OffersPage],
+  ["orders", async () => (await import("../trade/orders-page.tsx")).OrdersPage],
+  ["participants", async () => (await import("../identity/participant-list.tsx")).ParticipantsPage],
+  ["programmes", async () => (await import("./certification-lists.tsx")).ProgrammesPage],
+  ["purchases", async () => (await import("../purchasing/lists.tsx")).PurchaseOrdersPage],
+  ["recalls", async () => (await import("../recalls/recalls-page.tsx")).RecallsPage],
+  ["receivables", async () => (await import("../finance/invoices-page.tsx")).ReceivablesPage],
+  ["rewards", async () => (await import("../rewards/rewards-page.tsx")).RewardsPage],
+  ["rfqs", async () => (await import("../trade/rfqs-page.tsx")).RfqsPage],
+  ["shipments", async () => (await import("../purchasing/lists.tsx")).ShipmentsPage],
+  ["units", async () => (await import("./units-page.tsx")).UnitTablePage],
+  ["warranty-claims", async () => (await import("../service/claims-page.tsx")).ClaimsPage],
+]);
+
+/** A kind without a declaration has the columns of its `list` command. */
+function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
+  const [{ link, status, detail }, { shape }] = [columnsOf(entity), entity.value];
+  const fields = shape.kind === "tuple" ? shape.fields : {};
+  const details = Object.entries(fields)
+    .filter(([name]) => name !== "status" && entity.columns.includes(name))
+    .map(([name, of]) =>
+      detail(humanize(name), (record) => {
+        const json: Readonly<Record<string, Json>> = Object(toJson(entity.value, record));
+        return (
+          json[name] !== undefined && (
+            <Value shape={of} json={json[name]} context={unitsOf(fields, json, {})} />
+          )
+        );
+      }),
+    );
+  const plural = entity.path.replaceAll("-", " ");
+  return listPage({
+    entity,
+    title: capitalize(plural),
+    roles: { [EVERYONE]: "All", [ANY]: "Yours" },
+    columns: [
+      link(capitalize(entity.noun), (_, it) => it.name ?? it.title ?? shortId(kindOf(entity), it.id)),
+      ...("status" in fields ? [status((_, it) => it.status && <RecordStatus status={it.status} />)] : []),
+      ...details,
+    ],
+    empty: { icon: ListX, title: `No ${plural} yet` },
+  });
+}
+
+async function loadPage(route: string): Promise<ComponentType | undefined> {
+  const entity = ENTITIES.find(
+    (it): it is ListedEntity<Id<IdKind>> =>
+      it.path === route && it.columns !== undefined && it.idKind !== undefined,
+  );
+  return (await DECLARED.get(route)?.()) ?? (entity && defaultPage(entity));
+}
+
+export function AnyListPage() {
+  const { route = "" } = useRoute().params;
+  return (
+    <Loaded load={useLoad(() => loadPage(route), [route])}>
+      {(List) =>
+        List ? <List /> : <Page title="List not found" description="Check that you copied the whole link." />
+      }
+    </Loaded>
+  );
+}
