@@ -8,7 +8,6 @@ import {
   searchRecords,
 } from "@touchmark/api";
 import { ApiError } from "@touchmark/client";
-import { batchOf } from "@touchmark/client/light";
 import { entityOfId, entityOfKind, isAccessError } from "@touchmark/client/text";
 import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxid } from "@touchmark/core";
 import { currencies, isCurrencyCode } from "@touchmark/state";
@@ -110,7 +109,9 @@ export async function lookUp(client: TaskClient, input: string): Promise<readonl
 /** The lot or unit that a label or a link names, or else the lots known to the caller that match the text. */
 export async function findGoods(client: TaskClient, text: string) {
   const label = await resolveBatchLabel(client, text);
-  const labelled = label ? idToText("lot", batchOf(label)) : /(?:lot|unit)1\w{38}/.exec(text)?.[0];
+  const labelled = label
+    ? idToText("lot", ("piece" in label ? label.piece : label).batch)
+    : /(?:lot|unit)1\w{38}/.exec(text)?.[0];
   if (labelled !== undefined) return { labelled, items: [] };
   const query = { party: await client.me(), q: text || undefined, limit: LOTS_MAX };
   return { labelled, items: (await client.api.call(searchRecords, { ...query, kinds: ["lot"] })).items };
