@@ -283,6 +283,10 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       const more = ["ben", "mia", "moe", "ivo"].map(pathOf);
       return [`GET /v1/balances/{id}/${name}`, caseOf(PARTY_KEY, pathOf("cy"), { evidence: "items", more })];
     }),
+    ...["/v1/dashboard", "/v1/dashboard/inspections"].map((path): readonly [string, Case] => {
+      const pathOf = (party: string) => `${path}?company=${world.account(party)}`;
+      return [`GET ${path}`, caseOf(PARTY_KEY, pathOf("cy"), { evidence: "items", more: [pathOf("mia")] })];
+    }),
     [
       "GET /v1/inbox",
       caseOf(PARTY_KEY, `/v1/inbox?participant=${world.account("cy")}`, { evidence: "isComplete" }),

@@ -34,6 +34,7 @@ export {
 } from "./declaration/parameters.ts";
 export * from "./declaration/problems.ts";
 export * from "./endpoints/blocks.ts";
+export * from "./endpoints/dashboards.ts";
 export * from "./endpoints/designs.ts";
 export * from "./endpoints/files.ts";
 export * from "./endpoints/governance.ts";

@@ -80,7 +80,7 @@ export async function expectStatementsAddUp(
       add(held, `${id} ${currency}`, left);
     }
     for (const it of (await node.get<Item>("/v1/balances/{id}/earnings", { id })).items)
-      add(earned, `${id} ${it.currency} ${it.source}`, it.amount);
+      if (it.source !== "sale") add(earned, `${id} ${it.currency} ${it.source}`, it.amount);
   }
   expect({ total, held }).toEqual(moneyIn(chain));
   expect(earned).toEqual(received);

@@ -66,6 +66,7 @@ const STATE_TABLES = [
     "qualifications",
     "lot_parents",
     "stock",
+    "expiries",
     "job_lots",
     "file_custody",
     "custody_counts",

@@ -99,6 +99,9 @@ export const INBOX_ACTIONS = [
   "purchase.despatch",
   "shipment.receive",
   "shipment.takeBack",
+  "shipment.short",
+  // Applications are on the registrar's own server, so only a client adds this one.
+  "application.decide",
 ] as const;
 export type InboxAction = (typeof INBOX_ACTIONS)[number];
 

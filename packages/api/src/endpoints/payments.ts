@@ -119,11 +119,12 @@ export const listHolds = get("/v1/balances/{id}/holds", {
   problems: INDEX_PROBLEMS,
 });
 
-export const EARNING_SOURCES = ["royalty", "kitFee", "accessFee"] as const;
+const DESIGN_FEES = ["royalty", "kitFee", "accessFee"] as const;
+export const EARNING_SOURCES = [...DESIGN_FEES, "sale"] as const;
 export type EarningSource = (typeof EARNING_SOURCES)[number];
 
 const MOVEMENT_REASONS = [
-  ...EARNING_SOURCES,
+  ...DESIGN_FEES,
   "transfer",
   "hold",
   "mint",
@@ -200,7 +201,7 @@ const DAY_MAX = 1_000_000;
 const dailyEarning = tuple({
   /** The number of days since 1970, in UTC. */
   day: integer(0, DAY_MAX),
-  /** Absent for the access fee of a file that no longer belongs to a design. */
+  /** Absent for raw material, and for the access fee of a file that no longer belongs to a design. */
   version: optional(idSchema("vers")),
   source: choice(EARNING_SOURCES),
   currency: currencyCode,
@@ -219,7 +220,7 @@ export type Earnings = ValueOf<typeof earningsResponse>;
 export const getEarnings = get("/v1/balances/{id}/earnings", {
   visibility: visibilityOf(balances),
   description:
-    "Sums the royalties, kit fees and access fees that a participant has received, by day (UTC), design version and currency.",
+    "Sums the royalties, kit fees and access fees that a participant has received, and its share of sales that were paid or invoiced on the ledger, by day (UTC), design version and currency.",
   parameters: { id: idParameter("acct") },
   response: jsonResponse("The sums, newest day first.", earningsResponse),
   problems: INDEX_PROBLEMS,

@@ -161,9 +161,14 @@ export class Viewer {
 
   /** Denies a request about a participant's private records, unless the viewer may read them all. */
   requireSelf(id: Id<"acct">, isInRole?: RoleTest): void {
-    if (this.seesEverything || this.is(id)) return;
+    if (!this.actsFor(id, isInRole)) throw this.denial();
+  }
+
+  /** Whether the viewer may read a participant's private records, as itself or in a role that passes the test. */
+  actsFor(id: Id<"acct">, isInRole?: RoleTest): boolean {
+    if (this.seesEverything || this.is(id)) return true;
     const rights = this.rightsIn(id);
-    if (rights === undefined || isInRole?.(rights) !== true) throw this.denial();
+    return rights !== undefined && isInRole?.(rights) === true;
   }
 
   /** I-24: the grant applies in public mode too, so that ending it always ends the emails. */

@@ -64,7 +64,7 @@ import { accountText, storedId } from "./ids.ts";
 import { type InboxContext, type InboxEntry, isMe } from "./inbox-rule.ts";
 import { holdEntries } from "./payments/inbox.ts";
 import { jobEntries, lotEntries, machineEntries } from "./production/inbox.ts";
-import { purchaseEntries, shipmentEntries } from "./purchasing/inbox.ts";
+import { purchaseEntries, shipmentEntries, shortReceiptEntries } from "./purchasing/inbox.ts";
 import { recallEntries } from "./recalls/inbox.ts";
 import { findRecords, type Present, type RecordQuery } from "./records.ts";
 import { rewardClaimEntries } from "./rewards/inbox.ts";
@@ -229,6 +229,7 @@ async function addPurchasing(inbox: Collector): Promise<void> {
   await inbox.apply("pord", purchaseOrders, { party, statuses: ["CONFIRMED"] }, purchaseEntries);
   await inbox.apply("ship", shipments, { party, roles: ["sender"], statuses }, shipmentEntries);
   await inbox.apply("ship", shipments, { party, roles: ["receiver"], statuses }, shipmentEntries);
+  await inbox.apply("ship", shipments, { party, roles: ["shortSender"] }, shortReceiptEntries);
   await inbox.apply("pord", purchaseOrders, { party, statuses: ["PLACED"] }, purchaseEntries);
 }
 

@@ -6,6 +6,7 @@ import { firstKeyOf } from "@touchmark/node/storage/level-store";
 import { KEYSPACE_NUMBER_BYTES, keyOf } from "@touchmark/state";
 import { cachedView } from "./cached-view.ts";
 import { Changes } from "./changes.ts";
+import { DashboardRows } from "./dashboards/rows.ts";
 import { insert, numberIn, type Row, type Sql, textIn } from "./database.ts";
 import { type MetadataResult, storeMetadata } from "./designs/catalogue.ts";
 import { type IndexedEntity, indexedEntities } from "./ids.ts";
@@ -39,6 +40,8 @@ export const HISTORY_TABLES: readonly TableName[] = [
   "unit_locations",
   "transfers",
   "flows",
+  "activity",
+  "inspections",
   "invitations",
   "movement_blocks",
   "earnings",
@@ -213,11 +216,14 @@ export class IndexWriter {
     const state = cachedView(chain.view);
     let changes = new Changes();
     let statements = new StatementRows();
+    let figures = new DashboardRows();
     let readings: NewRow[] = [];
     let hasWritten = false;
     const write = async () => {
       await changes.write(sql, state);
       await statements.write(sql);
+      await figures.write(sql);
+      figures = new DashboardRows();
       await insert(sql, "meter_readings", readings);
       [changes, statements, readings, hasWritten] = [new Changes(), new StatementRows(), [], true];
     };
@@ -237,9 +243,10 @@ export class IndexWriter {
         changes.addBlock(height, [receipt], position);
         for (const row of meterRows(height, [receipt], position)) readings.push(row);
         statements.addBlock(height, [receipt], state);
+        figures.addReceipt(height, receipt, position, state);
         position += receipt.events.length;
         // N-660: the rows of a whole block can exceed the memory limit, which would end each restart too.
-        if (changes.size + statements.size + readings.length >= GROUP_ROWS_MAX) await write();
+        if (changes.size + statements.size + figures.size + readings.length >= GROUP_ROWS_MAX) await write();
       }
     }
     await write();

@@ -22,6 +22,7 @@ export const DETAIL_TABLES = [
   ["machines", "id"],
   ["machine_tags", "machine"],
   ["qualifications", "id"],
+  ["expiries", "id"],
   ["lot_parents", "lot"],
   ["stock", "id"],
   ["job_lots", "job"],

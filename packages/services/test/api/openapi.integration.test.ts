@@ -185,6 +185,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     ...["holds", "movements", "earnings"].map((it) =>
       get(`/v1/balances/{id}/${it}`, `/v1/balances/${ada}/${it}`),
     ),
+    ...["/v1/dashboard", "/v1/dashboard/inspections"].map((it) => get(it, `${it}?company=${ada}`)),
     get("/v1/inbox", `/v1/inbox?participant=${ada}`),
     get("/v1/inbox/notices", `/v1/inbox/notices?participant=${ada}&registrar=${ada}`, 403),
     get("/v1/maintenance", `/v1/maintenance?owner=${ada}`),

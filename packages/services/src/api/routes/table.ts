@@ -9,6 +9,7 @@ import {
 } from "@touchmark/api";
 import { type Route, rawRoute, route } from "../router.ts";
 import { BLOCK_ROUTES } from "./blocks.ts";
+import { DASHBOARD_ROUTES } from "./dashboards.ts";
 import { DESIGN_ROUTES } from "./designs.ts";
 import { FILE_ROUTES } from "./files.ts";
 import { GOVERNANCE_ROUTES } from "./governance.ts";
@@ -48,6 +49,7 @@ export const ROUTES: readonly Route[] = [
   ...PRODUCTION_ROUTES,
   ...SERVICE_ROUTES,
   ...RECALL_ROUTES,
+  ...DASHBOARD_ROUTES,
   ...NODE_ROUTES,
   ...PROOF_ROUTES,
   rawRoute(getOpenApi, () => {

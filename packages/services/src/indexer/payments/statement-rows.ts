@@ -7,7 +7,8 @@ import { insert, type Sql } from "../database.ts";
 import { accountText } from "../ids.ts";
 import { type NewRow, toMilliseconds } from "../row-rule.ts";
 import { lastHeightOfSet, withHeight } from "./block-sets.ts";
-import { movementsOf } from "./movements.ts";
+import { type AccountMovement, movementsOf } from "./movements.ts";
+import { saleOf } from "./sales.ts";
 
 const EARNINGS: ReadonlySet<string> = new Set(EARNING_SOURCES);
 
@@ -37,14 +38,22 @@ export class StatementRows {
   /** Blocks must be added in ascending order. */
   addBlock(height: Height, receipts: readonly Receipt[], state: StateView): void {
     for (const receipt of receipts) {
-      for (const { account, reason, currency, amount, version } of movementsOf(receipt.events, state)) {
-        this.addHeight(account, height);
-        if (amount < 0 || !EARNINGS.has(reason)) continue;
-        const origin = { source: reason, version: version && idToText("vers", version) };
-        const time = toMilliseconds(timeOfReceipt(receipt));
-        this.earnings.push({ payee: accountText(account), height, time, ...origin, currency, amount });
+      for (const movement of movementsOf(receipt.events, state)) {
+        this.addHeight(movement.account, height);
+        if (EARNINGS.has(movement.reason)) this.addEarning(height, receipt, movement.reason, movement);
+      }
+      for (const event of receipt.events) {
+        const sale = saleOf(event, state);
+        if (sale) this.addEarning(height, receipt, "sale", { ...sale, account: sale.seller, amount: sale.earned });
       }
     }
+  }
+
+  private addEarning(height: Height, receipt: Receipt, source: string, { account, version, currency, amount }: Pick<AccountMovement, "account" | "version" | "currency" | "amount">): void {
+    if (amount <= 0) return;
+    const origin = { source, version: version && idToText("vers", version) };
+    const time = toMilliseconds(timeOfReceipt(receipt));
+    this.earnings.push({ payee: accountText(account), height, time, ...origin, currency, amount });
   }
 
   private addHeight(account: Id<"acct">, height: Height): void {

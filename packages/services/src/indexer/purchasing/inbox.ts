@@ -1,5 +1,6 @@
 /** Inbox rules for purchase orders and shipments. No entry has a deadline, because none ends by itself. */
-import type { PurchaseOrder, Shipment } from "@touchmark/state";
+import { DAY } from "@touchmark/core";
+import { lots, type PurchaseOrder, type Shipment } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
 
 export function* purchaseEntries(
@@ -15,6 +16,19 @@ export function* purchaseEntries(
   if (status !== "CONFIRMED" || open.length === 0) return;
   const isLate = open.some((it) => it.dueAt < ctx.now);
   yield entry("purchase.despatch", undefined, isLate ? "The delivery is overdue." : "The order stays open.");
+}
+
+const SHORT_RECEIPT_NOTICE = 7n * DAY;
+
+/** For the sender. The entry stays until it has dealt with its quarantined lots or, if there were none, for a week. */
+export function* shortReceiptEntries(ctx: InboxContext, { items, endedAt }: Shipment): Iterable<InboxEntry> {
+  const suspect = items.flatMap(({ goods, receipt }) =>
+    goods.kind === "lot" && receipt && receipt.missing + receipt.damaged > 0 ? [ctx.get(lots, goods.id)] : [],
+  );
+  if (suspect.some((it) => it?.status === "QUARANTINED" && isMe(ctx, it.owner)))
+    yield entry("shipment.short", undefined, "The missing or damaged goods stay in quarantine until you release them or write them off.");
+  else if (suspect.length === 0 && endedAt !== undefined && ctx.now <= endedAt + SHORT_RECEIPT_NOTICE)
+    yield entry("shipment.short", undefined, "The goods that were not accepted are still yours.");
 }
 
 export function* shipmentEntries(
