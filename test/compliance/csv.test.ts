@@ -75,6 +75,7 @@ test("a node that repeats a page cannot make an export endless", async () => {
 test("every route whose response has a list returns CSV, except those that return one record or proof", () => {
   expect(ROUTES_WITH_LISTS.filter((it) => !CSV_ROUTES.includes(it)).sort()).toEqual([
     "/v1/blocks/{height}",
+    "/v1/dashboard",
     "/v1/ledger-versions",
     "/v1/lots/{id}/pieces",
     "/v1/overview",

@@ -114,7 +114,11 @@ const CASES: readonly Case[] = [
   ["shop-order", "nothing", ["Cy shop.receive two"]],
   ["purchase-order", "purchase.confirm", ["Sue purchase.confirm large"]],
   ["purchase-order", "purchase.agree", ["Sue purchase.despatch large", "Cy purchase.agree large"]],
-  ["purchase-order", "shipment.takeBack", ["Sue shipment.takeBack second", "Sue shipment.short first", "Cy shipment.receive second"]],
+  [
+    "purchase-order",
+    "shipment.takeBack",
+    ["Sue shipment.takeBack second", "Sue shipment.short first", "Cy shipment.receive second"],
+  ],
   ["chosen-bid", "bid=maxs2 ", ["Mia order.make ordr due", "Cy rfq.choose one choice"]],
   ["unit-sold", "amount=200", ["Cy unit.accept b1 last"]],
   ["core-disputed", "core.return", ["Cy core.return second @3 d", "Cy core.return first @3 d"]],

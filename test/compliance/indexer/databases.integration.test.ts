@@ -8,6 +8,7 @@ import { claimPorts } from "../../support/ports.ts";
 import { PostgresServer } from "../../support/postgres.ts";
 import { catalogueSuite } from "./catalogue-suite.ts";
 import { comparisonSuite } from "./comparison-suite.ts";
+import { dashboardSuite } from "./dashboard-suite.ts";
 import {
   caughtUp,
   EVENTUALLY,
@@ -76,6 +77,7 @@ describe("PostgreSQL", () => {
   maintenanceSuite(newPostgres);
   recallSuite(newPostgres);
   largeListSuite(newPostgres);
+  dashboardSuite(newPostgres);
   statementSuite(newPostgres);
 
   test("a second node cannot write to the database", async () => {

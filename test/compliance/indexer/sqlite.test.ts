@@ -4,6 +4,7 @@ import { largeListSuite } from "../../../packages/services/test/indexer/large-li
 import { sampleSize } from "../../support/sample-size.ts";
 import { catalogueSuite } from "./catalogue-suite.ts";
 import { comparisonSuite } from "./comparison-suite.ts";
+import { dashboardSuite } from "./dashboard-suite.ts";
 import { indexingSuite, startNode, story } from "./indexing-suite.ts";
 import { listSuite } from "./list-suite.ts";
 import { maintenanceSuite } from "./maintenance-suite.ts";
@@ -19,6 +20,7 @@ describe("record search", () => listSuite(newSqlite));
 describe("maintenance", () => maintenanceSuite(newSqlite));
 describe("recalls", () => recallSuite(newSqlite, sampleSize({ quick: RECALL_UNITS, full: 10_000 })));
 describe("large lists", () => largeListSuite(newSqlite));
+describe("dashboards", () => dashboardSuite(newSqlite));
 describe("statements", () => statementSuite(newSqlite));
 describe("comparison with the ledger", () => comparisonSuite(newSqlite));
 

@@ -69,7 +69,8 @@ test("a business applies without a passkey and signs out, a damaged backup does 
   );
   await button(review, "Close").click();
   await review.unrouteAll();
-  await goTo(review, "/registrar", "registrar");
+  await goTo(review, "/inbox", "registrar");
+  await review.getByRole("link", { name: `Review an application: ${name}` }).click();
   await press(card(review, name), "Approve");
   await page.getByText("Your application was approved").waitFor();
   await pressWithPassphrase(page, "Sign in");

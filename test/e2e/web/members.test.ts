@@ -79,7 +79,7 @@ test("a rotation finishes although it ends the session that reads from the node"
   await pressWithPassphrase(page, "Continue");
   await card(page, "Old key of noor").waitFor();
   await pressWithPassphrase(page, "Sign in");
-  await page.waitForURL("/inbox");
+  await page.waitForURL("/home");
 });
 
 test.each(sampleSize({ quick: ["cy"], full: ["cy", "ben", "mia", "operator-0"] }))(

@@ -1,12 +1,21 @@
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { actAs, visit } from "./support/browser.ts";
+import { card } from "./support/controls.ts";
 
 const CUSTOMER = ["Shop", "Orders", "Products", "Account"];
 
 function menuOf(page: Page): Promise<readonly string[]> {
   return page.getByRole("navigation", { name: "Main" }).getByRole("link").allInnerTexts();
 }
+
+test("a maker's home has charts of its output and sales, and a control chart", async () => {
+  const page = await visit("/home", "mia");
+  for (const name of [/^Output/, /^Yield/, /^Sales/]) await page.getByRole("img", { name }).waitFor();
+  await page.getByRole("link", { name: "Quality", exact: true }).click();
+  await card(page, "Control chart").getByText("Show as a table").click();
+  await page.getByRole("columnheader", { name: "Upper specification" }).waitFor();
+});
 
 test("the menu has the pages of a participant's roles and records, and the footer has the others", async () => {
   const page = await visit("/unknown");
@@ -17,7 +26,8 @@ test("the menu has the pages of a participant's roles and records, and the foote
     await actAs(page, name);
     await expect.poll(() => menuOf(page), { timeout: 30_000 }).toEqual(matcher);
   };
-  await expectMenu("mia", expect.arrayContaining([...CUSTOMER, "Rate card", "Workshop"]));
+  await expectMenu("mia", expect.arrayContaining(["Home", ...CUSTOMER, "Rate card", "Workshop"]));
+  await expectMenu("certifier", expect.arrayContaining(["Certificates", "Programmes", "Audits"]));
   // The inspector has no role, but owns an instrument.
   await expectMenu("ivo", expect.arrayContaining(["Workshop"]));
   await expectMenu("operator-0", expect.arrayContaining(["Governance"]));

@@ -26,7 +26,7 @@ async function signIn(page: Page, user: string): Promise<void> {
   await button(page, "Sign in with your company account").click();
   await page.locator("[name=user]").fill(user);
   await button(page, "Enter").click();
-  await page.getByRole("heading", { name: "Inbox" }).waitFor();
+  await page.getByRole("heading", { name: "Home" }).waitFor();
 }
 
 test("a person signs in and pays, a colleague sees who paid, and removal from the directory ends access", async () => {
@@ -38,7 +38,7 @@ test("a person signs in and pays, a colleague sees who paid, and removal from th
   expect(await page.getByText(/Restore a backup|Passkey/).count()).toBe(0);
   await checkLayout(page, "sign-on");
   await signIn(page, "Ann");
-  expect(page.url()).toBe(`${url}/inbox`);
+  expect(page.url()).toBe(`${url}/home`);
   await goTo(page, "/tasks/pay.transfer");
   await page.getByLabel("Recipient").fill("dave");
   await page.getByLabel("Amount").fill("60");

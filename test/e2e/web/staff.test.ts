@@ -51,6 +51,9 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   await pressWithPassphrase(page, "Accept the invitation");
   await button(page, "Work for this company").click();
   await page.getByText("You are working for").waitFor();
+  const menu = page.getByRole("navigation", { name: "Main" }).getByRole("link");
+  await expect.poll(() => menu.allInnerTexts()).toContain("Earnings");
+  expect(await menu.allInnerTexts()).not.toContain("Shop");
   const enterPayment = async () => {
     // The task's page keeps showing its last result until it is left.
     await goTo(page, "/inbox");

@@ -1,26 +1,65 @@
 /** The figures on a company's home page. They come from the index, and have no proofs. */
 import { boolean, idSchema, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
-import { characteristic, choice, countSchema, measureSchema, orders, perCharacteristic } from "@touchmark/state";
+import {
+  characteristic,
+  choice,
+  countSchema,
+  measureSchema,
+  orders,
+  perCharacteristic,
+} from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import { INDEX_PROBLEMS, idText, searchLine } from "../declaration/pages.ts";
 import { choiceParameter, idParameter, optionalId } from "../declaration/parameters.ts";
 
 export const DASHBOARD_DAYS = 30;
-export const DASHBOARD_ROWS_MAX = 8;
+export const DASHBOARD_ROWS_MAX = 6;
 export const METRIC_UNITS_MAX = 16;
 export const INSPECTED_VERSIONS_MAX = 50;
 export const INSPECTIONS_MAX = 100;
 /** A certificate, a programme or an accreditation needs attention for this many days before it ends. */
 export const EXPIRY_NOTICE_DAYS = 90;
 
-const DASHBOARD_NAMES = ["maker", "quality", "supplier", "warehouse", "certifier", "registrar", "designer"] as const;
+const DASHBOARD_NAMES = [
+  "maker",
+  "quality",
+  "supplier",
+  "warehouse",
+  "certifier",
+  "registrar",
+  "designer",
+] as const;
 export type DashboardName = (typeof DASHBOARD_NAMES)[number];
 
-/** docs/guide/index-database.md defines each one. */
-const METRICS = ["made", "scrapped", "rejected", "sales", "unpriced", "royalties", "passed", "failed", "delivered", "received", "certified", "verified"] as const;
+/** `rejected` is the output that failed an inspection. `unpriced` counts the sold items that `sales` lacks. */
+const METRICS = [
+  "made",
+  "scrapped",
+  "rejected",
+  "sales",
+  "unpriced",
+  "royalties",
+  "passed",
+  "failed",
+  "delivered",
+  "received",
+  "certified",
+  "verified",
+] as const;
 export type Metric = (typeof METRICS)[number];
 
-const LISTS = ["ordersDue", "failures", "quarantine", "stock", "deliveries", "arriving", "audits", "programmes", "certificates", "accreditations"] as const;
+const LISTS = [
+  "ordersDue",
+  "failures",
+  "quarantine",
+  "stock",
+  "deliveries",
+  "arriving",
+  "audits",
+  "programmes",
+  "certificates",
+  "accreditations",
+] as const;
 export type DashboardListName = (typeof LISTS)[number];
 
 /** A unit of measure or a currency. It is empty for a count of events. */
@@ -59,7 +98,11 @@ const dashboard = tuple({
   /** The start of the first day, in UTC. */
   since: Nanos.schema,
   /** The totals of a metric start with the unit that has the most events. */
-  metrics: list(tuple({ name: choice(METRICS), totals: list(dailyTotals, 0, METRIC_UNITS_MAX) }), 0, METRICS.length),
+  metrics: list(
+    tuple({ name: choice(METRICS), totals: list(dailyTotals, 0, METRIC_UNITS_MAX) }),
+    0,
+    METRICS.length,
+  ),
   lists: list(dashboardList, 0, LISTS.length),
   /** False if the totals lack events, because of a limit or of missing blocks. */
   isComplete: boolean,
@@ -82,7 +125,7 @@ const inspectionResult = tuple({
   /** For a unit, in the order of the characteristics. */
   values: perCharacteristic(measureSchema),
   /** For a batch. */
-  sample: optional(tuple({ size: countSchema, defective: countSchema })),
+  sample: optional(tuple({ size: countSchema, defective: countSchema, acceptanceNumber: countSchema })),
 });
 export type InspectionResult = ValueOf<typeof inspectionResult>;
 

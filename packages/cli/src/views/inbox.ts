@@ -1,7 +1,8 @@
 /** Shows what waits for a participant, with the commands that deal with each item. */
 
-import { getInbox, type InboxItem } from "@touchmark/api";
+import type { InboxItem } from "@touchmark/api";
 import { shellQuote } from "@touchmark/client/text";
+import { readInbox } from "@touchmark/tasks/overview";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -37,12 +38,9 @@ export const addInboxCommands = command("inbox", {
   examples: ["inbox --as mia"],
   csv: true,
 }).onRead(async (cli, flags: { readonly as?: string }) => {
-  const { client } = cli;
-  const { items, isComplete } = await client.api.call(getInbox, {
-    participant: await client.me(),
-    signal: client.signal,
-  });
+  const { items, isComplete } = await readInbox(cli.client);
   for (const item of items) await print(cli, item, flags.as);
   if (items.length === 0) cli.out.list(COLUMNS, [], "Nothing waits for you.");
-  if (!isComplete) cli.warn("The inbox is too large to show completely. Some items may be missing.");
+  if (!isComplete)
+    cli.warn("The inbox is too large, or your server did not answer. Some items may be missing.");
 });

@@ -19,6 +19,7 @@ export {
 } from "./gtin-text.ts";
 export {
   baseUnitsOf,
+  displayUnitOf,
   formatMeasurement,
   formatTotals,
   formatUnit,

@@ -158,15 +158,21 @@ export function baseUnitsOf(unit: string): Quantity {
   return quantityIn({ ...parseMeasurement("1"), unit: formatUnit(unit) }, unit);
 }
 
-/** Formats a record's value in a familiar unit, so that `parseMeasurement` reads it back exactly. */
-export function formatMeasurement(value: number, unit: string): string {
+/** The familiar unit for a record's value, which is `10 ** decimals` of the record's unit. */
+export function displayUnitOf(value: number, unit: string) {
   const names = unit.endsWith(MILLIONTHS) ? [wholeUnitOf(unit)] : DISPLAY_UNITS;
   const choices = names.flatMap((name) => {
     const decimals = exponentBetween(name, unit);
     return decimals === undefined || decimals < 0 ? [] : [{ name, decimals }];
   });
   const chosen = choices.find(({ decimals }) => Math.abs(value) >= 10 ** decimals) ?? choices.at(-1);
-  return `${decimalText(BigInt(value), chosen?.decimals ?? 0)}${chosen?.name ?? unit}`;
+  return chosen ?? { name: unit, decimals: 0 };
+}
+
+/** Formats a record's value in a familiar unit, so that `parseMeasurement` reads it back exactly. */
+export function formatMeasurement(value: number, unit: string): string {
+  const { name, decimals } = displayUnitOf(value, unit);
+  return decimalText(BigInt(value), decimals) + name;
 }
 
 /** For example "4,600 hours, 310 cycles". */

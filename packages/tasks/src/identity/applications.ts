@@ -81,6 +81,7 @@ export const approveApplication = task({
   details: "Only the roles that you name are granted. The server tells the applicant by email.",
   examples: ["3f9c… --role maker --as registrar"],
   isLocal: true,
+  inbox: ["application.decide"],
   input: { application: applicationField, ...APPROVAL_FIELDS },
   async execute(client, input, run) {
     // The server drops the application once the key is registered, so a resumed run needs its own copy.
@@ -108,6 +109,7 @@ export const rejectApplication = task({
   summary: "Reject an application and erase it from your server, as a registrar",
   examples: ['3f9c… --reason "The register number is unknown." --as registrar'],
   isLocal: true,
+  inbox: ["application.decide"],
   input: {
     application: applicationField,
     reason: field.text("Reason", "It is sent to the applicant", { bytesMax: REASON_BYTES_MAX }).optional(),

@@ -1,4 +1,5 @@
 export * from "./block-details.ts";
+export * from "./figures.ts";
 export * from "./inbox-text.ts";
 export * from "./lookup.ts";
 export * from "./order-page.ts";

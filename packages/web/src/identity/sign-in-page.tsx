@@ -55,7 +55,7 @@ function StoredKeyCard({ stored, onDone }: { readonly stored: StoredKey; readonl
 export function SignInPage() {
   const { path, query, route } = useLocation();
   const next = (query["next"] ?? "") + currentAddress().hash;
-  const open = (page: string) => route(APP_PATH.test(page) ? page : "/inbox");
+  const open = (page: string) => route(APP_PATH.test(page) ? page : "/home");
   const leave = () => open(next);
   // In a channel, this page also stands in for the page that a visitor asked for.
   if (isInChannel()) return <ChannelSignIn onDone={() => path === "/sign-in" && leave()} />;

@@ -121,7 +121,7 @@ function OpenCompany({ id, children }: { readonly id: Id<"acct">; readonly child
   const { route } = useLocation();
   const start = () =>
     workFor(id).then(
-      () => route("/inbox"),
+      () => route("/home"),
       () => showToast("The company could not be loaded. Try again.", "danger"),
     );
   return (
@@ -147,7 +147,7 @@ function Employer({ shown }: { readonly shown: Shown }) {
   );
 }
 
-function Employers({ me }: { readonly me: Me }) {
+export function Employers({ me }: { readonly me: Me }) {
   return (
     <Card title="Companies you work for">
       <Read live inline read={readEmployers}>

@@ -1,4 +1,4 @@
-import type { DailyEarning } from "@touchmark/api";
+import type { DailyEarning, EarningSource } from "@touchmark/api";
 import { getEarnings } from "@touchmark/api";
 import { type CurrencyFormat, formatDecimal } from "@touchmark/client/text";
 import type { TaskClient } from "@touchmark/tasks";
@@ -55,7 +55,7 @@ function periodOf(range: Range, earnings: readonly DailyEarning[]): Period {
 
 function designColumns(currency: string): readonly Column<DesignSums>[] {
   const money = (amount: number) => <Money amount={amount} currency={currency} />;
-  const part = (header: string, field: "royalty" | "kitFee" | "accessFee"): Column<DesignSums> => ({
+  const part = (header: string, field: EarningSource): Column<DesignSums> => ({
     header,
     number: true,
     wideOnly: true,
@@ -64,8 +64,10 @@ function designColumns(currency: string): readonly Column<DesignSums>[] {
   return [
     {
       header: "Design",
-      cell: ({ version }) => (version === undefined ? "Other files" : <DesignLink version={version} />),
+      cell: ({ version }) =>
+        version === undefined ? "Materials and other files" : <DesignLink version={version} />,
     },
+    part("Sales", "sale"),
     part("Royalties", "royalty"),
     part("Access fees", "accessFee"),
     part("Kit fees", "kitFee"),
@@ -90,6 +92,7 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
     <>
       <div class="columns columns-narrow">
         <Stat label="Total" value={money(sums.total)} note={countOf(sums.payments, "payment")} />
+        <Stat label="Sales" value={money(sums.sale)} note="After royalties and fees" />
         <Stat label="Royalties" value={money(sums.royalty)} note="For units made" />
         <Stat label="Access fees" value={money(sums.accessFee)} note="For opening your files" />
         <Stat label="Kit fees" value={money(sums.kitFee)} note="For using your settings" />
@@ -131,8 +134,7 @@ function NoEarnings({ me }: { readonly me: Me }) {
   );
   return (
     <EmptyCard icon={TrendingUp} title="No earnings yet" actions={publish}>
-      You earn a royalty for each unit that is made from your design, or from a remix of it. Payments for
-      orders are in your <a href="/balances">statement</a>.
+      You earn when a customer's order is completed, and for each unit that is made from your design.
     </EmptyCard>
   );
 }
@@ -170,8 +172,8 @@ function Earnings({ me }: { readonly me: Me }) {
           )}
           <Report earnings={items} format={format} range={range} />
           <p class="muted small">
-            This node adds up these figures. The money is in your <a href="/balances">balance</a>, which this
-            browser verifies.
+            This node adds up these figures. Apart from unpaid invoices, the money went to your{" "}
+            <a href="/balances">balance</a>, which this browser verifies.
           </p>
         </>
       )}
@@ -181,7 +183,10 @@ function Earnings({ me }: { readonly me: Me }) {
 
 export function EarningsPage() {
   return (
-    <Page title="Earnings" description="The royalties and fees that your designs and kits have earned.">
+    <Page
+      title="Earnings"
+      description="Your share of sales, and the royalties and fees of your designs and kits."
+    >
       <SignedIn to="see your earnings">
         {(me) => (
           <>

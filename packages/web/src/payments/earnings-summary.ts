@@ -7,7 +7,7 @@ export const DAY_MS = 86_400_000;
 type Sums = Readonly<Record<EarningSource | "total" | "payments", number>>;
 
 export function sumOf(earnings: readonly DailyEarning[]): Sums {
-  const sums = { royalty: 0, kitFee: 0, accessFee: 0, total: 0, payments: 0 };
+  const sums = { sale: 0, royalty: 0, kitFee: 0, accessFee: 0, total: 0, payments: 0 };
   for (const { source, amount, payments } of earnings) {
     sums[source] += amount;
     sums.total += amount;

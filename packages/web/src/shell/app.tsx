@@ -47,7 +47,7 @@ function Shell() {
         >
           {isMenuOpen ? <X size={20} /> : <Menu size={20} />}
         </button>
-        <a class="brand" href="/">
+        <a class="brand" href={traits.includes("home") ? "/home" : "/"}>
           <span>Touchmark</span>
         </a>
         <ChainSwitcher />

@@ -1,5 +1,6 @@
 /** The pages that the navigation and the footer link to, and who needs each one. */
 import {
+  accreditations,
   contracts,
   employers,
   invoices,
@@ -9,15 +10,19 @@ import {
   purchaseOrders,
   type Role,
   rfqs,
+  type StaffRole,
   shipments,
   warrantyClaims,
 } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
+  Award,
+  BadgeCheck,
   Blocks,
   Boxes,
   Calculator,
   CircleUser,
+  ClipboardCheck,
   ClipboardList,
   Cog,
   EyeOff,
@@ -25,8 +30,10 @@ import {
   Files,
   Gauge,
   Gift,
+  House,
   KeyRound,
   Landmark,
+  Layers,
   ListChecks,
   Lock,
   type LucideIcon,
@@ -36,6 +43,7 @@ import {
   PencilRuler,
   ReceiptText,
   ScanLine,
+  ScrollText,
   Settings,
   ShieldCheck,
   ShoppingCart,
@@ -56,6 +64,7 @@ import { cached } from "../records/cache.ts";
 
 /** An inspector has no role, but owns an instrument, which is a machine. */
 const HELD_RECORDS = [
+  ["accreditations", accreditations],
   ["contracts", contracts],
   ["invoices", invoices],
   ["lots", lots],
@@ -66,10 +75,24 @@ const HELD_RECORDS = [
   ["warrantyClaims", warrantyClaims],
 ] as const;
 
+/** The menus of staff who have only these roles. Other staff get the company's menu. */
+const DEPARTMENT_PAGES: Readonly<Partial<Record<StaffRole | "auditor", readonly string[]>>> = {
+  buyer: ["/", "/orders", "/units", "/parts", "/rfqs", "/purchase-orders", "/shipments"],
+  production: ["/orders", "/parts", "/lists/lots", "/workshop", "/rfqs", "/purchase-orders", "/shipments"],
+  finance: ["/orders", "/purchase-orders", "/contracts", "/earnings", "/invoices"],
+  warehouse: ["/orders", "/lists/lots", "/purchase-orders", "/shipments"],
+  quality: ["/units", "/parts", "/lists/lots", "/shipments", "/warranties", "/recalls"],
+  administrator: [],
+};
+const STAFF_PAGES = ["/home", "/tasks"];
+
 /** A role, a kind of record that mentions the participant, or another trait. "business" is any role. */
 export type Trait =
   | Role
   | (typeof HELD_RECORDS)[number][0]
+  | `page ${string}`
+  | "department"
+  | "home"
   | "visitor"
   | "participant"
   | "verified"
@@ -102,6 +125,7 @@ export const ACCOUNT_PAGES: readonly Destination[] = [
 /** The first group has no heading. */
 export const GROUPS: Readonly<Record<string, readonly Destination[]>> = {
   "": [
+    { href: "/home", alsoAt: ["/inbox"], label: "Home", icon: House, shownTo: ["home", "staff"] },
     {
       href: "/",
       alsoAt: ["/designs", "/checkout"],
@@ -122,6 +146,23 @@ export const GROUPS: Readonly<Record<string, readonly Destination[]>> = {
       shownTo: ["participant"],
     },
   ],
+  Certification: [
+    { href: "/certify", label: "Certify a batch", icon: BadgeCheck, shownTo: ["certifier"] },
+    {
+      href: "/lists/certificates",
+      label: "Certificates",
+      icon: Award,
+      shownTo: ["certifier", "accreditations"],
+    },
+    {
+      href: "/lists/programmes",
+      label: "Programmes",
+      icon: Factory,
+      shownTo: ["certifier", "auditor", "standards"],
+    },
+    { href: "/lists/audits", label: "Audits", icon: ClipboardCheck, shownTo: ["certifier", "auditor"] },
+    { href: "/lists/standards", label: "Standards", icon: ScrollText, shownTo: ["standards"] },
+  ],
   Work: [
     {
       href: "/my/designs",
@@ -131,12 +172,19 @@ export const GROUPS: Readonly<Record<string, readonly Destination[]>> = {
       shownTo: ["designer"],
     },
     { href: "/parts", label: "Parts", icon: Cog, shownTo: ["maker", "supplier"] },
+    {
+      href: "/lists/lots",
+      alsoAt: ["/trace"],
+      label: "Lots",
+      icon: Layers,
+      shownTo: ["maker", "supplier", "lots"],
+    },
     { href: "/workshop/rate-card", label: "Rate card", icon: Calculator, shownTo: ["maker"] },
     {
       href: "/workshop",
       label: "Workshop",
       icon: Wrench,
-      shownTo: ["maker", "supplier", "sealIssuer", "machines", "lots"],
+      shownTo: ["maker", "sealIssuer", "machines"],
     },
     {
       href: "/rfqs",
@@ -158,10 +206,10 @@ export const GROUPS: Readonly<Record<string, readonly Destination[]>> = {
       icon: Truck,
       shownTo: ["maker", "supplier", "shipments"],
     },
-    { href: "/assemblies", label: "Assemblies", icon: Boxes, shownTo: ["maker"] },
-    { href: "/labels", label: "Codes and markets", icon: Tag, shownTo: ["maker"] },
+    { href: "/assemblies", label: "Assemblies", icon: Boxes, shownTo: [] },
+    { href: "/labels", label: "Codes and markets", icon: Tag, shownTo: [] },
     { href: "/registrar", label: "Applications", icon: UserCheck, shownTo: ["registrar"] },
-    { href: "/files", label: "Files", icon: Files, shownTo: ["business"] },
+    { href: "/files", label: "Files", icon: Files, shownTo: ["designer"] },
     { href: "/tasks", label: "All tasks", icon: ListChecks, shownTo: ["business", "operator"] },
     {
       href: "/makers",
@@ -173,20 +221,20 @@ export const GROUPS: Readonly<Record<string, readonly Destination[]>> = {
     },
   ],
   Service: [
-    { href: "/maintenance", label: "Maintenance", icon: Gauge, shownTo: ["maker", "certifier", "contracts"] },
+    { href: "/maintenance", label: "Maintenance", icon: Gauge, shownTo: ["contracts"] },
     { href: "/contracts", label: "Contracts", icon: KeyRound, shownTo: ["contracts"] },
-    { href: "/warranties", label: "Warranties", icon: ShieldCheck, shownTo: ["maker", "warrantyClaims"] },
+    { href: "/warranties", label: "Warranties", icon: ShieldCheck, shownTo: ["warrantyClaims"] },
     {
       href: "/recalls",
       label: "Recalls",
       icon: TriangleAlert,
-      shownTo: ["designer", "maker", "certifier"],
+      shownTo: ["designer", "maker", "supplier", "certifier"],
       isPublic: true,
     },
   ],
   Finance: [
-    { href: "/earnings", label: "Earnings", icon: TrendingUp, shownTo: ["designer"] },
-    { href: "/invoices", label: "Invoices", icon: ReceiptText, shownTo: ["maker", "financier", "invoices"] },
+    { href: "/earnings", label: "Earnings", icon: TrendingUp, shownTo: ["designer", "maker", "supplier"] },
+    { href: "/invoices", label: "Invoices", icon: ReceiptText, shownTo: ["financier", "invoices"] },
     { href: "/rewards", label: "Rewards", icon: Gift, shownTo: [], isPublic: true },
   ],
   Network: [
@@ -196,7 +244,9 @@ export const GROUPS: Readonly<Record<string, readonly Destination[]>> = {
   ],
 };
 
-export function isShownTo(traits: readonly Trait[], { shownTo }: Destination): boolean {
+export function isShownTo(traits: readonly Trait[], { href, shownTo }: Destination): boolean {
+  if (traits.includes("department") && !ACCOUNT_PAGES.some((it) => it.href === href))
+    return traits.includes(`page ${href}`);
   return shownTo.some((it) => traits.includes(it));
 }
 
@@ -208,11 +258,19 @@ export function currentOf(destinations: readonly Destination[], path: string): D
 }
 
 /** The traits that are known without a request. */
-export function traitsOf(me: Me | undefined): readonly Trait[] {
+export function traitsOf(
+  me: Me | undefined,
+  staffRoles?: readonly (StaffRole | "auditor")[],
+): readonly Trait[] {
   if (me === undefined) return ["visitor"];
   const traits: Trait[] = ["participant", ...me.roles];
   if (me.isVerified) traits.push("verified");
   if (me.roles.length > 0) traits.push("business");
+  if (me.roles.length > 0 || staffRoles !== undefined) traits.push("home");
+  if (staffRoles?.every((it) => it in DEPARTMENT_PAGES)) {
+    const pages = [...STAFF_PAGES, ...staffRoles.flatMap((it) => DEPARTMENT_PAGES[it] ?? [])];
+    traits.push("department", ...pages.map((it) => `page ${it}` as const));
+  }
   if (isInChannel() || savedChannels().length > 0) traits.push("channels");
   return traits;
 }

@@ -1,7 +1,7 @@
 /** The sidebar has the pages that the viewer needs, and the footer has all the others. */
 import { useEffect, useRef } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { useMe } from "../account/account.ts";
+import { useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { ledgerRevision } from "../network/updates.ts";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -37,7 +37,7 @@ export function useTraits(): readonly Trait[] {
     readAt.current = ledgerRevision.peek();
     load.reload();
   }, [path]);
-  return [...traitsOf(me), ...(valueOfLoad(load) ?? [])];
+  return [...traitsOf(me, useWorkplace()?.roles), ...(valueOfLoad(load) ?? [])];
 }
 
 export function Navigation({ isOpen, traits }: TraitProps & { readonly isOpen: boolean }) {

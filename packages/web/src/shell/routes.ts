@@ -42,6 +42,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/invoices/:invoice": loadRecordPage,
   "/governance": async () => (await import("../governance/governance-page.tsx")).GovernancePage,
   "/governance/:proposal": loadRecordPage,
+  "/home": async () => (await import("../home/home-page.tsx")).HomePage,
   "/join": async () => (await import("../identity/join-page.tsx")).JoinPage,
   "/sign-in": loadSignInPage,
   "/privacy": async () => (await import("../identity/privacy-page.tsx")).PrivacyPage,

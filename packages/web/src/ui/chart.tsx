@@ -5,9 +5,11 @@ import { Table } from "./tables/table.tsx";
 import "uplot/dist/uPlot.min.css";
 import "./chart.css";
 
-interface ChartSeries {
+export interface ChartSeries {
   readonly label: string;
-  readonly kind: "bars" | "line";
+  readonly kind: "bars" | "line" | "level" | "dashes" | "marks";
+  /** A CSS variable. The first two series have a default. */
+  readonly colour?: string;
   /** One value for each time. Undefined leaves a gap. */
   readonly values: readonly (number | undefined)[];
 }
@@ -18,7 +20,10 @@ interface TimeChartProps {
   /** Evenly spaced, in milliseconds since 1970. */
   readonly times: readonly number[];
   readonly stepMs: number;
-  /** At most two. */
+  /** Names the horizontal axis, if `times` are the numbers of a sequence. */
+  readonly timeLabel?: string;
+  /** By default, the value axis starts at zero. */
+  readonly range?: [min: number, max: number] | "fit" | undefined;
   readonly series: readonly ChartSeries[];
   readonly formatTime: (ms: number) => string;
   readonly formatValue: (value: number) => string;
@@ -29,7 +34,8 @@ const SERIES_COLOURS = ["--accent", "--warning"];
 const FONT = '11px "Inter Variable", system-ui, sans-serif';
 /** A bar's share of its interval, and its maximum width in pixels. */
 const BAR_SIZE: [number, number] = [0.7, 28];
-const VALUE_AXIS_WIDTH = 52;
+const CHARACTER_WIDTH = 7;
+const DASHES = [8, 6];
 const TIME_LABEL_SPACE = 64;
 const HEADROOM = 1.15;
 
@@ -39,31 +45,45 @@ function colourOf(element: HTMLElement, variable: string): string {
   return getComputedStyle(element).outlineColor;
 }
 
+function variableOf(series: readonly ChartSeries[], index: number): string {
+  return series[index]?.colour ?? SERIES_COLOURS[index] ?? "--text";
+}
+
+function widthOf(labels: readonly string[] | null): number {
+  return (Math.max(0, ...(labels ?? []).map((it) => it.length)) + 2) * CHARACTER_WIDTH;
+}
+
 function seriesOptions(element: HTMLElement, { series, formatValue }: TimeChartProps): uPlot.Series[] {
-  return series.map(({ label, kind }, index) => {
-    const colour = () => colourOf(element, SERIES_COLOURS[index] ?? "--text");
+  return series.map(({ label, kind, values }, index) => {
+    const colour = () => colourOf(element, variableOf(series, index));
     const value = (_: uPlot, it: number | null) => (it === null ? "–" : formatValue(it));
+    const common = { label, value, stroke: colour };
+    if (kind === "marks") return { ...common, width: 0, points: { show: true, size: 11, fill: colour } };
+    if (kind === "level" || kind === "dashes")
+      return { ...common, dash: kind === "dashes" ? DASHES : [], points: { show: values.length === 1 } };
     const bars = kind === "bars" ? uPlot.paths.bars?.({ size: BAR_SIZE, radius: 0.15 }) : undefined;
     return bars === undefined
-      ? { label, value, stroke: colour, width: 2, points: { show: true, size: 5, fill: colour } }
-      : { label, value, stroke: colour, fill: colour, width: 0, paths: bars, points: { show: false } };
+      ? { ...common, width: 2, points: { show: true, size: 5, fill: colour } }
+      : { ...common, fill: colour, width: 0, paths: bars, points: { show: false } };
   });
 }
 
 function optionsOf(element: HTMLElement, props: TimeChartProps): uPlot.Options {
-  const { stepMs, formatTime, formatValue } = props;
+  const { times, stepMs, series, range, timeLabel = "Time", formatTime, formatValue } = props;
+  const labelSpace = Math.max(TIME_LABEL_SPACE, widthOf(times.map(formatTime)));
   const axis = { font: FONT, stroke: () => colourOf(element, "--text-muted"), ticks: { show: false } };
   return {
     width: element.clientWidth,
     height: HEIGHT,
     ms: 1,
-    legend: { markers: { width: 0 } },
+    legend: { markers: { width: 0, fill: (_, at) => `var(${variableOf(series, at - 1)})` } },
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
       x: {
-        range: ({ data: [times] }) => [(times[0] ?? 0) - stepMs, (times[times.length - 1] ?? 0) + stepMs],
+        time: props.timeLabel === undefined,
+        range: ({ data: [all] }) => [(all[0] ?? 0) - stepMs, (all[all.length - 1] ?? 0) + stepMs],
       },
-      y: { range: (_, _min, max) => [0, max > 0 ? max * HEADROOM : 1] },
+      y: range === "fit" ? {} : { range: (_, _min, max) => range ?? [0, max > 0 ? max * HEADROOM : 1] },
     },
     axes: [
       {
@@ -71,19 +91,22 @@ function optionsOf(element: HTMLElement, props: TimeChartProps): uPlot.Options {
         size: 28,
         // Labels are never closer together than the values.
         space: (_, _axis, min, max, width) =>
-          Math.max(TIME_LABEL_SPACE, Math.floor((width * stepMs) / (max - min))),
+          Math.max(labelSpace, Math.floor((width * stepMs) / (max - min))),
         grid: { show: false },
         values: (_, all) => all.map(formatTime),
       },
       {
         ...axis,
-        size: VALUE_AXIS_WIDTH,
+        size: (_, labels) => widthOf(labels),
         grid: { width: 1, stroke: () => colourOf(element, "--border") },
-        values: (_, all) => all.map(formatValue),
+        values: ({ data: [, first = []] }, all) => {
+          const isWhole = range === undefined && [...first].every((it) => Number.isInteger(it ?? 0));
+          return all.map((it) => (isWhole && !Number.isInteger(it) ? "" : formatValue(it)));
+        },
       },
     ],
     series: [
-      { label: "Time", value: (_, it: number | null) => (it === null ? "–" : formatTime(it)) },
+      { label: timeLabel, value: (_, it: number | null) => (it === null ? "–" : formatTime(it)) },
       ...seriesOptions(element, props),
     ],
   };
@@ -110,9 +133,11 @@ function maintain(plot: uPlot, element: HTMLElement): () => void {
   };
 }
 
-/** The chart's text alternative. It leaves out the times at which every value is zero or missing. */
-function ChartTable({ label, times, series, formatTime, formatValue }: TimeChartProps) {
-  const rows = times.map((time, at) => ({ time, at })).filter(({ at }) => series.some((it) => it.values[at]));
+/** The chart's text alternative. It leaves out the times with no value or, without a range, only zeros. */
+function ChartTable({ label, range, timeLabel, times, series, formatTime, formatValue }: TimeChartProps) {
+  const rows = times
+    .map((time, at) => ({ time, at }))
+    .filter(({ at }) => series.some((it) => (range ? it.values[at] !== undefined : it.values[at])));
   return (
     <Table
       label={label}
@@ -121,13 +146,16 @@ function ChartTable({ label, times, series, formatTime, formatValue }: TimeChart
       empty="Every value in this period is zero."
       columns={[
         {
-          header: "Time",
-          cell: ({ time }) => <span data-csv={new Date(time).toISOString()}>{formatTime(time)}</span>,
+          header: timeLabel ?? "Time",
+          cell: ({ time }) => (
+            <span data-csv={timeLabel ? undefined : new Date(time).toISOString()}>{formatTime(time)}</span>
+          ),
         },
         ...series.map(({ label: header, values }) => ({
           header,
           number: true,
-          cell: ({ at }: { readonly at: number }) => formatValue(values[at] ?? 0),
+          cell: ({ at }: { readonly at: number }) =>
+            values[at] === undefined ? "–" : formatValue(values[at]),
         })),
       ]}
     />

@@ -1,12 +1,10 @@
-import { getInbox } from "@touchmark/api";
 import { Bell } from "lucide-preact";
-import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
+import { useInbox } from "./use-inbox.ts";
 
 /** It is in the header, where a phone shows it too. */
 export function InboxLink() {
-  const inbox = useLiveRead(async (client) => client.api.call(getInbox, { participant: await client.me() }));
-  const count = valueOfLoad(inbox)?.items.length ?? 0;
+  const count = valueOfLoad(useInbox((it) => it.items.length)) ?? 0;
   return (
     <a
       class="button button-quiet inbox-link"

@@ -28,6 +28,8 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
   "auditor.accept": "/account/staff",
   "approval.decide": "/account/staff",
   "participant.object": "/account",
+  "shipment.receive": "/shipments/ID/receive",
+  "application.decide": "/registrar",
   "participant.verify": "/registrar",
 };
 

@@ -1,8 +1,7 @@
-import type { InboxItem } from "@touchmark/api";
-import { getInbox } from "@touchmark/api";
+import type { Inbox, InboxItem } from "@touchmark/api";
 import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
-import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
+import { concernsStaff, inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
 import {
   Bell,
   CircleCheck,
@@ -14,19 +13,20 @@ import {
   Package,
   TriangleAlert,
 } from "lucide-preact";
-import { Read } from "../account/reads.tsx";
+import { useWorkplace } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { recordHref } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty } from "../ui/states.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { inboxLink } from "./inbox-links.ts";
 import { TASK_PAGES } from "./task-pages.ts";
+import { useInbox } from "./use-inbox.ts";
 import "../records/trade.css";
 
 /** By the first word of the action. */
@@ -46,8 +46,13 @@ type LinkedItem = InboxItem & {
   readonly tasks: readonly { readonly task: AnyTask; readonly fixed: Entries }[];
 };
 
+/** The user must see the details on the item's page before deciding, so these have no buttons. */
+const DECIDED_ON_PAGE: readonly InboxItem["action"][] = ["application.decide", "shipment.receive"];
+const SUMMARY_ITEMS = 4;
+
 async function withLinks(client: TaskClient, item: InboxItem): Promise<LinkedItem> {
-  const tasks = (await inboxSuggestions(item)).map(async (it) => {
+  const suggestions = DECIDED_ON_PAGE.includes(item.action) ? [] : await inboxSuggestions(item);
+  const tasks = suggestions.map(async (it) => {
     const task = it.task in TASK_PAGES ? undefined : await findTask(it.task);
     return task === undefined ? [] : [{ task, fixed: suggestedEntries(task, it) }];
   });
@@ -55,8 +60,7 @@ async function withLinks(client: TaskClient, item: InboxItem): Promise<LinkedIte
   return { ...item, href, tasks: (await Promise.all(tasks)).flat() };
 }
 
-async function readLinkedInbox(client: TaskClient) {
-  const { items, isComplete } = await client.api.call(getInbox, { participant: await client.me() });
+async function readLinkedInbox({ items, isComplete }: Inbox, client: TaskClient) {
   return { items: await Promise.all(items.map((it) => withLinks(client, it))), isComplete };
 }
 
@@ -90,7 +94,7 @@ function Item({ item }: { readonly item: LinkedItem }) {
             </>
           )}
         </p>
-        <div class="row disclosed">
+        <div class={tasks.length > 0 ? "row disclosed" : undefined}>
           {tasks.map(({ task, fixed }) => (
             <TaskButton small key={task.name} task={task} fixed={fixed} />
           ))}
@@ -110,12 +114,12 @@ const CSV_COLUMNS: readonly Column<InboxItem>[] = [
 
 function InboxList() {
   return (
-    <Read live read={readLinkedInbox}>
+    <Loaded load={useInbox(readLinkedInbox)}>
       {({ items, isComplete }) => (
         <>
           {!isComplete && (
             <Notice tone="warning">
-              The inbox is too large to show completely. Some items may be missing.
+              The inbox is too large, or your server did not answer. Some items may be missing.
             </Notice>
           )}
           <Card>
@@ -136,7 +140,42 @@ function InboxList() {
           </Card>
         </>
       )}
-    </Read>
+    </Loaded>
+  );
+}
+
+/** The first items, for the home page. Staff see those of their department. */
+export function InboxSummary() {
+  const roles = useWorkplace()?.roles;
+  const load = useInbox(async (inbox, client) => {
+    const own = inbox.items.filter((it) => roles?.some((role) => concernsStaff(it.action, role)) ?? true);
+    const first = await readLinkedInbox({ ...inbox, items: own.slice(0, SUMMARY_ITEMS) }, client);
+    return { ...first, more: own.length - first.items.length };
+  });
+  return (
+    <Loaded load={load}>
+      {({ items, more, isComplete }) => (
+        <Card
+          title="Needs action"
+          description={
+            isComplete ? items.length === 0 && "Nothing waits for you." : "Some items may be missing."
+          }
+          actions={
+            <a class="small" href="/inbox">
+              {more > 0 ? `${more} more in the inbox` : "Open the inbox"}
+            </a>
+          }
+        >
+          {items.length > 0 && (
+            <ul class="items">
+              {items.map((it) => (
+                <Item key={`${it.action} ${it.record}`} item={it} />
+              ))}
+            </ul>
+          )}
+        </Card>
+      )}
+    </Loaded>
   );
 }
 

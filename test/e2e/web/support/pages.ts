@@ -73,6 +73,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
   ],
   ben: ["/publish", "/my/designs", "/earnings", "/files", "/files/:file"],
   mia: [
+    "/home",
     "/assemblies",
     "/parts",
     "/lists/:route",

@@ -1,4 +1,13 @@
-import { DASHBOARD_DAYS, type Dashboard, type DashboardList, type DashboardListName, type DashboardName, getDashboard, getInspectionResults, type Metric } from "@touchmark/api";
+import {
+  DASHBOARD_DAYS,
+  type Dashboard,
+  type DashboardList,
+  type DashboardListName,
+  type DashboardName,
+  getDashboard,
+  getInspectionResults,
+  type Metric,
+} from "@touchmark/api";
 import { DAY, Nanos } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import type { RoleTest } from "../../access/viewer.ts";
@@ -27,9 +36,21 @@ const SALES: Panel = { isInRole: reads("order", "purchase", "pay"), metrics: ["s
 const PANELS: Readonly<Record<DashboardName, readonly Panel[]>> = {
   maker: [ORDERS_DUE, { isInRole: PRODUCTION, metrics: ["made", "scrapped", "rejected"] }, SALES],
   quality: [{ isInRole: PRODUCTION, metrics: ["passed", "failed"], lists: ["failures", "quarantine"] }],
-  supplier: [{ isInRole: reads("lot", "shipment"), metrics: ["delivered"], lists: ["deliveries", "stock"] }, SALES],
-  warehouse: [{ isInRole: reads("purchase", "shipment"), metrics: ["received"], lists: ["arriving"] }, ORDERS_DUE],
-  certifier: [{ isInRole: reads("certificate"), metrics: ["certified"], lists: ["certificates", "programmes", "audits", "accreditations"] }],
+  supplier: [
+    { isInRole: reads("lot", "shipment"), metrics: ["delivered"], lists: ["deliveries", "stock"] },
+    SALES,
+  ],
+  warehouse: [
+    { isInRole: reads("purchase", "shipment"), metrics: ["received"], lists: ["arriving"] },
+    ORDERS_DUE,
+  ],
+  certifier: [
+    {
+      isInRole: reads("certificate"),
+      metrics: ["certified"],
+      lists: ["certificates", "programmes", "audits", "accreditations"],
+    },
+  ],
   registrar: [{ isInRole: reads(), metrics: ["verified"] }],
   designer: [{ isInRole: reads("pay"), metrics: ["royalties"] }],
 };

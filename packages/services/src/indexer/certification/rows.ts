@@ -16,7 +16,7 @@ import {
 } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import { lotName } from "../production/rows.ts";
-import { type Listing, type RowRule, rowRule } from "../row-rule.ts";
+import { type Listing, type RowRule, rowRule, toMilliseconds } from "../row-rule.ts";
 
 /** Only what the subject's label shows. */
 function subjectListing(state: StateView, subject: CertificateSubject): Listing {
@@ -80,10 +80,15 @@ export const CERTIFICATION_ROWS: readonly RowRule[] = [
     };
   }),
   rowRule("cert", certificates, (certificate, { state, text }) => {
-    const { subject, standard, verdict } = certificate;
+    const { subject, standard, verdict, issuer, until, revokedBy } = certificate;
     const listing = certificateListing(state, certificate);
-    if (subject.kind !== "machine" || verdict !== "PASS") return { listing };
+    if (verdict !== "PASS") return { listing };
+    const canExpire = until !== undefined && revokedBy === undefined;
+    const expiries = canExpire
+      ? [{ id: text, issuer: accountText(issuer), time: toMilliseconds(until) }]
+      : [];
+    if (subject.kind !== "machine") return { listing, details: { expiries } };
     const row = { id: text, holder: idToText("mach", subject.id), standard: idToText("stnd", standard) };
-    return { listing, details: { qualifications: [row] } };
+    return { listing, details: { expiries, qualifications: [row] } };
   }),
 ];

@@ -1,8 +1,31 @@
 /** The lists of a dashboard. The index suggests records, and each row comes from the current state. */
-import { DASHBOARD_ROWS_MAX, type DashboardList, type DashboardListName, type DashboardRow, EXPIRY_NOTICE_DAYS, type Metric } from "@touchmark/api";
+import {
+  DASHBOARD_ROWS_MAX,
+  type DashboardList,
+  type DashboardListName,
+  type DashboardRow,
+  EXPIRY_NOTICE_DAYS,
+  type Metric,
+} from "@touchmark/api";
 import { DAY, equalBytes, type Id, type IdKind, idToText, Nanos, toId } from "@touchmark/core";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
-import { accreditations, audits, type CertificateSubject, certificates, designVersions, type Entity, lots, orders, type PurchaseOrder, programmes, purchaseOrders, type StateView, shipments, standards, unitOfVersion } from "@touchmark/state";
+import {
+  accreditations,
+  audits,
+  type CertificateSubject,
+  certificates,
+  designVersions,
+  type Entity,
+  lots,
+  orders,
+  type PurchaseOrder,
+  programmes,
+  purchaseOrders,
+  type StateView,
+  shipments,
+  standards,
+  unitOfVersion,
+} from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { numberIn, queryEach, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
@@ -42,14 +65,20 @@ class ListReader {
     const budget = new ReadBudget(REPORT_BYTES);
     for (const id of budget.take(ids.slice(0, CANDIDATES_MAX))) {
       const value = state.get(entity, id);
-      if (value !== undefined && viewer.canList(entity, id, value)) found.push({ ...value, record: idToText(kind, id) });
+      if (value !== undefined && viewer.canList(entity, id, value))
+        found.push({ ...value, record: idToText(kind, id) });
     }
     if (ids.length > CANDIDATES_MAX || budget.hasTruncated) this.isComplete = false;
     return found;
   }
 
   /** The newest records in which the company has this role. */
-  async own<Kind extends IdKind, V>(kind: Kind, entity: Entity<Id<Kind>, V>, role: string, statuses?: readonly string[]) {
+  async own<Kind extends IdKind, V>(
+    kind: Kind,
+    entity: Entity<Id<Kind>, V>,
+    role: string,
+    statuses?: readonly string[],
+  ) {
     const query = { party: this.source.company, roles: [role], statuses, limit: CANDIDATES_MAX + 1 };
     return this.read(kind, entity, await findRecords(this.source.sql, kind, query));
   }
@@ -88,7 +117,13 @@ function byTime({ time: a = Nanos.max }: Fields, { time: b = Nanos.max }: Fields
 function sumOf(all: readonly NonNullable<Fields["quantity"]>[]): Fields["quantity"] {
   const unit = all[0]?.unit;
   if (unit === undefined || all.some((it) => it.unit !== unit)) return undefined;
-  return { value: Math.min(all.reduce((sum, it) => sum + it.value, 0), Number.MAX_SAFE_INTEGER), unit };
+  return {
+    value: Math.min(
+      all.reduce((sum, it) => sum + it.value, 0),
+      Number.MAX_SAFE_INTEGER,
+    ),
+    unit,
+  };
 }
 
 /** The goods that have not been despatched, and their earliest date. Empty if there are none. */
@@ -111,7 +146,11 @@ function unitOf(state: StateView, id: Id<"vers">): string | undefined {
 }
 
 async function lotsWith(list: ListReader, statuses: readonly string[]): Promise<readonly Entry[]> {
-  return (await list.own("lot", lots, "owner", statuses)).map(({ record, left, unit, status }) => ({ record, status, quantity: { value: left, unit } }));
+  return (await list.own("lot", lots, "owner", statuses)).map(({ record, left, unit, status }) => ({
+    record,
+    status,
+    quantity: { value: left, unit },
+  }));
 }
 
 const RUNNING = ["ACTIVE", "SUSPENDED"];
@@ -122,9 +161,15 @@ const LISTS: Readonly<Record<DashboardListName, (list: ListReader) => Promise<re
     const confirmed = await list.own("pord", purchaseOrders, "supplier", ["CONFIRMED"]);
     return [
       ...accepted.map(({ record, terms: { buyer, qty, dueAt } }) => ({
-        record, party: buyer, quantity: { value: qty, unit: "pcs" }, time: dueAt, isUrgent: dueAt < list.source.now,
+        record,
+        party: buyer,
+        quantity: { value: qty, unit: "pcs" },
+        time: dueAt,
+        isUrgent: dueAt < list.source.now,
       })),
-      ...confirmed.flatMap((it) => outstanding(list.source, it).map((due) => ({ ...due, record: it.record, party: it.buyer }))),
+      ...confirmed.flatMap((it) =>
+        outstanding(list.source, it).map((due) => ({ ...due, record: it.record, party: it.buyer })),
+      ),
     ].sort(byTime);
   },
   failures: (list) => list.latest("failed"),
@@ -135,42 +180,73 @@ const LISTS: Readonly<Record<DashboardListName, (list: ListReader) => Promise<re
     const sent = await list.own("ship", shipments, "receiver", ["IN_TRANSIT", "QUARANTINED"]);
     const ordered = await list.own("pord", purchaseOrders, "buyer", ["CONFIRMED"]);
     const onTheWay = sent.map(({ record, sender, items, until }) => ({
-      record, party: sender, quantity: sumOf(items.map(({ quantity, unit }) => ({ value: quantity, unit }))), time: until, isUrgent: until < list.source.now,
+      record,
+      party: sender,
+      quantity: sumOf(items.map(({ quantity, unit }) => ({ value: quantity, unit }))),
+      time: until,
+      isUrgent: until < list.source.now,
     }));
     // PO-6: a supplier outside the network sends no shipment.
     const expected = ordered
       .filter((it) => it.outsideSupplier !== undefined)
-      .flatMap((it) => outstanding(list.source, it).map((due) => ({ ...due, record: it.record, note: it.outsideSupplier })));
+      .flatMap((it) =>
+        outstanding(list.source, it).map((due) => ({ ...due, record: it.record, note: it.outsideSupplier })),
+      );
     return [...onTheWay.sort(byTime), ...expected.sort(byTime)];
   },
   /** The company's own audits, and those on which its programmes rest. */
   async audits(list) {
     const { state, company } = list.source;
     const certified = await list.own("prog", programmes, "certifier", RUNNING);
-    const relied = list.read("audt", audits, certified.flatMap((it) => (it.audit ? [it.audit] : [])));
-    const all = [...(await list.own("audt", audits, "auditor")), ...relied.filter((it) => !equalBytes(it.auditor, company))];
+    const relied = list.read(
+      "audt",
+      audits,
+      certified.flatMap((it) => (it.audit ? [it.audit] : [])),
+    );
+    const all = [
+      ...(await list.own("audt", audits, "auditor")),
+      ...relied.filter((it) => !equalBytes(it.auditor, company)),
+    ];
     return all
       .map(({ record, programme, verdict, at }) => ({
-        record, subject: idToText("prog", programme), party: state.get(programmes, programme)?.producer, status: verdict, time: at,
+        record,
+        subject: idToText("prog", programme),
+        party: state.get(programmes, programme)?.producer,
+        status: verdict,
+        time: at,
       }))
       .sort((a, b) => byTime(b, a));
   },
   programmes: async (list) =>
     (await list.own("prog", programmes, "certifier", RUNNING))
-      .map(({ record, producer, status, standard, to }) => ({ record, party: producer, status, ...list.ending(standard, to) }))
+      .map(({ record, producer, status, standard, to }) => ({
+        record,
+        party: producer,
+        status,
+        ...list.ending(standard, to),
+      }))
       .sort(byTime),
   async certificates(list) {
     const { sql, company, now } = list.source;
-    const rows = await sql.query("SELECT id FROM expiries WHERE issuer = ? AND time >= ? ORDER BY time LIMIT ?", [accountText(company), toMilliseconds(now), CANDIDATES_MAX + 1]);
+    const rows = await sql.query(
+      "SELECT id FROM expiries WHERE issuer = ? AND time >= ? ORDER BY time LIMIT ?",
+      [accountText(company), toMilliseconds(now), CANDIDATES_MAX + 1],
+    );
     const ids = rows.map((it) => storedId("cert", textIn(it, "id")));
     return list.read("cert", certificates, ids).map(({ record, subject, standard, until }) => ({
-      record, subject: subjectText(subject), ...list.ending(standard, until),
+      record,
+      subject: subjectText(subject),
+      ...list.ending(standard, until),
     }));
   },
   accreditations: async (list) =>
     (await list.own("accr", accreditations, "holder", RUNNING))
       .map(({ record, standard, office, status, until }) => ({
-        record, subject: idToText("stnd", standard), status, ...list.ending(standard, until), note: `As ${office}`,
+        record,
+        subject: idToText("stnd", standard),
+        status,
+        ...list.ending(standard, until),
+        note: `As ${office}`,
       }))
       .sort(byTime),
 };
@@ -185,11 +261,23 @@ export async function findList(source: DashboardSource, name: DashboardListName)
   const list = new ListReader(source);
   const all = await LISTS[name](list);
   const first = all.slice(0, DASHBOARD_ROWS_MAX);
-  const names = await queryEach(source.sql, NAMES, first.map((it) => it.subject ?? it.record));
-  const items = first.map(({ record, subject = record, party, note, quantity, status, time, isUrgent = false }) => {
-    const row = names.find((it) => it["id"] === subject) ?? {};
-    const version = row["version"] ? storedId("vers", textIn(row, "version")) : undefined;
-    return { record, name: textIn(row, "name"), version, party, note, quantity, status, time, isUrgent };
-  });
-  return { name, items, total: all.length, urgent: all.filter((it) => it.isUrgent).length, isComplete: list.isComplete };
+  const names = await queryEach(
+    source.sql,
+    NAMES,
+    first.map((it) => it.subject ?? it.record),
+  );
+  const items = first.map(
+    ({ record, subject = record, party, note, quantity, status, time, isUrgent = false }) => {
+      const row = names.find((it) => it["id"] === subject) ?? {};
+      const version = row["version"] ? storedId("vers", textIn(row, "version")) : undefined;
+      return { record, name: textIn(row, "name"), version, party, note, quantity, status, time, isUrgent };
+    },
+  );
+  return {
+    name,
+    items,
+    total: all.length,
+    urgent: all.filter((it) => it.isUrgent).length,
+    isComplete: list.isComplete,
+  };
 }

@@ -4,7 +4,21 @@
  */
 import type { Metric } from "@touchmark/api";
 import { type Height, type Id, idToText, type Nanos } from "@touchmark/core";
-import { batches, designVersions, type EventHandlers, type EventOf, handleEvent, isEvent, jobs, lots, type Named, type Receipt, type StateView, unitOfVersion, units } from "@touchmark/state";
+import {
+  batches,
+  designVersions,
+  type EventHandlers,
+  type EventOf,
+  handleEvent,
+  isEvent,
+  jobs,
+  lots,
+  type Named,
+  type Receipt,
+  type StateView,
+  unitOfVersion,
+  units,
+} from "@touchmark/state";
 import { insert, type Sql } from "../database.ts";
 import { accountText } from "../ids.ts";
 import { saleOf } from "../payments/sales.ts";
@@ -36,7 +50,11 @@ function output(state: StateView, id: Id<"job">, made: number, scrapped: number)
   ];
 }
 
-function outOfTolerance(state: StateView, version: Id<"vers">, values: readonly number[]): string | undefined {
+function outOfTolerance(
+  state: StateView,
+  version: Id<"vers">,
+  values: readonly number[],
+): string | undefined {
   const failed = state.get(designVersions, version)?.characteristics.find(({ lower, upper }, at) => {
     const value = values[at];
     return value !== undefined && (value < lower || value > upper);
@@ -50,12 +68,20 @@ function* unitVerdict(event: EventOf<"job.inspected">, state: StateView): Iterab
   if (unit === undefined || job === undefined) return;
   if (event.verdict === "PASS") return yield { company: job.maker, metric: "passed" };
   const common = { company: job.maker, record: idToText("unit", event.unit) };
-  yield { ...common, metric: "failed", note: event.defect ?? outOfTolerance(state, job.version, event.values) };
+  yield {
+    ...common,
+    metric: "failed",
+    note: event.defect ?? outOfTolerance(state, job.version, event.values),
+  };
   const origin = unit.batch && state.get(batches, unit.batch)?.origin;
-  if (job.type !== "test" && origin !== "imported") yield { ...common, metric: "rejected", unit: "pcs", time: unit.madeOn };
+  if (job.type !== "test" && origin !== "imported")
+    yield { ...common, metric: "rejected", unit: "pcs", time: unit.madeOn };
 }
 
-function* batchVerdict({ lot: id, maker, verdict, sample }: EventOf<"batch.inspected">, state: StateView): Iterable<Activity> {
+function* batchVerdict(
+  { lot: id, maker, verdict, sample }: EventOf<"batch.inspected">,
+  state: StateView,
+): Iterable<Activity> {
   if (verdict === "PASS") return yield { company: maker, metric: "passed" };
   const common = { company: maker, record: idToText("lot", id) };
   yield { ...common, metric: "failed", note: sample && `${sample.defective} of ${sample.size} defective` };
@@ -64,7 +90,13 @@ function* batchVerdict({ lot: id, maker, verdict, sample }: EventOf<"batch.inspe
     yield { ...common, metric: "rejected", amount: lot.registered, unit: lot.unit, time: batch.madeOn };
 }
 
-function delivery(state: StateView, id: Id<"lot">, amount: number, company: Id<"acct">, partner: Id<"acct">): Activity {
+function delivery(
+  state: StateView,
+  id: Id<"lot">,
+  amount: number,
+  company: Id<"acct">,
+  partner: Id<"acct">,
+): Activity {
   const unit = state.get(lots, id)?.unit ?? "";
   return { company, metric: "delivered", amount, unit, record: idToText("lot", id), partner };
 }
@@ -79,6 +111,7 @@ const ACTIVITY: EventHandlers<StateView, Iterable<Activity>> = {
     goods.kind === "lot" ? [delivery(state, goods.id, accepted, sender, receiver)] : [],
   "shipment.received": (it) => [{ company: it.receiver, metric: "received" }],
   "certificate.issued": (it) => [{ company: it.issuer, metric: "certified" }],
+  "participant.registered": ({ by }) => (by ? [{ company: by, metric: "verified" }] : []),
   "participant.verified": (it) => [{ company: it.by, metric: "verified" }],
 };
 
@@ -87,7 +120,9 @@ function* activityOf(event: Named, state: StateView): Iterable<Activity> {
   const sale = saleOf(event, state);
   if (sale === undefined) return;
   const { seller: company, amount, currency } = sale;
-  yield amount === undefined ? { company, metric: "unpriced" } : { company, metric: "sales", amount, unit: currency };
+  yield amount === undefined
+    ? { company, metric: "unpriced" }
+    : { company, metric: "sales", amount, unit: currency };
 }
 
 /** Undefined for a stated verdict, which has nothing to plot. */
@@ -97,14 +132,18 @@ function inspectionOf(event: Named, state: StateView) {
     return job && { of: job, record: idToText("unit", event.unit), results: event.values };
   }
   if (!isEvent(event, "batch.inspected") || event.sample === undefined) return undefined;
-  const [batch, { size, defective }] = [state.get(batches, event.lot), event.sample];
-  return batch && { of: batch, record: idToText("lot", event.lot), results: [size, defective] };
+  const [batch, { size, defective, acceptanceNumber }] = [state.get(batches, event.lot), event.sample];
+  return (
+    batch && { of: batch, record: idToText("lot", event.lot), results: [size, defective, acceptanceNumber] }
+  );
 }
 
 /** BA-4: imported stock can have a job, but the company did not make it. */
 function importJobsIn(events: readonly Named[]): ReadonlySet<string> {
   return new Set(
-    events.flatMap((it) => (isEvent(it, "batch.made") && it.origin === "imported" && it.job ? [idToText("job", it.job)] : [])),
+    events.flatMap((it) =>
+      isEvent(it, "batch.made") && it.origin === "imported" && it.job ? [idToText("job", it.job)] : [],
+    ),
   );
 }
 
@@ -126,16 +165,36 @@ export class DashboardRows {
         if (importJobs.has(idToText("job", event.job))) continue;
       }
       const position = firstEvent + at;
-      for (const { company, metric, amount = 1, unit = "", record, partner, note, time = now } of activityOf(event, state)) {
+      for (const { company, metric, amount = 1, unit = "", record, partner, note, time = now } of activityOf(
+        event,
+        state,
+      )) {
         if (amount === 0) continue;
         const parties = { company: accountText(company), partner: partner && accountText(partner) };
-        this.activity.push({ height, position, time: toMilliseconds(time), ...parties, metric, amount, unit, record, note });
+        this.activity.push({
+          height,
+          position,
+          time: toMilliseconds(time),
+          ...parties,
+          metric,
+          amount,
+          unit,
+          record,
+          note,
+        });
       }
       const inspection = inspectionOf(event, state);
       if (inspection === undefined) continue;
       const { of, record, results } = inspection;
       const product = { maker: accountText(of.maker), version: idToText("vers", of.version) };
-      this.inspections.push({ height, position, time: toMilliseconds(now), ...product, record, results: results.join() });
+      this.inspections.push({
+        height,
+        position,
+        time: toMilliseconds(now),
+        ...product,
+        record,
+        results: results.join(),
+      });
     }
   }
 

@@ -1,5 +1,14 @@
 /** Sums a company's activity by day, and reads its inspection results. Each query reads the end of one index range. */
-import { DASHBOARD_DAYS, type DailyTotals, INSPECTED_VERSIONS_MAX, INSPECTIONS_MAX, type InspectionResult, type InspectionResults, METRIC_UNITS_MAX, type Metric } from "@touchmark/api";
+import {
+  DASHBOARD_DAYS,
+  type DailyTotals,
+  INSPECTED_VERSIONS_MAX,
+  INSPECTIONS_MAX,
+  type InspectionResult,
+  type InspectionResults,
+  METRIC_UNITS_MAX,
+  type Metric,
+} from "@touchmark/api";
 import { DAY, type Id, idToText, MILLISECOND, Nanos } from "@touchmark/core";
 import { designVersions, type StateView } from "@touchmark/state";
 import { numberIn, type Row, type Sql, textIn } from "../database.ts";
@@ -35,18 +44,21 @@ export async function findTotals(sql: Sql, company: Id<"acct">, metric: Metric, 
     [accountText(company), start],
   );
   const eventsIn = (group: readonly Row[]) => group.reduce((sum, it) => sum + numberIn(it, "events"), 0);
-  const units = [...Map.groupBy(rows, (it) => textIn(it, "unit"))].sort(([, a], [, b]) => eventsIn(b) - eventsIn(a));
+  const units = [...Map.groupBy(rows, (it) => textIn(it, "unit"))].sort(
+    ([, a], [, b]) => eventsIn(b) - eventsIn(a),
+  );
   const totals = units.slice(0, METRIC_UNITS_MAX).map(([unit, group]): DailyTotals => {
     const byDay = new Map(group.map((it) => [numberIn(it, "day") - start / DAY_MS, numberIn(it, "amount")]));
-    const days = Array.from({ length: DASHBOARD_DAYS }, (_, at) => Math.min(byDay.get(at) ?? 0, Number.MAX_SAFE_INTEGER));
+    const days = Array.from({ length: DASHBOARD_DAYS }, (_, at) =>
+      Math.min(byDay.get(at) ?? 0, Number.MAX_SAFE_INTEGER),
+    );
     return { unit, days };
   });
   return { totals, isComplete: eventsIn(rows) < EVENTS_READ_MAX && units.length === totals.length };
 }
 
 const INSPECTED_VERSIONS = `SELECT version, MAX(height) AS latest,
-    (SELECT name FROM records WHERE id = newest.version) AS name,
-    (SELECT title FROM metadata WHERE digest = (SELECT meta_digest FROM versions WHERE id = newest.version)) AS title
+    (SELECT title FROM title_rows t WHERE t.version = (SELECT number FROM strings WHERE value = newest.version)) AS title
   FROM (SELECT version, height FROM inspections WHERE maker = ? ORDER BY height DESC LIMIT ${EVENTS_READ_MAX}) newest
   GROUP BY version ORDER BY latest DESC, version LIMIT ${INSPECTED_VERSIONS_MAX}`;
 
@@ -57,14 +69,19 @@ function resultIn(row: Row): InspectionResult {
   const common = { record: textIn(row, "record"), name: textIn(row, "name"), time: timeIn(row) };
   const values = textIn(row, "results").split(",").map(Number);
   if (common.record.startsWith("unit1")) return { ...common, values, sample: undefined };
-  const [size = 0, defective = 0] = values;
-  return { ...common, values: [], sample: { size, defective } };
+  const [size = 0, defective = 0, acceptanceNumber = 0] = values;
+  return { ...common, values: [], sample: { size, defective, acceptanceNumber } };
 }
 
-export async function findInspectionResults(sql: Sql, state: StateView, maker: Id<"acct">, chosen: Id<"vers"> | undefined): Promise<InspectionResults> {
+export async function findInspectionResults(
+  sql: Sql,
+  state: StateView,
+  maker: Id<"acct">,
+  chosen: Id<"vers"> | undefined,
+): Promise<InspectionResults> {
   const versions = (await sql.query(INSPECTED_VERSIONS, [accountText(maker)])).map((it) => ({
     id: storedId("vers", textIn(it, "version")),
-    name: textIn(it, "name") || textIn(it, "title"),
+    name: textIn(it, "title"),
   }));
   const version = chosen ?? versions[0]?.id;
   const rows = version ? await sql.query(RESULTS, [accountText(maker), idToText("vers", version)]) : [];

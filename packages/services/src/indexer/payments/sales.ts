@@ -1,6 +1,18 @@
 /** Finds the sale in an event. The state may be later than the event, so this reads only fields that no longer change. */
 import type { Id } from "@touchmark/core";
-import { type EventHandlers, handleEvent, lineAmount, lots, type Named, orders, type Price, purchaseOrders, type StateView, shipments, units } from "@touchmark/state";
+import {
+  type EventHandlers,
+  handleEvent,
+  lineAmount,
+  lots,
+  type Named,
+  orders,
+  type Price,
+  purchaseOrders,
+  type StateView,
+  shipments,
+  units,
+} from "@touchmark/state";
 
 interface Sale {
   readonly seller: Id<"acct">;
@@ -24,8 +36,10 @@ const SALES: EventHandlers<StateView, Sale | undefined> = {
     amount: earned + fund + royalties + kitFee,
     earned,
   }),
-  "lot.accepted": ({ from, lot, price }, state) => price && directSale(from, state.get(lots, lot)?.version, price),
-  "unit.accepted": ({ from, unit, price }, state) => price && directSale(from, state.get(units, unit)?.version, price),
+  "lot.accepted": ({ from, lot, price }, state) =>
+    price && directSale(from, state.get(lots, lot)?.version, price),
+  "unit.accepted": ({ from, unit, price }, state) =>
+    price && directSale(from, state.get(units, unit)?.version, price),
   "shipment.itemReceived": ({ shipment, sender, version, line, accepted }, state) => {
     const id = state.get(shipments, shipment)?.order;
     const order = id && state.get(purchaseOrders, id);

@@ -44,12 +44,23 @@ export class StatementRows {
       }
       for (const event of receipt.events) {
         const sale = saleOf(event, state);
-        if (sale) this.addEarning(height, receipt, "sale", { ...sale, account: sale.seller, amount: sale.earned });
+        if (sale)
+          this.addEarning(height, receipt, "sale", { ...sale, account: sale.seller, amount: sale.earned });
       }
     }
   }
 
-  private addEarning(height: Height, receipt: Receipt, source: string, { account, version, currency, amount }: Pick<AccountMovement, "account" | "version" | "currency" | "amount">): void {
+  private addEarning(
+    height: Height,
+    receipt: Receipt,
+    source: string,
+    {
+      account,
+      version,
+      currency,
+      amount,
+    }: Pick<AccountMovement, "account" | "version" | "currency" | "amount">,
+  ): void {
     if (amount <= 0) return;
     const origin = { source, version: version && idToText("vers", version) };
     const time = toMilliseconds(timeOfReceipt(receipt));

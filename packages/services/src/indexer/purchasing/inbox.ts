@@ -26,7 +26,11 @@ export function* shortReceiptEntries(ctx: InboxContext, { items, endedAt }: Ship
     goods.kind === "lot" && receipt && receipt.missing + receipt.damaged > 0 ? [ctx.get(lots, goods.id)] : [],
   );
   if (suspect.some((it) => it?.status === "QUARANTINED" && isMe(ctx, it.owner)))
-    yield entry("shipment.short", undefined, "The missing or damaged goods stay in quarantine until you release them or write them off.");
+    yield entry(
+      "shipment.short",
+      undefined,
+      "The missing or damaged goods stay in quarantine until you release them or write them off.",
+    );
   else if (suspect.length === 0 && endedAt !== undefined && ctx.now <= endedAt + SHORT_RECEIPT_NOTICE)
     yield entry("shipment.short", undefined, "The goods that were not accepted are still yours.");
 }

@@ -10,6 +10,10 @@ export const PURCHASING_ROWS: readonly RowRule[] = [
   rowRule("ship", shipments, ({ reference, items, status, sender, receiver }) => ({
     name: reference,
     listing: { partners: [sender, receiver] },
+    // With this role, an inbox need not read the shipments that arrived in full.
+    parties: {
+      shortSender: items.some((it) => it.receipt && it.receipt.accepted < it.quantity) ? sender : undefined,
+    },
     related: status === "TAKEN_BACK" ? items.map((it) => it.goods) : [],
   })),
 ];

@@ -1,0 +1,176 @@
+/** What each role sees on its home page. */
+import { type DashboardName, EXPIRY_NOTICE_DAYS } from "@touchmark/api";
+import type { Role, StaffRole } from "@touchmark/state";
+import { recordPath } from "../records/record-link.tsx";
+import { ControlCharts } from "./control-charts.tsx";
+import {
+  countStat,
+  dailyChart,
+  listCard,
+  type Panel,
+  salesChart,
+  totalStat,
+  yieldChart,
+  yieldStat,
+} from "./panels.tsx";
+
+export interface DashboardView {
+  readonly name: DashboardName;
+  readonly label: string;
+  /** It is for a company with one of these roles. */
+  readonly roles: readonly Role[];
+  /** Staff with one of these roles start here, whatever the company's roles. */
+  readonly staff?: readonly StaffRole[];
+  readonly action: readonly [label: string, href: string];
+  readonly stats: readonly Panel[];
+  readonly cards: readonly Panel[];
+  /** A card of the page's full width. */
+  readonly wide?: Panel;
+}
+
+const TRACE = ["Trace", (id: string) => `/trace/${id}`] as const;
+const DUE = { when: "due", urgency: "Overdue" };
+const EXPIRES = { when: "expires", urgency: "Expires soon" };
+const SOON = `expiring within ${EXPIRY_NOTICE_DAYS} days`;
+
+const ordersDue = listCard("Orders due", "ordersDue", {
+  ...DUE,
+  empty: "No accepted order is waiting.",
+  links: { Orders: "/orders", "Purchase orders": "/purchase-orders" },
+});
+const ordersDueStat = countStat("Orders due", "ordersDue", "overdue");
+
+export const DASHBOARDS: readonly DashboardView[] = [
+  {
+    name: "maker",
+    label: "Production and sales",
+    roles: ["maker"],
+    staff: ["production", "finance"],
+    action: ["See orders", "/orders"],
+    stats: [ordersDueStat, totalStat("Output", "made"), yieldStat, totalStat("Sales", "sales")],
+    cards: [
+      ordersDue,
+      dailyChart("Output", "made", "Units and batches made each day"),
+      yieldChart,
+      salesChart,
+    ],
+  },
+  {
+    name: "supplier",
+    label: "Lots",
+    roles: ["supplier", "maker"],
+    action: ["Find a lot", "/lists/lots"],
+    stats: [
+      countStat("Lots in stock", "stock"),
+      totalStat("Delivered", "delivered"),
+      totalStat("Sales", "sales"),
+    ],
+    cards: [
+      listCard("Your lots", "stock", {
+        empty: "You have no lots.",
+        links: { "All lots": "/lists/lots" },
+        action: TRACE,
+      }),
+      listCard("Where your lots went", "deliveries", {
+        empty: "No customer has accepted a lot yet.",
+        links: { Shipments: "/shipments" },
+        action: TRACE,
+      }),
+      dailyChart("Delivered", "delivered", "The quantity that customers accepted each day"),
+      salesChart,
+    ],
+  },
+  {
+    name: "quality",
+    label: "Quality",
+    roles: ["maker", "supplier"],
+    staff: ["quality"],
+    action: ["Find a lot to trace or recall", "/lists/lots"],
+    stats: [
+      totalStat("Failed inspections", "failed"),
+      totalStat("Passed inspections", "passed"),
+      countStat("Lots in quarantine or blocked", "quarantine"),
+    ],
+    cards: [
+      listCard("Latest failures", "failures", {
+        empty: "No inspection has failed.",
+        links: {},
+        action: TRACE,
+      }),
+      listCard("Quarantine", "quarantine", {
+        empty: "No lot is in quarantine.",
+        links: { "See all": "/lists/lots?status=QUARANTINED,BLOCKED" },
+        action: TRACE,
+      }),
+    ],
+    wide: (figures) => <ControlCharts figures={figures} />,
+  },
+  {
+    name: "warehouse",
+    label: "Warehouse",
+    roles: ["maker", "supplier"],
+    staff: ["warehouse", "buyer"],
+    action: ["Scan a pallet", "/receive"],
+    stats: [countStat("To receive", "arriving", "overdue"), ordersDueStat],
+    cards: [
+      listCard("To receive", "arriving", {
+        ...DUE,
+        empty: "Nothing is on its way to you.",
+        links: { Shipments: "/shipments" },
+        action: ["Receive", (id) => (id.startsWith("ship1") ? `/shipments/${id}/receive` : recordPath(id))],
+      }),
+      ordersDue,
+    ],
+    wide: dailyChart("Shipments received", "received"),
+  },
+  {
+    name: "certifier",
+    label: "Certification",
+    roles: ["certifier", "auditor"],
+    action: ["Certify a batch", "/certify"],
+    stats: [
+      countStat("Certificates that expire", "certificates", SOON),
+      countStat("Programmes", "programmes", SOON),
+      countStat("Audits", "audits"),
+      totalStat("Certificates issued", "certified"),
+    ],
+    cards: [
+      listCard("Certificates that expire", "certificates", {
+        ...EXPIRES,
+        empty: "None of your certificates is due to expire.",
+        links: { "All certificates": "/lists/certificates" },
+      }),
+      listCard("Programmes", "programmes", {
+        ...EXPIRES,
+        empty: "You certify no programme.",
+        links: { "All programmes": "/lists/programmes" },
+      }),
+      listCard("Audits", "audits", {
+        empty: "There is no audit yet.",
+        links: { "All audits": "/lists/audits" },
+      }),
+      listCard("Your accreditations", "accreditations", {
+        ...EXPIRES,
+        empty: "Ask a standards body to accredit you.",
+        links: {},
+      }),
+    ],
+    wide: dailyChart("Certificates issued", "certified"),
+  },
+  {
+    name: "registrar",
+    label: "Applications",
+    roles: ["registrar"],
+    action: ["Review applications", "/registrar"],
+    stats: [totalStat("Participants verified", "verified")],
+    cards: [dailyChart("Participants verified", "verified")],
+  },
+  {
+    name: "designer",
+    label: "Designs",
+    roles: ["designer"],
+    action: ["Publish a design", "/publish"],
+    stats: [totalStat("Royalties and fees", "royalties")],
+    cards: [dailyChart("Royalties and fees", "royalties")],
+  },
+];

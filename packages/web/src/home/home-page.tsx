@@ -1,0 +1,91 @@
+import { type DashboardName, getDashboard } from "@touchmark/api";
+import { employers } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
+import { purchaseCurrency } from "@touchmark/tasks/purchasing";
+import { totalsOf } from "@touchmark/tasks/views";
+import { useLocation } from "preact-iso";
+import { type Me, useMe, useWorkplace } from "../account/account.ts";
+import { useRead } from "../account/reads.tsx";
+import { SignedIn } from "../account/signed-in.tsx";
+import { Employers } from "../identity/staff-page.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
+import { ButtonLink } from "../ui/button.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import { usePolling } from "../ui/use-polling.ts";
+import { InboxSummary } from "../views/inbox-page.tsx";
+import { DASHBOARDS, type DashboardView } from "./dashboards.tsx";
+import type { Figures } from "./panels.tsx";
+import "./home.css";
+
+/** The node adds up many rows for a dashboard, so it is not read after each block. */
+const REFRESH_MS = 20_000;
+
+async function readFigures(client: TaskClient, name: DashboardName): Promise<Figures> {
+  const dashboard = await client.api.call(getDashboard, { company: await client.me(), name });
+  const money = totalsOf(dashboard, "sales") ?? totalsOf(dashboard, "royalties") ?? [];
+  return {
+    ...dashboard,
+    currencies: await Promise.all(money.map((it) => purchaseCurrency(client, it.unit))),
+  };
+}
+
+function Dashboard({ view: { name, stats, cards, wide } }: { readonly view: DashboardView }) {
+  const load = useRead((client) => readFigures(client, name), [name]);
+  usePolling(load.reload, true, REFRESH_MS);
+  const figures = valueOfLoad(load);
+  const render = (it: Figures) =>
+    it.metrics.length + it.lists.length === 0 ? (
+      <p class="muted">Your role does not include these figures.</p>
+    ) : (
+      <>
+        <div class="home-grid">{cards.map((panel) => panel(it))}</div>
+        {wide?.(it)}
+        <p class="muted small">These figures come from this node, without proofs.</p>
+      </>
+    );
+  return (
+    <>
+      {figures?.isComplete === false && (
+        <Notice tone="warning">The totals may be too low, because this node left out older events.</Notice>
+      )}
+      {figures && <div class="columns columns-narrow">{stats.map((panel) => panel(figures))}</div>}
+      <InboxSummary />
+      <Loaded load={load}>{render}</Loaded>
+    </>
+  );
+}
+
+/** Staff who sign in with their own account choose their company here. */
+function Workplaces({ me }: { readonly me: Me }) {
+  return valueOfLoad(useRead((client) => client.get(employers, me.id))) && <Employers me={me} />;
+}
+
+export function HomePage() {
+  const [me, workplace, { query }] = [useMe(), useWorkplace(), useLocation()];
+  const ofStaff = DASHBOARDS.filter((it) => it.staff?.some((role) => workplace?.roles.includes(role)));
+  const ofCompany = DASHBOARDS.filter((it) => it.roles.some((role) => me?.roles.includes(role)));
+  const views = [...new Set([...ofStaff, ...ofCompany])];
+  const view = views.find((it) => it.name === query["show"]) ?? views[0];
+  const tabs = views.map((it) => ({
+    href: `/home?show=${it.name}`,
+    label: it.label,
+    isCurrent: it === view,
+  }));
+  const action = view && (
+    <ButtonLink variant="primary" href={view.action[1]}>
+      {view.action[0]}
+    </ButtonLink>
+  );
+  return (
+    <Page title="Home" actions={action}>
+      {me && workplace === undefined && <Workplaces me={me} />}
+      {tabs.length > 1 && <Tabs label="Dashboards" tabs={tabs} />}
+      <SignedIn to="see your home page">
+        {() => (view ? <Dashboard view={view} /> : <InboxSummary />)}
+      </SignedIn>
+    </Page>
+  );
+}

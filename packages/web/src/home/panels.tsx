@@ -1,0 +1,222 @@
+/** The parts of a dashboard. Each renders nothing if the reader's role does not cover its data. */
+import {
+  DASHBOARD_DAYS,
+  type Dashboard,
+  type DashboardListName,
+  type DashboardRow,
+  type Metric,
+} from "@touchmark/api";
+import { type CurrencyFormat, displayUnitOf, formatUnit } from "@touchmark/client/text";
+import { daysOf, total, totalsOf, yieldOf } from "@touchmark/tasks/views";
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { DAY_MS } from "../payments/earnings-summary.ts";
+import { DesignTitle, ParticipantName } from "../records/links.tsx";
+import { recordPath } from "../records/record-link.tsx";
+import { RecordStatus } from "../records/record-status.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card, Stat } from "../ui/card.tsx";
+import { type ChartSeries, TimeChart } from "../ui/chart.tsx";
+import { Select } from "../ui/forms/fields.tsx";
+import { countOf, formatCount } from "../ui/text.ts";
+import { dateOf, Time } from "../ui/time.tsx";
+
+export interface Figures extends Dashboard {
+  readonly currencies: readonly CurrencyFormat[];
+}
+export type Panel = (figures: Figures) => ComponentChildren;
+
+const PERIOD = `Last ${DASHBOARD_DAYS} days`;
+const DAY_FORMAT = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", timeZone: "UTC" });
+export const formatPercent = new Intl.NumberFormat("en-GB", { style: "percent", maximumFractionDigits: 1 })
+  .format;
+
+/** Formats values in the familiar unit that suits `size`, as in "1,250 kg". */
+export function quantityFormat(unit: string, size: number, currency?: CurrencyFormat) {
+  const { name, decimals } = currency ? { ...currency, name: unit } : displayUnitOf(size, unit);
+  const digits = {
+    minimumFractionDigits: currency?.decimals,
+    maximumFractionDigits: currency ? decimals : decimals + 1,
+  };
+  return (value: number) => `${(value / 10 ** decimals).toLocaleString("en-GB", digits)} ${name}`.trim();
+}
+
+function formatOf(figures: Figures, metric: Metric, unit: string) {
+  return quantityFormat(
+    unit,
+    total(daysOf(figures, metric, unit)),
+    figures.currencies.find((it) => it.code === unit),
+  );
+}
+
+/** Quantities in different units cannot be added, so the note has the other units. */
+export function totalStat(label: string, metric: Metric): Panel {
+  return (figures) => {
+    const sums = totalsOf(figures, metric)?.map((it) => formatOf(figures, metric, it.unit)(total(it.days)));
+    return (
+      sums && <Stat label={label} value={sums[0] ?? "0"} note={[PERIOD, ...sums.slice(1)].join(", plus ")} />
+    );
+  };
+}
+
+export function countStat(label: string, name: DashboardListName, urgency?: string): Panel {
+  return ({ lists }) => {
+    const list = lists.find((it) => it.name === name);
+    const note = list && urgency && `${formatCount(list.urgent)} ${urgency}`;
+    return (
+      list && (
+        <Stat label={label} value={formatCount(list.total) + (list.isComplete ? "" : "+")} note={note} />
+      )
+    );
+  };
+}
+
+function unitsOf(figures: Figures, metrics: readonly Metric[]): readonly string[] {
+  return [...new Set(metrics.flatMap((it) => totalsOf(figures, it) ?? []).map((it) => it.unit))];
+}
+
+export const yieldStat: Panel = (figures) => {
+  const [unit = "", other] = unitsOf(figures, ["made", "scrapped"]);
+  const { overall } = yieldOf(figures, unit);
+  const note = other === undefined ? PERIOD : `${PERIOD}, of goods in ${formatUnit(unit)}`;
+  return (
+    totalsOf(figures, "made") && (
+      <Stat label="Yield" value={overall === undefined ? "–" : formatPercent(overall)} note={note} />
+    )
+  );
+};
+
+interface DailyProps {
+  readonly figures: Figures;
+  readonly title: string;
+  readonly description: string;
+  readonly metrics: readonly [Metric, ...Metric[]];
+  /** Makes it a chart of a share. Otherwise, it has the totals of the first metric. */
+  readonly shares?: (unit: string) => ChartSeries["values"];
+}
+
+function DailyChart({ figures, title, description, metrics, shares }: DailyProps) {
+  const [chosen, choose] = useState("");
+  const [[metric], units] = [metrics, unitsOf(figures, metrics)];
+  if (totalsOf(figures, metric) === undefined) return null;
+  const unit = units.includes(chosen) ? chosen : units[0];
+  const options = units.map((value) => ({ value, label: formatUnit(value) }));
+  const select = units.length > 1 && (
+    <Select label="In" options={options} value={unit ?? ""} onChange={choose} />
+  );
+  return (
+    <Card title={title} description={description} actions={select}>
+      {unit === undefined ? (
+        <p class="muted">None in the last {DASHBOARD_DAYS} days.</p>
+      ) : (
+        <TimeChart
+          key={unit}
+          label={`${title} for each day, in UTC`}
+          times={Array.from(
+            { length: DASHBOARD_DAYS },
+            (_, at) => dateOf(figures.since).getTime() + at * DAY_MS,
+          )}
+          stepMs={DAY_MS}
+          range={shares && [0, 1]}
+          series={[
+            {
+              label: title,
+              kind: shares ? "line" : "bars",
+              values: shares?.(unit) ?? daysOf(figures, metric, unit),
+            },
+          ]}
+          formatTime={DAY_FORMAT.format}
+          formatValue={shares ? formatPercent : formatOf(figures, metric, unit)}
+        />
+      )}
+    </Card>
+  );
+}
+
+export function dailyChart(title: string, metric: Metric, description = "For each day"): Panel {
+  return (figures) => <DailyChart {...{ figures, title, description }} metrics={[metric]} />;
+}
+
+export const yieldChart: Panel = (figures) => (
+  <DailyChart
+    figures={figures}
+    title="Yield"
+    description="The share that was not scrap and has not failed an inspection"
+    metrics={["made", "scrapped"]}
+    shares={(unit) => yieldOf(figures, unit).days}
+  />
+);
+
+export const salesChart: Panel = (figures) => {
+  const unpriced = total(daysOf(figures, "unpriced"));
+  const gap =
+    unpriced === 0 ? "" : `. This leaves out ${countOf(unpriced, "item")} with a hidden price or none.`;
+  return dailyChart(
+    "Sales",
+    "sales",
+    `Completed orders and accepted goods, without shipping and tax${gap}`,
+  )(figures);
+};
+
+interface ListOptions {
+  readonly empty: string;
+  /** The addresses of the full lists, by label. */
+  readonly links: Readonly<Record<string, string>>;
+  /** The word before a row's time. */
+  readonly when?: string;
+  /** The badge of an urgent row. */
+  readonly urgency?: string;
+  readonly action?: readonly [label: string, href: (record: string) => string];
+}
+
+function Row({ row, when, urgency, action }: ListOptions & { readonly row: DashboardRow }) {
+  const { record, name, version, party, note, quantity, status, time, isUrgent } = row;
+  const product = version && <DesignTitle version={version} />;
+  const facts = [
+    name && product,
+    quantity && quantityFormat(quantity.unit, quantity.value)(quantity.value),
+    party && <ParticipantName id={party} />,
+    note && <bdi>{note}</bdi>,
+    time && (
+      <>
+        {when} <Time relative value={time} />
+      </>
+    ),
+  ];
+  return (
+    <li class="home-row">
+      <div>
+        <div class="row">
+          <a href={recordPath(record)}>{name ? <bdi>{name}</bdi> : (product ?? "Details")}</a>
+          {status && status !== "OPEN" && <RecordStatus status={status} />}
+          {isUrgent && <Badge tone="warning">{urgency}</Badge>}
+        </div>
+        <p class="muted small">{facts.filter(Boolean).flatMap((it, at) => [at > 0 && " · ", it])}</p>
+      </div>
+      {action && (
+        <ButtonLink small href={action[1](record)}>
+          {action[0]}
+        </ButtonLink>
+      )}
+    </li>
+  );
+}
+
+export function listCard(title: string, name: DashboardListName, options: ListOptions): Panel {
+  return ({ lists }) => {
+    const list = lists.find((it) => it.name === name);
+    if (list === undefined) return null;
+    const links = Object.entries(options.links).map(([label, href]) => (
+      <a class="small" href={href}>
+        {label}
+      </a>
+    ));
+    const rows = list.items.map((row) => <Row row={row} {...options} />);
+    return (
+      <Card title={title} actions={links}>
+        {rows.length === 0 ? <p class="muted">{options.empty}</p> : <ul class="items">{rows}</ul>}
+      </Card>
+    );
+  };
+}
