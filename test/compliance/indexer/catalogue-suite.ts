@@ -68,6 +68,9 @@ export function catalogueSuite(database: NewDatabase): void {
       [{ q: "wheel hub", sort: "newest" }, [axle, cap, hub]],
       [{ q: "hubs", sort: "price" }, [cap, hub, axle]],
       [{ q: "hub", sort: "price-desc" }, [axle, hub, cap]],
+      [{ q: "whe hu" }, [cap, hub, axle]],
+      [{ q: "wehel", sort: "price" }, [cap, hub, axle]],
+      [{ q: "batery" }, [odd]],
       [{ q: "wheel axle" }, [axle]],
       [{ q: "wheel spoke" }, []],
       [{ q: "zoe muller" }, [cap]],
@@ -130,6 +133,8 @@ export function catalogueSuite(database: NewDatabase): void {
       return (await node.get("/v1/names", { query: { kind: "vers", q }, as })).items.map((it) => it["id"]);
     };
     for (const query of [{}, { q: "vane" }, { sort: "price" }]) expect(await titles(node, query)).toEqual([]);
+    // A private word among the spellings would change the results of a typo.
+    expect(await node.indexer.query("SELECT word FROM design_words")).toEqual([]);
     expect(await found("Ada", "Vane")).toEqual([versionId("hidden", 2)]);
     expect(await found("Zoë Müller", "Vane")).toEqual([versionId("old")]);
     expect(await found("Zoë Müller", versionId("hidden").slice(0, 12))).toEqual([]);
@@ -147,5 +152,10 @@ export function catalogueSuite(database: NewDatabase): void {
     for (const [digest, bytes] of late) files.set(digest, bytes);
     await expect.poll(() => titles(node, {}), EVENTUALLY).toEqual(["Late", undefined, undefined]);
     expect(await titles(node, { q: "secret" })).toEqual([]);
+    const { items } = await node.get("/v1/search/records", { query: { kinds: "vers", sort: "name-desc" } });
+    expect(items.map((it) => it["title"])).toEqual(["Late", undefined, undefined]);
+    expect(await node.indexer.query("SELECT DISTINCT name FROM lists WHERE title = 'Late'")).toEqual([
+      { name: "late" },
+    ]);
   });
 }

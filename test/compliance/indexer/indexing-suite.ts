@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, bytesToHex, Height, must, toJson, tuple } from "@touchmark/core";
-import { registry, storeKey } from "@touchmark/state";
+import { indexedEntities, storedId } from "@touchmark/services/indexer/ids";
+import { allowsListing, registry, storeKey } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import {
@@ -49,6 +50,24 @@ async function scannedRows(chain: FakeChainReader, database: NewDatabase): Promi
   return await stateRowsIn((await caughtUp(chain, await database())).indexer);
 }
 
+/** Their labels show all that a list has, so a participant may keep an entry after its access has ended. */
+const KNOWN_BY_LABEL = ["seal", "cert"];
+
+/** N-174: the entries that a search would have to hide. Its short pages would show that they exist. */
+async function unreadableEntries({ indexer, chain }: IndexedNode, { ledger }: PlayedStory) {
+  const rows = await indexer.query("SELECT record, list FROM lists WHERE list LIKE 'list:acct1% record %'");
+  return rows.filter(({ record, list }) => {
+    const [, reader = "", kind = ""] = `${list}`.split(/[: ]/);
+    const entity = must(indexedEntities().get(kind), kind);
+    const member = { id: storedId("acct", reader), state: chain.view, now: ledger.now, isBusiness: true };
+    const key = storedId(kind, `${record}`);
+    return !(
+      KNOWN_BY_LABEL.includes(kind) ||
+      allowsListing(entity.visibility, member, { key, value: chain.view.get(entity, key) })
+    );
+  });
+}
+
 /** Checks that following the story block by block gives the same rows as a scan of its final state. */
 export async function expectSameAsScan(it: PlayedStory, database: NewDatabase): Promise<void> {
   const settings = await database();
@@ -59,6 +78,7 @@ export async function expectSameAsScan(it: PlayedStory, database: NewDatabase): 
   }
   expect(await stateRowsIn(node.indexer)).toEqual(await scannedRows(it.chain(), database));
   expect(await eventCountsIn(node.indexer)).toEqual(it.eventCounts);
+  expect(await unreadableEntries(node, it)).toEqual([]);
   await node.indexer.close();
   expect(await differenceIn(settings, it.chain())).toBeUndefined();
 }

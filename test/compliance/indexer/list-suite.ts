@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { ANONYMOUS } from "../../../packages/services/test/api/handlers.ts";
 import { plantedBlock } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import { plantLots } from "../../../packages/services/test/indexer/planted-lots.ts";
+import { withWriter } from "./difference.ts";
 import { caughtUp, type NewDatabase } from "./indexing-suite.ts";
 import { PlayedStory } from "./stories.ts";
 
@@ -153,6 +154,28 @@ export function listSuite(database: NewDatabase): void {
         expect((await names("Sue", { kinds: "lot,ship", include: "record", q, limit: "1" })).join(), q).toBe(
           expected,
         );
+  });
+
+  test("N-73 a search of a long list continues on the next page, and finds an old name at once", async () => {
+    const settings = await database();
+    const { it, node: first } = await open(() => Promise.resolve(settings));
+    await first.indexer.close();
+    // Twelve words reduce the entries that a page examines to 25,000.
+    const words = [..."abcdefghijkl"];
+    const name = words.join(" ");
+    const { chain } = first;
+    plantLots(chain, 1, () => ({ owner: it.ledger.id("Otto"), class: name }));
+    await (await caughtUp(chain, settings)).indexer.close();
+    const fillers = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 25001)
+      INSERT INTO list_rows SELECT list, height + i, 0, 0, 'z', ' z', version FROM list_rows, n WHERE name = ?`;
+    await withWriter(settings, (sql) => sql.query(fillers, [name]));
+    const node = await caughtUp(chain, settings);
+    const search = (query: Query) => node.get("/v1/search/records", { query, as: it.member("Otto") });
+    const q = words.toReversed().join(" ");
+    const { items, next: after = "" } = await search({ q });
+    expect(items).toEqual([]);
+    for (const query of [{ q, after }, { q: name }])
+      expect(await search(query)).toEqual({ items: [expect.objectContaining({ name })] });
   });
 
   test("each order has every record once, at any page size", async () => {

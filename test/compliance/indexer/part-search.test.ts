@@ -37,4 +37,8 @@ test("a search of 50,000 parts examines 10,000 for each page, and misses none at
     after = next === undefined ? undefined : storedId("vers", next);
   } while (after !== undefined);
   expect(pages).toEqual([...numbers, ""]);
+  const search = (q: string) =>
+    findParts(database.limitedReader, fixture.ledger.view, owner, { q, after: undefined, limit: 20 });
+  expect((await search("vlave")).items).toMatchObject([{ part: { number: "10000" } }]);
+  expect((await search("vlave 10001")).items).toEqual([]);
 });

@@ -81,6 +81,8 @@ export function productionSuite(database: NewDatabase): void {
     const standard = it.id("stnd", "gauging");
     expect(await makers({ process: "FDM", region: "EU" })).toEqual(["Mia", "Max"]);
     expect(await makers({ process: "fdm", region: "de" })).toEqual(["Mia"]);
+    expect(await makers({ q: "mi" })).toEqual(["Mia"]);
+    expect(await makers({ q: "Maxx" })).toEqual(["Max"]);
     expect(await makers({ region: "DE-BW" })).toEqual([]);
     expect(await makers({ process: "sls", region: "EU" })).toEqual([]);
     expect(await makers({ process: "fdm", material: "pa12" })).toEqual(["Max"]);

@@ -60,6 +60,7 @@ export const searchMakers = get("/v1/search/makers", {
   description:
     "Searches verified makers with an active machine, by most completed orders. More pages may follow a short one.",
   query: {
+    q: textParameter("Words of the maker's name, or their beginnings. Each may have one typo.", SEARCH_TEXT),
     process: textParameter("A process, such as fdm. It matches the machine tag process:fdm.", SEARCH_TEXT),
     material: textParameter("A material, such as PLA. It matches the machine tag material:PLA.", SEARCH_TEXT),
     region: textParameter(

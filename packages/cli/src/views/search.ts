@@ -79,7 +79,7 @@ const MAKER_FLAGS = [
 export const addSearchCommands = command("search [words...]", {
   summary: "Search the catalogue of designs, or find makers",
   details:
-    "A design matches if every word is in its title, description, tags or designer's name. Without words, the newest designs are listed.",
+    "A design matches if every word is in its title, description, tags or designer's name, and a maker by its name. Prefixes and small typos match too. Without words, the newest designs are listed.",
   examples: [
     'search "wheel hub"',
     "search --designer ada --max-price 5 --sort price",
@@ -93,8 +93,10 @@ export const addSearchCommands = command("search [words...]", {
   ],
   csv: true,
 }).onRead(async (cli, words: readonly string[], flags: SearchFlags) => {
-  checkFilters(flags, words);
-  await (flags.makers === true ? showMakers(cli, flags) : showDesigns(cli, words.join(" "), flags));
+  checkFilters(flags);
+  await (flags.makers === true
+    ? showMakers(cli, words.join(" "), flags)
+    : showDesigns(cli, words.join(" "), flags));
 });
 
 export const addMatchCommand = command("trade rfq match <rfq>", {
@@ -107,7 +109,7 @@ export const addMatchCommand = command("trade rfq match <rfq>", {
   csv: true,
 }).onRead(showMatches);
 
-function checkFilters(flags: SearchFlags, words: readonly string[]): void {
+function checkFilters(flags: SearchFlags): void {
   const isForMakers = flags.makers === true;
   const misplaced = (isForMakers ? DESIGN_FLAGS : MAKER_FLAGS).find((it) => it.attributeName() in flags);
   if (misplaced !== undefined && isForMakers)
@@ -116,8 +118,6 @@ function checkFilters(flags: SearchFlags, words: readonly string[]): void {
       `Remove ${misplaced.long} or --makers.`,
     );
   if (misplaced !== undefined) throw usageError(`${misplaced.long} filters makers`, "Add --makers.");
-  if (isForMakers && words.length > 0)
-    throw usageError("--makers takes no search words", "Use --process, --material, --region or --certified.");
 }
 
 /** Reads pages until it has `limitText` items. `hasMore` is true if the node may have further results. */
@@ -210,7 +210,7 @@ function optionalInteger(flag: string, text: string | undefined, max: number): n
   return text === undefined ? undefined : parseInteger(flag, text, 0, max);
 }
 
-async function showMakers(cli: Invocation, flags: SearchFlags): Promise<void> {
+async function showMakers(cli: Invocation, name: string, flags: SearchFlags): Promise<void> {
   const { client } = cli;
   const { process, material, region, certified } = flags;
   const current = {
@@ -230,7 +230,7 @@ async function showMakers(cli: Invocation, flags: SearchFlags): Promise<void> {
     maxDisputedBps: percent && percent * BPS_PER_PERCENT,
   };
   const found = await readPages(flags.limit, (page) =>
-    client.api.call(searchMakers, { ...filters, ...page }),
+    client.api.call(searchMakers, { q: name || undefined, ...filters, ...page }),
   );
   const rows = found.items.map((it) => ({
     ...makerRow(cli, it),

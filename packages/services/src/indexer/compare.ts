@@ -148,6 +148,8 @@ async function listTerms(sql: Sql): Promise<void> {
 function selections({ first }: IndexedChain): readonly Selection[] {
   const isPruned = first > 1;
   const tables = TABLE_NAMES.filter((it) => it !== "index_state" && it !== "metadata")
+    // It keeps the words of replaced versions, and only suggests spellings.
+    .filter((it) => it !== "design_words")
     // The numbers of strings differ between two correct indexes, so the views are compared instead.
     .filter((it) => it !== "strings" && !COMPACT_TABLES.includes(it))
     .filter((it) => !(isPruned && it === "event_counts"))

@@ -2,6 +2,8 @@
 import type { Condition, Dialect } from "./database.ts";
 import { plainWords, withoutPlural } from "./terms.ts";
 
+/** After a prefix, it ends the range of the texts with that prefix. */
+export const LAST_CHARACTER = "\u{10ffff}";
 /** Any further words of a search are ignored. */
 const PATTERNS_MAX = 12;
 /** A changed digit names another item, and so does a changed letter in a short code such as PLA. */

@@ -3,7 +3,7 @@
  * some terms. Both databases therefore return the same results.
  */
 import { createHash } from "node:crypto";
-import { type Condition, type Dialect, insert, queryEach, type Sql } from "./database.ts";
+import { allOf, type Condition, type Dialect, insert, queryEach, type Sql } from "./database.ts";
 
 const WORD_CHARACTERS_MAX = 40;
 /** Scripts that do not separate words with spaces have one term per character. */
@@ -48,24 +48,29 @@ function toArray(terms: readonly string[]): string {
   return `{${terms.map((it) => `"${it}"`).join(",")}}`;
 }
 
-function allOf(terms: readonly string[]): string {
-  return `(${terms.map((it) => `"${it}"`).join(" AND ")})`;
+/** A list stands for any one of its terms. */
+export type Term = string | readonly string[];
+
+function ftsQuery(terms: readonly Term[]): string {
+  const anyOf = (term: Term) => [term].flat().map((it) => `"${it}"`);
+  return `(${terms.map((it) => `(${anyOf(it).join(" OR ")})`).join(" AND ")})`;
+}
+
+function arrayTest(terms: readonly Term[]): Condition {
+  return allOf(terms.map((it) => ["terms && ?", toArray([it].flat())]));
 }
 
 /** A condition on `design_terms`: the design has all of `terms`, but not all of `unless`. */
-export function hasTerms(
-  dialect: Dialect,
-  terms: readonly string[],
-  unless: readonly string[] = [],
-): Condition {
+export function hasTerms(dialect: Dialect, terms: readonly Term[], unless: readonly Term[] = []): Condition {
   if (dialect === "sqlite")
     return [
       "design_terms MATCH ?",
-      unless.length === 0 ? allOf(terms) : `${allOf(terms)} NOT ${allOf(unless)}`,
+      unless.length === 0 ? ftsQuery(terms) : `${ftsQuery(terms)} NOT ${ftsQuery(unless)}`,
     ];
+  const [excluded, ...parameters] = arrayTest(unless);
   return unless.length === 0
-    ? ["terms @> ?", toArray(terms)]
-    : ["terms @> ? AND NOT terms @> ?", toArray(terms), toArray(unless)];
+    ? arrayTest(terms)
+    : allOf([arrayTest(terms), [`NOT (${excluded})`, ...parameters]]);
 }
 
 /** Replaces the terms of designs, given by their numbers. A design without terms is never found. */
@@ -77,4 +82,11 @@ export async function writeTerms(sql: Sql, terms: ReadonlyMap<number, readonly s
     .sort(([a], [b]) => a - b)
     .map(([rowid, it]) => ({ rowid, terms: sql.dialect === "sqlite" ? it.join(" ") : toArray(it) }));
   await insert(sql, "design_terms", rows);
+  const words = new Set([...terms.values()].flat().filter((it) => !it.includes(":")));
+  await insert(
+    sql,
+    "design_words",
+    Array.from(words, (word) => ({ word })),
+    "ON CONFLICT DO NOTHING",
+  );
 }

@@ -12,6 +12,7 @@ import { insert, type Sql } from "../../src/indexer/database.ts";
 import { indexedEntities } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
 import type { InboxContext } from "../../src/indexer/inbox-rule.ts";
+import { type EntryKey, keyOfEntry, mergeLists } from "../../src/indexer/lists/merge.ts";
 import { findNames } from "../../src/indexer/names.ts";
 import { unitsOfLot } from "../../src/indexer/production/lot-units.ts";
 import { recallEntries } from "../../src/indexer/recalls/inbox.ts";
@@ -148,6 +149,32 @@ test("a page of diversions ends after a fixed number of other participants' loca
   const { next } = await read(undefined);
   expect(next).toBeDefined();
   expect(await read(next)).toEqual({ items: [], next: undefined });
+});
+
+test("N-73 a page from the middle of long lists reads rows in proportion to its size, in every order", async () => {
+  const { sql, writer } = await openIndex({ rowsExaminedMax: 100 });
+  await writer.query("INSERT INTO list_rows SELECT rowid % 2, 0, 0, rowid, 'same', '', NULL FROM units");
+  const lists = ["A", "B"].map((status, number) => ({
+    reader: "",
+    kind: "",
+    access: "",
+    roles: [],
+    status,
+    number,
+  }));
+  const after: EntryKey = { status: "A", name: "same", height: 0, position: 0, record: 1_000 };
+  const firsts = {
+    newest: 999,
+    oldest: 1_001,
+    name: 1_001,
+    "name-desc": 999,
+    status: 998,
+    "status-desc": 998,
+  };
+  for (const sort of Object.keys(firsts) as (keyof typeof firsts)[]) {
+    const { rows } = await mergeLists(sql, { lists, sort, after, patterns: [] }, 20);
+    expect(rows.map(keyOfEntry)[0]?.record, sort).toBe(firsts[sort]);
+  }
 });
 
 test("N-73 a statement that examines too many rows fails, and makes an inbox incomplete", async () => {

@@ -42,7 +42,14 @@ export const DESIGN_ROWS: readonly RowRule[] = [
       listing: {
         title: part && `${partLabel(part)} ${part.name}`.trim(),
         words: part === undefined ? [] : supplierNumbers(state, id),
-        readers: { [part === undefined ? "designer" : "partOwner"]: owner },
+        readers: {
+          contester: undefined,
+          arbiter: undefined,
+          // PT-4: only a part's owner may search its suppliers' numbers.
+          ...(part === undefined
+            ? { designer: owner }
+            : { partOwner: owner, authors: undefined, confirmedAuthors: undefined }),
+        },
       },
       parties: {
         owner,

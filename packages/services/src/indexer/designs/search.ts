@@ -14,8 +14,9 @@ import {
   unionOf,
 } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
-import { hasTerms, labelTerm, nameKey, titleTerm, wordsOf } from "../terms.ts";
+import { hasTerms, labelTerm, nameKey, type Term, titleTerm, wordsOf } from "../terms.ts";
 import { tagsIn } from "./catalogue.ts";
+import { spellingsOf } from "./spellings.ts";
 
 export interface DesignQuery {
   readonly q?: string | undefined;
@@ -43,8 +44,8 @@ const BATCH_DESIGNS = 250;
 
 /** One rank of results: the designs with all of `terms` but not all of `unless`, that meet the conditions. */
 interface Rank {
-  readonly terms: readonly string[];
-  readonly unless?: readonly string[];
+  readonly terms: readonly Term[];
+  readonly unless?: readonly Term[];
   readonly conditions: readonly Condition[];
 }
 
@@ -65,7 +66,8 @@ function parseCursor(after: string | undefined): Cursor | undefined {
  * Relevance has three ranks: the exact title, every word in the title, and the rest. Unlike a score, a rank
  * can be read newest first and abandoned after one page, however many designs match.
  */
-function ranksOf({ q = "", tags, designer, policy, licence, format, sort }: DesignQuery): readonly Rank[] {
+async function ranksOf(sql: Sql, query: DesignQuery): Promise<readonly Rank[]> {
+  const { q = "", tags, designer, policy, licence, format, sort } = query;
   const words = wordsOf(q);
   const labels = [
     ...(tags?.split(",") ?? []).map((it) => labelTerm("tag", it.trim())),
@@ -74,14 +76,18 @@ function ranksOf({ q = "", tags, designer, policy, licence, format, sort }: Desi
     licence && labelTerm("licence", licence),
     format && labelTerm("format", format),
   ].filter((it) => it !== undefined);
-  const terms = [...words, ...labels];
-  if (terms.length > TERMS_MAX)
+  if (words.length + labels.length > TERMS_MAX)
     throw new Problem("PARAMETER_INVALID", `A search can have at most ${TERMS_MAX} words and filters.`);
+  // A search by price tests each term against each design, so it does not complete a whole word.
+  const spellings = (await spellingsOf(sql, words)).map((it, at) =>
+    orderOf(query).byPrice && it[0] === words[at] ? it.slice(0, 1) : it,
+  );
+  const terms = [...spellings, ...labels];
   const title = nameKey(q.trim());
   const exact: Condition = ["d.title_key = ?", title];
   if (words.length === 0) return [{ terms, conditions: title === "" ? [] : [exact] }];
   if (sort !== "relevance") return [{ terms, conditions: [] }];
-  const inTitle = words.map(titleTerm);
+  const inTitle = spellings.map((it) => it.map(titleTerm));
   return [
     { terms: labels.length === 0 ? [] : [...inTitle, ...labels], conditions: [exact] },
     { terms: [...inTitle, ...labels], conditions: [["d.title_key <> ?", title]] },
@@ -187,7 +193,7 @@ async function scanByPrice(
   for (
     let work = 0;
     work < WORK_MAX && found.length <= query.limit;
-    work += BATCH_DESIGNS * rank.terms.length
+    work += BATCH_DESIGNS * rank.terms.flat().length
   ) {
     const rows = await readByPrice(sql, query, rank, end);
     found.push(...rows.filter((it) => it["is_match"] !== null).map((it) => cursorOf(0, it)));
@@ -210,7 +216,7 @@ async function hasManyMatches(sql: Sql, { terms, conditions }: Rank): Promise<bo
 
 async function findMatches(sql: Sql, query: DesignQuery, after: Cursor | undefined): Promise<Matches> {
   const found: Cursor[] = [];
-  for (const [at, rank] of ranksOf(query).entries()) {
+  for (const [at, rank] of (await ranksOf(sql, query)).entries()) {
     const wanted = query.limit + 1 - found.length;
     if (at < (after?.rank ?? 0) || wanted === 0) continue;
     // A search by price has only one rank.

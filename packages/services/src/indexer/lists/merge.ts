@@ -2,13 +2,12 @@
 import type { RecordSort } from "@touchmark/api";
 import { integer, text, tuple, type ValueOf } from "@touchmark/core";
 import { allOf, type Condition, marks, numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
-import { matches } from "../matching.ts";
+import { LAST_CHARACTER, matches } from "../matching.ts";
 import type { List } from "./entries.ts";
 
 /** One page of a text search examines this many entries, and makes at most this many comparisons. */
 const EXAMINED_MAX = 100_000;
 const COMPARISONS_MAX = 300_000;
-const LAST_CHARACTER = "\u{10ffff}";
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 /** An entry's position in every order. */

@@ -3,8 +3,9 @@ import type { ListedPart, Page } from "@touchmark/api";
 import { partLabel } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions, ownerOfVersion, type Part, partSources, type StateView } from "@touchmark/state";
-import { type Sql, textIn } from "../database.ts";
+import { allOf, type Condition, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
+import { matches, typoPattern } from "../matching.ts";
 import type { NewRow } from "../row-rule.ts";
 import { nameKey } from "../terms.ts";
 
@@ -47,7 +48,14 @@ export async function findParts(
     AND sort_key > COALESCE((SELECT sort_key FROM parts WHERE id = ? AND owner = ?), '')`;
   const start = [owner, after === undefined ? "" : idToText("vers", after), owner];
   const words = new Set(nameKey(q).match(/[^\s\p{Cc}]+/gu));
-  const patterns = Array.from(words, (it) => `%${it.replaceAll(/[!%_]/g, "!$&")}%`);
+  const contains = (word: string): Condition => [
+    "words LIKE ? ESCAPE '!'",
+    `%${word.replaceAll(/[!%_]/g, "!$&")}%`,
+  ];
+  const resembles = (word: string): Condition => {
+    const pattern = typoPattern(word);
+    return pattern === undefined ? contains(word) : matches(sql.dialect, "words", `(?:^|[^a-z])${pattern}`);
+  };
   const [end] =
     words.size === 0
       ? []
@@ -55,11 +63,15 @@ export async function findParts(
           `SELECT id, sort_key ${remaining} ORDER BY sort_key LIMIT 1 OFFSET ${EXAMINED_MAX - 1}`,
           start,
         );
-  const rows = await sql.query(
-    `SELECT id ${remaining} ${end ? "AND sort_key <= ?" : ""}
-     ${"AND words LIKE ? ESCAPE '!' ".repeat(patterns.length)} ORDER BY sort_key LIMIT ?`,
-    [...start, ...(end ? [textIn(end, "sort_key")] : []), ...patterns, limit + 1],
-  );
+  const find = (test: (word: string) => Condition) => {
+    const [where, ...patterns] = allOf(Array.from(words, test));
+    return sql.query(
+      `SELECT id ${remaining} ${end ? "AND sort_key <= ?" : ""} AND ${where} ORDER BY sort_key LIMIT ?`,
+      [...start, ...(end ? [textIn(end, "sort_key")] : []), ...patterns, limit + 1],
+    );
+  };
+  const exact = await find(contains);
+  const rows = exact.length === 0 && [...words].some(typoPattern) ? await find(resembles) : exact;
   const items = rows.slice(0, limit).flatMap((row) => {
     const version = storedId("vers", textIn(row, "id"));
     const record = state.get(designVersions, version);

@@ -21,6 +21,7 @@ import {
 } from "@touchmark/state";
 import { allOf, type Condition, marks, queryEach, type Sql, textIn } from "../database.ts";
 import { storedId } from "../ids.ts";
+import { matches, patternsOf, type Tolerance } from "../matching.ts";
 import type { Present } from "../records.ts";
 
 /** The member states of the European Union, as ISO 3166-1 codes. */
@@ -146,6 +147,7 @@ export function describeMachine(bidder: Bidder, id: Id<"mach">): FoundMachine {
 }
 
 export interface MakerQuery extends Pick<CandidateQuery, "after" | "limit"> {
+  readonly q?: string | undefined;
   readonly process?: string | undefined;
   readonly material?: string | undefined;
   readonly region?: string | undefined;
@@ -161,7 +163,16 @@ function inRegion(name: string): Condition {
   return [`m.country IN (${marks(countries)})`, ...countries];
 }
 
-export function findMakers(sql: Sql, present: Present, query: MakerQuery): Promise<Page<FoundMaker>> {
+/** Typos count only if no maker has the name as it was typed. */
+async function hasName(sql: Sql, typed: string): Promise<Condition> {
+  const named = (tolerance: Tolerance) =>
+    allOf(patternsOf(typed, tolerance).map((it) => matches(sql.dialect, "k.words", it)));
+  const [where, ...parameters] = named("prefixes");
+  const found = await sql.query(`SELECT 1 FROM makers k WHERE ${where} LIMIT 1`, parameters);
+  return named(found.length > 0 ? "prefixes" : "typos");
+}
+
+export async function findMakers(sql: Sql, present: Present, query: MakerQuery): Promise<Page<FoundMaker>> {
   const { process, material, region, standard, minCompleted = 0, maxDisputedBps = BPS, after, limit } = query;
   const machine: Condition[] = [["m.kind = 'fabricator'"]];
   if (process !== undefined) machine.push(hasTag(`process:${process}`));
@@ -172,8 +183,9 @@ export function findMakers(sql: Sql, present: Present, query: MakerQuery): Promi
       "EXISTS (SELECT 1 FROM qualifications WHERE holder IN (m.id, m.owner) AND standard = ?)",
       idToText("stnd", standard),
     ]);
-  const maker: readonly Condition[] = [["k.completed >= ?", minCompleted]];
-  return examineMakers(sql, present, { maker, machine, after, limit }, (candidate) => {
+  const maker: Condition[] = [["k.completed >= ?", minCompleted]];
+  if (query.q !== undefined) maker.push(await hasName(sql, query.q));
+  return await examineMakers(sql, present, { maker, machine, after, limit }, (candidate) => {
     const { bidder, qualifications } = candidate;
     const fits = (it: Id<"mach">) =>
       standard === undefined ||
