@@ -8,7 +8,7 @@ import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../support/sample-size.ts";
 import { alterResponses, goTo, settled, visit } from "./support/browser.ts";
-import { button, card, press, upload } from "./support/controls.ts";
+import { button, card, fill, press, upload } from "./support/controls.ts";
 import { clientOf, webDevnet } from "./support/devnet.ts";
 
 const PREVIEW_READS = "**/v1/proofs/entries";
@@ -24,7 +24,7 @@ async function fillProposal(page: Page, kind: string, values: Values): Promise<v
     const field = form.getByLabel(label.replace("…", ""), { exact: true });
     if (typeof value !== "string") await field.setInputFiles(upload("file.txt", value));
     else if (label.endsWith("…")) await field.selectOption({ label: value });
-    else await field.fill(value);
+    else await fill(form, { [label]: value });
   }
 }
 

@@ -40,7 +40,7 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   const owner = await visit("/account/staff", "financier");
   await button(owner, "Invite a staff member").click();
   const form = owner.locator("dialog");
-  await form.getByLabel("Person").fill(clerk.name);
+  await fill(form, { Person: clerk.name });
   await form.getByLabel("Finance").first().check();
   await form.getByLabel("Limit").fill("100");
   await checkLayout(owner, "staff invite");

@@ -1,26 +1,48 @@
 /** The generated forms in a browser. packages/web/test/forms submits every form without one. */
+
 import { join } from "node:path";
 import { Amount, idToText } from "@touchmark/core";
 import { loadAllTasks } from "@touchmark/tasks/domains";
 import { cancelHold, createHold } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
-import { goTo, openTab, settled, visit } from "./support/browser.ts";
-import { fill, press } from "./support/controls.ts";
+import { checkLayout } from "./support/accessibility.ts";
+import { openTab, settled, visit } from "./support/browser.ts";
+import { button, fill, press, upload } from "./support/controls.ts";
 import { acceptedOrder, clientOf, newDesign, produce, uniqueName } from "./support/devnet.ts";
 
 const tasks = await loadAllTasks();
 
-test("every task is listed, and the form of a certificate issues one for a unit", async () => {
+test("a certifier finds a task with Ctrl-K, picks a unit, and reviews the certificate in plain words", async () => {
   const serial = uniqueName("SPACER");
-  const unit = await produce((await acceptedOrder(await newDesign())).order, [serial]);
+  await produce((await acceptedOrder(await newDesign())).order, [serial]);
   const page = await visit("/tasks", "certifier");
-  await page.locator("main .items").first().waitFor({ state: "attached" });
-  expect(await page.locator("main .items a").count()).toBe(tasks.length);
-  await goTo(page, "/tasks/certification.certificate.create");
-  await page.getByLabel("Kind").selectOption("unit");
-  await fill(page, { Subject: idToText("unit", unit) });
-  await page.getByLabel("Verdict").selectOption("pass");
-  await press(page, "Issue a certificate");
+  const links = page.locator("main .items a");
+  await links.getByText("Issue a certificate").waitFor({ state: "attached" });
+  expect(await links.allTextContents()).not.toContain("Mint money");
+  await page.getByLabel("Include the tasks of other roles").check();
+  await expect.poll(() => links.count()).toBe(tasks.length);
+
+  await page.keyboard.press("Control+k");
+  await page.getByLabel("Tasks, records and pages").fill(serial);
+  await page.getByRole("option", { name: `${serial} Unit` }).waitFor();
+  await page.getByLabel("Tasks, records and pages").fill("iss certifciate");
+  await page.getByRole("option", { name: "Issue a certificate", selected: true }).waitFor();
+  await checkLayout(page, "search dialog");
+  await page.keyboard.press("Enter");
+
+  await fill(page, { Kind: "unit", Verdict: "pass", Measurements: "length=143", "Valid for": "30" });
+  await page.getByLabel("Measured in").fill("mm");
+  await page.getByLabel("Report").setInputFiles(upload("report.txt", serial));
+  await page.getByLabel("Subject").fill(serial.toLowerCase());
+  await page.getByRole("option", { name: serial }).waitFor();
+  await checkLayout(page, "certificate form");
+  await page.getByRole("option", { name: serial }).click();
+  await button(page, "Issue a certificate").click();
+  // The first transaction only stores the report, but the review must show the certificate.
+  const review = page.locator(".action-dialog");
+  await review.getByText("length: 143 mm").waitFor();
+  await review.getByRole("link", { name: serial }).waitFor();
+  await press(review, "Sign");
   await page.locator("main").getByText(`Issued a PASS certificate for the unit ${serial}.`).waitFor();
 });
 
@@ -42,14 +64,14 @@ test("the first page loads no task, and another page loads only the tasks that i
   expect(loaded).not.toContain("channel.deposit");
 });
 
-test("a generated form explains an invalid value, and then runs its task", async () => {
+test("a generated form explains an invalid value beside its field, and then runs its task", async () => {
   const page = await visit("/tasks/pay.transfer", "cy");
   await settled(page);
   const { title, input } = tasks.find((it) => it.name === "pay.transfer") ?? expect.unreachable();
   const [payee = "", amount = ""] = Object.values(input).map((it) => it.options.label);
   await fill(page, { [payee]: "ben", [amount]: "1.005" });
   await expect(press(page, title)).rejects.toThrow("EUR has 2 decimal places");
-  await page.getByRole("button", { name: "Close", exact: true }).last().click();
+  await page.getByLabel(amount).and(page.locator("[aria-invalid=true]:focus")).waitFor();
   await fill(page, { [amount]: "1.00" });
   await press(page, title);
   await page.locator("main").getByText("Sent 1.00 EUR to ben.").waitFor();

@@ -3,7 +3,7 @@
 import { type FieldsOf, op } from "@touchmark/client";
 import { measurementIn, shortId, storageUnitOf } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
-import { type CertificateSubject, certificates, kits, lots, machines, standards } from "@touchmark/state";
+import { type CertificateSubject, certificates, kits, machines, standards } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField, measurementsField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
@@ -11,7 +11,8 @@ import { versionField } from "../fields/version.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
-import { namedUnits, resolveAnyLot } from "../records/production-names.ts";
+import { namedLots, namedUnits, resolveAnyLot } from "../records/production-names.ts";
+import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
@@ -26,9 +27,9 @@ type Kind = Values<{ kind: typeof kindField }>["kind"];
 const SUBJECT_FIELDS = {
   design: versionField(),
   kit: field.record(kits),
-  lot: field.record(lots, { find: (text, { client }) => resolveAnyLot(client, text) }),
+  lot: field.record(namedLots, { find: (text, { client }) => resolveAnyLot(client, text) }),
   unit: unitField({}, makerField),
-  machine: machineField(),
+  machine: machineField({ where: (it) => it.status !== "RETIRED" }),
 };
 
 function subjectOf(kind: Kind, id: Uint8Array): CertificateSubject {
@@ -83,9 +84,12 @@ export const createCertificate = task({
           if (subject.kind === "version") return await quotedTitle(client, subject.id);
           if (subject.kind === "unit") return (await client.require(namedUnits, subject.id)).serial;
           if (subject.kind === "machine") return (await client.require(machines, subject.id)).serial;
-          return subject.kind === "lot" ? shortId("lot", subject.id) : shortId("kit", subject.id);
+          if (subject.kind === "kit") return shortId("kit", subject.id);
+          const lot = await client.require(namedLots, subject.id);
+          return (await recordName(client, "lot", subject.id, lot)) ?? lot.class;
         },
       })
+      .inForm((textOf) => new Map(Object.entries(SUBJECT_FIELDS)).get(textOf("kind"))?.kind.control)
       .positional(),
     maker: makerField.onlyIf("kind", "unit"),
     verdict: verdictField,

@@ -19,6 +19,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId, lookUpParticipant } from "../fields/records.ts";
+import { ROWS } from "../fields/rows.ts";
 import { NAMED_VALUE, PART_QUANTITY } from "../fields/structures.ts";
 import { WITHOUT_CUSTODIANS } from "../files/store-file.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
@@ -174,7 +175,7 @@ export const DESIGN_OPTIONS = {
     .optional()
     .under(TERMS),
   coAuthors: coAuthor.structured(NAMED_VALUE).list().optional().flag("co-author").under(TERMS),
-  parents: parent.list().optional().flag("remix-of").under(REMIXES),
+  parents: parent.inForm(ROWS.original).list().optional().flag("remix-of").under(REMIXES),
   remix: field
     .choice("Who may remix it", "Who may remix it. A new design is open to remixes unless it is private", [
       "open",
@@ -214,6 +215,7 @@ export const DESIGN_OPTIONS = {
     parseTolerances,
   )
     .optional()
+    .inForm(ROWS.tolerance)
     .flag("tolerance")
     .under(PRODUCTION),
   steps: field

@@ -41,6 +41,7 @@ export function participant(label: string, hint?: string, role?: Role): Field<Id
 export interface RecordOptions<Kind extends IdKind, V> {
   readonly label?: string;
   readonly hint?: string;
+  readonly prefersDesigns?: boolean;
   /** Whether the viewer can use this record. It chooses among records with one name, and decides which buttons appear. */
   readonly where?: (record: V, viewer: Viewer, id: Id<Kind>) => boolean | Promise<boolean>;
   /** The default is the short id. */
@@ -66,7 +67,7 @@ export function record<Kind extends IdKind, V>(
     find = (text, { client }, fits) => resolve(client, entity, text, { where: fits }),
   } = options;
   return parsed<Id<Kind>>(label, hint, {
-    control: { kind: "record", entity, fits: where },
+    control: { kind: "record", entity, fits: where, prefersDesigns: options.prefersDesigns },
     argument: noun,
     parse: (text, context) =>
       lookUpId(context, kind, text, async () => {

@@ -9,6 +9,7 @@ import { type RecordOptions, record } from "./records.ts";
 export function versionField(options: Omit<RecordOptions<"vers", Version>, "find"> = {}): Field<Id<"vers">> {
   const base = record(designVersions, {
     label: "Design",
+    prefersDesigns: true,
     hint: "The design's title, a part number, or the id of a design or version",
     ...options,
     find: (text, { client }, where) => resolveVersion(client, text, { where }),
@@ -23,6 +24,7 @@ export function versionField(options: Omit<RecordOptions<"vers", Version>, "find
 export function partField(options: Omit<RecordOptions<"vers", Version>, "find"> = {}): Field<Id<"vers">> {
   const base = versionField({
     label: "Part",
+    prefersDesigns: false,
     hint: "Your part's NUMBER or NUMBER@REVISION, another company's as COMPANY/NUMBER, or an id",
     ...options,
   });

@@ -69,7 +69,14 @@ export const proposeParameter = proposalTask({
         parse: (it) => it,
       })
       .positional(),
-    value: field.text("New value", "A number, or a duration such as 14d").positional(),
+    value: field
+      .text("New value", "A number, or a duration with its unit")
+      .inForm((textOf) =>
+        PARAMETER_NAMES.some((it) => it === textOf("parameter") && parameterOf(it).unit === "duration")
+          ? { kind: "duration" }
+          : undefined,
+      )
+      .positional(),
   },
   action: ({ parameter, value }, client) => parameterAction(client, { name: parameter, value }),
 });

@@ -59,8 +59,25 @@ const validForField = field
   .deadline("Valid for", "How long the appointment lasts", TERM_RANGE)
   .flag("expires");
 
+/** A form offers those of `offered` that the caller may grant (I-31). */
+function rolesField(offered: readonly StaffRole[]) {
+  const load = async (client: TaskClient) => {
+    const member = client.options.for && (await client.holderOf(await client.publicKey()));
+    const own = member && (await staffMember(client, await client.me(), member));
+    const allowed = own?.staff.administers?.roles ?? offered;
+    return offered
+      .filter((it) => allowed.includes(it))
+      .map((value) => ({ value, label: value.replace(/^./, (it) => it.toUpperCase()) }));
+  };
+  return field
+    .choice("Roles", "What they may do and read", STAFF_ROLES)
+    .inForm({ kind: "options", load })
+    .list()
+    .flag("role");
+}
+
 export const STAFF_FIELDS = {
-  roles: field.choice("Roles", "What they may do and read", STAFF_ROLES).list().flag("role"),
+  roles: rolesField(STAFF_ROLES),
   limit: field
     .money("Limit", "The most that they can spend alone or, as an approver, approve", { mayBeZero: true })
     .optional(),
@@ -217,7 +234,11 @@ export const appointStaff = task({
   summary: "Create an account and a key that can only work for your company",
   details: "It needs no registrar. An administrator can do this within its bounds.",
   examples: ["dock --role warehouse --role quality --as cy"],
-  input: { ...STAFF_FIELDS, signer: newKeyField },
+  input: {
+    ...STAFF_FIELDS,
+    roles: rolesField(STAFF_ROLES.filter((it) => it !== "approver")),
+    signer: newKeyField,
+  },
   async execute(client, { signer, ...input }, run) {
     const receipt = await run.submitOnly(async () => {
       await requireUnusedKey(client, signer.publicKey);

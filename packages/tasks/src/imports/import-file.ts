@@ -1,6 +1,8 @@
 /** What every import does: check the whole file, compare it with the ledger, and write what is missing. */
+
 import { InputError } from "@touchmark/client";
 import { field } from "../fields/field.ts";
+import { ROWS } from "../fields/rows.ts";
 import { IMPORT_COLUMN, NAMED_VALUE } from "../fields/structures.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
@@ -40,6 +42,7 @@ export const IMPORT_INPUT = {
   defaults: field
     .text("Defaults", "The value for an empty or missing column, as FIELD=VALUE")
     .structured(NAMED_VALUE)
+    .inForm(ROWS.importDefault)
     .list()
     .optional()
     .flag("default")

@@ -1,4 +1,5 @@
 /** Sets and describes a part's bill of materials. */
+
 import { InputError, op } from "@touchmark/client";
 import { formatRange, parseMaterial } from "@touchmark/client/files";
 import {
@@ -21,6 +22,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
+import { ROWS } from "../fields/rows.ts";
 import { BILL_LINE, NAMED_VALUE } from "../fields/structures.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
@@ -81,9 +83,9 @@ export const setBill = task({
     lines: linesField("Parts", "Parts that are taken from stock, such as SCREW-M4=4").positional(),
     optional: linesField("Optional parts", "Parts that a job may leave out"),
     installed: linesField("Installed parts", "Parts that are installed as units with serial numbers"),
-    materials: linesField("Materials", "Classes of material, such as steel=90g..110g", NAMED_VALUE).flag(
-      "material",
-    ),
+    materials: linesField("Materials", "Classes of material, such as steel=90g..110g", NAMED_VALUE)
+      .inForm(ROWS.materialRange)
+      .flag("material"),
     per: measurementField(
       "Output",
       "The quantity that the lines make. The default is 1 piece, kg, m or l",

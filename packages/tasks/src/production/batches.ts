@@ -35,6 +35,7 @@ import {
   measurementsField,
   wantedField,
 } from "../fields/production.ts";
+import { ROWS } from "../fields/rows.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
 import { partField } from "../fields/version.ts";
 import { submitWithDocument } from "../files/documents.ts";
@@ -128,6 +129,7 @@ const BATCH_FIELDS = {
     "Material used",
     "The total of a material or part, such as PLA=150g. Leave it out to follow the bill",
   )
+    .inForm(ROWS.material)
     .flag("used")
     .under("Material"),
   consumed: wantedField(

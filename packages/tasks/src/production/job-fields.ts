@@ -126,11 +126,21 @@ type StartTarget = JobTarget | { readonly job: Id<"job"> };
 const LABEL = "Order or design";
 const HINT = "The design's title, or the order's id. For stock or a test, the design's title or id";
 
+const ORDER_TO_MAKE = field.record(orders, {
+  where: (it, { isMe }) => isMe(it.terms.maker) && ["ACCEPTED", "MAKING"].includes(it.status),
+});
+
+function targetEditor(textOf: (field: string) => string) {
+  return (textOf("type") === "" ? ORDER_TO_MAKE : versionField()).kind.control;
+}
+
 export const targetField = field
   .parsed<JobTarget>(LABEL, HINT, { parse: parseTarget })
+  .inForm(targetEditor)
   .positional()
   .flag("order");
 export const startTargetField = field
   .parsed<StartTarget>(LABEL, HINT, { parse: parseStartTarget })
+  .inForm(targetEditor)
   .positional()
   .flag("order");

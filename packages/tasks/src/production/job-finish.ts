@@ -15,6 +15,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementsField } from "../fields/production.ts";
+import { ROWS } from "../fields/rows.ts";
 import { documentDigest } from "../files/documents.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
@@ -96,7 +97,9 @@ const FINISH_FIELDS = {
   used: measurementsField(
     "Material used",
     "The total of a material, such as PLA=150g. Leave it out for the middle of the design's range",
-  ).flag("used"),
+  )
+    .inForm(ROWS.material)
+    .flag("used"),
   prefix: field
     .text(
       "Prefix",

@@ -34,6 +34,7 @@ export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.
   produced: field
     .text("Produced", "When it was produced, such as 2026-03-31. Leave it out for now")
+    .inForm({ kind: "date" })
     .optional()
     .under("Details"),
   shelfLife: field

@@ -164,6 +164,8 @@ export interface TaskClientOptions {
     | undefined;
   /** Throws `DryRunStop` instead of signing, and never changes `store`. It can leave files in `spool`. */
   readonly dryRun?: boolean | undefined;
+  /** Receives the operations that will follow an upload, so that the review of the upload can show them. */
+  readonly onPlanned?: ((ops: readonly Op[]) => void) | undefined;
   /** Receives the operations of each signed transaction. A step that has passed `review` can still fail before that. */
   readonly onSigned?: ((ops: readonly Op[]) => void) | undefined;
   /** Receives the outcome of each transaction that a step sends, before the task continues. */
@@ -451,6 +453,7 @@ export class TaskClient {
   async checkBeforeUpload(ops: readonly Op[], isSigned: () => Promise<boolean>): Promise<void> {
     requireValidOps(ops);
     await this.requireNotRefused(ops, isSigned);
+    this.options.onPlanned?.(ops);
     await this.questions.flush();
   }
 

@@ -18,6 +18,8 @@ export interface Viewer {
 export interface RecordControl {
   readonly kind: "record";
   readonly entity: Entity;
+  /** A picker lists designs first, because a company can have thousands of parts. */
+  readonly prefersDesigns?: boolean | undefined;
   /** Whether the viewer can use this record in the field. */
   fits(record: unknown, viewer: Viewer, id: Uint8Array): boolean | Promise<boolean>;
 }
@@ -43,6 +45,31 @@ export type Control =
   | RecordControl
   /** The caller passes the value. Users cannot enter it. */
   | { readonly kind: "provided" };
+
+export interface Column {
+  /** Precedes the cell in the entry, such as "=". */
+  readonly prefix: string;
+  readonly label: string;
+  readonly editor: Editor;
+  readonly example?: string;
+  readonly isOptional?: boolean;
+}
+
+export interface RowEditor {
+  readonly kind: "row";
+  /** Completes "Add a". */
+  readonly noun: string;
+  readonly columns: readonly Column[];
+}
+
+/** How a form asks for a value. It has more controls than a command, which takes the others as text. */
+export type Editor =
+  | Control
+  | RowEditor
+  | { readonly kind: "quantity" | "measurement" | "percent" | "date" | "time" };
+
+/** A function chooses by the texts of the form's other fields. */
+type EditorChoice = Editor | ((textOf: (field: string) => string) => Editor | undefined);
 
 export interface FieldContext {
   readonly client: TaskClient;
@@ -97,6 +124,7 @@ export interface FieldOptions {
   readonly isInferred?: boolean;
   readonly isList?: boolean;
   readonly structure?: Structure;
+  readonly editor?: EditorChoice;
   readonly isPositional?: boolean;
   /** The command's flag, without dashes. The default is the field's name with hyphens. */
   readonly flag?: string;
@@ -141,6 +169,11 @@ export class Field<V, IsRequired extends boolean = true> {
 
   structured(structure: Structure): Field<V, IsRequired> {
     return this.with({ structure });
+  }
+
+  /** Replaces the control that a form derives from the field's notation. */
+  inForm(editor: EditorChoice): Field<V, IsRequired> {
+    return this.with({ editor });
   }
 
   under(section: string): Field<V, IsRequired> {

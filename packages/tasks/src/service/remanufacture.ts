@@ -21,6 +21,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField, measurementsField } from "../fields/production.ts";
+import { ROWS } from "../fields/rows.ts";
 import { priceField } from "../fields/transfer.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
@@ -269,7 +270,9 @@ export const recycleUnit = task({
     yields: measurementsField(
       "Recovered material",
       "A material and the quantity recovered, which becomes a lot",
-    ).flag("yield"),
+    )
+      .inForm(ROWS.material)
+      .flag("yield"),
     report: field.file("Report", "For example a weighing ticket. It is stored encrypted").optional(),
   },
   async execute(client, input, run) {

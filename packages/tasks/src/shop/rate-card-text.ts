@@ -13,14 +13,14 @@ const REGION_NAMES = new Intl.DisplayNames("en-GB", { type: "region", fallback: 
 type Discount = RateCard["discounts"][number];
 
 /** The parts of `NAME=VALUE` or `NAME=VALUE:DETAIL`. */
-export type CardRow = readonly [name: string, value: string, detail: string];
+type CardRow = readonly [name: string, value: string, detail: string];
 
-export function splitCardRow(text: string): CardRow {
+function splitCardRow(text: string): CardRow {
   const [, name = "", value = "", detail = ""] = /^([^=]*)=?([^:]*):?(.*)$/s.exec(text) ?? [];
   return [name.trim(), value.trim(), detail.trim()];
 }
 
-export function joinCardRow([name, value, detail]: CardRow): string {
+function joinCardRow([name, value, detail]: CardRow): string {
   return detail === "" ? `${name}=${value}` : `${name}=${value}:${detail}`;
 }
 

@@ -6,6 +6,7 @@ import { type CurrencyFormat, durationInWords } from "@touchmark/client/text";
 import { Amount, DAY, Duration, equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
 import { COORDINATE_SCALE, type RateCard, rateCards, TAX_BPS_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { ROWS } from "../fields/rows.ts";
 import { CARD_MATERIAL, SHIPPING_ZONE } from "../fields/structures.ts";
 import { ensureMessageKey } from "../messages/keys.ts";
 import { requireOwnRole } from "../records/checks.ts";
@@ -112,6 +113,7 @@ const CARD_FIELDS = {
     })
     .list()
     .optional()
+    .inForm(ROWS.discount)
     .flag("discount")
     .under(MORE),
   pricePerBoxLitre: price("Price per litre of space", "For the box that encloses each part")

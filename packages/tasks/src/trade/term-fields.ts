@@ -6,6 +6,7 @@ import type { Amount } from "@touchmark/core";
 import { standards, type Terms } from "@touchmark/state";
 import { field, parseAmount } from "../fields/field.ts";
 import { lookUpParticipant } from "../fields/records.ts";
+import { ROWS } from "../fields/rows.ts";
 import { type Entry, Field, type FieldContext, type Input } from "../runtime/field.ts";
 
 /** A fixed amount, or basis points of the price of the units. */
@@ -176,11 +177,13 @@ export const TERM_FIELDS = {
     PAYMENT,
     "payments",
     commaSeparated(
-      field.parsed(
-        "Payments to others",
-        'Payments to third parties, each as "AMOUNT to PARTICIPANT on shipping" or "… on delivery"',
-        { argument: "list", parse: parsePayment },
-      ),
+      field
+        .parsed(
+          "Payments to others",
+          'Payments to third parties, each as "AMOUNT to PARTICIPANT on shipping" or "… on delivery"',
+          { argument: "list", parse: parsePayment },
+        )
+        .inForm(ROWS.payment),
     ),
   ),
   paymentPeriod: term(

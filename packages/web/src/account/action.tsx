@@ -1,10 +1,12 @@
 /** Runs a task. `ActionDialog` shows what will be signed, the progress and any error. */
+
 import { signal } from "@preact/signals";
-import { ClientError, InputError, ignoreDenial } from "@touchmark/client";
+import { ClientError, InputError, ignoreDenial, TransactionError } from "@touchmark/client";
 import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { APPROVAL_PENDING, type Progress, TaskClient } from "@touchmark/tasks";
+import { withRecordNames } from "@touchmark/tasks/forms";
 import { readModelInWorker } from "../models/examine-model.ts";
 import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
@@ -24,6 +26,8 @@ export interface Action<T> {
   /** Parse the form here too, so that an `InputError` appears in the dialog. */
   readonly run: (client: TaskClient) => Promise<T>;
   readonly onDone?: ((result: T) => void) | undefined;
+  /** Returns true if the page shows the error itself. It is not called once a step has been signed. */
+  readonly onError?: ((error: unknown) => boolean) | undefined;
   /**
    * The user has agreed on the page, and `run` cannot sign for more than the page has shown. The dialog then lists no
    * operations, and asks only if it must unlock a key.
@@ -112,7 +116,11 @@ class Task {
   }
 
   get hasOnlyResumed(): boolean {
-    return [...this.clients.values()].some((it) => it.hasResumed) && this.signed.length === 0;
+    return [...this.clients.values()].some((it) => it.hasResumed) && !this.hasSigned;
+  }
+
+  get hasSigned(): boolean {
+    return this.signed.length > 0;
   }
 
   show(step: ActionStep): void {
@@ -133,7 +141,7 @@ class Task {
   private async ask(review: Review, chain: Chain): Promise<boolean> {
     if (this.stopped.signal.aborted) return false;
     if (this.isApproved && review.passphrase === undefined) return true;
-    const shown = this.isApproved ? { ...review, ops: [] } : review;
+    const shown = this.isApproved ? { ...review, ops: [], planned: [] } : review;
     this.isAsking = true;
     const isApproved = await new Promise<boolean>((answer) =>
       this.show({ kind: "review", review: shown, chain, answer }),
@@ -175,6 +183,7 @@ class Task {
       localKey: async (key) => (await import("./machine-keys.ts")).machineKeys(key),
       signal: this.stopped.signal,
       confirm: (summary) => signer.confirm(summary),
+      onPlanned: (ops) => signer.plan(ops),
       review: async (step) => {
         const key = await signer.review(step, on);
         sessionStorage.setItem(UNFINISHED, this.title);
@@ -185,7 +194,7 @@ class Task {
         this.progress({ message: "Waiting for the network to confirm" });
       },
       onProgress: (progress) => this.progress(progress),
-      onWarning: (message) => showToast(message, "warning"),
+      onWarning: (message) => void withRecordNames(client, message).then((it) => showToast(it, "warning")),
     });
     this.clients.set(chain.trusted.chainId, created);
     return created;
@@ -236,7 +245,7 @@ class Task {
 /** Runs an action for a participant, who need not be the tab's current one. It never throws. */
 export async function runAction<T>(
   connection: Connection | undefined,
-  { success, run, onDone, ...action }: Action<T>,
+  { success, run, onDone, onError, ...action }: Action<T>,
   unlocked?: AsyncSigner,
 ): Promise<void> {
   const task = new Task(
@@ -247,16 +256,25 @@ export async function runAction<T>(
     if (connection === undefined)
       throw new InputError("you are not signed in", "Sign in, then try again.", "SIGN_IN_REQUIRED");
     const result = await task.run(connection, run, unlocked);
+    const message = await withRecordNames(
+      connection.client,
+      typeof success === "string" ? success : success(result),
+    );
     // A user who meant to pay a second time must learn that this did not happen.
     if (task.hasOnlyResumed) task.show({ kind: "resumed" });
     else closeAction();
-    showToast(typeof success === "string" ? success : success(result));
+    showToast(message);
     onDone?.(result);
   } catch (error) {
     if (error instanceof InputError && error.code === "CANCELLED") closeAction();
     else if (error instanceof InputError && error.code === APPROVAL_PENDING)
       task.show({ kind: "requested", advice: error.advice });
-    else task.show({ kind: "failed", error });
+    else if (!task.hasSigned && onError?.(error)) closeAction();
+    else {
+      if (connection && (error instanceof InputError || error instanceof TransactionError))
+        error.message = await withRecordNames(connection.client, error.message);
+      task.show({ kind: "failed", error });
+    }
   }
   refreshPages();
 }

@@ -12,6 +12,8 @@ export type PassphraseReason = "noSession" | "outOfScope" | "overLimit";
 export interface Review {
   readonly summaries: readonly Summary[];
   readonly ops: readonly Op[];
+  /** The operations that follow, if `ops` only store a document for them. */
+  readonly planned: readonly Op[];
   readonly signedBy: "session" | "participant" | "machine";
   /** If it is present, `unlock` must succeed before the user can agree. */
   readonly passphrase?:
@@ -46,6 +48,7 @@ export class TaskSigner {
   /** It is kept for this task only. */
   participantKey: AsyncSigner | undefined;
   private readonly summaries: Summary[] = [];
+  private planned: readonly Op[] = [];
   private isReviewed = false;
   private isCancelled = false;
   private queue: Promise<unknown> = Promise.resolve();
@@ -60,6 +63,10 @@ export class TaskSigner {
   confirm(summary: Summary): Promise<boolean> {
     this.summaries.push(summary);
     return Promise.resolve(true);
+  }
+
+  plan(ops: readonly Op[]): void {
+    this.planned = ops;
   }
 
   /** Returns the key for a step. Steps that run in parallel are reviewed one after the other. */
@@ -79,9 +86,11 @@ export class TaskSigner {
     const { signer, signedBy, passphrase } = await this.choose(step, chain);
     const isTransaction = ops.length > 0 || step.isAuthorization === true;
     const isNew = isTransaction && (!this.isReviewed || this.summaries.length > 0);
+    // The plan ends with its own step, which comes first if the document is already stored.
+    if (ops.some((it) => it.kind === this.planned[0]?.kind)) this.planned = [];
     if (!this.isCancelled && (isNew || passphrase !== undefined)) {
       const summaries = isTransaction ? this.summaries.splice(0) : [];
-      this.isCancelled = !(await chain.ask({ summaries, ops, signedBy, passphrase }));
+      this.isCancelled = !(await chain.ask({ summaries, ops, planned: this.planned, signedBy, passphrase }));
       this.isReviewed ||= isTransaction;
     }
     const key = signer ?? this.participantKey;

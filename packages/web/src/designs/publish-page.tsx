@@ -111,6 +111,7 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
   };
   const publish = () =>
     start(createDesign, fields.entries, {
+      onError: fields.showError,
       provide: () => ({ confirmsTerms: true }),
       onDone: (report) => route(`/designs/${report.fields?.["version"]}`),
     });

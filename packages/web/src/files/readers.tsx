@@ -5,7 +5,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { ParticipantField } from "../records/participant-field.tsx";
+import { ParticipantField } from "../records/pickers.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty } from "../ui/states.tsx";

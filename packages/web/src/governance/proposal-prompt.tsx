@@ -2,6 +2,7 @@
 
 import { PARAMETER_NAMES, parameterOf } from "@touchmark/state";
 import { type AnyTask, type TaskReport, tasksIn } from "@touchmark/tasks";
+import { spellDurations } from "@touchmark/tasks/forms";
 import * as governance from "@touchmark/tasks/governance";
 import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
@@ -12,7 +13,7 @@ import { useStartTask } from "../tasks/task-controls.tsx";
 import { type TaskFields, useTaskFields } from "../tasks/task-fields.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
-import { Select, TextField } from "../ui/forms/fields.tsx";
+import { Select } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
 
@@ -36,10 +37,6 @@ function ParameterFields({ fields }: { readonly fields: TaskFields }) {
     .map((it) => ({ value: it, label: PARAMETER_LABELS[it].label }))
     .sort((a, b) => a.label.localeCompare(b.label));
   const { unit } = PARAMETER_LABELS[parameter];
-  const format =
-    parameterOf(parameter).unit === "duration"
-      ? "Enter a duration such as 14d, 12h or 30m."
-      : unit && UNIT_HINTS[unit];
   const bounds =
     row && `It is now ${parameterValueText(parameter, row.value)}, and can be from ${row.min} to ${row.max}.`;
   return (
@@ -53,13 +50,10 @@ function ParameterFields({ fields }: { readonly fields: TaskFields }) {
           fields.set("value", "");
         }}
       />
-      <TextField
-        label="New value"
-        required
-        hint={[format, bounds].join(" ").trim()}
-        value={textOf("value")}
-        onChange={(it) => fields.set("value", it)}
-      />
+      {fields.render("value")}
+      <p class="muted small">
+        {unit && UNIT_HINTS[unit]} {bounds && spellDurations(bounds)}
+      </p>
     </>
   );
 }
@@ -74,7 +68,11 @@ function ProposalForm({ task, onCancel }: ProposalFormProps) {
   const fields = useTaskFields(task, { initial: { parameter: FIRST_PARAMETER }, fixed: { wait: "false" } });
   const onDone = (report: TaskReport) => route(`/governance/${report.fields?.["proposal"]}`);
   return (
-    <Form submitLabel="Continue" onCancel={onCancel} onSubmit={() => start(task, fields.entries, { onDone })}>
+    <Form
+      submitLabel="Continue"
+      onCancel={onCancel}
+      onSubmit={() => start(task, fields.entries, { onError: fields.showError, onDone })}
+    >
       <p class="muted">{task.summary}.</p>
       {task === governance.proposeParameter && <ParameterFields fields={fields} />}
       {fields.renderRest("parameter", "value")}

@@ -83,7 +83,9 @@ function OfferForm({ id, version: { currency, policy }, machines }: Awaited<Retu
   return (
     <Form
       submitLabel="Publish the offer"
-      onSubmit={() => start(createOffer, fields.entries, { onDone: () => route(OFFERS_PATH) })}
+      onSubmit={() =>
+        start(createOffer, fields.entries, { onError: fields.showError, onDone: () => route(OFFERS_PATH) })
+      }
     >
       <div class="columns">{fields.render(...DEAL)}</div>
       {fields.render("machine", "isFirm", "maxOrders")}

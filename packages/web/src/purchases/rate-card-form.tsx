@@ -3,22 +3,18 @@
 import { participants, type RateCard, rateCards } from "@touchmark/state";
 import { type Entries, readEntries, type TaskClient } from "@touchmark/tasks";
 import {
-  type CardRow,
   defaultRateCard,
   describeSize,
   draftRateCard,
-  joinCardRow,
   NO_DISCOUNTS,
   noQuoteError,
   priceLines,
   quote,
   rateCardEntries,
   setRateCard,
-  splitCardRow,
   townsOf,
 } from "@touchmark/tasks/shop";
-import { Plus, X } from "lucide-preact";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { useLocation, useRoute } from "preact-iso";
 import { Read, useRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
@@ -29,18 +25,16 @@ import { parseId } from "../records/ids.ts";
 import { AmountRow } from "../records/payouts.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { type TaskFields, useTaskFields } from "../tasks/task-fields.tsx";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Select, TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { capitalize } from "../ui/text.ts";
+import { useAfterPause } from "../ui/use-after-pause.ts";
 import "./purchases.css";
 
 const BACK = { href: "/workshop/rate-card", label: "Rate card" };
-const PREVIEW_DELAY_MS = 400;
 const EXAMPLE = { dimensions: { width: 80, depth: 40, height: 30 }, volume: 25_000, surface: 14_000 };
 
 interface Start {
@@ -101,58 +95,6 @@ function textsOf({ entries }: TaskFields, name: string): readonly string[] {
   return [entries[name] ?? []].flat().filter((it) => typeof it === "string");
 }
 
-interface RowsProps {
-  readonly fields: TaskFields;
-  readonly name: string;
-  readonly noun: string;
-  readonly columns: readonly { readonly label: string; readonly example: string; readonly unit?: string }[];
-}
-
-/** Keeps the rows as they were typed, because the task's entries are trimmed. */
-function Rows({ fields, name, noun, columns }: RowsProps) {
-  const [rows, setRows] = useState<readonly CardRow[]>(() => textsOf(fields, name).map(splitCardRow));
-  const change = (next: readonly CardRow[]) => {
-    setRows(next);
-    const filled = next.filter((row) => row.some((it) => it.trim() !== "")).map(joinCardRow);
-    // Without an entry, the task would keep the card's current rows.
-    fields.set(name, filled.length > 0 ? filled : NO_DISCOUNTS);
-  };
-  const withCell = ([first, second, third]: CardRow, at: number, text: string): CardRow => [
-    at === 0 ? text : first,
-    at === 1 ? text : second,
-    at === 2 ? text : third,
-  ];
-  return (
-    <>
-      {rows.map((row, index) => (
-        <fieldset class="rate-row" aria-label={`${capitalize(noun)} ${index + 1}`}>
-          <div class="columns">
-            {columns.map((column, at) => (
-              <TextField
-                {...column}
-                value={row[at] ?? ""}
-                onChange={(it) => change(rows.with(index, withCell(row, at, it)))}
-              />
-            ))}
-          </div>
-          <Button
-            disabled={rows.length === 1 && name !== "discounts"}
-            variant="quiet"
-            icon={X}
-            label={`Remove ${noun} ${index + 1}`}
-            onClick={() => change(rows.toSpliced(index, 1))}
-          />
-        </fieldset>
-      ))}
-      <div>
-        <Button small icon={Plus} onClick={() => change([...rows, ["", "", ""]])}>
-          Add a {noun}
-        </Button>
-      </div>
-    </>
-  );
-}
-
 function Place({ fields }: { readonly fields: TaskFields }) {
   const [[country = ""], [initialTown = ""]] = [textsOf(fields, "country"), textsOf(fields, "town")];
   const [town, setTown] = useState(initialTown);
@@ -184,50 +126,45 @@ function Place({ fields }: { readonly fields: TaskFields }) {
 
 function RateCardForm({ card, currency, initial }: Start) {
   const [{ route }, start] = [useLocation(), useStartTask()];
-  const fields = useTaskFields(setRateCard, { fixed: { card: card ?? "", currency }, initial, currency });
-  const submit = () => start(setRateCard, fields.entries, { onDone: () => route(BACK.href) });
-  const materials = [
-    { label: "Material", example: "PETG" },
-    { label: "Price per cm³", example: "0.12", unit: currency },
-    { label: "Colours", example: "black, white" },
-  ];
-  const zones = [
-    { label: "Countries", example: "EU" },
-    { label: "Price", example: "9.90", unit: currency },
-    { label: "Time in transit", example: "4d" },
-  ];
-  const discounts = [
-    { label: "From quantity", example: "10" },
-    { label: "Discount", example: "5%" },
-  ];
+  const fields = useTaskFields(setRateCard, {
+    fixed: { card: card ?? "", currency },
+    initial,
+    currency,
+    required: ["materials", "zones"],
+  });
+  // Without an entry, the task would keep the card's current discounts.
+  const entries = { ...fields.entries, discounts: [...textsOf(fields, "discounts"), NO_DISCOUNTS] };
+  const submit = () =>
+    start(setRateCard, entries, { onError: fields.showError, onDone: () => route(BACK.href) });
   return (
     <Form submitLabel={setRateCard.title} onSubmit={submit}>
       <div class="with-aside">
         <div class="stack">
           <Card title="Your workshop">
             <Place fields={fields} />
-            <div class="columns">{fields.render("process", "buildVolume", "leadTime")}</div>
+            <div class="columns">{fields.render("process", "leadTime")}</div>
+            {fields.render("buildVolume")}
           </Card>
-          <Card title="Materials" description="The price is for the volume of the finished part.">
-            <Rows fields={fields} name="materials" noun="material" columns={materials} />
+          <Card>
+            {fields.render("materials")}
+            <p class="muted small">The price is for the volume of the finished part.</p>
           </Card>
-          <Card
-            title="Shipping"
-            description="List countries by their codes, such as GB, CH. You can also write EU, or world for all others."
-          >
-            <Rows fields={fields} name="zones" noun="shipping zone" columns={zones} />
+          <Card>
+            {fields.render("zones")}
+            <p class="muted small">
+              List countries by their codes, such as GB, CH. You can also write EU, or world for all others.
+            </p>
           </Card>
           <Card title="Fees and tax">
             <div class="columns columns-narrow">{fields.render("setupFee", "minPrice", "taxBps")}</div>
             <Disclosure summary="Discounts and other prices" keepsContent>
               <div class="stack disclosed">
-                <Rows fields={fields} name="discounts" noun="discount" columns={discounts} />
-                {fields.render("pricePerBoxLitre", "pricePer100Cm2", "deposit")}
+                {fields.render("discounts", "pricePerBoxLitre", "pricePer100Cm2", "deposit")}
               </div>
             </Disclosure>
           </Card>
         </div>
-        <Preview entries={fields.entries} />
+        <Preview entries={entries} />
       </div>
     </Form>
   );
@@ -242,16 +179,9 @@ async function readExample(client: TaskClient, entries: Entries) {
 }
 
 function Preview({ entries }: { readonly entries: Entries }) {
-  const [settled, settle] = useState(entries);
-  useEffect(() => {
-    const timer = setTimeout(() => settle(entries), PREVIEW_DELAY_MS);
-    return () => clearTimeout(timer);
-  }, [JSON.stringify(entries)]);
-  const hasTown = [settled["town"]].flat().join("") !== "";
-  const load = useRead(
-    async (client) => (hasTown ? await readExample(client, settled) : undefined),
-    [JSON.stringify(settled)],
-  );
+  const typed = useAfterPause(JSON.stringify(entries));
+  const hasTown = [entries["town"]].flat().join("") !== "";
+  const load = useRead(async (client) => (hasTown ? await readExample(client, entries) : undefined), [typed]);
   return (
     <div class="rate-preview" aria-live="polite">
       <Card title="Example price" description={`For one bracket of ${describeSize(EXAMPLE)}.`}>

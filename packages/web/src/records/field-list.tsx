@@ -1,11 +1,16 @@
 /** Shows any record, operation or event from its shape and its JSON form, with names, money and times. */
 
 import { formatShare } from "@touchmark/client/files";
-import { formatMeasurement, type Units, unitsOf } from "@touchmark/client/text";
-import { Amount, type Json, Nanos, Quantity, type Shape } from "@touchmark/core";
-import type { TaskClient } from "@touchmark/tasks";
+import { entityOfId, type Units, unitsOf } from "@touchmark/client/text";
+import { Amount, type FieldShapes, type Json, Nanos, Quantity, type Shape } from "@touchmark/core";
 import { operationName } from "@touchmark/tasks";
-import { readRecordDetails } from "@touchmark/tasks/views";
+import {
+  fieldLabel,
+  isCryptographic,
+  quantityText,
+  readUnitsOf,
+  spellDurations,
+} from "@touchmark/tasks/forms";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";
@@ -23,6 +28,8 @@ type JsonObject = Readonly<Record<string, Json>>;
 interface Context extends Units {
   /** A record that has the currency or the unit, if the value itself has none. */
   readonly related?: string | undefined;
+  /** Leaves out proofs, hashes and a unit that a quantity already shows. */
+  readonly isPlain?: boolean | undefined;
 }
 
 interface ValueProps {
@@ -33,44 +40,33 @@ interface ValueProps {
 
 const LIST_STEP = 10;
 /** The fields whose record decides the currency or the unit of the numbers beside them, in order of preference. */
-const RELATED_FIELDS = ["order", "rfq", "hold", "offer", "version", "kit", "lot"];
+const RELATED_FIELDS = ["order", "rfq", "hold", "offer", "version", "kit", "lot", "job", "programme", "unit"];
 
 const BASIS_POINTS_FIELD = /^bps$|Bps/;
-const ABBREVIATIONS: ReadonlyMap<string, string> = new Map([
-  ["qty", "quantity"],
-  ["seq", "number"],
-  ["bps", "rate"],
-  ["rfq", "RFQ"],
-]);
-
-function labelOf(field: string): string {
-  const words = humanize(field).toLowerCase().split(" ");
-  return capitalize(words.map((it) => ABBREVIATIONS.get(it) ?? it).join(" "));
-}
+/** These integers are in the unit that is beside them, or in that of the characteristic that `code` names. */
+const MEASURED_FIELDS = ["value", "nominal", "lower", "upper", "min", "max"];
 
 function isObject(json: Json): json is JsonObject {
   return typeof json === "object" && json !== null && !Array.isArray(json);
 }
 
-async function readUnits(client: TaskClient, id: string | undefined): Promise<Units> {
-  const record = id === undefined ? undefined : await readRecordDetails(client, id);
-  return record?.shape.kind === "tuple" && isObject(record.json)
-    ? unitsOf(record.shape.fields, record.json, {})
-    : {};
-}
-
 interface MeasureProps {
   readonly value: number;
   readonly isMoney: boolean;
+  readonly code?: string;
   readonly context: Context;
 }
 
-function Measure({ value, isMoney, context }: MeasureProps) {
+function Measure({ value, isMoney, context, code }: MeasureProps) {
   const related = (isMoney ? context.currency : context.unit) === undefined ? context.related : undefined;
-  const found = valueOfLoad(useCached(`units ${related}`, (client) => readUnits(client, related)));
+  const found = valueOfLoad(
+    useCached(`units ${related} ${code}`, async (client) =>
+      related === undefined ? undefined : await readUnitsOf(client, related, code),
+    ),
+  );
   const [currency, unit] = [context.currency ?? found?.currency, context.unit ?? found?.unit];
   if (isMoney && currency !== undefined) return <Money amount={value} currency={currency} />;
-  if (!isMoney && unit !== undefined) return <>{formatMeasurement(value, unit)}</>;
+  if (!isMoney && unit !== undefined) return <>{quantityText(value, unit)}</>;
   return <>{`${value.toLocaleString("en-GB")}${isMoney && value > 0 ? " minor units" : ""}`}</>;
 }
 
@@ -107,6 +103,12 @@ export function Value({ shape, json, context = {} }: ValueProps) {
   if (shape.kind === "optional") return <Value shape={shape.of} json={json} context={context} />;
   if (shape.kind === "list" && Array.isArray(json))
     return <ListValue shape={shape.of} items={json} context={context} />;
+  if (shape.kind === "variant" && isObject(json) && Object.keys(json).join() === "kind,id")
+    return (
+      <>
+        {humanize(`${json["kind"]}`)} <RecordLink id={`${json["id"]}`} />
+      </>
+    );
   if (isObject(json))
     return (
       crossChainValue(shape, json) ?? (
@@ -130,6 +132,8 @@ function Scalar({ shape, json }: ValueProps) {
       return <RecordLink id={text} />;
     case "u64":
       return <TimeValue text={text} />;
+    case "duration":
+      return <>{spellDurations(text)}</>;
     case "binary":
       return <Hex hex={text} />;
     case "boolean":
@@ -150,9 +154,23 @@ function FieldValue({
 }: ValueProps & { readonly name: string; readonly context: Context }) {
   if (name === "ops" && Array.isArray(json) && json.length > 0 && json.every((it) => typeof it === "number"))
     return <>{json.map(operationName).join(", ")}</>;
+  if (MEASURED_FIELDS.includes(name) && typeof json === "number" && context.unit !== undefined)
+    return <>{quantityText(json, context.unit)}</>;
   if (name === "left" && typeof json === "number" && context.currency !== undefined)
     return <Money amount={json} currency={context.currency} />;
   return <Value shape={shape} json={json} context={context} />;
+}
+
+function contextOf(shapes: FieldShapes, json: JsonObject, outer: Context): Context {
+  // A line of a bill is counted in the unit of its item.
+  const { item = json, in: measuredIn } = json;
+  const subject = isObject(item) ? item : json;
+  const related = RELATED_FIELDS.map((name) => `${subject[name]}`).find(entityOfId);
+  const own = unitsOf(shapes, json, related === undefined ? outer : { currency: outer.currency });
+  const unit = [measuredIn, subject !== json && subject["unit"], own.unit].find(
+    (it) => typeof it === "string",
+  );
+  return { ...outer, ...own, unit, related: related ?? outer.related };
 }
 
 /** The fields of a tuple, or of one kind of a variant. The JSON must have been validated against the shape. */
@@ -160,18 +178,26 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
   if (!isObject(json)) return <Value shape={shape} json={json} context={outer} />;
   const variant = shape.kind === "variant" ? shape.kinds[`${json["kind"]}`] : undefined;
   const shapes = shape.kind === "tuple" ? shape.fields : (variant ?? {});
-  const related = RELATED_FIELDS.map((name) => json[name]).find((it) => typeof it === "string");
-  const context = { ...unitsOf(shapes, json, outer), related: related ?? outer.related };
+  const context = contextOf(shapes, json, outer);
+  const { code, value: measured } = json;
+  if (typeof code === "string" && typeof measured === "number")
+    return (
+      <>
+        <bdi>{code}</bdi>: <Measure value={measured} isMoney={false} context={context} code={code} />
+      </>
+    );
   const items = Object.entries(shapes).flatMap(([name, fieldShape]) => {
     const value = json[name];
-    if (value === undefined) return [];
+    const isUnit =
+      name === "unit" && fieldShape.kind === "text" && ("quantity" in json || "capacity" in json);
+    if (value === undefined || (context.isPlain && (isUnit || isCryptographic(name)))) return [];
     const isShare = typeof value === "number" && BASIS_POINTS_FIELD.test(name);
     const shown = isShare ? (
       formatShare(value)
     ) : (
       <FieldValue name={name} shape={fieldShape} json={value} context={context} />
     );
-    return [[labelOf(name), shown] as const];
+    return [[capitalize(fieldLabel(name)), shown] as const];
   });
   items.sort(([a], [b]) => Number(b === "Status") - Number(a === "Status"));
   return items.length === 0 ? null : (

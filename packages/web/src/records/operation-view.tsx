@@ -14,24 +14,28 @@ export function kindTitle(kind: string): string {
 interface EntryProps {
   readonly kind: string;
   readonly description?: string | undefined;
+  readonly isPlain?: boolean | undefined;
   readonly shape: Shape;
   readonly json: Json;
 }
 
-function Entry({ kind, description, shape, json }: EntryProps) {
+function Entry({ kind, description, shape, json, isPlain }: EntryProps) {
   return (
     <div class="stack-tight">
       <div class="row-between">
         <h3>{kindTitle(kind)}</h3>
-        <code class="muted">{kind}</code>
+        {!isPlain && <code class="muted">{kind}</code>}
       </div>
       {description && <p class="muted small">{description}</p>}
-      <FieldList shape={shape} json={json} />
+      <FieldList shape={shape} json={json} context={{ isPlain }} />
     </div>
   );
 }
 
-export function OperationView({ op }: { readonly op: { readonly kind: string } }) {
+export function OperationView({
+  op,
+  isPlain,
+}: { readonly op: { readonly kind: string } } & Pick<EntryProps, "isPlain">) {
   const schema = registry.operationSchema;
   // The remaining sentences state preconditions, with the names of fields and parameters.
   const description = operationTexts()
@@ -40,6 +44,7 @@ export function OperationView({ op }: { readonly op: { readonly kind: string } }
   return (
     <Entry
       kind={op.kind}
+      isPlain={isPlain}
       description={description?.replaceAll("`", "")}
       shape={schema.shape}
       json={toJson(schema, op)}

@@ -1,7 +1,7 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import { channelLink, SINGLETON_KEY } from "@touchmark/state";
-import { isNamedKind, recordName, type TaskClient } from "@touchmark/tasks";
+import { withRecordNames } from "@touchmark/tasks/forms";
 import { recordTitle } from "@touchmark/tasks/views";
 import { currentChain, isInChannel } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -15,16 +15,10 @@ export function recordPath(id: string): string {
   return `/records/${encodeURIComponent(id)}`;
 }
 
-async function readName(client: TaskClient, text: string): Promise<string | undefined> {
-  const parsed = entityOfId(text);
-  if (parsed === undefined || !isNamedKind(parsed.kind)) return undefined;
-  const record = await client.get(parsed.entity, parsed.id);
-  return record === undefined ? undefined : await recordName(client, parsed.kind, parsed.id, record);
-}
-
 /** The verified name, serial number or design title of any record. Undefined if it has none or is private. */
 export function useRecordName(id: string): string | undefined {
-  return valueOfLoad(useCached(`record name ${id}`, (client) => readName(client, id)));
+  const name = valueOfLoad(useCached(`record name ${id}`, (client) => withRecordNames(client, id)));
+return name === id ? undefined : name;
 }
 
 /** Only participants' names are unique, so every other name comes with the start of its id. */

@@ -16,7 +16,10 @@ function NewRewardForm() {
   const [{ route }, fields, start] = [useLocation(), useTaskFields(createReward), useStartTask()];
   const onDone = (report: TaskReport) => route(`/rewards/${report.fields?.["reward"]}`);
   return (
-    <Form submitLabel="Review the programme" onSubmit={() => start(createReward, fields.entries, { onDone })}>
+    <Form
+      submitLabel="Review the programme"
+      onSubmit={() => start(createReward, fields.entries, { onError: fields.showError, onDone })}
+    >
       <Card title="Budget">
         {fields.render("name")}
         <div class="columns">{fields.render(...BUDGET)}</div>

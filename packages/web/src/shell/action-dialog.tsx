@@ -51,15 +51,14 @@ function Focused({ children }: { readonly children: ComponentChildren }) {
 interface SignedDetailsProps {
   readonly label: string;
   readonly ops: readonly Op[];
-  readonly isOpen: boolean;
   readonly children?: ComponentChildren;
 }
 
 /** The ledger's view of a task. */
-function SignedDetails({ label, ops, isOpen, children }: SignedDetailsProps) {
+function SignedDetails({ label, ops, children }: SignedDetailsProps) {
   if (ops.length === 0) return null;
   return (
-    <Disclosure class="signed-operations" startsOpen={isOpen} summary="Details">
+    <Disclosure class="signed-operations" summary="Details">
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard user must be able to scroll a long list */}
       <section class="stack" aria-label={label} tabIndex={0}>
         <p class="muted small">
@@ -93,7 +92,7 @@ function ReviewStep({
   answer,
   actor,
 }: Extract<ActionStep, { readonly kind: "review" }> & { readonly actor: string }) {
-  const { summaries, ops, signedBy, passphrase } = review;
+  const { summaries, ops, planned, signedBy, passphrase } = review;
   const isVerified = useMe()?.isVerified ?? false;
   const unlocking = useUnlockFields(passphrase?.methods, passphrase && PASSPHRASE_REASONS[passphrase.reason]);
   const sign = async () => {
@@ -110,7 +109,10 @@ function ReviewStep({
       {summaries.map((summary) => (
         <SummaryView summary={summary} />
       ))}
-      <SignedDetails label="What you sign now" ops={ops} isOpen={summaries.length === 0 && isVerified}>
+      {summaries.length === 0 &&
+        isVerified &&
+        [...planned, ...ops].map((op) => <OperationView op={op} isPlain />)}
+      <SignedDetails label="What you sign" ops={[...ops, ...planned]}>
         You sign with {SIGNERS[signedBy]}.
       </SignedDetails>
       {unlocking.fields}
@@ -181,7 +183,7 @@ export function ActionDialog() {
                     : "The last step had no effect, and moved no money."}
                 </p>
               )}
-            <SignedDetails label="Signed so far" ops={signed} isOpen={false} />
+            <SignedDetails label="Signed so far" ops={signed} />
             <div class="dialog-actions">
               {step.kind === "failed" && <FixButton error={step.error} />}
               {step.kind === "working" ? (

@@ -15,6 +15,7 @@ import { ChainSwitcher } from "./chain-switcher.tsx";
 import { ChannelLocation } from "./channel-location.tsx";
 import { AccountTabs, Footer, Navigation, useTraits } from "./navigation.tsx";
 import { Pages } from "./pages.tsx";
+import { SearchButton } from "./search-button.tsx";
 import "./shell.css";
 
 /** The passport and the API are separate documents, so the browser must load their links. */
@@ -52,6 +53,7 @@ function Shell() {
         </a>
         <ChainSwitcher />
         <span class="top-bar-space" />
+        {traits.includes("participant") && <SearchButton traits={traits} />}
         <ThemeButton />
         {traits.includes("participant") && <UnreadLink />}
         {traits.includes("participant") && <InboxLink />}

@@ -15,7 +15,7 @@ import {
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe } from "../account/account.ts";
-import { useAction } from "../account/action.tsx";
+import { type Action, useAction } from "../account/action.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Button, type ButtonStyle } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
@@ -29,12 +29,13 @@ interface StartOptions {
   /** Replaces one run of the task, as an action on several records does. */
   readonly perform?: ((client: TaskClient, entries: Entries) => Promise<TaskReport>) | undefined;
   readonly onDone?: ((report: TaskReport) => void) | undefined;
+  readonly onError?: Action<TaskReport>["onError"];
 }
 
 /** Returns the function that starts a task. The action dialog shows its review, its progress and any error. */
 export function useStartTask(): (task: AnyTask, entries: Entries, options?: StartOptions) => Promise<void> {
   const start = useAction();
-  return (task, entries, { provide, perform, onDone } = {}) =>
+  return (task, entries, { provide, perform, onError, onDone } = {}) =>
     start({
       title: task.title,
       run: async (client) =>
@@ -42,6 +43,7 @@ export function useStartTask(): (task: AnyTask, entries: Entries, options?: Star
         (await performTask(client, task, entries, await provide?.(client))).report,
       success: (report) => report.message,
       onDone,
+      onError,
     });
 }
 
@@ -59,7 +61,7 @@ export function TaskForm(
     <Form
       submitLabel={onCancel ? "Continue" : task.title}
       onCancel={onCancel}
-      onSubmit={() => start(task, fields.entries, props)}
+      onSubmit={() => start(task, fields.entries, { ...props, onError: fields.showError })}
     >
       {children}
       {fields.renderRest()}

@@ -1,142 +1,109 @@
 /** Renders the fields of a task. */
 
-import type { Control, ControlOption } from "@touchmark/tasks";
-import { type AnyField, type AnyTask, applies, type Entries, type Entry } from "@touchmark/tasks";
+import {
+  type AnyField,
+  type AnyTask,
+  applies,
+  type Control,
+  type ControlOption,
+  type Entries,
+  type Entry,
+} from "@touchmark/tasks";
+import { type Editor, editorOf, type FieldError, fieldErrorOf, formHint } from "@touchmark/tasks/forms";
 import type { ComponentChildren } from "preact";
-import { useId, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { fileInputOf } from "../records/file-input.ts";
-import { ParticipantField } from "../records/participant-field.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { Checkbox, DecimalField, FileField, Select, TextArea, TextField } from "../ui/forms/fields.tsx";
+import { Checkbox, FileField, Select, TextArea, type ValueProps } from "../ui/forms/fields.tsx";
 import { capitalize } from "../ui/text.ts";
-import { RecordField } from "./record-field.tsx";
+import { Group, optionsOf, Rows, ValueControl } from "./value-controls.tsx";
 
 interface ControlProps {
   readonly field: AnyField;
+  readonly editor: Editor;
   readonly entries: readonly Entry[];
   readonly onChange: (entries: readonly Entry[]) => void;
   /** The currency of the amounts, if the page knows it. */
   readonly currency: string | undefined;
-  readonly choices?: readonly ControlOption[] | undefined;
-  readonly required?: boolean | undefined;
+  readonly required: boolean;
+  readonly error: string | undefined;
 }
 
-function hintOf({ kind: { control }, options: { hint, isList } }: AnyField, isChosen = false): string {
-  const notes = [
-    hint,
-    isList && control.kind !== "file" && !isChosen && !hint?.includes("commas") && "Write one on each line",
-    control.kind === "duration" && `For example 14d, 12h or ${control.acceptsDate ? "2027-02-01" : "30m"}`,
-  ];
-  return notes.flatMap((it) => (it ? `${it}.` : [])).join(" ");
-}
+type OptionsProps = ValueProps<string> &
+  Pick<ControlProps, "field"> &
+  Pick<Extract<Control, { kind: "options" }>, "load">;
 
-function ChoiceList({
-  field,
-  entries,
-  onChange,
-  options,
-}: Omit<ControlProps, "currency"> & { readonly options: readonly ControlOption[] }) {
-  const [id, values] = [useId(), options.map((it) => it.value)];
+function OptionsControl({ field, load, ...props }: OptionsProps) {
+  const loaded = valueOfLoad(useRead(async (client) => await load(client), [field]));
+  const chosen = props.value.split("\n");
+  // A link can set a value that is not listed. The user must see it, because the task receives it.
+  const unlisted = chosen.filter((it) => it !== "" && !loaded?.some(({ value }) => value === it));
+  const options = [...(loaded ?? []), ...unlisted.map((value) => ({ value, label: value }))];
+  if (!field.options.isList)
+    return (
+      <Select
+        {...props}
+        options={[{ value: "", label: props.required ? "Choose one" : "Not set" }, ...options]}
+      />
+    );
+  const values = options.map((it) => it.value);
+  const toggle = (value: string, isSet: boolean) =>
+    props.onChange(values.filter((it) => (it === value ? isSet : chosen.includes(it))).join("\n"));
   return (
-    <fieldset class="stack-tight" aria-describedby={id}>
-      <legend>{field.options.label}</legend>
+    <Group {...props}>
       {options.map(({ value, label }) => (
-        <Checkbox
-          label={label}
-          value={entries.includes(value)}
-          onChange={(isSet) => onChange(values.filter((it) => (it === value ? isSet : entries.includes(it))))}
-        />
+        <Checkbox label={label} value={chosen.includes(value)} onChange={(it) => toggle(value, it)} />
       ))}
-      <p id={id} class="muted small">
-        {hintOf(field, true)}
-      </p>
-    </fieldset>
+    </Group>
   );
 }
 
-function OptionsControl({
-  field,
-  entries,
-  onChange,
-  load,
-}: ControlProps & Extract<Control, { kind: "options" }>) {
-  const loaded = valueOfLoad(useRead(async (client) => await load(client), [field]));
-  // A link can set a value that is not listed. The user must see it, because the task receives it.
-  const unlisted = entries
-    .filter((it) => typeof it === "string")
-    .filter((it) => it !== "" && loaded?.every(({ value }) => value !== it));
-  const options = [...(loaded ?? []), ...unlisted.map((value) => ({ value, label: value }))];
-  const { label, isRequired, isList } = field.options;
-  if (!isList)
-    return (
-      <Select
-        label={label}
-        hint={hintOf(field)}
-        required={isRequired}
-        options={[{ value: "", label: isRequired ? "Choose one" : "Not set" }, ...options]}
-        value={entries.join("")}
-        onChange={(it) => onChange([it])}
-      />
-    );
-  return <ChoiceList field={field} entries={entries} onChange={onChange} options={options} />;
-}
-
-function optionsOf(words: readonly string[]): readonly ControlOption[] {
-  return words.map((value) => ({ value, label: capitalize(value) }));
-}
-
-function FieldControl(props: ControlProps) {
-  const { field, entries, onChange, currency } = props;
-  const { control } = field.kind;
-  const { label, isRequired, isList, defaultText = "" } = field.options;
-  const required = isRequired || props.required === true;
+function FieldControl({ field, editor, entries, onChange, currency, required, error }: ControlProps) {
+  const { label, isList = false, defaultText = "" } = field.options;
   const codes = valueOfLoad(useCurrencyCodes()) ?? [];
-  const shared = { label, hint: hintOf(field), required };
-  const value = entries.filter((it) => typeof it === "string").join("\n");
-  const text = { ...shared, value, onChange: (it: string) => onChange(isList ? it.split("\n") : [it]) };
-  const select = (words: readonly string[], empty: string) => {
-    const first = defaultText === "" ? [{ value: "", label: required ? "Choose one" : empty }] : [];
-    return <Select {...text} value={value || defaultText} options={[...first, ...optionsOf(words)]} />;
+  const shared = { label, hint: formHint(field, editor), required, error };
+  const text = {
+    ...shared,
+    value: entries.filter((it) => typeof it === "string").join("\n"),
+    onChange: (it: string) => onChange(isList ? it.split("\n") : [it]),
+    example: defaultText,
+    currency: currency ?? (codes.length === 1 ? codes.join() : ""),
   };
-  if (control.kind === "provided") return null;
-  if (control.kind === "file") {
-    const accept = control.accept === undefined ? {} : { accept: control.accept };
+  if (editor.kind === "provided") return null;
+  if (editor.kind === "file") {
+    const accept = editor.accept === undefined ? {} : { accept: editor.accept };
     return (
-      <FileField
-        {...shared}
-        {...accept}
-        multiple={!!isList}
-        onChange={(it) => onChange(it.map(fileInputOf))}
-      />
+      <FileField {...shared} {...accept} multiple={isList} onChange={(it) => onChange(it.map(fileInputOf))} />
     );
   }
-  if (control.kind === "flag")
-    return <Checkbox {...shared} value={value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />;
-  const { choices } = props;
-  if (choices !== undefined) return <OptionsControl {...props} kind="options" load={() => choices} />;
-  if (control.kind === "choice" && isList)
-    return <ChoiceList {...props} options={optionsOf(control.choices)} />;
-  if (control.kind === "choice") return select(control.choices, "Not set");
-
-  if (control.kind === "options") return <OptionsControl {...props} {...control} />;
-  if (control.kind === "currency") return codes.length > 1 ? select(codes, "Automatic") : null;
-  if (isList || control.kind === "paragraph") return <TextArea {...text} />;
-  if (control.kind === "participant")
-    return <ParticipantField {...text} {...(control.role && { withRole: control.role })} />;
-  if (control.kind === "record") return <RecordField {...text} control={control} />;
-  if (control.kind !== "money")
+  if (editor.kind === "flag")
     return (
-      <TextField
-        {...text}
-        example={defaultText}
-        {...(control.kind === "number" && { inputMode: "numeric" })}
-      />
+      <Checkbox {...shared} value={text.value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />
     );
-  const unit = currency ?? (codes.length === 1 ? codes[0] : undefined) ?? "";
-  return <DecimalField {...text} example={defaultText} unit={unit} />;
+  if (editor.kind === "options") return <OptionsControl {...text} field={field} load={editor.load} />;
+  if (editor.kind === "choice" && isList)
+    return <OptionsControl {...text} field={field} load={() => optionsOf(editor.choices)} />;
+  if (editor.kind === "currency")
+    return (
+      codes.length > 1 && (
+        <Select {...text} options={[{ value: "", label: "Automatic" }, ...optionsOf(codes)]} />
+      )
+    );
+  if (editor.kind === "row") return <Rows {...text} editor={editor} isList={isList} />;
+  if (isList || editor.kind === "paragraph") return <TextArea {...text} />;
+  return <ValueControl {...text} editor={editor} />;
+}
+
+/** Opens the section of the field that has an error, and moves the focus there. */
+function focusError(): void {
+  const field = (document.querySelector("dialog[open]") ?? document).querySelector(
+    ".field-error",
+  )?.parentElement;
+  field?.closest("details")?.setAttribute("open", "");
+  field?.querySelector<HTMLElement>("input, select, textarea, button")?.focus();
 }
 
 export interface TaskFieldsOptions {
@@ -155,6 +122,8 @@ export interface TaskFields {
   /** Pass these to `performTask`. */
   readonly entries: Entries;
   set(name: string, value: Entry | readonly Entry[]): void;
+  /** Pass it as `onError`. It shows an error beside its field, and returns false if the form has no such field. */
+  readonly showError: (error: unknown) => boolean;
   /** The controls of these fields, for a page that arranges them itself. */
   render(...names: readonly string[]): ComponentChildren;
   /** The controls of all other fields, with their sections collapsed. */
@@ -172,24 +141,34 @@ export function useTaskFields(
   { fixed = {}, initial = {}, currency, choices, required }: TaskFieldsOptions = {},
 ): TaskFields {
   const [entered, setEntered] = useState(initial);
+  const [error, setError] = useState<FieldError>();
+  useEffect(() => error && focusError(), [error]);
+  const showsErrors = new Set<string>();
   const all = { ...entered, ...fixed };
   const names = Object.keys(task.input).filter((it) => applies(task.input, it, all));
   const listOf = (name: string): readonly Entry[] => [all[name] ?? []].flat();
-  const set: TaskFields["set"] = (name, value) => setEntered((before) => ({ ...before, [name]: value }));
+  const set: TaskFields["set"] = (name, value) => {
+    setEntered((before) => ({ ...before, [name]: value }));
+    setError(undefined);
+  };
   const [chosen] = listOf("currency");
   const unit = typeof chosen === "string" && chosen !== "" ? chosen : currency;
   const render = (...shown: readonly string[]) =>
     shown.map((name) => {
       const field = task.input[name];
       if (field === undefined || !names.includes(name) || !isShown(task, name, fixed)) return null;
+      const offered = choices?.[name];
+      const editor: Editor = offered ? { kind: "options", load: () => offered } : editorOf(field, all);
+      if (!["provided", "flag", "currency"].includes(editor.kind)) showsErrors.add(name);
       return (
         <FieldControl
           key={name}
           field={field}
           entries={listOf(name)}
           currency={unit}
-          choices={choices?.[name]}
-          required={required?.includes(name)}
+          editor={editor}
+          error={error?.field === name ? capitalize(error.text) : undefined}
+          required={field.options.isRequired || required?.includes(name) === true}
           onChange={(it) => set(name, it)}
         />
       );
@@ -212,5 +191,11 @@ export function useTaskFields(
     );
   };
   const trimmed = (name: string) => listOf(name).map((it) => (typeof it === "string" ? it.trim() : it));
-  return { entries: Object.fromEntries(names.map((it) => [it, trimmed(it)])), set, render, renderRest };
+  const entries = Object.fromEntries(names.map((it) => [it, trimmed(it)]));
+  const showError = (thrown: unknown): boolean => {
+    const found = fieldErrorOf(task.input, entries, thrown);
+    setError(found);
+    return found !== undefined && showsErrors.has(found.field);
+  };
+  return { entries, showError, set, render, renderRest };
 }

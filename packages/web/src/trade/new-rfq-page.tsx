@@ -34,7 +34,10 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
   });
   const onDone = (report: TaskReport) => route(`/rfqs/${report.fields?.["rfq"]}`);
   return (
-    <Form submitLabel="Review the request" onSubmit={() => start(createRfq, fields.entries, { onDone })}>
+    <Form
+      submitLabel="Review the request"
+      onSubmit={() => start(createRfq, fields.entries, { onError: fields.showError, onDone })}
+    >
       <Card
         title="What you need"
         description={

@@ -18,18 +18,6 @@ import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
 import type { OrderChoices } from "./order-form.ts";
 
-/** A preview needs dozens of proofs, so it waits for a pause in the typing. */
-const TYPING_PAUSE_MS = 250;
-
-function useAfterPause<T>(value: T): T {
-  const [delayed, setDelayed] = useState(value);
-  useEffect(() => {
-    const timer = setTimeout(() => setDelayed(value), TYPING_PAUSE_MS);
-    return () => clearTimeout(timer);
-  }, [value]);
-  return delayed;
-}
-
 async function readPreview(client: TaskClient, entries: Entries) {
   const preview = await previewOrder(client, entries);
   const { terms } = preview;

@@ -75,7 +75,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
   const isFilled = (name: string) => [fields.entries[name] ?? []].flat().some((it) => it !== "");
   const onDone = (report: TaskReport) => route(`/orders/${report.fields?.["order"]}`);
   return (
-    <Form onSubmit={() => start(createOrder, fields.entries, { onDone })}>
+    <Form onSubmit={() => start(createOrder, fields.entries, { onError: fields.showError, onDone })}>
       <div class="with-aside">
         <div class="stack">
           <Card title="Who makes it">

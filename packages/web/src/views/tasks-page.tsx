@@ -3,23 +3,25 @@
 import { InputError } from "@touchmark/client";
 import type { AnyTask, TaskReport } from "@touchmark/tasks";
 import { DOMAINS, findTask } from "@touchmark/tasks/domains";
+import { withRecordNames } from "@touchmark/tasks/forms";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";
+import { useRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
-import { recordHref } from "../records/ids.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { NamedLink } from "../records/record-link.tsx";
 import { TaskForm } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
+import { Checkbox, TextField } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
 import { EmptyCard, Loaded } from "../ui/states.tsx";
-import { capitalize } from "../ui/text.ts";
-import { TASK_PAGES } from "./task-pages.ts";
+import { humanize } from "../ui/text.ts";
+import { findTasks, TASK_PAGES, taskPath, useTaskFilter } from "./task-pages.ts";
 
 const BACK = { href: "/tasks", label: "All tasks" };
 
@@ -36,7 +38,7 @@ function nounOf({ name }: AnyTask): string {
 function TaskItem({ task }: { readonly task: AnyTask }) {
   return (
     <li>
-      <a href={TASK_PAGES[task.name] ?? `/tasks/${task.name}`}>{task.title}</a> <Badge>{nounOf(task)}</Badge>
+      <a href={taskPath(task)}>{task.title}</a> <Badge>{nounOf(task)}</Badge>
       <p class="muted small">{task.summary}.</p>
     </li>
   );
@@ -45,16 +47,17 @@ function TaskItem({ task }: { readonly task: AnyTask }) {
 export function TasksPage() {
   const [[search, setSearch], load] = [useState(""), useLoad(readDomains, [])];
   const isSearching = search !== "";
-  const words = search.toLowerCase().split(" ");
-  const matches = (it: AnyTask) =>
-    words.every((word) => `${it.name} ${it.title} ${it.summary}`.toLowerCase().includes(word));
+  const [[showsAll, setShowsAll], isMine] = [useState(false), useTaskFilter()];
   return (
-    <Page title="All tasks" description="Everything that a participant can do on this network." narrow>
+    <Page title="All tasks" description="What you can do with your roles." narrow>
       <TextField label="Search tasks" type="search" value={search} onChange={setSearch} />
+      <Checkbox label="Include the tasks of other roles" value={showsAll} onChange={setShowsAll} />
       <Loaded load={load}>
         {(domains) => {
+          const offered = domains.flatMap((it) => it.tasks).filter((it) => showsAll || isMine(it));
+          const matches = findTasks(offered, search);
           const found = domains
-            .map((it) => ({ ...it, tasks: it.tasks.filter(matches) }))
+            .map((it) => ({ ...it, tasks: matches.filter((task) => it.tasks.includes(task)) }))
             .filter((it) => it.tasks.length > 0);
           if (found.length === 0) return <EmptyCard icon={SearchX} title="No task matches your search" />;
           return (
@@ -82,18 +85,18 @@ export function TasksPage() {
 }
 
 function ReportView({ report: { message, fields = {} } }: { readonly report: TaskReport }) {
-  const show = (text: string) =>
-    /^[a-z]+1[a-z0-9]{38}$/.test(text) ? <a href={recordHref(text)}>{text}</a> : text;
+  const named = useRead((client) => withRecordNames(client, message), [message]);
+  const show = (text: string) => (/^[a-z]+1[a-z0-9]{38}$/.test(text) ? <NamedLink id={text} /> : text);
   const items = Object.entries(fields).map(
     ([name, value]) =>
       [
-        capitalize(name),
+        humanize(name),
         value !== undefined && show(typeof value === "string" ? value : JSON.stringify(value)),
       ] as const,
   );
   return (
     <Card>
-      <Notice tone="success">{message}</Notice>
+      <Notice tone="success">{valueOfLoad(named) ?? message}</Notice>
       <Details items={items} />
     </Card>
   );
@@ -144,6 +147,6 @@ export function TaskPage() {
     );
   };
   const load = useLoad(read, [name]);
-  if (load.status === "done") return <LoadedTask task={load.value} />;
+  if (load.status === "done") return <LoadedTask key={name} task={load.value} />;
   return <PendingPage title="Task" back={BACK} load={load} />;
 }

@@ -1,8 +1,10 @@
 /** Fills in a form through its controls, and submits each of its variants. */
+
 import { setImmediate } from "node:timers/promises";
 import { InputError, TransactionError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { type AnyField, type AnyTask, DryRunStop, type Entries } from "@touchmark/tasks";
+import { editorOf, splitRow } from "@touchmark/tasks/forms";
 import { type Element, type HTMLInputElement, HTMLSelectElement, type HTMLTextAreaElement } from "happy-dom";
 import { h } from "preact";
 import { expect } from "vitest";
@@ -35,6 +37,16 @@ function labelOf(control: Control): string {
 
 function isToggle(control: Control): control is HTMLInputElement & { type: "checkbox" | "radio" } {
   return control.type === "checkbox" || control.type === "radio";
+}
+
+/** The part of a row's answer that belongs in this control. */
+function cellOf(field: AnyField, control: Control, answer: string): string {
+  const editor = editorOf(field);
+  const columns = editor.kind === "row" ? editor.columns : [];
+  return must(
+    splitRow(columns, answer)[columns.findIndex((it) => it.label === labelOf(control))],
+    "the cell",
+  );
 }
 
 /** These tasks need any one of several optional values, which a form cannot mark as required. */
@@ -87,7 +99,10 @@ export class FormVariants {
   }
 
   private controls(): readonly Control[] {
-    return (["select", "input", "textarea"] as const).flatMap((it) => [...this.form.querySelectorAll(it)]);
+    // An answer includes its unit, so the control for the unit stays as it is.
+    return (["select", "input", "textarea"] as const)
+      .flatMap((it) => [...this.form.querySelectorAll(it)])
+      .filter((it) => !it.matches(".unit-input"));
   }
 
   private layout(): string {
@@ -107,7 +122,7 @@ export class FormVariants {
   /** Changes one list, checkbox or radio button at a time, and then restores it. */
   private async forEachChoice(visit: (choice: string) => Promise<void>): Promise<void> {
     await visit("defaults");
-    for (const control of this.controls()) {
+    for (const control of this.controls().filter((it) => !it.closest(".form-row"))) {
       if (control instanceof HTMLSelectElement) {
         const before = control.value;
         for (const { value } of control.options.length > OPTIONS_MAX ? [] : [...control.options]) {
@@ -132,8 +147,17 @@ export class FormVariants {
     const fieldOf = (label: string | undefined) =>
       Object.values(task.input).find((it) => it.options.label === label);
     const controls = this.controls();
+    const ask = (label: string, placeholder = "") => {
+      const chosen = controls.flatMap((it) => (it instanceof HTMLSelectElement ? it.value : []));
+      return this.answers({ task, label, field: fieldOf(label), placeholder, chosen });
+    };
+    const needsAnswer = (it: Control) => isWanted(it) && (it.value === "" || this.entered.has(it));
     for (const control of controls) {
-      if (control instanceof HTMLSelectElement) {
+      const rowField = fieldOf(control.closest(".form-row")?.parentElement?.firstChild?.textContent);
+      if (rowField !== undefined) {
+        if (needsAnswer(control))
+          await this.enter(control, cellOf(rowField, control, `${ask(rowField.options.label)}`));
+      } else if (control instanceof HTMLSelectElement) {
         if (control.required && control.value === "") await this.change(control, { selectedIndex: 1 });
       } else if (isToggle(control)) {
         const group = control.closest("fieldset");
@@ -141,20 +165,20 @@ export class FormVariants {
           control.type === "radio" || fieldOf(group?.firstChild?.textContent)?.options.isRequired;
         if (isRequired && ![...(group?.querySelectorAll("input") ?? [])].some((it) => it.checked))
           await this.change(control, { checked: true });
-      } else if (isWanted(control) && (control.value === "" || this.entered.has(control))) {
-        const chosen = controls.flatMap((it) => (it instanceof HTMLSelectElement ? it.value : []));
-        const [label, { placeholder }] = [labelOf(control), control];
-        await this.enter(control, { task, label, field: fieldOf(label), placeholder, chosen });
-      }
+      } else if (needsAnswer(control)) await this.enter(control, ask(labelOf(control), control.placeholder));
     }
     await this.screen.settle();
   }
 
-  private async enter(control: Control, question: Question): Promise<void> {
-    const answer = this.answers(question);
+  private async enter(control: Control, answer: string | File): Promise<void> {
     if (this.entered.get(control) === answer) return;
     this.entered.set(control, answer);
-    this.set(control, typeof answer === "string" ? { value: answer } : { files: [answer] });
+    this.set(
+      control,
+      typeof answer === "string"
+        ? { value: control.type === "datetime-local" ? answer.replace("Z", "") : answer }
+        : { files: [answer] },
+    );
     // The cells of a row need a render between two changes. A task's own fields do not.
     if (control.closest("fieldset") !== null) await setImmediate();
   }
@@ -188,7 +212,9 @@ export async function checkGeneratedForm(
   initial: Entries = {},
 ): Promise<void> {
   await screen.show(h(TaskForm, { task, initial }));
-  const shown = [...screen.body.querySelectorAll(".field > label, legend, .choice > span")];
+  const shown = [...screen.body.querySelectorAll(".field > label, legend, .choice > span")].filter(
+    (it) => !it.closest(".form-row"),
+  );
   for (const { kind, options } of Object.values(task.input)) {
     if (["provided", "currency"].includes(kind.control.kind) || options.condition) continue;
     const matching = shown.filter((it) => it.firstChild?.textContent === options.label);

@@ -25,7 +25,8 @@ const AWAIT_DIALOG = `{
 /** Clicks a button that starts an action, and signs until the action has finished. Throws the action's error. */
 export async function press(scope: Page | Locator, name: string | RegExp): Promise<void> {
   const trigger = button(scope, name);
-  await trigger.waitFor();
+  // This closes the list of a picker, which could cover the button.
+  await trigger.focus();
   await trigger.page().evaluate(AWAIT_DIALOG);
   await trigger.click();
   await signUntilDone(trigger.page());
@@ -36,7 +37,8 @@ async function signUntilDone(page: Page): Promise<void> {
     // Checked on every frame. A locator would check less and less often, and so wait longer than necessary.
     const state = await page.waitForFunction(() => {
       const dialog = Object(globalThis).document.querySelector(".action-dialog");
-      if (dialog === null) return !Object(globalThis).isAwaitingDialog && "done";
+      const fieldError = Object(globalThis).document.querySelector(".field-error")?.innerText;
+      if (dialog === null) return !Object(globalThis).isAwaitingDialog && (fieldError ?? "done");
       const canSign = dialog.querySelector("[type=submit]")?.textContent === "Sign";
       return dialog.querySelector("[role=alert]")?.innerText ?? (canSign && "sign");
     });
@@ -47,10 +49,30 @@ async function signUntilDone(page: Page): Promise<void> {
   }
 }
 
+function fieldNamed(scope: Page | Locator, name: string, exact: boolean): Locator {
+  return scope.getByLabel(name, { exact }).or(scope.getByRole("group", { name, exact: true }));
+}
+
+/** Enters a value in the notation of a command. Each line, such as "width=40mm", fills one row of a group. */
+async function enter(control: Locator, value: string): Promise<void> {
+  const tag = await control.evaluate((it) => it.tagName);
+  if (tag === "SELECT") await control.selectOption(value);
+  else if (tag === "FIELDSET") {
+    for (const [index, line] of value.split("\n").entries()) {
+      const row = control.locator(".form-row").nth(index);
+      if ((await row.count()) === 0) await button(control, /^Add a /).click();
+      for (const [at, cell] of line.split(/=|\.\.|\/(?=\d)| at | by /).entries())
+        await enter(row.locator(".input:not(.unit-input)").nth(at), cell);
+    }
+  } else {
+    await control.fill(value);
+    if ((await control.getAttribute("role")) === "combobox") await control.blur();
+  }
+}
+
 /** Fills in the fields with these labels. */
 export async function fill(scope: Page | Locator, fields: Readonly<Record<string, string>>): Promise<void> {
-  for (const [label, value] of Object.entries(fields))
-    await scope.getByLabel(label, { exact: true }).fill(value);
+  for (const [label, value] of Object.entries(fields)) await enter(fieldNamed(scope, label, true), value);
 }
 
 /** Presses a button that opens a form, fills in the fields whose labels contain these texts, and signs. */
@@ -62,7 +84,8 @@ export async function submitForm(
   const opener = button(scope, name);
   const dialog = opener.page().locator("dialog");
   await opener.click();
-  for (const [label, value] of Object.entries(fields)) await dialog.getByLabel(label).first().fill(value);
+  for (const [label, value] of Object.entries(fields))
+    await enter(fieldNamed(dialog, label, false).first(), value);
   await press(dialog, "Continue");
 }
 

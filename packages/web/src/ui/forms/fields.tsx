@@ -16,7 +16,7 @@ interface ControlProps {
 }
 
 /** Labels any control. Spread the function's argument onto the control. */
-function Field({
+export function Field({
   label,
   hint,
   error,
@@ -51,6 +51,7 @@ const INPUT_TYPES = {
   password: { type: "password" },
   search: { type: "search" },
   date: { type: "date" },
+  time: { type: "datetime-local" },
 } as const;
 
 interface TextFieldProps extends ValueProps<string> {

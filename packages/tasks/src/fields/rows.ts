@@ -1,0 +1,105 @@
+/** The columns in which a form asks for the entries that a command packs into one text. */
+import { lots, METERS } from "@touchmark/state";
+import type { Column, Editor, RowEditor } from "../runtime/field.ts";
+import { record } from "./records.ts";
+import { unitField } from "./units.ts";
+import { partField, versionField } from "./version.ts";
+
+const TEXT: Editor = { kind: "text" };
+const NUMBER: Editor = { kind: "number" };
+const MONEY: Editor = { kind: "money" };
+const PERCENT: Editor = { kind: "percent" };
+const QUANTITY: Editor = { kind: "quantity" };
+const MEASUREMENT: Editor = { kind: "measurement" };
+const DURATION: Editor = { kind: "duration" };
+const PARTICIPANT: Editor = { kind: "participant", role: undefined };
+
+function choice(choices: readonly string[]): Editor {
+  return { kind: "choice", choices, isFlags: false };
+}
+
+function column(prefix: string, label: string, editor = TEXT): Column {
+  return { prefix, label, editor };
+}
+
+function optional(prefix: string, label: string, editor = TEXT): Column {
+  return { prefix, label, editor, isOptional: true };
+}
+
+function row(noun: string, ...columns: readonly Column[]): RowEditor {
+  return { kind: "row", noun, columns };
+}
+
+export const OWN_OPEN_LOT = record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN" })
+  .kind.control;
+
+const PART = column("", "Part", partField().kind.control);
+const DESIGN = column("", "Design", versionField().kind.control);
+const METER = column("", "Meter", choice(METERS));
+const MATERIAL = { ...column("", "Material"), example: "PLA" };
+const CHARACTERISTIC = { ...column("", "Characteristic"), example: "width" };
+const AMOUNT = column("=", "Quantity", QUANTITY);
+const OPTIONAL_AMOUNT = optional("=", "Quantity", QUANTITY);
+const UPPER_AMOUNT = optional("..", "Up to", QUANTITY);
+
+export const ROWS = {
+  measurement: row("measurement", CHARACTERISTIC, column("=", "Value", MEASUREMENT)),
+  tolerance: row(
+    "tolerance",
+    CHARACTERISTIC,
+    column("=", "Nominal", MEASUREMENT),
+    column("+-", "Plus or minus", MEASUREMENT),
+  ),
+  condition: row(
+    "condition",
+    { ...column("", "Condition"), example: "temperature" },
+    column("=", "Lowest", MEASUREMENT),
+    column("..", "Highest", MEASUREMENT),
+  ),
+  loggerLimit: row(
+    "limit",
+    { ...column("", "Measure"), example: "temperature C" },
+    column("=", "Lowest"),
+    column("..", "Highest"),
+  ),
+  material: row("material", MATERIAL, AMOUNT),
+  materialRange: row("material", MATERIAL, AMOUNT, UPPER_AMOUNT),
+  meterValue: row("meter", METER, column("=", "Value", NUMBER)),
+  meterRate: row("meter", METER, column("=", "At most", NUMBER), column("/", "Within", DURATION)),
+  installation: row("part", column("", "Slot"), column("=", "Part", unitField().kind.control)),
+  part: row("part", PART, OPTIONAL_AMOUNT),
+  partCount: row("part", DESIGN, optional("=", "Count", NUMBER)),
+  lot: row("lot", column("", "Lot", OWN_OPEN_LOT), OPTIONAL_AMOUNT),
+  item: row("line", column("", "Part, SSCC or serial number"), OPTIONAL_AMOUNT),
+  purchaseLine: row(
+    "line",
+    PART,
+    AMOUNT,
+    optional(" at ", "Unit price", MONEY),
+    optional(" by ", "Due", { kind: "date" }),
+  ),
+  billLine: row("part", PART, optional("|", "Substitute", PART.editor), AMOUNT, UPPER_AMOUNT),
+  coAuthor: row("co-author", column("", "Co-author", PARTICIPANT), column("=", "Share", PERCENT)),
+  original: row("design", DESIGN, optional("=", "Share", PERCENT)),
+  payment: row(
+    "payment",
+    column("", "Amount", MONEY),
+    column(" to ", "Payee", PARTICIPANT),
+    column(" on ", "Paid on", choice(["shipping", "delivery"])),
+  ),
+  poolShare: row("member", column("", "Member"), column("=", "Amount", MONEY)),
+  importColumn: row("column", column("", "Field"), column("=", "Column"), optional("|", "Fallback column")),
+  importDefault: row("default", column("", "Field"), column("=", "Value")),
+  cardMaterial: row("material", MATERIAL, column("=", "Price per cm³", MONEY), {
+    ...column(":", "Colours"),
+    example: "black, white",
+  }),
+  shippingZone: row(
+    "shipping zone",
+    { ...column("", "Countries"), example: "EU" },
+    column("=", "Price", MONEY),
+    column(":", "Time in transit", DURATION),
+  ),
+  discount: row("discount", column("", "From quantity", NUMBER), column("=", "Discount", PERCENT)),
+  size: row("size", column("", "Width", NUMBER), column("x", "Depth", NUMBER), column("x", "Height", NUMBER)),
+};

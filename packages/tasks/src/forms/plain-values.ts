@@ -1,0 +1,65 @@
+/** The ledger's field names and numbers, as people read them. */
+import { entityOfId, formatMeasurement, type Units, unitsOf } from "@touchmark/client/text";
+import { toId } from "@touchmark/core";
+import { designVersions, jobs, publicUnits, unitOfVersion } from "@touchmark/state";
+import type { TaskClient } from "../runtime/client.ts";
+import { readRecordDetails } from "../views/record-details.ts";
+
+/** For example "143 mm" for 143000 um. */
+export function quantityText(value: number, unit: string): string {
+  return formatMeasurement(value, unit).replace(/^(-?[\d.]+)(?=[^\d.])/, "$1\u00a0");
+}
+
+const LABELS: ReadonlyMap<string, string> = new Map([
+  ["acknowledged", "warnings acknowledged"],
+  ["class", "material"],
+  ["digest", "document fingerprint"],
+  ["maxPerUnit", "highest royalty per unit"],
+  ["mediaType", "file type"],
+  ["ops", "operations"],
+  ["until", "valid until"],
+]);
+
+const WORDS: ReadonlyMap<string, string> = new Map([
+  ["qty", "quantity"],
+  ["seq", "number"],
+  ["bps", "rate"],
+  ["rfq", "RFQ"],
+  ["gtin", "GTIN"],
+  ["ssccs", "SSCCs"],
+]);
+
+/** The label of a field of a record or an operation, in lowercase. */
+export function fieldLabel(name: string): string {
+  const words = name.split(/(?=[A-Z])/).map((it) => it.toLowerCase());
+  return LABELS.get(name) ?? words.map((it) => WORDS.get(it) ?? it).join(" ");
+}
+
+/** Keys are not listed, because a key gives access. */
+const CRYPTOGRAPHIC =
+  /^(?:proof|salt|signature|siblings|response|encrypted|seed|root|digest)$|(?:Digest|Proof)$/;
+
+/** Whether the field is a proof or a hash, which a person cannot check by reading it. */
+export function isCryptographic(name: string): boolean {
+  return CRYPTOGRAPHIC.test(name);
+}
+
+/** The currency and the unit of the numbers that refer to a record. For a unit, `code` names a characteristic. */
+export async function readUnitsOf(client: TaskClient, idText: string, code?: string): Promise<Units> {
+  const named = entityOfId(idText);
+  if (named?.kind === "unit") {
+    const { version } = await client.require(publicUnits, toId("unit", named.id));
+    const { characteristics } = await client.require(designVersions, version);
+    return { unit: characteristics.find((it) => it.code === code)?.unit };
+  }
+  if (named?.kind === "job") {
+    const { version } = await client.require(jobs, toId("job", named.id));
+    return { unit: unitOfVersion(await client.require(designVersions, version)) };
+  }
+  if (named?.kind === "vers") {
+    const version = await client.require(designVersions, toId("vers", named.id));
+    return { currency: version.currency, unit: unitOfVersion(version) };
+  }
+  const record = await readRecordDetails(client, idText);
+  return record?.shape.kind === "tuple" ? unitsOf(record.shape.fields, Object(record.json), {}) : {};
+}

@@ -1,0 +1,221 @@
+/** What pickers offer. The node only suggests records: the form proves the name of the one that is chosen. */
+
+import { recordTitle } from "../views/record-text.ts";
+import {
+  type FoundRecord,
+  NAME_CHARACTERS_MAX,
+  type RecordSearch,
+  searchDesigns,
+  searchRecords,
+} from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
+import { entityOfId, entityOfKind, partLabel, shortIdText } from "@touchmark/client/text";
+import { type IdKind, idToText, MILLISECOND, toId } from "@touchmark/core";
+import { designVersions, hasRole, participants, type Role } from "@touchmark/state";
+import { candidates, kindOf, participantName } from "../records/names.ts";
+import { namedLots, namedUnits } from "../records/production-names.ts";
+import { isNamedKind, recordName } from "../records/record-names.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { ControlOption, RecordControl } from "../runtime/field.ts";
+import { viewerOf } from "../runtime/input.ts";
+import { bestMatches } from "./matching.ts";
+import { quantityText } from "./plain-values.ts";
+
+export interface PickerOption extends ControlOption {
+  /** Tells apart options that have the same label. */
+  readonly detail?: string;
+}
+
+const OPTIONS_MAX = 8;
+/** Each candidate costs a proof. The user types more to find a record beyond these. */
+const CANDIDATES_MAX = 40;
+const PARTICIPANTS_MAX = 200;
+const PARTY_FIELDS = [
+  "buyer",
+  "maker",
+  "supplier",
+  "producer",
+  "sender",
+  "receiver",
+  "holder",
+  "payee",
+  "grantee",
+  "owner",
+];
+const DAY_FORMAT = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium" });
+
+type Row = Pick<FoundRecord, "id"> & Partial<FoundRecord>;
+
+function queryOf(text: string): string | undefined {
+  return text.trim().slice(0, NAME_CHARACTERS_MAX) || undefined;
+}
+
+function optionOf(
+  { id, name, title, status, createdAt }: Row,
+  facts: readonly (string | undefined)[],
+): PickerOption {
+  const label = name || title || shortIdText(id);
+  const day = createdAt && DAY_FORMAT.format(Number(createdAt / MILLISECOND));
+  const details = [title !== label && title, ...facts, status?.toLowerCase().replaceAll("_", " "), day];
+  return { value: id, label, detail: details.filter(Boolean).join(" · ") };
+}
+
+/** What is left of a lot, and the other party of a record. */
+async function factsOf(client: TaskClient, record: unknown): Promise<readonly (string | undefined)[]> {
+  const fields: Readonly<Record<string, unknown>> = { ...Object(record).terms, ...Object(record) };
+  const [{ left, unit }, { isMe }] = [fields, await viewerOf(client)];
+  const other = PARTY_FIELDS.map((it) => fields[it])
+    .flatMap((it) => (it instanceof Uint8Array ? [toId("acct", it)] : []))
+    .find((it) => !isMe(it));
+  return [
+    typeof left === "number" && typeof unit === "string" ? quantityText(left, unit) : undefined,
+    other && (await participantName(client, other).catch(ignoreDenial)),
+  ];
+}
+
+/** The search leaves out the parts that other companies have shared with the caller. */
+async function linkedParts(client: TaskClient, text: string): Promise<readonly Row[]> {
+  const { items } = await client.api.list(designVersions, { of: idToText("acct", await client.me()) });
+  const rows = items.flatMap(({ id, record: { part } }) =>
+    part === undefined ? [] : [{ id: idToText("vers", id), name: partLabel(part), title: part.name }],
+  );
+  return bestMatches(rows, text, (it) => [it.name, it.title ?? ""]);
+}
+
+async function findRows(
+  client: TaskClient,
+  kind: IdKind,
+  text: string,
+  prefersDesigns = false,
+): Promise<readonly Row[]> {
+  const query = { kinds: [kind], party: await client.me(), q: queryOf(text), limit: CANDIDATES_MAX };
+  const search = async (more: RecordSearch) =>
+    (await client.api.call(searchRecords, { ...query, sort: query.q ? "name" : "newest", ...more })).items;
+  const listed = async () => {
+    const { items } = await client.api.call(searchDesigns, { q: query.q, limit: OPTIONS_MAX });
+    return items.map((it) => ({ id: idToText("vers", it.version), title: it.title }));
+  };
+  const first = prefersDesigns ? [search({ roles: ["designer"] }), listed()] : [search({})];
+  const rows = (
+    await Promise.all([...first, kind === "vers" ? linkedParts(client, text) : [], search({ scope: "all" })])
+  ).flat();
+  return [...new Map(rows.map((it) => [it.id, it])).values()].slice(0, CANDIDATES_MAX);
+}
+
+/** The records that match the text and fit the field. The caller's own come first. */
+export async function recordOptions(
+  client: TaskClient,
+  { entity, fits, prefersDesigns }: RecordControl,
+  text: string,
+): Promise<readonly PickerOption[]> {
+  if (entity.idKind === undefined) return [];
+  const [viewer, rows] = [
+    await viewerOf(client),
+    await findRows(client, entity.idKind, text, prefersDesigns),
+  ];
+  const offer = async (row: Row) => {
+    const id = entityOfId(row.id)?.id;
+    const record = id && (await client.get(entity, id));
+if (!id || !record || !(await fits(record, viewer, id))) return undefined;
+const name = row.name ?? row.title ?? (await recordTitle(client, row.id));
+return optionOf({ ...row, name }, await factsOf(client, record));
+  };
+  const options: PickerOption[] = [];
+  for (const batch of batchesOf(rows, OPTIONS_MAX)) {
+    const offered = await Promise.all(batch.map((it) => offer(it).catch(ignoreDenial)));
+    options.push(...offered.filter((it) => it !== undefined));
+    if (options.length >= OPTIONS_MAX) break;
+  }
+  return options;
+}
+
+/** The values are names and not ids, so that the ledger proves who is meant. */
+export async function participantOptions(
+  client: TaskClient,
+  role: Role | undefined,
+  text: string,
+): Promise<readonly PickerOption[]> {
+  const limit = role === undefined ? OPTIONS_MAX : PARTICIPANTS_MAX;
+  const { items } = await client.api.search(participants, {
+    q: queryOf(text),
+    statuses: ["VERIFIED"],
+    sort: "name",
+    limit,
+  });
+  return items
+    .filter(({ record }) => role === undefined || hasRole(record, role, client.now()))
+    .slice(0, OPTIONS_MAX)
+    .flatMap(({ record: { name, country, roles } }) => {
+      const words = roles.map((it) => it.role.replaceAll(/[A-Z]/g, " $&").toLowerCase());
+      return name === undefined
+        ? []
+        : [{ value: name, label: name, detail: [...words, country].join(" · ") }];
+    });
+}
+
+const SEARCHED_KINDS: readonly IdKind[] = [
+  "lot",
+  "unit",
+  "vers",
+  "ordr",
+  "pord",
+  "ship",
+  "acct",
+  "mach",
+  "cert",
+  "prog",
+  "stnd",
+  "rcll",
+  "inv",
+  "rfq",
+  "ctrt",
+];
+
+/** The records of any common kind that match the text, among the caller's own and the shared ones. */
+export async function searchOptions(client: TaskClient, text: string): Promise<readonly PickerOption[]> {
+  const q = queryOf(text);
+  if (q === undefined) return [];
+  if (entityOfId(q) !== undefined) return [{ value: q, label: await withRecordNames(client, q) }];
+  const party = await client.me();
+  const { items } = await client.api.call(searchRecords, {
+    kinds: SEARCHED_KINDS,
+    party,
+    scope: "all",
+    sort: "name",
+    q,
+    limit: CANDIDATES_MAX,
+  });
+  // Otherwise the many units of a design would hide the design and its orders.
+  const kinds = [...Map.groupBy(items, (it) => entityOfId(it.id)?.kind).values()];
+  return kinds
+    .flatMap((it) => it.slice(0, Math.ceil(OPTIONS_MAX / kinds.length)))
+    .map((it) => optionOf(it, []));
+}
+
+const ID_OR_PREFIX = /\b([a-z]{3,4})1(?:[02-9ac-hj-np-z]{8}|[02-9ac-hj-np-z]{38})\b/g;
+
+async function nameOf(client: TaskClient, kind: string, text: string): Promise<string | undefined> {
+  const entity = entityOfKind(kind);
+  if (entity === undefined) return undefined;
+  const full = entityOfId(text);
+  const [only, ...others] = full ? [full] : await candidates(client, entity, text);
+  if (only === undefined || others.length > 0) return undefined;
+  const { id } = only;
+  if (!isNamedKind(kind)) return await recordTitle(client, idToText(kindOf(entity), id));
+  if (kind === "acct") return await participantName(client, toId(kind, id));
+  if (kind === "unit") return (await client.get(namedUnits, toId(kind, id)))?.serial;
+  const record =
+    (await client.get(entity, id).catch(ignoreDenial)) ??
+    (kind === "lot" ? await client.get(namedLots, toId(kind, id)) : undefined);
+  return record === undefined ? undefined : await recordName(client, kind, id, record);
+}
+
+/** Replaces each id in a message with the record's proven name. An id stays if its name cannot be read. */
+export async function withRecordNames(client: TaskClient, message: string): Promise<string> {
+  const found = [...message.matchAll(ID_OR_PREFIX)].slice(0, OPTIONS_MAX);
+  const names = await Promise.all(
+    found.map(([id, kind = ""]) => nameOf(client, kind, id).catch(() => undefined)),
+  );
+  return message.replaceAll(ID_OR_PREFIX, (id) => names[found.findIndex(([it]) => it === id)] || id);
+}

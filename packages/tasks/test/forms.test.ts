@@ -1,0 +1,99 @@
+import { ClientError, InputError } from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { STAFF_RIGHTS, STAFF_ROLES, type StaffRole } from "@touchmark/state";
+import { expect, test } from "vitest";
+import { loadAllTasks } from "../src/domains.ts";
+import { ROWS } from "../src/fields/rows.ts";
+import {
+  bestMatches,
+  editorOf,
+  fieldErrorOf,
+  formHint,
+  isTaskFor,
+  isTaskForStaff,
+  joinRow,
+  splitRow,
+  staffOperationOf,
+} from "../src/forms/index.ts";
+
+const tasks = await loadAllTasks();
+const taskNamed = (name: string) =>
+  must(
+    tasks.find((it) => it.name === name),
+    name,
+  );
+
+test("no form asks for the notation of a command", () => {
+  const notations = tasks.flatMap(({ name, input }) =>
+    Object.values(input).flatMap((field) => {
+      const editor = editorOf(field);
+      const isPacked = field.options.structure !== undefined && editor.kind !== "row";
+      return isPacked || /=|\b\d+[dh]\b/.test(formHint(field, editor))
+        ? `${name}: ${field.options.label}`
+        : [];
+    }),
+  );
+  expect(notations).toEqual([]);
+});
+
+test.each([
+  ["PIN-8=500 at 0.12 by 2027-02-01", ["PIN-8", "500", "0.12", "2027-02-01"]],
+  ["PIN-8=1.5kg by 2027-02-01", ["PIN-8", "1.5kg", "", "2027-02-01"]],
+  ["A=B=2", ["A=B", "2", "", ""]],
+  ["", ["", "", "", ""]],
+])("the entry %j and its cells convert to each other", (entry, cells) => {
+  expect(splitRow(ROWS.purchaseLine.columns, entry)).toEqual(cells);
+  expect(joinRow(ROWS.purchaseLine.columns, cells)).toBe(entry);
+});
+
+test("an error about a quantity belongs to the field that has it, and a refusal belongs to none", () => {
+  const [{ input }, entries] = [taskNamed("production.lot.transfer"), { quantity: "5", price: "5" }];
+  const error = new ClientError("MEASUREMENT_INVALID", "5", "expected the unit kg");
+  expect(fieldErrorOf(input, entries, error)?.field).toBe("quantity");
+  expect(fieldErrorOf(input, entries, new InputError("the lot is blocked", ""))).toBeUndefined();
+});
+
+test.each<[string, StaffRole | undefined, string, string]>([
+  ["participant", undefined, "shop.buy", "shop.card.set"],
+  ["verified certifier", undefined, "certification.certificate.revoke", "shipment.despatch"],
+  ["verified registrar", undefined, "participant.application.approve", "pay.currency.mint"],
+  ["verified maker", undefined, "production.job.start", "order.rule"],
+  ["verified maker", "quality", "service.recall.create", "order.accept"],
+  ["verified maker", "warehouse", "shipment.hand-over", "production.lot.release"],
+])("a %s with the staff role %s is offered %s, but not %s", (traits, role, ...names) => {
+  const offered = names
+    .map(taskNamed)
+    .map((it) => isTaskFor(it, traits.split(" ")) && isTaskForStaff(it, role && [role]));
+  expect(offered).toEqual([true, false]);
+});
+
+test("each operation of a staff role has a task, unless it is only a step or a variant of one", () => {
+  const rights = STAFF_ROLES.filter((it) => it !== "integration").map((it) => STAFF_RIGHTS[it]);
+  const [all, offered] = [
+    new Set(rights.flatMap((it) => [...it.sends, ...it.requests])),
+    tasks.map(staffOperationOf),
+  ];
+  expect([...all].filter((it) => !offered.includes(it)).sort()).toEqual([
+    "approval.request",
+    "delegation.addDevice",
+    "delegation.removeDevice",
+    "delegation.renewDevices",
+    "design.registerPart",
+    "job.produceBatch",
+    "offer.take",
+    "order.useLicence",
+    "rfq.commit",
+  ]);
+});
+
+test.each([
+  ["reg lot", ["Register a lot"]],
+  ["regsiter", ["Register a lot"]],
+  ["quarentine", ["Put in quarantine"]],
+  ["lock", ["Lock"]],
+  ["lit", []],
+])("the search for %j accepts prefixes, and a typo only in a longer unknown word", (query, found) => {
+  expect(bestMatches(["Register a lot", "Put in quarantine", "Lock", "Block"], query, (it) => [it])).toEqual(
+    found,
+  );
+});

@@ -1,0 +1,62 @@
+import { entityOfId, shortIdText } from "@touchmark/client/text";
+import type { Role } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
+import { type PickerOption, participantOptions } from "@touchmark/tasks/forms";
+import { useState } from "preact/hooks";
+import { useRead } from "../account/reads.tsx";
+import { useRecordName } from "./record-link.tsx";
+import { Combobox } from "../ui/forms/combobox.tsx";
+import type { ValueProps } from "../ui/forms/fields.tsx";
+import { useAfterPause } from "../ui/use-after-pause.ts";
+
+type Search = (client: TaskClient, text: string) => Promise<readonly PickerOption[]>;
+
+/** Searches after a pause in the typing. It never returns the options of an earlier text. */
+export function useOptions(search: Search, text: string | undefined) {
+  const paused = useAfterPause(text);
+  const load = useRead(
+    async (client) => (paused === undefined ? [] : await search(client, paused)),
+    [paused],
+  );
+  if (paused !== text || load.status === "loading") return { options: [], status: "Searching…" };
+  if (load.status === "failed") return { options: [], status: "Records cannot be searched now." };
+  return { options: load.value, status: undefined };
+}
+
+/** The value is that of the chosen option, or the typed name or id. An id is shown as its proven name. */
+export function Picker({ search, ...props }: ValueProps<string> & { readonly search: Search }) {
+  const [[isOpen, setOpen], [chosen, setChosen]] = [useState(false), useState<PickerOption>()];
+  const { value } = props;
+  const id = entityOfId(value) && value;
+  const name = useRecordName(id ?? "");
+  const current = chosen?.value === value ? chosen : undefined;
+  const { options, status } = useOptions(search, isOpen && id === undefined ? value : undefined);
+  const isComplete = id !== undefined || options.some((it) => it.value === value);
+  const choose = (option: PickerOption): void => {
+    setChosen(option);
+    setOpen(false);
+    props.onChange(option.value);
+  };
+  return (
+    <Combobox
+      {...props}
+      value={name ?? current?.label ?? value}
+      hint={current?.detail ?? (id ? shortIdText(id) : props.hint)}
+      example="Search"
+      options={isOpen && !isComplete ? options : undefined}
+      status={
+        status ?? (options.length === 0 ? "No suggestions. You can enter an exact name or an id." : undefined)
+      }
+      onChoose={choose}
+      onToggle={setOpen}
+    />
+  );
+}
+
+/** A participant's name or id. Pass the text to `resolveParticipant`. `withRole` limits the suggestions. */
+export function ParticipantField({
+  withRole,
+  ...props
+}: ValueProps<string> & { readonly withRole?: Role | undefined }) {
+  return <Picker {...props} search={(client, text) => participantOptions(client, withRole, text)} />;
+}

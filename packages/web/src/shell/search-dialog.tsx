@@ -1,0 +1,76 @@
+/** Finds the pages, tasks and records of this user. */
+
+import { loadAllTasks } from "@touchmark/tasks/domains";
+import { bestMatches, type PickerOption, searchOptions } from "@touchmark/tasks/forms";
+import { useState } from "preact/hooks";
+import { useLocation } from "preact-iso";
+import { isInChannel } from "../network/chains.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useOptions } from "../records/pickers.tsx";
+import { recordKindOf } from "../records/record-kind.ts";
+import { recordPath } from "../records/record-link.tsx";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { Combobox } from "../ui/forms/combobox.tsx";
+import { capitalize } from "../ui/text.ts";
+import { findTasks, taskPath, useTaskFilter } from "../views/task-pages.ts";
+import { ACCOUNT_PAGES, GROUPS, isShownTo, type Trait } from "./destinations.ts";
+
+const TASKS_MAX = 5;
+
+export function SearchDialog({
+  traits,
+  onClose,
+}: {
+  readonly traits: readonly Trait[];
+  readonly onClose: () => void;
+}) {
+  const [[text, setText], { route }, isMine] = [useState(""), useLocation(), useTaskFilter()];
+  const [tasks, records] = [useLoad(loadAllTasks, []), useOptions(searchOptions, text)];
+  const pages = [...Object.values(GROUPS).flat(), ...ACCOUNT_PAGES].filter(
+    (it) => text !== "" || isShownTo(traits, it),
+  );
+  const found = text.trim() === "" ? [] : findTasks(valueOfLoad(tasks)?.filter(isMine) ?? [], text);
+  // Records arrive last, so they come last. Otherwise the options would move while the user chooses one.
+  const options = [
+    ...bestMatches(pages, text, (it) => [it.label]).map((it) => ({
+      value: it.href,
+      label: it.label,
+      detail: "Page",
+    })),
+    ...found
+      .slice(0, TASKS_MAX)
+      .map((it) => ({ value: taskPath(it), label: it.title, detail: `Task · ${it.summary}` })),
+    ...records.options.map(({ value, label, detail }) => ({
+      value: recordPath(value),
+      label,
+      detail: [capitalize(recordKindOf(value)), detail].filter(Boolean).join(" · "),
+    })),
+  ].filter((it, at, all) => all.findIndex(({ value }) => value === it.value) === at);
+  const open = ({ value }: PickerOption): void => {
+    onClose();
+    // The passport is a separate document.
+    if (value.startsWith("/p/") && !isInChannel()) location.assign(value);
+    else route(value);
+  };
+  return (
+    <Dialog class="search-dialog" title="Search" onClose={onClose}>
+      <Combobox
+        label="Tasks, records and pages"
+        example="A task, a batch number or a name"
+        value={text}
+        options={options}
+        status={
+          tasks.status === "loading"
+            ? "Searching…"
+            : (records.status ?? (options.length === 0 ? "Nothing matches." : undefined))
+        }
+        onChange={setText}
+        onChoose={open}
+      />
+      <div class="dialog-actions">
+        <Button onClick={onClose}>Close</Button>
+      </div>
+    </Dialog>
+  );
+}
