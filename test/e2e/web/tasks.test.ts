@@ -8,13 +8,12 @@ import { expect, test } from "vitest";
 import { checkLayout } from "./support/accessibility.ts";
 import { openTab, settled, visit } from "./support/browser.ts";
 import { button, fill, press, upload } from "./support/controls.ts";
-import { acceptedOrder, clientOf, newDesign, produce, uniqueName } from "./support/devnet.ts";
+import { clientOf, newDesign } from "./support/devnet.ts";
 
 const tasks = await loadAllTasks();
 
-test("a certifier finds a task with Ctrl-K, picks a unit, and reviews the certificate in plain words", async () => {
-  const serial = uniqueName("SPACER");
-  await produce((await acceptedOrder(await newDesign())).order, [serial]);
+test("a certifier finds a task with Ctrl-K, picks a design, and reviews the certificate in plain words", async () => {
+  const { title } = await newDesign();
   const page = await visit("/tasks", "certifier");
   const links = page.locator("main .items a");
   await links.getByText("Issue a certificate").waitFor({ state: "attached" });
@@ -23,27 +22,29 @@ test("a certifier finds a task with Ctrl-K, picks a unit, and reviews the certif
   await expect.poll(() => links.count()).toBe(tasks.length);
 
   await page.keyboard.press("Control+k");
-  await page.getByLabel("Tasks, records and pages").fill(serial);
-  await page.getByRole("option", { name: `${serial} Unit` }).waitFor();
+  await page.getByLabel("Tasks, records and pages").fill(title);
+  await page.getByRole("option", { name: `${title} Design` }).waitFor();
   await page.getByLabel("Tasks, records and pages").fill("iss certifciate");
   await page.getByRole("option", { name: "Issue a certificate", selected: true }).waitFor();
   await checkLayout(page, "search dialog");
   await page.keyboard.press("Enter");
 
-  await fill(page, { Kind: "unit", Verdict: "pass", Measurements: "length=143", "Valid for": "30" });
+  await fill(page, { Kind: "design", Verdict: "pass", Measurements: "length=143", "Valid for": "30" });
   await page.getByLabel("Measured in").fill("mm");
-  await page.getByLabel("Report").setInputFiles(upload("report.txt", serial));
-  await page.getByLabel("Subject").fill(serial.toLowerCase());
-  await page.getByRole("option", { name: serial }).waitFor();
+  await page.getByLabel("Report").setInputFiles(upload("report.txt", title));
+  await page.getByLabel("Subject").fill(title.toLowerCase());
+  await page.getByRole("option", { name: title }).waitFor();
   await checkLayout(page, "certificate form");
-  await page.getByRole("option", { name: serial }).click();
+  await page.getByRole("option", { name: title }).click();
   await button(page, "Issue a certificate").click();
   // The first transaction only stores the report, but the review must show the certificate.
   const review = page.locator(".action-dialog");
   await review.getByText("length: 143 mm").waitFor();
-  await review.getByRole("link", { name: serial }).waitFor();
+  await review.getByRole("link", { name: title }).waitFor();
+  await review.getByText("Anyone can read it").waitFor();
+  await checkLayout(page, "certificate review");
   await press(review, "Sign");
-  await page.locator("main").getByText(`Issued a PASS certificate for the unit ${serial}.`).waitFor();
+  await page.locator("main").getByText(`Issued a PASS certificate for the design "${title}".`).waitFor();
 });
 
 test("the first page loads no task, and another page loads only the tasks that it needs", async () => {

@@ -1,6 +1,5 @@
 /** What pickers offer. The node only suggests records: the form proves the name of the one that is chosen. */
 
-import { recordTitle } from "../views/record-text.ts";
 import {
   type FoundRecord,
   NAME_CHARACTERS_MAX,
@@ -19,6 +18,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { ControlOption, RecordControl } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
+import { recordTitle } from "../views/record-text.ts";
 import { bestMatches } from "./matching.ts";
 import { quantityText } from "./plain-values.ts";
 
@@ -117,9 +117,9 @@ export async function recordOptions(
   const offer = async (row: Row) => {
     const id = entityOfId(row.id)?.id;
     const record = id && (await client.get(entity, id));
-if (!id || !record || !(await fits(record, viewer, id))) return undefined;
-const name = row.name ?? row.title ?? (await recordTitle(client, row.id));
-return optionOf({ ...row, name }, await factsOf(client, record));
+    if (!id || !record || !(await fits(record, viewer, id))) return undefined;
+    const name = row.name ?? row.title ?? (await recordTitle(client, row.id));
+    return optionOf({ ...row, name }, await factsOf(client, record));
   };
   const options: PickerOption[] = [];
   for (const batch of batchesOf(rows, OPTIONS_MAX)) {

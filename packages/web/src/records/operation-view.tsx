@@ -1,7 +1,7 @@
 /** Decoded operations and events. */
 import { operationTexts } from "@touchmark/client/text";
 import { type Json, type Shape, toJson } from "@touchmark/core";
-import { registry } from "@touchmark/state";
+import { type Op, registry } from "@touchmark/state";
 import { humanize } from "../ui/text.ts";
 import { FieldList } from "./field-list.tsx";
 
@@ -14,41 +14,51 @@ export function kindTitle(kind: string): string {
 interface EntryProps {
   readonly kind: string;
   readonly description?: string | undefined;
-  readonly isPlain?: boolean | undefined;
   readonly shape: Shape;
   readonly json: Json;
 }
 
-function Entry({ kind, description, shape, json, isPlain }: EntryProps) {
+function Entry({ kind, description, shape, json }: EntryProps) {
   return (
     <div class="stack-tight">
       <div class="row-between">
         <h3>{kindTitle(kind)}</h3>
-        {!isPlain && <code class="muted">{kind}</code>}
+        <code class="muted">{kind}</code>
       </div>
       {description && <p class="muted small">{description}</p>}
-      <FieldList shape={shape} json={json} context={{ isPlain }} />
+      <FieldList shape={shape} json={json} />
     </div>
   );
 }
 
-export function OperationView({
-  op,
-  isPlain,
-}: { readonly op: { readonly kind: string } } & Pick<EntryProps, "isPlain">) {
+/** The remaining sentences state preconditions, with the names of fields and parameters. */
+function firstSentenceOf(kind: string): string | undefined {
+  const text = operationTexts().find((it) => it.name === kind);
+  return text?.description.split(/(?<=\.) /)[0]?.replaceAll("`", "");
+}
+
+export function OperationView({ op }: { readonly op: { readonly kind: string } }) {
   const schema = registry.operationSchema;
-  // The remaining sentences state preconditions, with the names of fields and parameters.
-  const description = operationTexts()
-    .find((it) => it.name === op.kind)
-    ?.description.split(/(?<=\.) /)[0];
   return (
     <Entry
       kind={op.kind}
-      isPlain={isPlain}
-      description={description?.replaceAll("`", "")}
+      description={firstSentenceOf(op.kind)}
       shape={schema.shape}
       json={toJson(schema, op)}
     />
+  );
+}
+
+/** An operation for a confirmation. It is derived from the operation, and never from the form. */
+export function PlainOperation({ op }: { readonly op: Op }) {
+  const schema = registry.operationSchema;
+  if (op.kind === "file.register")
+    return <p>Store a document. {op.encryption ? "It is encrypted." : "Anyone can read it."}</p>;
+  return (
+    <div class="stack-tight">
+      <p>{firstSentenceOf(op.kind)}</p>
+      <FieldList shape={schema.shape} json={toJson(schema, op)} context={{ isPlain: true }} />
+    </div>
   );
 }
 

@@ -4,10 +4,10 @@ import type { TaskClient } from "@touchmark/tasks";
 import { type PickerOption, participantOptions } from "@touchmark/tasks/forms";
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
-import { useRecordName } from "./record-link.tsx";
 import { Combobox } from "../ui/forms/combobox.tsx";
 import type { ValueProps } from "../ui/forms/fields.tsx";
 import { useAfterPause } from "../ui/use-after-pause.ts";
+import { useRecordName } from "./record-link.tsx";
 
 type Search = (client: TaskClient, text: string) => Promise<readonly PickerOption[]>;
 
@@ -30,8 +30,9 @@ export function Picker({ search, ...props }: ValueProps<string> & { readonly sea
   const id = entityOfId(value) && value;
   const name = useRecordName(id ?? "");
   const current = chosen?.value === value ? chosen : undefined;
-  const { options, status } = useOptions(search, isOpen && id === undefined ? value : undefined);
-  const isComplete = id !== undefined || options.some((it) => it.value === value);
+  const query = current ? "" : value;
+  const { options, status } = useOptions(search, isOpen ? query : undefined);
+  const isComplete = query === id || options.some((it) => it.value === query);
   const choose = (option: PickerOption): void => {
     setChosen(option);
     setOpen(false);

@@ -18,7 +18,7 @@ export function recordPath(id: string): string {
 /** The verified name, serial number or design title of any record. Undefined if it has none or is private. */
 export function useRecordName(id: string): string | undefined {
   const name = valueOfLoad(useCached(`record name ${id}`, (client) => withRecordNames(client, id)));
-return name === id ? undefined : name;
+  return name === id ? undefined : name;
 }
 
 /** Only participants' names are unique, so every other name comes with the start of its id. */

@@ -11,7 +11,7 @@ import { type ActionStep, closeAction, reportInterruptedAction, shownAction } fr
 import type { PassphraseReason, Review } from "../account/task-signer.ts";
 import { useUnlockFields } from "../account/unlock-fields.tsx";
 import { chainText, savedChannels } from "../network/chains.ts";
-import { OperationView } from "../records/operation-view.tsx";
+import { OperationView, PlainOperation } from "../records/operation-view.tsx";
 import { FixButton } from "../tasks/suggestions.tsx";
 import { Button } from "../ui/button.tsx";
 import { CodeText } from "../ui/code-text.tsx";
@@ -109,9 +109,7 @@ function ReviewStep({
       {summaries.map((summary) => (
         <SummaryView summary={summary} />
       ))}
-      {summaries.length === 0 &&
-        isVerified &&
-        [...planned, ...ops].map((op) => <OperationView op={op} isPlain />)}
+      {summaries.length === 0 && isVerified && [...planned, ...ops].map((op) => <PlainOperation op={op} />)}
       <SignedDetails label="What you sign" ops={[...ops, ...planned]}>
         You sign with {SIGNERS[signedBy]}.
       </SignedDetails>
