@@ -8,6 +8,7 @@ import { ANONYMOUS } from "../../src/access/caller.ts";
 import { Viewer } from "../../src/access/viewer.ts";
 import { currentIndex } from "../../src/api/index-access.ts";
 import { categoryOf, replaceParties } from "../../src/indexer/compact-rows.ts";
+import { findTotals } from "../../src/indexer/dashboards/totals.ts";
 import { insert, type Sql } from "../../src/indexer/database.ts";
 import { indexedEntities } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
@@ -106,6 +107,17 @@ test("N-73 a page of a trace or a participant's records reads rows in proportion
       units.slice(-30).reverse(),
     );
   expect(await findRecords(sql, "unit", { party: OWNER, statuses: ["MADE"], limit: 30 })).toEqual([]);
+});
+
+test("N-73 a daily total reads only the newest events, says so, and does not overflow", async () => {
+  const { sql, writer } = await openIndex({ count: 0, rowsExaminedMax: 50_100 });
+  await writer.query(
+    `WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 51000)
+    INSERT INTO activity (height, position, time, company, metric, amount, unit) SELECT i, 0, i, ?, 'made', ?, 'pcs' FROM n`,
+    [textOf("acct", 0), Number.MAX_SAFE_INTEGER],
+  );
+  const { totals, isComplete } = await findTotals(sql, OWNER, "made", Nanos.of(0n));
+  expect([totals[0]?.days[0], isComplete]).toEqual([Number.MAX_SAFE_INTEGER, false]);
 });
 
 test("N-73 a large recall is counted in pages, and a common name or prefix finds the caller's old record", async () => {

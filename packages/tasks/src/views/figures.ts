@@ -1,6 +1,16 @@
-/** Yields and Shewhart control charts (ISO 7870-2). */
-import type { Dashboard, InspectionResult, Metric } from "@touchmark/api";
+/** The totals and yields of a dashboard, and Shewhart control charts (ISO 7870-2). */
+import {
+  type Dashboard,
+  type DashboardName,
+  getDashboard,
+  type InspectionResult,
+  type InspectionResults,
+  type Metric,
+} from "@touchmark/api";
+import { type CurrencyFormat, displayUnitOf } from "@touchmark/client/text";
 import type { Characteristic } from "@touchmark/state";
+import { purchaseCurrency } from "../purchasing/prices.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 /** Control limits from fewer points are provisional. */
 export const CONTROL_POINTS_MIN = 20;
@@ -20,6 +30,44 @@ export function totalsOf({ metrics }: Dashboard, metric: Metric) {
 /** One total for each day. Empty if there was no event. */
 export function daysOf(dashboard: Dashboard, metric: Metric, unit = ""): readonly number[] {
   return totalsOf(dashboard, metric)?.find((it) => it.unit === unit)?.days ?? [];
+}
+
+export interface Figures extends Dashboard {
+  readonly currencies: readonly CurrencyFormat[];
+}
+
+export async function readFigures(client: TaskClient, name: DashboardName): Promise<Figures> {
+  const dashboard = await client.api.call(getDashboard, { company: await client.me(), name });
+  const money = totalsOf(dashboard, "sales") ?? totalsOf(dashboard, "royalties") ?? [];
+  return {
+    ...dashboard,
+    currencies: await Promise.all(money.map((it) => purchaseCurrency(client, it.unit))),
+  };
+}
+
+export function metricUnits(figures: Figures, metrics: readonly Metric[]): readonly string[] {
+  return [...new Set(metrics.flatMap((it) => totalsOf(figures, it) ?? []).map((it) => it.unit))];
+}
+
+export const formatPercent = new Intl.NumberFormat("en-GB", { style: "percent", maximumFractionDigits: 1 })
+  .format;
+
+/** Formats values in the familiar unit that suits `size`, as in "1,250 kg". */
+export function quantityFormat(unit: string, size: number, currency?: CurrencyFormat) {
+  const { name, decimals } = currency ? { ...currency, name: unit } : displayUnitOf(size, unit);
+  const digits = {
+    minimumFractionDigits: currency?.decimals,
+    maximumFractionDigits: currency ? decimals : decimals + 1,
+  };
+  return (value: number) => `${(value / 10 ** decimals).toLocaleString("en-GB", digits)} ${name}`.trim();
+}
+
+export function metricFormat(figures: Figures, metric: Metric, unit: string) {
+  return quantityFormat(
+    unit,
+    total(daysOf(figures, metric, unit)),
+    figures.currencies.find((it) => it.code === unit),
+  );
 }
 
 /** First-pass yield: the share of production that was not scrap and has not failed an inspection. */
@@ -86,4 +134,22 @@ export function defectiveShareChart(results: readonly InspectionResult[]): reado
       specification: { upper: acceptanceNumber / size },
     };
   });
+}
+
+export function isOutlier({ value, control, specification }: ControlPoint): boolean {
+  return isOutside(value, control) || isOutside(value, specification);
+}
+
+export function controlCharts({ characteristics, items }: InspectionResults) {
+  const measured = characteristics.map((it, at) => ({
+    label: it.code,
+    points: individualsChart(items, at, it),
+    format: quantityFormat(it.unit, it.upper),
+  }));
+  const sampled = {
+    label: "Defective share of samples",
+    points: defectiveShareChart(items),
+    format: formatPercent,
+  };
+  return [...measured, sampled].filter((it) => it.points.length > 0);
 }

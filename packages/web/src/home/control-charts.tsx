@@ -3,8 +3,9 @@ import { idToText } from "@touchmark/core";
 import {
   CONTROL_POINTS_MIN,
   type ControlPoint,
-  defectiveShareChart,
-  individualsChart,
+  controlCharts,
+  type Figures,
+  isOutlier,
   isOutside,
 } from "@touchmark/tasks/views";
 import { useEffect, useState } from "preact/hooks";
@@ -16,11 +17,6 @@ import { type ChartSeries, TimeChart } from "../ui/chart.tsx";
 import { Select } from "../ui/forms/fields.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { countOf } from "../ui/text.ts";
-import { type Figures, formatPercent, quantityFormat } from "./panels.tsx";
-
-function isOutlier({ value, control, specification }: ControlPoint): boolean {
-  return isOutside(value, control) || isOutside(value, specification);
-}
 
 const SERIES: readonly (readonly [
   string,
@@ -37,21 +33,7 @@ const SERIES: readonly (readonly [
   ["Outlier", "marks", "--danger", (it) => (isOutlier(it) ? it.value : undefined)],
 ];
 
-function chartsOf({ characteristics, items }: InspectionResults) {
-  const measured = characteristics.map((it, at) => ({
-    label: it.code,
-    points: individualsChart(items, at, it),
-    format: quantityFormat(it.unit, it.upper),
-  }));
-  const sampled = {
-    label: "Defective share of samples",
-    points: defectiveShareChart(items),
-    format: formatPercent,
-  };
-  return [...measured, sampled].filter((it) => it.points.length > 0);
-}
-
-function ControlChart({ label, points, format }: ReturnType<typeof chartsOf>[number]) {
+function ControlChart({ label, points, format }: ReturnType<typeof controlCharts>[number]) {
   const series = SERIES.map(([name, kind, colour, of]) => ({
     label: name,
     kind,
@@ -98,7 +80,7 @@ export function ControlCharts({ figures }: { readonly figures: Figures }) {
   );
   useEffect(() => void (load.status === "loading" || load.reload()), [figures]);
   const render = (results: InspectionResults) => {
-    const charts = chartsOf(results);
+    const charts = controlCharts(results);
     const chart =
       charts.find((it) => it.label === code) ?? charts.find((it) => it.points.some(isOutlier)) ?? charts[0];
     if (chart === undefined)

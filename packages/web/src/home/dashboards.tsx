@@ -1,7 +1,10 @@
 /** What each role sees on its home page. */
 import { type DashboardName, EXPIRY_NOTICE_DAYS } from "@touchmark/api";
 import type { Role, StaffRole } from "@touchmark/state";
+import { valueOfLoad } from "../network/use-load.ts";
 import { recordPath } from "../records/record-link.tsx";
+import { Stat } from "../ui/card.tsx";
+import { useInbox } from "../views/use-inbox.ts";
 import { ControlCharts } from "./control-charts.tsx";
 import {
   countStat,
@@ -40,6 +43,14 @@ const ordersDue = listCard("Orders due", "ordersDue", {
 });
 const ordersDueStat = countStat("Orders due", "ordersDue", "overdue");
 
+function ApplicationCount() {
+  const load = useInbox(({ items, isComplete }) => {
+    const waiting = items.filter((it) => ["application.decide", "participant.verify"].includes(it.action));
+    return `${waiting.length}${isComplete ? "" : "+"}`;
+  });
+  return <Stat label="Applications waiting" value={valueOfLoad(load) ?? "–"} />;
+}
+
 export const DASHBOARDS: readonly DashboardView[] = [
   {
     name: "maker",
@@ -67,7 +78,7 @@ export const DASHBOARDS: readonly DashboardView[] = [
     ],
     cards: [
       listCard("Your lots", "stock", {
-        empty: "You have no lots.",
+        empty: "You have no lots in stock.",
         links: { "All lots": "/lists/lots" },
         action: TRACE,
       }),
@@ -162,7 +173,7 @@ export const DASHBOARDS: readonly DashboardView[] = [
     label: "Applications",
     roles: ["registrar"],
     action: ["Review applications", "/registrar"],
-    stats: [totalStat("Participants verified", "verified")],
+    stats: [() => <ApplicationCount />, totalStat("Participants verified", "verified")],
     cards: [dailyChart("Participants verified", "verified")],
   },
   {

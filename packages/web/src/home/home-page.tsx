@@ -1,8 +1,5 @@
-import { type DashboardName, getDashboard } from "@touchmark/api";
 import { employers } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
-import { purchaseCurrency } from "@touchmark/tasks/purchasing";
-import { totalsOf } from "@touchmark/tasks/views";
+import { type Figures, readFigures } from "@touchmark/tasks/views";
 import { useLocation } from "preact-iso";
 import { type Me, useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
@@ -17,20 +14,10 @@ import { Tabs } from "../ui/tabs.tsx";
 import { usePolling } from "../ui/use-polling.ts";
 import { InboxSummary } from "../views/inbox-page.tsx";
 import { DASHBOARDS, type DashboardView } from "./dashboards.tsx";
-import type { Figures } from "./panels.tsx";
 import "./home.css";
 
 /** The node adds up many rows for a dashboard, so it is not read after each block. */
 const REFRESH_MS = 20_000;
-
-async function readFigures(client: TaskClient, name: DashboardName): Promise<Figures> {
-  const dashboard = await client.api.call(getDashboard, { company: await client.me(), name });
-  const money = totalsOf(dashboard, "sales") ?? totalsOf(dashboard, "royalties") ?? [];
-  return {
-    ...dashboard,
-    currencies: await Promise.all(money.map((it) => purchaseCurrency(client, it.unit))),
-  };
-}
 
 function Dashboard({ view: { name, stats, cards, wide } }: { readonly view: DashboardView }) {
   const load = useRead((client) => readFigures(client, name), [name]);
@@ -74,7 +61,8 @@ export function HomePage() {
     label: it.label,
     isCurrent: it === view,
   }));
-  const action = view && (
+  // An auditor shares the certifier's dashboard, but cannot certify.
+  const action = view && (view.name !== "certifier" || me?.roles.includes("certifier")) && (
     <ButtonLink variant="primary" href={view.action[1]}>
       {view.action[0]}
     </ButtonLink>

@@ -1,13 +1,17 @@
 /** The parts of a dashboard. Each renders nothing if the reader's role does not cover its data. */
+import { DASHBOARD_DAYS, type DashboardListName, type DashboardRow, type Metric } from "@touchmark/api";
+import { formatUnit } from "@touchmark/client/text";
 import {
-  DASHBOARD_DAYS,
-  type Dashboard,
-  type DashboardListName,
-  type DashboardRow,
-  type Metric,
-} from "@touchmark/api";
-import { type CurrencyFormat, displayUnitOf, formatUnit } from "@touchmark/client/text";
-import { daysOf, total, totalsOf, yieldOf } from "@touchmark/tasks/views";
+  daysOf,
+  type Figures,
+  formatPercent,
+  metricFormat,
+  metricUnits,
+  quantityFormat,
+  total,
+  totalsOf,
+  yieldOf,
+} from "@touchmark/tasks/views";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { DAY_MS } from "../payments/earnings-summary.ts";
@@ -22,38 +26,17 @@ import { Select } from "../ui/forms/fields.tsx";
 import { countOf, formatCount } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 
-export interface Figures extends Dashboard {
-  readonly currencies: readonly CurrencyFormat[];
-}
 export type Panel = (figures: Figures) => ComponentChildren;
 
 const PERIOD = `Last ${DASHBOARD_DAYS} days`;
 const DAY_FORMAT = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", timeZone: "UTC" });
-export const formatPercent = new Intl.NumberFormat("en-GB", { style: "percent", maximumFractionDigits: 1 })
-  .format;
-
-/** Formats values in the familiar unit that suits `size`, as in "1,250 kg". */
-export function quantityFormat(unit: string, size: number, currency?: CurrencyFormat) {
-  const { name, decimals } = currency ? { ...currency, name: unit } : displayUnitOf(size, unit);
-  const digits = {
-    minimumFractionDigits: currency?.decimals,
-    maximumFractionDigits: currency ? decimals : decimals + 1,
-  };
-  return (value: number) => `${(value / 10 ** decimals).toLocaleString("en-GB", digits)} ${name}`.trim();
-}
-
-function formatOf(figures: Figures, metric: Metric, unit: string) {
-  return quantityFormat(
-    unit,
-    total(daysOf(figures, metric, unit)),
-    figures.currencies.find((it) => it.code === unit),
-  );
-}
 
 /** Quantities in different units cannot be added, so the note has the other units. */
 export function totalStat(label: string, metric: Metric): Panel {
   return (figures) => {
-    const sums = totalsOf(figures, metric)?.map((it) => formatOf(figures, metric, it.unit)(total(it.days)));
+    const sums = totalsOf(figures, metric)?.map((it) =>
+      metricFormat(figures, metric, it.unit)(total(it.days)),
+    );
     return (
       sums && <Stat label={label} value={sums[0] ?? "0"} note={[PERIOD, ...sums.slice(1)].join(", plus ")} />
     );
@@ -72,12 +55,8 @@ export function countStat(label: string, name: DashboardListName, urgency?: stri
   };
 }
 
-function unitsOf(figures: Figures, metrics: readonly Metric[]): readonly string[] {
-  return [...new Set(metrics.flatMap((it) => totalsOf(figures, it) ?? []).map((it) => it.unit))];
-}
-
 export const yieldStat: Panel = (figures) => {
-  const [unit = "", other] = unitsOf(figures, ["made", "scrapped"]);
+  const [unit = "", other] = metricUnits(figures, ["made", "scrapped"]);
   const { overall } = yieldOf(figures, unit);
   const note = other === undefined ? PERIOD : `${PERIOD}, of goods in ${formatUnit(unit)}`;
   return (
@@ -98,7 +77,7 @@ interface DailyProps {
 
 function DailyChart({ figures, title, description, metrics, shares }: DailyProps) {
   const [chosen, choose] = useState("");
-  const [[metric], units] = [metrics, unitsOf(figures, metrics)];
+  const [[metric], units] = [metrics, metricUnits(figures, metrics)];
   if (totalsOf(figures, metric) === undefined) return null;
   const unit = units.includes(chosen) ? chosen : units[0];
   const options = units.map((value) => ({ value, label: formatUnit(value) }));
@@ -127,7 +106,7 @@ function DailyChart({ figures, title, description, metrics, shares }: DailyProps
             },
           ]}
           formatTime={DAY_FORMAT.format}
-          formatValue={shares ? formatPercent : formatOf(figures, metric, unit)}
+          formatValue={shares ? formatPercent : metricFormat(figures, metric, unit)}
         />
       )}
     </Card>

@@ -29,6 +29,7 @@ interface TimeChartProps {
   readonly formatValue: (value: number) => string;
 }
 
+const DAY_MS = 86_400_000;
 const HEIGHT = 190;
 const SERIES_COLOURS = ["--accent", "--warning"];
 const FONT = '11px "Inter Variable", system-ui, sans-serif';
@@ -76,6 +77,8 @@ function optionsOf(element: HTMLElement, props: TimeChartProps): uPlot.Options {
     width: element.clientWidth,
     height: HEIGHT,
     ms: 1,
+    // Daily totals are in UTC, so their ticks must not be at local midnight.
+    tzDate: (ms) => (stepMs >= DAY_MS ? uPlot.tzDate(new Date(ms), "Etc/UTC") : new Date(ms)),
     legend: { markers: { width: 0, fill: (_, at) => `var(${variableOf(series, at - 1)})` } },
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
