@@ -1,9 +1,11 @@
+import { readFileSync } from "node:fs";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex } from "@touchmark/core";
 import { loggerReadingDigest } from "@touchmark/state";
 import * as purchasing from "@touchmark/tasks/purchasing";
 import { expect } from "vitest";
 import { scratchFile } from "../support/devnet.ts";
+import { pdfText } from "../support/pdf.ts";
 import { checkIntegrations } from "./support/integrations.ts";
 import { checkLabels } from "./support/labels.ts";
 import { taskStories } from "./support/story.ts";
@@ -65,6 +67,8 @@ taskStories("purchasing", {
     expect(await story.run(`shipment show "(00)${pallets[2]}" --as carl`)).toMatch(
       /pallet +200pcs of PIN-8, batch B200.*case +100pcs/s,
     );
+    await story.run(`shipment packing-slip ${pallets[2]} --out slip.pdf --as carl`);
+    expect(pdfText(readFileSync("slip.pdf"))).toMatch(new RegExp(`DN-1.*${pallets.join(".*")}`));
     expect(await story.failure(`shipment show ${pallets[2]} --as sue`)).toContain("none of your shipments");
     const changes = await story.watchBalances("mia");
     const scans = scratchFile("scans.txt", pallets.slice(0, 2).join("\r\n"));

@@ -1,14 +1,16 @@
 import { readFileSync } from "node:fs";
 import { op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
-import { Amount, assert, idToText, must, ZERO_DIGEST } from "@touchmark/core";
+import { Amount, assert, DAY, idToText, must, ZERO_DIGEST } from "@touchmark/core";
 import { orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { registerPart } from "@touchmark/tasks/designs";
 import { readTracking, sendPartDetails } from "@touchmark/tasks/messages";
 import * as shop from "@touchmark/tasks/shop";
 import { expect } from "vitest";
+import { pdfText } from "../support/pdf.ts";
 import { BUYING_STORIES } from "./support/buying-stories.ts";
+import { CHECKOUT_STORIES } from "./support/checkout-stories.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 const ADDRESS = '--name "Cy Young" --street "Torstr. 1" --town Berlin --country DE';
@@ -49,6 +51,10 @@ async function orderUnderstatedPart(story: Story): Promise<string> {
   return idToText("ordr", order);
 }
 
+async function printed(story: Story, line: string): Promise<string> {
+  return pdfText(readFileSync((await story.json(line))["file"] ?? ""));
+}
+
 taskStories("shop", {
   async "a maker publishes a card, and accepts, makes and ships an order that the buyer receives"(story) {
     await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy licensed --as ada');
@@ -57,8 +63,11 @@ taskStories("shop", {
       "already have",
     );
     const changes = await story.watchBalances("ada");
+    const spent = await story.watchBalances("cy");
     const { order = "" } = await story.json(`shop buy "Wheel hub" --qty 2 ${ADDRESS} --as cy`);
     await story.example(shop.withdrawRateCard);
+    expect(await story.failure(`shop packing-slip ${order} --as mia`)).toContain("after accepting");
+    expect(await printed(story, `shop receipt ${order} --out early.pdf --as mia`)).not.toContain("Torstr");
 
     await story.example(shop.acceptPurchase);
     expect(await story.example(shop.checkPurchaseFile)).toMatchObject({ isPriceCovered: true });
@@ -73,6 +82,12 @@ taskStories("shop", {
     expect(await readTracking(cy, id)).toMatchObject({ carrier: "DHL", number: "00340434161094042557" });
     expect(await story.example(shop.receivePurchase)).toMatchObject({ status: "SETTLED" });
     expect(await changes()).toEqual({ ada: 200 });
+    expect(await printed(story, 'shop receipt "Wheel hub" --as cy')).toContain(
+      `Total paid ${(-Number((await spent())["cy"]) / 100).toFixed(2)} EUR`,
+    );
+    const slip = await printed(story, 'shop packing-slip "Wheel hub" --as mia');
+    expect(slip).toMatch(/DHL.*Torstr\. 1.*WHEEL-HUB-2/);
+    expect(slip).not.toContain("EUR");
     expect(await story.run("unit thread WHEEL-HUB-2 --as cy")).toContain("by its own declaration");
   },
 
@@ -90,14 +105,20 @@ taskStories("shop", {
     expect(await story.json(`shop check-file ${order} --as mia`)).toMatchObject({ isPriceCovered: false });
     await story.example(shop.leavePurchase, { '"Wheel hub"': order });
     expect(await changes()).toEqual({ cy: 0, mia: 0 });
+    expect(await printed(story, `shop receipt ${order} --as cy`)).toMatch(
+      /Cancelled.*Refunded.*Total paid 0.00/,
+    );
 
-    await story.run('shop card set "FDM printing" --material PLA=0.1:black --as mia');
-    await story.run(`shop buy "Wheel hub" ${ADDRESS} --as cy`);
+    await story.run('shop card set "FDM printing" --material PLA=0.1:black --lead-time 2d --as mia');
+    const { order: second = "" } = await story.json(`shop buy "Wheel hub" ${ADDRESS} --as cy`);
+    const { terms } = (await resolve(await story.as("cy"), orders, second)).record;
+    expect(terms.dueAt - terms.acceptBy).toBe(DAY);
     for (const verb of ["accept", "made", "ship"]) await story.run(`shop ${verb} "Wheel hub" --as mia`);
     expect(await story.example(shop.reportPurchaseProblem)).toMatchObject({ status: "DISPUTED" });
   },
 
   ...BUYING_STORIES,
+  ...CHECKOUT_STORIES,
 
   async "a buyer reviews a completed order, the maker replies, and the buyer withdraws its text"(story) {
     await story.run("design create hub.stl --title Hub --price 0 --policy open --as ada");

@@ -1,14 +1,16 @@
 /** A new customer buys a product, on a network in members mode. SCREENSHOTS=DIR saves each page at two widths. */
+
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { webUrl } from "@touchmark/devnet";
+import { mailTo, webUrl } from "@touchmark/devnet";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { schemaErrors } from "../../support/bank-schemas.ts";
 import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
+import { pdfText } from "../../support/pdf.ts";
 import { DESKTOP, goTo, openBrowser, overflowOf, PHONE, recordRequests, settled } from "./support/browser.ts";
-import { button, card, fill, press, submitForm } from "./support/controls.ts";
+import { button, card, downloaded, fill, press, submitForm } from "./support/controls.ts";
 import { addAuthenticator, becomeNewDevice, confirmEmailAddress } from "./support/passkey.ts";
 
 const [NAME, STREET, TOWN] = ["Wilhelmina Quillfeather", "Zaunkoenigweg 17", "Potsdam"];
@@ -16,6 +18,7 @@ const [EMAIL, IBAN] = ["w.quillfeather@example.org", "DE89370400440532013000"];
 const MAKER_IBAN = "DE02120300000000202051";
 const [QUESTION, TRACKING_NUMBER] = ["Please ring the bell twice", "00340434161094042557"];
 const PERSONAL_DATA = ["Quillfeather", STREET, TOWN, EMAIL, IBAN, MAKER_IBAN, QUESTION, TRACKING_NUMBER];
+const MAIL_WAIT_MS = 120_000;
 const CLICKS_MAX = 8;
 const COUNT_CLICKS = `globalThis.clicks = 0; addEventListener("click", () => clicks++, true)`;
 
@@ -83,10 +86,20 @@ async function buy(page: Page, { actors }: TestDevnet): Promise<void> {
   await payAtTestBank(page);
   await page.getByText("from your balance").waitFor();
   await screenshot(page, "checkout-paid");
-  await button(page, "Place order").click();
+  // Choosing the country takes two clicks, which `selectOption` does not make. Placing and signing take two more.
+  expect(4 + (await page.evaluate<number>("clicks"))).toBeLessThanOrEqual(CLICKS_MAX);
+}
+
+async function orderFromEmail(page: Page, { actors }: TestDevnet): Promise<void> {
+  const newest = async () => (await mailTo(actors, EMAIL))[0]?.text ?? "";
+  await expect.poll(newest, { timeout: MAIL_WAIT_MS }).toContain("Your money has arrived");
+  expect(personalDataIn(await newest())).toEqual([]);
+  const link = /http\S+/.exec(await newest())?.[0] ?? "";
+  await becomeNewDevice(page, link.replace(new URL(page.url()).origin, ""));
+  await button(page, "Sign in with a passkey").click();
+  await Promise.all([STREET, "from your balance"].map((it) => page.getByText(it).waitFor()));
+  await press(page, "Place order");
   await page.getByText("to accept your order").waitFor();
-  // Choosing the country takes two clicks, which `selectOption` does not make.
-  expect(2 + (await page.evaluate<number>("clicks"))).toBeLessThanOrEqual(CLICKS_MAX);
 }
 
 async function makeAndShip(page: Page): Promise<void> {
@@ -99,6 +112,7 @@ async function makeAndShip(page: Page): Promise<void> {
   await delivery.getByText(STREET).waitFor();
   await screenshot(page, "maker-accepted");
   await submitForm(page, "Mark as made");
+  expect(pdfText(await downloaded(page, () => press(page, "Packing slip")))).toContain(STREET);
   await submitForm(page, "Mark as shipped", { Carrier: "DHL", "Tracking number": TRACKING_NUMBER });
 }
 
@@ -106,6 +120,7 @@ async function receiveAndReview(page: Page): Promise<void> {
   await card(page, "Delivery").getByText(TRACKING_NUMBER).waitFor();
   await screenshot(page, "shipped");
   await press(page, "I received it");
+  expect(pdfText(await downloaded(page, () => press(page, "Receipt")))).toMatch(/Completed.*Faceted planter/);
   await page.getByLabel("4 stars").check();
   await page.getByLabel("Your review").fill("A sturdy planter.");
   await screenshot(page, "received");
@@ -133,6 +148,7 @@ test("a visitor signs up, pays by bank transfer, orders, receives and reviews, a
   const buyerRequests = recordRequests(buyer);
   await addAuthenticator(buyer);
   await buy(buyer, devnet);
+  await orderFromEmail(buyer, devnet);
   const order = new URL(buyer.url()).pathname;
   await buyer.getByLabel("Your message").fill(QUESTION);
   await button(buyer, "Send message").click();
@@ -148,6 +164,16 @@ test("a visitor signs up, pays by bank transfer, orders, receives and reviews, a
   await card(maker, "Reviews").getByText("A sturdy planter.").waitFor();
   expect(await card(maker, "Reviews").innerText()).toContain("4.0 of 5 from 1 buyer");
   await screenshot(maker, "reviews");
+  await buyer.getByRole("link", { name: "Faceted planter" }).first().click();
+  await card(buyer, "Reviews").getByText("A sturdy planter.").waitFor();
+  await screenshot(buyer, "product-reviews");
+  await goTo(buyer, "/publish");
+  await card(buyer, "Ask your registrar for the designer role")
+    .getByLabel("Your message")
+    .fill("I design vases.");
+  await button(buyer, "Send message").click();
+  await buyer.getByRole("list", { name: "Conversation" }).getByText("I design vases.").waitFor();
+  await screenshot(buyer, "publish");
 
   await becomeNewDevice(buyer);
   await screenshot(buyer, "second-device");

@@ -22,7 +22,7 @@ test("an order holds the amount that its breakdown showed, and reaches the maker
     "Designer's royalty ada 2.00 EUR",
     "Community fund 0.60 EUR",
     "Price 40.00 EUR",
-    "Arbiter reserve returned unless an arbiter rules 2.00 EUR",
+    "Refundable deposit returned unless an arbiter rules 2.00 EUR",
     "Held now 42.00 EUR",
   ]);
   const { held } = await balanceOf(ben);

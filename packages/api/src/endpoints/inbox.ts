@@ -1,7 +1,7 @@
 /** What waits for a participant. The inbox has no proof, so every command checks its own records. */
 
 import { boolean, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
-import { choice, notifiers, orders } from "@touchmark/state";
+import { choice, isCurrencyCode, notifiers, orders } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import { INDEX_PROBLEMS, idText } from "../declaration/pages.ts";
 import { idParameter } from "../declaration/parameters.ts";
@@ -26,6 +26,7 @@ export const INBOX_ACTIONS = [
   "order.giveEvidence",
   "order.rule",
   "order.approveRuling",
+  "shop.checkout",
   "shop.accept",
   "shop.make",
   "shop.ship",
@@ -104,6 +105,20 @@ export const INBOX_ACTIONS = [
   "application.decide",
 ] as const;
 export type InboxAction = (typeof INBOX_ACTIONS)[number];
+
+/** The media type of a saved checkout's ticket. It states the balance at which the inbox lists `shop.checkout`. */
+export function ticketMediaType(currency: string, amount: number): string {
+  return `application/vnd.touchmark.checkout;currency=${currency};amount=${amount}`;
+}
+
+/** Undefined for a file that is not a ticket. */
+export function ticketPrice(mediaType: string) {
+  const [, currency = "", digits] = /;currency=(.+);amount=(\d+)$/.exec(mediaType) ?? [];
+  const amount = Number(digits);
+  return isCurrencyCode(currency) && mediaType === ticketMediaType(currency, amount)
+    ? { currency, amount }
+    : undefined;
+}
 
 const inboxItem = tuple({
   action: choice(INBOX_ACTIONS),

@@ -1,5 +1,5 @@
 import { commands } from "../session/command.ts";
 import { addPurchaseShow } from "./purchase-show.ts";
-import { addShipmentShow } from "./shipment-show.ts";
+import { addPackingSlip, addShipmentShow } from "./shipment-show.ts";
 
-export const addCommands = commands(addShipmentShow, addPurchaseShow);
+export const addCommands = commands(addShipmentShow, addPackingSlip, addPurchaseShow);

@@ -11,6 +11,7 @@ import {
   ssccIn,
 } from "@touchmark/tasks/purchasing";
 import { command } from "../session/command.ts";
+import { documentCommand } from "../session/document-command.ts";
 import { recordJson } from "../terminal/output.ts";
 
 export const addShipmentShow = command("shipment show <shipment>", {
@@ -60,3 +61,14 @@ export const addShipmentShow = command("shipment show <shipment>", {
   out.note("");
   out.verification(true);
 });
+
+export const addPackingSlip = documentCommand(
+  "shipment packing-slip <shipment>",
+  {
+    summary: "Save a shipment's packing slip as PDF",
+    argument: "The shipment's reference or id",
+    examples: ["shipment packing-slip DN-1 --as max"],
+  },
+  async ({ shipmentPackingSlip }, client, name) =>
+    shipmentPackingSlip(client, (await findShipment(client, name)).id),
+);

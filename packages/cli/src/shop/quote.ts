@@ -1,8 +1,9 @@
 import { LENGTH_UNITS, MODEL_FORMATS } from "@touchmark/client/files";
 import { idToText } from "@touchmark/core";
 import { ORDER_UNITS_MAX } from "@touchmark/state";
-import { formatDeadline, participantName, resolveVersion } from "@touchmark/tasks";
+import { formatDay, participantName, resolveVersion } from "@touchmark/tasks";
 import {
+  arrivalTime,
   describeOwnGoods,
   designGoods,
   findTown,
@@ -86,9 +87,7 @@ export const addQuoteCommand = command("shop quote <part>", {
       total: await cli.amount(it.total, it.currency),
       deposit: await cli.amount(it.deposit, it.currency),
       material: it.material,
-      arrives: cli.out.time(client.after(it.deliveryTime), (time) =>
-        formatDeadline(time).slice(0, "YYYY-MM-DD".length),
-      ),
+      arrives: cli.out.time(arrivalTime(client.now(), it.deliveryTime), formatDay),
       town: it.card.location.town,
       km: it.distanceKm,
       rating: cli.session.isJson ? rating : rating && ratingText(rating),

@@ -44,7 +44,13 @@ export {
   type Tolerance,
 } from "./catalogue/specification.ts";
 export { type OpenCascadeFactory, tessellate } from "./catalogue/step.ts";
-export { type Colour, renderThumbnail, type ThumbnailOptions } from "./catalogue/thumbnail.ts";
+export {
+  type Colour,
+  hasThumbnailSize,
+  recolourThumbnail,
+  renderThumbnail,
+  type ThumbnailOptions,
+} from "./catalogue/thumbnail.ts";
 export { type WaitForCopiesOptions, waitForCopies } from "./copies.ts";
 export {
   ageHeaderLimit,

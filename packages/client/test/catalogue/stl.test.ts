@@ -147,3 +147,15 @@ test("inverted columns that the rays miss one at a time cannot hide together", a
   expect(missed.length).toBeGreaterThan(16);
   expect(await isHidden(missed)).toBe(false);
 });
+
+const moved = (triangles: typeof BOX_TRIANGLES, by: number, scale = 1) =>
+  triangles.map((face) => face.map((corner) => corner.map((it) => it * scale + by)));
+
+test.each([
+  ["one box", BOX_TRIANGLES, 1],
+  ["three boxes apart", [0, 40, 80].flatMap((it) => moved(BOX_TRIANGLES, it)), 3],
+  ["two boxes that a third one overlaps", [0, 16, 8].flatMap((it) => moved(BOX_TRIANGLES, it)), 1],
+  ["a box with a cavity", [...BOX_TRIANGLES, ...moved(INVERTED, 2, 0.5)], 1],
+])("a model of %s has the right number of loose bodies", async (_, triangles, bodies) => {
+  expect((await read("box.stl", binaryStl(triangles))).measurements).toMatchObject({ bodies });
+});

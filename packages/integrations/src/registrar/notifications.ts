@@ -18,6 +18,8 @@ const TOO_MANY_REQUESTS = 429;
 /** Anyone can cause these for many participants at once. */
 const IGNORED: readonly InboxAction[] = ["rfq.bid", "proposal.memberVote", "participant.verify"];
 
+const CHECKOUT: InboxAction = "shop.checkout";
+
 const TABLE = `CREATE TABLE IF NOT EXISTS notifications (
   account BLOB PRIMARY KEY REFERENCES people (account) ON DELETE CASCADE,
   items TEXT NOT NULL DEFAULT '', mailed_at INTEGER NOT NULL DEFAULT 0, recovery TEXT NOT NULL DEFAULT '')`;
@@ -79,6 +81,22 @@ export class Notifications {
     };
   }
 
+  /** Every recipient gets the same links, so a reader of the email can do nothing with them. */
+  private reminder(added: readonly string[]): Omit<Mail, "to"> {
+    const checkouts = added.filter((it) => it.startsWith(`${CHECKOUT}:`)).length;
+    const paragraphs = [
+      checkouts > 0 &&
+        `Your money has arrived. Sign in on any device to check and place your order: ${this.origin}/checkout/saved`,
+      checkouts < added.length && `Something waits for you: ${this.origin}/inbox`,
+      `You can turn these emails off at ${this.origin}/account`,
+    ];
+    return {
+      subject:
+        checkouts > 0 ? "Your money has arrived: finish your order" : "Something waits for you on Touchmark",
+      text: paragraphs.filter(Boolean).join("\n\n"),
+    };
+  }
+
   /** Recorded before sending, so that a restart never repeats an email. */
   async remind(account: Id<"acct">, notices: readonly InboxNotice[], nowMs: number): Promise<void> {
     const [row, names] = [this.row(account), namesOf(notices)];
@@ -96,9 +114,8 @@ export class Notifications {
       return;
     }
     save(names, nowMs);
-    const text = `Something waits for you: ${this.origin}/inbox\n\nYou can turn these emails off at ${this.origin}/account`;
     await this.mailer
-      .send({ to: String(row["email"]), subject: "Something waits for you on Touchmark", text })
+      .send({ to: String(row["email"]), ...this.reminder(names.filter((it) => !known.has(it))) })
       .catch((error: unknown) => {
         // The next attempt follows after the usual interval.
         save(old, nowMs);

@@ -106,3 +106,16 @@ test("I-24 an erased person gets no email, and leaves no row", async () => {
   expect(await server.remind(5, INVOICE)).toBe(1);
   expect(server.people.db.all("SELECT * FROM notifications")).toEqual([]);
 });
+
+test("I-24 the email about a funded checkout has only fixed links, and still mentions other new items", async () => {
+  const server = new Server();
+  const checkout = { action: "shop.checkout", deadline: due } as const;
+  await server.remind(1, checkout);
+  await server.remind(2, checkout, ORDER);
+  await server.remind(3, checkout, checkout, INVOICE);
+  expect(server.sent.map((it) => it.text.match(/(?<=shop\.example)\S+/g))).toEqual([
+    ["/checkout/saved", "/account"],
+    ["/inbox", "/account"],
+    ["/checkout/saved", "/inbox", "/account"],
+  ]);
+});

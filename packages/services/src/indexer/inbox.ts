@@ -62,7 +62,7 @@ import {
 } from "./identity/inbox.ts";
 import { accountText, storedId } from "./ids.ts";
 import { type InboxContext, type InboxEntry, isMe } from "./inbox-rule.ts";
-import { holdEntries } from "./payments/inbox.ts";
+import { holdEntries, ticketEntries } from "./payments/inbox.ts";
 import { jobEntries, lotEntries, machineEntries } from "./production/inbox.ts";
 import { purchaseEntries, shipmentEntries, shortReceiptEntries } from "./purchasing/inbox.ts";
 import { recallEntries } from "./recalls/inbox.ts";
@@ -195,7 +195,10 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
     { party, statuses: ["WAITING", "PENDING", "CHALLENGED"] },
     requestEntries,
   );
-  await inbox.apply("file", files, { party, roles: ["owner"], statuses: ["LIVE"] }, fileEntries);
+  await inbox.apply("file", files, { party, roles: ["owner"], statuses: ["LIVE"] }, (ctx, it, id) => [
+    ...fileEntries(ctx, it, id),
+    ...ticketEntries(ctx, it),
+  ]);
   await inbox.apply("hold", holds, { party, roles: ["owner"] }, holdEntries);
   await addInvitations(inbox);
   await inbox.apply("acct", participants, { party, roles: ["auditor"] }, (ctx, _, id) =>

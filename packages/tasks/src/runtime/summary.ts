@@ -14,3 +14,8 @@ export async function moneyLine(
 export function formatDeadline(time: Nanos): string {
   return `${new Date(Number(time / MILLISECOND)).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 }
+
+/** The date in the user's time zone, for example "31 Jan 2027". */
+export function formatDay(time: Nanos): string {
+  return new Date(Number(time / MILLISECOND)).toLocaleDateString("en-GB", { dateStyle: "medium" });
+}

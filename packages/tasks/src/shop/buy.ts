@@ -1,4 +1,5 @@
 /** A-14: buying a part at the price of a maker's rate card. */
+
 import { InputError, op } from "@touchmark/client";
 import { LENGTH_UNITS } from "@touchmark/client/files";
 import { durationInWords } from "@touchmark/client/text";
@@ -27,13 +28,14 @@ import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
-import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { formatDay, moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
 import { orderReport } from "../trade/order-checks.ts";
 import { describeOwnGoods, designGoods, type Goods, type OwnGoods, ownGoods } from "./goods.ts";
 import { type MakerQuote, Market, noQuoteError } from "./market.ts";
-import { priceLines } from "./quote.ts";
+import { arrivalTime, priceLines } from "./quote.ts";
 import { parseCountry } from "./rate-card-text.ts";
+import { forgetCheckout, ticketRemoval } from "./shared-checkout.ts";
 
 const PAYMENT_STEP = "buy";
 const OTHER_OPTIONS = "Other options";
@@ -67,6 +69,7 @@ const buyFields = {
   currency: field.currency().under(OTHER_OPTIONS),
   /** For a caller that has shown the card's terms itself. */
   revision: field.provided<number>("Revision of the rate card", (it) => it).optional(),
+  ticket: field.provided<Id<"file">>("Ticket of a saved checkout", (it) => it).optional(),
 };
 
 type BuyInput = Values<typeof buyFields>;
@@ -84,18 +87,22 @@ export const buyPart = task({
   ],
   input: buyFields,
   async execute(client, input, run) {
-    const { name, street, postcode = "", town, country } = input;
+    const { name, street, postcode = "", town, country, ticket } = input;
     const address = { name, street, postcode, town, country };
     const salt = await run.remember("address salt", newAddressSalt);
     const digest = addressDigest(address, salt);
     if (input.file !== undefined) await refuseManagedAccount(client, "order a part from its own file");
     const source = await sourceOf(client, input);
-    const receipt = await run.submit(PAYMENT_STEP, () => prepareOrder(client, run, input, source, digest));
+    const receipt = await run.submit(PAYMENT_STEP, async () => [
+      ...(ticket === undefined ? [] : [await ticketRemoval(client, ticket)]),
+      await prepareOrder(client, run, input, source, digest),
+    ]);
     const { order } = receipt.event("order.placed");
     client.progress({ message: "Sending your address to the maker" });
     if ((await managedAccountOf(client)) === undefined) await sendAddress(client, order, address, salt);
     else await sendAddressAsManaged(client, run, order, address, salt);
     if (source.own !== undefined) await sendPartDetails(client, order, partDetails(source.own));
+    if (ticket !== undefined) await forgetCheckout(client, ticket);
     return { order };
   },
   report: ({ client, result }) =>
@@ -193,7 +200,7 @@ async function confirmPurchase(
     notes: [
       ...notes,
       `Delivery to ${[name, street, postcode, town, country].filter(Boolean).join(", ")}.`,
-      `It should arrive by ${formatDeadline(client.after(price.deliveryTime))}.`,
+      `It should arrive by ${formatDay(arrivalTime(client.now(), price.deliveryTime))}.`,
       ...purchaseTerms(card),
     ],
   });

@@ -67,6 +67,8 @@ export async function ownGoods(
   const unit = confirmed ?? measurements.unit ?? "mm";
   if (confirmed === undefined && likelyUnit(measurements) !== unit)
     client.warn(`${file.name} is very small in millimetres. If it has another unit, give that unit.`);
+  if ((measurements.bodies ?? 1) > 1)
+    client.warn(`${file.name} has ${measurements.bodies} loose bodies, which are made as separate pieces.`);
   const geometry = inMillimetres(measurements, unit);
   return { title: file.name, part: { size: geometry }, file, unit, geometry };
 }

@@ -5,6 +5,7 @@ export * from "./goods.ts";
 export * from "./market.ts";
 export * from "./price-check.ts";
 export {
+  arrivalTime,
   type Choice,
   distanceToMaker,
   type Part,
@@ -16,4 +17,5 @@ export {
 export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
 export * from "./reviews.ts";
+export * from "./shared-checkout.ts";
 export { findTown, type Position, type Town, townsOf } from "./towns.ts";

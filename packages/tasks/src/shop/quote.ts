@@ -1,6 +1,6 @@
 /** Computes a part's price from a rate card. The same inputs give the same price for the buyer and for the maker. */
 import type { Dimensions } from "@touchmark/client/files";
-import { Amount, Duration } from "@touchmark/core";
+import { Amount, addNanos, Duration, MILLISECOND, Nanos } from "@touchmark/core";
 import {
   BPS,
   bpsOf,
@@ -47,7 +47,7 @@ type PriceLineKind = "making" | "royalty" | "fund" | "shipping" | "tax";
 const PRICE_LINE_LABELS: Readonly<Record<PriceLineKind, string>> = {
   making: "Making",
   royalty: "Designer's royalty",
-  fund: "Network fee",
+  fund: "Community fund",
   shipping: "Shipping",
   tax: "Tax",
 };
@@ -187,4 +187,14 @@ export function priceLines({
   return (["making", "royalty", "fund", "shipping", "tax"] as const)
     .filter((it) => lines[it] > 0 || it === "shipping")
     .map((it) => ({ label: PRICE_LINE_LABELS[it], amount: lines[it] }));
+}
+
+/** As `Date.getDay` numbers Saturday and Sunday. */
+const WEEKEND = [6, 0];
+
+/** When a parcel should arrive. An estimate on a weekend, in the user's time zone, moves to Monday. */
+export function arrivalTime(from: Nanos, duration: Duration): Nanos {
+  const date = new Date(Number(addNanos(from, duration) / MILLISECOND));
+  while (WEEKEND.includes(date.getDay())) date.setDate(date.getDate() + 1);
+  return Nanos.of(BigInt(date.getTime()) * MILLISECOND);
 }

@@ -5,6 +5,7 @@ import { formatShare, parseShare } from "@touchmark/client/files";
 import { type CurrencyFormat, formatDecimal, parseMoney } from "@touchmark/client/text";
 import { durationFromText, durationToText } from "@touchmark/core";
 import type { CardMaterial, RateCard, ShippingZone } from "@touchmark/state";
+import type { DeliveryAddress } from "../messages/order-details.ts";
 
 const EU = "AT BE BG CY CZ DE DK EE ES FI FR GR HR HU IE IT LT LU LV MT NL PL PT RO SE SI SK".split(" ");
 const WORLD = "world";
@@ -123,4 +124,23 @@ export function rateCardEntries(card: RateCard, { decimals }: CurrencyFormat) {
     taxBps: formatShare(card.taxBps),
     deposit: amount(card.terms.arbiterFee),
   };
+}
+
+/** As on an envelope. */
+export function addressLines({
+  name,
+  street,
+  postcode,
+  town,
+  country,
+  phone,
+}: DeliveryAddress): readonly string[] {
+  const lines = [
+    name,
+    ...street.split("\n"),
+    `${postcode} ${town}`,
+    REGION_NAMES.of(country) ?? country,
+    phone ?? "",
+  ];
+  return lines.map((it) => it.trim()).filter(Boolean);
 }

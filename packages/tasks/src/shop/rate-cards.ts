@@ -208,7 +208,8 @@ export async function draftRateCard(
       // Choosing again replaces an arbiter that has left since the card was published.
       ...(current && (await chooseArbiters(client, { maker: current.maker }))),
       ...(deposit !== undefined && { bond: deposit, arbiterFee: deposit }),
-      acceptWithin: leadTime < ACCEPT_WITHIN ? leadTime : ACCEPT_WITHIN,
+      // Both periods start with the order, so a maker that accepts late still has half of the lead time.
+      acceptWithin: leadTime / 2n < ACCEPT_WITHIN ? Duration.of(leadTime / 2n) : ACCEPT_WITHIN,
     },
   };
 }

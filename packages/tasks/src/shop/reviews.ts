@@ -104,6 +104,27 @@ export async function readReviews(client: TaskClient, maker: Id<"acct">, page = 
   return { rating, reviews: (await Promise.all(numbers.map((it) => readReview(client, maker, it)))).flat() };
 }
 
+const LATEST_REVIEWS_MAX = 6;
+
+/**
+ * The newest reviews of the first few of these makers that have any. Each gets an equal share, so that one maker
+ * cannot displace the others. The ledger does not say which design a review is about.
+ */
+export async function readLatestReviews(client: TaskClient, makers: readonly Id<"acct">[]) {
+  const distinct = [...new Map(makers.map((it) => [idToText("acct", it), it])).values()];
+  const rated = await loadRatings(client, distinct);
+  const reviewed = distinct
+    .map((maker) => ({ maker, count: rated.get(idToText("acct", maker))?.reviews ?? 0 }))
+    .filter((it) => it.count > 0)
+    .slice(0, LATEST_REVIEWS_MAX);
+  const reads = reviewed.flatMap(({ maker, count }) =>
+    Array.from({ length: Math.min(count, Math.floor(LATEST_REVIEWS_MAX / reviewed.length)) }, async (_, at) =>
+      (await readReview(client, maker, count - 1 - at)).map((it) => ({ ...it, maker })),
+    ),
+  );
+  return (await Promise.all(reads)).flat().sort((a, b) => Number(b.at - a.at));
+}
+
 export async function readOrderReview(
   client: TaskClient,
   order: Id<"ordr">,

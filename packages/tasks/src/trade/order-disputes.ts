@@ -304,7 +304,7 @@ export async function describeSettlement(
     notes.push(
       `Fees of ${await client.money(fees, currency)} have already been paid to the inspector or others, and are not refunded.`,
     );
-  notes.push("The rest of the maker's bond and the buyer's arbiter reserve is returned.");
+  notes.push("The rest of the maker's bond and the buyer's deposit is returned.");
   return {
     lines: [
       await moneyLine(client, "Paid out", payoutTotal(payouts), currency),

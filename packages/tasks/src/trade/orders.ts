@@ -269,7 +269,7 @@ async function confirmPlacement(client: TaskClient, terms: Terms, isFirm: boolea
     title: `Order ${await describeGoods(client, terms)} from ${maker} at ${await client.money(unitPrice, currency)} each`,
     lines: [
       ...(await buyerLines(client, terms)),
-      await moneyLine(client, "Arbiter reserve, returned unless one rules", arbiterFee, currency),
+      await moneyLine(client, "Refundable deposit, for an arbiter's fee", arbiterFee, currency),
       await moneyLine(client, "Total held now", escrow + arbiterFee, currency),
     ],
     notes: [

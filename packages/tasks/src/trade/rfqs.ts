@@ -204,7 +204,7 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
     lines: [
       await moneyLine(client, "You pay at most", orderTotal(dearest), currency),
       ...(await plannedLines(client, dearest, { isMakerKnown: false })),
-      await moneyLine(client, "Arbiter reserve, returned unless one rules", arbiterFee, currency),
+      await moneyLine(client, "Refundable deposit, for an arbiter's fee", arbiterFee, currency),
       await moneyLine(client, "Deposit, paid to the bidders if you back out", bond, currency),
       ...(bonus ? [await moneyLine(client, "Bonus for an early winning bid, at most", bonus, currency)] : []),
       await moneyLine(client, "Total held now", total, currency),

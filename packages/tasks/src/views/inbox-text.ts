@@ -25,6 +25,7 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
   "order.giveEvidence": ["Give evidence in a disputed order"],
   "order.rule": ["Rule on a disputed order", "order.show"],
   "order.approveRuling": ["Read a ruling, and approve it to settle at once", "order.show"],
+  "shop.checkout": ["Place your saved order, now that the money has arrived", "file.show"],
   "shop.accept": ["Accept or reject a new order"],
   "shop.make": ["Make an order, and mark it as made"],
   "shop.ship": ["Ship an order that you have made"],

@@ -55,6 +55,8 @@ export interface Checkout {
   readonly qty: number;
   readonly address: Omit<DeliveryAddress, "phone">;
   readonly attempt?: OrderAttempt;
+  /** Set while other devices can finish the order. The choices above cannot change meanwhile. */
+  readonly ticket?: Id<"file"> | undefined;
 }
 
 /** What the checkout page showed when the user last chose to place the order. */

@@ -20,7 +20,9 @@ import { Confidential } from "../records/confidential.tsx";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink } from "../records/links.tsx";
+import { PreviewColour } from "../records/preview-colour.ts";
 import { WarningNotices } from "../records/warnings.tsx";
+import { ProductReviews } from "../reviews/maker-reviews.tsx";
 import { BuyCard } from "../shop/buy-card.tsx";
 import { MakerList } from "../shop/maker-list.tsx";
 import { useStartCheckout } from "../shop/place-order.ts";
@@ -114,6 +116,7 @@ function Sections(view: SectionsProps) {
 
 interface LayoutProps {
   readonly view: SectionsProps;
+  readonly colour?: string;
   readonly buying?: ComponentChildren;
   readonly makers?: ComponentChildren;
   /** Further ways to order. */
@@ -128,17 +131,24 @@ function ShopSections({
   const { id: version, title } = layout.view;
   const goods = { kind: "design", title, version } as const;
   const props = { prices: usePrices(market, part, goods), onBuy: useStartCheckout(goods) };
-  return <Layout {...layout} buying={<BuyCard {...props} />} makers={<MakerList {...props} />} />;
+  const { quotes, options } = props.prices;
+  const makers = [
+    <MakerList {...props} />,
+    <ProductReviews makers={valueOfLoad(quotes)?.map((it) => it.card.maker) ?? []} />,
+  ];
+  return <Layout {...layout} colour={options.colour} buying={<BuyCard {...props} />} makers={makers} />;
 }
 
-function Layout({ view, buying, makers, other }: LayoutProps) {
+function Layout({ view, buying, makers, other, colour = "" }: LayoutProps) {
   return (
     <>
       <WarningNotices of={view.idText} />
       <StatusNotices {...view} />
       <div class="design-layout">
         <div class="design-column">
-          <DesignGallery {...view} />
+          <PreviewColour.Provider value={colour}>
+            <DesignGallery {...view} />
+          </PreviewColour.Provider>
           {makers}
           <About {...view} />
           <BillCard id={view.id} bill={view.page.bill} />

@@ -7,13 +7,15 @@ import type { Found, TaskClient } from "@touchmark/tasks";
 import { createDesign, mayRemix } from "@touchmark/tasks/designs";
 import { PencilRuler } from "lucide-preact";
 import { useLocation } from "preact-iso";
+import { useActingConnection } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
+import { Conversation } from "../messages/conversation.tsx";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
-import { Button } from "../ui/button.tsx";
+import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { RadioGroup } from "../ui/forms/fields.tsx";
@@ -41,10 +43,25 @@ export function PublishPage() {
       {(it) => <PublishForm parent={it} />}
     </Read>
   );
+  const registrar = useActingConnection()?.record.registrar;
   const noRole = (
-    <EmptyCard icon={PencilRuler} title="Only designers can publish">
-      Ask a registrar to give you the designer role.
-    </EmptyCard>
+    <>
+      <EmptyCard
+        icon={PencilRuler}
+        title="Become a designer to publish"
+        actions={<ButtonLink href="/upload">Order your own part instead</ButtonLink>}
+      >
+        Designers earn royalties, so a registrar checks who they are before it gives them the role. You need
+        no role to have your own model made.
+      </EmptyCard>
+      {registrar && (
+        <Conversation
+          subject={{ kind: "application" }}
+          peer={registrar}
+          title="Ask your registrar for the designer role"
+        />
+      )}
+    </>
   );
   return (
     <Page

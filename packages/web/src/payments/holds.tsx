@@ -25,8 +25,8 @@ import { Time } from "../ui/time.tsx";
 import { PaidFor } from "./paid-for.tsx";
 
 const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: string]>> = {
-  escrow: ["Order payment", "Paid out when the order settles"],
-  arbiterReserve: ["Reserve for an arbiter", "Returns to you unless an arbiter rules"],
+  escrow: ["Order payment", "Paid out when the order is completed"],
+  arbiterReserve: ["Refundable deposit", "Returns to you unless an arbiter rules"],
   makerBond: ["Maker's bond", "Returns to you if you deliver as agreed"],
   rfqBudget: ["Budget for quotes", "Pays for the winning bid, and the rest returns"],
   rfqDeposit: ["Deposit for quotes", "Returns to you unless you cancel after bids"],
@@ -42,7 +42,7 @@ const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: st
   withheldRoyalties: ["Contested royalties", "Yours only if your contest is upheld"],
   reportBond: ["Bond for a seal report", "Returns to you unless the seal is genuine"],
   contractEscrow: ["Service contract", "Pays for each period, and the rest returns with the deposit"],
-  contractBond: ["Reserve for an arbiter", "Returns to you unless you lose a dispute"],
+  contractBond: ["Refundable deposit", "Returns to you unless you lose a dispute"],
   recallFund: ["Refunds for a recall", "What owners do not claim returns at the deadline"],
   coreDeposit: ["Core deposit", "Returns to you if you return a used unit in time"],
   warrantorStake: ["Arbiter's fee for a warranty claim", "Returns to you unless the claim is upheld"],

@@ -1,6 +1,6 @@
 /** Where an order from the shop stands, and the next action of the viewer. */
 
-import { addNanos, idToText } from "@touchmark/core";
+import { idToText } from "@touchmark/core";
 import type { CancellationReason } from "@touchmark/state";
 import type { AnyTask, Entries, TaskClient, TaskReport } from "@touchmark/tasks";
 import * as shop from "@touchmark/tasks/shop";
@@ -137,7 +137,7 @@ function BuyerStage({ view }: ActionProps) {
   const { status, terms, purchase, until, shippedAt } = view.order;
   const maker = <ParticipantName id={terms.maker} />;
   const deadline = until !== undefined && <Time isDate value={until} />;
-  const arrival = <Time isDate value={addNanos(shippedAt ?? terms.dueAt, purchase.transitTime)} />;
+  const arrival = <Time isDate value={shop.arrivalTime(shippedAt ?? terms.dueAt, purchase.transitTime)} />;
   if (status === "PLACED")
     return (
       <Stage

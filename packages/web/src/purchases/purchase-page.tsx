@@ -1,18 +1,28 @@
 /** The page of an order from the shop. It uses a customer's words, and keeps the ledger's under "Details". */
 
-import { addNanos, idToText } from "@touchmark/core";
+import { idToText } from "@touchmark/core";
 import { orderTotal } from "@touchmark/state";
 import { goodsOfOrder } from "@touchmark/tasks";
 import type { AddressReading } from "@touchmark/tasks/messages";
-import { describeSize, makerReceipts, type OrderedPart, orderPriceLines } from "@touchmark/tasks/shop";
+import {
+  addressLines,
+  arrivalTime,
+  describeSize,
+  makerReceipts,
+  type OrderedPart,
+  orderPriceLines,
+} from "@touchmark/tasks/shop";
 import type { ComponentChildren } from "preact";
+import { useHasMessages } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { countryName } from "../identity/countries.ts";
 import { Conversation } from "../messages/conversation.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
+import { DocumentButton } from "../records/document-button.tsx";
 import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { AmountRow } from "../records/payouts.tsx";
+import { PreviewColour } from "../records/preview-colour.ts";
 import { WarningNotices } from "../records/warnings.tsx";
 import { OrderReview } from "../reviews/order-review.tsx";
 import { PendingDecisions } from "../trade/order-proposals.tsx";
@@ -60,7 +70,9 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
   return (
     <Card>
       <div class="with-picture purchase-product">
-        <DesignImage version={terms.version} />
+        <PreviewColour.Provider value={purchase.colour}>
+          <DesignImage version={terms.version} />
+        </PreviewColour.Provider>
         <div>
           <h2>
             {part?.details ? <bdi>{part.details.fileName}</bdi> : <DesignLink version={terms.version} />}
@@ -89,6 +101,17 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
           <AmountRow label="Refundable deposit" amount={deposit} currency={currency} />
         )}
       </dl>
+      {useHasMessages() && (
+        <div class="row">
+          <DocumentButton title="Receipt" read={(it, client) => it.orderReceipt(client, view.id)} />
+          {party === "maker" && order.committedAt !== undefined && order.status !== "CANCELLED" && (
+            <DocumentButton
+              title="Packing slip"
+              read={(it, client) => it.orderPackingSlip(client, view.id)}
+            />
+          )}
+        </div>
+      )}
       {hasPassports && units.length > 0 && (
         <Disclosure
           summary={units.length === 1 ? "Product passport" : "Product passports"}
@@ -113,11 +136,14 @@ const OPEN_PASSPORTS_MAX = 4;
 
 function Address({ view, reading }: ViewProps & { readonly reading: AddressReading }) {
   const country = countryName(view.order.purchase.country);
-  if (reading.status === "complete") {
-    const { name, street, postcode, town, phone } = reading.address;
-    const lines = [name, ...street.split("\n"), `${postcode} ${town}`, country, phone];
-    return <address>{lines.map((it) => it && <div dir="auto">{it}</div>)}</address>;
-  }
+  if (reading.status === "complete")
+    return (
+      <address>
+        {addressLines(reading.address).map((it) => (
+          <div dir="auto">{it}</div>
+        ))}
+      </address>
+    );
   if (reading.status === "withheld")
     return (
       <>
@@ -149,7 +175,7 @@ function Shipment({ view, delivery: { address, tracking } }: ViewProps & { reado
         ["Shipped", shippedAt !== undefined && <Time isDate value={shippedAt} />],
         [
           "Expected by",
-          isAwaited && <Time isDate value={addNanos(shippedAt ?? terms.dueAt, purchase.transitTime)} />,
+          isAwaited && <Time isDate value={arrivalTime(shippedAt ?? terms.dueAt, purchase.transitTime)} />,
         ],
         ["Received", deliveredAt !== undefined && <Time isDate value={deliveredAt} />],
         ["Carrier", tracking && <bdi>{tracking.carrier}</bdi>],

@@ -199,7 +199,7 @@ function Preview({ entries }: { readonly entries: Entries }) {
                 </dl>
                 <p class="muted small">
                   In {price.material}, delivered to {countryName(price.country)}. You receive all of it except
-                  the network fee. A designer's royalty is added on top.
+                  the community fund's share. A designer's royalty is added on top.
                 </p>
               </>
             )

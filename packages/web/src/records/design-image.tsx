@@ -1,12 +1,14 @@
 /** A design's images, shown only if they match the digests on the ledger. */
+
 import { type Id, idToText } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
 import { imagesAmong, metadataAmong, readImage, type TaskClient, versionFiles } from "@touchmark/tasks";
 import { Box } from "lucide-preact";
-import { useEffect, useState } from "preact/hooks";
-import { valueOfLoad } from "../network/use-load.ts";
+import { useContext, useEffect, useState } from "preact/hooks";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { cached, useCached } from "./cache.ts";
 import { DesignLink } from "./links.tsx";
+import { inColour, PreviewColour } from "./preview-colour.ts";
 import "./design-image.css";
 
 /** Each image fills the width of its parent, at a ratio of 4:3. */
@@ -44,10 +46,16 @@ export function AttachedImage({ image, alt = "" }: ImageProps & { readonly image
 
 /** The caller must have checked that the blob is a raster image, and set its type. */
 export function BlobImage({
-  blob,
+  blob: original,
   isLoading,
   alt = "",
 }: ImageProps & { readonly blob: Blob | undefined; readonly isLoading?: boolean }) {
+  const colour = useContext(PreviewColour);
+  const coloured = useLoad(
+    async () => original && inColour(original, colour).catch(() => original),
+    [original, colour],
+  );
+  const blob = colour === "" ? original : valueOfLoad(coloured);
   const [url, setUrl] = useState<string>();
   const [isBroken, setBroken] = useState(false);
   useEffect(() => {
@@ -56,7 +64,7 @@ export function BlobImage({
     setBroken(false);
     return () => created && URL.revokeObjectURL(created);
   }, [blob]);
-  const isBusy = isLoading || (blob !== undefined && url === undefined);
+  const isBusy = isLoading || (original !== undefined && url === undefined);
   const isShown = url !== undefined && !isBroken;
   return (
     <span class="design-image" aria-busy={isBusy}>

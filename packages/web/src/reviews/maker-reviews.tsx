@@ -1,7 +1,8 @@
 import { type Id, idToText } from "@touchmark/core";
-import { ratingText, readReviews } from "@touchmark/tasks/shop";
+import { ratingText, readLatestReviews, readReviews } from "@touchmark/tasks/shop";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -34,6 +35,23 @@ export function MakerReviews({ maker }: { readonly maker: Id<"acct"> }) {
           </div>
         )}
       </Loaded>
+    </Card>
+  );
+}
+
+export function ProductReviews({ makers }: { readonly makers: readonly Id<"acct">[] }) {
+  if (makers.length === 0) return null;
+  return (
+    <Card title="Reviews" description="From completed orders with these makers, for this or another product.">
+      <Read read={(client) => readLatestReviews(client, makers)} inputs={[makers.join()]}>
+        {(reviews) =>
+          reviews.length === 0 ? (
+            <p class="muted">No reviews yet.</p>
+          ) : (
+            reviews.map((it) => <Review review={it} maker={it.maker} />)
+          )
+        }
+      </Read>
     </Card>
   );
 }

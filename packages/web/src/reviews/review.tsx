@@ -1,12 +1,13 @@
-import { idToText } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import type { ShownReview } from "@touchmark/tasks/shop";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { ParticipantLink } from "../records/links.tsx";
 import { Time } from "../ui/time.tsx";
 import { Stars } from "./rating.tsx";
 
-export function Review({ review }: { readonly review: ShownReview }) {
+export function Review({ review, maker }: { readonly review: ShownReview; readonly maker?: Id<"acct"> }) {
   const { author, stars, at, comment, replyText, isCounted } = review;
   const client = useClient();
   const record = valueOfLoad(
@@ -22,6 +23,11 @@ export function Review({ review }: { readonly review: ShownReview }) {
           {!isCounted && " · Not counted in the rating"}
         </span>
       </p>
+      {maker && (
+        <p class="muted small">
+          Made by <ParticipantLink id={maker} />
+        </p>
+      )}
       {comment !== undefined && <p dir="auto">{comment}</p>}
       {replyText !== undefined && (
         <blockquote>

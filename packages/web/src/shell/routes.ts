@@ -80,6 +80,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/maintenance": async () => (await import("../service/fleet-page.tsx")).FleetPage,
   "/maintenance/:unit": async () => (await import("../service/unit-page.tsx")).UnitMaintenancePage,
   "/upload": async () => (await import("../shop/upload-page.tsx")).UploadPage,
+  "/checkout/saved": async () => (await import("../shop/saved-checkout-page.tsx")).SavedCheckoutPage,
   "/checkout": async () => (await import("../shop/checkout-page.tsx")).CheckoutPage,
   "/trace/:goods": async () => (await import("../supply-chain/trace-page.tsx")).TracePage,
   "/assemblies": async () => (await import("../trade/assemblies-page.tsx")).AssembliesPage,

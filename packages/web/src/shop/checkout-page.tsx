@@ -1,15 +1,24 @@
 import { idToText } from "@touchmark/core";
 import { balances } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { designGoods, type MakerQuote, Market, noQuoteError, purchaseTerms } from "@touchmark/tasks/shop";
+import {
+  addressLines,
+  designGoods,
+  type MakerQuote,
+  Market,
+  noQuoteError,
+  purchaseTerms,
+} from "@touchmark/tasks/shop";
 import { CircleCheck, ShoppingCart } from "lucide-preact";
-import { useMemo, useRef } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { useMe } from "../account/account.ts";
+import { useMe, useWorkplace } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
+import { ActionButton } from "../account/action-button.tsx";
 import type { Checkout, OrderAttempt } from "../account/database.ts";
 import { useLiveRead, useRead } from "../account/reads.tsx";
 import { deleteCheckout, savedCheckout, updateCheckout } from "../account/saved-checkout.ts";
+import { SignedIn } from "../account/signed-in.tsx";
 import { countryOptions } from "../identity/countries.ts";
 import { SignUp } from "../identity/sign-up.tsx";
 import { type Load, valueOfLoad } from "../network/use-load.ts";
@@ -24,14 +33,20 @@ import { signInLink } from "../ui/sign-in-link.ts";
 import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { CheckoutGoods, CheckoutPrice } from "./checkout-summary.tsx";
 import { setDestination } from "./destination.tsx";
-import { placeOrder, unfinishedAttempt } from "./place-order.ts";
+import {
+  placeOrder,
+  saveForOtherDevices,
+  syncCheckout,
+  ticketCancellation,
+  unfinishedAttempt,
+} from "./place-order.ts";
 
 interface CheckoutProps {
   readonly checkout: Checkout;
 }
 
 export function CheckoutPage() {
-  const checkout = savedCheckout.value;
+  const [checkout, me] = [savedCheckout.value, useMe()];
   if (checkout === undefined)
     return (
       <Page title="Checkout">
@@ -40,7 +55,8 @@ export function CheckoutPage() {
           title="You have nothing to check out"
           actions={<ButtonLink href="/">Go to the shop</ButtonLink>}
         >
-          Choose a design, or upload your own part.
+          Choose a design, upload your own part, or{" "}
+          <a href="/checkout/saved">continue an order from another device</a>.
         </EmptyCard>
       </Page>
     );
@@ -48,7 +64,11 @@ export function CheckoutPage() {
   const href = goods.kind === "design" ? `/designs/${idToText("vers", goods.version)}` : "/upload";
   return (
     <Page title="Checkout" back={{ href, label: "Change your order" }}>
-      <CheckoutOrFinish key={checkout.id} checkout={checkout} />
+      {checkout.ticket && me === undefined ? (
+        <SignedIn to="finish your order">{() => null}</SignedIn>
+      ) : (
+        <CheckoutOrFinish key={checkout.id} checkout={checkout} />
+      )}
     </Page>
   );
 }
@@ -57,7 +77,15 @@ type PlaceOrder = (agreed: OrderAttempt) => Promise<void>;
 
 function CheckoutOrFinish({ checkout }: CheckoutProps) {
   const [act, { route }] = [useAction(), useLocation()];
-  const unfinished = useRead((client) => unfinishedAttempt(client, savedCheckout.peek() ?? checkout));
+  const unfinished = useRead(async (client) => {
+    const current = savedCheckout.peek() ?? checkout;
+    return (
+      (await unfinishedAttempt(client, current)) ??
+      ((await syncCheckout(client, current)) ? undefined : "ended")
+    );
+  });
+  // Signing up replaces the client, which renders the form anew.
+  const [isNewAccount, setNewAccount] = useState(false);
   const place: PlaceOrder = async (agreed) => {
     await act({
       title: "Placing your order",
@@ -72,7 +100,21 @@ function CheckoutOrFinish({ checkout }: CheckoutProps) {
     <Loaded load={unfinished}>
       {(attempt) =>
         attempt === undefined ? (
-          <CheckoutForm checkout={checkout} place={place} />
+          <CheckoutForm
+            checkout={checkout}
+            place={place}
+            isNewAccount={isNewAccount}
+            setNewAccount={setNewAccount}
+          />
+        ) : attempt === "ended" ? (
+          <EmptyCard
+            icon={CircleCheck}
+            title="This checkout has ended"
+            actions={<Button onClick={deleteCheckout}>Close it</Button>}
+          >
+            It was ordered or discarded on another device, or belongs to another account.{" "}
+            <a href="/orders">See your orders</a>.
+          </EmptyCard>
         ) : (
           <FinishOrder checkout={checkout} finish={() => place(attempt)} />
         )
@@ -123,8 +165,20 @@ function useMissingFunds(price: MakerQuote | undefined): Load<number | undefined
   return useLiveRead(read, [price?.dueNow, price?.currency]);
 }
 
-function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: PlaceOrder }) {
-  const { address } = checkout;
+interface FormProps extends CheckoutProps {
+  readonly place: PlaceOrder;
+  /** A buyer who has just signed up continues to the transfer without another click. */
+  readonly isNewAccount: boolean;
+  readonly setNewAccount: (isNew: boolean) => void;
+}
+
+function CheckoutForm({ checkout, place, isNewAccount, setNewAccount }: FormProps) {
+  const { address, ticket } = checkout;
+  const [act, isStaff, [hasSaveFailed, setSaveFailed]] = [
+    useAction(),
+    useWorkplace() !== undefined,
+    useState(false),
+  ];
   const isSignedIn = useMe() !== undefined;
   const addressForm = useRef<HTMLFormElement>(null);
   const load = useRead((client) => currentPrice(client, checkout), [address.country]);
@@ -136,12 +190,26 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
     await place({ address, maxDueNow, currency, revision: card.revision });
     load.reload();
   };
+  const save = async (): Promise<void> => {
+    setNewAccount(false);
+    if (price === undefined || addressForm.current?.reportValidity() !== true) return;
+    const run = (client: TaskClient) => saveForOtherDevices(client, checkout, price);
+    await act({ title: "Saving your order", success: "Your order is saved.", isApproved: true, run });
+    setSaveFailed(savedCheckout.peek()?.ticket === undefined);
+  };
+  // A company's mailbox holds no secrets for its staff. A failure to save must not prevent paying.
+  const mustSave = ticket === undefined && !isStaff && !hasSaveFailed && (valueOfLoad(missing) ?? 0) > 0;
+  useEffect(() => void (mustSave && isNewAccount && save()), [mustSave, isNewAccount]);
+  const discard = () =>
+    ticket
+      ? act({ ...ticketCancellation(checkout, "Discard your saved order"), onDone: deleteCheckout })
+      : deleteCheckout();
   return (
     <div class="with-aside checkout">
       <Card
         title="Your order"
         actions={
-          <Button small variant="quiet" onClick={deleteCheckout}>
+          <Button small variant="quiet" onClick={discard}>
             Discard
           </Button>
         }
@@ -153,9 +221,24 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
         <Card
           title="Delivery address"
           description="It is encrypted, so that only you and the maker can read it."
+          actions={
+            ticket && (
+              <ActionButton small {...ticketCancellation(checkout, "Change the address")}>
+                Change
+              </ActionButton>
+            )
+          }
         >
           <form ref={addressForm} class="stack" onSubmit={(event) => event.preventDefault()}>
-            <AddressFields checkout={checkout} />
+            {ticket ? (
+              <address>
+                {addressLines(address).map((it) => (
+                  <div dir="auto">{it}</div>
+                ))}
+              </address>
+            ) : (
+              <AddressFields checkout={checkout} />
+            )}
           </form>
         </Card>
         {!isSignedIn && (
@@ -167,14 +250,22 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
               </>
             }
           >
-            <SignUp name={address.name} country={address.country} onDone={missing.reload} />
+            <SignUp name={address.name} country={address.country} onDone={() => setNewAccount(true)} />
           </Card>
         )}
         <Card title="Payment">
-          <Payment price={price} missing={missing} />
-          <Button variant="primary" disabled={valueOfLoad(missing) !== 0} onClick={submit}>
-            Place order
-          </Button>
+          {mustSave ? (
+            <Button variant="primary" onClick={save}>
+              Pay by bank transfer
+            </Button>
+          ) : (
+            <>
+              <Payment price={price} missing={missing} isSaved={ticket !== undefined} />
+              <Button variant="primary" disabled={valueOfLoad(missing) !== 0} onClick={submit}>
+                Place order
+              </Button>
+            </>
+          )}
           {price && <p class="muted small">{purchaseTerms(price.card).join(" ")}</p>}
         </Card>
       </div>
@@ -211,11 +302,12 @@ function AddressFields({ checkout }: CheckoutProps) {
 }
 
 interface PaymentProps {
+  readonly isSaved: boolean;
   readonly price: MakerQuote | undefined;
   readonly missing: Load<number | undefined>;
 }
 
-function Payment({ price, missing }: PaymentProps) {
+function Payment({ price, missing, isSaved }: PaymentProps) {
   if (useMe() === undefined) return <p class="muted">You pay by bank transfer, once you have an account.</p>;
   if (price === undefined) return null;
   const { currency, dueNow } = price;
@@ -236,7 +328,9 @@ function Payment({ price, missing }: PaymentProps) {
             )}
             <PayIn currency={currency} amount={amount} onFunded={missing.reload} />
             <p class="muted small">
-              This browser keeps your checkout. Come back and place the order once the money has arrived.
+              {isSaved
+                ? "When the money arrives, you get a link to place the order on any device: in your inbox, and by email if you have emails turned on."
+                : "This browser keeps your checkout. Come back and place the order once the money has arrived."}
             </p>
           </>
         ) : (

@@ -5,6 +5,7 @@ import type { Checkout } from "../account/database.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { PreviewColour } from "../records/preview-colour.ts";
 import { WarningNotices } from "../records/warnings.tsx";
 import { Details } from "../ui/details.tsx";
 import { capitalize } from "../ui/text.ts";
@@ -18,7 +19,9 @@ export function CheckoutGoods({ checkout }: { readonly checkout: Checkout }) {
     <>
       <div class="with-picture">
         {goods.kind === "design" ? (
-          <DesignImage version={goods.version} />
+          <PreviewColour.Provider value={colour}>
+            <DesignImage version={goods.version} />
+          </PreviewColour.Provider>
         ) : (
           <span class="design-image">
             <FileBox strokeWidth={1.25} />

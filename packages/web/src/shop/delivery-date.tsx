@@ -1,4 +1,5 @@
 import type { Duration } from "@touchmark/core";
+import { arrivalTime } from "@touchmark/tasks/shop";
 import { useClient } from "../account/account.ts";
 import { dateOf } from "../ui/time.tsx";
 
@@ -6,6 +7,6 @@ const DAY_AND_MONTH = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: 
 
 /** The day on which an order that is placed now should arrive. */
 export function DeliveryDate({ after }: { readonly after: Duration }) {
-  const date = dateOf(useClient().after(after));
+  const date = dateOf(arrivalTime(useClient().now(), after));
   return <time dateTime={date.toISOString()}>{DAY_AND_MONTH.format(date)}</time>;
 }

@@ -20,8 +20,8 @@ export function ResumeNotice() {
           <ButtonLink small href="/checkout">
             Continue to checkout
           </ButtonLink>
-          {/* After an attempt, the checkout page must first find out whether the order was paid. */}
-          {checkout.attempt === undefined && (
+          {/* After an attempt or with a ticket, the checkout page must first find out whether the order was paid. */}
+          {(checkout.attempt ?? checkout.ticket) === undefined && (
             <Button small variant="quiet" onClick={deleteCheckout}>
               Discard
             </Button>

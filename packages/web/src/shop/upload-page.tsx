@@ -1,8 +1,9 @@
 import type { Market } from "@touchmark/tasks/shop";
 import { Lock } from "lucide-preact";
-import { useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { readCheckoutFile, savedCheckout } from "../account/saved-checkout.ts";
 import { useLoad } from "../network/use-load.ts";
+import { PreviewColour } from "../records/preview-colour.ts";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -24,7 +25,7 @@ async function readSavedPart() {
 export function UploadPage() {
   const saved = useLoad(readSavedPart, []);
   const [uploaded, setUploaded] = useState<UploadedPart>();
-  const market = useMarket();
+  const [market, [colour, setColour]] = [useMarket(), useState("")];
   return (
     <Page
       title="Upload for a price"
@@ -33,7 +34,9 @@ export function UploadPage() {
       <ResumeNotice />
       <div class="with-aside">
         <Card>
-          <Loaded load={saved}>{(it) => <ModelUpload initial={it} onChange={setUploaded} />}</Loaded>
+          <PreviewColour.Provider value={colour}>
+            <Loaded load={saved}>{(it) => <ModelUpload initial={it} onChange={setUploaded} />}</Loaded>
+          </PreviewColour.Provider>
         </Card>
         {uploaded === undefined ? (
           <Card title="Your file stays private">
@@ -44,18 +47,27 @@ export function UploadPage() {
             </p>
           </Card>
         ) : (
-          <Loaded load={market}>{(it) => <UploadPrices market={it} uploaded={uploaded} />}</Loaded>
+          <Loaded load={market}>
+            {(it) => <UploadPrices market={it} uploaded={uploaded} onColour={setColour} />}
+          </Loaded>
         )}
       </div>
     </Page>
   );
 }
 
-function UploadPrices({ market, uploaded }: { readonly market: Market; readonly uploaded: UploadedPart }) {
+interface UploadPricesProps {
+  readonly market: Market;
+  readonly uploaded: UploadedPart;
+  readonly onColour: (colour: string) => void;
+}
+
+function UploadPrices({ market, uploaded, onColour }: UploadPricesProps) {
   const { file, unit, measurements: size } = uploaded;
   const part = useMemo(() => ({ size }), [size]);
   const goods = { kind: "file", title: file.name, unit, size } as const;
   const prices = usePrices(market, part, goods);
+  useEffect(() => onColour(prices.options.colour), [prices.options.colour]);
   const onBuy = useStartCheckout(goods, file);
   return (
     <>

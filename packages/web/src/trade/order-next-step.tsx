@@ -16,7 +16,7 @@ function Ending({ view: { outcome, payoutNotes } }: { readonly view: OrderView }
       </Notice>
     );
   return (
-    <Notice tone="success" title="This order is settled">
+    <Notice tone="success" title="This order is complete">
       The money in escrow has been paid out.
     </Notice>
   );

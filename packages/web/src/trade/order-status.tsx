@@ -12,7 +12,7 @@ export const OrderBadge = statusBadge<Order["status"]>({
   DELIVERED: ["Delivered", "info"],
   DISPUTED: ["Disputed", "danger"],
   RULED: ["Ruled", "warning"],
-  SETTLED: ["Settled", "success"],
+  SETTLED: ["Completed", "success"],
   CANCELLED: ["Cancelled", "neutral"],
 });
 
@@ -48,9 +48,9 @@ function stepsOf(order: Order): readonly Step[] {
   const completed = usual.filter(([, state]) => state === "done");
   const isSettled = status === "SETTLED";
   if (status === "CANCELLED") return [...completed, ["Cancelled", "problem"]];
-  if (dispute === undefined) return [...(isSettled ? completed : usual), step("Settled", isSettled)];
+  if (dispute === undefined) return [...(isSettled ? completed : usual), step("Completed", isSettled)];
   const ruled = isSettled && ruling === undefined ? [] : [step("Ruled", ruling !== undefined)];
-  return [...completed.slice(-2), ["Disputed", "problem"], ...ruled, step("Settled", isSettled)];
+  return [...completed.slice(-2), ["Disputed", "problem"], ...ruled, step("Completed", isSettled)];
 }
 
 export function OrderSteps({ order }: { readonly order: Order }) {

@@ -49,7 +49,7 @@ function Breakdown({ preview, choices }: { readonly preview: Preview; readonly c
           />
         )}
         <AmountRow
-          label="Arbiter reserve"
+          label="Refundable deposit"
           note="returned unless an arbiter rules"
           amount={arbiterFee}
           currency={currency}

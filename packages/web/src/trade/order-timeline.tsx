@@ -18,7 +18,7 @@ function entriesOf({ order, outcome }: OrderView): readonly Entry[] {
     [order.deliveredAt, "Delivered"],
     [dispute?.at, dispute?.by ? "Disputed" : "Disputed because of a seal or a deadline", dispute?.by],
     [ruling?.at, "Ruled on", ruling?.by],
-    [outcome?.at, outcome?.kind === "settled" ? "Settled" : "Cancelled"],
+    [outcome?.at, outcome?.kind === "settled" ? "Completed" : "Cancelled"],
   ];
 }
 

@@ -26,6 +26,7 @@ const UNIT_NAMES: Readonly<Record<LengthUnit, string>> = {
 export interface ModelSize {
   readonly unit: LengthUnit;
   readonly isUnitStated: boolean;
+  readonly bodies: number | undefined;
   readonly setUnit: (unit: LengthUnit) => void;
   /** Undefined if the unit gives an impossible size, which `error` explains. */
   readonly geometry?: Geometry;
@@ -43,6 +44,7 @@ export function useModelSize(
     const size = {
       unit: chosen?.of === measurements ? chosen.unit : (initialUnit ?? likelyUnit(measurements)),
       isUnitStated: measurements.unit !== undefined,
+      bodies: measurements.bodies,
       setUnit: (unit: LengthUnit) => choose({ of: measurements, unit }),
     };
     try {
@@ -53,7 +55,7 @@ export function useModelSize(
   }, [measurements, chosen, initialUnit]);
 }
 
-export function SizeFields({ unit, isUnitStated, setUnit, geometry, error }: ModelSize) {
+export function SizeFields({ unit, isUnitStated, setUnit, geometry, error, bodies = 1 }: ModelSize) {
   return (
     <div class="stack">
       {!isUnitStated && (
@@ -72,6 +74,12 @@ export function SizeFields({ unit, isUnitStated, setUnit, geometry, error }: Mod
         ]}
       />
       {geometry === undefined && <ErrorNotice error={error} />}
+      {bodies > 1 && (
+        <Notice tone="warning" title={`This file has ${bodies} loose bodies`}>
+          They are priced together, but made as separate pieces. If you want one piece, join them in your CAD
+          program.
+        </Notice>
+      )}
       {geometry?.isWatertight === false && (
         <Notice tone="warning" title="This part is not watertight">
           Its surface has holes or faces that point the wrong way. The volume is an estimate, and a maker may

@@ -6,8 +6,9 @@ import {
   requireMeasured,
 } from "@touchmark/client/files";
 import { ArrowDown, ArrowLeft, ArrowRight, ArrowUp, ZoomIn, ZoomOut } from "lucide-preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useLoad } from "../network/use-load.ts";
+import { colourNamed, PreviewColour } from "../records/preview-colour.ts";
 import { Button } from "../ui/button.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, Spinner } from "../ui/states.tsx";
@@ -85,6 +86,10 @@ function Stage({
       return setScene("unsupported");
     }
   }, [mesh, show]);
+  const colour = useContext(PreviewColour);
+  useLayoutEffect(() => {
+    if (scene !== "unsupported") scene?.paint(colourNamed(colour));
+  }, [scene, colour]);
   if (scene === "unsupported")
     return <Notice title="This browser cannot show 3D models">WebGL is turned off or missing.</Notice>;
   return (

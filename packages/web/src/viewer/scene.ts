@@ -1,5 +1,5 @@
 /** Draws a mesh with three.js. Only `model-viewer.tsx` imports this file, on demand, because the library is large. */
-import type { Mesh as Triangles } from "@touchmark/client/files";
+import type { Colour, Mesh as Triangles } from "@touchmark/client/files";
 import {
   BufferAttribute,
   BufferGeometry,
@@ -19,6 +19,7 @@ export interface ModelScene {
   turn(sideways: number, upwards: number): void;
   /** A factor below 1 moves closer. */
   zoom(factor: number): void;
+  paint(colour: Colour | undefined): void;
   dispose(): void;
 }
 
@@ -73,6 +74,10 @@ export function showModel(stage: HTMLElement, triangles: Triangles): ModelScene 
       controls.rotateUp(upwards);
     },
     zoom: (factor) => controls.dollyIn(factor),
+    paint(colour) {
+      material.color.set(colour === undefined ? COLOUR : `rgb(${colour.join()})`);
+      draw();
+    },
     dispose() {
       resizing.disconnect();
       for (const it of [controls, model.geometry, material, renderer]) it.dispose();

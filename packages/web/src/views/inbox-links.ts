@@ -23,6 +23,7 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
   "warranty.answer": "/warranties",
   "warranty.review": "/warranties",
   "warranty.rule": "/warranties",
+  "shop.checkout": "/checkout/saved",
   "file.rekey": "/files",
   "staff.accept": "/account/staff",
   "auditor.accept": "/account/staff",

@@ -86,7 +86,7 @@ function Payment({ view }: { readonly view: OrderView }) {
         <AmountRow isTotal label="Total" amount={payoutTotal(payouts)} currency={currency} />
         {isOpen && (
           <AmountRow
-            label="Arbiter reserve"
+            label="Refundable deposit"
             note="held from the buyer"
             amount={arbiterFee}
             currency={currency}

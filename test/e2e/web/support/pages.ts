@@ -40,6 +40,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/unknown",
   ],
   cy: [
+    "/checkout/saved",
     "/designs/:version/order",
     "/orders",
     "/orders/:order",

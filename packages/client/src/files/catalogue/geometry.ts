@@ -1,8 +1,10 @@
 /** Measures the triangles of a model in one pass and in bounded memory. */
+import { countBodies } from "./bodies.ts";
 import { gapArea } from "./gaps.ts";
 import { DIMENSION_MM_MAX, type LengthUnit, longestSide, type ModelMeasurements } from "./measurements.ts";
 import { type Mesh, MeshBuilder, type Point, withReversed } from "./mesh.ts";
 import { ModelDefect } from "./model-defect.ts";
+import { hashEdge, hashPoint } from "./point-hash.ts";
 import { estimateVolume, invertedVolume } from "./ray-volume.ts";
 
 /** Smaller gaps, as a fraction of the surface, are rounding errors. */
@@ -133,6 +135,8 @@ export class Measurer {
         unit,
         inFileUnits: { dimensions, volume, surface, isWatertight, triangles },
         isVolumeVerified,
+        // Beams can connect the bodies.
+        bodies: mesh === undefined || this.hasLoosePoints ? undefined : countBodies(mesh, length),
       },
       mesh,
     };
@@ -151,31 +155,4 @@ function areaOf(a: Point, b: Point, c: Point): number {
   const [ux, uy, uz] = [b[0] - a[0], b[1] - a[1], b[2] - a[2]];
   const [vx, vy, vz] = [c[0] - a[0], c[1] - a[1], c[2] - a[2]];
   return Math.sqrt((uy * vz - uz * vy) ** 2 + (uz * vx - ux * vz) ** 2 + (ux * vy - uy * vx) ** 2) / 2;
-}
-
-/** CAD programs write a shared vertex as 0 in one triangle, and as -0 or 3e-16 in the next. */
-const ROUNDING_NOISE = 1e-9;
-/** With a known key, an open surface could be given an edge sum of zero. */
-const [HASH_KEY = 1] = crypto.getRandomValues(new Int32Array(1));
-const FLOAT = new Float32Array(1);
-const FLOAT_BITS = new Int32Array(FLOAT.buffer);
-
-/** The finaliser of MurmurHash3. */
-function mix(value: number): number {
-  const first = Math.imul(value ^ (value >>> 16), 0x85eb_ca6b);
-  const second = Math.imul(first ^ (first >>> 13), 0xc2b2_ae35);
-  return second ^ (second >>> 16);
-}
-
-function bitsOf(coordinate: number): number {
-  FLOAT[0] = Math.abs(coordinate) < ROUNDING_NOISE ? 0 : coordinate;
-  return FLOAT_BITS[0] ?? 0;
-}
-
-function hashPoint(point: Point): number {
-  return mix(mix(mix(bitsOf(point[0]) + HASH_KEY) + bitsOf(point[1])) + bitsOf(point[2]));
-}
-
-function hashEdge(from: number, to: number): number {
-  return mix(mix(from) + to) - mix(mix(to) + from);
 }

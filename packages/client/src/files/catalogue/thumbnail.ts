@@ -28,6 +28,8 @@ const COARSE_SCALE = 0.25;
 const COARSE_WIDTH = WIDTH * COARSE_SCALE;
 const SHADOW_RADIUS = 3;
 const SHADOW_OPACITY = 0.26;
+/** The usual shade of the brightest face. */
+const HIGHLIGHT_SHADE = 1.12;
 const OCCLUSION_RADIUS = 3;
 /** A surface is darkest when it lies this many pixels behind its surroundings. */
 const OCCLUSION_DEPTH = 110;
@@ -49,6 +51,30 @@ export async function renderThumbnail(mesh: Mesh, options: ThumbnailOptions = {}
     HEIGHT,
     compose(model, shadow, surroundings, options.colour ?? DEFAULT_COLOUR),
   );
+}
+
+export function hasThumbnailSize({
+  width,
+  height,
+}: {
+  readonly width: number;
+  readonly height: number;
+}): boolean {
+  return width === WIDTH && height === HEIGHT;
+}
+
+/** Changes the colour of a rendered picture in place, and keeps its shading. It ignores a picture with a background. */
+export function recolourThumbnail(pixels: Uint8ClampedArray, colour: Colour): void {
+  if (pixels[3] !== 0) return;
+  const brightness = (at: number) => (pixels[at] ?? 0) + (pixels[at + 1] ?? 0) + (pixels[at + 2] ?? 0);
+  let brightest = 1;
+  for (let at = 0; at < pixels.length; at += CHANNELS)
+    if (pixels[at + 3] === 255) brightest = Math.max(brightest, brightness(at));
+  for (let at = 0; at < pixels.length; at += CHANNELS) {
+    const shade = (HIGHLIGHT_SHADE * brightness(at)) / brightest;
+    for (let channel = 0; channel < colour.length; channel++)
+      pixels[at + channel] = tint(colour[channel] ?? 0, shade);
+  }
 }
 
 /** An orthographic projection into pixels that centres the model, and the height of the model's lowest point. */

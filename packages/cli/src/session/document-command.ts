@@ -1,0 +1,43 @@
+import { existsSync } from "node:fs";
+import { readAllBytes } from "@touchmark/client/files";
+import type { TaskClient } from "@touchmark/tasks";
+import type * as Documents from "@touchmark/tasks/documents";
+import { fileInput, saveOutput } from "../terminal/files.ts";
+import { command } from "./command.ts";
+
+const SYSTEM_FONTS = [
+  "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf",
+  "/usr/share/fonts/dejavu-sans-fonts/DejaVuSans.ttf",
+  "/System/Library/Fonts/Supplemental/Arial Unicode.ttf",
+  "C:/Windows/Fonts/arial.ttf",
+];
+
+/** A command that saves one record's document as a PDF file. */
+export function documentCommand(
+  usage: string,
+  help: { readonly summary: string; readonly argument: string; readonly examples: readonly [string] },
+  read: (documents: typeof Documents, client: TaskClient, name: string) => Promise<Documents.PrintedDocument>,
+) {
+  return command(usage, {
+    ...help,
+    flags: [
+      ["--font <path>", "A TrueType font for letters outside Western Europe (default: a system font)"],
+      ["-o, --out <path>", "Where to save the PDF file"],
+    ],
+  }).onRead(async (cli, name: string, flags: { readonly font?: string; readonly out?: string }) => {
+    const documents = await import("@touchmark/tasks/documents");
+    const content = await read(documents, cli.client, name);
+    const { out: file = content.fileName, font = SYSTEM_FONTS.find(existsSync) } = flags;
+    let pdf = await documents.documentToPdf(content);
+    if (!pdf.isComplete && font !== undefined) {
+      const bytes = await readAllBytes((await fileInput(font)).source.stream(0));
+      pdf = await documents.documentToPdf(content, await documents.trueTypeFont(font, bytes));
+    }
+    if (!pdf.isComplete)
+      cli.warn(
+        'Some letters are printed as "?". Name a font that has them with --font. For Arabic, Hebrew, Thai and Indic scripts, use the web app.',
+      );
+    saveOutput(file, pdf.bytes);
+    cli.done({ message: `Saved the ${content.title.toLowerCase()}.`, fields: { file } });
+  });
+}

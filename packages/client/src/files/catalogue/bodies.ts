@@ -1,0 +1,88 @@
+/** Counts the loose bodies of a model. */
+import { type Mesh, type Point, TRIANGLE_COORDINATES } from "./mesh.ts";
+import { hashPoint, isSamePoint } from "./point-hash.ts";
+
+/** Each pair of surfaces is compared, so a model with more is not counted. */
+const SURFACES_MAX = 2_000;
+/** Surfaces touch if they are closer than this fraction of the model's length. */
+const TOUCH_FRACTION = 1e-5;
+const AXES = [0, 1, 2] as const;
+
+interface Box {
+  readonly min: [number, number, number];
+  readonly max: [number, number, number];
+}
+
+class DisjointSets {
+  count: number;
+  private readonly parents: Int32Array;
+
+  constructor(count: number) {
+    this.count = count;
+    this.parents = new Int32Array(count).map((_, at) => at);
+  }
+
+  find(member: number): number {
+    const { parents } = this;
+    let at = member;
+    while (parents[at] !== at) {
+      const grandparent = parents[parents[at] ?? at] ?? at;
+      parents[at] = grandparent;
+      at = grandparent;
+    }
+    return at;
+  }
+
+  join(a: number, b: number): void {
+    const [first, second] = [this.find(a), this.find(b)];
+    if (first !== second) this.count--;
+    this.parents[first] = second;
+  }
+}
+
+function cornerOf(mesh: Mesh, corner: number): Point {
+  return [mesh[3 * corner] ?? 0, mesh[3 * corner + 1] ?? 0, mesh[3 * corner + 2] ?? 0];
+}
+
+/** Joins the triangles that share a corner. A `Map` of three million corners would not fit on a phone. */
+function connectTriangles(mesh: Mesh): DisjointSets {
+  const corners = mesh.length / 3;
+  const triangles = new DisjointSets(mesh.length / TRIANGLE_COORDINATES);
+  const table = new Int32Array(2 * corners).fill(-1);
+  for (let corner = 0; corner < corners; corner++) {
+    const point = cornerOf(mesh, corner);
+    for (let slot = (hashPoint(point) >>> 0) % table.length; ; slot = (slot + 1) % table.length) {
+      if (table[slot] === -1) table[slot] = corner;
+      const first = table[slot] ?? corner;
+      if (!isSamePoint(point, cornerOf(mesh, first))) continue;
+      triangles.join(Math.floor(corner / 3), Math.floor(first / 3));
+      break;
+    }
+  }
+  return triangles;
+}
+
+/**
+ * A lower bound. Surfaces whose bounding boxes touch count as one body, because a cavity and overlapping solids are
+ * separate surfaces of one part.
+ */
+export function countBodies(mesh: Mesh, length: number): number | undefined {
+  const triangles = connectTriangles(mesh);
+  if (triangles.count > SURFACES_MAX) return undefined;
+  if (triangles.count === 1) return 1;
+  const bySurface = new Map<number, Box>();
+  for (let corner = 0; corner < mesh.length / 3; corner++) {
+    const [surface, point] = [triangles.find(Math.floor(corner / 3)), cornerOf(mesh, corner)];
+    const box: Box = bySurface.get(surface) ?? { min: [...point], max: [...point] };
+    bySurface.set(surface, box);
+    for (const axis of AXES) {
+      box.min[axis] = Math.min(box.min[axis], point[axis]);
+      box.max[axis] = Math.max(box.max[axis], point[axis]);
+    }
+  }
+  const [boxes, bodies] = [[...bySurface.values()], new DisjointSets(bySurface.size)];
+  const reaches = (a: Box, b: Box) => AXES.every((it) => a.min[it] <= b.max[it] + TOUCH_FRACTION * length);
+  for (const [i, a] of boxes.entries())
+    for (const [j, b] of boxes.slice(0, i).entries()) if (reaches(a, b) && reaches(b, a)) bodies.join(i, j);
+  return bodies.count;
+}

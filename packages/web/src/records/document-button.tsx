@@ -1,0 +1,25 @@
+import type { TaskClient } from "@touchmark/tasks";
+import type * as Documents from "@touchmark/tasks/documents";
+import { Download } from "lucide-preact";
+import { ActionButton } from "../account/action-button.tsx";
+import { download } from "../ui/download.ts";
+
+interface DocumentButtonProps {
+  readonly title: string;
+  readonly read: (documents: typeof Documents, client: TaskClient) => Promise<Documents.PrintedDocument>;
+}
+
+/** The PDF is made in this browser, because no node can read the address. */
+export function DocumentButton({ title, read }: DocumentButtonProps) {
+  const save = async (client: TaskClient): Promise<void> => {
+    const documents = await import("@touchmark/tasks/documents");
+    const content = await read(documents, client);
+    const { bytes } = await documents.documentToPdf(content, documents.canvasFont());
+    download(content.fileName, new Uint8Array(bytes));
+  };
+  return (
+    <ActionButton icon={Download} title={title} success="Saved the PDF file." run={save}>
+      {title}
+    </ActionButton>
+  );
+}
