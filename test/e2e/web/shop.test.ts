@@ -89,9 +89,19 @@ test("an uploaded part's checkout survives a reload, and an interrupted order is
   await page.getByText("You have nothing to check out").waitFor();
 });
 
-test("signing out deletes the checkout", async () => {
+const IS_PICTURE_RED = `(() => {
+  const [image, context] = [document.querySelector(".gallery-card img"), new OffscreenCanvas(1, 1).getContext("2d")];
+  if (image?.naturalWidth) context.drawImage(image, -image.naturalWidth / 2, -image.naturalHeight / 2);
+  const [red, green, blue] = context.getImageData(0, 0, 1, 1).data;
+  return red > 2 * green && green === blue;
+})()`;
+
+test("the picture shows the chosen colour, and signing out deletes the checkout", async () => {
   const page = await visit("/?q=planter", "cy");
   await page.getByRole("link", { name: "Faceted planter" }).click();
+  await page.getByLabel("Deliver to").selectOption("DE");
+  await page.getByLabel("Colour").selectOption("red");
+  await expect.poll(() => page.evaluate(IS_PICTURE_RED)).toBe(true);
   await button(page, "Buy now").click();
   await fill(page, ADDRESS);
   await actAs(page, "");

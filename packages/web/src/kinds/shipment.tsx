@@ -3,6 +3,7 @@ import * as purchasing from "@touchmark/tasks/purchasing";
 import { ScanLine } from "lucide-preact";
 import { ShipmentBadge, shipmentHref, textColumns } from "../purchasing/lists.tsx";
 import { readShipmentView } from "../purchasing/shipment-view.ts";
+import { DocumentButton } from "../records/document-button.tsx";
 import { NamedLink } from "../records/record-link.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -30,6 +31,7 @@ export const describe: Describe<"ship"> = async (client, id, me) => {
             Receive by scan
           </ButtonLink>
         )}
+        <DocumentButton title="Packing slip" read={(it, client) => it.shipmentPackingSlip(client, id)} />
         {packing.pallets.length > 0 && <PrintLabels shipment={idToText("ship", id)} />}
       </>
     ),

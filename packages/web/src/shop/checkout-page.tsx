@@ -1,3 +1,4 @@
+import { signal } from "@preact/signals";
 import { idToText } from "@touchmark/core";
 import { balances } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
@@ -84,8 +85,6 @@ function CheckoutOrFinish({ checkout }: CheckoutProps) {
       ((await syncCheckout(client, current)) ? undefined : "ended")
     );
   });
-  // Signing up replaces the client, which renders the form anew.
-  const [isNewAccount, setNewAccount] = useState(false);
   const place: PlaceOrder = async (agreed) => {
     await act({
       title: "Placing your order",
@@ -100,12 +99,7 @@ function CheckoutOrFinish({ checkout }: CheckoutProps) {
     <Loaded load={unfinished}>
       {(attempt) =>
         attempt === undefined ? (
-          <CheckoutForm
-            checkout={checkout}
-            place={place}
-            isNewAccount={isNewAccount}
-            setNewAccount={setNewAccount}
-          />
+          <CheckoutForm checkout={checkout} place={place} />
         ) : attempt === "ended" ? (
           <EmptyCard
             icon={CircleCheck}
@@ -165,20 +159,13 @@ function useMissingFunds(price: MakerQuote | undefined): Load<number | undefined
   return useLiveRead(read, [price?.dueNow, price?.currency]);
 }
 
-interface FormProps extends CheckoutProps {
-  readonly place: PlaceOrder;
-  /** A buyer who has just signed up continues to the transfer without another click. */
-  readonly isNewAccount: boolean;
-  readonly setNewAccount: (isNew: boolean) => void;
-}
+/** A new customer continues to the transfer without a click. It is not page state, which signing in resets. */
+const hasJustSignedUp = signal(false);
 
-function CheckoutForm({ checkout, place, isNewAccount, setNewAccount }: FormProps) {
+function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: PlaceOrder }) {
   const { address, ticket } = checkout;
-  const [act, isStaff, [hasSaveFailed, setSaveFailed]] = [
-    useAction(),
-    useWorkplace() !== undefined,
-    useState(false),
-  ];
+  const [act, isStaff] = [useAction(), useWorkplace() !== undefined];
+  const [hasSaveFailed, setSaveFailed] = useState(false);
   const isSignedIn = useMe() !== undefined;
   const addressForm = useRef<HTMLFormElement>(null);
   const load = useRead((client) => currentPrice(client, checkout), [address.country]);
@@ -191,7 +178,7 @@ function CheckoutForm({ checkout, place, isNewAccount, setNewAccount }: FormProp
     load.reload();
   };
   const save = async (): Promise<void> => {
-    setNewAccount(false);
+    hasJustSignedUp.value = false;
     if (price === undefined || addressForm.current?.reportValidity() !== true) return;
     const run = (client: TaskClient) => saveForOtherDevices(client, checkout, price);
     await act({ title: "Saving your order", success: "Your order is saved.", isApproved: true, run });
@@ -199,7 +186,7 @@ function CheckoutForm({ checkout, place, isNewAccount, setNewAccount }: FormProp
   };
   // A company's mailbox holds no secrets for its staff. A failure to save must not prevent paying.
   const mustSave = ticket === undefined && !isStaff && !hasSaveFailed && (valueOfLoad(missing) ?? 0) > 0;
-  useEffect(() => void (mustSave && isNewAccount && save()), [mustSave, isNewAccount]);
+  useEffect(() => void (mustSave && hasJustSignedUp.peek() && save()), [mustSave]);
   const discard = () =>
     ticket
       ? act({ ...ticketCancellation(checkout, "Discard your saved order"), onDone: deleteCheckout })
@@ -250,7 +237,13 @@ function CheckoutForm({ checkout, place, isNewAccount, setNewAccount }: FormProp
               </>
             }
           >
-            <SignUp name={address.name} country={address.country} onDone={() => setNewAccount(true)} />
+            <SignUp
+              name={address.name}
+              country={address.country}
+              onDone={() => {
+                hasJustSignedUp.value = true;
+              }}
+            />
           </Card>
         )}
         <Card title="Payment">

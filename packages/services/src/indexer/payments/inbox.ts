@@ -21,6 +21,6 @@ export function* ticketEntries(ctx: InboxContext, file: FileRecord): Iterable<In
     yield entry(
       "shop.checkout",
       addNanos(file.registeredAt, CHECKOUT_REMINDER_TERM),
-      "Nothing is ordered unless you confirm it in the web app. The money stays in your balance.",
+      "This reminder ends. The money stays in your balance until you order in the web app.",
     );
 }
