@@ -1,7 +1,7 @@
 import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel, type Point } from "@dagrejs/dagre";
 import { type ChainBox, groupSupplyChain, type SupplyChain } from "@touchmark/tasks/production";
 import { Maximize, ZoomIn, ZoomOut } from "lucide-preact";
-import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
 import { formatCount, humanize } from "../ui/text.ts";
 import { Flags, flagsOf, KINDS, stockText, totalText } from "./chain-labels.tsx";
@@ -10,7 +10,7 @@ import { BoxDialog } from "./chain-tables.tsx";
 /** In pixels. The heights match supply-chain.css. */
 const BOX = { width: 184, height: 36, line: 16, flag: 22 };
 const LABEL = { character: 7, height: 18 };
-const SPACING = { ranksep: 30, nodesep: 16, marginx: 12, marginy: 16 };
+const SPACING = { ranksep: 36, nodesep: 16, marginx: 12, marginy: 16 };
 /** The graph starts no smaller than `legible`, and scrolls instead. */
 const ZOOM = { min: 0.3, legible: 0.8, max: 2, step: 1.25 };
 
@@ -75,15 +75,21 @@ function layOut(chain: SupplyChain) {
 export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
   const { size, boxes, arrows } = useMemo(() => layOut(chain), [chain]);
   const frame = useRef<HTMLDivElement>(null);
-  const [zoom, setZoom] = useState(1);
+  const [[zoom, setZoom], [frameWidth, setFrameWidth]] = [useState(1), useState(size.width)];
   const [[open, setOpen], [active, setActive]] = [useState<ChainBox>(), useState<ChainBox>()];
   const zoomTo = (wanted: number, min = ZOOM.min) => setZoom(Math.max(min, Math.min(ZOOM.max, wanted)));
-  const fit = (min?: number) => zoomTo(Math.min(1, (frame.current?.clientWidth ?? 0) / size.width), min);
+  const fit = (min?: number) => zoomTo(Math.min(1, frameWidth / size.width), min);
   const rootX = boxes.find((it) => it.box.first === chain.root)?.x ?? 0;
-  useLayoutEffect(() => fit(ZOOM.legible), [size.width]);
   useLayoutEffect(() => {
-    frame.current?.scrollTo({ left: rootX * zoom - frame.current.clientWidth / 2 });
-  }, [rootX, zoom]);
+    const observer = new ResizeObserver(([it]) => setFrameWidth(it?.contentRect.width ?? 0));
+    if (frame.current) observer.observe(frame.current);
+    return () => observer.disconnect();
+  }, []);
+  // An immediate change of the zoom would resize the frame within the observer's callback.
+  useEffect(() => fit(ZOOM.legible), [size.width, frameWidth]);
+  useLayoutEffect(() => {
+    frame.current?.scrollTo({ left: rootX * zoom - frameWidth / 2 });
+  }, [rootX, zoom, frameWidth]);
   return (
     <div class="stack-tight">
       <div class="chain-frame" ref={frame}>
@@ -128,7 +134,9 @@ export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
         </div>
       </div>
       <div class="row-between">
-        <p class="muted small">Select a box for details.</p>
+        <p class="muted small">
+          {size.width * zoom > frameWidth + 1 && "Scroll sideways to see the rest. "}Select a box for details.
+        </p>
         <div class="row">
           <Button small icon={ZoomOut} label="Zoom out" onClick={() => zoomTo(zoom / ZOOM.step)} />
           <Button small icon={ZoomIn} label="Zoom in" onClick={() => zoomTo(zoom * ZOOM.step)} />

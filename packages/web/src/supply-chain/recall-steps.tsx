@@ -44,7 +44,7 @@ export function Customers({ chain, impact }: StepProps) {
   return (
     <Card
       title={`${chain.gaps.length > 0 ? "At least " : ""}${countOf(customers.length, "customer")}`}
-      description="Who has these goods, or products made from them."
+      description={customers.length > 0 && "These goods, or products made from them, went to:"}
     >
       <ShowMore items={customers} step={CUSTOMERS_SHOWN}>
         {([customer, deliveries]) => (
@@ -68,7 +68,12 @@ export function OwnStock({ impact: { stock }, fixed, onDone }: StepProps) {
   ];
   return (
     <Card title="Your stock" description={stock.length === 0 ? "None was found." : stockText(stock)}>
-      {held.length > 0 && <Rate label="In quarantine" percent={(100 * held.length) / stock.length} />}
+      {held.length > 0 && (
+        <Rate
+          label={`${held.length} of ${stock.length} in quarantine`}
+          percent={(100 * held.length) / stock.length}
+        />
+      )}
       {others.length > 0 && (
         <p class="small">
           Set aside {countsText(others)} yourself. Units and offered lots cannot be put in quarantine.
@@ -87,7 +92,8 @@ function scopeText({ root }: SupplyChain, sources: readonly ChainNode[]): string
   if (sources.length === 0)
     return "You have made nothing from these goods. Ask their producer to recall them.";
   if (sources.includes(root)) return `A recall covers this ${root.kind} and everything made from it.`;
-  return `You can recall what you made: ${countsText(sources)}, with all later products.`;
+  const covered = `Your recall covers ${countsText(sources)} of yours, and all later products.`;
+  return root.kind === "shipment" ? covered : `Only its producer can recall ${root.name} itself. ${covered}`;
 }
 
 export function Recall({ chain, impact: { affected, sources, resold }, fixed, onDone }: StepProps) {

@@ -118,8 +118,8 @@ async function overallRate(sql: Sql, recall: Id<"rcll">, kind: "lot" | "unit"): 
 }
 
 async function overallRates({ sql, state, viewer }: Reader, recall: Id<"rcll">) {
-  const { issuer } = must(state.get(recalls, recall), "the recall");
-  if (scopeOf(viewer, lots)?.includes(accountText(issuer)) === false) return undefined;
+  const [scope, issuer] = [scopeOf(viewer, lots), state.get(recalls, recall)?.issuer];
+  if (scope !== undefined && !(issuer && scope.includes(accountText(issuer)))) return undefined;
   return { lots: await overallRate(sql, recall, "lot"), units: await overallRate(sql, recall, "unit") };
 }
 
