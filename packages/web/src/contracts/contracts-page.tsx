@@ -4,11 +4,10 @@ import { columnsOf } from "../lists/columns.tsx";
 import { ANY } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { UnitSerial } from "../records/links.tsx";
-import { moneyColumn } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { ContractBadge } from "./contract-badge.tsx";
 
-const { link, status, party, detail } = columnsOf(contracts);
+const { link, status, party, detail, money } = columnsOf(contracts);
 
 export const ContractsPage = listPage({
   entity: contracts,
@@ -31,7 +30,7 @@ export const ContractsPage = listPage({
       "Periods",
       ({ account, terms }) => `${account?.settled ?? 0} of ${account?.periods ?? terms.periods}`,
     ),
-    moneyColumn("Paid", ({ record: { account, outcome, terms } }) => [
+    money("Paid", ({ record: { account, outcome, terms } }) => [
       (account?.paid ?? 0) + (outcome?.toProvider ?? 0),
       terms.currency,
     ]),

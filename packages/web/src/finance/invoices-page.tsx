@@ -11,7 +11,7 @@ import { listPage } from "../lists/record-list.tsx";
 import { ledgerRevision } from "../network/updates.ts";
 import { cached } from "../records/cache.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
-import { Money, moneyColumn } from "../records/money.tsx";
+import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
@@ -41,7 +41,7 @@ export const InvoicesPage = listPage({
     invoice.party("Debtor", (it) => it.debtor),
     invoice.party("Creditor", (it) => it.creditor),
     invoice.time("Due", (it) => it.dueAt),
-    moneyColumn("Amount", ({ record }) => [record.amount, record.currency]),
+    invoice.money("Amount", ({ record }) => [record.amount, record.currency]),
   ],
   empty: {
     icon: ReceiptText,
@@ -117,7 +117,7 @@ export const ReceivablesPage = listPage({
       "Due",
       ofInvoice((it) => <Time value={it.dueAt} />),
     ),
-    moneyColumn("Amount", ({ record }) => [record.amount, record.currency]),
+    receivable.money("Amount", ({ record }) => [record.amount, record.currency]),
   ],
   empty: { icon: ReceiptText, title: "You have no receivables" },
 });
@@ -139,7 +139,7 @@ export const AdvancesPage = listPage({
     advance.status((it) => <FinanceBadge status={it.status} />),
     advance.party("Maker", (it) => it.maker),
     advance.party("Financier", (it) => it.financier),
-    moneyColumn("Repayment", ({ record }) => [record.repayment, record.currency]),
+    advance.money("Repayment", ({ record }) => [record.repayment, record.currency]),
   ],
   empty: { icon: ReceiptText, title: "You have no advances" },
 });

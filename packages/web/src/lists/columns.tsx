@@ -1,11 +1,12 @@
-/** The columns that many lists have. A phone shows only the link and the status. */
+/** The columns that many lists have. A phone hides details, parties and times. */
 import { type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
 import type { Entity } from "@touchmark/state";
 import { kindOf } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { ParticipantName } from "../records/links.tsx";
+import { moneyColumn } from "../records/money.tsx";
 import { recordPath } from "../records/record-link.tsx";
-import type { Column } from "../ui/tables/table.tsx";
+import { actionsColumn, type Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import type { ListRow } from "./list.ts";
 
@@ -32,6 +33,8 @@ export function columnsOf<Kind extends IdKind, V>(entity: Entity<Id<Kind>, V>) {
       ),
     }),
     status: (badge: Cell): Column<Row> => ({ ...detail("Status", badge), wideOnly: false }),
+    money: moneyColumn<Row>,
+    actions: actionsColumn<Row>,
     party: (header: string, of: Cell<Id<"acct">>) =>
       detail(header, (record, row) => {
         const id = of(record, row);

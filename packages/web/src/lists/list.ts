@@ -58,6 +58,8 @@ export interface List<Kind extends IdKind, V> {
   readonly bulkTasks?: readonly AnyTask[];
   /** The buttons that take the whole selection. */
   readonly selectionActions?: (ids: readonly string[]) => ComponentChildren;
+  /** Further results for a search text, shown below the list. */
+  readonly moreMatches?: (q: string, me: Me) => ComponentChildren;
   readonly empty: { readonly icon: LucideIcon; readonly title: string; readonly text?: ComponentChildren };
 }
 

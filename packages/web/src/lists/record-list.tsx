@@ -109,6 +109,7 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
           </div>
         )}
       </Loaded>
+      {me && search.q && list.moreMatches?.(search.q, me)}
     </div>
   );
 }

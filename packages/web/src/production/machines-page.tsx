@@ -23,13 +23,13 @@ import { isMe } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
+import { TwoLines } from "../ui/tables/table.tsx";
 import { countOf, humanize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
-const { link, status, detail } = columnsOf(machines);
+const { link, status, detail, actions } = columnsOf(machines);
 const ROW_TASKS = [acceptMachine, rejectMachine, cancelMachineTransfer, resumeMachine];
 
 export const MachinesPage = listPage({
@@ -63,7 +63,7 @@ export const MachinesPage = listPage({
     ),
     detail("Region", (it) => it.region),
     status((_, row) => <MachineStatus {...row} />),
-    actionsColumn(({ id, record }) => (
+    actions(({ id, record }) => (
       <>
         <MachineKey machine={record} />
         <RecordTasks

@@ -1,3 +1,4 @@
+import { searchRecords } from "@touchmark/api";
 import { batches, type Lot, lots } from "@touchmark/state";
 import { type TaskClient } from "@touchmark/tasks";
 import {
@@ -13,20 +14,26 @@ import {
   transferLot,
 } from "@touchmark/tasks/production";
 import { Layers, Plus } from "lucide-preact";
+import type { Me } from "../account/account.ts";
 import { useMe } from "../account/account.ts";
+import { useRead } from "../account/reads.tsx";
 import { columnsOf } from "../lists/columns.tsx";
-import { ANY, type List, type ListRow } from "../lists/list.ts";
+import { ANY, type List } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
+import { recordPath } from "../records/record-link.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
-import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
+import { Card } from "../ui/card.tsx";
+import { TwoLines } from "../ui/tables/table.tsx";
+import { Time } from "../ui/time.tsx";
 import { OfferPrice, quantityText } from "../units/labels.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
 import { LotStatus } from "./lot-status.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
-const { link, status, detail, time } = columnsOf(lots);
+const { link, status, detail, time, actions } = columnsOf(lots);
 const ROW_TASKS = [acceptLot, rejectLot, transferLot, cancelLotTransfer, releaseLot];
 
 async function batchNumbers(client: TaskClient, records: readonly Lot[]) {
@@ -43,6 +50,29 @@ function Commitment({ offer, owner, reserved, unit }: Lot) {
       {isMine ? "To" : "From"} <ParticipantLink id={isMine ? offer.to : owner} />:{" "}
       <OfferPrice price={offer.price} />
     </>
+  );
+}
+
+/** A company cannot read a lot that it has sold, but must still find it for a trace or a recall. */
+function LotsOfOthers({ q, me }: { readonly q: string; readonly me: Me }) {
+  const query = { kinds: ["lot"], party: me.id, roles: ["seller", "certifier"], q };
+  const page = valueOfLoad(useRead(({ api }) => api.call(searchRecords, query), [q]));
+  const found = page?.items.filter((it) => it.status === undefined) ?? [];
+  if (found.length === 0) return null;
+  return (
+    <Card
+      title="Held by other companies"
+      description="The newest matching lots that you supplied or certified."
+    >
+      <ul class="items small">
+        {found.map(({ id, name, title, createdAt }) => (
+          <li class="row-between">
+            <a href={recordPath(id)}>{[name, title].filter(Boolean).join(", ")}</a>
+            {createdAt !== undefined && <Time isDate value={createdAt} />}
+          </li>
+        ))}
+      </ul>
+    </Card>
   );
 }
 
@@ -82,12 +112,13 @@ const STOCK: List<"lot", Lot> = {
     detail("Origin", (it) => (it.programme === undefined ? "No programme" : "Certified programme")),
     time("Registered", (it) => it.registeredAt),
     {
-      ...actionsColumn(({ id, record }: ListRow<"lot", Lot>) => (
+      ...actions(({ id, record }) => (
         <RecordTasks small entity={lots} id={id} record={record} tasks={ROW_TASKS} />
       )),
       wideOnly: true,
     },
   ],
+  moreMatches: (q, me) => <LotsOfOthers q={q} me={me} />,
   isProven: true,
   proveNames: batchNumbers,
   bulkTasks: [quarantineLot, releaseLot, acceptLot, rejectLot],

@@ -10,14 +10,13 @@ import { columnsOf } from "../lists/columns.tsx";
 import { listPage } from "../lists/record-list.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
-import { moneyColumn } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
+import { TwoLines } from "../ui/tables/table.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
-const { detail, time } = columnsOf(offers);
+const { detail, time, money, actions } = columnsOf(offers);
 
 export const OffersPage = listPage({
   entity: offers,
@@ -46,8 +45,8 @@ export const OffersPage = listPage({
     detail("Lead time", (it) => durationInWords(it.leadTime)),
     time("Expires", (it) => it.until, { relative: true }),
     detail("Units left", (_, row) => <UnitsLeft {...row} />),
-    moneyColumn("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
-    actionsColumn(
+    money("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
+    actions(
       ({ id, record }) =>
         record.status === "OPEN" && (
           <TaskButton

@@ -4,11 +4,10 @@ import { Gift, Plus } from "lucide-preact";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, EVERYONE } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
-import { moneyColumn } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { RewardBadge } from "./reward-badge.tsx";
 
-const { link, status, party, detail, time } = columnsOf(rewards);
+const { link, status, party, detail, time, money } = columnsOf(rewards);
 
 export const RewardsPage = listPage({
   entity: rewards,
@@ -30,7 +29,7 @@ export const RewardsPage = listPage({
     detail("Rewards", ({ rates }) => rates.map((it) => REWARD_ACTIVITY_NAMES[it.activity]).join(", ")),
     party("Funder", (it) => it.funder),
     time("Ends", (it) => it.until, { relative: true }),
-    moneyColumn("Available", ({ record }) => [record.available, record.currency]),
+    money("Available", ({ record }) => [record.available, record.currency]),
   ],
   empty: {
     icon: Gift,

@@ -13,7 +13,6 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { actionsColumn } from "../ui/tables/table.tsx";
 import { LATER_LIFE_TABS } from "./frame.tsx";
 
 function Usage(terms: RemanufactureTerms) {
@@ -21,7 +20,7 @@ function Usage(terms: RemanufactureTerms) {
   return <>{`${used} of ${terms.quota} per ${durationInWords(terms.period)}`}</>;
 }
 
-const { detail, time } = columnsOf(licences);
+const { detail, time, actions } = columnsOf(licences);
 
 export const LicencesPage = listPage({
   entity: licences,
@@ -38,7 +37,7 @@ export const LicencesPage = listPage({
     { header: "Used in this period", cell: ({ record: { remanufacture: it } }) => it && <Usage {...it} /> },
     detail("Royalty", ({ remanufacture: it }) => it && <Money amount={it.royalty} currency={it.currency} />),
     time("Ends", (it) => it.until),
-    actionsColumn(
+    actions(
       ({ id, record }) =>
         record.status === "ACTIVE" && (
           <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", id) }}>

@@ -6,11 +6,10 @@ import { useMe } from "../account/account.ts";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, type List } from "../lists/list.ts";
 import { ListPage } from "../lists/record-list.tsx";
-import { moneyColumn } from "../records/money.tsx";
 import { GoodsLink } from "./goods-link.tsx";
 import { OrderStatus } from "./order-status.tsx";
 
-const { status, party, time } = columnsOf(orders);
+const { status, party, time, money } = columnsOf(orders);
 
 const PURCHASES: List<"ordr", Order> = {
   entity: orders,
@@ -33,7 +32,7 @@ const PURCHASES: List<"ordr", Order> = {
     party("Buyer", (it) => it.terms.buyer),
     party("Maker", (it) => it.terms.maker),
     time("Ordered", (it) => it.placedAt),
-    moneyColumn("Price", ({ record: { terms } }) => [orderTotal(terms), terms.currency]),
+    money("Price", ({ record: { terms } }) => [orderTotal(terms), terms.currency]),
   ],
   empty: { icon: ClipboardList, title: "You have no orders yet", text: <a href="/">Browse designs</a> },
 };

@@ -4,12 +4,11 @@ import { MessageSquareQuote, Plus } from "lucide-preact";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, EVERYONE } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
-import { moneyColumn } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { GoodsLink } from "./goods-link.tsx";
 import { RfqBadge } from "./rfq-status.tsx";
 
-const { status, party, detail, time } = columnsOf(rfqs);
+const { status, party, detail, time, money } = columnsOf(rfqs);
 
 export const RfqsPage = listPage({
   entity: rfqs,
@@ -37,7 +36,7 @@ export const RfqsPage = listPage({
     party("Buyer", (it) => it.buyer),
     detail("Bids", (it) => `${it.bids.length}${it.bidding.kind === "sealed" ? " (sealed)" : ""}`),
     time("Deadline", (it) => it.until, { relative: true }),
-    moneyColumn("Up to, each", ({ record }) => [record.maxUnitPrice, record.agreement.currency]),
+    money("Up to, each", ({ record }) => [record.maxUnitPrice, record.agreement.currency]),
   ],
   empty: {
     icon: MessageSquareQuote,
