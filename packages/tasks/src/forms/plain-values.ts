@@ -1,7 +1,9 @@
 /** The ledger's field names and numbers, as people read them. */
+
 import { entityOfId, formatMeasurement, type Units, unitsOf } from "@touchmark/client/text";
 import { toId } from "@touchmark/core";
-import { designVersions, jobs, publicUnits, unitOfVersion } from "@touchmark/state";
+import { designVersions, jobs, unitOfVersion } from "@touchmark/state";
+import { namedUnits } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { readRecordDetails } from "../views/record-details.ts";
 
@@ -48,7 +50,7 @@ export function isCryptographic(name: string): boolean {
 export async function readUnitsOf(client: TaskClient, idText: string, code?: string): Promise<Units> {
   const named = entityOfId(idText);
   if (named?.kind === "unit") {
-    const { version } = await client.require(publicUnits, toId("unit", named.id));
+    const { version } = await client.require(namedUnits, toId("unit", named.id));
     const { characteristics } = await client.require(designVersions, version);
     return { unit: characteristics.find((it) => it.code === code)?.unit };
   }

@@ -4,7 +4,7 @@ import { durationInWords } from "@touchmark/client/text";
 import { balances, escrowTotal, makerShare, orderTotal } from "@touchmark/state";
 import { type Entries, getIfReadable, type TaskClient } from "@touchmark/tasks";
 import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks/trade";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
@@ -16,6 +16,7 @@ import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
+import { useAfterPause } from "../ui/use-after-pause.ts";
 import type { OrderChoices } from "./order-form.ts";
 
 async function readPreview(client: TaskClient, entries: Entries) {

@@ -146,6 +146,9 @@ export class FormVariants {
     const task = must(this.screen.task, "the form's task");
     const fieldOf = (label: string | undefined) =>
       Object.values(task.input).find((it) => it.options.label === label);
+    // A choice can replace other controls, so the choices come first.
+    for (const it of this.form.querySelectorAll("select"))
+      if (it.required && it.value === "") await this.change(it, { selectedIndex: 1 });
     const controls = this.controls();
     const ask = (label: string, placeholder = "") => {
       const chosen = controls.flatMap((it) => (it instanceof HTMLSelectElement ? it.value : []));
@@ -157,15 +160,14 @@ export class FormVariants {
       if (rowField !== undefined) {
         if (needsAnswer(control))
           await this.enter(control, cellOf(rowField, control, `${ask(rowField.options.label)}`));
-      } else if (control instanceof HTMLSelectElement) {
-        if (control.required && control.value === "") await this.change(control, { selectedIndex: 1 });
       } else if (isToggle(control)) {
         const group = control.closest("fieldset");
         const isRequired =
           control.type === "radio" || fieldOf(group?.firstChild?.textContent)?.options.isRequired;
         if (isRequired && ![...(group?.querySelectorAll("input") ?? [])].some((it) => it.checked))
           await this.change(control, { checked: true });
-      } else if (needsAnswer(control)) await this.enter(control, ask(labelOf(control), control.placeholder));
+      } else if (!(control instanceof HTMLSelectElement) && needsAnswer(control))
+        await this.enter(control, ask(labelOf(control), control.placeholder));
     }
     await this.screen.settle();
   }
