@@ -19,7 +19,7 @@ import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { checkLayout } from "./support/accessibility.ts";
 import { actAs, alterResponses, goTo, openBrowser, openTab, visit } from "./support/browser.ts";
-import { amountsIn, button, press, submitForm, upload } from "./support/controls.ts";
+import { amountsIn, button, card, press, submitForm, upload } from "./support/controls.ts";
 import {
   acceptedOrder,
   clientOf,
@@ -140,6 +140,8 @@ test("a supplier registers a lot and offers a part of it, which the maker accept
   expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
   await page.getByLabel("Search this list").fill("unobtainium");
   await page.getByText("Nothing matches these filters").waitFor();
+  await goTo(page, `/lists/lots?q=${material}`, "sue");
+  await card(page, "Held by others").getByRole("link", { name: material }).waitFor();
 });
 
 test("a sorted search shows proven names, and a bulk action asks once and reports the lot that was refused", async () => {
@@ -161,7 +163,9 @@ test("a sorted search shows proven names, and a bulk action asks once and report
   await button(dialog, "Sign").click();
   expect(await dialog.getByRole("alert").innerText()).toMatch(/^2 of 3 done, 1 failed\s+Zirconia-B: /);
   await button(dialog, "Close").click();
+  await page.getByText("Nothing matches these filters").waitFor();
   await page.getByLabel("Status").selectOption("In quarantine");
+  await page.getByLabel("Select all on this page").check();
   await button(page, "Release (2)").waitFor();
 });
 

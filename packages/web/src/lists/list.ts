@@ -57,9 +57,9 @@ export interface List<Kind extends IdKind, V> {
   /** The tasks that can run on each selected record. */
   readonly bulkTasks?: readonly AnyTask[];
   /** The buttons that take the whole selection. */
-  readonly selectionActions?: (ids: readonly string[]) => ComponentChildren;
-  /** Further results for a search text, shown below the list. */
-  readonly moreMatches?: (q: string, me: Me) => ComponentChildren;
+  readonly selectionActions?: (ids: readonly string[], records: readonly V[]) => ComponentChildren;
+  /** In these roles the user knows a record only by its label. A search shows such records below the list. */
+  readonly labelRoles?: readonly string[];
   readonly empty: { readonly icon: LucideIcon; readonly title: string; readonly text?: ComponentChildren };
 }
 

@@ -1,5 +1,6 @@
 /** The list of any kind of record. The node searches, sorts and pages, so its cost does not depend on its length. */
 import { type IdKind, idToText } from "@touchmark/core";
+import { listAudienceOf } from "@touchmark/state";
 import { kindOf } from "@touchmark/tasks";
 import { SearchX } from "lucide-preact";
 import { Fragment } from "preact";
@@ -8,6 +9,7 @@ import { useLocation } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
+import { network } from "../network/network.ts";
 import { ListingNote } from "../records/own-records.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -17,6 +19,7 @@ import { Pager, type Query, useSearchQuery } from "../ui/search-query.tsx";
 import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Tabs } from "../ui/tabs.tsx";
+import { HeldByOthers } from "./held-by-others.tsx";
 import { EVERYONE, type List, type ListRow, type Search, SORTS, searchOf } from "./list.ts";
 import { listReader } from "./list-reader.ts";
 import { SelectableTable } from "./selection.tsx";
@@ -109,7 +112,9 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
           </div>
         )}
       </Loaded>
-      {me && search.q && list.moreMatches?.(search.q, me)}
+      {me && search.q && list.labelRoles && (
+        <HeldByOthers kind={kindOf(list.entity)} party={me.id} roles={list.labelRoles} q={search.q} />
+      )}
     </div>
   );
 }
@@ -117,7 +122,8 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
 export function ListPage<Kind extends IdKind, V>({ list }: ListProps<Kind, V>) {
   const [{ title, description, tabs, actions }, me, { path, query }] = [list, useMe(), useLocation()];
   const content = <RecordList list={list} />;
-  const isPublic = searchOf(list, query).role.value === EVERYONE;
+  const hasVisitors = network().access !== "members" || listAudienceOf(list.entity.visibility) === "public";
+  const isPublic = hasVisitors && searchOf(list, query).role.value === EVERYONE;
   return (
     <Page title={title} description={description} actions={me && actions?.(me)}>
       {tabs?.some((it) => it.href === path) && <Tabs label="Related lists" tabs={tabs} />}

@@ -1,8 +1,9 @@
 /** The check boxes of a list, and the actions on the selected rows. */
 import { type IdKind, idToText } from "@touchmark/core";
 import { kindOf, performForEach, recordFieldOf, type TaskClient, viewerOf } from "@touchmark/tasks";
+import { isTaskForStaff } from "@touchmark/tasks/forms";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { useMe } from "../account/account.ts";
+import { useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
@@ -22,12 +23,14 @@ function BulkActions<Kind extends IdKind, V>({
   clear,
 }: RowsProps<Kind, V> & { readonly clear: () => void }) {
   const ids = rows.map((it) => idToText(kindOf(list.entity), it.id));
+  const staffRoles = useWorkplace()?.roles;
+  const tasks = list.bulkTasks?.filter((it) => isTaskForStaff(it, staffRoles)) ?? [];
   // The list reads its rows again after each block. An open form stays while its task is checked again.
   const latest = useRef(rows);
   latest.current = rows;
   const read = async (client: TaskClient) => {
     const [viewer, selected] = [await viewerOf(client), latest.current];
-    const offers = (list.bulkTasks ?? []).map(async (task) => {
+    const offers = tasks.map(async (task) => {
       const field = recordFieldOf(task);
       const fits = await Promise.all(selected.map((it) => field?.control.fits(it.record, viewer, it.id)));
       const fitting = selected.filter((_, at) => fits[at]).map((it) => it.id);
@@ -52,7 +55,11 @@ function BulkActions<Kind extends IdKind, V>({
           {task.title} ({fitting.length})
         </TaskButton>
       ))}
-      {list.selectionActions?.(ids)}
+      {list.selectionActions?.(
+        ids,
+        rows.map((it) => it.record),
+      ) ??
+        (valueOfLoad(load)?.length === 0 && <span class="muted small">No action applies</span>)}
       <Button variant="quiet" onClick={clear}>
         Clear
       </Button>

@@ -1,4 +1,3 @@
-import { searchRecords } from "@touchmark/api";
 import { batches, type Lot, lots } from "@touchmark/state";
 import { type TaskClient } from "@touchmark/tasks";
 import {
@@ -14,20 +13,14 @@ import {
   transferLot,
 } from "@touchmark/tasks/production";
 import { Layers, Plus } from "lucide-preact";
-import type { Me } from "../account/account.ts";
 import { useMe } from "../account/account.ts";
-import { useRead } from "../account/reads.tsx";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, type List } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
-import { valueOfLoad } from "../network/use-load.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
-import { recordPath } from "../records/record-link.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
-import { Card } from "../ui/card.tsx";
 import { TwoLines } from "../ui/tables/table.tsx";
-import { Time } from "../ui/time.tsx";
 import { OfferPrice, quantityText } from "../units/labels.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
 import { LotStatus } from "./lot-status.tsx";
@@ -53,32 +46,14 @@ function Commitment({ offer, owner, reserved, unit }: Lot) {
   );
 }
 
-/** A company cannot read a lot that it has sold, but must still find it for a trace or a recall. */
-function LotsOfOthers({ q, me }: { readonly q: string; readonly me: Me }) {
-  const query = { kinds: ["lot"], party: me.id, roles: ["seller", "certifier"], q };
-  const page = valueOfLoad(useRead(({ api }) => api.call(searchRecords, query), [q]));
-  const found = page?.items.filter((it) => it.status === undefined) ?? [];
-  if (found.length === 0) return null;
-  return (
-    <Card
-      title="Held by other companies"
-      description="The newest matching lots that you supplied or certified."
-    >
-      <ul class="items small">
-        {found.map(({ id, name, title, createdAt }) => (
-          <li class="row-between">
-            <a href={recordPath(id)}>{[name, title].filter(Boolean).join(", ")}</a>
-            {createdAt !== undefined && <Time isDate value={createdAt} />}
-          </li>
-        ))}
-      </ul>
-    </Card>
-  );
+function canMerge(selected: readonly Lot[]): boolean {
+  const kinds = new Set(selected.map((it) => `${it.class} ${it.batch?.join()}`));
+  return selected.length > 1 && kinds.size === 1 && selected.every((it) => it.status === "OPEN");
 }
 
 const STOCK: List<"lot", Lot> = {
   entity: lots,
-  title: "Stock",
+  title: "Lots",
   description: "Your lots of material and batches of parts.",
   tabs: WORKSHOP_TABS,
   actions: ({ roles }) => (
@@ -118,14 +93,14 @@ const STOCK: List<"lot", Lot> = {
       wideOnly: true,
     },
   ],
-  moreMatches: (q, me) => <LotsOfOthers q={q} me={me} />,
+  labelRoles: ["seller", "certifier"],
   isProven: true,
   proveNames: batchNumbers,
   bulkTasks: [quarantineLot, releaseLot, acceptLot, rejectLot],
-  selectionActions: (ids) => (
+  selectionActions: (ids, records) => (
     <>
       <PrintLabels selected={ids} />
-      {ids.length > 1 && <TaskButton task={mergeLots} fixed={{ lots: ids }} />}
+      {canMerge(records) && <TaskButton task={mergeLots} fixed={{ lots: ids }} />}
     </>
   ),
   empty: {

@@ -42,8 +42,8 @@ export const CertificatesPage = listPage({
   columns: [
     certificate.link(
       "Certificate",
-      (it, { name, title }) => name ?? title ?? capitalize(it.subject.kind),
-      standardOf,
+      (it, { name }) => name ?? standardOf(it),
+      (it, { title }) => title ?? capitalize(it.subject.kind),
     ),
     certificate.status(({ revokedBy, until, verdict }) => {
       const isExpired = until !== undefined && dateOf(until) <= new Date();

@@ -34,12 +34,13 @@ const UNITS: List<"unit", Unit> = {
     )),
     detail("Quality", (it) => describeQuality(it)),
   ],
-  empty: { icon: Package, title: "No units yet" },
+  empty: { icon: Package, title: "You hold no units", text: "Search to find a unit that you have sold." },
 };
 
 export const UnitTablePage = listPage({
   ...UNITS,
   roles: { [ANY]: "All", maker: "Made by you", owner: "Owned by you", offer: "Offered to you" },
+  labelRoles: ["maker"],
   isProven: true,
   bulkTasks: [acceptUnit, rejectUnit],
   selectionActions: (ids) => <PrintLabels selected={ids} />,

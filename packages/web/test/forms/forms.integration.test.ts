@@ -110,6 +110,7 @@ test.each([
   ["/orders/:disputed", "arbiter", "Rule on the dispute"],
   ["/rfqs/:rfq", "mia", "Place a bid"],
   ["/workshop", "mia", "Register a machine"],
+  ["/records/:machine", "mia", "Update the machine"],
   ["/workshop/jobs", "mia", "Start a stock job"],
   ["/workshop/materials", "sue", "Register a lot"],
   ["/workshop/seals", "sealer", "Issue seals"],

@@ -1,7 +1,7 @@
 /** The records and files that the forms refer to. */
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { idToText, must } from "@touchmark/core";
-import { kits, orders } from "@touchmark/state";
+import { kits, machines, orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { requestValidator } from "@touchmark/tasks/governance";
 import {
@@ -81,6 +81,7 @@ export async function prepareRecords(devnet: TestDevnet) {
   await devnet.run("service authorise STOCK-1 --to certifier --as mia");
   const ids: Readonly<Record<string, string>> = {
     ...records,
+    machine: idToText("mach", (await resolve(mia, machines, "mia-printer")).id),
     unit: await create("unit", "service meter bind STOCK-1 --device counter --as certifier"),
     received: await purchase("receive"),
     disputed: await purchase("report --reason Cracked"),
