@@ -2,7 +2,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { advances, type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { ReceiptText } from "lucide-preact";
-import { type ComponentChildren } from "preact";
+import type { ComponentChildren } from "preact";
 import { useMe } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { columnsOf } from "../lists/columns.tsx";

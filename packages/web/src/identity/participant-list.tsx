@@ -1,7 +1,7 @@
 import { participantLabel } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { type Participant, participants } from "@touchmark/state";
-import { type Found } from "@touchmark/tasks";
+import type { Found } from "@touchmark/tasks";
 import {
   grantRoles,
   reinstateParticipant,

@@ -1,5 +1,5 @@
 /** The declaration of a list, and the search that its URL asks for. */
-import { type Id, type IdKind } from "@touchmark/core";
+import type { Id, IdKind } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import type { AnyTask, Found, TaskClient } from "@touchmark/tasks";
 import type { LucideIcon } from "lucide-preact";
@@ -83,7 +83,7 @@ function statusChoices<Kind extends IdKind, V>({ entity, badge }: List<Kind, V>)
 
 /** A link can set a value that is not declared. It becomes a choice, so that no filter is hidden. */
 function filterOf(choices: Choices, value = Object.keys(choices)[0] ?? ANY) {
-  const declared = Object.entries(choices).map(([value, label]) => ({ value, label }));
+  const declared = Object.entries(choices).map(([it, label]) => ({ value: it, label }));
   const values = value.split(",");
   const linked = Object.hasOwn(choices, value) ? [] : [{ value, label: values.map(humanize).join(", ") }];
   return { value, options: [...declared, ...linked], values: [ANY, EVERYONE].includes(value) ? [] : values };

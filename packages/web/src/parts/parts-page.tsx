@@ -5,8 +5,8 @@ import { Cog, Plus } from "lucide-preact";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
-import { TaskButton } from "../tasks/task-controls.tsx";
 
 const { link, status, detail } = columnsOf(designVersions);
 
@@ -14,7 +14,7 @@ export const PartsPage = listPage({
   entity: designVersions,
   title: "Parts",
   description: "The parts that you make or buy, under your own numbers.",
-  actions: () => <TaskButton task={createPart} icon={Plus} variant="primary" />,
+  actions: () => <StaffTaskButton task={createPart} icon={Plus} variant="primary" />,
   searchHint: "Number, name or supplier's number",
   roles: { partOwner: "Yours" },
   statuses: { [ANY]: "Any status", "LIVE,UNLISTED": "Live", RETIRED: "Retired" },

@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
-import { type Lot } from "@touchmark/state";
-import { type Found } from "@touchmark/tasks";
+import type { Lot } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { WarningBadges } from "../records/warnings.tsx";
 import { Badge, statusBadge } from "../ui/badge.tsx";
 import { dateOf } from "../ui/time.tsx";

@@ -29,7 +29,7 @@ import { dateOf, Time } from "../ui/time.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
-const { link, status, detail, actions } = columnsOf(machines);
+const { link, status: statusColumn, detail, actions } = columnsOf(machines);
 const ROW_TASKS = [acceptMachine, rejectMachine, cancelMachineTransfer, resumeMachine];
 
 export const MachinesPage = listPage({
@@ -62,7 +62,7 @@ export const MachinesPage = listPage({
       tags.map((it) => it.replace(/^(?:process|material):/, "")).join(", "),
     ),
     detail("Region", (it) => it.region),
-    status((_, row) => <MachineStatus {...row} />),
+    statusColumn((_, row) => <MachineStatus {...row} />),
     actions(({ id, record }) => (
       <>
         <MachineKey machine={record} />

@@ -1,5 +1,5 @@
 import { batches, type Lot, lots } from "@touchmark/state";
-import { type TaskClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import {
   acceptLot,
   cancelLotTransfer,
@@ -17,9 +17,10 @@ import { useMe } from "../account/account.ts";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, type List } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
-import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { TwoLines } from "../ui/tables/table.tsx";
 import { OfferPrice, quantityText } from "../units/labels.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
@@ -59,9 +60,9 @@ const STOCK: List<"lot", Lot> = {
   actions: ({ roles }) => (
     <>
       <PrintLabels />
-      <TaskButton task={importLot} />
-      {roles.includes("maker") && <TaskButton task={createBatch} />}
-      {roles.includes("supplier") && <TaskButton task={createLot} icon={Plus} variant="primary" />}
+      <StaffTaskButton task={importLot} />
+      {roles.includes("maker") && <StaffTaskButton task={createBatch} />}
+      {roles.includes("supplier") && <StaffTaskButton task={createLot} icon={Plus} variant="primary" />}
     </>
   ),
   searchHint: "Batch, part or material",
@@ -100,7 +101,7 @@ const STOCK: List<"lot", Lot> = {
   selectionActions: (ids, records) => (
     <>
       <PrintLabels selected={ids} />
-      {canMerge(records) && <TaskButton task={mergeLots} fixed={{ lots: ids }} />}
+      {canMerge(records) && <StaffTaskButton task={mergeLots} fixed={{ lots: ids }} />}
     </>
   ),
   empty: {

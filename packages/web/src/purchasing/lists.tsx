@@ -13,9 +13,9 @@ import { Read } from "../account/reads.tsx";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { readListing } from "../records/listing.ts";
-import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge, statusBadge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -56,14 +56,14 @@ export function textColumns(
   }));
 }
 
-const [shipment, order] = [columnsOf(shipments), columnsOf(purchaseOrders)];
+const [ship, order] = [columnsOf(shipments), columnsOf(purchaseOrders)];
 
 const SHIPMENT_COLUMNS = [
-  shipment.link("Shipment", (it) => it.reference),
-  { ...shipment.party("From", (it) => it.sender), wideOnly: false },
-  { ...shipment.party("To", (it) => it.receiver), wideOnly: false },
-  shipment.time("Despatched", (it) => it.despatchedAt),
-  shipment.status((it) => <ShipmentBadge shipment={it} />),
+  ship.link("Shipment", (it) => it.reference),
+  { ...ship.party("From", (it) => it.sender), wideOnly: false },
+  { ...ship.party("To", (it) => it.receiver), wideOnly: false },
+  ship.time("Despatched", (it) => it.despatchedAt),
+  ship.status((it) => <ShipmentBadge shipment={it} />),
 ];
 
 /** `of` is the id of a purchase order. */
@@ -93,7 +93,7 @@ export const ShipmentsPage = listPage({
       <ButtonLink variant="primary" icon={ScanLine} href="/receive">
         Receive by scan
       </ButtonLink>
-      <TaskButton task={despatchShipment} />
+      <StaffTaskButton task={despatchShipment} />
     </>
   ),
   searchHint: "Reference",
@@ -106,7 +106,7 @@ export const ShipmentsPage = listPage({
 export const PurchaseOrdersPage = listPage({
   entity: purchaseOrders,
   title: "Purchase orders",
-  actions: () => <TaskButton task={createPurchase} variant="primary" />,
+  actions: () => <StaffTaskButton task={createPurchase} variant="primary" />,
   searchHint: "Order number",
   roles: { [ANY]: "All", buyer: "Buying", supplier: "Supplying" },
   badge: StatusBadge,
