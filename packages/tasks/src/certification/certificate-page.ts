@@ -1,5 +1,5 @@
 import { ignoreDenial } from "@touchmark/client";
-import { type Digest, type Id, idToText } from "@touchmark/core";
+import { type Digest, type Id, idToText, toId } from "@touchmark/core";
 import {
   accreditations,
   certificateStatusOf,
@@ -25,7 +25,8 @@ export async function readCertificate(client: TaskClient, id: Id<"cert">) {
     findReport(client, record.issuer, record.digest),
   ]);
   const status = certificateStatusOf(record, accreditation, issuer, client.now());
-  const subject = idToText(SUBJECT_KINDS[record.subject.kind], record.subject.id);
+  const kind = SUBJECT_KINDS[record.subject.kind];
+  const subject = idToText(kind, toId(kind, record.subject.id));
   return { id, record, status, subject, report };
 }
 export type CertificatePage = Awaited<ReturnType<typeof readCertificate>>;

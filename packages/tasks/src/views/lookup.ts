@@ -106,7 +106,7 @@ export async function lookUp(client: TaskClient, input: string): Promise<readonl
   return (await Promise.all(searches.map(orNothing))).flat();
 }
 
-/** The lot or unit that a label or a link names, or else the lots known to the caller that match the text. */
+/** The lot or unit that a label or a link names, or else the caller's matching lots and certificates. */
 export async function findGoods(client: TaskClient, text: string) {
   const label = await resolveBatchLabel(client, text);
   const labelled = label
@@ -114,5 +114,10 @@ export async function findGoods(client: TaskClient, text: string) {
     : /(?:lot|unit)1\w{38}/.exec(text)?.[0];
   if (labelled !== undefined) return { labelled, items: [] };
   const query = { party: await client.me(), q: text || undefined, limit: LOTS_MAX };
-  return { labelled, items: (await client.api.call(searchRecords, { ...query, kinds: ["lot"] })).items };
+  return {
+    labelled,
+    items: (
+      await client.api.call(searchRecords, { ...query, kinds: text === "" ? ["lot"] : ["lot", "cert"] })
+    ).items,
+  };
 }

@@ -67,6 +67,8 @@ export function recordTitle(client: TaskClient, id: string): Promise<string | un
 
 /** The events whose names are unclear as they are. */
 const EVENT_TITLES: Readonly<Record<string, string>> = {
+  "job.inspected": "Unit inspected",
+  "job.produced": "Output recorded",
   "lot.consumed": "Used in production",
   "lot.lost": "Written off",
   "lot.movedInto": "Moved to another lot",
@@ -79,12 +81,15 @@ const EVENT_TITLES: Readonly<Record<string, string>> = {
   "machine.rotated": "Key replaced",
   "order.settled": "Order completed",
   "programme.applied": "Application submitted",
+  "proposal.voted": "Vote cast",
   "purchase.created": "Purchase order placed",
   "purchase.proposed": "Change proposed",
   "purchase.received": "Goods received",
   "recall.marked": "Affected by a recall",
   "rfq.committed": "Sealed bid placed",
   "rfq.quoted": "Bid placed",
+  "seal.bound": "Seal attached",
+  "seal.proven": "Seal scanned",
   "shipment.breached": "Transport limit exceeded",
   "unit.conceded": "Deviation accepted",
   "unit.noted": "Note added",
@@ -124,7 +129,7 @@ async function quantitiesOf(client: TaskClient, fields: Readonly<Record<string, 
   });
 }
 
-/** For example "Lot offered" and "to mia, 5kg". */
+/** For example "Lot offered" and "to mia (5kg)". */
 export async function describeEvent(client: TaskClient, event: { readonly kind: string }) {
   const fields: Readonly<Record<string, unknown>> = Object(toJson(registry.eventSchema, event));
   const parties: string[] = [];
@@ -135,14 +140,13 @@ export async function describeEvent(client: TaskClient, event: { readonly kind: 
   }
   const { amount, currency, verdict, status } = fields;
   const details = [
-    parties.join(" "),
     ...(await quantitiesOf(client, fields)),
     typeof amount === "number" && typeof currency === "string" && (await client.money(amount, currency)),
-    typeof verdict === "string" && `result: ${wordsOf(verdict)}`,
-    typeof status === "string" && `now ${wordsOf(status)}`,
-  ];
+    typeof verdict === "string" && wordsOf(verdict),
+    typeof status === "string" && wordsOf(status),
+  ].filter(Boolean);
   return {
     title: EVENT_TITLES[event.kind] ?? wordsOf(event.kind).replace(/^./, (it) => it.toUpperCase()),
-    details: details.filter(Boolean).join(", "),
+    details: [...parties, ...(details.length > 0 ? [`(${details.join(", ")})`] : [])].join(" "),
   };
 }

@@ -16,8 +16,8 @@ import { RecordStatus } from "../records/record-status.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
+import { lines } from "../ui/details.tsx";
 import { Paged } from "../ui/tables/paged.tsx";
-import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { quantityText } from "../units/labels.tsx";
 import type { Describe } from "./record-view.ts";
@@ -93,7 +93,7 @@ export const describe: Describe<"cert"> = async (client, id) => {
       ["For", <NamedLink id={page.subject} />],
       ["Standard", <NamedLink id={idToText("stnd", standard)} />],
       ["Result", verdict === "PASS" ? "Passed" : "Failed"],
-      ...values.map((it) => [capitalize(it.code), quantityText(it.value, it.unit)] as const),
+      ["Measurements", lines(values.map((it) => `${it.code}: ${quantityText(it.value, it.unit)}`))],
       ["Report", page.report && <a href={`/files/${idToText("file", page.report)}`}>Open the report</a>],
       ["Issued by", <ParticipantLink id={issuer} />],
       ["Issued", <Time value={issuedAt} />],

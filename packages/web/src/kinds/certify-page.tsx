@@ -1,3 +1,4 @@
+import { shortIdText } from "@touchmark/client/text";
 import { findGoods } from "@touchmark/tasks/views";
 import { useState } from "preact/hooks";
 import { Read } from "../account/reads.tsx";
@@ -24,9 +25,9 @@ export function CertifyPage() {
         {items.map(({ id, title, createdAt }) => (
           <p key={id} class="row-between small">
             <span>
-              <NamedLink id={id} /> <bdi>{title}</bdi>
+              <NamedLink id={id} /> <bdi>{title}</bdi> <code class="muted">{shortIdText(id)}</code>
             </span>
-            {createdAt !== undefined && <Time value={createdAt} />}
+            {createdAt !== undefined && <Time value={createdAt} isDate />}
           </p>
         ))}
         <p class="muted small">

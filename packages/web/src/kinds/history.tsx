@@ -6,19 +6,21 @@ import type { ListedEntity } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { describeEvent, statusOfRecord } from "@touchmark/tasks/views";
 import { useState } from "preact/hooks";
-import { Read, useLiveRead } from "../account/reads.tsx";
+import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { cached } from "../records/cache.ts";
 import { NamedLink } from "../records/record-link.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { Loading } from "../ui/states.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
 
 const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;
 const RELATED_SHOWN = 5;
+const LOT_STATUSES: Readonly<Record<string, string>> = { OPEN: "IN_STOCK", EXHAUSTED: "USED_UP" };
 
 export function History({ id }: { readonly id: string }) {
   const [after, setAfter] = useState<string>();
@@ -30,33 +32,34 @@ export function History({ id }: { readonly id: string }) {
     }));
     return { ...page, entries: await Promise.all(entries) };
   };
+  const load = useLiveRead(read, [after]);
+  // A node need not have an index, and the rest of the page works without one.
+  if (load.status === "failed") return <Card title="History" description="It is not available here now." />;
+  if (load.status === "loading") return <Loading />;
+  const { entries, next, isComplete } = load.value;
   return (
-    <Card title="History" description="As this node reports it.">
-      <Read live read={read} inputs={[after]}>
-        {({ entries, next, isComplete }) => (
-          <>
-            <ol class="trail small">
-              {entries.map(({ title, details, time }) => (
-                <li class="tone-neutral">
-                  <p>
-                    <strong>{title}</strong> <bdi>{details}</bdi>
-                  </p>
-                  <p class="muted">
-                    <Time value={time} />
-                  </p>
-                </li>
-              ))}
-              {entries.length === 0 && <li class="muted">No events that you may see.</li>}
-            </ol>
-            {!isComplete && <p class="muted small">This node does not keep the oldest events.</p>}
-            {(next ?? after) && (
-              <Button small onClick={() => setAfter(next)}>
-                {next ? "Older events" : "Newest events"}
-              </Button>
-            )}
-          </>
-        )}
-      </Read>
+    <Card
+      title="History"
+      description={entries.length > 0 ? "As this node reports it." : "No events that you may see."}
+    >
+      <ol class="trail small">
+        {entries.map(({ title, details, time }) => (
+          <li class="tone-neutral">
+            <p>
+              <strong>{title}</strong> <bdi>{details}</bdi>
+            </p>
+            <p class="muted">
+              <Time value={time} />
+            </p>
+          </li>
+        ))}
+      </ol>
+      {!isComplete && <p class="muted small">This node does not keep the oldest events.</p>}
+      {(next ?? after) && (
+        <Button small onClick={() => setAfter(next)}>
+          {next ? "Older events" : "Newest events"}
+        </Button>
+      )}
     </Card>
   );
 }
@@ -74,7 +77,9 @@ export function Related({ of, entity }: { readonly of: string; readonly entity: 
         {({ id, status }) => (
           <p key={id} class="row-between small">
             <NamedLink id={id} />
-            {status && <RecordStatus status={status} />}
+            {status && (
+              <RecordStatus status={entity.idKind === "lot" ? (LOT_STATUSES[status] ?? status) : status} />
+            )}
           </p>
         )}
       </ShowMore>

@@ -47,6 +47,10 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     ),
     primaryTasks: [tasks.acceptLot, tasks.releaseLot],
     frequentTasks: [tasks.rejectLot, tasks.transferLot, tasks.cancelLotTransfer, tasks.quarantineLot],
+    // The public part has no programme, so these two tasks fit anyone who has the label.
+    hiddenTasks: me?.roles.some((it) => it === "certifier" || it === "standards")
+      ? []
+      : [tasks.blockLot, tasks.unblockLot],
     hasFactsFirst: true,
     facts: [
       batch ? ["Part or design", <DesignLink version={batch.version} />] : ["Material", lot.class],

@@ -2,7 +2,7 @@ import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
 import { tasksForRecord } from "@touchmark/tasks/views";
 import { useState } from "preact/hooks";
-import { newMachineKey } from "../account/machine-keys.ts";
+import { provideNewKey } from "../account/machine-keys.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
@@ -30,7 +30,7 @@ export function RecordActions({ id, domains, view }: ActionProps) {
       {...it}
       key={it.task.name}
       variant={groupOf(it) === "primary" ? "primary" : undefined}
-      provide={() => ({ newKey: newMachineKey })}
+      provide={provideNewKey}
     />
   );
   return (

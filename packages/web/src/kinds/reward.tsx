@@ -19,6 +19,7 @@ export const describe: Describe<"rwrd"> = async (client, id) => {
   return {
     name,
     status: <RewardBadge status={status} />,
+    description: "Reward programme",
     facts: [
       ["Funder", <ParticipantLink id={funder} />],
       ["Budget", money(budget)],

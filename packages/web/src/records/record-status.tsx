@@ -2,7 +2,7 @@ import { Badge, type Tone } from "../ui/badge.tsx";
 import { humanize } from "../ui/text.ts";
 
 const TONES: readonly (readonly [Tone, readonly string[]])[] = [
-  ["success", ["ACTIVE", "CURRENT", "LIVE", "PASS", "PAID", "VALID", "VERIFIED"]],
+  ["success", ["ACTIVE", "CURRENT", "IN_STOCK", "LIVE", "PASS", "PAID", "VALID", "VERIFIED"]],
   ["info", ["APPLIED", "IN_TRANSIT", "OFFERED", "OPEN", "PENDING", "RUNNING"]],
   ["warning", ["DISPUTED", "EXPIRED", "QUARANTINED", "SUSPENDED"]],
   ["danger", ["BLOCKED", "DEFAULTED", "FAIL", "FAILED", "REVOKED", "STOLEN"]],
