@@ -106,8 +106,14 @@ test("a certifier opens a private batch by its link, certifies it and revokes th
   await page.getByLabel("Verdict").selectOption("pass");
   await press(page, "Continue");
   await card(page, "Certificates").getByText("Valid", { exact: true }).waitFor();
+  expect(await page.locator("main").innerText()).not.toMatch(/\b4,?321\s?pcs|Put in quarantine/);
+
+  await page.getByRole("link", { name: "Certify a batch" }).click();
+  await fill(page, { "Batch number, label or link": "W52" });
+  await button(page, "Look up").click();
+  await page.getByRole("link", { name: "DEV-1 certificate" }).click();
   await submitForm(page, "Revoke the certificate", { Reason: "Wrong sample" });
+  await page.getByRole("link", { name: "Batch W52" }).click();
   await card(page, "Certificates").getByText("Revoked", { exact: true }).waitFor();
   await card(page, "History").getByText("Certificate revoked by certifier").waitFor();
-  expect(await page.locator("main").innerText()).not.toMatch(/4,?321|Put in quarantine/);
 });

@@ -221,7 +221,7 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   await button(page, "Print labels").click();
   const [labels] = await Promise.all([page.waitForEvent("download"), button(page, "Download").click()]);
   expect(labels.suggestedFilename()).toBe("labels.pdf");
-  await page.getByRole("link", { name: "Open the order" }).click();
+  await card(page, "Details").getByRole("link", { name }).click();
   await page.getByRole("cell", { name: "199pcs" }).waitFor();
   await page.getByRole("cell", { name: "Differences found" }).waitFor();
   await checkLayout(page, "purchase order");

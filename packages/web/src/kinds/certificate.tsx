@@ -7,7 +7,9 @@ import {
   readCertificate,
   revokeCertificate,
 } from "@touchmark/tasks/certification";
+import { isTaskForStaff } from "@touchmark/tasks/forms";
 import { BadgeCheck } from "lucide-preact";
+import { useWorkplace } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
@@ -32,7 +34,8 @@ function Status({ status, record }: CertificatePage) {
 
 /** Shown to an accredited certifier or laboratory. */
 export function Certify(fixed: { readonly kind: "lot" | "unit" | "design"; readonly subject: string }) {
-  if (!valueOfLoad(useRead(canCertify))) return null;
+  const isAllowed = isTaskForStaff(createCertificate, useWorkplace()?.roles);
+  if (!valueOfLoad(useRead(canCertify)) || !isAllowed) return null;
   return (
     <TaskButton
       task={createCertificate}

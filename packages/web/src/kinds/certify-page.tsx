@@ -22,10 +22,11 @@ export function CertifyPage() {
     if (labelled !== undefined) return <Redirect to={recordPath(labelled)} />;
     return (
       <Card title={text === "" ? "Recent batches and lots" : items.length > 0 ? "Results" : "Nothing found"}>
-        {items.map(({ id, title, createdAt }) => (
+        {items.map(({ id, name, title, createdAt }) => (
           <p key={id} class="row-between small">
             <span>
-              <NamedLink id={id} /> <bdi>{title}</bdi> <code class="muted">{shortIdText(id)}</code>
+              <NamedLink id={id} /> <bdi>{id.startsWith("cert1") ? name : title}</bdi>{" "}
+              <code class="muted">{shortIdText(id)}</code>
             </span>
             {createdAt !== undefined && <Time value={createdAt} isDate />}
           </p>

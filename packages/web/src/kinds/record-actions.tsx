@@ -1,7 +1,9 @@
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
+import { isTaskForStaff } from "@touchmark/tasks/forms";
 import { tasksForRecord } from "@touchmark/tasks/views";
 import { useState } from "preact/hooks";
+import { useWorkplace } from "../account/account.ts";
 import { provideNewKey } from "../account/machine-keys.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
@@ -18,10 +20,11 @@ interface ActionProps {
 export function RecordActions({ id, domains, view }: ActionProps) {
   const { primaryTasks = [], frequentTasks, hiddenTasks = [] } = view;
   const [showsAll, setShowsAll] = useState(false);
+  const roles = useWorkplace()?.roles;
   const read = async (client: TaskClient) =>
     tasksForRecord(client, id, (await Promise.all(domains.map((it) => DOMAINS[it].load()))).flat());
   const groupOf = ({ task }: { readonly task: AnyTask }) => {
-    if (hiddenTasks.includes(task)) return "hidden";
+    if (hiddenTasks.includes(task) || !isTaskForStaff(task, roles)) return "hidden";
     if (primaryTasks.includes(task)) return "primary";
     return (frequentTasks?.includes(task) ?? true) ? "frequent" : "rare";
   };

@@ -12,9 +12,10 @@ import {
   type TaskReport,
   viewerOf,
 } from "@touchmark/tasks";
+import { isTaskForStaff } from "@touchmark/tasks/forms";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { useClient, useMe } from "../account/account.ts";
+import { useClient, useMe, useWorkplace } from "../account/account.ts";
 import { type Action, useAction } from "../account/action.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Button, type ButtonStyle } from "../ui/button.tsx";
@@ -167,7 +168,8 @@ export function RecordTasks<K, V>({
   };
   const load = useLoad(read, [client, idText]);
   useEffect(load.reload, [record]);
-  const available = valueOfLoad(load) ?? [];
+  const roles = useWorkplace()?.roles;
+  const available = valueOfLoad(load)?.filter((it) => isTaskForStaff(it.task, roles)) ?? [];
   return (
     <>
       {available
