@@ -60,7 +60,7 @@ async function readTitle(client: TaskClient, text: string): Promise<string | und
   return name && `${TITLE_PREFIXES[kind] ?? ""} ${name}`.trim();
 }
 
-/** A proven title such as "Batch B-7", which need not be unique. Undefined if the record has none or is private. */
+/** A proven title such as "Batch W52", which need not be unique. Undefined if the record has none or is private. */
 export function recordTitle(client: TaskClient, id: string): Promise<string | undefined> {
   return readTitle(client, id).catch(ignoreDenial);
 }

@@ -19,7 +19,7 @@ import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
-import { Paged } from "../ui/tables/paged.tsx";
+import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
 import { quantityText } from "../units/labels.tsx";
 import type { Describe } from "./record-view.ts";
@@ -49,7 +49,7 @@ export function Certify(fixed: { readonly kind: "lot" | "unit" | "design"; reado
 function CertificateRow(page: CertificatePage) {
   const { id, record } = page;
   return (
-    <li class="row-between">
+    <div class="row-between">
       <div>
         <NamedLink id={idToText("cert", id)} /> <Status {...page} />
         <p class="muted small">
@@ -57,32 +57,20 @@ function CertificateRow(page: CertificatePage) {
         </p>
       </div>
       <RecordTasks small tasks={[revokeCertificate]} entity={certificates} id={id} record={record} />
-    </li>
+    </div>
   );
 }
 
 export function Certificates({ ids }: { readonly ids: readonly Id<"cert">[] }) {
   return (
     <Card title="Certificates" description={ids.length === 0 && "None has been issued."}>
-      <Paged rows={ids.toReversed()} step={CERTIFICATES_SHOWN}>
-        {(shown) =>
-          shown.length > 0 && (
-            <Read
-              live
-              read={(client) => Promise.all(shown.map((it) => readCertificate(client, it)))}
-              inputs={[shown.join()]}
-            >
-              {(pages) => (
-                <ul class="items">
-                  {pages.map((it) => (
-                    <CertificateRow {...it} />
-                  ))}
-                </ul>
-              )}
-            </Read>
-          )
-        }
-      </Paged>
+      <ShowMore items={ids.toReversed()} step={CERTIFICATES_SHOWN}>
+        {(id) => (
+          <Read key={idToText("cert", id)} live read={(client) => readCertificate(client, id)}>
+            {(page) => <CertificateRow {...page} />}
+          </Read>
+        )}
+      </ShowMore>
     </Card>
   );
 }
