@@ -7,9 +7,10 @@ import {
   idFromText,
   idToText,
   isRejection,
+  must,
   utf8ToBytes,
 } from "@touchmark/core";
-import { lots, RECALL_UNITS_MAX, type RecallSource } from "@touchmark/state";
+import { jobs, lots, RECALL_UNITS_MAX, type RecallSource } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { describeLot } from "../production/lots.ts";
 import {
@@ -21,6 +22,7 @@ import {
   readSupplyChain,
   type SupplyChain,
 } from "../production/supply-chain.ts";
+import { versionTitle } from "../records/design-metadata.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -172,6 +174,18 @@ function planRecalls({ sources, deliveries, resold }: Impact): Plan {
   return { ids: sources.map((it) => it.key), notes };
 }
 
+/** Jobs have no names, so they are counted by their proven product. */
+async function describeSources(client: TaskClient, sources: readonly RecallSource[]): Promise<string> {
+  const ids = sources.flatMap((it) => (it.kind === "job" ? [it.id] : []));
+  const versions = (await client.getMany(jobs, ids)).map((it) => must(it, "a traced job").version);
+  const byProduct = [...Map.groupBy(versions, (it) => idToText("vers", it)).values()];
+  return await listOf([...byProduct, ...sources.filter((it) => it.kind !== "job")], async (it) =>
+    Array.isArray(it)
+      ? `${counted(it.length, "job")} for ${await versionTitle(client, must(it[0], "a version"))}`
+      : await describeRecallSource(client, it),
+  );
+}
+
 export const recallAffected = task({
   name: "service.recall.affected",
   title: "Recall affected goods",
@@ -192,13 +206,14 @@ export const recallAffected = task({
       ...batchesOf(single, STEP_RECALLS_MAX),
       ...batchesOf(idsOf("unit", plan), RECALL_UNITS_MAX).map((ids) => [{ kind: "units", ids } as const]),
     ];
-    const [all, opened] = [steps.flat(), new Array<Id<"rcll">>()];
+    const all = steps.flat();
+    const opened: Id<"rcll">[] = [];
     for (const [at, sources] of steps.entries()) {
       const receipt = await run.submit(`recalls ${at}`, async () => {
         if (at === 0)
           await client.confirm({
             title: `Open ${counted(all.length, "recall")}`,
-            lines: [{ label: "Recalls", value: await listOf(all, (it) => describeRecallSource(client, it)) }],
+            lines: [{ label: "Recalls", value: await describeSources(client, all) }],
             notes: [
               ...plan.notes,
               `Your name and the reason are public. Every affected passport will say: ${reason}`,

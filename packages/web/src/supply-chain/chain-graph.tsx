@@ -78,7 +78,7 @@ export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
   const [[zoom, setZoom], [frameWidth, setFrameWidth]] = [useState(1), useState(size.width)];
   const [[open, setOpen], [active, setActive]] = [useState<ChainBox>(), useState<ChainBox>()];
   const zoomTo = (wanted: number, min = ZOOM.min) => setZoom(Math.max(min, Math.min(ZOOM.max, wanted)));
-  const fit = (min?: number) => zoomTo(Math.min(1, frameWidth / size.width), min);
+  const fitFrame = (min?: number) => zoomTo(Math.min(1, frameWidth / size.width), min);
   const rootX = boxes.find((it) => it.box.first === chain.root)?.x ?? 0;
   useLayoutEffect(() => {
     const observer = new ResizeObserver(([it]) => setFrameWidth(it?.contentRect.width ?? 0));
@@ -86,7 +86,7 @@ export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
     return () => observer.disconnect();
   }, []);
   // An immediate change of the zoom would resize the frame within the observer's callback.
-  useEffect(() => fit(ZOOM.legible), [size.width, frameWidth]);
+  useEffect(() => fitFrame(ZOOM.legible), [size.width, frameWidth]);
   useLayoutEffect(() => {
     frame.current?.scrollTo({ left: rootX * zoom - frameWidth / 2 });
   }, [rootX, zoom, frameWidth]);
@@ -135,12 +135,13 @@ export function ChainGraph({ chain }: { readonly chain: SupplyChain }) {
       </div>
       <div class="row-between">
         <p class="muted small">
-          {size.width * zoom > frameWidth + 1 && "Scroll sideways to see the rest. "}Select a box for details.
+          {size.width * zoom > frameWidth + 1 && "Scroll sideways to see the rest. "}Select a box for details,
+          or to trace its other uses.
         </p>
         <div class="row">
           <Button small icon={ZoomOut} label="Zoom out" onClick={() => zoomTo(zoom / ZOOM.step)} />
           <Button small icon={ZoomIn} label="Zoom in" onClick={() => zoomTo(zoom * ZOOM.step)} />
-          <Button small icon={Maximize} label="Fit to the screen" onClick={fit} />
+          <Button small icon={Maximize} label="Fit to the screen" onClick={fitFrame} />
         </div>
       </div>
       {open && <BoxDialog title={textsOf(open).title} box={open} onClose={() => setOpen(undefined)} />}
