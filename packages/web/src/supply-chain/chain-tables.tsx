@@ -12,7 +12,7 @@ import { Flags, NodeLink, stockText, totalText } from "./chain-labels.tsx";
 const ROWS_SHOWN = 25;
 
 const AMOUNT_COLUMNS: readonly Column<Delivery | Movement>[] = [
-  { header: "Movement", cell: (it) => humanize(it.kind) },
+  { header: "Movement", wideOnly: true, cell: (it) => humanize(it.kind) },
   { header: "Quantity", number: true, cell: (it) => totalText([it]) },
 ];
 
@@ -38,17 +38,12 @@ function ChainTable<Row extends Delivery | Movement>({ chain, label, rows, colum
 }
 
 export function MovementTable({ chain }: { readonly chain: SupplyChain }) {
-  const columns = (["from", "to"] as const).map((end) => ({
-    header: humanize(end),
-    cell(movement: Movement) {
-      const node = chain.nodes.get(movement[end]);
-      return (
-        <>
-          <NodeLink node={node} /> {node && <Flags of={[node]} />}
-        </>
-      );
-    },
-  }));
+  const { nodes } = chain;
+  const columns: readonly Column<Movement>[] = [
+    { header: "From", cell: (it) => <NodeLink node={nodes.get(it.from)} /> },
+    { header: "To", cell: (it) => <NodeLink node={nodes.get(it.to)} /> },
+    { header: "Status", wideOnly: true, cell: (it) => <Flags of={[nodes.get(it.to) ?? []].flat()} /> },
+  ];
   return <ChainTable chain={chain} label="Movements" rows={chain.movements} columns={columns} />;
 }
 
@@ -66,7 +61,7 @@ export function DeliveryTable(props: Pick<ChainTableProps<Delivery>, "chain" | "
 const MEMBER_COLUMNS: readonly Column<ChainNode>[] = [
   { header: "Name", cell: (it) => <NodeLink node={it} /> },
   { header: "Status", cell: (it) => <Flags of={[it]} /> },
-  { header: "In stock", number: true, wideOnly: true, cell: (it) => stockText([it]) },
+  { header: "In stock", number: true, cell: (it) => stockText([it]) },
   actionsColumn((it) => it.record && <a href={`/trace/${it.id}`}>Trace</a>),
 ];
 

@@ -1,4 +1,5 @@
 import { useLocation } from "preact-iso";
+import "./tabs.css";
 
 interface TabsProps {
   readonly label: string;

@@ -1,6 +1,7 @@
 import { signal } from "@preact/signals";
 import type { Tone } from "./badge.tsx";
 import { Notice } from "./notice.tsx";
+import "./toasts.css";
 
 const VISIBLE_MS = 6_000;
 
