@@ -119,7 +119,7 @@ export function listSuite(database: NewDatabase): void {
       { name: "ISO 9001 for B-0042", title: "BRK-100@A Bracket", status: "REVOKED" },
       { name: "ISO 9001 for PA12", status: "PASS" },
     ]);
-    expect(await all("Cert", { kinds: "audt" })).toMatchObject([{ id: it.id("audt", "good") }]);
+    expect(await all("Cert", { kinds: "audt" })).toMatchObject([{ status: "PASS" }, { status: "FAIL" }]);
     expect(await all("Sue", { kinds: "lot", roles: "seller" })).toEqual([
       { ...sold, id: expect.any(String), name: "B-0042", title: "BRK-100@A Bracket" },
       sold,

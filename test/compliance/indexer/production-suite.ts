@@ -78,6 +78,14 @@ export function productionSuite(database: NewDatabase): void {
         ...(next === undefined ? [] : await makers({ ...query, after: next })),
       ];
     };
+    const rfqs = async (name: string) =>
+      (
+        await node.get("/v1/search/records", {
+          query: { kinds: "rfq", statuses: "OPEN" },
+          as: it.member(name),
+        })
+      ).items;
+    expect([await rfqs("Otto"), await rfqs("Sue")]).toMatchObject([[{ id: it.id("rfq", "strict") }], []]);
     const standard = it.id("stnd", "gauging");
     expect(await makers({ process: "FDM", region: "EU" })).toEqual(["Mia", "Max"]);
     expect(await makers({ process: "fdm", region: "de" })).toEqual(["Mia"]);

@@ -14,8 +14,8 @@ import {
   categoryOf,
   eventRow,
   insertEvents,
-  numberTexts,
   replaceParties,
+  Strings,
 } from "./compact-rows.ts";
 import { insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
 import { refreshDesigns } from "./designs/catalogue.ts";
@@ -46,6 +46,9 @@ const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v CROSS JOIN record
   WHERE r.version = v.id AND v.design IN (?)
   AND (r.kind IN ('vers', 'file') OR (r.kind = 'freq' AND r.status = 'WAITING'))`;
 
+/** A programme's certifier lists its audits. */
+const AUDITS_OF_PROGRAMME = "SELECT id FROM audits WHERE programme IN (?)";
+
 interface Mention extends Reference {
   readonly text: string;
   readonly height: number;
@@ -63,6 +66,7 @@ export class Changes {
   private readonly flows: NewRow[] = [];
   /** The designs whose owner has changed. */
   private readonly withNewOwner = new Set<string>();
+  private readonly certified = new Set<string>();
   private readonly counts = new Map<string, number>();
 
   /** An estimate of the work that `write` has to do, in rows. */
@@ -99,8 +103,9 @@ export class Changes {
 
   /** Events say which records changed. The rows come from `state`, which may already be at a later height. */
   async write(sql: Sql, state: StateView): Promise<void> {
-    await insertEvents(sql, this.events);
-    await numberTexts(sql, this.history, ["record"]);
+    const strings = new Strings(sql);
+    await insertEvents(strings, this.events);
+    await strings.number(this.history, ["record"]);
     await insert(sql, "history_rows", this.history, "ON CONFLICT DO NOTHING");
     await insert(sql, "unit_locations", this.locations(state));
     await insert(sql, "transfers", this.transfers);
@@ -116,13 +121,15 @@ export class Changes {
       const kind = textIn(row, "kind");
       this.mention({ kind, id: storedId(kind, textIn(row, "id")) });
     }
+    for (const row of await queryEach(sql, AUDITS_OF_PROGRAMME, [...this.certified]))
+      this.mention({ kind: "audt", id: storedId("audt", textIn(row, "id")) });
     const { found, removed } = this.readRecords(state);
     await queryEach(sql, "DELETE FROM records WHERE id IN (?)", removed);
     const written = await insert(sql, "records", found.map(recordRow), KEEP_FIRST_EVENT);
     const firstHeights = new Map(written.map((it) => [textIn(it, "id"), numberIn(it, "first_height")]));
     const parties = found.flatMap((it) => partyRows(it, firstHeights.get(it.text)));
     const changed = [...removed, ...firstHeights.keys()];
-    await replaceParties(sql, changed, parties);
+    await replaceParties(strings, changed, parties);
     const files = changed.filter((it) => it.startsWith("file1"));
     await adjustCustodyCounts(sql, files, -1);
     for (const [table, column] of DETAIL_TABLES) {
@@ -151,7 +158,7 @@ export class Changes {
       metadata.map((it) => it.digest),
     );
     const versions = found.filter((it) => it.kind === "vers");
-    await addTitles(sql, [
+    await addTitles(strings, [
       ...versions.flatMap(({ text: id, listing: { title } }) => (title === undefined ? [] : [{ id, title }])),
       ...(await metadataTitles(
         sql,
@@ -159,7 +166,13 @@ export class Changes {
         versions.map((it) => it.text),
       )),
     ]);
-    await replaceEntries(sql, state, changed, found, new Map(written.map((it) => [textIn(it, "id"), it])));
+    await replaceEntries(
+      strings,
+      state,
+      changed,
+      found,
+      new Map(written.map((it) => [textIn(it, "id"), it])),
+    );
     await refreshDesigns(
       sql,
       state,
@@ -169,6 +182,7 @@ export class Changes {
 
   private addEvent(event: Named, receipt: Receipt, height: Height, position: number): void {
     if (isEvent(event, "design.accepted")) this.withNewOwner.add(idToText("dsgn", event.design));
+    if (isEvent(event, "programme.certified")) this.certified.add(idToText("prog", event.programme));
     if (isEvent(event, "delegation.offered"))
       this.invitations.push({ member: accountText(event.to), company: accountText(event.from), height });
     const time = toMilliseconds(timeOfReceipt(receipt));

@@ -4,7 +4,7 @@ import { idsIn } from "@touchmark/node/execution/block-records";
 import { derived, type Named, registry } from "@touchmark/state";
 import { insert, numberIn, queryEach, type Sql, type SqlValue, textIn } from "./database.ts";
 import type { NewRow, Reference } from "./row-rule.ts";
-import { EVENT_ID_COLUMNS } from "./schema.ts";
+import { EVENT_ID_COLUMNS, type TableName } from "./schema.ts";
 
 /** A subquery for the number of the string in its parameter. */
 export const NUMBER_OF = "(SELECT number FROM strings WHERE value = ?)";
@@ -12,28 +12,52 @@ export const NUMBER_OF = "(SELECT number FROM strings WHERE value = ?)";
 /** A row whose text is replaced with numbers when it is written. */
 export type CompactRow = Record<string, SqlValue>;
 
-/** Replaces the text in `columns` with numbers. The text must not be free text, because `strings` is never pruned. */
-export async function numberTexts(
-  sql: Sql,
-  rows: readonly CompactRow[],
-  columns: readonly string[],
-): Promise<void> {
-  const texts = new Set<SqlValue>();
-  for (const column of columns) for (const row of rows) texts.add(row[column]);
-  texts.delete(undefined);
-  const values = [...texts];
-  const stored = await queryEach(sql, "SELECT number, value FROM strings WHERE value IN (?)", values);
-  const numbers = new Map<SqlValue, number>(
-    stored.map((it) => [textIn(it, "value"), numberIn(it, "number")]),
-  );
-  if (numbers.size < values.length) {
-    const [highest = {}] = await sql.query("SELECT COALESCE(MAX(number), 0) AS number FROM strings");
-    const first = numberIn(highest, "number") + 1;
-    const added = values.filter((it) => !numbers.has(it)).map((value, at) => ({ number: first + at, value }));
-    await insert(sql, "strings", added);
-    for (const { number, value } of added) numbers.set(value, number);
+/** Remembers the strings of one write, whose tables mostly name the same ids. */
+export class Strings {
+  readonly sql: Sql;
+  private readonly numbers = new Map<SqlValue, number>();
+  private firstAdded = Number.POSITIVE_INFINITY;
+
+  constructor(sql: Sql) {
+    this.sql = sql;
   }
-  for (const column of columns) for (const row of rows) row[column] = numbers.get(row[column]);
+
+  /** Replaces the text in `columns` with numbers. The text must not be free text, because `strings` is never pruned. */
+  async number(rows: readonly CompactRow[], columns: readonly string[]): Promise<void> {
+    const { sql, numbers } = this;
+    const texts = new Set<SqlValue>();
+    for (const column of columns) for (const row of rows) texts.add(row[column]);
+    texts.delete(undefined);
+    const missing = await this.load([...texts]);
+    if (missing.length > 0) {
+      const [highest = {}] = await sql.query("SELECT COALESCE(MAX(number), 0) AS number FROM strings");
+      const first = numberIn(highest, "number") + 1;
+      const added = missing.map((value, at) => ({ number: first + at, value }));
+      await insert(sql, "strings", added);
+      for (const { number, value } of added) numbers.set(value, number);
+      this.firstAdded = Math.min(this.firstAdded, first);
+    }
+    for (const column of columns) for (const row of rows) row[column] = numbers.get(row[column]);
+  }
+
+  /** Deletes the rows that earlier writes stored for these records. A new string has none. */
+  async deleteRecords(table: TableName, records: readonly string[]): Promise<void> {
+    await this.load(records);
+    const stale = records.flatMap((it) => this.numbers.get(it) ?? []).filter((it) => it < this.firstAdded);
+    await queryEach(this.sql, `DELETE FROM ${table} WHERE record IN (?)`, stale);
+  }
+
+  /** Returns the values that have no number. */
+  private async load(values: readonly SqlValue[]): Promise<readonly SqlValue[]> {
+    const unknown = values.filter((it) => !this.numbers.has(it));
+    for (const it of await queryEach(
+      this.sql,
+      "SELECT number, value FROM strings WHERE value IN (?)",
+      unknown,
+    ))
+      this.numbers.set(textIn(it, "value"), numberIn(it, "number"));
+    return unknown.filter((it) => !this.numbers.has(it));
+  }
 }
 
 const fieldsByEvent = derived(
@@ -78,9 +102,9 @@ export function eventRow(
   return { height, position, time, txid, kind: event.kind, template, id1, id2, id3, id4, id5, id6, rest };
 }
 
-export async function insertEvents(sql: Sql, rows: readonly CompactRow[]): Promise<void> {
-  await numberTexts(sql, rows, ["kind", "template", ...EVENT_ID_COLUMNS]);
-  await insert(sql, "event_rows", rows);
+export async function insertEvents(strings: Strings, rows: readonly CompactRow[]): Promise<void> {
+  await strings.number(rows, ["kind", "template", ...EVENT_ID_COLUMNS]);
+  await insert(strings.sql, "event_rows", rows);
 }
 
 /** A participant's records of one category are one range of an index, in order of age. */
@@ -89,12 +113,11 @@ export function categoryOf(kind: string, role: string, status = ""): string {
 }
 
 export async function replaceParties(
-  sql: Sql,
+  strings: Strings,
   records: readonly string[],
   rows: readonly CompactRow[],
 ): Promise<void> {
-  const stale = "DELETE FROM party_rows WHERE record IN (SELECT number FROM strings WHERE value IN (?))";
-  await queryEach(sql, stale, records);
-  await numberTexts(sql, rows, ["record", "participant", "role", "category"]);
-  await insert(sql, "party_rows", rows, "ON CONFLICT DO NOTHING");
+  await strings.deleteRecords("party_rows", records);
+  await strings.number(rows, ["record", "participant", "role", "category"]);
+  await insert(strings.sql, "party_rows", rows, "ON CONFLICT DO NOTHING");
 }

@@ -38,7 +38,12 @@ export function historyRows(event: Named, ids: readonly NamedId[], at: EventPosi
   const isShared = sharedEvents().has(event.kind);
   return ids
     .filter((it) => isInHistory(it, ids[0], isShared))
-    .map((it) => ({ ...at, record: it.text, is_shared: Number(isShared) }));
+    .map((it) => ({
+      height: at.height,
+      position: at.position,
+      record: it.text,
+      is_shared: Number(isShared),
+    }));
 }
 
 interface HistoryQuery {

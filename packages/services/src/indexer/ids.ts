@@ -12,20 +12,25 @@ export const indexedEntities: () => ReadonlyMap<IdKind, IndexedEntity> = derived
     ),
 );
 
-const ACCOUNT_TEXTS_MAX = 8_192;
-const accountTexts = new Map<string, string>();
+const CACHED_TEXTS_MAX = 8_192;
 
-/** Cached, because most rows name the same few accounts, and the checksum is slow to compute. */
-export function accountText(id: Id<"acct">): string {
-  const key = bytesToKey(id);
-  let text = accountTexts.get(key);
-  if (text === undefined) {
-    if (accountTexts.size === ACCOUNT_TEXTS_MAX) accountTexts.clear();
-    text = idToText("acct", id);
-    accountTexts.set(key, text);
-  }
-  return text;
+/** Most rows name the same few accounts and versions, and the checksum is slow to compute. */
+function cachedText<Kind extends IdKind>(kind: Kind): (id: Id<Kind>) => string {
+  const texts = new Map<string, string>();
+  return (id) => {
+    const key = bytesToKey(id);
+    let text = texts.get(key);
+    if (text === undefined) {
+      if (texts.size === CACHED_TEXTS_MAX) texts.clear();
+      text = idToText(kind, id);
+      texts.set(key, text);
+    }
+    return text;
+  };
 }
+
+export const accountText = cachedText("acct");
+export const versionText = cachedText("vers");
 
 /** Parses an id that the indexer wrote. */
 export function storedId<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {

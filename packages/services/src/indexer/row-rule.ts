@@ -1,7 +1,7 @@
 /** The form in which each domain declares the rows of its records. */
 import type { HoldPurpose } from "@touchmark/api";
 import { type Id, type IdKind, MILLISECOND, type Nanos, toId } from "@touchmark/core";
-import { type Keyspace, orders, type StateView } from "@touchmark/state";
+import { type Keyspace, orders, type Role, type StateView } from "@touchmark/state";
 import type { SqlValue } from "./database.ts";
 import { accountText } from "./ids.ts";
 import type { TableName } from "./schema.ts";
@@ -23,6 +23,7 @@ export const DETAIL_TABLES = [
   ["machine_tags", "machine"],
   ["qualifications", "id"],
   ["expiries", "id"],
+  ["audits", "id"],
   ["lot_parents", "lot"],
   ["stock", "id"],
   ["job_lots", "job"],
@@ -49,9 +50,11 @@ export interface Party {
 type ByRole = Readonly<Record<string, Id<"acct"> | readonly Id<"acct">[] | undefined>>;
 
 export function partiesByRole(byRole: ByRole): readonly Party[] {
-  return Object.entries(byRole).flatMap(([role, named = []]) =>
-    [named].flat().map((it) => ({ participant: accountText(it), role })),
-  );
+  const parties: Party[] = [];
+  for (const [role, named] of Object.entries(byRole))
+    if (named !== undefined)
+      for (const it of [named].flat()) parties.push({ participant: accountText(it), role });
+  return parties;
 }
 
 /**
@@ -71,8 +74,8 @@ export interface Listing {
   readonly readers?: ByRole;
   /** The parties that know the record without reading it, and what they may know besides its name. */
   readonly byLabel?: Pick<Listing, "version" | "status"> & { readonly parties: ByRole };
-  /** An audience that the record's visibility does not declare. */
-  readonly audience?: "makers" | undefined;
+  /** The makers with this role also list the record. */
+  readonly audience?: Role | undefined;
   readonly isHidden?: boolean;
 }
 

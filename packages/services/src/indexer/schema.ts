@@ -56,6 +56,7 @@ const TABLES = {
     region TEXT NOT NULL, country TEXT NOT NULL, status TEXT NOT NULL`,
   machine_tags: "machine TEXT NOT NULL, tag TEXT NOT NULL, PRIMARY KEY (machine, tag)",
   qualifications: "id TEXT PRIMARY KEY, holder TEXT NOT NULL, standard TEXT NOT NULL",
+  audits: "id TEXT PRIMARY KEY, programme TEXT NOT NULL",
   lot_parents: "lot TEXT NOT NULL, parent TEXT NOT NULL, PRIMARY KEY (lot, parent)",
   stock:
     "id TEXT PRIMARY KEY, owner TEXT NOT NULL, version TEXT, name_key TEXT NOT NULL, status TEXT NOT NULL",
@@ -151,6 +152,7 @@ const INDEXES = {
   makers_by_record: "makers (completed DESC, disputed, late, id)",
   machines_by_owner: "machines (owner, id)",
   qualifications_by_holder: "qualifications (holder, standard)",
+  audits_by_programme: "audits (programme)",
   lots_by_parent: "lot_parents (parent, lot)",
   stock_by_owner: "stock (owner, id)",
   stock_by_part: "stock (owner, version, id)",

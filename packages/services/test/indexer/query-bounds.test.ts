@@ -7,7 +7,7 @@ import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
 import { ANONYMOUS } from "../../src/access/caller.ts";
 import { Viewer } from "../../src/access/viewer.ts";
 import { currentIndex } from "../../src/api/index-access.ts";
-import { categoryOf, replaceParties } from "../../src/indexer/compact-rows.ts";
+import { categoryOf, replaceParties, Strings } from "../../src/indexer/compact-rows.ts";
 import { findTotals } from "../../src/indexer/dashboards/totals.ts";
 import { insert, type Sql } from "../../src/indexer/database.ts";
 import { indexedEntities } from "../../src/indexer/ids.ts";
@@ -67,7 +67,7 @@ async function openIndex({ count = 2_500, rowsExaminedMax = 100_000 } = {}) {
     participant: i > 0 ? owner : other,
     first_height: i,
   }));
-  await replaceParties(writer, [], parties);
+  await replaceParties(new Strings(writer), [], parties);
   await writer.query("COMMIT");
   const index = { ...limitedReader, reach: () => Promise.resolve("ready" as const) };
   const sql = await currentIndex({ index, finality: { finalHeight: 0 }, link: { log: () => undefined } });

@@ -1,4 +1,4 @@
-import { equalBytes, idToText } from "@touchmark/core";
+import { idToText } from "@touchmark/core";
 import {
   accreditations,
   audits,
@@ -70,13 +70,13 @@ export const CERTIFICATION_ROWS: readonly RowRule[] = [
       qualifications: [{ id: text, holder: accountText(producer), standard: idToText("stnd", standard) }],
     },
   })),
-  rowRule("audt", audits, ({ programme, verdict }, { state, id }) => {
-    const { producer, certifier, audit, standard, class: name } = state.get(programmes, programme) ?? {};
+  rowRule("audt", audits, ({ programme, verdict }, { state, text }) => {
+    const { producer, certifier, standard, class: name } = state.get(programmes, programme) ?? {};
     const { code, body } = (standard && state.get(standards, standard)) ?? {};
-    const readers = { body, certifier: audit && equalBytes(audit, id) ? certifier : undefined };
     return {
       parties: { producer },
-      listing: { name, status: verdict, words: [code], partners: [producer], readers },
+      listing: { name, status: verdict, words: [code], partners: [producer], readers: { body, certifier } },
+      details: { audits: [{ id: text, programme: idToText("prog", programme) }] },
     };
   }),
   rowRule("cert", certificates, (certificate, { state, text }) => {

@@ -1,6 +1,7 @@
 /** The searchable row of each design, from its newest available listed version and that version's metadata. */
 import type { DesignMetadata } from "@touchmark/client/files";
 import { designs, designVersions, participants, type StateView } from "@touchmark/state";
+import { Strings } from "../compact-rows.ts";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import { addTitles, metadataTitles } from "../lists/entries.ts";
@@ -118,7 +119,7 @@ export async function storeMetadata(
     }
   }
   const found = results.filter((it) => it.status === "ok").map((it) => it.digest);
-  await addTitles(sql, await metadataTitles(sql, "meta_digest", found));
+  await addTitles(new Strings(sql), await metadataTitles(sql, "meta_digest", found));
   const titled = await queryEach(sql, "SELECT design FROM versions WHERE meta_digest IN (?)", found);
   await refreshDesigns(sql, state, [...new Set(titled.map((it) => textIn(it, "design")))]);
 }

@@ -1,9 +1,11 @@
-import { companyAuditors, participants, reputationOf } from "@touchmark/state";
+import { approvalRequests, companyAuditors, participants, reputationOf } from "@touchmark/state";
 import { searchText } from "../matching.ts";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule } from "../row-rule.ts";
 
 export const IDENTITY_ROWS: readonly RowRule[] = [
+  // An approver reads the request only while it is on the staff.
+  rowRule("aprq", approvalRequests, () => ({ listing: { readers: { decision: undefined } } })),
   rowRule("acct", participants, ({ name, roles, country }, { state, id, text }) => {
     const { completed, late, disputed, ruledAgainst } = reputationOf(state, id, "maker");
     const maker = {

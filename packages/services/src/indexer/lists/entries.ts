@@ -2,11 +2,11 @@
  * Puts each record in the lists of those who may know it. A list has one reader, kind, status and set of roles.
  * A search reads only the caller's lists, so its pages and its duration say nothing about a rival's records.
  */
-import { type Id, idToText, must, toId } from "@touchmark/core";
+import { must, toId } from "@touchmark/core";
 import { audienceOf, participants, type StateView } from "@touchmark/state";
-import { type CompactRow, numberTexts } from "../compact-rows.ts";
+import { type CompactRow, Strings } from "../compact-rows.ts";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "../database.ts";
-import { accountText, indexedEntities } from "../ids.ts";
+import { accountText, indexedEntities, versionText } from "../ids.ts";
 import { searchText } from "../matching.ts";
 import { type Listing, type Party, partiesByRole, type Reference } from "../row-rule.ts";
 import { nameKey } from "../terms.ts";
@@ -55,34 +55,32 @@ function listsOf(state: StateView, listed: ListedRecord, sellers: readonly strin
   const readers = [...parties.filter((it) => !(it.role in replaced)), ...partiesByRole(replaced)];
   const all = [...readers, ...partiesByRole(byLabel?.parties ?? {})];
   const mayRead = (reader: string) => readers.some((it) => it.participant === reader);
-  const [whole, label] = [
-    { kind, access: "record", status },
-    { kind, access: "label", status: byLabel?.status ?? "" },
-  ];
+  const listOf = (reader: string, roles: readonly string[]): List =>
+    mayRead(reader)
+      ? { reader, kind, access: "record", status, roles }
+      : { reader, kind, access: "label", status: byLabel?.status ?? "", roles };
   const lists: List[] = [];
-  for (const [reader, named] of Map.groupBy(all, (it) => it.participant)) {
-    const roles = [...new Set(named.map((it) => it.role))].sort();
-    lists.push({ ...(mayRead(reader) ? whole : label), reader, roles });
-  }
+  for (const [reader, named] of Map.groupBy(all, (it) => it.participant))
+    lists.push(listOf(reader, [...new Set(named.map((it) => it.role))].sort()));
   // Sales come from the stored blocks. Their own lists keep all other lists a function of the state.
-  for (const reader of new Set(sellers))
-    lists.push({ ...(mayRead(reader) ? whole : label), reader, roles: ["seller"] });
+  for (const reader of sellers) lists.push(listOf(reader, ["seller"]));
   const { visibility } = must(indexedEntities().get(kind), "an indexed kind");
   const audience = listing.audience ?? audienceOf(visibility, state, { key: toId(kind, id), value: record });
-  if (audience !== undefined && audience !== "label") lists.push({ ...whole, reader: audience, roles: [] });
+  if (audience !== undefined && audience !== "label")
+    lists.push({ reader: audience, kind, access: "record", status, roles: [] });
   return lists;
 }
 
 /** Replaces the entries of the `changed` records. `ages` has the rows of `records`, by id. */
 export async function replaceEntries(
-  sql: Sql,
+  strings: Strings,
   state: StateView,
   changed: readonly string[],
   found: readonly ListedRecord[],
   ages: ReadonlyMap<string, Row>,
 ): Promise<void> {
-  const stale = "DELETE FROM list_rows WHERE record IN (SELECT number FROM strings WHERE value IN (?))";
-  await queryEach(sql, stale, changed);
+  const { sql } = strings;
+  await strings.deleteRecords("list_rows", changed);
   const lots = found.filter((it) => it.kind === "lot").map((it) => it.text);
   const sales = Map.groupBy(
     await queryEach(sql, "SELECT DISTINCT record, seller FROM transfers WHERE record IN (?)", lots),
@@ -96,6 +94,7 @@ export async function replaceEntries(
       const others = partners
         .filter((it) => it !== undefined)
         .filter((it) => accountText(it) !== list.reader);
+      const known = list.access === "label" ? byLabel?.version : version;
       return {
         list: listText(list),
         height: numberIn(age, "first_height"),
@@ -103,11 +102,11 @@ export async function replaceEntries(
         record: record.text,
         name: sortKey(name),
         words: searchText(name, ...words, ...others.map((it) => state.get(participants, it)?.name)),
-        version: versionText(list.access === "label" ? byLabel?.version : version),
+        version: known && versionText(known),
       };
     });
   });
-  await numberTexts(sql, rows, ["list", "record", "version"]);
+  await strings.number(rows, ["list", "record", "version"]);
   const unnamed = rows.filter((it) => it["name"] === "" && it["version"] !== undefined);
   const titled = await queryEach(sql, "SELECT version, sort_key FROM title_rows WHERE version IN (?)", [
     ...new Set(unnamed.map((it) => it["version"])),
@@ -117,17 +116,14 @@ export async function replaceEntries(
   await insert(sql, "list_rows", rows, "ON CONFLICT DO NOTHING");
 }
 
-function versionText(id: Id<"vers"> | undefined): string | undefined {
-  return id && idToText("vers", id);
-}
-
 /** Stores the titles of versions, which never change. A record without a name is sorted by its title. */
-export async function addTitles(sql: Sql, versions: readonly Row[]): Promise<void> {
+export async function addTitles(strings: Strings, versions: readonly Row[]): Promise<void> {
+  const { sql } = strings;
   const rows = versions.map((it): CompactRow => {
     const title = textIn(it, "title");
     return { version: textIn(it, "id"), title, sort_key: sortKey(title), words: searchText(title) };
   });
-  await numberTexts(sql, rows, ["version"]);
+  await strings.number(rows, ["version"]);
   const added = await insert(sql, "title_rows", rows, "ON CONFLICT DO NOTHING RETURNING version");
   await queryEach(
     sql,

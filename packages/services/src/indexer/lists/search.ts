@@ -2,7 +2,7 @@
 import { type FoundRecord, Problem, type RecordSort } from "@touchmark/api";
 import { DAY, encode, type Id, MILLISECOND, must, Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
-import { choice, hasRole, participants, rfqs } from "@touchmark/state";
+import { choice, hasRole, participants, ROLES, rfqs } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
 import { accountText, type IndexedEntity, indexedEntities, storedId } from "../ids.ts";
@@ -60,12 +60,11 @@ function readsFor(viewer: Viewer, party: Id<"acct">, keyspace: string): boolean 
 }
 
 function audiencesOf({ viewer, state, now }: Context): readonly string[] {
-  const isMaker = (id: Id<"acct"> | undefined) => {
-    const record = id && readsFor(viewer, id, rfqs.name) ? state.get(participants, id) : undefined;
-    return record !== undefined && hasRole(record, "maker", now);
-  };
-  const mayBid = viewer.seesEverything || [viewer.participant, ...viewer.companies()].some(isMaker);
-  return ["public", ...(viewer.canSeeAll("members") ? ["members"] : []), ...(mayBid ? ["makers"] : [])];
+  const makers = [viewer.participant, ...viewer.companies()]
+    .flatMap((id) => (id && readsFor(viewer, id, rfqs.name) ? (state.get(participants, id) ?? []) : []))
+    .filter((it) => hasRole(it, "maker", now));
+  const roles = ROLES.filter((role) => viewer.seesEverything || makers.some((it) => hasRole(it, role, now)));
+  return ["public", ...(viewer.canSeeAll("members") ? ["members"] : []), ...roles];
 }
 
 /** By reader: the kinds of record whose lists the query covers. */

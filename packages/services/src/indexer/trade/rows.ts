@@ -15,7 +15,7 @@ export const TRADE_ROWS: readonly RowRule[] = [
   rowRule("rfq", rfqs, ({ agreement, budget, deposit, bonus, eligibility, bids: placed }, { state }) => ({
     version: agreement.version,
     listing: {
-      audience: eligibility.invited.length === 0 ? "makers" : undefined,
+      audience: eligibility.invited.length === 0 ? (eligibility.role ?? "maker") : undefined,
       readers: { bidder: placed.flatMap((it) => state.get(bids, it)?.bidder ?? []) },
     },
     held: { rfqBudget: budget, rfqDeposit: deposit, bidBonus: bonus?.hold },

@@ -1,6 +1,6 @@
 import { bytesToHex, idToText } from "@touchmark/core";
 import { installedParts, sealCases, seals, units, unitUsage } from "@touchmark/state";
-import { accountText } from "../ids.ts";
+import { accountText, versionText } from "../ids.ts";
 import { unitMarkRows } from "../mark-rows.ts";
 import type { RowRule } from "../row-rule.ts";
 import { orderParties, rowRule } from "../row-rule.ts";
@@ -14,7 +14,7 @@ export const UNIT_ROWS: readonly RowRule[] = [
       job: idToText("job", job),
       maker: accountText(maker),
       serial,
-      version: idToText("vers", version),
+      version: versionText(version),
       parent: parent && idToText("unit", parent),
       market: market || undefined,
     };
