@@ -251,7 +251,7 @@ export function indexingSuite(database: NewDatabase): void {
     const second = await IndexWriter.open(opened.writer, chain, settings.chainId);
     await first.step(chain.height);
     // Without these rows, no primary key can catch the repetition.
-    for (const table of ["event_rows", "movement_blocks", "transfers"])
+    for (const table of ["event_rows", "movement_blocks", "transfers", "activity", "inspections"])
       await opened.writer.query(`DELETE FROM ${table}`);
     await expect(second.step(chain.height)).rejects.toThrow("another process has written");
     expect(await eventCountsIn(opened.reader)).toEqual(story().eventCounts);

@@ -17,7 +17,7 @@ const TRADE = [
   "@2 d | Sue | lot.register class=PA12 unit=mg quantity=400 programme=powder producedAt=@2 d digest=digest(a) -> lot sold | ok",
   "+1 s | Sue | lot.register class=Titanium unit=mg quantity=300 producedAt=@2 d digest=digest(b) -> lot kept | ok",
   "+1 s | Sue | part.register currency=EUR parts=[{number=BRK-100 revision=A name=Bracket unit=pcs}] -> vers bracket | ok",
-  "+1 s | Sue | lot.import rows=[{version=bracket quantity=30 number=B-0042 isQuarantined=no}] -> lot batch | ok",
+  "+1 s | Sue | lot.import rows=[{version=bracket quantity=30 number=LOT-A0042 isQuarantined=no}] -> lot batch | ok",
   "+1 s | Cert | certificate.issue subject={lot id=sold} standard=iso verdict=PASS values=[] digest=digest(r) -> cert valid | ok",
   "+1 s | Cert | certificate.issue subject={lot id=batch} standard=iso verdict=PASS values=[] digest=digest(r) -> cert wrong | ok",
   "+1 s | Cert | certificate.revoke certificate=wrong reason=digest(mistake) | ok",
@@ -116,16 +116,16 @@ export function listSuite(database: NewDatabase): void {
     expect(await all("Cert", { kinds: "lot", roles: "certifier" })).toEqual([sold]);
     expect(await all("Cert2", { kinds: "lot,cert,audt" })).toEqual([]);
     expect(await all("Cert", { kinds: "cert", roles: "issuer" })).toMatchObject([
-      { name: "ISO 9001 for B-0042", title: "BRK-100@A Bracket", status: "REVOKED" },
+      { name: "ISO 9001 for LOT-A0042", title: "BRK-100@A Bracket", status: "REVOKED" },
       { name: "ISO 9001 for PA12", status: "PASS" },
     ]);
     expect(await all("Cert", { kinds: "audt" })).toMatchObject([{ status: "PASS" }, { status: "FAIL" }]);
     expect(await all("Sue", { kinds: "lot", roles: "seller" })).toEqual([
-      { ...sold, id: expect.any(String), name: "B-0042", title: "BRK-100@A Bracket" },
+      { ...sold, id: expect.any(String), name: "LOT-A0042", title: "BRK-100@A Bracket" },
       sold,
     ]);
-    expect(await names("Sue", { kinds: "lot", include: "record" })).toEqual(["B-0042", "Titanium"]);
-    expect(await names("Sue", { kinds: "lot", roles: "maker" })).toEqual(["B-0042"]);
+    expect(await names("Sue", { kinds: "lot", include: "record" })).toEqual(["LOT-A0042", "Titanium"]);
+    expect(await names("Sue", { kinds: "lot", roles: "maker" })).toEqual(["LOT-A0042"]);
     const history = async (name: string, id: string) =>
       (await all(name, { limit: "1" }, id)).map(({ event }) => event?.kind);
     const certified = ["certificate.revoked", "certificate.issued"];
@@ -141,13 +141,13 @@ export function listSuite(database: NewDatabase): void {
     plantLots(node.chain, 4, (at) => ({ owner: it.ledger.id("Sue"), class: `${classes[at]}` }));
     const cases = {
       Titanium: ["TITA", "titanum", "titnaium", "ditanium", "titannium"],
-      "B-0042": ["b-00", "42", "B42", "brk100", "brackets 0042", "brakcet"],
+      "LOT-A0042": ["lot-a00", "42", "a-42", "brk100", "brackets 0042", "brakcet"],
       "DN-1": ["mia"],
       Bolt: ["bolt"],
       "Belt,Bolt": ["bilt"],
       "Größe 齿轮箱": ["große", "轮箱"],
       "%": ["%"],
-      "": ["B-0043", "ditanum", "bolt belt titanium", ".*", "'; \0 (", "sue"],
+      "": ["LOT-A0043", "ditanum", "bolt belt titanium", ".*", "'; \0 (", "sue"],
     };
     for (const [expected, texts] of Object.entries(cases))
       for (const q of texts)

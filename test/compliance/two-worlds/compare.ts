@@ -21,6 +21,8 @@ const EXCEPTIONS = {
   "Businesses see the current reputation": /^rival (?!.*height).*reputation /,
   "Businesses see published offers":
     /^rival .*\/(?:offers|events|transactions|proofs\S* offers)\b.*\.unitPrice$/,
+  "Businesses see published offers in searches and histories":
+    /^rival .*(?:\.record\.offers|\/history\S* {"id":"offer".*)\.unitPrice$/,
 };
 
 const IGNORED = new RegExp(

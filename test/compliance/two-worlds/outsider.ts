@@ -15,10 +15,18 @@ import {
   type Shape,
   toBech32m,
   toId,
+  toJson,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ROUTES } from "@touchmark/services";
-import { ENTITIES, KEYSPACE_DEFINITIONS, PIECE_SECRET_BYTES, storeKey, tokenToText } from "@touchmark/state";
+import {
+  decodeStored,
+  ENTITIES,
+  KEYSPACE_DEFINITIONS,
+  PIECE_SECRET_BYTES,
+  storeKey,
+  tokenToText,
+} from "@touchmark/state";
 import { ANONYMOUS, clientOf } from "../../../packages/services/test/api/handlers.ts";
 import { txidOf } from "../../../packages/services/test/api/node.ts";
 import { UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "../../../packages/services/test/messages/support.ts";
@@ -60,6 +68,16 @@ function combinations<T>(choices: readonly (readonly [string, readonly T[]])[]):
 
 function bytesOf(hex: unknown): Uint8Array {
   return must(hexToBytes(String(hex)), "hex");
+}
+
+/** A search returns encoded records, whose ids and fields the comparison must see. */
+function withDecodedRecord(item: Json): Json {
+  if (typeof item["record"] !== "string") return item;
+  const { name, value } = must(
+    ENTITIES.find((it) => it.idKind === kindOf(`${item["id"]}`)),
+    "a kind of record",
+  );
+  return { ...item, record: { [name]: toJson(value, decodeStored(value, bytesOf(item["record"]), name)) } };
 }
 
 export class Outsider {
@@ -232,6 +250,7 @@ export class Outsider {
 
   private async readPages(route: Route, values: Values, body: unknown): Promise<Json> {
     const { next, ...page } = await this.call(route, values, body);
+    if (values["include"] === "record") page["items"] = (page["items"] as Json[]).map(withDecodedRecord);
     const cursor = ["after", "before"].find((it) => it in route.query);
     if (typeof next !== "string" || cursor === undefined) return page;
     // A cursor must not reveal the id of a hidden record either.

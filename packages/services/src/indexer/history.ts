@@ -1,5 +1,6 @@
 /** The events of one record. */
 import { Height, type Id, type IdKind, idToText, integer, tuple, type ValueOf } from "@touchmark/core";
+import type { IndexedEvent } from "@touchmark/node/execution/block-history";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import { derived, listAudienceOf, type Named, registry } from "@touchmark/state";
@@ -72,7 +73,7 @@ export async function readHistory(
     height: Height.of(numberIn(it, "height")),
     position: numberIn(it, "position"),
   }));
-  const items = [];
+  const items: IndexedEvent[] = [];
   let examined = 0;
   for (const { height, position } of new ReadBudget(REPORT_BYTES).take(positions.slice(0, EXAMINED_MAX))) {
     const [stored] = chain.events(height, position, position + 1);

@@ -61,7 +61,12 @@ function listsOf(state: StateView, listed: ListedRecord, sellers: readonly strin
       : { reader, kind, access: "label", status: byLabel?.status ?? "", roles };
   const lists: List[] = [];
   for (const [reader, named] of Map.groupBy(all, (it) => it.participant))
-    lists.push(listOf(reader, [...new Set(named.map((it) => it.role))].sort()));
+    lists.push(
+      listOf(
+        reader,
+        [...new Set(named.map((it) => it.role))].sort((a, b) => (a < b ? -1 : 1)),
+      ),
+    );
   // Sales come from the stored blocks. Their own lists keep all other lists a function of the state.
   for (const reader of sellers) lists.push(listOf(reader, ["seller"]));
   const { visibility } = must(indexedEntities().get(kind), "an indexed kind");
