@@ -5,4 +5,4 @@ export { findKeyring, messageSecretOf } from "./messages/keys.ts";
 export { designPart } from "./shop/goods.ts";
 export { Market, noQuoteError } from "./shop/market.ts";
 export { findTown, townsOf } from "./shop/towns.ts";
-export { readInbox } from "./views/inbox.ts";
+export { applicationItems, readInbox } from "./views/inbox.ts";

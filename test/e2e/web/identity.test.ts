@@ -68,7 +68,7 @@ test("a business applies without a passkey and signs out, a damaged backup does 
     "changed after it was signed",
   );
   await button(review, "Close").click();
-  await review.unrouteAll();
+  await review.unrouteAll({ behavior: "wait" });
   await goTo(review, "/inbox", "registrar");
   await review.getByRole("link", { name: `Review an application: ${name}` }).click();
   await press(card(review, name), "Approve");

@@ -2,7 +2,6 @@
 
 import type { InboxAction, InboxItem } from "@touchmark/api";
 import type { Suggestion } from "@touchmark/client";
-import type { StaffRole } from "@touchmark/state";
 import { loadAllTasks } from "../domains.ts";
 import { type AnyTask, recordFieldOf, suggest } from "../runtime/task.ts";
 
@@ -132,34 +131,6 @@ export async function inboxSuggestions({
     ...commands.map((it) => suggest(it, record)),
     ...tasks.map((it) => suggest(it.name, takesRecord(it, record) ? record : undefined)),
   ];
-}
-
-/** The starts of the actions of each department that reads many records on which it cannot act. */
-const DEPARTMENT_ACTIONS: Readonly<Partial<Record<StaffRole | "auditor", readonly string[]>>> = {
-  warehouse: [
-    "shipment.",
-    "purchase.despatch",
-    "order.ship",
-    "order.deliver",
-    "shop.ship",
-    "lot.",
-    "unit.accept",
-    "recall.",
-  ],
-  quality: [
-    "order.inspect",
-    "unit.replace",
-    "unit.inspectDamage",
-    "shipment.short",
-    "warranty.answer",
-    "recall.",
-  ],
-  finance: ["invoice.", "receivable.", "advance.", "hold.", "contract.fund"],
-};
-
-/** Whether an item of a company's inbox is work for staff in this role. */
-export function concernsStaff(action: InboxAction, role: StaffRole | "auditor"): boolean {
-  return DEPARTMENT_ACTIONS[role]?.some((it) => action.startsWith(it)) ?? true;
 }
 
 /** For example "Accept or reject an order". */

@@ -1,5 +1,5 @@
 import { getInspectionResults, type InspectionResults } from "@touchmark/api";
-import { idToText } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import {
   CONTROL_POINTS_MIN,
   type ControlPoint,
@@ -8,7 +8,7 @@ import {
   isOutlier,
   isOutside,
 } from "@touchmark/tasks/views";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
 import { parseId } from "../records/ids.ts";
 import { recordPath } from "../records/record-link.tsx";
@@ -44,13 +44,13 @@ function ControlChart({ label, points, format }: ReturnType<typeof controlCharts
     <>
       <p class="muted small">
         {countOf(points.length, "result")}, oldest first, with a mean of {format(points[0]?.centre ?? 0)}. The
-        control limits are three sigma from the mean
+        dashed control limits are three sigma from the mean
         {points.length < CONTROL_POINTS_MIN &&
           `, and provisional until there are ${CONTROL_POINTS_MIN} results`}
         .
       </p>
       <TimeChart
-        key={points.at(-1)?.result.time}
+        key={points.map((it) => it.result.record).join()}
         label={`Control chart of ${label}`}
         timeLabel="Inspected"
         times={points.map((_, at) => at)}
@@ -73,12 +73,13 @@ function ControlChart({ label, points, format }: ReturnType<typeof controlCharts
 /** It reads again whenever the dashboard has new `figures`. */
 export function ControlCharts({ figures }: { readonly figures: Figures }) {
   const [[product, setProduct], [code, setCode]] = [useState(""), useState("")];
-  const version = product === "" ? undefined : parseId("vers", product);
-  const load = useRead(
-    async (client) => client.api.call(getInspectionResults, { company: await client.me(), version }),
-    [product],
+  // A new input of the read would replace the controls while it loads, and lose the keyboard focus.
+  const version = useRef<Id<"vers"> | undefined>(undefined);
+  version.current = product === "" ? undefined : parseId("vers", product);
+  const load = useRead(async (client) =>
+    client.api.call(getInspectionResults, { company: await client.me(), version: version.current }),
   );
-  useEffect(() => void (load.status === "loading" || load.reload()), [figures]);
+  useEffect(() => void (load.status === "loading" || load.reload()), [figures, product]);
   const render = (results: InspectionResults) => {
     const charts = controlCharts(results);
     const chart =

@@ -1,7 +1,7 @@
 import type { Inbox, InboxItem } from "@touchmark/api";
 import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
-import { concernsStaff, inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
+import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
 import {
   Bell,
   CircleCheck,
@@ -13,7 +13,6 @@ import {
   Package,
   TriangleAlert,
 } from "lucide-preact";
-import { useWorkplace } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { recordHref } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
@@ -37,6 +36,8 @@ const ICONS: Readonly<Record<string, LucideIcon>> = {
   machine: Factory,
   lot: Package,
   unit: Package,
+  shipment: Package,
+  purchase: ClipboardList,
   proposal: Landmark,
   recall: TriangleAlert,
 };
@@ -144,13 +145,11 @@ function InboxList() {
   );
 }
 
-/** The first items, for the home page. Staff see those of their department. */
+/** The first items, for the home page. */
 export function InboxSummary() {
-  const roles = useWorkplace()?.roles;
   const load = useInbox(async (inbox, client) => {
-    const own = inbox.items.filter((it) => roles?.some((role) => concernsStaff(it.action, role)) ?? true);
-    const first = await readLinkedInbox({ ...inbox, items: own.slice(0, SUMMARY_ITEMS) }, client);
-    return { ...first, more: own.length - first.items.length };
+    const first = await readLinkedInbox({ ...inbox, items: inbox.items.slice(0, SUMMARY_ITEMS) }, client);
+    return { ...first, more: inbox.items.length - first.items.length };
   });
   return (
     <Loaded load={load}>

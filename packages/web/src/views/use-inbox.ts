@@ -1,19 +1,27 @@
-import { getInbox, type Inbox } from "@touchmark/api";
+import type { Inbox } from "@touchmark/api";
 import type { TaskClient } from "@touchmark/tasks";
-import { useConnection, useMe } from "../account/account.ts";
+import { useConnection, useMe, useWorkplace } from "../account/account.ts";
 import { readingSigner } from "../account/connection.ts";
 import { useLiveRead } from "../account/reads.tsx";
+import { cached } from "../records/cache.ts";
 import { usePolling } from "../ui/use-polling.ts";
+
+/** Keeps all the readers on a page within the rate limit of the registrar's server. */
+const APPLICATIONS_CACHE_MS = 5_000;
 
 /** An application reaches a registrar's server without a new block, so a registrar also polls. */
 export function useInbox<T>(prepare: (inbox: Inbox, client: TaskClient) => T | Promise<T>) {
   const [connection, me] = [useConnection(), useMe()];
   const signer = connection && me?.roles.includes("registrar") ? readingSigner(connection) : undefined;
-  const read = async (client: TaskClient) =>
-    signer === undefined
-      ? await client.api.call(getInbox, { participant: await client.me() })
-      : await (await import("@touchmark/tasks/overview")).readInbox(client, signer);
-  const load = useLiveRead(async (client) => prepare(await read(client), client), [signer === undefined]);
+  const staffRoles = useWorkplace()?.roles;
+  const read = async (client: TaskClient) => {
+    const { applicationItems, readInbox } = await import("@touchmark/tasks/overview");
+    const key = `applications ${Math.floor(Date.now() / APPLICATIONS_CACHE_MS)}`;
+    const readApplications = async () =>
+      signer ? await cached(client, key, () => applicationItems(client, signer)) : [];
+    return await prepare(await readInbox(client, { staffRoles, readApplications }), client);
+  };
+  const load = useLiveRead(read, [signer === undefined]);
   usePolling(load.reload, signer !== undefined);
   return load;
 }
