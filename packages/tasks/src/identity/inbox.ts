@@ -18,7 +18,7 @@ export async function applicationItems(
     (await serverOf(client, id)) === undefined
   )
     return [];
-  const { applicationId, listApplications } = await import("../identity/applications.ts");
+  const { applicationId, listApplications } = await import("./applications.ts");
   return (await listApplications(client, signer)).map((it) => ({
     action: "application.decide",
     record: applicationId(it),
