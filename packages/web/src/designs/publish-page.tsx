@@ -6,6 +6,7 @@ import { designVersions, type Version } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
 import { createDesign, mayRemix } from "@touchmark/tasks/designs";
 import { PencilRuler } from "lucide-preact";
+import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useActingConnection } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
@@ -18,19 +19,15 @@ import { useTaskFields } from "../tasks/task-fields.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { RadioGroup } from "../ui/forms/fields.tsx";
+import { DecimalField, RadioGroup } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
-import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { EmptyCard } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { DesignRow } from "./design-lineage.tsx";
-import { PartFields } from "./part-fields.tsx";
 import { LICENCES, POLICIES, REMIX_RULES } from "./policies.tsx";
-import { ProductionFields } from "./production-fields.tsx";
 import { FileFields, usePublishFiles } from "./publish-files.tsx";
-import { entriesOf, INITIAL_VALUES } from "./publish-values.ts";
 
 type Parent = Found<"vers", Version>;
 
@@ -100,7 +97,10 @@ function titleOf(fileName: string): string {
 function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
   const { route } = useLocation();
   const [files, start] = [usePublishFiles(), useStartTask()];
-  const [values, bind] = useForm(INITIAL_VALUES);
+  const [[policy, setPolicy], [deviation, setDeviation]] = [
+    useState<Version["policy"]>("licensed"),
+    useState(""),
+  ];
   const isMeasured = files.size !== undefined;
   const images = files.images.map((it, at) => ({
     name: `picture-${at + 1}.${extensionOf(it.type)}`,
@@ -108,17 +108,17 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
   }));
   const fields = useTaskFields(createDesign, {
     fixed: {
-      ...entriesOf(values, isMeasured),
+      policy,
       file: files.file,
       unit: files.size?.unit,
       images,
       withoutPicture: "true",
       parents: parent && idToText("vers", parent.id),
-      ...(values.policy === "open" && { isDirect: "" }),
-      ...(values.policy !== "private" && { codeName: "" }),
+      ...(policy === "open" && { isDirect: "", accessFee: "" }),
+      ...(policy !== "private" && { codeName: "" }),
       ...(parent && { currency: parent.record.currency }),
     },
-    required: values.policy === "open" ? [] : ["price"],
+    required: policy === "open" ? [] : ["price"],
     choices: { remix: REMIX_RULES, licence: LICENCES },
   });
   const choose = (file: File): void => {
@@ -126,12 +126,18 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
     if (title === titleOf(files.file?.name ?? "") || title === "") fields.set("title", titleOf(file.name));
     files.choose(file);
   };
+  const overall = isMeasured && deviation.trim() !== "" ? `±${deviation.trim()}mm` : [];
+  const tolerances = [overall, fields.entries["tolerances"] ?? []].flat();
   const publish = () =>
-    start(createDesign, fields.entries, {
-      onError: fields.showError,
-      provide: () => ({ confirmsTerms: true }),
-      onDone: (report) => route(`/designs/${report.fields?.["version"]}`),
-    });
+    start(
+      createDesign,
+      { ...fields.entries, tolerances },
+      {
+        onError: fields.showError,
+        provide: () => ({ confirmsTerms: true }),
+        onDone: (report) => route(`/designs/${report.fields?.["version"]}`),
+      },
+    );
   return (
     <Form onSubmit={publish}>
       {parent && <Original {...parent} />}
@@ -140,7 +146,7 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
         {fields.render("title", "description", "tags")}
       </Card>
       <Card title="Terms">
-        <RadioGroup label="Access" options={POLICIES} {...bind("policy")} />
+        <RadioGroup label="Access" options={POLICIES} value={policy} onChange={setPolicy} />
         {fields.render("isDirect", "codeName")}
         <div class="columns">{fields.render(...TERMS)}</div>
         <Disclosure summary="More terms" keepsContent>
@@ -149,10 +155,26 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
           </div>
         </Disclosure>
       </Card>
-      <ProductionFields values={values} bind={bind} isMeasured={isMeasured} />
-      <PartFields {...bind("parts")} />
-      <Notice tone={values.policy === "open" ? "warning" : "info"}>
-        {values.policy === "open"
+      <Card
+        title="Bill of materials"
+        description="Optional. An order ships only when each unit has these materials and parts."
+      >
+        {fields.render("materials", "parts")}
+      </Card>
+      <Card title="Inspection" description="Optional. Inspectors check these tolerances.">
+        {isMeasured && (
+          <DecimalField
+            label="Size tolerance (±)"
+            unit="mm"
+            hint="For example 0.2. It applies to the model's width, depth and height."
+            value={deviation}
+            onChange={setDeviation}
+          />
+        )}
+        {fields.render("tolerances")}
+      </Card>
+      <Notice tone={policy === "open" ? "warning" : "info"}>
+        {policy === "open"
           ? "Anyone will be able to download the file. This cannot be undone."
           : "The file is encrypted in this browser before it is uploaded. Without a code name, its name, size and pictures are not."}
       </Notice>

@@ -102,7 +102,6 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
   const subject = chosen.map((it) => subjects[it]).find((it) => it !== undefined);
   return {
     Case: vers,
-    "Design's title or id": vers,
     "Eligible designs": vers,
     "Exact consumption": lot,
     Lots: lot,

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 
 /** Returns the `value` and `onChange` properties of one field. */
-export type Bind<Values> = <Name extends keyof Values>(
+type Bind<Values> = <Name extends keyof Values>(
   name: Name,
 ) => { readonly value: Values[Name]; readonly onChange: (value: Values[Name]) => void };
 
