@@ -31,7 +31,7 @@ export const describe: Describe<"ship"> = async (client, id, me) => {
             Receive by scan
           </ButtonLink>
         )}
-        <DocumentButton title="Packing slip" read={(it, client) => it.shipmentPackingSlip(client, id)} />
+        <DocumentButton title="Packing slip" read={(it, reader) => it.shipmentPackingSlip(reader, id)} />
         {packing.pallets.length > 0 && <PrintLabels shipment={idToText("ship", id)} />}
       </>
     ),
