@@ -249,7 +249,7 @@ export class Outsider {
   }
 
   private async readPages(route: Route, values: Values, body: unknown): Promise<Json> {
-    const { next, ...page } = await this.call(route, values, body);
+    const { next, ...page }: Record<string, unknown> = await this.call(route, values, body);
     if (values["include"] === "record") page["items"] = (page["items"] as Json[]).map(withDecodedRecord);
     const cursor = ["after", "before"].find((it) => it in route.query);
     if (typeof next !== "string" || cursor === undefined) return page;
