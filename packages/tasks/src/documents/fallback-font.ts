@@ -54,8 +54,8 @@ export async function trueTypeFont(name: string, bytes: Uint8Array): Promise<Fal
     [...text].map((it) => FontLib.getglyph(FontLib.lookup(name), it.codePointAt(0) ?? 0, size, size));
   try {
     FontLib.loadFont(name, bytes);
-  } catch {
-    throw new InputError(`${name} is not a TrueType font`, "Choose a .ttf file.");
+  } catch (cause) {
+    throw new InputError(`${name} is not a TrueType font`, "Choose a .ttf file.", "USAGE", { cause });
   }
   return {
     canDraw: (text) => UNSHAPED.test(text) && glyphsOf(text).every((it) => it.glyph !== 0),

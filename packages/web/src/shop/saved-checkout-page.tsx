@@ -1,4 +1,5 @@
 /** The page that the email about a transfer links to. The link holds nothing: the buyer's keys open the checkout. */
+
 import { inMillimetres, measureModel } from "@touchmark/client/files";
 import { equalBytes } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
@@ -18,6 +19,7 @@ import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { signInLink } from "../ui/sign-in-link.ts";
 import { EmptyCard, Loaded, Loading } from "../ui/states.tsx";
+import { setDestination } from "./destination.tsx";
 import { digestOf, newCheckoutId, unfinishedAttempt } from "./place-order.ts";
 
 /** Copies the saved checkout into this browser. For the buyer's own part, it returns the goods until it gets their file. */
@@ -28,6 +30,7 @@ async function restore(client: TaskClient, file: File | undefined) {
   if (shared === undefined) return local?.ticket === undefined ? "none" : "ready";
   if (local?.ticket && equalBytes(local.ticket, shared.ticket)) return "ready";
   const [{ goods }, checkout] = [shared, { ...shared, id: newCheckoutId(), startedAt: Date.now() }];
+  setDestination(shared.address.country);
   if (goods.kind === "design") await saveCheckout({ ...checkout, goods }, undefined);
   else {
     if (file === undefined || !equalBytes(await digestOf(client, file), goods.digest)) return goods;
