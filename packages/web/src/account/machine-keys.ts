@@ -39,7 +39,7 @@ async function storeKey(secret: SecretKey): Promise<AsyncSigner> {
   return webCryptoSigner(key);
 }
 
-export async function newMachineKey(): Promise<AsyncSigner> {
+async function newMachineKey(): Promise<AsyncSigner> {
   return await storeKey(newKey());
 }
 

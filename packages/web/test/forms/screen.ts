@@ -83,7 +83,7 @@ export class Screen {
       return Promise.resolve(new SoftwareChip(record, async (change) => change(record)));
     });
     vi.spyOn(machineKeys, "hasMachineKey").mockResolvedValue(true);
-    vi.spyOn(machineKeys, "newMachineKey").mockResolvedValue(signerOf(newKey()));
+    vi.spyOn(machineKeys, "provideNewKey").mockReturnValue({ newKey: async () => signerOf(newKey()) });
     onTestFinished(async () => {
       this.render(null);
       await this.settle();

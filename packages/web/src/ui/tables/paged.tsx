@@ -14,7 +14,7 @@ interface PagedProps<Row> {
 }
 
 /** Renders the start of a long list, because each row can read proofs. */
-export function Paged<Row>({ rows, step = ROWS_PER_PAGE, children }: PagedProps<Row>) {
+function Paged<Row>({ rows, step = ROWS_PER_PAGE, children }: PagedProps<Row>) {
   const [count, setCount] = useState(step);
   return (
     <>
