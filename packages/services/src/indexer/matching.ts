@@ -32,14 +32,22 @@ export function typoPattern(word: string): string | undefined {
 
 export type Tolerance = "prefixes" | "typos";
 
-/** One pattern for each typed word. Tokens have only letters and digits, so they need no escaping. */
+/** A token with a typo can match in many ways. With several in one pattern, a mismatch takes exponential time. */
+function splitBetweenTypos(tokens: readonly string[]): readonly (readonly string[])[] {
+  const starts = [0, ...tokens.flatMap((it, at) => (MAY_HAVE_TYPO.test(it) ? at : [])).slice(1)];
+  return starts.map((start, at) => tokens.slice(start, starts[at + 1]));
+}
+
+/** A text must match every pattern. Tokens have only letters and digits, so they need no escaping. */
 export function patternsOf(typed: string, tolerance: Tolerance): readonly string[] {
   const patternOf = (token: string) => {
     if (/^\d/.test(token)) return ` 0*${token}`;
     const withTypo = tolerance === "typos" ? typoPattern(token) : undefined;
     return ` (?:${[...new Set([withTypo ?? token, withoutPlural(token)])].join("|")})`;
   };
-  const patterns = typed.split(/\s+/).map((it) => tokensOf(it).map(patternOf).join(""));
+  const words = typed.split(/\s+/).map(tokensOf);
+  const phrases = tolerance === "typos" ? words.flatMap(splitBetweenTypos) : words;
+  const patterns = phrases.map((it) => it.map(patternOf).join(""));
   return [...new Set(patterns)].filter((it) => it !== "").slice(0, PATTERNS_MAX);
 }
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { allItems } from "@touchmark/client";
-import { ID_BYTES, type Id, type IdKind, idToText, must, Nanos, toId } from "@touchmark/core";
+import { Amount, ID_BYTES, type Id, type IdKind, idToText, must, Nanos, toId } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
@@ -14,7 +14,9 @@ import { indexedEntities } from "../../src/indexer/ids.ts";
 import { collectInbox } from "../../src/indexer/inbox.ts";
 import type { InboxContext } from "../../src/indexer/inbox-rule.ts";
 import { type EntryKey, keyOfEntry, mergeLists } from "../../src/indexer/lists/merge.ts";
+import { patternsOf, searchText } from "../../src/indexer/matching.ts";
 import { findNames } from "../../src/indexer/names.ts";
+import { findEarnings } from "../../src/indexer/payments/statement.ts";
 import { unitsOfLot } from "../../src/indexer/production/lot-units.ts";
 import { recallEntries } from "../../src/indexer/recalls/inbox.ts";
 import { findDiversions, findProgress } from "../../src/indexer/recalls/reports.ts";
@@ -120,6 +122,16 @@ test("N-73 a daily total reads only the newest events, says so, and does not ove
   expect([totals[0]?.days[0], isComplete]).toEqual([Number.MAX_SAFE_INTEGER, false]);
 });
 
+test("the earnings from very large invoiced sales do not overflow", async () => {
+  const { sql, writer } = await openIndex();
+  await writer.query(
+    "INSERT INTO earnings (payee, height, time, source, currency, amount) SELECT ?, 1, 0, 'sale', 'EUR', ? FROM units",
+    [textOf("acct", 0), Amount.max],
+  );
+  const { items } = await findEarnings(sql, new FakeChainReader(), OWNER);
+  expect(items).toMatchObject([{ amount: Amount.max }]);
+});
+
 test("N-73 a large recall is counted in pages, and a common name or prefix finds the caller's old record", async () => {
   const { sql, units } = await openIndex({ count: 11_000, rowsExaminedMax: 30_000 });
   const viewer = new Viewer("public", ANONYMOUS, { state: NO_STATE, now: () => Nanos.min });
@@ -187,6 +199,13 @@ test("N-73 a page from the middle of long lists reads rows in proportion to its 
     const { rows } = await mergeLists(sql, { lists, sort, after, patterns: [] }, 20);
     expect(rows.map(keyOfEntry)[0]?.record, sort).toBe(firsts[sort]);
   }
+});
+
+test("N-73 a search for many joined words ends, although each matches in many ways", () => {
+  const name = "aaaa-".repeat(12);
+  const finds = (typed: string) =>
+    patternsOf(typed, "typos").every((it) => new RegExp(it, "u").test(searchText(name)));
+  expect([`${name}9`, `${name}baaa`, `${name}bbbb`].map(finds)).toEqual([false, true, false]);
 });
 
 test("N-73 a statement that examines too many rows fails, and makes an inbox incomplete", async () => {

@@ -116,8 +116,10 @@ export async function findMovements(
 }
 
 export async function findEarnings(sql: Sql, { first }: IndexedChain, payee: Id<"acct">): Promise<Earnings> {
+  // An invoiced sale needs no money, so a sum of integers could overflow.
   const rows = await sql.query(
-    `SELECT time / ${DAY_MS} AS day, version, source, currency, SUM(amount) AS amount, COUNT(*) AS payments
+    `SELECT time / ${DAY_MS} AS day, version, source, currency,
+      SUM(CAST(amount AS DOUBLE PRECISION)) AS amount, COUNT(*) AS payments
     FROM (SELECT * FROM earnings WHERE payee = ? ORDER BY time DESC LIMIT ${PAYMENTS_SUMMED_MAX}) newest
     GROUP BY 1, 2, 3, 4 ORDER BY 1 DESC, 2, 3, 4 LIMIT ?`,
     [accountText(payee), EARNINGS_ROWS_MAX + 1],
