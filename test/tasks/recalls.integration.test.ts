@@ -1,6 +1,14 @@
 /** The stories of the recalls domain. finance.integration.test.ts explains how to write one. */
 import { lots, publicUnits } from "@touchmark/state";
-import { type AnyTask, recordFieldOf, resolve, resolveUnit, viewerOf } from "@touchmark/tasks";
+import {
+  type AnyTask,
+  memoryStore,
+  recordFieldOf,
+  resolve,
+  resolveUnit,
+  TaskClient,
+  viewerOf,
+} from "@touchmark/tasks";
 import { findRelatedLots, groupSupplyChain, readSupplyChain } from "@touchmark/tasks/production";
 import * as recalls from "@touchmark/tasks/recalls";
 import { expect } from "vitest";
@@ -166,6 +174,22 @@ taskStories("recalls", {
     expect(stock.map((it) => it.record?.status)).toEqual(new Array(5).fill("QUARANTINED"));
     expect(resold.map((it) => it.customer.name)).toEqual(["otto"]);
     expect(deliveries.filter((it) => it.goods.record?.warnings.length === 0)).toEqual(resold);
+
+    const [options, input] = [{ ...mia.options, store: memoryStore() }, { goods: chain.root.key }];
+    const release = (name: string) => story.run(`production lot release ${name} --as mia`);
+    await release("S2");
+    await expect(recalls.quarantineAffected(mia, { ...input, limit: 1 })).rejects.toThrow("may be missing");
+    // The user never answers the confirmation, and starts again after the stock has changed.
+    await new Promise((onAsked, onError) => {
+      const confirm = () => new Promise<boolean>(onAsked);
+      recalls.quarantineAffected(new TaskClient({ ...options, confirm }), input).catch(onError);
+    });
+    for (const name of ["S4", "S5"]) await release(name);
+    await story.run("production lot transfer S5 --to otto --as mia");
+    expect(await recalls.quarantineAffected(new TaskClient(options), input)).toEqual({
+      count: 2,
+      notes: [expect.stringContaining("Set aside 1 more item")],
+    });
 
     expect(await findRelatedLots(mia, chain)).toEqual([]);
     await story.run(`shipment despatch IN-2 --to mia --lot ${lot}=50 --as max`);

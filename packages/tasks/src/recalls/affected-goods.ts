@@ -83,14 +83,20 @@ async function rememberPlan(
   client: TaskClient,
   { goods, limit }: Values<typeof TRACE_FIELDS>,
   run: Run,
-  choose: (impact: Impact) => Plan,
+  choose: (impact: Impact) => Plan | InputError,
 ): Promise<Plan> {
+  // A tab that was closed at the confirmation leaves a plan, which lacks the goods made since.
+  if (client.options.idempotencyKey === undefined) await run.removeIfWithoutEffects();
   const saved = await run.remember("plan", async () => {
     client.progress({ message: "Tracing the goods" });
     const chain = await readSupplyChain(client, goods, limit);
-    const { ids, notes } = choose(impactOf(chain, await client.me()));
+    const plan = choose(impactOf(chain, await client.me()));
     const gaps = chain.gaps.map((it) => `The trace is incomplete. ${CHAIN_GAPS[it]}`);
-    return utf8ToBytes([ids.join(), ...notes, ...gaps].join("\n"));
+    if (plan instanceof InputError)
+      throw chain.gaps.every((it) => it === "hidden")
+        ? plan
+        : new InputError("nothing was found, but goods may be missing", gaps.join(" "));
+    return utf8ToBytes([plan.ids.join(), ...plan.notes, ...gaps].join("\n"));
   });
   const [ids = "", ...notes] = new TextDecoder().decode(saved).split("\n");
   return { ids: ids.split(","), notes };
@@ -121,6 +127,15 @@ async function stillOpen(client: TaskClient, ids: readonly Id<"lot">[]): Promise
   return ids.filter((_, at) => records[at]?.status === "OPEN" && isMe(records[at].owner));
 }
 
+function planQuarantine({ stock }: Impact): Plan | InputError {
+  const ids = stock.filter((it) => it.record?.status === "OPEN").map((it) => it.key);
+  const advice = "Units, and lots that are offered or in transit, cannot be put in quarantine.";
+  if (ids.length === 0)
+    return new InputError("none of your usable lots contains these goods", advice, "NOT_FOUND");
+  const others = stock.filter((it) => it.kind === "unit" || it.record?.status === "OFFERED").length;
+  return { ids, notes: others > 0 ? [`Set aside ${counted(others, "more item")} yourself. ${advice}`] : [] };
+}
+
 export const quarantineAffected = task({
   name: "service.recall.quarantine",
   title: "Quarantine affected stock",
@@ -128,12 +143,7 @@ export const quarantineAffected = task({
   examples: ["HEAT-88 --as mia"],
   input: TRACE_FIELDS,
   async execute(client, input, run) {
-    const plan = await rememberPlan(client, input, run, ({ stock }) => {
-      const ids = stock.filter((it) => it.record?.status === "OPEN").map((it) => it.key);
-      if (ids.length > 0) return { ids, notes: [] };
-      const advice = "Units, and lots that are offered or in transit, cannot be put in quarantine.";
-      throw new InputError("none of your usable lots contains these goods", advice, "NOT_FOUND");
-    });
+    const plan = await rememberPlan(client, input, run, planQuarantine);
     const all = idsOf("lot", plan);
     let count = 0;
     for (const [at, batch] of batchesOf(all).entries()) {
@@ -157,9 +167,9 @@ export const quarantineAffected = task({
   report: ({ result }) => [`Put ${counted(result.count, "lot")} in quarantine.`, ...result.notes].join(" "),
 });
 
-function planRecalls({ sources, deliveries, resold }: Impact): Plan {
+function planRecalls({ sources, deliveries, resold }: Impact): Plan | InputError {
   if (sources.length === 0)
-    throw new InputError(
+    return new InputError(
       "you did not make these goods, or anything from them",
       "Ask their supplier or certifier to recall them.",
       "NOT_YOURS",
