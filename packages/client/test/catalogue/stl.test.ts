@@ -154,7 +154,7 @@ const moved = (triangles: typeof BOX_TRIANGLES, by: number, scale = 1) =>
 test.each([
   ["one box", BOX_TRIANGLES, 1],
   ["three boxes apart", [0, 40, 80].flatMap((it) => moved(BOX_TRIANGLES, it)), 3],
-  ["two boxes that a third one overlaps", [0, 16, 8].flatMap((it) => moved(BOX_TRIANGLES, it)), 1],
+  ["a body within the bounds of another", [...BOX_TRIANGLES, ...moved(BOX_TRIANGLES, 2, 0.5)], 2],
   ["a box with a cavity", [...BOX_TRIANGLES, ...moved(INVERTED, 2, 0.5)], 1],
 ])("a model of %s has the right number of loose bodies", async (_, triangles, bodies) => {
   expect((await read("box.stl", binaryStl(triangles))).measurements).toMatchObject({ bodies });

@@ -68,7 +68,9 @@ export async function ownGoods(
   if (confirmed === undefined && likelyUnit(measurements) !== unit)
     client.warn(`${file.name} is very small in millimetres. If it has another unit, give that unit.`);
   if ((measurements.bodies ?? 1) > 1)
-    client.warn(`${file.name} has ${measurements.bodies} loose bodies, which are made as separate pieces.`);
+    client.warn(
+      `${file.name} has ${measurements.bodies} loose bodies. Unless they overlap, they are made as separate pieces.`,
+    );
   const geometry = inMillimetres(measurements, unit);
   return { title: file.name, part: { size: geometry }, file, unit, geometry };
 }

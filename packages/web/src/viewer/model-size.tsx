@@ -76,7 +76,7 @@ export function SizeFields({ unit, isUnitStated, setUnit, geometry, error, bodie
       {geometry === undefined && <ErrorNotice error={error} />}
       {bodies > 1 && (
         <Notice tone="warning" title={`This file has ${bodies} loose bodies`}>
-          They are priced together, but made as separate pieces. If you want one piece, join them in your CAD
+          Unless they overlap, they are made as separate pieces. If you want one piece, join them in your CAD
           program.
         </Notice>
       )}

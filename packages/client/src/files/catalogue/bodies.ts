@@ -9,6 +9,8 @@ const TOUCH_FRACTION = 1e-5;
 const AXES = [0, 1, 2] as const;
 
 interface Box {
+  /** Its sign says whether the surface faces outwards. */
+  volume: number;
   readonly min: [number, number, number];
   readonly max: [number, number, number];
 }
@@ -62,10 +64,11 @@ function connectTriangles(mesh: Mesh): DisjointSets {
   return triangles;
 }
 
-/**
- * A lower bound. Surfaces whose bounding boxes touch count as one body, because a cavity and overlapping solids are
- * separate surfaces of one part.
- */
+function volumeBelow(a: Point, b: Point, c: Point): number {
+  return (((b[0] - a[0]) * (c[1] - a[1]) - (b[1] - a[1]) * (c[0] - a[0])) * (a[2] + b[2] + c[2])) / 6;
+}
+
+/** A cavity faces the other way than the surface around it, and is not a body. Overlapping solids count separately. */
 export function countBodies(mesh: Mesh, length: number): number | undefined {
   const triangles = connectTriangles(mesh);
   if (triangles.count > SURFACES_MAX) return undefined;
@@ -73,8 +76,10 @@ export function countBodies(mesh: Mesh, length: number): number | undefined {
   const bySurface = new Map<number, Box>();
   for (let corner = 0; corner < mesh.length / 3; corner++) {
     const [surface, point] = [triangles.find(Math.floor(corner / 3)), cornerOf(mesh, corner)];
-    const box: Box = bySurface.get(surface) ?? { min: [...point], max: [...point] };
+    const box: Box = bySurface.get(surface) ?? { volume: 0, min: [...point], max: [...point] };
     bySurface.set(surface, box);
+    if (corner % 3 === 0)
+      box.volume += volumeBelow(point, cornerOf(mesh, corner + 1), cornerOf(mesh, corner + 2));
     for (const axis of AXES) {
       box.min[axis] = Math.min(box.min[axis], point[axis]);
       box.max[axis] = Math.max(box.max[axis], point[axis]);
@@ -83,6 +88,7 @@ export function countBodies(mesh: Mesh, length: number): number | undefined {
   const [boxes, bodies] = [[...bySurface.values()], new DisjointSets(bySurface.size)];
   const reaches = (a: Box, b: Box) => AXES.every((it) => a.min[it] <= b.max[it] + TOUCH_FRACTION * length);
   for (const [i, a] of boxes.entries())
-    for (const [j, b] of boxes.slice(0, i).entries()) if (reaches(a, b) && reaches(b, a)) bodies.join(i, j);
+    for (const [j, b] of boxes.slice(0, i).entries())
+      if (a.volume * b.volume <= 0 && reaches(a, b) && reaches(b, a)) bodies.join(i, j);
   return bodies.count;
 }

@@ -45,7 +45,7 @@ export interface ModelMeasurements {
   readonly inFileUnits: Geometry;
   /** False if the model has holes or is too complex to check. A crafted one can then print far more than its volume. */
   readonly isVolumeVerified: boolean;
-  /** The number of bodies that do not touch each other. Undefined if the model is too complex to count them. */
+  /** The number of bodies that share no corner. Undefined if the model is too complex to count them. */
   readonly bodies: number | undefined;
 }
 
