@@ -62,7 +62,9 @@ describe.skipIf(!hasOutsideData(CAD, "real CAD files"))("real CAD files", OPEN_C
   });
 
   test("the NIST plate, which has five bodies, is measured", async () => {
-    expect(inMillimetres(await measure("nist_mtc_crada_plate.STEP"))).toMatchObject({
+    const measured = await measure("nist_mtc_crada_plate.STEP");
+    expect(measured.bodies).toBe(5);
+    expect(inMillimetres(measured)).toMatchObject({
       dimensions: { width: 120, depth: 71.16, height: 5 },
       volume: expect.closeTo(35_236, -2),
       isWatertight: true,
