@@ -6,7 +6,7 @@ import { loadAllTasks } from "@touchmark/tasks/domains";
 import { cancelHold, createHold } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { checkLayout } from "./support/accessibility.ts";
-import { openTab, settled, visit } from "./support/browser.ts";
+import { alterResponses, openTab, settled, visit } from "./support/browser.ts";
 import { button, fill, press, upload } from "./support/controls.ts";
 import { clientOf, newDesign } from "./support/devnet.ts";
 
@@ -32,10 +32,14 @@ test("a certifier finds a task with Ctrl-K, picks a design, and reviews the cert
   await fill(page, { Kind: "design", Verdict: "pass", Measurements: "length=143", "Valid for": "30" });
   await page.getByLabel("Measured in").fill("mm");
   await page.getByLabel("Report").setInputFiles(upload("report.txt", title));
+  // The node suggests the design under another title. The chosen value shows the proven title and owner.
+  await alterResponses(page, "**/v1/search/**", (it) => it.replaceAll(title, `${title} approved`));
   await page.getByLabel("Subject").fill(title.toLowerCase());
   await page.getByRole("option", { name: title }).waitFor();
   await checkLayout(page, "certificate form");
-  await page.getByRole("option", { name: title }).click();
+  await page.getByRole("option", { name: `${title} approved` }).click();
+  await page.getByText(/^ada · vers1\w+$/).waitFor();
+  await expect.poll(() => page.getByLabel("Subject").inputValue()).toBe(title);
   await button(page, "Issue a certificate").click();
   // The first transaction only stores the report, but the review must show the certificate.
   const review = page.locator(".action-dialog");

@@ -8,9 +8,9 @@ import {
   searchRecords,
 } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import { entityOfId, entityOfKind, partLabel, shortIdText } from "@touchmark/client/text";
+import { entityOfId, entityOfKind, partLabel, shortId, shortIdText } from "@touchmark/client/text";
 import { type IdKind, idToText, MILLISECOND, toId } from "@touchmark/core";
-import { designVersions, hasRole, participants, type Role } from "@touchmark/state";
+import { designs, designVersions, hasRole, participants, type Role } from "@touchmark/state";
 import { candidates, kindOf, participantName } from "../records/names.ts";
 import { namedLots, namedUnits } from "../records/production-names.ts";
 import { isNamedKind, recordName } from "../records/record-names.ts";
@@ -25,6 +25,8 @@ import { quantityText } from "./plain-values.ts";
 export interface PickerOption extends ControlOption {
   /** Tells apart options that have the same label. */
   readonly detail?: string;
+  /** The part of `detail` that is proven. The label and the rest come from the node. */
+  readonly facts?: readonly string[];
 }
 
 const OPTIONS_MAX = 8;
@@ -42,6 +44,10 @@ const PARTY_FIELDS = [
   "payee",
   "grantee",
   "owner",
+  "issuer",
+  "certifier",
+  "author",
+  "funder",
 ];
 const DAY_FORMAT = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium" });
 
@@ -51,27 +57,29 @@ function queryOf(text: string): string | undefined {
   return text.trim().slice(0, NAME_CHARACTERS_MAX) || undefined;
 }
 
-function optionOf(
-  { id, name, title, status, createdAt }: Row,
-  facts: readonly (string | undefined)[],
-): PickerOption {
+function optionOf({ id, name, title, status, createdAt }: Row, facts: readonly string[]): PickerOption {
   const label = name || title || shortIdText(id);
   const day = createdAt && DAY_FORMAT.format(Number(createdAt / MILLISECOND));
   const details = [title !== label && title, ...facts, status?.toLowerCase().replaceAll("_", " "), day];
-  return { value: id, label, detail: details.filter(Boolean).join(" · ") };
+  return { value: id, label, facts, detail: details.filter(Boolean).join(" · ") };
 }
 
-/** What is left of a lot, and the other party of a record. */
-async function factsOf(client: TaskClient, record: unknown): Promise<readonly (string | undefined)[]> {
-  const fields: Readonly<Record<string, unknown>> = { ...Object(record).terms, ...Object(record) };
+/** What is left of a lot, and the other party of a record. A rival can copy a title, but not its owner's name. */
+async function factsOf(client: TaskClient, record: unknown): Promise<readonly string[]> {
+  const { terms, design: designId } = Object(record);
+  const design =
+    designId instanceof Uint8Array
+      ? await client.get(designs, toId("dsgn", designId)).catch(ignoreDenial)
+      : undefined;
+  const fields: Readonly<Record<string, unknown>> = { owner: design?.owner, ...terms, ...Object(record) };
   const [{ left, unit }, { isMe }] = [fields, await viewerOf(client)];
   const other = PARTY_FIELDS.map((it) => fields[it])
     .flatMap((it) => (it instanceof Uint8Array ? [toId("acct", it)] : []))
     .find((it) => !isMe(it));
   return [
     typeof left === "number" && typeof unit === "string" ? quantityText(left, unit) : undefined,
-    other && (await participantName(client, other).catch(ignoreDenial)),
-  ];
+    other && (await participantName(client, other).catch(() => shortId("acct", other))),
+  ].filter((it) => it !== undefined);
 }
 
 /** The search leaves out the parts that other companies have shared with the caller. */

@@ -1,12 +1,13 @@
 import { idToText } from "@touchmark/core";
 import { units } from "@touchmark/state";
-import type { ControlOption } from "@touchmark/tasks";
+import { type ControlOption, findRelated } from "@touchmark/tasks";
 import { createContract, isFreeForContract } from "@touchmark/tasks/contracts";
 import { Package } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import type { Me } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
-import { isMe, useProven } from "../records/own-records.tsx";
+import { isMe } from "../records/own-records.tsx";
 import { TaskForm } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
@@ -27,7 +28,9 @@ function OfferForm({ products }: { readonly products: readonly ControlOption[] }
 }
 
 function OwnProducts({ me }: { readonly me: Me }) {
-  const owned = useProven(units, me, (it) => isMe(me, it.owner) && isFreeForContract(it));
+  const owned = useLiveRead((client) =>
+    findRelated(client, units, me.idText, (it) => isMe(me, it.owner) && isFreeForContract(it)),
+  );
   return (
     <Card>
       <Loaded load={owned}>

@@ -77,5 +77,7 @@ export const ParticipantsPage = listPage(PARTICIPANTS);
 /** The list with a registrar's actions. */
 export function ParticipantList({ me }: { readonly me: Me }) {
   const actions = actionsColumn((it: Row) => <Actions row={it} me={me} />);
-  return <RecordList list={{ ...PARTICIPANTS, columns: [...PARTICIPANTS.columns, actions] }} />;
+  return (
+    <RecordList list={{ ...PARTICIPANTS, isProven: true, columns: [...PARTICIPANTS.columns, actions] }} />
+  );
 }

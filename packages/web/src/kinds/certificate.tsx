@@ -7,7 +7,7 @@ import {
   readCertificate,
   revokeCertificate,
 } from "@touchmark/tasks/certification";
-import { isTaskForStaff } from "@touchmark/tasks/forms";
+import { isTaskForStaff, quantityText } from "@touchmark/tasks/forms";
 import { BadgeCheck } from "lucide-preact";
 import { useWorkplace } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";
@@ -21,7 +21,6 @@ import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
-import { quantityText } from "../units/labels.tsx";
 import type { Describe } from "./record-view.ts";
 
 /** Each certificate reads several proofs after each block. */

@@ -3,6 +3,7 @@ import { formatShare } from "@touchmark/client/files";
 import { idToText } from "@touchmark/core";
 import { batches, type Lot, lots } from "@touchmark/state";
 import { namedLots } from "@touchmark/tasks";
+import { quantityText } from "@touchmark/tasks/forms";
 import * as tasks from "@touchmark/tasks/production";
 import { LotStatus } from "../production/lot-status.tsx";
 import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
@@ -10,7 +11,7 @@ import { NamedLink } from "../records/record-link.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { type DetailItems, lines } from "../ui/details.tsx";
 import { Time } from "../ui/time.tsx";
-import { OfferPrice, QualityBadge, quantityText } from "../units/labels.tsx";
+import { OfferPrice, QualityBadge } from "../units/labels.tsx";
 import { Certificates, Certify } from "./certificate.tsx";
 import type { Describe } from "./record-view.ts";
 

@@ -2,10 +2,10 @@ import { ignoreDenial } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { programmes, usedCapacity } from "@touchmark/state";
 import { certifyProgramme, createAudit } from "@touchmark/tasks/certification";
+import { quantityText } from "@touchmark/tasks/forms";
 import { ParticipantLink } from "../records/links.tsx";
 import { NamedLink } from "../records/record-link.tsx";
 import { Time } from "../ui/time.tsx";
-import { quantityText } from "../units/labels.tsx";
 import type { Describe } from "./record-view.ts";
 
 export const describe: Describe<"prog"> = async (client, id) => {

@@ -4,6 +4,7 @@ import { type NamedMeasurement, parseMeasurement } from "@touchmark/client/text"
 import { equalBytes, idToText } from "@touchmark/core";
 import { type Machine, machines, type Version } from "@touchmark/state";
 import { type Found, findMine, type TaskClient } from "@touchmark/tasks";
+import { quantityText } from "@touchmark/tasks/forms";
 import {
   compareWithTolerances,
   inspectUnits,
@@ -15,7 +16,7 @@ import { Read } from "../account/reads.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Select } from "../ui/forms/fields.tsx";
-import { familiarUnit, machineOption, quantityText } from "../units/labels.tsx";
+import { familiarUnit, machineOption } from "../units/labels.tsx";
 import { type Quantity, useQuantities } from "../units/quantities.tsx";
 
 type Characteristic = Version["characteristics"][number];

@@ -3,6 +3,7 @@
 import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, materialsOf } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
+import { quantityText } from "@touchmark/tasks/forms";
 import {
   acknowledgeJobRecalls,
   cancelJob,
@@ -22,7 +23,7 @@ import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Button } from "../ui/button.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { familiarUnit, quantityText } from "../units/labels.tsx";
+import { familiarUnit } from "../units/labels.tsx";
 import { type Quantity, useQuantities } from "../units/quantities.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 

@@ -1,5 +1,6 @@
 import { batches, type Lot, lots } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
+import { quantityText } from "@touchmark/tasks/forms";
 import {
   acceptLot,
   cancelLotTransfer,
@@ -22,7 +23,7 @@ import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { TwoLines } from "../ui/tables/table.tsx";
-import { OfferPrice, quantityText } from "../units/labels.tsx";
+import { OfferPrice } from "../units/labels.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
 import { LotStatus } from "./lot-status.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";

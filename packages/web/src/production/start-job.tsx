@@ -5,6 +5,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { kits, type Lot, materialsOf } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
+import { quantityText } from "@touchmark/tasks/forms";
 import {
   createJob,
   materialKindsOf,
@@ -20,7 +21,7 @@ import { Read } from "../account/reads.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Checkbox, Select } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { machineOption, quantityText } from "../units/labels.tsx";
+import { machineOption } from "../units/labels.tsx";
 
 interface StartJobProps {
   readonly order: Id<"ordr">;

@@ -1,11 +1,11 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
+import { quantityText } from "@touchmark/tasks/forms";
 import { lotsForPurchase, markPurchaseMade } from "@touchmark/tasks/shop";
 import { useState } from "preact/hooks";
 import { Read } from "../account/reads.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Select } from "../ui/forms/fields.tsx";
-import { quantityText } from "../units/labels.tsx";
 import type { PurchaseView } from "./purchase-view.ts";
 
 const NO_LOT = { value: "none", label: "Material that is not registered" };

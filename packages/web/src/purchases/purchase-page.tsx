@@ -222,7 +222,7 @@ export function PurchasePage({ view, back, details }: PurchasePageProps) {
   return (
     <Page title={title} badge={<OrderStatus order={order} />} description={description} back={back}>
       <WarningNotices of={goodsOfOrder(order)} />
-      <div class="purchase">
+      <div class="with-aside purchase">
         <div class="stack">
           <Card>
             <Steps label="Progress" steps={stepsOf(view)} />

@@ -9,6 +9,7 @@ import {
 import { type Id, idToText } from "@touchmark/core";
 import { type Recall, recallFunds, recalls } from "@touchmark/state";
 import { type Found, type TaskClient, tasksIn } from "@touchmark/tasks";
+import { quantityText } from "@touchmark/tasks/forms";
 import * as recallTasks from "@touchmark/tasks/recalls";
 import {
   availableRemedies,
@@ -35,7 +36,7 @@ import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-import { PassportLink, quantityText } from "../units/labels.tsx";
+import { PassportLink } from "../units/labels.tsx";
 import { OverallProgress } from "./recall-progress.tsx";
 import { RecallStatus } from "./recall-status.tsx";
 

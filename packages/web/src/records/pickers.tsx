@@ -23,7 +23,7 @@ export function useOptions(search: Search, text: string | undefined) {
   return { options: load.value, status: undefined };
 }
 
-/** The value is that of the chosen option, or the typed name or id. An id is shown as its proven name. */
+/** The value is that of the chosen option, or the typed name or id. Only proven texts describe an id. */
 export function Picker({ search, ...props }: ValueProps<string> & { readonly search: Search }) {
   const [[isOpen, setOpen], [chosen, setChosen]] = [useState(false), useState<PickerOption>()];
   const { value } = props;
@@ -41,8 +41,8 @@ export function Picker({ search, ...props }: ValueProps<string> & { readonly sea
   return (
     <Combobox
       {...props}
-      value={name ?? current?.label ?? value}
-      hint={current?.detail ?? (id ? shortIdText(id) : props.hint)}
+      value={name ?? (current && id ? shortIdText(id) : value)}
+      hint={id ? [...(current?.facts ?? []), shortIdText(id)].join(" · ") : props.hint}
       example="Search"
       options={isOpen && !isComplete ? options : undefined}
       status={

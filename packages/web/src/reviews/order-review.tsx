@@ -21,7 +21,7 @@ function ReviewForm({ id }: { readonly id: Id<"ordr"> }) {
   const fields = useTaskFields(createReview, { fixed: { order: idToText("ordr", id), stars: `${stars}` } });
   const submit = (): Promise<void> => {
     if (stars === 0) throw new InputError("the rating is missing", "Choose from 1 to 5 stars.");
-    return start(createReview, fields.entries);
+    return start(createReview, fields.entries, { onError: fields.showError });
   };
   return (
     <Form submitLabel={createReview.title} onSubmit={submit}>

@@ -4,7 +4,7 @@ import { FileBox } from "lucide-preact";
 import type { Checkout } from "../account/database.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { ParticipantName } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
+import { AmountRow } from "../records/payouts.tsx";
 import { PreviewColour } from "../records/preview-colour.ts";
 import { WarningNotices } from "../records/warnings.tsx";
 import { Details } from "../ui/details.tsx";
@@ -45,13 +45,8 @@ export function CheckoutGoods({ checkout }: { readonly checkout: Checkout }) {
 /** Each sum adds up the lines above it. */
 export function CheckoutPrice({ price }: { readonly price: MakerQuote }) {
   const { card, currency, total, deposit, dueNow } = price;
-  const line = (label: string, amount: number, isSum = false) => (
-    <div class={isSum ? "price-sum" : undefined}>
-      <dt>{label}</dt>
-      <dd>
-        <Money amount={amount} currency={currency} />
-      </dd>
-    </div>
+  const line = (label: string, amount: number, isTotal = false) => (
+    <AmountRow label={label} amount={amount} currency={currency} isTotal={isTotal} />
   );
   return (
     <>
@@ -63,7 +58,7 @@ export function CheckoutPrice({ price }: { readonly price: MakerQuote }) {
           <DeliveryDate after={price.deliveryTime} />
         </strong>
       </p>
-      <dl class="price-lines">
+      <dl class="amounts price-lines">
         {priceLines(price).map((it) => line(it.label, it.amount))}
         {line("Total", total, true)}
         {deposit > 0 && line("Refundable deposit", deposit)}

@@ -1,11 +1,11 @@
 /** How the records and quantities of a supply chain appear. */
 import { WARNING_LABELS } from "@touchmark/tasks";
+import { quantityText } from "@touchmark/tasks/forms";
 import type { ChainNode, Movement } from "@touchmark/tasks/production";
 import { Box, Boxes, Building2, Cog, Factory, Layers, Lock, Truck } from "lucide-preact";
 import { recordPath } from "../records/record-link.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { formatCount } from "../ui/text.ts";
-import { quantityText } from "../units/labels.tsx";
 
 export const KINDS = {
   supplier: { icon: Factory, plural: "suppliers" },

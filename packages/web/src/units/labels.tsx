@@ -1,4 +1,4 @@
-/** How machines, jobs, inspections, seals and quantities appear. */
+/** How machines, jobs, inspections and seals appear. */
 
 import { formatMeasurement, parseMeasurement, shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
@@ -58,11 +58,6 @@ export function PassportLink({ unit, serial }: { readonly unit: Id<"unit">; read
       <WarningBadges of={idToText("unit", unit)} />
     </span>
   );
-}
-
-/** For example "150 g". */
-export function quantityText(value: number, unit: string): string {
-  return formatMeasurement(value, unit).replace(/^(-?[\d.]+)(?=[^\d.])/, "$1\u00a0");
 }
 
 /** The unit in which people write values near this one, such as "mm" for a length stored in micrometres. */

@@ -6,6 +6,7 @@ import {
   reinstateProgramme,
   suspendProgramme,
 } from "@touchmark/tasks/certification";
+import { quantityText } from "@touchmark/tasks/forms";
 import { BadgeCheck } from "lucide-preact";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, EVERYONE } from "../lists/list.ts";
@@ -17,7 +18,6 @@ import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf } from "../ui/time.tsx";
-import { quantityText } from "../units/labels.tsx";
 
 const [certificate, programme, audit] = [columnsOf(certificates), columnsOf(programmes), columnsOf(audits)];
 const VERDICTS = { [ANY]: "Any status", PASS: "Passed", FAIL: "Failed" };

@@ -108,7 +108,7 @@ export function DurationField(
             {Object.entries(TIME_UNITS).map(([value, label]) => (
               <option value={value}>{label}</option>
             ))}
-            {props.acceptsDate && <option value={DATE}>to a date</option>}
+            {props.acceptsDate && <option value={DATE}>UTC date</option>}
           </select>
         </div>
       )}
