@@ -159,7 +159,8 @@ async function draftOrder(client: TaskClient, input: OrderInput) {
   const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
   const dueAt = client.after(dueIn);
   const answerBy = client.after(acceptanceDeadline(client, input, client.timeUntil(dueIn)));
-  const acceptBy = isTaken ? (offer.until < dueAt ? offer.until : dueAt) : answerBy;
+  const halfway = client.after(Duration.of(client.timeUntil(dueIn) / 2n));
+  const acceptBy = isTaken ? (offer.until < halfway ? offer.until : halfway) : answerBy;
   const terms = { ...agreement, ...dues, ...deal, acceptBy, dueAt };
   const maxDuesPerUnit = royaltiesAndKitFee(dues);
   const operation =

@@ -4,7 +4,7 @@
  */
 import { must, toId } from "@touchmark/core";
 import { audienceOf, participants, type StateView } from "@touchmark/state";
-import { type CompactRow, Strings } from "../compact-rows.ts";
+import type { CompactRow, Strings } from "../compact-rows.ts";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "../database.ts";
 import { accountText, indexedEntities, versionText } from "../ids.ts";
 import { searchText } from "../matching.ts";

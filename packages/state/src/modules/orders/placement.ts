@@ -485,8 +485,9 @@ function termsOf(
   order: Pick<Terms, "buyer" | "qty" | "configDigest">,
 ): Terms {
   const dueAt = addNanos(ctx.now, leadTime);
-  // A firm offer is accepted at once. Otherwise the maker must accept by the earlier of these two times.
-  const deadline = until < dueAt ? until : dueAt;
+  // A firm offer is accepted at once. Otherwise at least half of the lead time remains after the acceptance.
+  const halfway = Nanos.of(ctx.now + leadTime / 2n);
+  const deadline = until < halfway ? until : halfway;
   const acceptBy = firm ? ctx.now : deadline;
   const price = priceOf(ctx, { ...agreement, kit });
   return { ...agreement, ...price, ...order, maker, unitPrice, acceptBy, dueAt };

@@ -49,6 +49,14 @@ describe("offers", () => {
     fixture.expectInvariants();
   });
 
+  test("A-1 an order on a non-firm offer must be accepted within half of the lead time", () => {
+    const fixture = new OrderFixture();
+    const offer = fixture.offer({ firm: false, until: fixture.after(20n * DAY) });
+    const order = idIn(fixture.mustSend("Cy", takeOp(offer)), "order.placed", "ordr", "order");
+    const { now } = fixture.ledger;
+    expect(fixture.terms(order)).toMatchObject({ acceptBy: now + 5n * DAY, dueAt: now + 10n * DAY });
+  });
+
   test("A-1 an order on a non-firm offer needs the maker's acceptance before the offer expires", () => {
     const fixture = new OrderFixture();
     const offer = fixture.offer({ firm: false, until: fixture.after(2n * DAY) });
