@@ -47,6 +47,15 @@ interface Options {
   readonly unlocks?: boolean;
 }
 
+test("the first review asks for the passphrase that a planned step needs", async () => {
+  const { task, sign, reasons } = start();
+  task.plan([CLOSE]);
+  await task.signer();
+  await sign([PAY]);
+  expect(await sign([CLOSE])).toBe(PARTICIPANT);
+  expect(reasons()).toEqual(["outOfScope"]);
+});
+
 test("a task is reviewed before its first step, and again only for a new summary", async () => {
   const { task, sign, reviews } = start();
   expect(await task.signer()).toBe(SESSION);

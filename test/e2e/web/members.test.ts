@@ -104,6 +104,8 @@ test("a certifier opens a private batch by its link, certifies it and revokes th
   await page.getByRole("heading", { name: "Batch W52" }).waitFor();
   await button(page, "Issue a certificate").click();
   await page.getByLabel("Verdict").selectOption("pass");
+  await fill(page, { "Valid for": "1" });
+  await page.getByLabel("Counted in").selectOption("years");
   await press(page, "Continue");
   await card(page, "Certificates").getByText("Valid", { exact: true }).waitFor();
   expect(await page.locator("main").innerText()).not.toMatch(/\b4,?321\s?pcs|Put in quarantine/);
@@ -112,7 +114,14 @@ test("a certifier opens a private batch by its link, certifies it and revokes th
   await fill(page, { "Batch number, label or link": "W52" });
   await button(page, "Look up").click();
   await page.getByRole("link", { name: "DEV-1 certificate" }).click();
-  await submitForm(page, "Revoke the certificate", { Reason: "Wrong sample" });
+  await button(page, "Revoke the certificate").click();
+  await fill(page, { Reason: "Wrong sample" });
+  await button(page, "Continue").click();
+  const review = page.locator(".action-dialog");
+  await review.getByText("Wrong sample").waitFor();
+  await review.getByRole("link", { name: "Batch W52" }).waitFor();
+  await press(review, "Sign");
+  await card(page, "History").getByText('reason: "Wrong sample"').waitFor();
   await page.getByRole("link", { name: "Batch W52" }).click();
   await card(page, "Certificates").getByText("Revoked", { exact: true }).waitFor();
   await card(page, "History").getByText("Certificate revoked by certifier").waitFor();

@@ -205,6 +205,9 @@ const HOLD_UP_LABEL = `void (navigator.mediaDevices.getUserMedia = async () => {
 test("pallets that are scanned by camera and keyboard survive a reload, and make one receipt", async () => {
   const { name, ssccs } = await despatchPallets(actors, [SSCC]);
   const page = await openBrowser(url, "/receive", "mia");
+  await page.evaluate("void (navigator.mediaDevices.getUserMedia = () => Promise.reject(new Error()))");
+  await button(page, "Use the camera").click();
+  await page.getByText("The camera is not available").waitFor();
   await page.evaluate(HOLD_UP_LABEL);
   await button(page, "Use the camera").click();
   await page.getByText(`100pcs of ${name}`).waitFor();

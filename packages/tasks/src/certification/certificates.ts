@@ -39,12 +39,12 @@ function subjectOf(kind: Kind, id: Uint8Array): CertificateSubject {
   return kind === "unit" ? { kind, id: toId("unit", id) } : { kind, id: toId("mach", id) };
 }
 
-export const verdictField = field.choice("Verdict", "The result", ["pass", "fail"]);
+export const verdictField = field.choice("Verdict", "Whether it meets the standard", ["pass", "fail"]);
 export const VERDICTS = { pass: "PASS", fail: "FAIL" } as const;
 
 export const CERTIFICATE_FIELDS = {
   standard: accreditedStandardField,
-  report: field.file("Report", "The certificate's text. It is public").optional(),
+  report: field.file("Report", "A file, such as the test report. It is public").optional(),
   validFor: field.deadline("Valid for", "Leave it out for a certificate that does not expire").optional(),
 };
 
@@ -93,7 +93,10 @@ export const createCertificate = task({
       .positional(),
     maker: makerField.onlyIf("kind", "unit"),
     verdict: verdictField,
-    measurements: measurementsField("Measurements", "A measured value, such as strength=48MPa"),
+    measurements: measurementsField(
+      "Measurements",
+      "A property that you tested and its value, such as strength=48MPa",
+    ),
     ...CERTIFICATE_FIELDS,
   },
   execute(client, input, run) {

@@ -1,16 +1,23 @@
 /** Operations that refer to a document, such as a report, by its digest. */
 
 import { bytesSource, digestOfSource, type FileInput } from "@touchmark/client/files";
-import { type Digest, type Id, portableHasher, toId } from "@touchmark/core";
+import { bytesToHex, type Digest, type Id, portableHasher, toId } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
 import { type StoreFileInput, storeFile } from "./store-file.ts";
 
+type DocumentInput = FileInput & { readonly text?: string };
+
 /** A document that consists of a sentence, such as the reason for a suspension. */
-export function textDocument(text: string): FileInput {
-  return { source: bytesSource(new TextEncoder().encode(text)), name: "note.txt", mediaType: "text/plain" };
+export function textDocument(text: string): DocumentInput {
+  return {
+    source: bytesSource(new TextEncoder().encode(text)),
+    name: "note.txt",
+    mediaType: "text/plain",
+    text,
+  };
 }
 
 /** The digest that the ledger records. Without a document, it is the digest of no bytes. */
@@ -51,16 +58,17 @@ export async function storeDocument(
 export async function submitWithDocument(
   client: TaskClient,
   run: Run,
-  document: FileInput | undefined,
+  document: DocumentInput | undefined,
   plan: (digest: Digest) => DocumentPlan | Promise<DocumentPlan>,
 ): Promise<DocumentResult & { readonly receipt: StepReceipt }> {
   const digest = await documentDigest(document);
+  const notes = new Map(document?.text === undefined ? [] : [[bytesToHex(digest), document.text]]);
   const receipt = await run.submit(
     "with document",
     async () => {
       const { readers, ops } = await plan(digest);
       if (document !== undefined)
-        await client.checkBeforeUpload([ops].flat(), () => run.isSigned("with document"));
+        await client.checkBeforeUpload([ops].flat(), () => run.isSigned("with document"), notes);
       await storeDocument(client, run, document, readers);
       return ops;
     },

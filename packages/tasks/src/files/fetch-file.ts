@@ -8,10 +8,11 @@ import {
   downloadFile,
   type EncryptionKeyPair,
   type FileSource,
+  readAllBytes,
 } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
-import { assert, bytesToHex, equalBytes, type Id } from "@touchmark/core";
-import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
+import { assert, bytesToHex, type Digest, equalBytes, type Id } from "@touchmark/core";
+import { contentDigestOf, type FileRecord, fileDigests, files } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { type ObtainedKey, obtainDirectKey } from "./direct-key.ts";
@@ -73,6 +74,27 @@ export async function fetchFile(
     return { record, ...obtained };
   };
   return await (run === undefined ? client.run("file.fetch", file.id, fetchWithin) : fetchWithin(run));
+}
+
+const NOTE_BYTES_MAX = 1_000;
+
+/** The verified text of a short public document, such as the reason for a revocation. */
+export async function readPublicNote(
+  client: TaskClient,
+  registrant: Id<"acct">,
+  digest: Digest,
+): Promise<string | undefined> {
+  const id = await client.get(fileDigests, { registrant, digest });
+  if (id === undefined) return undefined;
+  const file = await liveFile(client, id);
+  const { plainDigest, mediaType, size } = file.record;
+  if (plainDigest !== undefined || mediaType !== "text/plain" || size > NOTE_BYTES_MAX) return undefined;
+  const bytes = downloadFile(
+    client.api,
+    { id, digest, size },
+    { hasher: client.hasher, signal: client.signal },
+  );
+  return new TextDecoder().decode(await readAllBytes(checked(client, bytes, file)));
 }
 
 async function obtainSharedKey(

@@ -164,8 +164,8 @@ export interface TaskClientOptions {
     | undefined;
   /** Throws `DryRunStop` instead of signing, and never changes `store`. It can leave files in `spool`. */
   readonly dryRun?: boolean | undefined;
-  /** Receives the operations that will follow an upload, so that the review of the upload can show them. */
-  readonly onPlanned?: ((ops: readonly Op[]) => void) | undefined;
+  /** Receives the operations that will follow an upload, for its review. `notes` has short texts by hex digest. */
+  readonly onPlanned?: ((ops: readonly Op[], notes?: ReadonlyMap<string, string>) => void) | undefined;
   /** Receives the operations of each signed transaction. A step that has passed `review` can still fail before that. */
   readonly onSigned?: ((ops: readonly Op[]) => void) | undefined;
   /** Receives the outcome of each transaction that a step sends, before the task continues. */
@@ -450,10 +450,14 @@ export class TaskClient {
   }
 
   /** Call it in a step's `build` before an upload. It previews the step, and then shows the waiting summaries. */
-  async checkBeforeUpload(ops: readonly Op[], isSigned: () => Promise<boolean>): Promise<void> {
+  async checkBeforeUpload(
+    ops: readonly Op[],
+    isSigned: () => Promise<boolean>,
+    notes?: ReadonlyMap<string, string>,
+  ): Promise<void> {
     requireValidOps(ops);
     await this.requireNotRefused(ops, isSigned);
-    this.options.onPlanned?.(ops);
+    this.options.onPlanned?.(ops, notes);
     await this.questions.flush();
   }
 

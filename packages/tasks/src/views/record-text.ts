@@ -2,7 +2,7 @@
 
 import { ignoreDenial } from "@touchmark/client";
 import { entityOfId, formatMeasurement } from "@touchmark/client/text";
-import { type Id, toId, toJson } from "@touchmark/core";
+import { type Id, toDigest, toId, toJson } from "@touchmark/core";
 import {
   accreditations,
   audits,
@@ -91,6 +91,7 @@ const EVENT_TITLES: Readonly<Record<string, string>> = {
   "seal.bound": "Seal attached",
   "seal.proven": "Seal scanned",
   "shipment.breached": "Transport limit exceeded",
+  "shipment.itemReceived": "Item checked",
   "unit.conceded": "Deviation accepted",
   "unit.noted": "Note added",
   "unit.paid": "Royalties paid",
@@ -108,7 +109,7 @@ const PARTY_WORDS = {
   to: "to",
   carrier: "to",
 };
-const QUANTITY_FIELDS = ["quantity", "missing", "damaged", "rejected"];
+const QUANTITY_FIELDS = ["quantity", "accepted", "missing", "damaged", "rejected"];
 
 function wordsOf(identifier: string): string {
   return identifier
@@ -122,11 +123,20 @@ async function quantitiesOf(client: TaskClient, fields: Readonly<Record<string, 
   if (typeof fields["quantity"] !== "number") return [];
   const lot = entityOfId(`${fields["lot"]}`);
   const unit = fields["unit"] ?? (lot && (await client.get(publicLots, toId("lot", lot.id)))?.unit);
+  const totalSuffix = "missing" in fields && "sender" in fields ? " sent" : "";
   return QUANTITY_FIELDS.flatMap((name) => {
     const value = fields[name];
     if (typeof value !== "number" || value === 0 || typeof unit !== "string") return [];
-    return `${formatMeasurement(value, unit)}${name === "quantity" ? "" : ` ${name}`}`;
+    return `${formatMeasurement(value, unit)}${name === "quantity" ? totalSuffix : ` ${name}`}`;
   });
+}
+
+/** An event has only the digest of its reason. The event is still shown if the text is not available. */
+async function reasonOf(client: TaskClient, { by, reason }: Readonly<Record<string, unknown>>) {
+  if (!(by instanceof Uint8Array && reason instanceof Uint8Array)) return undefined;
+  const { readPublicNote } = await import("../files/fetch-file.ts");
+  const text = await readPublicNote(client, toId("acct", by), toDigest(reason)).catch(() => undefined);
+  return text && `reason: "${text}"`;
 }
 
 /** For example "Lot offered" and "to mia (5kg)". */
@@ -144,6 +154,7 @@ export async function describeEvent(client: TaskClient, event: { readonly kind: 
     typeof amount === "number" && typeof currency === "string" && (await client.money(amount, currency)),
     typeof verdict === "string" && wordsOf(verdict),
     typeof status === "string" && wordsOf(status),
+    await reasonOf(client, event),
   ].filter(Boolean);
   return {
     title: EVENT_TITLES[event.kind] ?? wordsOf(event.kind).replace(/^./, (it) => it.toUpperCase()),

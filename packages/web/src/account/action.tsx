@@ -183,7 +183,7 @@ class Task {
       localKey: async (key) => (await import("./machine-keys.ts")).machineKeys(key),
       signal: this.stopped.signal,
       confirm: (summary) => signer.confirm(summary),
-      onPlanned: (ops) => signer.plan(ops),
+      onPlanned: (ops, notes) => signer.plan(ops, notes),
       review: async (step) => {
         const key = await signer.review(step, on);
         sessionStorage.setItem(UNFINISHED, this.title);

@@ -127,14 +127,13 @@ export function sessionSigner(publicKey: string, chain: Chain): AsyncSigner | un
   return session && webCryptoSigner(session);
 }
 
-export async function unlockKey(file: KeyFile, passphrase: string): Promise<SecretKey> {
+export async function unlockKey(
+  file: KeyFile,
+  passphrase: string,
+  advice = "Check it and try again.",
+): Promise<SecretKey> {
   const secret = await decryptKeyFile(file, passphrase);
-  if (secret === "KEY_PASSPHRASE")
-    throw new InputError(
-      "the passphrase is wrong",
-      "Check it and try again. A damaged backup gives the same error.",
-      secret,
-    );
+  if (secret === "KEY_PASSPHRASE") throw new InputError("the passphrase is wrong", advice, secret);
   if (secret === "KEY_FILE_FORMAT") throw new InputError("the key is damaged", "Use another backup.", secret);
   return secret;
 }

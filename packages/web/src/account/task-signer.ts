@@ -14,6 +14,8 @@ export interface Review {
   readonly ops: readonly Op[];
   /** The operations that follow, if `ops` only store a document for them. */
   readonly planned: readonly Op[];
+  /** The texts that the operations refer to, by hex digest. */
+  readonly notes: ReadonlyMap<string, string> | undefined;
   readonly signedBy: "session" | "participant" | "machine";
   /** If it is present, `unlock` must succeed before the user can agree. */
   readonly passphrase?:
@@ -49,6 +51,7 @@ export class TaskSigner {
   participantKey: AsyncSigner | undefined;
   private readonly summaries: Summary[] = [];
   private planned: readonly Op[] = [];
+  private notes: Review["notes"];
   private isReviewed = false;
   private isCancelled = false;
   private queue: Promise<unknown> = Promise.resolve();
@@ -65,7 +68,8 @@ export class TaskSigner {
     return Promise.resolve(true);
   }
 
-  plan(ops: readonly Op[]): void {
+  plan(ops: readonly Op[], notes?: Review["notes"]): void {
+    this.notes = notes;
     this.planned = ops;
   }
 
@@ -90,7 +94,8 @@ export class TaskSigner {
     if (ops.some((it) => it.kind === this.planned[0]?.kind)) this.planned = [];
     if (!this.isCancelled && (isNew || passphrase !== undefined)) {
       const summaries = isTransaction ? this.summaries.splice(0) : [];
-      this.isCancelled = !(await chain.ask({ summaries, ops, planned: this.planned, signedBy, passphrase }));
+      const { planned, notes } = this;
+      this.isCancelled = !(await chain.ask({ summaries, ops, planned, notes, signedBy, passphrase }));
       this.isReviewed ||= isTransaction;
     }
     const key = signer ?? this.participantKey;
@@ -109,7 +114,9 @@ export class TaskSigner {
       chain.session(),
       import("@touchmark/tasks/identity"),
     ]);
-    if (session !== undefined && sessionCovers(session.state, ops))
+    // If the planned step needs the passphrase, asking now avoids a second dialog.
+    const needed = ops.length > 0 ? [...ops, ...this.planned] : [];
+    if (session !== undefined && sessionCovers(session.state, needed))
       return { signedBy: "session", signer: session.signer };
     return this.needsPassphrase(session?.state.status === "active" ? "outOfScope" : "noSession");
   }

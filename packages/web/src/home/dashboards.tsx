@@ -140,13 +140,13 @@ export const DASHBOARDS: readonly DashboardView[] = [
     roles: ["certifier", "auditor"],
     action: ["Certify a batch", "/certify"],
     stats: [
-      countStat("Certificates that expire", "certificates", SOON),
+      countStat("Certificates with an end date", "certificates", SOON),
       countStat("Programmes", "programmes", SOON),
       countStat("Audits", "audits"),
       totalStat("Certificates issued", "certified"),
     ],
     cards: [
-      listCard("Certificates that expire", "certificates", {
+      listCard("Next certificates to expire", "certificates", {
         ...EXPIRES,
         empty: "None of your certificates is due to expire.",
         links: { "All certificates": "/lists/certificates" },

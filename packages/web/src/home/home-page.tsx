@@ -1,7 +1,7 @@
 import { employers } from "@touchmark/state";
 import { type Figures, readFigures } from "@touchmark/tasks/views";
 import { useLocation } from "preact-iso";
-import { type Me, useMe, useWorkplace } from "../account/account.ts";
+import { useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { Employers } from "../identity/staff-page.tsx";
@@ -30,7 +30,7 @@ function Dashboard({ view: { name, stats, cards, wide } }: { readonly view: Dash
       <>
         <div class="home-grid">{cards.map((panel) => panel(it))}</div>
         {wide?.(it)}
-        <p class="muted small">These figures come from this node, without proofs.</p>
+        <p class="muted small">The server reports these figures. Your browser has not checked them.</p>
       </>
     );
   return (
@@ -45,13 +45,13 @@ function Dashboard({ view: { name, stats, cards, wide } }: { readonly view: Dash
   );
 }
 
-/** Staff who sign in with their own account choose their company here. */
-function Workplaces({ me }: { readonly me: Me }) {
-  return valueOfLoad(useRead((client) => client.get(employers, me.id))) && <Employers me={me} />;
-}
+const CHOOSE_COMPANY = 'Choose "Work for this company" above to see what waits for you there.';
 
 export function HomePage() {
   const [me, workplace, { query }] = [useMe(), useWorkplace(), useLocation()];
+  // Staff who sign in with their own account choose their company here.
+  const employment = useRead(async (client) => me && (await client.get(employers, me.id)), [me?.idText]);
+  const canChoose = workplace === undefined && valueOfLoad(employment) !== undefined;
   const ofStaff = DASHBOARDS.filter((it) => it.staff?.some((role) => workplace?.roles.includes(role)));
   const ofCompany = DASHBOARDS.filter((it) => it.roles.some((role) => me?.roles.includes(role)));
   const views = [...new Set([...ofStaff, ...ofCompany])];
@@ -69,10 +69,12 @@ export function HomePage() {
   );
   return (
     <Page title="Home" actions={action}>
-      {me && workplace === undefined && <Workplaces me={me} />}
+      {me && canChoose && <Employers me={me} />}
       {tabs.length > 1 && <Tabs label="Dashboards" tabs={tabs} />}
       <SignedIn to="see your home page">
-        {() => (view ? <Dashboard view={view} /> : <InboxSummary />)}
+        {() =>
+          view ? <Dashboard view={view} /> : <InboxSummary empty={canChoose ? CHOOSE_COMPANY : undefined} />
+        }
       </SignedIn>
     </Page>
   );

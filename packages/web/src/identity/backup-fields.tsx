@@ -30,7 +30,7 @@ export function useBackupFields() {
         "Choose another copy of your backup.",
       );
     // Decrypting first stops a damaged file from replacing a good key.
-    const secret = await unlockKey(file, passphrase.text);
+    const secret = await unlockKey(file, passphrase.text, "Check it. If it is right, the backup is damaged.");
     const encrypted = isKeyFileEncrypted(file)
       ? file
       : await encryptKeyFile(secret, checkedPassphrase(passphrase));

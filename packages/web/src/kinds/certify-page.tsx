@@ -12,7 +12,7 @@ import { Time } from "../ui/time.tsx";
 
 const FIELD = {
   label: "Batch number, label or link",
-  hint: "Type the number, scan the label, or paste a link from the maker.",
+  hint: "Scan the label, or paste a link from the maker. A number finds only batches in your programmes, or that you have certified.",
   isWanted: (code: string) => /(piece|lot|unit)1/.test(code),
 };
 
@@ -21,7 +21,15 @@ export function CertifyPage() {
   const results = ({ labelled, items }: Awaited<ReturnType<typeof findGoods>>) => {
     if (labelled !== undefined) return <Redirect to={recordPath(labelled)} />;
     return (
-      <Card title={text === "" ? "Recent batches and lots" : items.length > 0 ? "Results" : "Nothing found"}>
+      <Card
+        title={
+          text === ""
+            ? "Recent batches and lots"
+            : items.length > 0
+              ? "Results"
+              : `Nothing found for "${text}"`
+        }
+      >
         {items.map(({ id, name, title, createdAt }) => (
           <p key={id} class="row-between small">
             <span>
@@ -43,7 +51,7 @@ export function CertifyPage() {
       <SignedIn to="certify a batch">
         {() => (
           <>
-            <Scanner input={FIELD} onScan={setText} />
+            <Scanner keepsText input={FIELD} onScan={setText} />
             <Read read={(client) => findGoods(client, text.trim())} inputs={[text]}>
               {results}
             </Read>

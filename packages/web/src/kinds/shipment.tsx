@@ -46,7 +46,12 @@ export const describe: Describe<"ship"> = async (client, id, me) => {
       <>
         {warnings.length > 0 && <Notice tone="warning">{lines(warnings)}</Notice>}
         {packing.problem && <Notice tone="warning">{packing.problem}</Notice>}
-        <Card title="Items">
+        <Card
+          title="Items"
+          description={
+            status === "RECEIVED" && "The sender sees this receipt, and is told of missing or damaged goods."
+          }
+        >
           <PagedTable
             label="Items"
             columns={textColumns(
@@ -60,7 +65,7 @@ export const describe: Describe<"ship"> = async (client, id, me) => {
       </>
     ),
     main: (
-      <Card title="Pallets">
+      <Card title="Pallets as sent">
         <PagedTable
           label="Pallets"
           rows={packing.pallets}

@@ -56,6 +56,7 @@ export async function scanWithCamera(
     video.srcObject = stream;
     await video.play();
     for (;;) {
+      if (!stream.active) throw new InputError("the camera has stopped", "Try again, or type the code.");
       const { videoWidth: width, videoHeight: height } = video;
       const canvas = must(new OffscreenCanvas(width, height).getContext("2d") ?? undefined, "a canvas");
       canvas.drawImage(video, 0, 0);

@@ -85,6 +85,9 @@ function PalletCard({
       description={`It should hold${cases.length > 1 ? `, in ${cases.length} cases` : ""}:`}
     >
       <Form onSubmit={save}>
+        {isReporting && hasCodes && (
+          <p>Enter a quantity. If you know which cases or pieces, list those instead.</p>
+        )}
         {contents.map((it) => (
           <fieldset class="stack-tight">
             <legend>{describeContent(packing.goods, it)}</legend>
@@ -97,7 +100,7 @@ function PalletCard({
           KINDS.map((kind) => (
             <TextArea
               label={`${capitalize(kind)} cases or serial numbers`}
-              hint="One on each line. Do not count them in the quantity too."
+              hint="Instead of a quantity. One on each line."
               {...bind(kind)}
             />
           ))}
@@ -106,6 +109,7 @@ function PalletCard({
             {isReporting ? "Accept the rest" : "Accept the pallet"}
           </Button>
           {!isReporting && <Button onClick={() => setReporting(true)}>Report a difference</Button>}
+          {isReporting && <Button onClick={() => onCheck(check)}>Cancel</Button>}
           {check && <Button onClick={() => onCheck(undefined)}>Undo the check</Button>}
         </div>
       </Form>

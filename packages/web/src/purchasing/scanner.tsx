@@ -21,17 +21,20 @@ interface ScannerProps {
     readonly hint: string;
     readonly isWanted: (code: string) => boolean;
   };
+  readonly keepsText?: boolean;
   readonly onScan: (code: string) => unknown;
 }
 
 /** Takes a code from the camera, or from a scanner that types it and presses Enter. Shows what `onScan` throws. */
-export function Scanner({ input: { isWanted, ...input } = PALLET_CODE, onScan }: ScannerProps) {
+export function Scanner({ input: { isWanted, ...input } = PALLET_CODE, keepsText, onScan }: ScannerProps) {
   const [text, setText] = useState("");
   const [isCameraOn, setCameraOn] = useState(false);
   const [error, setError] = useState<unknown>();
   const [field, video] = [useRef<HTMLDivElement>(null), useRef<HTMLVideoElement>(null)];
   const submit = async (code: string | Promise<string>, signal?: AbortSignal) => {
-    setText("");
+    // The next scan replaces a selected text.
+    if (keepsText && !signal) field.current?.querySelector("input")?.select();
+    else setText("");
     setError(undefined);
     try {
       await onScan(await code);
@@ -59,6 +62,7 @@ export function Scanner({ input: { isWanted, ...input } = PALLET_CODE, onScan }:
   return (
     <Card>
       <Form onSubmit={() => submit(text)}>
+        {isCameraOn && <p role="status">No picture? Allow this site to use the camera, or type the code.</p>}
         {isCameraOn && <video ref={video} muted playsInline width="100%" aria-label="Camera" />}
         <div ref={field}>
           <TextField {...input} required value={text} onChange={setText} />

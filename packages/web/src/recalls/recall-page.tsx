@@ -193,8 +193,8 @@ function Reach({ id, record: { isSpreading, isBlock } }: Found<"rcll", Recall>) 
             </Card>
           )}
           <p class="muted small">
-            This page lists the affected lots and units that you may see, without proofs. Every other holder
-            has the recall in its own inbox. {(lots.next ?? units.next) && INCOMPLETE}
+            This page lists the affected lots and units that you may see, as the server reports them. Every
+            other holder has the recall in its own inbox. {(lots.next ?? units.next) && INCOMPLETE}
           </p>
         </>
       )}

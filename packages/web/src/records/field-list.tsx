@@ -25,7 +25,9 @@ import "./field-list.css";
 
 type JsonObject = Readonly<Record<string, Json>>;
 
-interface Context extends Units {
+export interface Context extends Units {
+  /** Texts to show in place of their digests. */
+  readonly notes?: ReadonlyMap<string, string> | undefined;
   /** A record that has the currency or the unit, if the value itself has none. */
   readonly related?: string | undefined;
   /** Leaves out proofs, hashes and a unit that a quantity already shows. */
@@ -121,7 +123,8 @@ export function Value({ shape, json, context = {} }: ValueProps) {
   const isMoney = shape === Amount.schema.shape;
   if (typeof json === "number" && (isMoney || shape === Quantity.schema.shape))
     return <Measure value={json} isMoney={isMoney} context={context} />;
-  return <Scalar shape={shape} json={json} />;
+  const note = shape.kind === "binary" && context.notes?.get(`${json}`);
+  return note ? <bdi class="prose">{note}</bdi> : <Scalar shape={shape} json={json} />;
 }
 
 function Scalar({ shape, json }: ValueProps) {

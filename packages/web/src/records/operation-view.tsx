@@ -3,7 +3,7 @@ import { operationTexts } from "@touchmark/client/text";
 import { type Json, type Shape, toJson } from "@touchmark/core";
 import { type Op, registry } from "@touchmark/state";
 import { humanize } from "../ui/text.ts";
-import { FieldList } from "./field-list.tsx";
+import { type Context, FieldList } from "./field-list.tsx";
 
 /** For example "Order: accept" for `order.accept`. */
 export function kindTitle(kind: string): string {
@@ -50,14 +50,19 @@ export function OperationView({ op }: { readonly op: { readonly kind: string } }
 }
 
 /** An operation for a confirmation. It is derived from the operation, and never from the form. */
-export function PlainOperation({ op }: { readonly op: Op }) {
+export function PlainOperation({ op, notes }: { readonly op: Op } & Pick<Context, "notes">) {
   const schema = registry.operationSchema;
   if (op.kind === "file.register")
-    return <p>Store a document. {op.encryption ? "It is encrypted." : "Anyone can read it."}</p>;
+    return (
+      <p>
+        Your {notes?.size ? "text" : "file"} is{" "}
+        {op.encryption ? "stored encrypted." : "published. Anyone can read it."}
+      </p>
+    );
   return (
     <div class="stack-tight">
       <p>{firstSentenceOf(op.kind)}</p>
-      <FieldList shape={schema.shape} json={toJson(schema, op)} context={{ isPlain: true }} />
+      <FieldList shape={schema.shape} json={toJson(schema, op)} context={{ isPlain: true, notes }} />
     </div>
   );
 }

@@ -7,8 +7,7 @@ export const INCOMPLETE = "There are more records than this page can list. The C
 export function ListingNote({ isComplete }: { readonly isComplete: boolean }) {
   return (
     <p class="muted small">
-      This list comes from the node without proofs. Each record's page verifies it.{" "}
-      {!isComplete && INCOMPLETE}
+      The server reports this list. Your browser checks a record when you open it. {!isComplete && INCOMPLETE}
     </p>
   );
 }

@@ -1,6 +1,6 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
-import { channelLink, SINGLETON_KEY } from "@touchmark/state";
+import { equalBytes, type Id, idToText, toId, toJson } from "@touchmark/core";
+import { certificateSubject, certificates, channelLink, SINGLETON_KEY } from "@touchmark/state";
 import { withRecordNames } from "@touchmark/tasks/forms";
 import { recordTitle } from "@touchmark/tasks/views";
 import { currentChain, isInChannel } from "../network/chains.ts";
@@ -49,6 +49,19 @@ function AccountLink({ account }: { readonly account: Id<"acct"> }) {
   );
 }
 
+function CertifiedSubject({ id }: { readonly id: Id<"cert"> }) {
+  const load = useCached(`certificate ${idToText("cert", id)}`, (client) => client.get(certificates, id));
+  const subject = valueOfLoad(load)?.subject;
+  return (
+    subject && (
+      <>
+        {" "}
+        for <NamedLink id={`${Object(toJson(certificateSubject, subject)).id}`} />
+      </>
+    )
+  );
+}
+
 /** Links a full id of any kind to its page. */
 export function RecordLink({ id }: { readonly id: string }) {
   const parsed = entityOfId(id);
@@ -58,9 +71,12 @@ export function RecordLink({ id }: { readonly id: string }) {
   // A channel's own record is on the main chain.
   if (parsed.kind === "chan" && channel !== undefined) return <a href={`/channels/${id}`}>{channel.name}</a>;
   return (
-    <a href={recordPath(id)}>
-      <NameWithId id={id} />
-    </a>
+    <>
+      <a href={recordPath(id)}>
+        <NameWithId id={id} />
+      </a>
+      {parsed.kind === "cert" && <CertifiedSubject id={toId("cert", parsed.id)} />}
+    </>
   );
 }
 

@@ -54,7 +54,7 @@ export function DueTable({ items, isComplete, empty }: Maintenance & { readonly 
         ]}
       />
       <p class="muted small">
-        The node forecasts these dates from the last 30 days of readings, without proofs.{" "}
+        The server forecasts these dates from the last 30 days of readings.{" "}
         {!isComplete && "There are more units than this page can list."}
       </p>
     </>

@@ -37,22 +37,20 @@ export function AccountNotices() {
         </Notice>
       )}
       {workplace && (
-        <Notice>
-          <div class="row-between">
-            <p>
-              You are working for{" "}
-              <strong>
-                <bdi>{nameOfHolder(workplace.company)}</bdi>
-              </strong>{" "}
-              in the {workplace.roles.length === 1 ? "role" : "roles"} {workplace.roles.join(", ")}.
-            </p>
-            {!isManaged && (
-              <Button small onClick={stopWorking}>
-                Switch to my account
-              </Button>
-            )}
-          </div>
-        </Notice>
+        <div class="notice tone-info workplace">
+          <p>
+            You are working for{" "}
+            <strong>
+              <bdi>{nameOfHolder(workplace.company)}</bdi>
+            </strong>{" "}
+            ({workplace.roles.join(", ")}).
+          </p>
+          {!isManaged && (
+            <Button small onClick={stopWorking}>
+              Switch back
+            </Button>
+          )}
+        </div>
       )}
     </>
   );

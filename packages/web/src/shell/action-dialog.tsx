@@ -6,7 +6,7 @@ import type { Progress, Summary } from "@touchmark/tasks";
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { useMe } from "../account/account.ts";
+import { useMe, useWorkplace } from "../account/account.ts";
 import { type ActionStep, closeAction, reportInterruptedAction, shownAction } from "../account/action.tsx";
 import type { PassphraseReason, Review } from "../account/task-signer.ts";
 import { useUnlockFields } from "../account/unlock-fields.tsx";
@@ -25,8 +25,8 @@ import { capitalize, countOf } from "../ui/text.ts";
 import "./action-dialog.css";
 
 const PASSPHRASE_REASONS: Readonly<Record<PassphraseReason, string>> = {
-  noSession: "It unlocks your participant key for this task only.",
-  outOfScope: "This task needs your account's key, which is unlocked for this task only.",
+  noSession: "It unlocks your own key for this task only.",
+  outOfScope: "This task needs your own key, which is unlocked for this task only.",
   overLimit:
     "This is above your session's spending limit, so nothing was paid. Your participant key can sign it.",
 };
@@ -92,8 +92,9 @@ function ReviewStep({
   answer,
   actor,
 }: Extract<ActionStep, { readonly kind: "review" }> & { readonly actor: string }) {
-  const { summaries, ops, planned, signedBy, passphrase } = review;
+  const { summaries, ops, planned, notes, signedBy, passphrase } = review;
   const isVerified = useMe()?.isVerified ?? false;
+  const isStaff = useWorkplace()?.company.record.name === actor;
   const unlocking = useUnlockFields(passphrase?.methods, passphrase && PASSPHRASE_REASONS[passphrase.reason]);
   const sign = async () => {
     await passphrase?.unlock(unlocking.passphrase);
@@ -109,7 +110,9 @@ function ReviewStep({
       {summaries.map((summary) => (
         <SummaryView summary={summary} />
       ))}
-      {summaries.length === 0 && isVerified && [...planned, ...ops].map((op) => <PlainOperation op={op} />)}
+      {summaries.length === 0 &&
+        isVerified &&
+        [...planned, ...ops].map((op) => <PlainOperation op={op} notes={notes} />)}
       <SignedDetails label="What you sign" ops={[...ops, ...planned]}>
         You sign with {SIGNERS[signedBy]}.
       </SignedDetails>
@@ -117,7 +120,7 @@ function ReviewStep({
       <p class="with-icon muted small">
         <KeyRound size={16} />
         <span>
-          You sign as{" "}
+          {isStaff ? "You sign with your own account, for" : "You sign as"}{" "}
           <strong>
             <bdi>{actor}</bdi>
           </strong>

@@ -100,8 +100,8 @@ function Trace({ goods }: { readonly goods: string }) {
           <OwnStock {...step} />
           <Recall {...step} />
           <p class="muted small">
-            Other companies' production and goods on loan are not traced, but a recall reaches them too. This
-            page comes from the node without proofs.
+            Other companies' production and goods on loan are not traced, but a recall reaches them too. The
+            server reports this trace. Your browser has not checked it.
           </p>
         </div>
       </div>

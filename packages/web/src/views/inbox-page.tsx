@@ -87,13 +87,13 @@ function Item({ item }: { readonly item: LinkedItem }) {
         </strong>
         <p class="muted small">
           {deadline === undefined ? (
-            otherwise
+            "If you do nothing, "
           ) : (
             <>
               Due <Time relative value={deadline} />. After that,{" "}
-              {otherwise.replace(/^./, (it) => it.toLowerCase())}
             </>
           )}
+          {otherwise.replace(/^./, (it) => it.toLowerCase())}
         </p>
         <div class={tasks.length > 0 ? "row disclosed" : undefined}>
           {tasks.map(({ task, fixed }) => (
@@ -146,7 +146,7 @@ function InboxList() {
 }
 
 /** The first items, for the home page. */
-export function InboxSummary() {
+export function InboxSummary({ empty = "Nothing waits for you." }: { readonly empty?: string | undefined }) {
   const load = useInbox(async (inbox, client) => {
     const first = await readLinkedInbox({ ...inbox, items: inbox.items.slice(0, SUMMARY_ITEMS) }, client);
     return { ...first, more: inbox.items.length - first.items.length };
@@ -156,9 +156,7 @@ export function InboxSummary() {
       {({ items, more, isComplete }) => (
         <Card
           title="Needs action"
-          description={
-            isComplete ? items.length === 0 && "Nothing waits for you." : "Some items may be missing."
-          }
+          description={isComplete ? items.length === 0 && empty : "Some items may be missing."}
           actions={
             <a class="small" href="/inbox">
               {more > 0 ? `${more} more in the inbox` : "Open the inbox"}

@@ -11,8 +11,11 @@ export function useParts<T>(value: string, split: (value: string) => T, join: (p
   return [typed !== undefined && join(typed) === value ? typed : split(value), setTyped] as const;
 }
 
+const YEAR_DAYS = 365;
+
 /** A unit that is typed with the number replaces the chosen one. */
 function joinUnit([number, unit]: Parts): string {
+  if (unit === "years" && Number(number) > 0) return `${Math.round(Number(number) * YEAR_DAYS)}d`;
   return /^[+-]?[\d.,]+$/.test(number.trim()) ? number.trim() + unit : number;
 }
 
@@ -68,12 +71,14 @@ export function QuantityField(props: ValueProps<string> & { readonly isMeasured:
   );
 }
 
-const TIME_UNITS = { s: "seconds", m: "minutes", h: "hours", d: "days" };
+const TIME_UNITS = { s: "seconds", m: "minutes", h: "hours", d: "days", years: "years" };
 const DATE = "date";
 const ISO_DATE = /^\d{4}-\d\d-\d\d$/;
 
 function splitDuration(text: string, usualUnit = "d"): Parts {
   const [, number = text, unit = usualUnit] = /^(\d+)([smhd])$/.exec(text) ?? [];
+  const years = unit === "d" ? Number(number) / YEAR_DAYS : 0;
+  if (years > 0 && Number.isInteger(years)) return [`${years}`, "years"];
   return [number, ISO_DATE.test(text) ? DATE : unit];
 }
 
@@ -82,6 +87,7 @@ export function DurationField(
 ) {
   const [usual, usualUnit] = splitDuration(props.example);
   const { number, unit, change, input } = useUnit(props, (it) => splitDuration(it, usualUnit));
+  const units = Object.entries(TIME_UNITS).filter(([it]) => it !== "s" || [unit, usualUnit].includes(it));
   // The default is shown as a placeholder. With another unit, it must become a value.
   const choose = (next: string) => change([unit, next].includes(DATE) ? "" : number || usual, next);
   return (
@@ -105,7 +111,7 @@ export function DurationField(
             value={unit}
             onChange={(event) => choose(event.currentTarget.value)}
           >
-            {Object.entries(TIME_UNITS).map(([value, label]) => (
+            {units.map(([value, label]) => (
               <option value={value}>{label}</option>
             ))}
             {props.acceptsDate && <option value={DATE}>UTC date</option>}
