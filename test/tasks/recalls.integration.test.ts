@@ -1,7 +1,8 @@
 /** The stories of the recalls domain. finance.integration.test.ts explains how to write one. */
-import { lots, publicUnits } from "@touchmark/state";
+import { lots, publicUnits, recalls as recallRecords } from "@touchmark/state";
 import {
   type AnyTask,
+  findMine,
   memoryStore,
   recordFieldOf,
   resolve,
@@ -9,7 +10,7 @@ import {
   TaskClient,
   viewerOf,
 } from "@touchmark/tasks";
-import { findRelatedLots, groupSupplyChain, readSupplyChain } from "@touchmark/tasks/production";
+import { findRelatedLots, groupSupplyChain, readSupplyChain, releaseLot } from "@touchmark/tasks/production";
 import * as recalls from "@touchmark/tasks/recalls";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
@@ -35,6 +36,10 @@ taskStories("recalls", {
       "unit accept HOSE-CLAMP-1 --as cy",
     ])
       await story.run(line);
+    const ofUnit = await readSupplyChain(await story.as("mia"), await story.labelOf("HOSE-CLAMP-1"));
+    expect(
+      new Set(groupSupplyChain(ofUnit).arrows.map((it) => `${it.from.first.name} > ${it.to.first.name}`)),
+    ).toEqual(new Set(["sue > PVDF", "PVDF > Hose clamp", "Hose clamp > HOSE-CLAMP-1", "HOSE-CLAMP-1 > cy"]));
     // In members mode, a supplier names a lot that it has sold by its id.
     await story.example(recalls.createRecall, { PVDF: `${lot}` });
 
@@ -177,7 +182,29 @@ taskStories("recalls", {
 
     const [options, input] = [{ ...mia.options, store: memoryStore() }, { goods: chain.root.key }];
     const release = (name: string) => story.run(`production lot release ${name} --as mia`);
+    const opened = await findMine(mia, recallRecords, () => true);
+    const names = await Promise.all(opened.map((it) => recalls.describeRecalled(mia, it.id, it.record)));
+    expect(names.toSorted()).toEqual([1, 2, 3, 4, 5].map((it) => `batch S${it} of SHIM`));
+    // S1 is sold, S2 and S3 each have one of two lots in quarantine, and S4 and S5 have their only lot there.
+    expect(
+      await recalls.readAverageProgress(
+        mia,
+        opened.map((it) => it.id),
+      ),
+    ).toEqual({ count: 5, overall: { lots: 60 } });
+    const quoting = new TaskClient({
+      ...options,
+      store: memoryStore(),
+      confirm: (it) => Promise.reject(new Error(JSON.stringify(it))),
+    });
+    await expect(recalls.recallAffected(quoting, { ...input, reason: "Soft" })).rejects.toThrow(
+      /All of these goods are already recalled.*without proof/,
+    );
+    await expect(releaseLot(quoting, { lot: (await resolve(mia, lots, "S4")).id })).rejects.toThrow(
+      "Recalled: The steel is too soft",
+    );
     await release("S2");
+    await expect(recalls.quarantineAffected(quoting, input)).rejects.toThrow(/batch S2.*without proof/);
     await expect(recalls.quarantineAffected(mia, { ...input, limit: 1 })).rejects.toThrow("may be missing");
     // The user never answers the confirmation, and starts again after the stock has changed.
     await new Promise((onAsked, onError) => {

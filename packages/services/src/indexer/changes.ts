@@ -46,8 +46,9 @@ const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v CROSS JOIN record
   WHERE r.version = v.id AND v.design IN (?)
   AND (r.kind IN ('vers', 'file') OR (r.kind = 'freq' AND r.status = 'WAITING'))`;
 
-/** A programme's certifier lists its audits. */
-const AUDITS_OF_PROGRAMME = "SELECT id FROM audits WHERE programme IN (?)";
+/** A programme's certifier lists its audits. Of those from before the certification, it gets only the newest. */
+const RELISTED_AUDITS_MAX = 100;
+const AUDITS_OF_PROGRAMME = `SELECT id FROM audits WHERE programme = ? ORDER BY time DESC, id DESC LIMIT ${RELISTED_AUDITS_MAX}`;
 
 interface Mention extends Reference {
   readonly text: string;
@@ -121,8 +122,9 @@ export class Changes {
       const kind = textIn(row, "kind");
       this.mention({ kind, id: storedId(kind, textIn(row, "id")) });
     }
-    for (const row of await queryEach(sql, AUDITS_OF_PROGRAMME, [...this.certified]))
-      this.mention({ kind: "audt", id: storedId("audt", textIn(row, "id")) });
+    for (const programme of this.certified)
+      for (const row of await sql.query(AUDITS_OF_PROGRAMME, [programme]))
+        this.mention({ kind: "audt", id: storedId("audt", textIn(row, "id")) });
     const { found, removed } = this.readRecords(state);
     await queryEach(sql, "DELETE FROM records WHERE id IN (?)", removed);
     const written = await insert(sql, "records", found.map(recordRow), KEEP_FIRST_EVENT);

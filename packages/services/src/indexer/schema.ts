@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 18;
+export const SCHEMA_VERSION = 19;
 
 /** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
 export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
@@ -56,7 +56,7 @@ const TABLES = {
     region TEXT NOT NULL, country TEXT NOT NULL, status TEXT NOT NULL`,
   machine_tags: "machine TEXT NOT NULL, tag TEXT NOT NULL, PRIMARY KEY (machine, tag)",
   qualifications: "id TEXT PRIMARY KEY, holder TEXT NOT NULL, standard TEXT NOT NULL",
-  audits: "id TEXT PRIMARY KEY, programme TEXT NOT NULL",
+  audits: "id TEXT PRIMARY KEY, programme TEXT NOT NULL, time INTEGER NOT NULL",
   lot_parents: "lot TEXT NOT NULL, parent TEXT NOT NULL, PRIMARY KEY (lot, parent)",
   stock:
     "id TEXT PRIMARY KEY, owner TEXT NOT NULL, version TEXT, name_key TEXT NOT NULL, status TEXT NOT NULL",
@@ -152,7 +152,7 @@ const INDEXES = {
   makers_by_record: "makers (completed DESC, disputed, late, id)",
   machines_by_owner: "machines (owner, id)",
   qualifications_by_holder: "qualifications (holder, standard)",
-  audits_by_programme: "audits (programme)",
+  audits_by_programme: "audits (programme, time, id)",
   lots_by_parent: "lot_parents (parent, lot)",
   stock_by_owner: "stock (owner, id)",
   stock_by_part: "stock (owner, version, id)",

@@ -370,7 +370,17 @@ export const releaseLot = task({
   summary: "Release a lot from quarantine",
   examples: ["LOT-2031 --as mia"],
   input: { lot: ownLotField(["QUARANTINED"]).positional() },
-  execute: (_, input, run) => run.submitOnly(() => op("lot.release", input)),
+  execute: (client, { lot }, run) =>
+    run.submitOnly(async () => {
+      const notes = await checkedWarningLines(client, [idToText("lot", lot)]);
+      if (notes.length > 0)
+        await client.confirm({
+          title: `Release ${await describeLot(client, lot)} despite a warning`,
+          lines: [],
+          notes,
+        });
+      return op("lot.release", { lot });
+    }),
   report: async ({ client, input }) => `Released ${await describeLot(client, input.lot)}.`,
   fixes,
 });

@@ -11,6 +11,8 @@ import {
 import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
 import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
 import {
+  batchDetails,
+  batches,
   jobs,
   lots,
   type PieceToken,
@@ -63,6 +65,20 @@ function readNodes({ api, signal }: TaskClient, ids: readonly string[], query: Q
 export async function isProducerOf(client: TaskClient, lot: Id<"lot">): Promise<boolean> {
   const [node] = (await readNodes(client, [idToText("lot", lot)], { limit: 1 })).items;
   return node?.producers.includes(idToText("acct", await client.me())) ?? false;
+}
+
+/** The numbers of a job's first batches. The node suggests the batches, and each is proven. */
+export async function batchNumbersOf(client: TaskClient, job: Id<"job">, limit: number) {
+  const [node] = (await readNodes(client, [idToText("job", job)], { direction: "forward", limit })).items;
+  const numbers: string[] = [];
+  for (const { record = "" } of node?.edges.slice(0, limit) ?? []) {
+    const id = idFromText("lot", record);
+    if (isRejection(id)) continue;
+    const madeBy = (await client.get(batchDetails, id).catch(ignoreDenial))?.job;
+    const number = madeBy && equalBytes(madeBy, job) && (await client.require(batches, id)).number;
+    if (number) numbers.push(number);
+  }
+  return { numbers, hasMore: numbers.length !== node?.edges.length || node.next !== undefined };
 }
 
 /** A batch number names the batch's first lot for its maker, and the received lots for a customer. */

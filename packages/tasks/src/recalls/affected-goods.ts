@@ -10,7 +10,15 @@ import {
   must,
   utf8ToBytes,
 } from "@touchmark/core";
-import { jobs, lots, RECALL_UNITS_MAX, type RecallSource } from "@touchmark/state";
+import {
+  batches,
+  jobs,
+  lots,
+  RECALL_UNITS_MAX,
+  type RecallSource,
+  recallCounts,
+  subjectsOfSource,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { describeLot } from "../production/lots.ts";
 import {
@@ -36,6 +44,7 @@ import { describeRecallSource, recallReasonField, requireRecallReason } from "./
 /** Well below the number of recalls that one issuer can have spreading (RC-12). */
 const STEP_RECALLS_MAX = 16;
 const NAMED_MAX = 8;
+const UNPROVEN = "This list comes from the node without proof. Check it against your own records.";
 
 export interface Impact {
   readonly affected: readonly ChainNode[];
@@ -127,6 +136,12 @@ async function stillOpen(client: TaskClient, ids: readonly Id<"lot">[]): Promise
   return ids.filter((_, at) => records[at]?.status === "OPEN" && isMe(records[at].owner));
 }
 
+async function describeStock(client: TaskClient, id: Id<"lot">): Promise<string> {
+  const { batch } = await client.require(lots, id);
+  const number = batch && (await client.require(batches, batch)).number;
+  return `${await describeLot(client, id)}${number ? ` (batch ${number})` : ""}`;
+}
+
 function planQuarantine({ stock }: Impact): Plan | InputError {
   const ids = stock.filter((it) => it.record?.status === "OPEN").map((it) => it.key);
   const advice = "Units, and lots that are offered or in transit, cannot be put in quarantine.";
@@ -154,8 +169,8 @@ export const quarantineAffected = task({
         if (isFirst)
           await client.confirm({
             title: `Put ${counted(all.length, "lot")} in quarantine`,
-            lines: [{ label: "Stock", value: await listOf(all, (it) => describeLot(client, it)) }],
-            notes: ["Nobody can use or ship a lot until you release it.", ...plan.notes],
+            lines: [{ label: "Stock", value: await listOf(all, (it) => describeStock(client, it)) }],
+            notes: ["Nobody can use or ship a lot until you release it.", ...plan.notes, UNPROVEN],
           });
         return open.map((lot) => op("lot.quarantine", { lot }));
       });
@@ -196,10 +211,21 @@ async function describeSources(client: TaskClient, sources: readonly RecallSourc
   );
 }
 
+async function duplicateNotes(
+  client: TaskClient,
+  sources: readonly RecallSource[],
+): Promise<readonly string[]> {
+  const counts = await client.getMany(recallCounts, sources.flatMap(subjectsOfSource));
+  const recalled = counts.filter((it) => it !== undefined && it.open > it.blocks).length;
+  if (recalled === 0) return [];
+  const share = recalled === counts.length ? "All" : "Some";
+  return [`${share} of these goods are already recalled. Their holders will get another recall.`];
+}
+
 export const recallAffected = task({
   name: "service.recall.affected",
   title: "Recall affected goods",
-  summary: "Recall defective goods if you made them, or else everything that you made from them",
+  summary: "Recall all your products that are defective or contain defective goods",
   details:
     "Only its producer can recall a lot. For a lot that you bought, this opens one recall for each job that used it.",
   examples: ['HEAT-88 --reason "The steel is too soft" --as mia'],
@@ -225,7 +251,9 @@ export const recallAffected = task({
             title: `Open ${counted(all.length, "recall")}`,
             lines: [{ label: "Recalls", value: await describeSources(client, all) }],
             notes: [
+              ...(await duplicateNotes(client, all)),
               ...plan.notes,
+              UNPROVEN,
               `Your name and the reason are public. Every affected passport will say: ${reason}`,
             ],
           });

@@ -1,10 +1,11 @@
 /** Creating, funding and cancelling recalls. */
 
 import { getRecallProgress, type RecallProgress } from "@touchmark/api";
-import { allItems, InputError, op } from "@touchmark/client";
+import { allItems, InputError, op, withinRateLimit } from "@touchmark/client";
 import { shortId, timeFromText, timeToText } from "@touchmark/client/text";
 import { type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
 import {
+  batches,
   certificates,
   jobs,
   lots,
@@ -24,7 +25,7 @@ import { machineField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
 import { versionField } from "../fields/version.ts";
 import { documentDigest } from "../files/documents.ts";
-import { isProducerOf } from "../production/trace.ts";
+import { batchNumbersOf, isProducerOf } from "../production/trace.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
@@ -39,6 +40,19 @@ export async function resolveRecall(client: TaskClient, text: string): Promise<I
   return (await resolve(client, recalls, text)).id;
 }
 
+const NAMED_BATCHES_MAX = 4;
+
+/** The node could omit a batch, so a confirmation names the job instead. */
+async function describeJob(client: TaskClient, id: Id<"job">): Promise<string> {
+  const job = await unlessUnreadable(client.get(jobs, id));
+  // A node without an index cannot trace, but can still show the recall.
+  const made = job && (await batchNumbersOf(client, id, NAMED_BATCHES_MAX).catch(() => undefined));
+  if (!job || !made?.numbers.length) return await describeRecallSource(client, { kind: "job", id });
+  const product = await versionTitle(client, job.version);
+  const named = `${made.numbers.length > 1 ? "batches" : "batch"} ${made.numbers.join(", ")} of ${product}`;
+  return made.hasMore ? `${named} and the rest of job ${shortId("job", id)}` : named;
+}
+
 /** For example "lot lot1k3v9x2mq (PLA)". */
 export async function describeRecallSource(client: TaskClient, source: RecallSource): Promise<string> {
   switch (source.kind) {
@@ -48,8 +62,11 @@ export async function describeRecallSource(client: TaskClient, source: RecallSou
       const job = await unlessUnreadable(client.get(jobs, source.id));
       return `job ${shortId("job", source.id)}${job ? ` (${await versionTitle(client, job.version)})` : ""}`;
     }
-    case "lot":
+    case "lot": {
+      const batch = await client.get(batches, source.id);
+      if (batch?.number) return `batch ${batch.number} of ${await versionTitle(client, batch.version)}`;
       return `lot ${shortId("lot", source.id)} (${await recordName(client, "lot", source.id, await client.get(publicLots, source.id))})`;
+    }
     case "machine": {
       const serial = (await client.get(publicMachines, source.id))?.serial;
       return `the output of ${serial} from ${timeToText(source.from)} to ${timeToText(source.to)}`;
@@ -69,6 +86,7 @@ export async function describeRecalled(
   { version }: Recall,
 ): Promise<string | undefined> {
   const source = await unlessUnreadable(client.get(recallSources, id));
+  if (source?.kind === "job") return await describeJob(client, source.id);
   if (source !== undefined) return await describeRecallSource(client, source);
   return version && `units of ${await versionTitle(client, version)}`;
 }
@@ -226,6 +244,22 @@ export async function readRecallProgress(
     overall: pages[0]?.overall,
     next: undefined,
   };
+}
+
+const AVERAGED_RECALLS_MAX = 16;
+
+/** RC-16: the issuer gets no counts, so each recall has the same weight. Others' recalls have no rates. */
+export async function readAverageProgress({ api, signal }: TaskClient, ids: readonly Id<"rcll">[]) {
+  const rates: NonNullable<RecallProgress["overall"]>[] = [];
+  for (const id of ids.slice(0, AVERAGED_RECALLS_MAX)) {
+    const { overall } = await withinRateLimit(() => api.call(getRecallProgress, { id, signal }));
+    if (overall !== undefined) rates.push(overall);
+  }
+  const average = (kind: "lots" | "units") => {
+    const known = rates.flatMap((it) => it[kind] ?? []);
+    return known.length === 0 ? undefined : known.reduce((sum, it) => sum + it) / known.length;
+  };
+  return { count: rates.length, overall: { lots: average("lots"), units: average("units") } };
 }
 
 export const OWN_RECALL = field

@@ -31,8 +31,9 @@ async function lotTitle(client: TaskClient, id: Id<"lot">): Promise<string | und
   const stock = await client.get(lots, id).catch(ignoreDenial);
   const batch = await client.get(batches, stock?.batch ?? id);
   const size = stock && formatMeasurement(stock.registered, stock.unit);
-  if (batch !== undefined)
-    return `${stock?.parents.length ? `${size} of batch` : "Batch"} ${batch.number || "without a number"}`;
+  const number = batch && (batch.number || "without a number");
+  if (number)
+    return stock?.parents.length ? `Lot of batch ${number} (originally ${size})` : `Batch ${number}`;
   const lot = stock ?? (await client.get(publicLots, id));
   return lot && `Lot of ${size ? `${size} ` : ""}${lot.class}`;
 }

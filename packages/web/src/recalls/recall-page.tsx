@@ -55,7 +55,9 @@ export function RecallPage() {
   const recall = valueOfLoad(load);
   return (
     <Page
-      title={recall?.record.isBlock ? "Blocked material" : "Recall"}
+      title={
+        recall?.record.isBlock ? "Blocked material" : `Recall${recall?.source ? ` of ${recall.source}` : ""}`
+      }
       back={{ href: "/recalls", label: "Recalls" }}
       badge={recall && <RecallStatus {...recall.record} />}
       actions={
@@ -120,7 +122,7 @@ const LOT_COLUMNS: readonly Column<TracedLot>[] = [
     ),
   },
   { header: "Batch", cell: (it) => <bdi>{it.batch}</bdi> },
-  { header: "Left", cell: ({ left, unit }) => left !== undefined && quantityText(left, unit) },
+  { header: "Left", cell: ({ left, unit }) => (left === undefined ? "Private" : quantityText(left, unit)) },
   { header: "Supplier", cell: ({ supplier }) => supplier && <ParticipantLink id={supplier} /> },
   { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },
 ];
@@ -168,7 +170,7 @@ function Reach({ id, record: { isSpreading, isBlock } }: Found<"rcll", Recall>) 
             </Card>
           )}
           {lots.items.length > 0 && (
-            <Card title="Affected lots">
+            <Card title="Affected lots" description="Open a lot to see the delivered quantities.">
               <PagedTable
                 label="Affected lots"
                 columns={LOT_COLUMNS}

@@ -10,12 +10,12 @@ export function Rate({ label, percent }: { readonly label: string; readonly perc
 }
 
 /** Only the issuer gets these rates. */
-export function OverallProgress({ overall }: RecallProgress) {
+export function OverallProgress({ overall }: Pick<RecallProgress, "overall">) {
   if (overall === undefined) return null;
   const { lots, units } = overall;
   return (
     <>
-      {lots !== undefined && <Rate label="Lots found and in quarantine" percent={lots} />}
+      {lots !== undefined && <Rate label="In quarantine, by number of lots" percent={lots} />}
       {units !== undefined && <Rate label="Units remedied or out of service" percent={units} />}
       {(lots ?? units) === undefined && <p class="muted small">No affected stock or unit was found.</p>}
     </>

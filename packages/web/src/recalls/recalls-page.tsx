@@ -1,12 +1,26 @@
-import { recalls } from "@touchmark/state";
+import { type Recall, recalls } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
+import { describeRecalled } from "@touchmark/tasks/recalls";
 import { ShieldCheck } from "lucide-preact";
+import { useMe } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, EVERYONE } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { isMe } from "../records/own-records.tsx";
 import { CreateRecall } from "./create-recall.tsx";
 import { RecallStatus } from "./recall-status.tsx";
 
 const { link, status, party, time } = columnsOf(recalls);
+
+function Source({ id, record }: Found<"rcll", Recall>) {
+  if (!isMe(useMe(), record.issuer)) return null;
+  return (
+    <Read inline read={(client) => describeRecalled(client, id, record)} inputs={[id.join()]}>
+      {(source) => <bdi>{source}</bdi>}
+    </Read>
+  );
+}
 
 export const RecallsPage = listPage({
   entity: recalls,
@@ -17,7 +31,11 @@ export const RecallsPage = listPage({
   roles: { [EVERYONE]: "All", issuer: "Issued by you" },
   statuses: { [ANY]: "Any status", OPEN: "Open", WITHDRAWN: "Cancelled" },
   columns: [
-    link("Reason", (it) => it.reason),
+    link(
+      "Reason",
+      (it) => it.reason,
+      (record, { id }) => <Source id={id} record={record} />,
+    ),
     party("Issuer", (it) => it.issuer),
     time("Opened", (it) => it.openedAt),
     status((it) => <RecallStatus {...it} />),

@@ -4,6 +4,7 @@ import type { ChainNode, SupplyChain } from "@touchmark/tasks/production";
 import {
   type Impact,
   quarantineAffected,
+  readAverageProgress,
   readRecallProgress,
   recallAffected,
 } from "@touchmark/tasks/recalls";
@@ -92,7 +93,8 @@ function scopeText({ root }: SupplyChain, sources: readonly ChainNode[]): string
   if (sources.length === 0)
     return "You have made nothing from these goods. Ask their producer to recall them.";
   if (sources.includes(root)) return `A recall covers this ${root.kind} and everything made from it.`;
-  const covered = `Your recall covers ${countsText(sources)} of yours, and all later products.`;
+  const covered =
+    "You can recall your products that contain these goods. The recall also reaches anything made from them.";
   return root.kind === "shipment" ? covered : `Only its producer can recall ${root.name} itself. ${covered}`;
 }
 
@@ -102,9 +104,29 @@ export function Recall({ chain, impact: { affected, sources, resold }, fixed, on
     .flatMap((it) => it.record?.warnings ?? [])
     .filter((it) => it.source.startsWith("rcll1"));
   const recalls = [...Map.groupBy(marks, (it) => it.source).values()].flatMap((it) => it.slice(0, 1));
+  const ids = recalls.map((it) => parseId("rcll", it.source));
   const scope = scopeText(chain, sources);
+  const isBought = chain.root.kind !== "shipment" && !sources.includes(chain.root);
+  const suppliers = [...chain.nodes.values()].filter((it) => isBought && it.kind === "supplier");
   return (
     <Card title={recalls.length > 0 ? countOf(recalls.length, "open recall") : "Recall"} description={scope}>
+      {suppliers.map((it) => (
+        <p class="small">
+          Tell your supplier: <NodeLink node={it} />
+        </p>
+      ))}
+      {ids.length > 1 && (
+        <Read inline read={(client) => readAverageProgress(client, ids)} inputs={[chain]}>
+          {({ count, overall }) =>
+            count > 1 && (
+              <div class="stack-tight small">
+                <strong>Average of {count} recalls</strong>
+                <OverallProgress overall={overall} />
+              </div>
+            )
+          }
+        </Read>
+      )}
       <ShowMore items={recalls} step={RECALLS_SHOWN}>
         {({ source, record, detail }) => (
           <div key={source} class="stack-tight small">
@@ -136,7 +158,7 @@ export function Recall({ chain, impact: { affected, sources, resold }, fixed, on
           note={<Notice>{scope} Every holder is notified.</Notice>}
           onDone={onDone}
         >
-          {recalls.length > 0 ? "Open another recall" : undefined}
+          {recalls.length > 0 ? "Recall again for another defect" : undefined}
         </TaskButton>
       )}
     </Card>

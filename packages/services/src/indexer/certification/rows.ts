@@ -70,13 +70,13 @@ export const CERTIFICATION_ROWS: readonly RowRule[] = [
       qualifications: [{ id: text, holder: accountText(producer), standard: idToText("stnd", standard) }],
     },
   })),
-  rowRule("audt", audits, ({ programme, verdict }, { state, text }) => {
+  rowRule("audt", audits, ({ programme, verdict, at }, { state, text }) => {
     const { producer, certifier, standard, class: name } = state.get(programmes, programme) ?? {};
     const { code, body } = (standard && state.get(standards, standard)) ?? {};
     return {
       parties: { producer },
       listing: { name, status: verdict, words: [code], partners: [producer], readers: { body, certifier } },
-      details: { audits: [{ id: text, programme: idToText("prog", programme) }] },
+      details: { audits: [{ id: text, programme: idToText("prog", programme), time: toMilliseconds(at) }] },
     };
   }),
   rowRule("cert", certificates, (certificate, { state, text }) => {

@@ -11,6 +11,8 @@ import { nameKey } from "../terms.ts";
 
 /** A part number is searched for any substring, which no index supports. One page examines this many parts. */
 const EXAMINED_MAX = 10_000;
+/** Each costs a regular expression for every examined part. Further words must match exactly. */
+const TYPO_WORDS_MAX = 4;
 
 export function supplierNumbers(state: StateView, id: Id<"vers">): readonly (string | undefined)[] {
   return (state.get(partSources, id) ?? []).map((it) =>
@@ -52,8 +54,9 @@ export async function findParts(
     "words LIKE ? ESCAPE '!'",
     `%${word.replaceAll(/[!%_]/g, "!$&")}%`,
   ];
+  const tolerated = [...words].filter(typoPattern).slice(0, TYPO_WORDS_MAX);
   const resembles = (word: string): Condition => {
-    const pattern = typoPattern(word);
+    const pattern = tolerated.includes(word) ? typoPattern(word) : undefined;
     return pattern === undefined ? contains(word) : matches(sql.dialect, "words", `(?:^|[^a-z])${pattern}`);
   };
   const [end] =
@@ -71,7 +74,7 @@ export async function findParts(
     );
   };
   const exact = await find(contains);
-  const rows = exact.length === 0 && [...words].some(typoPattern) ? await find(resembles) : exact;
+  const rows = exact.length === 0 && tolerated.length > 0 ? await find(resembles) : exact;
   const items = rows.slice(0, limit).flatMap((row) => {
     const version = storedId("vers", textIn(row, "id"));
     const record = state.get(designVersions, version);
