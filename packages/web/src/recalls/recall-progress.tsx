@@ -15,7 +15,7 @@ export function OverallProgress({ overall }: Pick<RecallProgress, "overall">) {
   const { lots, units } = overall;
   return (
     <>
-      {lots !== undefined && <Rate label="In quarantine, by number of lots" percent={lots} />}
+      {lots !== undefined && <Rate label="Quarantined, by lot count" percent={lots} />}
       {units !== undefined && <Rate label="Units remedied or out of service" percent={units} />}
       {(lots ?? units) === undefined && <p class="muted small">No affected stock or unit was found.</p>}
     </>

@@ -99,7 +99,7 @@ function scopeText({ root }: SupplyChain, sources: readonly ChainNode[]): string
 }
 
 export function Recall({ chain, impact: { affected, sources, resold }, fixed, onDone }: StepProps) {
-  const canSend = useCanSend("recall.open");
+  const [canSend, isStaff] = [useCanSend("recall.open"), useWorkplace() !== undefined];
   const marks = affected
     .flatMap((it) => it.record?.warnings ?? [])
     .filter((it) => it.source.startsWith("rcll1"));
@@ -113,6 +113,7 @@ export function Recall({ chain, impact: { affected, sources, resold }, fixed, on
       {suppliers.map((it) => (
         <p class="small">
           Tell your supplier: <NodeLink node={it} />
+          {isStaff && ". Staff cannot send this message here in the company's name."}
         </p>
       ))}
       {ids.length > 1 && (
@@ -158,7 +159,7 @@ export function Recall({ chain, impact: { affected, sources, resold }, fixed, on
           note={<Notice>{scope} Every holder is notified.</Notice>}
           onDone={onDone}
         >
-          {recalls.length > 0 ? "Recall again for another defect" : undefined}
+          {recalls.length > 0 ? "Recall for a new defect" : undefined}
         </TaskButton>
       )}
     </Card>
