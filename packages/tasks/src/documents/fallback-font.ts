@@ -55,7 +55,8 @@ export async function trueTypeFont(name: string, bytes: Uint8Array): Promise<Fal
   try {
     FontLib.loadFont(name, bytes);
   } catch (cause) {
-    throw new InputError(`${name} is not a TrueType font`, "Choose a .ttf file.", "USAGE", { cause });
+    const error = new InputError(`${name} is not a TrueType font`, "Choose a .ttf file.");
+    throw Object.assign(error, { cause });
   }
   return {
     canDraw: (text) => UNSHAPED.test(text) && glyphsOf(text).every((it) => it.glyph !== 0),

@@ -75,7 +75,7 @@ export async function batchNumbersOf(client: TaskClient, job: Id<"job">, limit: 
     const id = idFromText("lot", record);
     if (isRejection(id)) continue;
     const madeBy = (await client.get(batchDetails, id).catch(ignoreDenial))?.job;
-    const number = madeBy && equalBytes(madeBy, job) && (await client.require(batches, id)).number;
+    const number = madeBy && equalBytes(madeBy, job) && (await client.get(batches, id))?.number;
     if (number) numbers.push(number);
   }
   return { numbers, hasMore: numbers.length !== node?.edges.length || node.next !== undefined };

@@ -138,7 +138,7 @@ async function stillOpen(client: TaskClient, ids: readonly Id<"lot">[]): Promise
 
 async function describeStock(client: TaskClient, id: Id<"lot">): Promise<string> {
   const { batch } = await client.require(lots, id);
-  const number = batch && (await client.require(batches, batch)).number;
+  const number = batch && (await client.get(batches, batch))?.number;
   return `${await describeLot(client, id)}${number ? ` (batch ${number})` : ""}`;
 }
 
