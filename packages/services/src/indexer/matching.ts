@@ -38,7 +38,7 @@ function splitBetweenTypos(tokens: readonly string[]): readonly (readonly string
   return starts.map((start, at) => tokens.slice(start, starts[at + 1]));
 }
 
-/** A text must match every pattern. Tokens have only letters and digits, so they need no escaping. */
+/** A string must match every pattern. Tokens have only letters and digits, so they need no escaping. */
 export function patternsOf(typed: string, tolerance: Tolerance): readonly string[] {
   const patternOf = (token: string) => {
     if (/^\d/.test(token)) return ` 0*${token}`;

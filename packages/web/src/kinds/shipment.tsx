@@ -49,7 +49,8 @@ export const describe: Describe<"ship"> = async (client, id, me) => {
         <Card
           title="Items"
           description={
-            status === "RECEIVED" && "The sender sees this receipt, and is told of missing or damaged goods."
+            status === "RECEIVED" &&
+            "The sender sees this receipt, and is notified of missing or damaged goods."
           }
         >
           <PagedTable
