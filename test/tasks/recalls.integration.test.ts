@@ -1,4 +1,5 @@
 /** The stories of the recalls domain. finance.integration.test.ts explains how to write one. */
+import { Api, type Fetch } from "@touchmark/client";
 import { lots, publicUnits, recalls as recallRecords } from "@touchmark/state";
 import {
   type AnyTask,
@@ -21,6 +22,17 @@ async function isOffered(story: Story, task: AnyTask, name: string, as: string) 
   const isUnit = control?.entity.name === publicUnits.name;
   const { id, record } = await (isUnit ? resolveUnit(client, name) : resolve(client, lots, name));
   return await control?.fits(record, await viewerOf(client), id);
+}
+
+/** A client whose node answers the trace of `asked` with the movements of `other`. */
+async function withSwappedTrace(story: Story, client: TaskClient, asked: string, other: string) {
+  const lying: Fetch = async (url, options) => {
+    if (!url.includes("/trace") || !url.includes(asked)) return await fetch(url, options);
+    const response = await fetch(url.replace(asked, other), options);
+    return new Response((await response.text()).replaceAll(other, asked), response);
+  };
+  const api = new Api({ url: story.url, credentials: { signer: await client.signer() }, fetch: lying });
+  return new TaskClient({ ...client.options, apis: [api] });
 }
 
 taskStories("recalls", {
@@ -198,8 +210,17 @@ taskStories("recalls", {
       confirm: (it) => Promise.reject(new Error(JSON.stringify(it))),
     });
     await expect(recalls.recallAffected(quoting, { ...input, reason: "Soft" })).rejects.toThrow(
-      /All of these goods are already recalled.*without proof/,
+      /All of these goods are already recalled.*cannot prove that this list is complete/,
     );
+    await expect(recalls.recallAffected(quoting, { goods: "IN-1", reason: "Soft" })).rejects.toThrow(
+      "Open 5 recalls",
+    );
+    const unused = `${(await story.json("production batch create STRIP 5 --number HEAT-89 --as max"))["lot"]}`;
+    const deceived = await withSwappedTrace(story, quoting, unused, chain.root.key);
+    const recallUnused = (unproven: boolean) =>
+      recalls.recallAffected(deceived, { goods: unused, reason: "Soft", unproven });
+    await expect(recallUnused(false)).rejects.toThrow("no proof shows that these records contain the goods");
+    await expect(recallUnused(true)).rejects.toThrow(/Open 5 recalls.*without proof/);
     await expect(releaseLot(quoting, { lot: (await resolve(mia, lots, "S4")).id })).rejects.toThrow(
       "Recalled: The steel is too soft",
     );
@@ -221,7 +242,14 @@ taskStories("recalls", {
     expect(await findRelatedLots(mia, chain)).toEqual([]);
     await story.run(`shipment despatch IN-2 --to mia --lot ${lot}=50 --as max`);
     await story.run("shipment receive IN-2 --as mia");
-    expect(await findRelatedLots(mia, chain)).toHaveLength(1);
+    const related = await findRelatedLots(mia, chain);
+    expect(related).toHaveLength(1);
+    // The proof follows a split between the received lot and the job.
+    const { lots: parts } = await story.json(`production lot split ${related} 10 --as mia`);
+    await story.run(`production batch create SHIM 10 --number S6 --lot ${parts} --as mia`);
+    await expect(recalls.recallAffected(quoting, { goods: "IN-2", reason: "Soft" })).rejects.toThrow(
+      "Open 1 recall",
+    );
   },
 
   async "a failed or revoked certificate shows with its design until it is put right"(story) {

@@ -39,12 +39,15 @@ import { viewerOf } from "../runtime/input.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { withoutProof } from "./proven-contents.ts";
 import { describeRecallSource, recallReasonField, requireRecallReason } from "./recalls.ts";
 
 /** Well below the number of recalls that one issuer can have spreading (RC-12). */
 const STEP_RECALLS_MAX = 16;
 const NAMED_MAX = 8;
 const UNPROVEN = "This list comes from the node without proof. Check it against your own records.";
+const MAY_BE_INCOMPLETE =
+  "The node cannot prove that this list is complete. Check it against your own records.";
 
 export interface Impact {
   readonly affected: readonly ChainNode[];
@@ -93,6 +96,7 @@ async function rememberPlan(
   { goods, limit }: Values<typeof TRACE_FIELDS>,
   run: Run,
   choose: (impact: Impact) => Plan | InputError,
+  check?: (client: TaskClient, chain: SupplyChain, plan: Plan) => Promise<void>,
 ): Promise<Plan> {
   // A tab that was closed at the confirmation leaves a plan, which lacks the goods made since.
   if (client.options.idempotencyKey === undefined) await run.removeIfWithoutEffects();
@@ -105,6 +109,7 @@ async function rememberPlan(
       throw chain.gaps.every((it) => it === "hidden")
         ? plan
         : new InputError("nothing was found, but goods may be missing", gaps.join(" "));
+    await check?.(client, chain, plan);
     return utf8ToBytes([plan.ids.join(), ...plan.notes, ...gaps].join("\n"));
   });
   const [ids = "", ...notes] = new TextDecoder().decode(saved).split("\n");
@@ -199,6 +204,16 @@ function planRecalls({ sources, deliveries, resold }: Impact): Plan | InputError
   return { ids: sources.map((it) => it.key), notes };
 }
 
+/** Unlike a quarantine, a wrong recall is public and reaches customers. */
+async function requireProof(client: TaskClient, chain: SupplyChain, { ids }: Plan): Promise<void> {
+  const unproven = await withoutProof(client, chain, ids);
+  if (unproven.length > 0)
+    throw new InputError(
+      `no proof shows that these records contain the goods: ${await listOf(unproven, (it) => it)}`,
+      'A link may be private to another company, or the node may be wrong. Check your own records. To recall them anyway, use the option "unproven".',
+    );
+}
+
 /** Jobs have no names, so they are counted by their proven product. */
 async function describeSources(client: TaskClient, sources: readonly RecallSource[]): Promise<string> {
   const ids = sources.flatMap((it) => (it.kind === "job" ? [it.id] : []));
@@ -229,11 +244,23 @@ export const recallAffected = task({
   details:
     "Only its producer can recall a lot. For a lot that you bought, this opens one recall for each job that used it.",
   examples: ['HEAT-88 --reason "The steel is too soft" --as mia'],
-  input: { ...TRACE_FIELDS, reason: recallReasonField },
+  input: {
+    ...TRACE_FIELDS,
+    reason: recallReasonField,
+    unproven: field
+      .flag("Include unproven goods", "Also recall goods that only the node reports as affected")
+      .under("Details"),
+  },
   async execute(client, input, run) {
     const { reason } = input;
     requireRecallReason(reason);
-    const plan = await rememberPlan(client, input, run, planRecalls);
+    const plan = await rememberPlan(
+      client,
+      input,
+      run,
+      planRecalls,
+      input.unproven ? undefined : requireProof,
+    );
     const single: readonly RecallSource[] = [
       ...idsOf("lot", plan).map((id) => ({ kind: "lot", id }) as const),
       ...idsOf("job", plan).map((id) => ({ kind: "job", id }) as const),
@@ -253,7 +280,7 @@ export const recallAffected = task({
             notes: [
               ...(await duplicateNotes(client, all)),
               ...plan.notes,
-              UNPROVEN,
+              input.unproven ? UNPROVEN : MAY_BE_INCOMPLETE,
               `Your name and the reason are public. Every affected passport will say: ${reason}`,
             ],
           });

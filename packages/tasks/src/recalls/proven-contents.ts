@@ -1,0 +1,64 @@
+/** Checks a trace against proven records, so that a node cannot add unrelated goods to a recall. */
+import { type Id, type IdKind, idFromText, idToText, isRejection } from "@touchmark/core";
+import { jobs, type Keyspace, lots, shipments, unitDetails } from "@touchmark/state";
+import type { SupplyChain } from "../production/supply-chain.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+
+const PARALLEL_READS = 8;
+
+/** Undefined if the id is of another kind, or if the caller may not read the record. */
+async function read<Kind extends IdKind, Value>(
+  client: TaskClient,
+  kind: Kind,
+  space: Keyspace<Id<Kind>, Value>,
+  text: string,
+): Promise<Value | undefined> {
+  const id = idFromText(kind, text);
+  return isRejection(id) ? undefined : await getIfReadable(client, space, id);
+}
+
+function textsOf<Kind extends IdKind>(kind: Kind, ids: readonly (Id<Kind> | undefined)[] = []): string[] {
+  return ids.flatMap((it) => (it === undefined ? [] : idToText(kind, it)));
+}
+
+/** The ids of the goods that went directly into a job, a lot or an assembly. */
+async function inputsOf(client: TaskClient, id: string): Promise<readonly string[]> {
+  const job = await read(client, "job", jobs, id);
+  if (job !== undefined) return job.lots.map((it) => idToText("lot", it.lot));
+  const lot = await read(client, "lot", lots, id);
+  if (lot !== undefined) return [...textsOf("lot", lot.parents), ...textsOf("unit", [lot.recycledFrom])];
+  const unit = await read(client, "unit", unitDetails, id);
+  const parts = unit?.parts.map((it) => it.unit);
+  return [...textsOf("unit", parts), ...textsOf("lot", [unit?.batch])];
+}
+
+async function shippedGoods(client: TaskClient, id: string): Promise<readonly string[]> {
+  const shipment = await read(client, "ship", shipments, id);
+  return (shipment?.items ?? []).flatMap(({ goods, receipt }) =>
+    goods.kind === "lot" ? textsOf("lot", [goods.id, receipt?.lot]) : idToText("unit", goods.id),
+  );
+}
+
+/** The `candidates` for which no proven record shows that they contain the chain's root. */
+export async function withoutProof(
+  client: TaskClient,
+  { root, nodes }: SupplyChain,
+  candidates: readonly string[],
+): Promise<readonly string[]> {
+  const proven = new Set([root.key, ...(await shippedGoods(client, root.key))]);
+  const links: { readonly input: string; readonly output: string }[] = [];
+  const [queue, seen] = [candidates.filter((it) => !proven.has(it)), new Set([...proven, ...candidates])];
+  const follow = async (output: string) => {
+    for (const input of await inputsOf(client, output)) {
+      links.push({ input, output });
+      // The trace limits the search, so that it does not read the history of every other input.
+      if (nodes.has(input) && !seen.has(input)) queue.push(input);
+      seen.add(input);
+    }
+  };
+  while (queue.length > 0) await Promise.all(queue.splice(0, PARALLEL_READS).map(follow));
+  const byInput = Map.groupBy(links, (it) => it.input);
+  for (const id of proven) for (const { output } of byInput.get(id) ?? []) proven.add(output);
+  return candidates.filter((it) => !proven.has(it));
+}
