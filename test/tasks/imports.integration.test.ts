@@ -10,8 +10,7 @@ const FILES = {
   substitutes: "part,component,substitute\nBRK-100,M4,M4A\n",
   stock: "part,quantity,unit,batch\nM4,30,,BOX-1\nM4,30,,BOX-1\nPAINT,2500,ml,\n",
   serials: "part,serial\n,K7\n,Q2\n",
-  "purchase-orders":
-    "reference,supplier,part,quantity,pack size,price,currency,due\nPO-1,Paints,PAINT,3 l,10,107.5,USD,31.01.2030\n",
+  "purchase-orders": `reference,supplier,part,quantity,pack size,price,currency,due\nPO-1,Paints,PAINT,3 l,10,107.5,USD,31.01.${new Date().getFullYear() + 1}\n`,
 };
 
 taskStories("imports", {

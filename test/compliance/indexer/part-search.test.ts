@@ -41,4 +41,7 @@ test("a search of 50,000 parts examines 10,000 for each page, and misses none at
     findParts(database.limitedReader, fixture.ledger.view, owner, { q, after: undefined, limit: 20 });
   expect((await search("vlave")).items).toMatchObject([{ part: { number: "10000" } }]);
   expect((await search("vlave 10001")).items).toEqual([]);
+  // Only the first four words can have a typo.
+  expect((await search("vlave avlve vavle valev")).items).toHaveLength(1);
+  expect((await search("vlave avlve vavle valev xalve")).items).toEqual([]);
 });

@@ -58,3 +58,14 @@ test("bench plot writes JSON and SVG for five real validators and for simulated 
     expect(readFileSync(join(out, `scale-${part}-latency.svg`), "utf8")).toContain("<circle");
   }
 });
+
+test("bench factory imports parts, then makes, ships, labels and recalls pieces", async () => {
+  // A missed time target changes the exit code, and timings must not decide a test.
+  const out = await bench("factory", "--tiny").catch(
+    (it: { stdout: string; stderr: string }) => it.stdout + it.stderr,
+  );
+  expect(out).toMatch(/^import +500 parts/m);
+  expect(out).toMatch(/^pieces +4,000 made in 4 batches, shipped on 40 pallets/m);
+  expect(out).toMatch(/^passport +piece \S+ is verified$/m);
+  expect(out).toMatch(/^recall +piece \S+ is recalled/m);
+});
