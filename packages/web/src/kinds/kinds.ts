@@ -37,6 +37,7 @@ function kind<Kind extends IdKind>(
 
 export const KINDS = [
   kind("accr", { domains: ["certification"] }),
+  kind("acct", { list: ["/makers", "Makers"], domains: ["identity"] }, () => import("./participant.tsx")),
   kind("advn", { list: ["/invoices", "Invoices"], domains: ["finance"] }),
   kind("audt", {}, () => import("./audit.tsx")),
   kind("cert", { domains: ["certification"] }, () => import("./certificate.tsx")),
@@ -57,6 +58,7 @@ export const KINDS = [
   ),
   kind("mach", { list: ["/workshop", "Machines"], domains: ["production"], related: [certificates, jobs] }),
   kind("offr", { list: ["/workshop/offers", "Offers"], domains: ["trade"] }),
+  kind("ordr", { list: ["/orders", "Orders"] }, () => import("./order.tsx")),
   kind(
     "pord",
     { list: ["/purchase-orders", "Purchase orders"], domains: ["purchasing"] },
@@ -64,6 +66,7 @@ export const KINDS = [
   ),
   kind("prog", { domains: ["certification"], related: [audits, lots] }, () => import("./programme.tsx")),
   kind("prop", { list: ["/governance", "Governance"] }, () => import("./proposal.tsx")),
+  kind("rcll", { list: ["/recalls", "Recalls"], domains: ["recalls"] }, () => import("./recall.tsx")),
   kind("rcv", { list: ["/invoices", "Invoices"], domains: ["finance"] }),
   kind("rfq", { list: ["/rfqs", "Requests for quotes"] }, () => import("./rfq.tsx")),
   kind("rwcl", { list: ["/rewards", "Rewards"], domains: ["rewards"] }),

@@ -85,6 +85,30 @@ function Facts({ id, record, view: { facts } }: RecordProps & { readonly view: R
   );
 }
 
+function Columns({ id, record, view }: RecordProps & { readonly view: RecordView }) {
+  const prefix = entityOfId(id)?.kind;
+  const related = KINDS.find((it) => it.prefix === prefix)?.related;
+  const facts = <Facts id={id} record={record} view={view} />;
+  const hasFactsFirst = view.hasFactsFirst ?? view.main === undefined;
+  return (
+    <div class="with-aside">
+      <div class="stack">
+        {hasFactsFirst && facts}
+        {view.main}
+        {related?.map((it) => (
+          <Related of={id} entity={it} />
+        ))}
+      </div>
+      <div class="stack">
+        {view.aside}
+        {!hasFactsFirst && facts}
+        {view.history ?? (prefix && <History id={id} />)}
+        {view.afterHistory}
+      </div>
+    </div>
+  );
+}
+
 function listOf(id: string) {
   const { kind, entity } = entityOfId(id) ?? {};
   const [href, label] =
@@ -98,7 +122,7 @@ export function RecordPage() {
   const [id = ""] = Object.values(params);
   const prefix = entityOfId(id)?.kind;
   const isValid = prefix !== undefined || isCurrencyCode(id);
-  const { describe, domains, related } = KINDS.find((it) => it.prefix === prefix) ?? {};
+  const { describe, domains } = KINDS.find((it) => it.prefix === prefix) ?? {};
   const isExplorer = path.startsWith("/explorer/");
   const back = isExplorer ? { href: "/explorer", label: "Explorer" } : listOf(id);
   const noun = capitalize(isValid ? recordKindOf(id) : "record");
@@ -121,11 +145,11 @@ export function RecordPage() {
     );
   const hasOwnPage = declared === undefined && recordHref(id) !== recordPath(id);
   if (hasOwnPage && !isExplorer) return <Redirect to={recordHref(id)} />;
-  const view = declared ?? {};
-  const facts = <Facts id={id} record={record} view={view} />;
-  const hasFactsFirst = view.hasFactsFirst ?? view.main === undefined;
+  const view: RecordView = { ...declared, ...(isExplorer && { history: undefined, frame: undefined }) };
   const status = statusOfRecord(record.json);
   const badge = view.status ?? (status && <RecordStatus status={status} />);
+  const columns = <Columns id={id} record={record} view={view} />;
+  if (view.frame) return view.frame(columns);
   return (
     <Page title={name} badge={badge} description={view.description ?? noun} back={back}>
       <div class="row record-actions">
@@ -142,20 +166,7 @@ export function RecordPage() {
       </div>
       <WarningNotices of={id} />
       {view.top}
-      <div class="with-aside">
-        <div class="stack">
-          {hasFactsFirst && facts}
-          {view.main}
-          {related?.map((it) => (
-            <Related of={id} entity={it} />
-          ))}
-        </div>
-        <div class="stack">
-          {view.aside}
-          {!hasFactsFirst && facts}
-          {prefix && <History id={id} />}
-        </div>
-      </div>
+      {columns}
       {view.bottom}
       <Disclosure summary="Proof and raw data" startsOpen={isExplorer}>
         <Proof id={id} record={record} />

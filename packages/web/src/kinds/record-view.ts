@@ -1,6 +1,6 @@
 import type { Id, IdKind } from "@touchmark/core";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, VNode } from "preact";
 import type { Me } from "../account/account.ts";
 import type { DetailItems } from "../ui/details.tsx";
 
@@ -23,7 +23,12 @@ export interface RecordView {
   readonly top?: ComponentChildren;
   readonly main?: ComponentChildren;
   readonly aside?: ComponentChildren;
+  readonly afterHistory?: ComponentChildren;
   readonly bottom?: ComponentChildren;
+  /** A proven history. Outside the explorer, it replaces the events that the node reports. */
+  readonly history?: ComponentChildren;
+  /** Replaces the page outside the explorer. It receives the columns with `main`, `aside` and the facts. */
+  readonly frame?: ((columns: VNode) => VNode) | undefined;
 }
 
 /** Reads a record with proofs. It runs again after each block. */

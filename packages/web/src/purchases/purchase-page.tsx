@@ -194,12 +194,9 @@ function Shipment({ view, delivery: { address, tracking } }: ViewProps & { reado
   );
 }
 
-interface PurchasePageProps extends ViewProps {
-  readonly back: { readonly href: string; readonly label: string };
-  readonly details: ComponentChildren;
-}
+const BACK = { href: "/orders", label: "Orders" };
 
-export function PurchasePage({ view, back, details }: PurchasePageProps) {
+export function PurchasePage({ view, details }: ViewProps & { readonly details: ComponentChildren }) {
   const { id, order, party, title } = view;
   const load = useLiveRead((client) => readDelivery(client, id, party === "maker"), [idToText("ordr", id)]);
   // The address and the tracking details follow their transaction, without a new block.
@@ -220,7 +217,7 @@ export function PurchasePage({ view, back, details }: PurchasePageProps) {
     </>
   );
   return (
-    <Page title={title} badge={<OrderStatus order={order} />} description={description} back={back}>
+    <Page title={title} badge={<OrderStatus order={order} />} description={description} back={BACK}>
       <WarningNotices of={goodsOfOrder(order)} />
       <div class="with-aside purchase">
         <div class="stack">

@@ -8,16 +8,12 @@ import * as production from "@touchmark/tasks/production";
 import { isPurchase } from "@touchmark/tasks/shop";
 import * as trade from "@touchmark/tasks/trade";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
-import { useRoute } from "preact-iso";
-import { useMe } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.tsx";
 import { OrderExport, OrderFinance } from "../finance/order-finance.tsx";
 import { Conversation } from "../messages/conversation.tsx";
 import { ProductionPanel } from "../production/production-panel.tsx";
 import { PurchasePage } from "../purchases/purchase-page.tsx";
 import { DesignLine } from "../records/design-image.tsx";
-import { parseId } from "../records/ids.ts";
-import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { StaffActions } from "../records/staff-actions.tsx";
@@ -31,12 +27,10 @@ import { OrderBadge, OrderSteps } from "../trade/order-status.tsx";
 import { OrderTimeline } from "../trade/order-timeline.tsx";
 import { isBuyerOrMaker, type OrderView, readOrderView } from "../trade/order-view.ts";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
-import { Page, PendingPage } from "../ui/page.tsx";
+import type { DetailItems } from "../ui/details.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-
-const BACK = { href: "/orders", label: "Orders" };
+import type { Describe } from "./record-view.ts";
 
 /** The production panel and the cards of proposals and documents have their own controls for these. */
 const SHOWN_ELSEWHERE: readonly InboxAction[] = [
@@ -101,7 +95,7 @@ function Payment({ view }: { readonly view: OrderView }) {
   );
 }
 
-function OrderDetails({ view: { id, order, party: viewer } }: { readonly view: OrderView }) {
+function factsOf({ order, party: viewer }: OrderView): DetailItems {
   const { terms } = order;
   const { currency } = terms;
   const parties = ORDER_PARTIES.map((name) => {
@@ -110,36 +104,39 @@ function OrderDetails({ view: { id, order, party: viewer } }: { readonly view: O
     const label = name === "inspector" || name === "carrier" ? `Requested ${name}` : humanize(name);
     return [label, party && <ParticipantLink id={party} />] as const;
   });
-  return (
-    <Card title="Details">
-      <DesignLine version={terms.version} />
-      <Details
-        items={[
-          ["Quantity", terms.qty],
-          ["Price per unit", <Money amount={terms.unitPrice} currency={currency} />],
-          ["Agreed total", <Money amount={orderTotal(terms)} currency={currency} />],
-          ["Due", <Time value={terms.dueAt} />],
-          ["Final deadline", <Time value={finalDeadline(terms)} />],
-          ...parties,
-          [
-            "Parts for",
-            order.parent && viewer === "buyer" && (
-              <a href={`/orders/${idToText("ordr", order.parent)}`}>{shortId("ordr", order.parent)}</a>
-            ),
-          ],
-          ["Id", <CopyableId kind="ordr" id={id} />],
-        ]}
-      />
-    </Card>
-  );
+  return [
+    ["Quantity", terms.qty],
+    ["Price per unit", <Money amount={terms.unitPrice} currency={currency} />],
+    ["Agreed total", <Money amount={orderTotal(terms)} currency={currency} />],
+    ["Due", <Time value={terms.dueAt} />],
+    ["Final deadline", <Time value={finalDeadline(terms)} />],
+    ...parties,
+    [
+      "Parts for",
+      order.parent && viewer === "buyer" && (
+        <a href={`/orders/${idToText("ordr", order.parent)}`}>{shortId("ordr", order.parent)}</a>
+      ),
+    ],
+  ];
 }
 
-/** Everything that the ledger records about the order, with every task that applies to it. */
-function OrderRecord({ view }: { readonly view: OrderView }) {
-  const { id, order, termNotes } = view;
-  return (
-    <div class="with-aside">
-      <div class="stack">
+export const describe: Describe<"ordr"> = async (client, id, me) => {
+  const view = await readOrderView(client, id, me?.id);
+  const { order } = view;
+  const { buyer, maker, version } = order.terms;
+  return {
+    name: view.title,
+    status: <OrderBadge status={order.status} />,
+    description: (
+      <>
+        Ordered by <ParticipantName id={buyer} /> from <ParticipantName id={maker} /> on{" "}
+        <Time value={order.placedAt} />
+      </>
+    ),
+    facts: factsOf(view),
+    top: <WarningNotices of={goodsOfOrder(order)} />,
+    main: (
+      <>
         <Card>
           <OrderSteps order={order} />
           <NextStep view={view}>
@@ -161,48 +158,26 @@ function OrderRecord({ view }: { readonly view: OrderView }) {
         <OrderFinance page={view} />
         <OrderExport id={id} page={view} />
         <OrderDocuments view={view} />
-      </div>
-      <div class="stack">
-        <OrderDetails view={view} />
-        <OrderTimeline view={view} />
+      </>
+    ),
+    aside: (
+      <Card>
+        <DesignLine version={version} />
+      </Card>
+    ),
+    history: <OrderTimeline view={view} />,
+    afterHistory: (
+      <>
         <StaffActions record={id} />
         <Card title="Terms">
-          <Notes notes={termNotes} />
+          <Notes notes={view.termNotes} />
         </Card>
-      </div>
-    </div>
-  );
-}
-
-function LoadedOrder({ view }: { readonly view: OrderView }) {
-  const { order, title } = view;
-  const description = (
-    <>
-      Ordered by <ParticipantName id={order.terms.buyer} /> from <ParticipantName id={order.terms.maker} /> on{" "}
-      <Time value={order.placedAt} />
-    </>
-  );
-  const record = <OrderRecord view={view} />;
-  if (isPurchase(order) && isBuyerOrMaker(view))
-    return <PurchasePage view={{ ...view, order }} back={BACK} details={record} />;
-  return (
-    <Page title={title} badge={<OrderBadge status={order.status} />} description={description} back={BACK}>
-      <WarningNotices of={goodsOfOrder(order)} />
-      {record}
-      {view.party !== undefined && (
-        <Conversation
-          subject={view.id}
-          others={isBuyerOrMaker(view) ? [] : [order.terms.buyer, order.terms.maker]}
-        />
-      )}
-    </Page>
-  );
-}
-
-export function OrderPage() {
-  const { params } = useRoute();
-  const me = useMe();
-  const view = useLiveRead((client) => readOrderView(client, parseId("ordr", params["order"]), me?.id));
-  if (view.status === "done") return <LoadedOrder view={view.value} />;
-  return <PendingPage title="Order" back={BACK} load={view} />;
-}
+      </>
+    ),
+    bottom: view.party && <Conversation subject={id} others={isBuyerOrMaker(view) ? [] : [buyer, maker]} />,
+    frame:
+      isPurchase(order) && isBuyerOrMaker(view)
+        ? (columns) => <PurchasePage view={{ ...view, order }} details={columns} />
+        : undefined,
+  };
+};

@@ -8,91 +8,48 @@ import {
 } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { type Recall, recallFunds, recalls } from "@touchmark/state";
-import { type Found, type TaskClient, tasksIn } from "@touchmark/tasks";
+import type { Found, TaskClient } from "@touchmark/tasks";
 import { quantityText } from "@touchmark/tasks/forms";
 import * as recallTasks from "@touchmark/tasks/recalls";
-import {
-  availableRemedies,
-  describeRecalled,
-  readRecallProgress,
-  STILL_SPREADING,
-} from "@touchmark/tasks/recalls";
-import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { Read, useLiveRead, useRead } from "../account/reads.tsx";
-import { valueOfLoad } from "../network/use-load.ts";
-import { parseId } from "../records/ids.ts";
+import { Read, useRead } from "../account/reads.tsx";
+import { OverallProgress } from "../recalls/recall-progress.tsx";
+import { RecallStatus } from "../recalls/recall-status.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { INCOMPLETE, isMe } from "../records/own-records.tsx";
-import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { PassportLink } from "../units/labels.tsx";
-import { OverallProgress } from "./recall-progress.tsx";
-import { RecallStatus } from "./recall-status.tsx";
+import type { Describe } from "./record-view.ts";
 
-const TASKS = tasksIn(recallTasks);
-
-async function readRecall(client: TaskClient, text: string | undefined) {
-  const id = parseId("rcll", text);
+export const describe: Describe<"rcll"> = async (client, id, me) => {
   const [record, fund] = await Promise.all([client.require(recalls, id), client.get(recallFunds, id)]);
-  return { id, record, fund, source: await describeRecalled(client, id, record) };
-}
-
-export function RecallPage() {
-  const me = useMe();
-  const text = useRoute().params["recall"];
-  const load = useLiveRead((client) => readRecall(client, text), [text]);
-  const recall = valueOfLoad(load);
-  return (
-    <Page
-      title={
-        recall?.record.isBlock ? "Blocked material" : `Recall${recall?.source ? ` of ${recall.source}` : ""}`
-      }
-      back={{ href: "/recalls", label: "Recalls" }}
-      badge={recall && <RecallStatus {...recall.record} />}
-      actions={
-        recall && (
-          <RecordTasks
-            tasks={TASKS}
-            primary={[recallTasks.fundRecall]}
-            entity={recalls}
-            id={recall.id}
-            record={recall.record}
-          />
-        )
-      }
-    >
-      <Loaded load={load}>
-        {({ id, record, fund, source }) => (
-          <>
-            <Card
-              details={[
-                ["Reason", <bdi>{record.reason}</bdi>],
-                ["Recalls", source && <bdi>{source}</bdi>],
-                [record.as === "certifier" ? "Certifier" : "Issuer", <ParticipantLink id={record.issuer} />],
-                ["Opened", <Time value={record.openedAt} />],
-                ["Refund per unit", fund && <Money amount={fund.perUnit} currency={fund.currency} />],
-                ["Claim by", fund && <Time value={fund.until} />],
-              ]}
-            />
-            {record.isSpreading && <Notice title="Still spreading">{STILL_SPREADING}</Notice>}
-            {me && record.status === "OPEN" && <Reach id={id} record={record} />}
-          </>
-        )}
-      </Loaded>
-    </Page>
-  );
-}
+  const source = await recallTasks.describeRecalled(client, id, record);
+  return {
+    name: record.isBlock ? "Blocked material" : `Recall${source ? ` of ${source}` : ""}`,
+    status: <RecallStatus {...record} />,
+    primaryTasks: [recallTasks.fundRecall],
+    facts: [
+      ["Reason", <bdi>{record.reason}</bdi>],
+      ["Recalls", source && <bdi>{source}</bdi>],
+      [record.as === "certifier" ? "Certifier" : "Issuer", <ParticipantLink id={record.issuer} />],
+      ["Opened", <Time value={record.openedAt} />],
+      ["Refund per unit", fund && <Money amount={fund.perUnit} currency={fund.currency} />],
+      ["Claim by", fund && <Time value={fund.until} />],
+    ],
+    top: record.isSpreading && <Notice title="Still spreading">{recallTasks.STILL_SPREADING}</Notice>,
+    bottom: me && record.status === "OPEN" && <Reach id={id} record={record} />,
+  };
+};
 
 const COLUMNS: readonly Column<RecalledUnit>[] = [
   { header: "Unit", cell: (it) => <PassportLink unit={it.id} serial={it.serial} /> },
@@ -130,7 +87,7 @@ const LOT_COLUMNS: readonly Column<TracedLot>[] = [
 function readReach(client: TaskClient, id: Id<"rcll">) {
   const query = { id, limit: SEARCH_PAGE_MAX };
   return Promise.all([
-    readRecallProgress(client, id),
+    recallTasks.readRecallProgress(client, id),
     client.api.call(listRecalledLots, query),
     client.api.call(listRecalledUnits, query),
   ]);
@@ -150,7 +107,7 @@ function Reach({ id, record: { isSpreading, isBlock } }: Found<"rcll", Recall>) 
       <Read
         inline
         live
-        read={(client) => availableRemedies(client, { id, unit, isInPart, remedy })}
+        read={(client) => recallTasks.availableRemedies(client, { id, unit, isInPart, remedy })}
         inputs={[recall]}
       >
         {(remedies) => (remedies.length > 0 ? accept : <Badge>None yet</Badge>)}
