@@ -14,7 +14,8 @@ test("a maker installs the parts of an order, and the passport then shows a comp
   );
   const unit = await produce(order);
   await makeStock(actors, part, { qty: 2, maker: "max" });
-  const page = await visit(path, "max");
+  const page = await visit("/assemblies", "max");
+  await page.getByRole("listitem").filter({ hasText: "0 of 2" }).locator(`a[href="${path}"]`).click();
   await press(page, "Install the parts");
   await button(page, "Ship the order").waitFor();
   const passport = await openTab(`/p/${idToText("unit", unit)}`);

@@ -75,4 +75,13 @@ test("a licensee reads a design's confidential title once the owner has released
   await goTo(page, path, "mia");
   await button(page, /^Show the confidential/).click();
   await page.getByText("Stealth vane").waitFor();
+  await goTo(page, "/files?show=shared&q=falcon");
+  await page
+    .getByRole("link", { name: /^Falcon/ })
+    .first()
+    .waitFor();
+  await goTo(page, "/my/designs?show=licences&q=falcon", "ben");
+  await page.getByLabel("Select row 1").check();
+  await press(page, /^Revoke.*\(1\)/);
+  await page.getByText("Nothing matches these filters").waitFor();
 });

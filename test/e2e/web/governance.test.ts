@@ -116,4 +116,12 @@ test("a member votes against a proposal once, and a node cannot disguise the pro
   expect(await page.locator(`a[href="${path}"]`).innerText()).toBe(
     "Pay bob 0.02 EUR from the community fund",
   );
+  await page.getByLabel("Search this list").fill("fund bob");
+  await page.waitForURL(/q=fund/);
+  await settled(page);
+  expect(await page.locator("td:first-child").allInnerTexts()).toEqual([
+    "Pay bob 0.02 EUR from the community fund",
+  ]);
+  await page.getByLabel("Status").selectOption("Carried out");
+  await page.getByText("Nothing matches these filters").waitFor();
 });

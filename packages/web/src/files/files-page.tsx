@@ -13,7 +13,7 @@ import {
 import { Files, Upload } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { type Me, useMe } from "../account/account.ts";
-import { Read, useLiveRead } from "../account/reads.tsx";
+import { useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import type { List } from "../lists/list.ts";
 import { RecordList } from "../lists/record-list.tsx";
@@ -21,10 +21,8 @@ import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { Name } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
-import { PagedTable } from "../ui/tables/paged.tsx";
+import { Loaded } from "../ui/states.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Tabs, useViews } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
@@ -71,26 +69,9 @@ function StorageUse({ me }: { readonly me: Me }) {
 }
 
 /** The index does not know a file's readers, so this list comes from the node's links between records. */
-function SharedFiles({ me, text }: { readonly me: Me; readonly text: string }) {
-  return (
-    <Card>
-      <Read live read={(client) => listFilesOf(client, me.id)}>
-        {(all) => (
-          <PagedTable
-            label="Files"
-            columns={COLUMNS}
-            rows={all.filter((it) => !equalBytes(it.record.registrant, me.id))}
-            keyOf={(it) => idToText("file", it.id)}
-            empty={
-              <Empty icon={Files} title="Nobody has shared a file with you">
-                {text}
-              </Empty>
-            }
-          />
-        )}
-      </Read>
-    </Card>
-  );
+async function readSharedFiles(client: TaskClient) {
+  const me = await client.me();
+  return (await listFilesOf(client, me)).filter((it) => !equalBytes(it.record.registrant, me));
 }
 
 function FileList({ me }: { readonly me: Me }) {
@@ -105,10 +86,18 @@ function FileList({ me }: { readonly me: Me }) {
     columns: COLUMNS,
     empty: { icon: Files, title: `You have no ${name} files`, text },
   };
+  const shared: typeof list = {
+    entity: files,
+    title: "Files",
+    source: { read: readSharedFiles, order: "Newest first", nameOf: fileTitle },
+    statuses: {},
+    columns: COLUMNS,
+    empty: { icon: Files, title: "Nobody has shared a file with you", text },
+  };
   return (
     <>
       <Tabs label="Kinds of file" tabs={tabs} />
-      {name === "shared" ? <SharedFiles me={me} text={text} /> : <RecordList list={list} />}
+      <RecordList key={name} list={name === "shared" ? shared : list} />
       <StorageUse me={me} />
     </>
   );

@@ -2,12 +2,13 @@ import { isVoter } from "@touchmark/tasks/governance";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
+import { RecordList } from "../lists/record-list.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Page } from "../ui/page.tsx";
 import { LoadingText } from "../ui/states.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Parameters } from "./parameters.tsx";
-import { ProposalList } from "./proposal-list.tsx";
+import { PROPOSALS } from "./proposal-list.tsx";
 import { ProposalPrompt } from "./proposal-prompt.tsx";
 
 export function GovernancePage() {
@@ -27,7 +28,7 @@ export function GovernancePage() {
       }
     >
       <Tabs label="Governance" tabs={tabs} />
-      {showsParameters ? <Parameters /> : <ProposalList />}
+      {showsParameters ? <Parameters /> : <RecordList list={PROPOSALS} />}
     </Page>
   );
 }

@@ -1,8 +1,9 @@
 import { withinRateLimit } from "@touchmark/client";
-import type { IdKind } from "@touchmark/core";
+import { bytesToHex, type IdKind } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import type { Me } from "../account/account.ts";
-import { EVERYONE, type List, type ListRow, type Search } from "./list.ts";
+import { cached } from "../records/cache.ts";
+import { EVERYONE, type List, type ListRow, type Search, type Source } from "./list.ts";
 
 const PAGE_ROWS = 25;
 /** Each card reads its own proofs. */
@@ -11,15 +12,41 @@ const CSV_PAGE_ROWS = 200;
 /** Bounds the requests for one page, when few rows pass the list's condition. */
 const REQUESTS_MAX = 10;
 
+async function searchSource<Kind extends IdKind, V>(
+  client: TaskClient,
+  source: Source<Kind, V>,
+  { q = "", status: { values }, sort }: Search,
+): Promise<readonly ListRow<Kind, V>[]> {
+  const all = await source.read(client);
+  const rows = all.filter((it) => values.length === 0 || values.includes(Object(it.record).status));
+  const isByName = sort === "name" || sort === "name-desc";
+  // Each name can need proofs, so the names are read only on demand, and one at a time.
+  if (q === "" && !isByName) return rows;
+  const words = q.toLowerCase().split(/\s+/);
+  const found: (ListRow<Kind, V> & { readonly name: string })[] = [];
+  for (const row of rows) {
+    const name = await cached(client, `row ${bytesToHex(row.id)}`, () => source.nameOf(client, row));
+    if (words.every((it) => name.toLowerCase().includes(it))) found.push({ ...row, name });
+  }
+  if (isByName) found.sort((a, b) => a.name.localeCompare(b.name));
+  return sort === "name-desc" ? found.reverse() : found;
+}
+
 export function listReader<Kind extends IdKind, V>(
   client: TaskClient,
   me: Me | undefined,
-  { entity, where, card, isProven, proveNames }: List<Kind, V>,
-  { q, role, status, sort }: Search,
+  { entity, source, where, card, isProven, isCsvProven, proveNames }: List<Kind, V>,
+  search: Search,
 ) {
+  const { q, role, status, sort } = search;
   const scope = role.value === EVERYONE ? "all" : undefined;
   const query = { party: me?.id, scope, roles: role.values, statuses: status.values, q, sort } as const;
   const read = async (after: string | undefined, limit: number) => {
+    if (source !== undefined) {
+      const [rows, start] = [await searchSource(client, source, search), Number(after ?? 0)];
+      const end = start + limit;
+      return { items: rows.slice(start, end), next: end < rows.length ? `${end}` : undefined };
+    }
     const items: ListRow<Kind, V>[] = [];
     let next = after;
     for (let requests = 0; requests < REQUESTS_MAX && items.length < limit; requests++) {
@@ -36,7 +63,7 @@ export function listReader<Kind extends IdKind, V>(
       rows.map((it) => it.id),
     );
     const proven = rows.flatMap(({ id }, at) =>
-      records[at] === undefined ? [] : [{ id, record: records[at] }],
+      records[at] === undefined || where?.(records[at], me) === false ? [] : [{ id, record: records[at] }],
     );
     const names = await proveNames?.(
       client,
@@ -44,11 +71,14 @@ export function listReader<Kind extends IdKind, V>(
     );
     return proven.map((it, at) => ({ ...it, name: names?.[at] }));
   };
+  const pagesOf =
+    (limit: number, proves = false) =>
+    async (after: string | undefined) => {
+      const { items, next } = await read(after, limit);
+      return { items: proves ? await prove(items) : items, next };
+    };
   return {
-    csvPage: (after: string | undefined) => read(after, CSV_PAGE_ROWS),
-    async page(after: string | undefined) {
-      const { items, next } = await read(after, card ? PAGE_CARDS : PAGE_ROWS);
-      return { items: isProven ? await prove(items) : items, next };
-    },
+    csvPage: pagesOf(CSV_PAGE_ROWS, isCsvProven),
+    page: pagesOf(card ? PAGE_CARDS : PAGE_ROWS, isProven),
   };
 }

@@ -25,8 +25,17 @@ export const EVERYONE = "everyone";
 /** The labels of a filter's choices, by value. A value lists roles or statuses with commas. The first is the default. */
 type Choices = Readonly<Record<string, string>>;
 
+/** Supplies a list that the index cannot select or order. The browser then searches, sorts and pages it. */
+export interface Source<Kind extends IdKind, V> {
+  readonly read: (client: TaskClient) => Promise<readonly Found<Kind, V>[]>;
+  /** Names the order of the rows that `read` returns. */
+  readonly order: string;
+  readonly nameOf: (client: TaskClient, row: Found<Kind, V>) => Promise<string>;
+}
+
 export interface List<Kind extends IdKind, V> {
   readonly entity: ListedEntity<Id<Kind>, V>;
+  readonly source?: Source<Kind, V>;
   readonly title: string;
   readonly description?: string;
   /** Links to related lists. They appear on the pages that they lead to. */
@@ -36,6 +45,8 @@ export interface List<Kind extends IdKind, V> {
   readonly columns: readonly Column<ListRow<Kind, V>>[];
   /** Shows each record as a list item instead of a table row. The CSV file still has the columns. */
   readonly card?: (row: ListRow<Kind, V>, me: Me) => ComponentChildren;
+  /** Gives each card the full width. */
+  readonly hasWideCards?: boolean;
   /** Says what the search looks at. */
   readonly searchHint?: string;
   /** The user's roles in a record, which are named after the record's fields. */
@@ -49,6 +60,8 @@ export interface List<Kind extends IdKind, V> {
   readonly where?: (record: V, me: Me | undefined) => boolean;
   /** Set it if rows have actions, so that a node cannot make the user act on one record under another's name. */
   readonly isProven?: boolean;
+  /** Proves the rows of the CSV file too, which is slow for a long list. */
+  readonly isCsvProven?: boolean;
   /** Replaces `name` in the proven rows of one page. */
   readonly proveNames?: (
     client: TaskClient,
@@ -63,11 +76,14 @@ export interface List<Kind extends IdKind, V> {
   readonly empty: { readonly icon: LucideIcon; readonly title: string; readonly text?: ComponentChildren };
 }
 
-export const SORTS = [
-  { value: "newest", label: "Newest first" },
-  { value: "oldest", label: "Oldest first" },
+const NAME_SORTS = [
   { value: "name", label: "Name, A to Z" },
   { value: "name-desc", label: "Name, Z to A" },
+] as const;
+const SORTS = [
+  { value: "newest", label: "Newest first" },
+  { value: "oldest", label: "Oldest first" },
+  ...NAME_SORTS,
   { value: "status", label: "Status" },
 ] as const;
 
@@ -97,6 +113,7 @@ export function searchOf<Kind extends IdKind, V>(list: List<Kind, V>, query: Que
     // A search by name must also find a record that has ended, such as a used-up lot.
     status: filterOf(statuses, query["status"] || (q !== undefined && ANY in statuses ? ANY : undefined)),
     sort: SORTS.find((it) => it.value === query["sort"])?.value ?? list.sort ?? "newest",
+    sorts: list.source ? [{ value: "newest", label: list.source.order }, ...NAME_SORTS] : SORTS,
   };
 }
 

@@ -1,4 +1,4 @@
-/** The list of any kind of record. The node searches, sorts and pages, so its cost does not depend on its length. */
+/** The list of any kind of record. Unless it has a `source`, the node searches, sorts and pages it. */
 import { type IdKind, idToText } from "@touchmark/core";
 import { listAudienceOf } from "@touchmark/state";
 import { kindOf } from "@touchmark/tasks";
@@ -20,7 +20,7 @@ import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { HeldByOthers } from "./held-by-others.tsx";
-import { EVERYONE, type List, type ListRow, type Search, SORTS, searchOf } from "./list.ts";
+import { EVERYONE, type List, type ListRow, type Search, searchOf } from "./list.ts";
 import { listReader } from "./list-reader.ts";
 import { SelectableTable } from "./selection.tsx";
 import "./lists.css";
@@ -33,7 +33,7 @@ interface ListProps<Kind extends IdKind, V> {
 }
 
 function Filters({
-  search: { role, status, sort },
+  search: { role, status, sort, sorts },
   hint,
 }: {
   readonly search: Search;
@@ -59,7 +59,7 @@ function Filters({
       {status.options.length > 1 && (
         <Select label="Status" {...status} onChange={(it) => apply({ status: it })} />
       )}
-      <Select label="Sort by" options={SORTS} value={sort} onChange={(it) => apply({ sort: it })} />
+      <Select label="Sort by" options={sorts} value={sort} onChange={(it) => apply({ sort: it })} />
     </div>
   );
 }
@@ -88,7 +88,7 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
   const render = (rows: readonly ListRow<Kind, V>[]) =>
     list.card && me ? (
       <>
-        <ul class="tiles">
+        <ul class={list.hasWideCards ? "stack" : "tiles"}>
           {rows.map((it) => (
             <Fragment key={keyOf(it)}>{list.card?.(it, me)}</Fragment>
           ))}

@@ -1,18 +1,16 @@
 /** A maker's assembly orders that are in production, with the state of their parts. */
 
 import { equalBytes, idToText } from "@touchmark/core";
-import { orders } from "@touchmark/state";
-import { findMine, type TaskClient } from "@touchmark/tasks";
+import { type Order, orders } from "@touchmark/state";
+import { type Found, findMine, type TaskClient } from "@touchmark/tasks";
 import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/trade";
 import { Boxes } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
-import { SignedIn } from "../account/signed-in.tsx";
+import { columnsOf } from "../lists/columns.tsx";
+import { listPage } from "../lists/record-list.tsx";
 import { ParticipantName } from "../records/links.tsx";
-import { ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
-import { Page } from "../ui/page.tsx";
-import { EmptyCard } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
+import { GoodsLink } from "./goods-link.tsx";
 import { OrderParts } from "./order-parts.tsx";
 
 async function readAssemblyOrders(client: TaskClient) {
@@ -21,55 +19,50 @@ async function readAssemblyOrders(client: TaskClient) {
     orders,
     (it, me) => it.hasBill === true && isInProduction(it) && equalBytes(it.terms.maker, me),
   );
-  return await Promise.all(
-    found
-      .toSorted((a, b) => Number(a.record.terms.dueAt - b.record.terms.dueAt))
-      .map(async (it) => ({
-        ...it,
-        title: await describeGoods(client, it.record.terms),
-        parts: await readOrderParts(client, it),
-      })),
-  );
+  return found.toSorted((a, b) => Number(a.record.terms.dueAt - b.record.terms.dueAt));
 }
 
-function AssemblyOrders() {
-  const none = (
-    <EmptyCard icon={Boxes} title="You have no assemblies in production">
-      An order appears here once you accept it, if its design has a bill of materials.
-    </EmptyCard>
-  );
-  return (
-    <Read live read={readAssemblyOrders}>
-      {(all) =>
-        all.length === 0
-          ? none
-          : all.map(({ id, record: { terms }, title, parts }) => (
-              <Card
-                key={idToText("ordr", id)}
-                title={title}
-                description={
-                  <>
-                    For <ParticipantName id={terms.buyer} />, due <Time value={terms.dueAt} />
-                  </>
-                }
-                actions={
-                  <ButtonLink small href={`/orders/${idToText("ordr", id)}`}>
-                    Open the order
-                  </ButtonLink>
-                }
-              >
-                <OrderParts order={id} parts={parts} canSource />
-              </Card>
-            ))
-      }
-    </Read>
-  );
+function OrderLink({ id, record }: Found<"ordr", Order>) {
+  return <GoodsLink href={`/orders/${idToText("ordr", id)}`} goods={record.terms} />;
 }
 
-export function AssembliesPage() {
-  return (
-    <Page title="Assemblies" description="The parts that your orders need, and where they come from.">
-      <SignedIn to="see your assemblies">{() => <AssemblyOrders />}</SignedIn>
-    </Page>
-  );
-}
+const { party, time } = columnsOf(orders);
+
+export const AssembliesPage = listPage({
+  entity: orders,
+  title: "Assemblies",
+  description: "The parts that your orders need, and where they come from.",
+  source: {
+    read: readAssemblyOrders,
+    order: "Due first",
+    nameOf: (client, it) => describeGoods(client, it.record.terms),
+  },
+  statuses: {},
+  columns: [
+    { header: "Order", cell: OrderLink },
+    party("Buyer", (it) => it.terms.buyer),
+    time("Due", (it) => it.terms.dueAt),
+  ],
+  hasWideCards: true,
+  card: ({ id, record }) => (
+    <li class="card">
+      <div class="row-between">
+        <OrderLink id={id} record={record} />
+        <p class="muted small">
+          For <ParticipantName id={record.terms.buyer} />, due <Time value={record.terms.dueAt} />
+        </p>
+      </div>
+      <Read
+        live
+        read={async (client) => readOrderParts(client, { id, record: await client.require(orders, id) })}
+      >
+        {(parts) => <OrderParts order={id} parts={parts} canSource />}
+      </Read>
+    </li>
+  ),
+  empty: {
+    icon: Boxes,
+    title: "You have no assemblies in production",
+    text: "An order appears here once you accept it, if its design has a bill of materials.",
+  },
+});
