@@ -1,6 +1,7 @@
 import { KeyRound } from "lucide-preact";
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, ComponentType } from "preact";
 import { ButtonLink } from "../ui/button.tsx";
+import { Page, type PageProps } from "../ui/page.tsx";
 import { signInLink } from "../ui/sign-in-link.ts";
 import { EmptyCard } from "../ui/states.tsx";
 import { type Me, useMe } from "./account.ts";
@@ -28,5 +29,14 @@ export function SignedIn({ to, children }: SignedInProps) {
     <EmptyCard icon={KeyRound} title={`Sign in to ${to}`} actions={actions}>
       A new account needs only an email address.
     </EmptyCard>
+  );
+}
+
+/** Declares a page whose content is only for participants. `to` completes "Sign in to". */
+export function signedInPage(to: string, Content: ComponentType<{ readonly me: Me }>, page: PageProps) {
+  return () => (
+    <Page {...page}>
+      <SignedIn to={to}>{(me) => <Content me={me} />}</SignedIn>
+    </Page>
   );
 }

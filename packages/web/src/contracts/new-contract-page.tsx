@@ -6,11 +6,10 @@ import { Package } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import type { Me } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
-import { SignedIn } from "../account/signed-in.tsx";
+import { signedInPage } from "../account/signed-in.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { TaskForm } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 
 function OfferForm({ products }: { readonly products: readonly ControlOption[] }) {
@@ -50,15 +49,9 @@ function OwnProducts({ me }: { readonly me: Me }) {
   );
 }
 
-export function NewContractPage() {
-  return (
-    <Page
-      narrow
-      title="Offer a contract"
-      description="You keep ownership. The customer pays into escrow, and you are paid after each period."
-      back={{ href: "/contracts", label: "Contracts" }}
-    >
-      <SignedIn to="offer a contract">{(me) => <OwnProducts me={me} />}</SignedIn>
-    </Page>
-  );
-}
+export const NewContractPage = signedInPage("offer a contract", OwnProducts, {
+  narrow: true,
+  title: "Offer a contract",
+  description: "You keep ownership. The customer pays into escrow, and you are paid after each period.",
+  back: { href: "/contracts", label: "Contracts" },
+});

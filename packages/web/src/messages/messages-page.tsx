@@ -5,13 +5,12 @@ import { MessagesSquare } from "lucide-preact";
 import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
-import { SignedIn } from "../account/signed-in.tsx";
+import { signedInPage } from "../account/signed-in.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Page } from "../ui/page.tsx";
 import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
 import { Conversation } from "./conversation.tsx";
@@ -106,10 +105,4 @@ function Conversations({ me }: { readonly me: Me }) {
   );
 }
 
-export function MessagesPage() {
-  return (
-    <Page title="Messages">
-      <SignedIn to="read your messages">{(me) => <Conversations key={me.idText} me={me} />}</SignedIn>
-    </Page>
-  );
-}
+export const MessagesPage = signedInPage("read your messages", Conversations, { title: "Messages" });

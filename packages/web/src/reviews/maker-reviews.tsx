@@ -1,17 +1,15 @@
 import { type Id, idToText } from "@touchmark/core";
 import { ratingText, readLatestReviews, readReviews } from "@touchmark/tasks/shop";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
-import { Read } from "../account/reads.tsx";
-import { useLoad } from "../network/use-load.ts";
+import { Read, useRead } from "../account/reads.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { Review } from "./review.tsx";
 
 export function MakerReviews({ maker }: { readonly maker: Id<"acct"> }) {
-  const [client, [page, setPage]] = [useClient(), useState(0)];
-  const load = useLoad(() => readReviews(client, maker, page), [client, idToText("acct", maker), page]);
+  const [page, setPage] = useState(0);
+  const load = useRead((client) => readReviews(client, maker, page), [idToText("acct", maker), page]);
   return (
     <Card title="Reviews">
       <Loaded load={load}>

@@ -1,17 +1,16 @@
 import { type Id, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import type { ShownReview } from "@touchmark/tasks/shop";
-import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Time } from "../ui/time.tsx";
 import { Stars } from "./rating.tsx";
 
 export function Review({ review, maker }: { readonly review: ShownReview; readonly maker?: Id<"acct"> }) {
   const { author, stars, at, comment, replyText, isCounted } = review;
-  const client = useClient();
   const record = valueOfLoad(
-    useLoad(() => client.get(participants, author), [client, idToText("acct", author)]),
+    useRead((client) => client.get(participants, author), [idToText("acct", author)]),
   );
   return (
     <article class="review">

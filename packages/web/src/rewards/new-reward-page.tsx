@@ -2,12 +2,11 @@ import { REWARD_ACTIVITIES } from "@touchmark/state";
 import type { TaskReport } from "@touchmark/tasks";
 import { createReward } from "@touchmark/tasks/rewards";
 import { useLocation } from "preact-iso";
-import { SignedIn } from "../account/signed-in.tsx";
+import { signedInPage } from "../account/signed-in.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
 import { Card } from "../ui/card.tsx";
 import { Form } from "../ui/forms/form.tsx";
-import { Page } from "../ui/page.tsx";
 
 const BUDGET = ["currency", "ends", "budget", "cap"];
 const REVIEW = ["attestors", "reviewWithin"];
@@ -36,15 +35,9 @@ function NewRewardForm() {
   );
 }
 
-export function NewRewardPage() {
-  return (
-    <Page
-      narrow
-      title="Fund a reward programme"
-      description="The budget is held until the programme ends. What is left then returns to you."
-      back={{ href: "/rewards", label: "Rewards" }}
-    >
-      <SignedIn to="fund a programme">{() => <NewRewardForm />}</SignedIn>
-    </Page>
-  );
-}
+export const NewRewardPage = signedInPage("fund a programme", NewRewardForm, {
+  narrow: true,
+  title: "Fund a reward programme",
+  description: "The budget is held until the programme ends. What is left then returns to you.",
+  back: { href: "/rewards", label: "Rewards" },
+});

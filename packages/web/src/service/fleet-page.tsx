@@ -7,25 +7,18 @@ import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { type Me, useClient } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
-import { SignedIn } from "../account/signed-in.tsx";
+import { signedInPage } from "../account/signed-in.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
-import { Page } from "../ui/page.tsx";
 import { Empty } from "../ui/states.tsx";
 import { DueTable } from "./due-table.tsx";
 
-export function FleetPage() {
-  return (
-    <Page
-      title="Maintenance"
-      description="When your units and their parts need service or reach their life limits."
-    >
-      <SignedIn to="see when your units need service">{(me) => <Fleet me={me} />}</SignedIn>
-    </Page>
-  );
-}
+export const FleetPage = signedInPage("see when your units need service", Fleet, {
+  title: "Maintenance",
+  description: "When your units and their parts need service or reach their life limits.",
+});
 
 function Fleet({ me }: { readonly me: Me }) {
   const empty = (

@@ -5,7 +5,7 @@ import { currentChain } from "../network/chains.ts";
 import type { Load } from "../network/use-load.ts";
 import { Loaded } from "./states.tsx";
 
-interface PageProps {
+export interface PageProps {
   readonly title: string;
   /** Shown next to the title, for example a status badge. */
   readonly badge?: ComponentChildren;

@@ -13,12 +13,11 @@ import {
   Package,
   TriangleAlert,
 } from "lucide-preact";
-import { SignedIn } from "../account/signed-in.tsx";
+import { signedInPage } from "../account/signed-in.tsx";
 import { recordHref } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
@@ -176,10 +175,7 @@ export function InboxSummary({ empty = "Nothing waits for you." }: { readonly em
   );
 }
 
-export function InboxPage() {
-  return (
-    <Page title="Inbox" description="What waits for you, with the nearest deadline first.">
-      <SignedIn to="see your inbox">{() => <InboxList />}</SignedIn>
-    </Page>
-  );
-}
+export const InboxPage = signedInPage("see your inbox", InboxList, {
+  title: "Inbox",
+  description: "What waits for you, with the nearest deadline first.",
+});
