@@ -1,5 +1,6 @@
 /** The stories of the recalls domain. finance.integration.test.ts explains how to write one. */
 import { Api, type Fetch } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { lots, publicUnits, recalls as recallRecords } from "@touchmark/state";
 import {
   type AnyTask,
@@ -11,7 +12,13 @@ import {
   TaskClient,
   viewerOf,
 } from "@touchmark/tasks";
-import { findRelatedLots, groupSupplyChain, readSupplyChain, releaseLot } from "@touchmark/tasks/production";
+import {
+  findRelatedLots,
+  groupSupplyChain,
+  piecesOfLot,
+  readSupplyChain,
+  releaseLot,
+} from "@touchmark/tasks/production";
 import * as recalls from "@touchmark/tasks/recalls";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
@@ -25,12 +32,15 @@ async function isOffered(story: Story, task: AnyTask, name: string, as: string) 
 }
 
 /** A client whose node answers the trace of `asked` with the movements of `other`. */
-async function withSwappedTrace(story: Story, client: TaskClient, asked: string, other: string) {
-  const lying: Fetch = async (url, options) => {
+function withSwappedTrace(story: Story, client: TaskClient, asked: string, other: string) {
+  return withFetch(story, client, async (url, options) => {
     if (!url.includes("/trace") || !url.includes(asked)) return await fetch(url, options);
     const response = await fetch(url.replace(asked, other), options);
     return new Response((await response.text()).replaceAll(other, asked), response);
-  };
+  });
+}
+
+async function withFetch(story: Story, client: TaskClient, lying: Fetch) {
   const api = new Api({ url: story.url, credentials: { signer: await client.signer() }, fetch: lying });
   return new TaskClient({ ...client.options, apis: [api] });
 }
@@ -250,6 +260,47 @@ taskStories("recalls", {
     await expect(recalls.recallAffected(quoting, { goods: "IN-2", reason: "Soft" })).rejects.toThrow(
       "Open 1 recall",
     );
+  },
+
+  async "proofs link a bought piece to its assembly, and a node cannot redirect the piece's label"(story) {
+    for (const line of [
+      "part create ROTOR --as max",
+      "production batch create ROTOR 4 --number R-B1 --serials R1..R4 --as max",
+      "shipment despatch IN-1 --to mia --lot R-B1=3 --as max",
+      "shipment receive IN-1 --as mia",
+      "design create clamp.stl --title Pump --price 0 --policy open --as ada",
+      "production job start Pump --stock --qty 1 --machine mia-printer --as mia",
+      "production job finish Pump --as mia",
+    ])
+      await story.run(line);
+    const mia = new TaskClient({
+      ...(await story.as("mia")).options,
+      store: memoryStore(),
+      confirm: (it) => Promise.reject(new Error(it.title)),
+    });
+    const { id } = await resolve(mia, lots, "R-B1");
+    const [label = ""] = (await piecesOfLot(mia, id)).map((it) => it.token);
+    await story.run("production lot convert R-B1 --serial R1 --as mia");
+    await story.run("unit install R1 --into PUMP-1 --slot rotor --as mia");
+    const recall = (goods: string, client = mia) => recalls.recallAffected(client, { goods, reason: "Soft" });
+    for (const goods of ["R1", "R-B1", "IN-1", label])
+      await expect(recall(goods), goods).rejects.toThrow("Open 1 recall");
+
+    await story.run("part create SHIM --as mia");
+    const other = `${(await story.json("production batch create SHIM 5 --number S1 --as mia"))["lot"]}`;
+    const lot = idToText("lot", id);
+    const swapped = await withSwappedTrace(story, mia, other, lot);
+    await expect(recall(other, swapped)).rejects.toThrow("no proof shows");
+    const wrongStart = await withFetch(story, mia, (url, options) =>
+      fetch(url.includes("/trace") ? url.replace(/records=[^&]+/, `records=${other}`) : url, options),
+    );
+    await expect(recall(label, wrongStart)).rejects.toThrow("no lot, piece, unit or shipment");
+    const wrongLot = await withFetch(story, mia, async (url, options) => {
+      const response = await fetch(url, options);
+      if (!url.includes(label)) return response;
+      return new Response((await response.text()).replace(lot, other), response);
+    });
+    await expect(recall(label, wrongLot)).rejects.toThrow("not in the lot that the node named");
   },
 
   async "a failed or revoked certificate shows with its design until it is put right"(story) {

@@ -55,7 +55,8 @@ export function batchOf(subject: BatchSubject): Id<"lot"> {
   return "piece" in subject ? subject.piece.batch : subject.batch;
 }
 
-async function provePlace(source: PieceSource, token: PieceToken, { root }: Batch) {
+/** The lot that holds the piece, or held it last. */
+export async function provePiecePlace(source: PieceSource, token: PieceToken, { root }: Batch) {
   const { hasher } = source.chain;
   const { position, secret } = token;
   const { serial, siblings, page: key, lot } = await source.piece(token);
@@ -75,7 +76,7 @@ async function provePlace(source: PieceSource, token: PieceToken, { root }: Batc
     !equalBytes(page.batch, token.batch)
   )
     throw new ClientError("UNPROVEN", piecePages.name, "the page does not have the piece");
-  if (place.status === "UNIT" || !equalBytes(place.lot, lotHandle(hasher, lot)))
+  if (!equalBytes(place.lot, lotHandle(hasher, lot)))
     throw new ClientError("STALE", piecePages.name, "the piece is not in the lot that the node named");
   return { serial, lot, status: place.status };
 }
@@ -93,8 +94,9 @@ export async function proveBatchItem(
   if (batch === undefined) return undefined;
   const { serial, lot, status } =
     "piece" in subject
-      ? await provePlace(source, subject.piece, batch)
+      ? await provePiecePlace(source, subject.piece, batch)
       : { serial: batch.number, lot: subject.batch, status: "IN_LOT" as const };
+  if (status === "UNIT") throw new ClientError("STALE", piecePages.name, "the piece has become a unit");
   const { findings = [], bestBefore } = (await source.read(publicLots, lot)).value ?? {};
   const { passport, version, maker, madeOn, verdict } = batch;
   const unit: PublicUnit = {

@@ -9,6 +9,7 @@ import {
   type Warning,
 } from "@touchmark/api";
 import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
+import { NodePassportSource, provePiecePlace } from "@touchmark/client/light";
 import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
 import {
   batchDetails,
@@ -99,13 +100,17 @@ async function startOfPiece(
   piece: PieceToken,
   direction: TraceDirection,
 ): Promise<Start> {
-  const { lot } = await client.api.piece(piece);
+  // A recall can start here, so the node must not be able to choose other goods.
+  const batch = await client.get(batches, piece.batch);
+  if (batch === undefined) return { roots: [] };
+  const { lot } = await provePiecePlace(new NodePassportSource(client.api, client.light), piece, batch);
   const places = [
     idToText("lot", piece.batch),
     idToText("lot", lot),
     idToText("unit", unitOfPiece(client.hasher, piece)),
   ];
-  const visible = (await readNodes(client, places, { limit: 1 })).items.map((it) => it.id);
+  const { items } = await readNodes(client, places, { limit: 1 });
+  const visible = places.filter((id) => items.some((it) => it.id === id));
   return {
     roots: direction === "forward" ? visible.slice(0, 1) : visible.slice(-1),
     position: piece.position,

@@ -1,6 +1,14 @@
 /** Checks a trace against proven records, so that a node cannot add unrelated goods to a recall. */
-import { type Id, type IdKind, idFromText, idToText, isRejection } from "@touchmark/core";
-import { jobs, type Keyspace, lots, shipments, unitDetails } from "@touchmark/state";
+import { equalBytes, type Id, type IdKind, idFromText, idToText, isRejection } from "@touchmark/core";
+import {
+  hiddenParts,
+  jobs,
+  type Keyspace,
+  lots,
+  publicUnits,
+  shipments,
+  unitDetails,
+} from "@touchmark/state";
 import type { SupplyChain } from "../production/supply-chain.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -22,15 +30,25 @@ function textsOf<Kind extends IdKind>(kind: Kind, ids: readonly (Id<Kind> | unde
   return ids.flatMap((it) => (it === undefined ? [] : idToText(kind, it)));
 }
 
+/** No record of a unit names the lot that it was converted from, so the proof shows only that both have one batch. */
+async function lotsOfPiece(client: TaskClient, batch: Id<"lot">, reported = ""): Promise<readonly string[]> {
+  const lot = await read(client, "lot", lots, reported);
+  const fits = lot?.batch !== undefined && equalBytes(lot.batch, batch) && lot.consumed > 0;
+  return [idToText("lot", batch), ...(fits ? [reported] : [])];
+}
+
 /** The ids of the goods that went directly into a job, a lot or an assembly. */
-async function inputsOf(client: TaskClient, id: string): Promise<readonly string[]> {
+async function inputsOf(client: TaskClient, id: string, convertedFrom?: string): Promise<readonly string[]> {
   const job = await read(client, "job", jobs, id);
   if (job !== undefined) return job.lots.map((it) => idToText("lot", it.lot));
   const lot = await read(client, "lot", lots, id);
   if (lot !== undefined) return [...textsOf("lot", lot.parents), ...textsOf("unit", [lot.recycledFrom])];
   const unit = await read(client, "unit", unitDetails, id);
-  const parts = unit?.parts.map((it) => it.unit);
-  return [...textsOf("unit", parts), ...textsOf("lot", [unit?.batch])];
+  const hasHidden = unit?.parts.some((it) => it.unit === undefined);
+  const hidden = hasHidden ? await read(client, "unit", hiddenParts, id) : undefined;
+  const parts = [...(unit?.parts ?? []), ...(hidden ?? [])].map((it) => it.unit);
+  const batch = (unit ?? (await read(client, "unit", publicUnits, id)))?.batch;
+  return [...textsOf("unit", parts), ...(batch ? await lotsOfPiece(client, batch, convertedFrom) : [])];
 }
 
 async function shippedGoods(client: TaskClient, id: string): Promise<readonly string[]> {
@@ -43,14 +61,15 @@ async function shippedGoods(client: TaskClient, id: string): Promise<readonly st
 /** The `candidates` for which no proven record shows that they contain the chain's root. */
 export async function withoutProof(
   client: TaskClient,
-  { root, nodes }: SupplyChain,
+  { root, nodes, movements }: SupplyChain,
   candidates: readonly string[],
 ): Promise<readonly string[]> {
   const proven = new Set([root.key, ...(await shippedGoods(client, root.key))]);
   const links: { readonly input: string; readonly output: string }[] = [];
   const [queue, seen] = [candidates.filter((it) => !proven.has(it)), new Set([...proven, ...candidates])];
+  const origins = new Map(movements.filter((it) => it.kind === "converted").map((it) => [it.to, it.from]));
   const follow = async (output: string) => {
-    for (const input of await inputsOf(client, output)) {
+    for (const input of await inputsOf(client, output, origins.get(output))) {
       links.push({ input, output });
       // The trace limits the search, so that it does not read the history of every other input.
       if (nodes.has(input) && !seen.has(input)) queue.push(input);
