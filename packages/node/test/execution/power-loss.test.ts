@@ -21,8 +21,9 @@ import { SimulatedDisk } from "../storage/simulated-disk.ts";
 import { archivedOf, batchOf, genesisOf, history, rootsInMemory, START } from "./test-chain.ts";
 
 const HEIGHTS = sampleSize({ quick: 8, full: 40 });
-/** The number of different power losses that are tried at each write. */
-const LOSSES = sampleSize({ quick: 1, full: 8 });
+const FIRST_SEED = 5;
+/** Each seed tries another power loss at every write. */
+const SEEDS = Array.from({ length: sampleSize({ quick: 1, full: 8 }) }, (_, i) => FIRST_SEED + i);
 /** A background flush starts at each height in between, unless one is running. */
 const FLUSH_EVERY = 4;
 /** The steps of a background flush that happen during one block, so that a flush spans several blocks. */
@@ -177,16 +178,20 @@ function checkHistory({ database, disk }: Storage, archivedTo: number): void {
 }
 
 /** Runs the chain, and returns what each kind of crash would leave after each write and each sync. */
-async function crashesOf(disk: SimulatedDisk, kind: "power loss" | "kill"): Promise<readonly Crash[]> {
+async function crashesOf(
+  disk: SimulatedDisk,
+  kind: "power loss" | "kill",
+  seed = FIRST_SEED,
+): Promise<readonly Crash[]> {
   const database = new SyncedDatabase(disk);
-  const prng = new Prng(5);
+  const prng = new Prng(seed);
   const progress = { executed: 0, flushed: 0 };
   const crashes: Crash[] = [];
   const record = (after: string): void => {
     const crash = (left: SimulatedDisk, promised: number) =>
       crashes.push({ after, database: database.copyTo(left), disk: left, promised });
     if (kind === "kill") crash(disk.afterKill(), progress.executed);
-    else for (let i = 0; i < LOSSES; i++) crash(disk.afterPowerLoss(prng), progress.flushed);
+    else crash(disk.afterPowerLoss(prng), progress.flushed);
   };
   disk.createDirectory(PATH);
   await disk.syncDirectory("/");
@@ -208,15 +213,18 @@ async function checkRecovery({ promised, ...storage }: Crash): Promise<void> {
   checkHistory({ ...storage, disk: storage.disk.afterPowerLoss(new Prng(promised)) }, HEIGHTS);
 }
 
-test("N-392 after a power loss at any write, the flushed blocks are intact and a replay reaches the same roots", async () => {
-  const crashes = await crashesOf(new SimulatedDisk(), "power loss");
-  for (const operation of ["create", "write /", "sync /", "sync directory", "write to", "remove"])
-    expect(
-      crashes.some((it) => it.after.startsWith(operation)),
-      operation,
-    ).toBe(true);
-  for (const crash of crashes) await checkRecovery(crash);
-});
+test.each(SEEDS)(
+  "N-392 after a power loss at any write, the flushed blocks are intact and a replay reaches the same roots (seed %i)",
+  async (seed) => {
+    const crashes = await crashesOf(new SimulatedDisk(), "power loss", seed);
+    for (const operation of ["create", "write /", "sync /", "sync directory", "write to", "remove"])
+      expect(
+        crashes.some((it) => it.after.startsWith(operation)),
+        operation,
+      ).toBe(true);
+    for (const crash of crashes) await checkRecovery(crash);
+  },
+);
 
 test("N-395 after a kill, every executed block is recovered without the WAL", async () => {
   const crashes = await crashesOf(new SimulatedDisk(), "kill");
