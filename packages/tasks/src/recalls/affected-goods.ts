@@ -210,7 +210,7 @@ async function requireProof(client: TaskClient, chain: SupplyChain, { ids }: Pla
   if (unproven.length > 0)
     throw new InputError(
       `no proof shows that these records contain the goods: ${await listOf(unproven, (it) => it)}`,
-      'A link may be private to another company, or the node may be wrong. Check your own records. To recall them anyway, use the option "unproven".',
+      'A link may be private to another company, or the node may be wrong. Check your own records. To recall them anyway, use the option "unproven". In the web app, it is under Details.',
     );
 }
 
