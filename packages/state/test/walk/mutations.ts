@@ -125,6 +125,8 @@ function mutateFields(world: World, fields: Readonly<Record<string, unknown>>): 
 /** Mutates one field. Returns the original operation if the result does not match the schema. */
 export function mutateOp(world: World, registry: Registry, op: Named): Named {
   const other = { kind: op.kind, ...mutateFields(world, op) };
+  // L-59: a walk can be left with one validator, which would then rotate to a secret that nobody has.
+  if (op.kind === "validator.setNextSecret") return op;
   return isRejection(validate(registry.operationSchema, other)) ? op : other;
 }
 
