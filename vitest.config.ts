@@ -56,6 +56,8 @@ const RUN_DIRECTORY = "test/support/run-directory.ts";
 /** Each worker is a process, so that it can change its directory and so that its nodes stop when it exits. */
 const REAL_PROCESSES: Options = {
   pool: "forks",
+  // Unlike a thread, a process does not inherit the heap flags of scripts/test.ts.
+  execArgv: process.execArgv,
   globalSetup: [RUN_DIRECTORY],
   setupFiles: ["test/support/release-ports.ts"],
   // These tests spend much of their time waiting for processes and timers, so one more worker keeps the cores busy.

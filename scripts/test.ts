@@ -17,6 +17,14 @@ const COMPILE_CACHE = join(ROOT, "node_modules/.cache/compiled");
 const DEFAULT_PROJECTS = ["--project=unit", "--project=sim"];
 const MEMORY_DIRECTORY = "/dev/shm";
 const MEMORY_FREE_BYTES_MIN = 12 * 2 ** 30;
+/**
+ * Tests create many large buffers. By default, every 64 MiB of them starts a full garbage collection, which can take
+ * half of a long run's CPU time. The second flag prevents that, but other versions of Node may not have it.
+ */
+const HEAP_FLAGS = [
+  "--initial-old-space-size=512",
+  ...(process.versions.node.startsWith("24.") ? ["--external-memory-accounted-in-global-limit"] : []),
+];
 
 /** Tests flush many small files, which takes a fifth of their time on a disk. Some tests also execute their files. */
 function canUseMemoryDirectory(): boolean {
@@ -36,7 +44,7 @@ function main(args: readonly string[]): number {
   const projects = args.some((arg) => arg.startsWith("--project")) ? [] : DEFAULT_PROJECTS;
   // A test that spawns `node` must get the version that runs this suite.
   const path = dirname(process.execPath) + delimiter + (process.env["PATH"] ?? "");
-  const vitestArgs = [vitest, "run", ...projects, ...args.filter((arg) => arg !== "--")];
+  const vitestArgs = [...HEAP_FLAGS, vitest, "run", ...projects, ...args.filter((arg) => arg !== "--")];
   // The long tests write too much to keep it in memory.
   const usesMemory = !args.includes("--project=long") && canUseMemoryDirectory();
   const run = spawnSync(process.execPath, vitestArgs, {
