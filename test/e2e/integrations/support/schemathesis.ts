@@ -7,9 +7,10 @@ import { promisify } from "node:util";
 import { expect } from "vitest";
 import { scratchDirectory } from "../../../support/devnet.ts";
 
-const ENVIRONMENT = join(tmpdir(), "touchmark-schemathesis");
+const { SEED = "1", PYTHON = "python3", VITEST_POOL_ID } = process.env;
+/** One for each worker, because two test files can install at the same time. */
+const ENVIRONMENT = join(tmpdir(), `touchmark-schemathesis-${VITEST_POOL_ID}`);
 const BINARY = join(ENVIRONMENT, "bin/schemathesis");
-const { SEED = "1", PYTHON = "python3" } = process.env;
 
 const execute = promisify(execFile);
 
