@@ -5,6 +5,8 @@ import { taskStories } from "./support/story.ts";
 taskStories("certification", {
   async "a standards body publishes a standard and oversees accreditations and certificates"(story) {
     await story.example(certification.createStandard);
+    const longCode = `certification standard create ${"A".repeat(33)} --as bureau`;
+    expect(await story.failure(longCode)).toContain("empty or too long");
     const { standard } = await story.example(certification.reviseStandard);
     await story.example(certification.retireStandard);
     expect(await story.json(`certification standard show ${standard} --as bureau`)).toMatchObject({

@@ -114,6 +114,7 @@ test("a design is found in the catalogue and ordered", async () => {
     `design create ${scratchFile("knob.stl", stl("knob"))} --title Knob --policy open --price 2.50 --as ada`,
   );
   const { items } = await expectRead("/v1/catalogue?q=knob", { items: [{ title: "Knob", price: "2.50" }] });
+  await expectRead("/v1/catalogue?tags=red,large", { items: [] });
   const { order } = await max.task("order/create", {
     version: items[0].version,
     maker: "mia",

@@ -64,7 +64,8 @@ export const searchDesigns = get("/v1/search/designs", {
     ),
     tags: writtenAs(
       textParameter("Comma-separated tags that a design must all have.", SEARCH_TEXT),
-      (tags: readonly string[]) => tags.join(",") || undefined,
+      // The integration server passes on the text that it has received.
+      (tags: string | readonly string[]) => [tags].flat().join(",") || undefined,
     ),
     designer: optionalId("acct", "The design's owner."),
     policy: textParameter("The licensing policy: open or licensed.", /^(?:open|licensed)$/),

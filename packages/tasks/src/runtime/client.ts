@@ -36,11 +36,13 @@ import {
   addNanos,
   Duration,
   type Id,
+  isRejection,
   MILLISECOND,
   Nanos,
   portableHasher,
   SECOND,
   type StreamHasher,
+  validate,
 } from "@touchmark/core";
 import {
   type BusinessTime,
@@ -305,7 +307,7 @@ export class TaskClient {
 
   /** Reads a state entry with a proof. Undefined if it is absent, which is unproven for a blinded key (T-19). */
   async get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
-    const value = await this.getEntry(storeKey(space, key));
+    const value = await this.getEntry(checkedKey(space, key));
     return value && this.light.decode(space, value);
   }
 
@@ -322,7 +324,7 @@ export class TaskClient {
     for (const batch of batchesOf(wanted, EXCERPT_ENTRIES_MAX)) {
       if (values.length > 0)
         this.progress({ message: "Reading the ledger", done: values.length, total: wanted.length });
-      const storeKeys = batch.map((it) => storeKey(space, it));
+      const storeKeys = batch.map((it) => checkedKey(space, it));
       const entries = await this.readFresh(() => readProvenEntries(this, storeKeys));
       values.push(...entries.map(({ value }) => value && this.light.decode(space, value)));
     }
@@ -661,4 +663,12 @@ export class TaskClient {
     if (this.options.key !== undefined) return this.options.key;
     throw new InputError("this needs a key", "Create the client with the `key` option.");
   }
+}
+
+/** A task can look up the user's text before an operation's schema has checked its length. */
+function checkedKey<K, V>(space: Keyspace<K, V>, key: K): Uint8Array {
+  const checked = validate(space.key, key);
+  if (isRejection(checked) && checked.code === "CODEC_LENGTH")
+    throw new InputError("a code or name is empty or too long", "Use a short one.");
+  return storeKey(space, key);
 }
