@@ -122,11 +122,15 @@ function mutateFields(world: World, fields: Readonly<Record<string, unknown>>): 
   return { ...fields, [name]: isRecord(value) ? mutateFields(world, value) : mutateValue(world, value) };
 }
 
+/** L-59: a walk can be left with one active validator, which must not announce a secret that nobody has. */
+export function mayBeAltered(op: Named): boolean {
+  return op.kind !== "validator.setNextSecret";
+}
+
 /** Mutates one field. Returns the original operation if the result does not match the schema. */
 export function mutateOp(world: World, registry: Registry, op: Named): Named {
   const other = { kind: op.kind, ...mutateFields(world, op) };
-  // L-59: a walk can be left with one validator, which would then rotate to a secret that nobody has.
-  if (op.kind === "validator.setNextSecret") return op;
+  if (!mayBeAltered(op)) return op;
   return isRejection(validate(registry.operationSchema, other)) ? op : other;
 }
 

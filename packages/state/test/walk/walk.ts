@@ -53,6 +53,7 @@ import { drawTransaction, isChannelWalk, PRELUDE, repeatFlood } from "./generato
 import { type Violation, violationsNamed, violationsOf } from "./invariants.ts";
 import { lifecycleViolations } from "./lifecycles.ts";
 import { tryMalformed } from "./malformed.ts";
+import { mayBeAltered } from "./mutations.ts";
 import { Oracle } from "./oracle/oracle.ts";
 import { NO_PLANTED_FAULT, type PlantedFault } from "./planted-faults/faults.ts";
 import { secretAt } from "./secrets.ts";
@@ -316,7 +317,8 @@ class Walk {
     this.flood = repetition === undefined ? envelope : undefined;
     this.ops += envelope.ops.length;
     const bytes = encode(this.envelope, envelope);
-    return prng.chance(0.03) ? this.malformed(time, bytes) : this.decoded(time, bytes);
+    const isMalformed = prng.chance(0.03) && envelope.ops.every(mayBeAltered);
+    return isMalformed ? this.malformed(time, bytes) : this.decoded(time, bytes);
   }
 
   /** L-4: resends the exact bytes of a recent transaction. */
