@@ -15,8 +15,9 @@ const UNIT = [
 /** Node loads these files itself. Vite's module runner would slow down every call between two modules. */
 const NATIVE_SOURCES = /\/packages\/(?!web\/).*(?<!\.test)\.ts$/;
 
-/** The files that start several nodes. */
-const SLOW_FILES = /\/test\/(?:chaos\/|e2e\/(?:faults\/|channels\/|web\/channels))/;
+/** The files that start several nodes, and two small files that run for many minutes. */
+const SLOW_FILES =
+  /\/test\/(?:chaos\/|e2e\/(?:faults\/|channels\/|web\/channels))|\/(?:crash|faults)\.long\./;
 
 /** Without timings, Vitest starts the largest files first. A slow file that starts last leaves a core idle. */
 class SlowFilesFirst extends BaseSequencer {
