@@ -179,9 +179,8 @@ export class RunLog {
   readonly deliveries = new Deliveries();
   /** The number of events observed so far. Orders events that share a time. */
   order = 0;
-  private derived:
-    | { readonly order: number; readonly sets: ValidatorSets; readonly timestamps: TimestampOf }
-    | undefined;
+  private cachedSets: ValidatorSets | undefined;
+  private cachedTimestamps: TimestampOf | undefined;
 
   constructor(setup: RunSetup) {
     this.setup = setup;
@@ -189,25 +188,22 @@ export class RunLog {
     this.statements = new Statements(setup.chain);
   }
 
-  /** Cached until the next event, so it is normally computed once at the end of the run. */
-  private get summary(): { readonly sets: ValidatorSets; readonly timestamps: TimestampOf } {
-    if (this.derived?.order !== this.order) {
-      const sets = new ValidatorSets(this.setup, this.deliveries);
-      this.derived = { order: this.order, sets, timestamps: correctTimestamps(this.batches) };
-    }
-    return this.derived;
-  }
-
+  /** Cached until the chain grows, because every complaint reads it. */
   get sets(): ValidatorSets {
-    return this.summary.sets;
+    this.cachedSets ??= new ValidatorSets(this.setup, this.deliveries);
+    return this.cachedSets;
   }
 
+  /** Cached until the next event. It reads every batch, so use it only at the end of the run. */
   get timestamps(): TimestampOf {
-    return this.summary.timestamps;
+    this.cachedTimestamps ??= correctTimestamps(this.batches);
+    return this.cachedTimestamps;
   }
 
   observe(event: RunEvent): void {
     this.order++;
+    this.cachedTimestamps = undefined;
+    if (event.kind === "delivered" || event.kind === "executed") this.cachedSets = undefined;
     if (event.kind === "sent") this.sent(event);
     else if (event.kind === "started") this.hosts.started(event, this.order);
     else if (event.kind === "crashed" || event.kind === "halted") this.hosts.stopped(event.host);
