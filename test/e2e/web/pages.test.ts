@@ -5,7 +5,7 @@ import { parse } from "csv-parse/sync";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { sampleSize } from "../../support/sample-size.ts";
-import { checkLayout, seriousViolations, VIEWS } from "./support/accessibility.ts";
+import { axeViolations, checkLayout, VIEWS } from "./support/accessibility.ts";
 import { openTab, settled, visit } from "./support/browser.ts";
 import { button, savedText } from "./support/controls.ts";
 import { webDevnet } from "./support/devnet.ts";
@@ -43,7 +43,7 @@ async function checkCsvDownloads(page: Page, name: string): Promise<void> {
 }
 
 test.each(Object.entries(sampleSize({ quick: SAMPLE, full: PAGES })))(
-  "the pages of %j have no error, no serious axe violation and no sideways scrolling, and their lists download as CSV",
+  "the pages of %j have no error, no axe violation and no sideways scrolling, and their lists download as CSV",
   async (name, patterns) => {
     // The registrar's page lists the applications on its server.
     if (name === "registrar") await servers.start();
@@ -71,7 +71,7 @@ test("a keyboard user skips the navigation, opens a dialog, and returns to its b
   await page.locator("dialog :focus").waitFor();
   // A planted violation shows that axe can fail.
   await page.evaluate("document.querySelector('dialog').append(document.createElement('button'))");
-  expect(await seriousViolations(page)).toEqual(["button-name: <button></button>"]);
+  expect(await axeViolations(page)).toEqual(["button-name: <button></button>"]);
   await page.keyboard.press("Escape");
   await page.getByRole("dialog").waitFor({ state: "detached" });
   expect(await focused.innerText()).toBe(opener);

@@ -11,16 +11,14 @@ export const VIEWS = [
   { name: "desktop-light", size: DESKTOP, colorScheme: "light" },
 ] as const;
 
-export async function seriousViolations(page: Page): Promise<readonly string[]> {
+export async function axeViolations(page: Page): Promise<readonly string[]> {
   await page.evaluate(`if (window.axe === undefined) { ${axe.source} }`);
   const { violations } = await page.evaluate<axe.AxeResults>("axe.run({ resultTypes: ['violations'] })");
-  return violations
-    .filter(({ impact }) => impact === "serious" || impact === "critical")
-    .flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
+  return violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
 }
 
 /**
- * Checks for serious axe violations and sideways scrolling, in one view. `pnpm test:long` checks both.
+ * Checks for axe violations and sideways scrolling, in one view. `pnpm test:long` checks both.
  * SCREENSHOTS names a directory for a picture of each view.
  */
 export async function checkLayout(
@@ -33,7 +31,7 @@ export async function checkLayout(
     const label = `${name} ${view.name}`;
     await page.setViewportSize(view.size);
     await page.emulateMedia({ colorScheme: view.colorScheme });
-    expect.soft(await seriousViolations(page), label).toEqual([]);
+    expect.soft(await axeViolations(page), label).toEqual([]);
     expect.soft(await overflowOf(page), label).toBe(0);
     if (SCREENSHOTS === undefined) continue;
     // The top bar is sticky, and would cover the middle of a scrolled page.
