@@ -262,6 +262,29 @@ taskStories("recalls", {
     );
   },
 
+  async "a recall that stops early says how far it got, and its repetition opens only the rest"(story) {
+    for (const line of [
+      "part create STRIP --as max",
+      "production batch create STRIP 900 --number HEAT-88 --as max",
+      "part share STRIP --with mia --as max",
+      "shipment despatch IN-1 --to mia --lot HEAT-88=600 --as max",
+      "shipment receive IN-1 --as mia",
+      "part create SHIM --as mia",
+      "part bill set SHIM max/STRIP=1 --as mia",
+    ])
+      await story.run(line);
+    for (let at = 0; at < 17; at++)
+      await story.run(`production batch create SHIM 1 --number S${at} --as mia`);
+    const recall = "service recall affected HEAT-88 --reason Soft --as mia";
+    await story.runUntilExecuted(recall);
+    story.advance("1h");
+    expect((await story.runUntilExecuted(recall)).err).toContain("Only 16 of 17 recalls are confirmed");
+    expect(await story.run(recall)).toContain("Opened 17 recalls");
+    const mia = await story.as("mia");
+    const { products } = recalls.impactOf(await readSupplyChain(mia, "HEAT-88"), await mia.me());
+    expect(products.map((it) => it.record?.warnings.length)).toEqual(new Array(17).fill(1));
+  },
+
   async "proofs link a bought piece to its assembly, and a node cannot redirect the piece's label"(story) {
     for (const line of [
       "part create ROTOR --as max",

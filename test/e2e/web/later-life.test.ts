@@ -1,10 +1,10 @@
 import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, idToText, must } from "@touchmark/core";
-import { makeStock, publishProduct } from "@touchmark/devnet";
-import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
+import { equipMaker, makeStock, publishProduct } from "@touchmark/devnet";
+import { acceptLot, cancelLot, createLot, splitLot, transferLot } from "@touchmark/tasks/production";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, goTo, openTab, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText, submitForm } from "./support/controls.ts";
@@ -98,4 +98,32 @@ test("the supply chain of a lot leads to its customer, a quarantine and a recall
   await button(page, "Refresh").click();
   await page.getByText("This node lacks early blocks").waitFor();
   await card(page, "At least 1 customer").waitFor();
+});
+
+test("a recall includes unproven goods only on request, and the page names the goods that no recall covers", async () => {
+  const [max, { lot }] = [await clientOf("max"), await equipMaker(actors, "max")];
+  const splitOff = async (quantity: string) =>
+    must((await splitLot(max, { lot, quantities: [parseMeasurement(quantity)] })).lots[0], "a lot");
+  const [used, unused] = [await splitOff("50g"), await splitOff("1g")];
+  // Otherwise the jobs of other tests could choose these small lots.
+  for (const it of [used, unused]) onTestFinished(async () => void (await cancelLot(max, { lot: it })));
+  const design = await publishProduct(actors, { title: uniqueName("Cam") });
+  await makeStock(actors, design, { maker: "max", lots: [used] });
+  const [asked, other] = [idToText("lot", unused), idToText("lot", used)];
+  const page = await visit("/unknown", "max");
+  await page.route("**/v1/trace?*", async (route) => {
+    const response = await route.fetch({ url: route.request().url().replace(asked, other) });
+    await route.fulfill({ response, body: (await response.text()).replaceAll(other, asked) });
+  });
+  await goTo(page, `/trace/${asked}`, "max");
+  await expect(submitForm(page, "Recall affected goods", { Reason: "Brittle" })).rejects.toThrow("No proof");
+  await page.keyboard.press("Escape");
+  const form = page.getByRole("dialog");
+  await form.getByText("Details", { exact: true }).click();
+  await form.getByLabel("Include unproven goods").check();
+  await press(form, "Continue");
+  await button(page, "Recall for a new defect").waitFor();
+  await makeStock(actors, design, { maker: "max", lots: [used] });
+  await button(page, "Refresh").click();
+  await card(page, "1 open recall").getByText("Not yet recalled: 1 unit.").waitFor();
 });

@@ -56,6 +56,8 @@ export interface Impact {
   readonly stock: readonly ChainNode[];
   /** The first record on each path that the company may recall. The ledger spreads a recall from there. */
   readonly sources: readonly ChainNode[];
+  /** The sources, with each job replaced by its output, because a job has no warnings of its own. */
+  readonly products: readonly ChainNode[];
   /** Goods that the company only passed on, which its recalls cannot reach. */
   readonly resold: readonly Delivery[];
 }
@@ -74,7 +76,10 @@ export function impactOf(chain: SupplyChain, company: Id<"acct">): Impact {
   const [all, covered] = [new Set(affected), new Set(downstreamOf(chain, sources))];
   const deliveries = chain.deliveries.filter((it) => all.has(it.goods));
   const stock = affected.filter((it) => it.record?.owner === me && isInStock(it));
-  return { affected, deliveries, stock, sources, resold: deliveries.filter((it) => !covered.has(it.goods)) };
+  const isGoods = (it: ChainNode) => it.kind !== "job";
+  const products = downstreamOf(chain, sources, isGoods).filter(isGoods);
+  const resold = deliveries.filter((it) => !covered.has(it.goods));
+  return { affected, deliveries, stock, sources, products, resold };
 }
 
 const TRACE_FIELDS = {
@@ -271,7 +276,7 @@ export const recallAffected = task({
     ];
     const all = steps.flat();
     const opened: Id<"rcll">[] = [];
-    for (const [at, sources] of steps.entries()) {
+    const openStep = async (at: number, sources: readonly RecallSource[]) => {
       const receipt = await run.submit(`recalls ${at}`, async () => {
         if (at === 0)
           await client.confirm({
@@ -291,6 +296,15 @@ export const recallAffected = task({
       const added = receipt.eventsOf("recall.opened").map((it) => it.recall);
       opened.push(...added);
       for (const recall of added) if (await waitForSpread(client, recall)) break;
+    };
+    try {
+      for (const [at, sources] of steps.entries()) await openStep(at, sources);
+    } finally {
+      // The error of one step, such as a used-up storage budget, does not mention the earlier steps.
+      if (opened.length > 0 && opened.length < all.length)
+        client.warn(
+          `Only ${opened.length} of ${all.length} recalls are confirmed. To open the rest, repeat the same request on this device.`,
+        );
     }
     return { recalls: opened, notes: plan.notes };
   },

@@ -98,11 +98,15 @@ function scopeText({ root }: SupplyChain, sources: readonly ChainNode[]): string
   return root.kind === "shipment" ? covered : `Only its producer can recall ${root.name} itself. ${covered}`;
 }
 
-export function Recall({ chain, impact: { affected, sources, resold }, fixed, onDone }: StepProps) {
+function recallsOf({ record }: ChainNode) {
+  return record?.warnings.filter((it) => it.source.startsWith("rcll1")) ?? [];
+}
+
+export function Recall({ chain, impact: { affected, sources, products, resold }, fixed, onDone }: StepProps) {
   const [canSend, isStaff] = [useCanSend("recall.open"), useWorkplace() !== undefined];
-  const marks = affected
-    .flatMap((it) => it.record?.warnings ?? [])
-    .filter((it) => it.source.startsWith("rcll1"));
+  const marks = affected.flatMap(recallsOf);
+  const remaining = products.filter((it) => recallsOf(it).length === 0);
+  const isRecalled = marks.length > 0 && remaining.length === 0;
   const recalls = [...Map.groupBy(marks, (it) => it.source).values()].flatMap((it) => it.slice(0, 1));
   const ids = recalls.map((it) => parseId("rcll", it.source));
   const scope = scopeText(chain, sources);
@@ -110,6 +114,12 @@ export function Recall({ chain, impact: { affected, sources, resold }, fixed, on
   const suppliers = [...chain.nodes.values()].filter((it) => isBought && it.kind === "supplier");
   return (
     <Card title={recalls.length > 0 ? countOf(recalls.length, "open recall") : "Recall"} description={scope}>
+      {marks.length > 0 && !isRecalled && (
+        <Notice tone="warning">
+          Not yet recalled: {countsText(remaining)}. To finish an interrupted recall, repeat it in the same
+          browser with the same reason.
+        </Notice>
+      )}
       {suppliers.map((it) => (
         <p class="small">
           Tell your supplier: <NodeLink node={it} />
@@ -152,14 +162,14 @@ export function Recall({ chain, impact: { affected, sources, resold }, fixed, on
       )}
       {sources.length > 0 && canSend && (
         <TaskButton
-          variant={recalls.length > 0 ? undefined : "danger"}
+          variant={isRecalled ? undefined : "danger"}
           icon={TriangleAlert}
           task={recallAffected}
           fixed={fixed}
           note={<Notice>{scope} Every holder is notified.</Notice>}
           onDone={onDone}
         >
-          {recalls.length > 0 ? "Recall for a new defect" : undefined}
+          {isRecalled ? "Recall for a new defect" : undefined}
         </TaskButton>
       )}
     </Card>
