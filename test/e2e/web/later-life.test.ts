@@ -1,7 +1,7 @@
 import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, idToText, must } from "@touchmark/core";
 import { equipMaker, makeStock, publishProduct } from "@touchmark/devnet";
-import { acceptLot, cancelLot, createLot, splitLot, transferLot } from "@touchmark/tasks/production";
+import { acceptLot, createLot, quarantineLot, splitLot, transferLot } from "@touchmark/tasks/production";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { expect, onTestFinished, test } from "vitest";
@@ -106,7 +106,7 @@ test("a recall includes unproven goods only on request, and the page names the g
     must((await splitLot(max, { lot, quantities: [parseMeasurement(quantity)] })).lots[0], "a lot");
   const [used, unused] = [await splitOff("50g"), await splitOff("1g")];
   // Otherwise the jobs of other tests could choose these small lots.
-  for (const it of [used, unused]) onTestFinished(async () => void (await cancelLot(max, { lot: it })));
+  for (const it of [used, unused]) onTestFinished(async () => void (await quarantineLot(max, { lot: it })));
   const design = await publishProduct(actors, { title: uniqueName("Cam") });
   await makeStock(actors, design, { maker: "max", lots: [used] });
   const [asked, other] = [idToText("lot", unused), idToText("lot", used)];
