@@ -117,7 +117,7 @@ export function Recall({ chain, impact: { affected, sources, products, resold },
       {marks.length > 0 && !isRecalled && (
         <Notice tone="warning">
           Not yet recalled: {countsText(remaining)}. To finish an interrupted recall, repeat it in the same
-          browser with the same reason.
+          browser with the same reason and options.
         </Notice>
       )}
       {suppliers.map((it) => (
