@@ -34,3 +34,9 @@ test("the home page, and so the site's sidebar, lists every guide and specificat
   const pages = PAGES.filter((it) => /^docs\/(?:start|guide|spec)\//.test(it));
   expect(pages.filter((it) => !listed.includes(it))).toEqual([]);
 });
+
+test("the index of decision records lists every record once", () => {
+  const isRecord = (path: string) => /^docs\/adr\/\d/.test(path);
+  const listed = LINKS.filter((it) => it.page === "docs/adr/README.md").map((it) => it.target);
+  expect(listed.filter(isRecord).toSorted()).toEqual(PAGES.filter(isRecord).toSorted());
+});
