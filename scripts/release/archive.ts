@@ -1,4 +1,4 @@
-/** Builds the self-contained archive from the built npm packages. */
+/** Builds the self-contained archive from the built npm packages (ADR 113). */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { distinctPackages, licencesOf, readLicences } from "../licences.ts";

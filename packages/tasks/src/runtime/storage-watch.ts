@@ -1,4 +1,4 @@
-/** Checks the sender's storage limits before a step is signed. */
+/** Checks the sender's storage limits before a step is signed (ADR 122). */
 
 import { readSenderStorage, type SenderStorage, unsignedError } from "@touchmark/client";
 import type { Id } from "@touchmark/core";

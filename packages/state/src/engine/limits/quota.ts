@@ -1,4 +1,4 @@
-/** L-9: what each payer has spent within a window that slides with consensus time. */
+/** L-9: what each payer has spent within a window that slides with consensus time (ADR 39). */
 import { binary, must, Nanos, optional, subtractNanos, tuple, type ValueOf } from "@touchmark/core";
 import { choice } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";

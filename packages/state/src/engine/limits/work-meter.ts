@@ -5,7 +5,7 @@ import { Refusal } from "../refusal.ts";
 
 /**
  * The work of each step, in points. A point takes about a microsecond, including the later encoding and hashing of
- * records and events. These numbers decide receipts. Check them with `pnpm bench costs`.
+ * records and events. These numbers decide receipts. Check them with `pnpm bench costs` (ADR 125).
  */
 export const WORK = {
   read: 2,

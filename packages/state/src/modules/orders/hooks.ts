@@ -120,7 +120,7 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   const isVoid = status === "RULED" && ruling !== undefined && includesId(ruling.ruling.voidUnits, unit);
   const isNewReceipt = equalBytes(by, terms.buyer) && !includesId(received, unit);
   check(!(isVoid && isNewReceipt), "WRONG_STATUS", { reason: "the unit was voided" });
-  // A unit still counts as received if the buyer passes it on, unless it goes back to the maker.
+  // A unit still counts as received if the buyer passes it on, unless it goes back to the maker (ADR 16).
   if (equalBytes(by, terms.maker)) {
     changeOrder(ctx, id, { received: withoutId(received, unit) });
     clearReceiptProofs(ctx, unit);
@@ -141,7 +141,7 @@ export function sealProven(ctx: Context, id: OptionalOrderId): void {
 /**
  * A-7: a suspect seal opens a dispute. A buyer that already has the unit could clone or tamper with the chip
  * itself. So once the buyer has received the unit, a cloned or tampered chip does not open a dispute by
- * itself. Someone must send `seal.report`, which puts the reporter's bond at risk.
+ * itself. Someone must send `seal.report`, which puts the reporter's bond at risk (ADR 30).
  */
 export function sealSuspected(
   ctx: Context,

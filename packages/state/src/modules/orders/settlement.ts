@@ -350,7 +350,7 @@ function isPresumedDelivered(
 
 /**
  * A-11: whether the design's owner may have kept the maker from starting. The owner can be the buyer or its
- * friend, and the ledger cannot check that a file decrypts, so an arbiter must decide. A maker that
+ * friend, and the ledger cannot check that a file decrypts, so an arbiter must decide (ADR 38). A maker that
  * had the file before it committed could check it, and a maker that opened a job declared itself ready.
  */
 function mayLackLicence(ctx: Context, order: Order): boolean {

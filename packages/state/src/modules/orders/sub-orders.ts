@@ -63,7 +63,7 @@ export function lacksParts(ctx: Pick<Context, "get" | "require">, order: Order):
 
 /**
  * BM-5: whether the owner of a part's design may have kept the maker from getting that part. The owner can be the
- * buyer or its friend, and would then gain the maker's bond.
+ * buyer or its friend, and would then gain the maker's bond (ADR 63).
  */
 export function mayBeDeniedParts(ctx: Context, order: Order): boolean {
   const { terms, status } = order;

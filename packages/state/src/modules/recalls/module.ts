@@ -1,4 +1,4 @@
-/** Opening and withdrawing recalls. See docs/spec/modules/recalls.md. */
+/** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
 import { bytesToKey, digestSchema, equalBytes, type Id, list, optional } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, type Module, operation } from "../../engine/module.ts";
