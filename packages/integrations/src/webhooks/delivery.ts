@@ -62,13 +62,15 @@ async function attempt(options: DeliveryOptions, webhook: Webhook, event: FeedEv
   return false;
 }
 
-/** Delivers events until there are no more, an attempt fails, or a command changes the webhook. */
+/** Delivers events until there are no more, an attempt fails, or the webhook is changed or removed. */
 async function drain(options: DeliveryOptions, start: Webhook, signal: AbortSignal): Promise<void> {
-  const { store, events } = options;
+  const { store, keys, events } = options;
   let { cursor } = start;
   const current = () => [store.get(start.id)].find((it) => it?.cursor === cursor && !signal.aborted);
   for (let page = events.readAfter(cursor, EVENTS_PER_READ); page.length > 0; ) {
     for (const event of page.filter((it) => matches(start, it))) {
+      // Many events can be sent between two polls.
+      await store.removeRevoked(keys, [start]);
       const webhook = current();
       if (webhook === undefined || !(await attempt(options, webhook, event, signal))) return;
       cursor = event.cursor;

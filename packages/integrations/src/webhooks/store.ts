@@ -109,8 +109,8 @@ export class WebhookStore {
   }
 
   /** Revoking an API key, on any replica, also ends the deliveries that it asked for. */
-  async removeRevoked(keys: ApiKeys): Promise<void> {
-    const owners = new Set(this.list().flatMap((it) => it.owner ?? []));
+  async removeRevoked(keys: ApiKeys, webhooks: readonly Webhook[] = this.list()): Promise<void> {
+    const owners = new Set(webhooks.flatMap((it) => it.owner ?? []));
     for (const owner of owners)
       if (await keys.isRevoked(owner)) this.db.run("DELETE FROM webhooks WHERE owner = ?", [owner]);
   }

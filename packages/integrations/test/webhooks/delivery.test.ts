@@ -83,7 +83,7 @@ async function setUp(resolve?: Resolver) {
     rmSync(directory, { recursive: true });
   });
   return {
-    ...{ keys, store, events, received, state, port },
+    ...{ keys, store, events, sender, timer, received, state, port },
     add: (more: Partial<NewWebhook> = {}) =>
       store.add({ url: `${origin}/`, owner: undefined, events: [], about: [], cursor: "0.0", ...more }),
     cursors: () => received.map((it) => JSON.parse(it.body).ledger.cursor),
@@ -199,6 +199,24 @@ test("revoking an API key stops its webhooks", async () => {
   await idle();
   expect(received).toHaveLength(1);
   await expect(keys.create("partner", ["webhooks"])).rejects.toThrow("is taken");
+});
+
+test("revoking an API key during a delivery stops the backlog before the next poll", async () => {
+  const { add, keys, store, events, sender, timer, cursors } = await setUp();
+  await keys.create("partner", ["webhooks"]);
+  const nextPoll = Promise.withResolvers<undefined>();
+  cleanups.push(() => nextPoll.resolve(undefined));
+  const send = sender.send.bind(sender);
+  vi.spyOn(sender, "send").mockImplementationOnce(async (request, signal) => {
+    const sleep = vi.spyOn(timer, "sleep").mockReturnValue(nextPoll.promise);
+    await until(() => sleep.mock.calls.length > 0);
+    await keys.revoke("partner");
+    return await send(request, signal);
+  });
+  const { id } = add({ owner: "partner" });
+  events.append([transfer(1), transfer(2)]);
+  await until(() => store.get(id) === undefined || cursors().length > 1);
+  expect(cursors()).toEqual(["1.1"]);
 });
 
 test("a receiver that switches protocols fails the attempt instead of blocking it", async () => {
