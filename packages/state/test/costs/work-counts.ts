@@ -1,0 +1,64 @@
+/** Counts work by wrapping methods during one test, so that the product needs no counters. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { DIGEST_BYTES, type SignedItem } from "@touchmark/core";
+import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { onTestFinished } from "vitest";
+import { KEYSPACE_DEFINITIONS } from "../../src/modules/all.ts";
+import { Overlay } from "../../src/store/overlay.ts";
+
+/** Test files share their modules. The context leaves out any work that an earlier file left running. */
+const current = new AsyncLocalStorage<Map<string, number>>();
+
+export function count(name: string, amount = 1): void {
+  const counts = current.getStore();
+  counts?.set(name, (counts.get(name) ?? 0) + amount);
+}
+
+export async function workOf(action: () => Promise<unknown>): Promise<ReadonlyMap<string, number>> {
+  const counts = new Map<string, number>();
+  await current.run(counts, action).finally(() => current.disable());
+  return new Map(counts);
+}
+
+function replace(target: object, name: string, value: unknown): void {
+  const original: unknown = Reflect.get(target, name);
+  Object.assign(target, { [name]: value });
+  onTestFinished(() => void Object.assign(target, { [name]: original }));
+}
+
+/** Unlike a spy, this retains no arguments, and sees a reused buffer before it changes. */
+export function onCall<Name extends string, Target extends Record<Name, (...args: never[]) => unknown>>(
+  target: Target,
+  name: Name,
+  listener: (...args: Parameters<Target[Name]>) => void,
+): void {
+  const original = target[name];
+  replace(target, name, function (this: unknown, ...args: Parameters<Target[Name]>) {
+    listener(...args);
+    return Reflect.apply(original, this, args);
+  });
+}
+
+/** Hashes are counted above the native libraries, because the platform decides which library runs. */
+export function countLedgerWork(): void {
+  onCall(Overlay.prototype, "get", () => count("State reads"));
+  onCall(Overlay.prototype, "put", () => count("State writes"));
+  onCall(Overlay.prototype, "remove", () => count("State writes"));
+  for (const space of KEYSPACE_DEFINITIONS) {
+    // Other formats can use the same schema object.
+    replace(space, "value", Object.create(space.value));
+    onCall(space.value, "read", () => count("State entries decoded"));
+    onCall(space.value, "write", () => count("State entries encoded"));
+  }
+  onCall(nativeHasher, "sha256", (bytes: Uint8Array) => {
+    count("Hashes");
+    count("Hashes, bytes", bytes.length);
+  });
+  onCall(nativeHasher, "sha256Pairs", (level: Uint8Array) =>
+    count("Hashes of Merkle pairs", level.length / (2 * DIGEST_BYTES)),
+  );
+  onCall(nativeVerifier, "verify", () => count("Signatures verified"));
+  onCall(nativeVerifier, "verifyBatch", (items: readonly SignedItem[]) =>
+    count("Signatures verified", items.length),
+  );
+}
