@@ -13,7 +13,6 @@ import { mutationCases } from "./mutations.ts";
 import { P256_EDGES } from "./p256-edges.ts";
 import { PUBLISHED_SOURCES } from "./published.ts";
 import {
-  formatReports,
   type Implementation,
   runSuite,
   type SignatureCase,
@@ -27,18 +26,8 @@ const SEED = Number(process.env["TOUCHMARK_SEED"] || 1);
 const ED25519_MUTATIONS = sampleSize({ quick: 100, full: 1_400 });
 const P256_MUTATIONS = sampleSize({ quick: 50, full: 600 });
 const DER_MUTATIONS = 5_000;
-const TIMEOUT_MS = 120_000;
 
 const WITH_ORACLE: readonly Implementation[] = [...IMPLEMENTATIONS, ORACLE];
-
-function run(
-  implementations: readonly Implementation[],
-  sources: readonly Source[],
-): readonly SourceReport[] {
-  const reports = runSuite(implementations, sources);
-  process.stdout.write(`\n${formatReports(implementations, reports)}`);
-  return reports;
-}
 
 function expectAgreement(reports: readonly SourceReport[]): void {
   expect(reports.flatMap(({ details }) => details)).toEqual([]);
@@ -53,30 +42,22 @@ describe("the project's own vectors", () => {
     assertNativeCrypto();
   });
 
-  test(
-    "W-21 W-22 W-23 W-25 all implementations and the oracle agree on every edge case and on the standards' vectors",
-    () => {
-      const edges: readonly Source[] = [
-        { name: "Ed25519 edge cases", cases: ED25519_EDGES },
-        { name: "P-256 edge cases", cases: P256_EDGES },
-        { name: "DER edge cases", cases: derEdges() },
-      ];
-      expectAgreement(run(WITH_ORACLE, [...edges, ...PUBLISHED_SOURCES]));
-    },
-    TIMEOUT_MS,
-  );
+  test("W-21 W-22 W-23 W-25 all implementations and the oracle agree on every edge case and on the standards' vectors", () => {
+    const edges: readonly Source[] = [
+      { name: "Ed25519 edge cases", cases: ED25519_EDGES },
+      { name: "P-256 edge cases", cases: P256_EDGES },
+      { name: "DER edge cases", cases: derEdges() },
+    ];
+    expectAgreement(runSuite(WITH_ORACLE, [...edges, ...PUBLISHED_SOURCES]));
+  });
 
-  test(
-    `W-29 all implementations agree on random mutations (TOUCHMARK_SEED=${SEED})`,
-    () => {
-      const sources: readonly Source[] = [
-        { name: "mutations of Ed25519", cases: mutationCases("ed25519", SEED, ED25519_MUTATIONS) },
-        { name: "mutations of P-256", cases: mutationCases("p256", SEED, P256_MUTATIONS) },
-      ];
-      expectAgreement(run(IMPLEMENTATIONS, sources));
-    },
-    TIMEOUT_MS,
-  );
+  test(`W-29 all implementations agree on random mutations (TOUCHMARK_SEED=${SEED})`, () => {
+    const sources: readonly Source[] = [
+      { name: "mutations of Ed25519", cases: mutationCases("ed25519", SEED, ED25519_MUTATIONS) },
+      { name: "mutations of P-256", cases: mutationCases("p256", SEED, P256_MUTATIONS) },
+    ];
+    expectAgreement(runSuite(IMPLEMENTATIONS, sources));
+  });
 
   test("W-29 the edge cases include both valid and invalid signatures", () => {
     for (const cases of [ED25519_EDGES, P256_EDGES, derEdges()]) {
@@ -123,9 +104,8 @@ describe("third-party vectors", () => {
     () => {
       const sources = readOutsideSources(directory ?? "");
       expect(findUnread(sources)).toEqual([]);
-      expectAgreement(run(sampleSize({ quick: IMPLEMENTATIONS, full: WITH_ORACLE }), sources));
+      expectAgreement(runSuite(sampleSize({ quick: IMPLEMENTATIONS, full: WITH_ORACLE }), sources));
     },
-    TIMEOUT_MS,
   );
 
   test.skipIf(directory === undefined)("W-22 only case 3 of speccheck's twelve cases is accepted", () => {

@@ -129,15 +129,3 @@ export function runSource(subjects: readonly Implementation[], source: Source): 
 export function runSuite(subjects: readonly Implementation[], sources: readonly Source[]): SourceReport[] {
   return sources.map((source) => runSource(subjects, source));
 }
-
-export function formatReports(subjects: readonly Implementation[], reports: readonly SourceReport[]): string {
-  const width = Math.max(...reports.map(({ source }) => source.length));
-  const row = (name: string, ...cells: readonly (string | number)[]) =>
-    `  ${name.padEnd(width)}${cells.map((cell) => String(cell).padStart(15)).join("")}`;
-  const lines = reports.map((report) =>
-    row(report.source, report.cases, report.disagreements, report.wrongExpected),
-  );
-  const names = subjects.map(({ name }) => name).join(", ");
-  const head = row("source", "cases", "disagreements", "wrong");
-  return [`signature compliance: ${names}`, head, ...lines, ""].join("\n");
-}

@@ -68,7 +68,6 @@ function maxBytesByKind(): Readonly<Record<string, number>> {
 describe("sizes", () => {
   test("W-1 every message kind has a size bound below 64 MiB", () => {
     const sizes = Object.entries(maxBytesByKind()).map(([kind, bytes]) => [kind, bytes + 6] as const);
-    process.stdout.write(`wire: maximum bytes ${sizes.map((it) => it.join(" ")).join(", ")}\n`);
     for (const [, bytes] of sizes) expect(bytes).toBeLessThan(64 * 1024 * 1024);
     const largest = Math.max(...sizes.map(([, bytes]) => bytes));
     // The 6 extra bytes are the message's own list header and kind number.

@@ -48,9 +48,6 @@ test(`W-1, W-6 random and mutated inputs either re-encode to the same bytes or a
   );
   const rejected = new Map<string, number>();
   let decoded = 0;
-  let slowest = 0;
-  let slowestBytes = 0;
-  let maxSteps = 0;
   for (let i = 0; i < INPUTS; i++) {
     const index = prng.below(CORPUS_SIZE);
     const original = core.must(originals[index], "original");
@@ -58,13 +55,9 @@ test(`W-1, W-6 random and mutated inputs either re-encode to the same bytes or a
     const schema: core.Schema<unknown> = prng.chance(0.9)
       ? schemas[index % 2 === 0 ? 0 : 1]
       : prng.pick<core.Schema<unknown>>(schemas);
-    const start = performance.now();
     const { value, steps } = core.decodeWithSteps(schema, input);
-    const elapsed = performance.now() - start;
-    if (elapsed > slowest) [slowest, slowestBytes] = [elapsed, input.length];
     if (steps > STEPS_PER_BYTE_MAX * input.length)
       throw new Error(`${steps} steps for ${input.length} bytes`);
-    if (input.length > 0) maxSteps = Math.max(maxSteps, steps / input.length);
     if (core.isRejection(value)) {
       rejected.set(value.code, (rejected.get(value.code) ?? 0) + 1);
       continue;
@@ -74,11 +67,6 @@ test(`W-1, W-6 random and mutated inputs either re-encode to the same bytes or a
       throw new Error(`not canonical: ${core.bytesToHex(input)}`);
     }
   }
-  const codes = [...rejected].sort().map(([name, count]) => `${name} ${count}`);
-  process.stdout.write(
-    `codec: ${INPUTS} inputs, TOUCHMARK_SEED=${SEED}: ${decoded} decoded, ${codes.join(", ")}; ` +
-      `max steps per byte ${maxSteps.toFixed(2)}; slowest ${slowest.toFixed(2)} ms (${slowestBytes} bytes)\n`,
-  );
   expect(decoded).toBeGreaterThan(INPUTS / 20);
   // All codes except CODEC_REFUSED and CODEC_UNKNOWN_FIELD, which these schemas cannot produce from bytes.
   expect([...rejected.keys()].sort()).toEqual([
@@ -91,4 +79,4 @@ test(`W-1, W-6 random and mutated inputs either re-encode to the same bytes or a
     "CODEC_TYPE",
     "CODEC_UNKNOWN_KIND",
   ]);
-}, 120_000);
+});

@@ -175,12 +175,10 @@ test(`W-7 validate copies or rejects random valid and corrupted values without t
     const decoded = core.decode(sampleSchemas.envelope, core.encode(sampleSchemas.envelope, result));
     if (core.isRejection(decoded)) throw new Error(String(decoded));
   }
-  const counts = [...codes].sort().map(([code, count]) => `${code} ${count}`);
-  process.stdout.write(`validate: ${INPUTS} values, TOUCHMARK_SEED=${SEED}: ${counts.join(", ")}\n`);
   for (const code of ["taken", "CODEC_TYPE", "CODEC_UNKNOWN_FIELD", "CODEC_RANGE", "CODEC_LENGTH"]) {
     expect(codes.get(code), code).toBeGreaterThan(0);
   }
-}, 60_000);
+});
 
 test("W-7 a boxed string is rejected", () => {
   expect(codeOf(text(0, 9), Object("boxed"))).toBe("CODEC_TYPE");

@@ -109,9 +109,6 @@ export function catchUpTests(heights: number, caseCount: number): void {
       const without = watchRun(heights, testCase, false);
       const elapsed = must(watch.caughtUpAfter, "the time at which it caught up");
       const span = Math.max(elapsed, SPAN_MIN);
-      console.log(
-        `${watch.missed} heights behind: caught up after ${inSeconds(elapsed)} s; ${watch.rate(span)} heights/s, without it ${without.rate(span)}`,
-      );
       expect(watch.missed).toBeGreaterThanOrEqual(MISSED_SHARE * heights);
       expect(elapsed).toBeLessThan(heights * SYNC_TIME_PER_HEIGHT);
       expect(watch.rate(span)).toBeGreaterThanOrEqual(RATE_SHARE * without.rate(span));

@@ -5,7 +5,7 @@ import { type Fault, type Plan, quietPlan } from "../../src/plan/plan.ts";
 import type { RunEvent, RunListener } from "../../src/world/events.ts";
 import { MILLIS, RUN_EPOCH, SECONDS, type SimTime, toDuration } from "../../src/world/time.ts";
 import type { PlannedSetChange } from "../../src/world/world.ts";
-import { inSeconds, load, range, runChecked } from "./plans.ts";
+import { load, range, runChecked } from "./plans.ts";
 
 const FIRST = 4;
 const JOINERS = 4;
@@ -161,7 +161,6 @@ export function growthTests(seeds: readonly number[]): void {
       const { violations } = runChecked(planOf(seed, false), { listeners: [watch] });
       expect(violations).toEqual([]);
       expectGrowth(watch);
-      console.log(`seed ${seed}: longest gap ${inSeconds(watch.gap)} s, ${watch.viewChanges} view changes`);
       expect(watch.gap).toBeLessThan(QUIET_GAP);
       expect(watch.viewChanges).toBe(0);
     },
@@ -174,7 +173,6 @@ export function growthTests(seeds: readonly number[]): void {
       const { violations } = runChecked(planOf(seed, true), { listeners: [watch] });
       expect(violations).toEqual([]);
       expectGrowth(watch);
-      console.log(`seed ${seed}, crashes: longest gap ${inSeconds(watch.gap)} s`);
       expect(watch.gap).toBeLessThan(CRASH_GAP);
     },
   );

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { type Plan, quietPlan } from "../../src/plan/plan.ts";
 import type { RunEvent, RunListener } from "../../src/world/events.ts";
 import { RUN_EPOCH, SECONDS, type SimTime } from "../../src/world/time.ts";
-import { byTime, inSeconds, load, partition, range, runChecked } from "./plans.ts";
+import { byTime, load, partition, range, runChecked } from "./plans.ts";
 
 const VALIDATORS = 4;
 const AWAY = VALIDATORS - 1;
@@ -46,7 +46,6 @@ class OthersWatch implements RunListener {
   messages = 0;
   bytes = 0;
   /** Messages and bytes sent to the returning host. */
-  toAway = 0;
   bytesToAway = 0;
   heights = 0;
   viewChanges = 0;
@@ -65,7 +64,6 @@ class OthersWatch implements RunListener {
     if (event.kind !== "sent" || event.host === AWAY || event.host === event.to) return;
     const bytes = encode(messageSchema, event.message).length;
     if (event.to === AWAY) {
-      this.toAway += 1;
       this.bytesToAway += bytes;
     } else {
       this.messages += 1;
@@ -104,11 +102,6 @@ export function longAbsenceTests(minutes: number): void {
     const away = minutes * MINUTE;
     const without = watchOthers(away, false);
     const watch = watchOthers(away, true);
-    const summary = (it: OthersWatch): string =>
-      `${it.messages} messages, ${it.bytes} bytes, ${it.heights} heights; to the absent host ${it.toAway} messages, ${it.bytesToAway} bytes`;
-    console.log(
-      `${minutes} min absence: ${summary(watch)}; without its return: ${summary(without)}; caught up after ${inSeconds(watch.caughtUpAfter ?? 0)} s`,
-    );
     expect(watch.viewChanges).toBe(0);
     expect(watch.caughtUpAfter).toBeLessThan(CATCH_UP_WITHIN);
     expect(watch.heights).toBeGreaterThanOrEqual(without.heights);

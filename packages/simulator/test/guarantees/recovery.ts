@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { type Fault, type Plan, quietPlan } from "../../src/plan/plan.ts";
 import type { RunEvent, RunListener } from "../../src/world/events.ts";
 import { RUN_EPOCH, SECONDS, type SimTime, toSimTime } from "../../src/world/time.ts";
-import { byTime, inSeconds, load, partition, range, runChecked } from "./plans.ts";
+import { byTime, load, partition, range, runChecked } from "./plans.ts";
 
 type Outage = "partition" | "proposals lost" | "proposals lost, then partition";
 
@@ -151,9 +151,6 @@ export function recoveryTests(minutes: number, validatorsMax: number): void {
       expect(watch.recovered).toBe(it.validators - it.dead);
       expect(watch.elapsed).toBeLessThan(SETTLING + it.dead * cap);
       expect(watch.views).toBeLessThanOrEqual(it.dead + 2);
-      console.log(
-        `${minutes} min of ${it.outage}, n = ${it.validators}, ${it.dead} dead: ${inSeconds(watch.elapsed).toFixed(2)} s, ${watch.views} views`,
-      );
     },
   );
 }
