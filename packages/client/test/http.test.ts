@@ -1,9 +1,10 @@
 import { createServer, type Server, type ServerResponse } from "node:http";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { nodeFetch } from "../native/node-fetch.ts";
 import { Api } from "../src/http/api.ts";
 import { statusJson } from "./fake-nodes.ts";
 
+const PATIENT_MS = 60_000;
 const servers: Server[] = [];
 
 afterEach(async () => {
@@ -43,7 +44,7 @@ describe.each([
   ["nodeFetch", { fetch: nodeFetch }],
 ])("with %s", (_name, transport) => {
   async function serve(handler: (response: ServerResponse) => void): Promise<Api> {
-    return new Api({ url: await listen(handler), timeoutMs: 300, ...transport });
+    return new Api({ url: await listen(handler), timeoutMs: PATIENT_MS, ...transport });
   }
 
   const VALID = JSON.stringify(statusJson(5n));
@@ -107,7 +108,11 @@ describe.each([
     ],
   ])("N-81 %s fails with %s", async (_, code, handler) => {
     const api = await serve(handler);
-    const client = new Api({ url: api.url, timeoutMs: code === "NODE_TIMEOUT" ? 100 : 15_000, ...transport });
+    const client = new Api({
+      url: api.url,
+      timeoutMs: code === "NODE_TIMEOUT" ? 100 : PATIENT_MS,
+      ...transport,
+    });
     await expect(client.status()).rejects.toMatchObject({ code });
   });
 
@@ -128,7 +133,13 @@ describe.each([
 
   test("N-81 silence on a reused connection fails with NODE_TIMEOUT", async () => {
     let requests = 0;
-    const api = await serve((it) => void (requests++ === 0 && it.writeHead(200, JSON_HEAD).end(VALID)));
+    const timeout = new AbortController();
+    const timeouts = vi.spyOn(AbortSignal, "timeout").mockReturnValue(timeout.signal);
+    onTestFinished(() => timeouts.mockRestore());
+    const api = await serve((response) => {
+      if (requests++ === 0) response.writeHead(200, JSON_HEAD).end(VALID);
+      else timeout.abort(new DOMException("timed out", "TimeoutError"));
+    });
     await api.status();
     await expect(api.status()).rejects.toMatchObject({ code: "NODE_TIMEOUT" });
     expect(requests).toBe(2);

@@ -51,7 +51,9 @@ async function network(seed: number, faultRate: number, count: number) {
   );
   nodes.push(...fakeNodes);
   await Promise.all(fakeNodes.map((it) => it.start()));
-  const apis = fakeNodes.map((it) => new Api({ url: it.url, timeoutMs: 60, waitTimeoutMs: 60 }));
+  // Only a faulty node hangs. An early timeout is then one more fault that the submitter must tolerate.
+  const timeoutMs = faultRate > 0 ? 60 : 60_000;
+  const apis = fakeNodes.map((it) => new Api({ url: it.url, timeoutMs, waitTimeoutMs: timeoutMs }));
   const retryTimer = {
     sleep: (_ms: number) => {
       ledger.tick();

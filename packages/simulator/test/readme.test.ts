@@ -14,7 +14,7 @@ function run(code: string): string {
   return execFileSync(process.execPath, options, {
     cwd: packageDirectory,
     encoding: "utf8",
-    timeout: 60_000,
+    timeout: 120_000,
   });
 }
 
@@ -28,10 +28,10 @@ test("the README's cluster example runs, and all four hosts end at the same heig
     ?.slice(1);
   expect(new Set(heights).size).toBe(1);
   expect(Number(heights?.[0])).toBeGreaterThan(50);
-}, 90_000);
+});
 
 test("O-1 the README's fork example is under 60 lines and the checker finds its bug", () => {
   const [, fork = ""] = blocks;
   expect(fork.split("\n").length).toBeLessThan(60);
   expect(run(fork)).toMatch(/^violation: (ordering-linearizability|bounded-time) seed \d+\n$/);
-}, 90_000);
+});

@@ -28,13 +28,13 @@ import {
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, expect, test, vi } from "vitest";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
+import { until } from "../p2p/nodes.ts";
 import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
 
 const N = 4;
 const ROOT = toDigest(new Uint8Array(32).fill(1));
 const GENESIS = toDigest(new Uint8Array(32).fill(2));
-const TIMEOUT_MS = 15_000;
 
 /** Every submitted transaction, so that validators can fetch the bodies that they miss. */
 const submitted = new Map<string, { readonly bytes: Uint8Array; readonly validUntil: Nanos }>();
@@ -155,14 +155,6 @@ function createValidators(): readonly TestValidator[] {
   });
   for (const validator of created) validator.others = created.filter((it) => it !== validator);
   return created;
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  const end = performance.now() + TIMEOUT_MS;
-  while (!condition()) {
-    if (performance.now() > end) throw new Error("timed out waiting for the condition");
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }
 
 function submit(count: number, name: string): void {

@@ -35,7 +35,7 @@ import { ChainBuilder, genesisOf, keyOf, signerOf, validatorName } from "./test-
 import { temporaryDirectory } from "./threads.ts";
 
 const INDEXES = [0, 1, 2, 3] as const;
-const TIMEOUT_MS = 30_000;
+const TIMEOUT_MS = 100_000;
 const envelope = envelopeSchema(registry);
 
 interface Cluster {

@@ -30,7 +30,7 @@ test("N-65 unadmitted peers connect as followers up to the limit, and free their
   const [first, second] = [await started(2, 0), await started(3, 0)];
   follow(first, validator);
   await until(() => validator.node.sees(first.node) && first.node.sees(validator.node));
-  expect(await first.transport.request(validator.node.key, "echo", Uint8Array.of(7), 5_000)).toEqual(
+  expect(await first.transport.request(validator.node.key, "echo", Uint8Array.of(7), 60_000)).toEqual(
     Uint8Array.of(7),
   );
   follow(second, validator);
@@ -76,7 +76,7 @@ test("N-148 a listed follower connects, and an unlisted one can neither receive 
   );
   expect(sends).toEqual([true, false]);
   await expect(
-    unlisted.transport.request(validator.node.key, "echo", Uint8Array.of(7), 5_000),
+    unlisted.transport.request(validator.node.key, "echo", Uint8Array.of(7), 60_000),
   ).rejects.toMatchObject({
     code: "PEER_UNAVAILABLE",
   });

@@ -277,21 +277,23 @@ describe("signing guard", () => {
     guard.append(record);
     guard.whenDurable(() => seen.push(existsSync(signed())));
     expect(existsSync(signed())).toBe(false);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await new Promise<void>((resolve) => guard.whenDurable(resolve));
     expect(seen).toEqual([true]);
     expect(statSync(signed()).mode & 0o777).toBe(0o600);
   });
 
   test("N-12, S-3 a validator that has signed cannot start with an empty WAL", async () => {
-    guardOf(new MemoryWal()).append(record);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    const guard = guardOf(new MemoryWal());
+    guard.append(record);
+    await new Promise<void>((resolve) => guard.whenDurable(resolve));
     expect(() => guardOf(new MemoryWal())).toThrow("must not sign again");
     expect(() => guardOf(new MemoryWal(), [record])).not.toThrow();
   });
 
   test("N-12 a follower writes no marker and can start with an empty WAL", async () => {
-    guardOf(new MemoryWal(), [], false).append(record);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    const guard = guardOf(new MemoryWal(), [], false);
+    guard.append(record);
+    await new Promise<void>((resolve) => guard.whenDurable(resolve));
     expect(existsSync(signed())).toBe(false);
     expect(() => guardOf(new MemoryWal(), [], false)).not.toThrow();
   });
@@ -312,7 +314,8 @@ describe("signing guard", () => {
 
   test("N-12 a crash before the first record is durable still allows a first start", () => {
     const log = new MemoryWal();
-    guardOf(log).append(record);
+    const guard = guardOf(log);
+    guard.append(record);
     log.crash();
     expect(() => guardOf(new MemoryWal())).not.toThrow();
     cpSync(at("genesis.json"), signed());

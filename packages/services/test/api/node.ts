@@ -50,6 +50,8 @@ const envelope = envelopeSchema(registry);
 
 export const GENESIS = genesisOf();
 export const EUR = "EUR";
+/** The server measures parsing in wall time, so with the default a pause of the host could close connections. */
+export const TEST_LIMITS: ApiLimits = { ...API_LIMITS, receiveBurstMs: 60_000 };
 
 /** Stands in for the consensus thread. Submitted transactions wait until the test puts them in a block. */
 export class TestLoop implements NodeLink {
@@ -204,7 +206,7 @@ export async function startNode({
   onFinished = onTestFinished,
   ...settings
 }: TestNodeOptions = {}): Promise<TestNode> {
-  const limits = { ...API_LIMITS, ...limitOverrides };
+  const limits = { ...TEST_LIMITS, ...limitOverrides };
   const path = join(temporaryDirectory(onFinished), "chain");
   const executor = await openExecutor({ path, genesis, keepsHistory, ...(secret && { secret }) }, onFinished);
   const loop = new TestLoop(executor, new ChainBuilder(genesis, secret));

@@ -13,7 +13,7 @@ import {
 import { nativeHasher } from "@touchmark/core/native";
 import { laneHeaderOf } from "@touchmark/node/execution/lane-history";
 import { balances, participants, storeKey, toStateRoot, verifyProof } from "@touchmark/state";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { archivedOf, batchOf, keyOf, START, validatorName } from "../../../node/test/execution/test-chain.ts";
 import { call, EUR, hexTxid, payment, problem, startNode, type TestResponse, txidOf } from "./node.ts";
 
@@ -170,12 +170,15 @@ test("N-70 proofs of present and absent keys verify against the certified root",
 });
 
 test("N-70 a proof waits for its height to be certified, and times out with PROOF_PENDING", async () => {
-  const { loop, url } = await startNode({ limits: { linkMs: 300 } });
+  const { loop, server, url } = await startNode({ limits: { linkMs: 20 } });
   const block = loop.builder.block([payment(loop)]);
   await loop.execute(block);
   const key = bytesToHex(storeKey(balances, { account: loop.builder.idOf("Ada"), currency: EUR }));
   expect(await problem(call(url, `/v1/proofs/${key}`))).toBe("503 PROOF_PENDING");
+  Object.assign(server.service.limits, { linkMs: 60_000 });
+  const wait = vi.spyOn(server.finality, "waitForHeight");
   const waiting = call(url, `/v1/proofs/${key}`);
+  await expect.poll(() => wait).toHaveBeenCalled();
   await loop.final(block.block.height, block);
   expect(await waiting).toMatchObject({ status: 200, body: { height: block.block.height } });
 });

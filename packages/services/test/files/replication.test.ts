@@ -21,7 +21,8 @@ test("F-3 N-184 an upload reaches every validator, and a follower serves it with
   const bytes = randomFile(LARGE);
   const file = await network.publish(a, bytes);
   expect([a, b, c, d].map((it) => it.holds(file))).toEqual([true, true, true, true]);
-  expect(await follower.service.copies(file)).toEqual({ copies: 4, required: 2 });
+  // The count omits a peer that responds much later than the others.
+  await expect.poll(() => follower.service.copies(file)).toEqual({ copies: 4, required: 2 });
   expect(contentOf(await follower.download(file))).toEqual(contentOf(bytes));
   const range = { start: 5, end: CHUNK_BYTES + 9 };
   expect(contentOf(await follower.download(file, range))).toEqual(contentOf(bytes.slice(5, range.end)));
@@ -254,7 +255,8 @@ test("N-188 a blocked file is deleted and neither fetched nor served, until it i
   expect(
     await b.service.servePeer(encode(fileRequest, { kind: "read", file, offset: 0, length: 10 })),
   ).toBeUndefined();
-  expect(await a.service.copies(file)).toMatchObject({ copies: 3 });
+  // The count omits a peer that responds much later than the others.
+  await expect.poll(() => a.service.copies(file)).toMatchObject({ copies: 3 });
   await b.sweep();
   expect([b.holds(file), await b.service.readByDigest(digest, 10)]).toEqual([false, undefined]);
   expect(new BlockList(b.settings.blockList).has(digest)).toBe(true);

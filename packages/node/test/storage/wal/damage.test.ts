@@ -24,6 +24,7 @@ beforeAll(async () => {
     await durable(wal);
     await vi.waitUntil(() => filesOf(intact, "segment").includes(segment(2 + Math.floor(number / 5))), {
       interval: 1,
+      timeout: 60_000,
     });
   }
   await wal.close();

@@ -46,13 +46,16 @@ test("N-30, N-381 records appended in one event loop iteration, or during a writ
 
 test("N-30 data that no callback waits for is written with the next commit or after a delay", async () => {
   const { wal, writes } = await watchedWal();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
   wal.append(recordOf(1));
   await nextTurn();
   wal.append(recordOf(2));
   await durable(wal);
   expect(writes.length).toBe(1);
   wal.append(recordOf(3));
-  await vi.waitUntil(() => writes.length === 2);
+  vi.runAllTimers();
+  await expect.poll(() => writes.length).toBe(2);
   await wal.close();
   expect(writes.length).toBe(2);
 });
@@ -197,7 +200,7 @@ test("N-32 after a disk failure, the WAL reports it once, runs no callbacks and 
   disk.failure = "ENOSPC";
   wal.append(recordOf(2));
   wal.whenDurable(acknowledge);
-  await vi.waitUntil(() => failures.length > 0, { interval: 1 });
+  await expect.poll(() => failures.length, { interval: 1 }).toBeGreaterThan(0);
   disk.failure = undefined;
   const position = wal.append(recordOf(3));
   expect(wal.append(recordOf(4))).toBeGreaterThan(position);

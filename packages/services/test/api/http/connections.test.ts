@@ -4,7 +4,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { issueCertificate } from "../../../../node/test/config/certificate.ts";
 import { temporaryDirectory } from "../../../../node/test/execution/threads.ts";
 import { HttpServer, type HttpSettings } from "../../../src/api/http/http-server.ts";
-import { API_LIMITS, type ApiLimits } from "../../../src/api/limits.ts";
+import type { ApiLimits } from "../../../src/api/limits.ts";
+import { TEST_LIMITS } from "../node.ts";
 import { EVENTUALLY, head, openRaw, type RawConnection, statusOf, TLS_RECORD_START } from "./raw-http.ts";
 
 const [A, B, C, D] = ["127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5"];
@@ -16,7 +17,7 @@ const LARGE_BYTES = 12_000_000;
 async function startServer(limits: Partial<ApiLimits>, settings: HttpSettings = {}) {
   const server = await HttpServer.create({
     ...settings,
-    limits: { ...API_LIMITS, ...limits },
+    limits: { ...TEST_LIMITS, ...limits },
     onFailure: (error) => expect.unreachable(`${error}`),
   });
   onTestFinished(() => server.close());
@@ -80,7 +81,8 @@ test("N-141 a connection that times out is closed even if the client keeps its s
 test("N-141 a connection is closed if the client stops reading the response", async () => {
   const { port, untilOpen } = await startServer({ idleMs: 100 });
   const connection = await openRaw(port, A, head("GET /endless"));
-  await new Promise((resolve) => connection.socket.once("data", resolve));
+  // On a slow host, the connection can time out before the response starts.
+  await expect.poll(() => connection.received !== "" || connection.isClosed, EVENTUALLY).toBe(true);
   connection.socket.pause();
   await untilOpen(0);
 });

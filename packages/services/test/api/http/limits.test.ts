@@ -78,7 +78,7 @@ test("N-73 an oversized body is rejected with or without Content-Length", async 
 });
 
 test("N-73 oversized, malformed and slow headers get a problem document", async () => {
-  const { server, url } = await startNode({ limits: { receiveMs: 300 } });
+  const { server, url } = await startNode();
   const { port } = server;
   const long = await sendRaw(
     port,
@@ -87,7 +87,10 @@ test("N-73 oversized, malformed and slow headers get a problem document", async 
   expect(long).toMatch(/^HTTP\/1\.1 431 HEADERS_TOO_LARGE\r\ncontent-type: application\/problem\+json/);
   expect(long).toContain('"code":"HEADERS_TOO_LARGE"');
   expect(await sendRaw(port, "GET\r\n\r\n")).toContain('"code":"REQUEST_MALFORMED"');
-  expect(await sendRaw(port, "GET /v1/status HTTP/1.1\r\nhost:")).toContain('"code":"REQUEST_TIMEOUT"');
+  const strict = await startNode({ limits: { receiveMs: 100 } });
+  expect(await sendRaw(strict.server.port, "GET /v1/status HTTP/1.1\r\nhost:")).toContain(
+    '"code":"REQUEST_TIMEOUT"',
+  );
   expect(await call(url, "/v1/blocks")).toMatchObject({ status: 200 });
 });
 
@@ -161,15 +164,27 @@ test("N-73 concurrent requests per client are limited until earlier ones complet
 test("N-73 a waiter is cleaned up after its client disconnects", async () => {
   const { loop, server, url } = await startNode({ limits: { waitMs: 200 } });
   const controller = new AbortController();
+  // Polling could miss the waiter, which lasts only `waitMs`.
+  const waiting: number[] = [];
+  const watch = server.finality.watch.bind(server.finality);
+  server.finality.watch = (pending) => {
+    const started = watch(pending);
+    return {
+      wait(...args) {
+        const ends = started.wait(...args);
+        waiting.push(server.finality.waiting);
+        controller.abort();
+        return ends;
+      },
+    };
+  };
   const aborted = call(url, "/v1/transactions?wait=final", {
     method: "POST",
     body: new Uint8Array(payment(loop)),
     headers: { "content-type": "application/octet-stream" },
     signal: controller.signal,
   }).catch(() => "gone");
-  await expect.poll(() => server.finality.waiting).toBe(1);
-  controller.abort();
-  expect(await aborted).toBe("gone");
+  expect([await aborted, waiting]).toEqual(["gone", [1]]);
   await expect.poll(() => server.finality.waiting).toBe(0);
 });
 
