@@ -87,7 +87,12 @@ export default defineConfig({
     allowOnly: false,
     reporters: ["default", "./scripts/summary-reporter.ts"],
     projects: [
-      project("unit", 120_000, { include: UNIT, exclude: [...SIM, ...INTEGRATION, LONG] }),
+      project("unit", 120_000, {
+        include: UNIT,
+        exclude: [...SIM, ...INTEGRATION, LONG],
+        // The passkey library probes experimental Web Crypto algorithms, and Node prints a warning for each.
+        execArgv: ["--disable-warning=ExperimentalWarning"],
+      }),
       project("sim", 120_000, { include: SIM, exclude: [...INTEGRATION, LONG] }),
       project("integration", 600_000, { ...REAL_PROCESSES, include: INTEGRATION, exclude: [LONG, WEB] }),
       project("web", 300_000, { ...BROWSER, include: [WEB] }),
