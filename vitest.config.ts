@@ -85,7 +85,8 @@ export default defineConfig({
     passWithNoTests: true,
     // A focused test would skip all others and still pass.
     allowOnly: false,
-    reporters: ["default", "./scripts/summary-reporter.ts"],
+    // Lists only failed tests. It keeps console output, because that says which third-party data is absent.
+    reporters: [["minimal", { silent: false }], "./scripts/summary-reporter.ts"],
     projects: [
       project("unit", 120_000, {
         include: UNIT,

@@ -3,6 +3,7 @@ import { join, relative } from "node:path";
 import type { Reporter, TestModule, Vitest } from "vitest/node";
 
 const SLOWEST_SHOWN = 10;
+const PROGRESS_LINES_MAX = 20;
 
 interface FileTime {
   readonly project: string;
@@ -27,7 +28,8 @@ function recordTimes(directory: string, times: readonly FileTime[]): void {
 }
 
 /**
- * Records the time of every test file in `out/test-times`, and prints the slowest files.
+ * Prints the progress of a run. Records the time of every test file in `out/test-times`, and prints the
+ * slowest files.
  *
  * Prints `N passed, N failed, N skipped` as the last line, for CI systems to parse. The line is written on
  * process exit, so that it follows the output of the other reporters.
@@ -36,6 +38,8 @@ export default class SummaryReporter implements Reporter {
   private passed = 0;
   private failed = 0;
   private skipped = 0;
+  private files = 0;
+  private finishedFiles = 0;
   private root = "";
   private slowest: readonly FileTime[] = [];
 
@@ -49,6 +53,18 @@ export default class SummaryReporter implements Reporter {
         process.stdout.write(`Slowest files (all are in out/test-times):\n${lines.join("")}\n`);
       process.stdout.write(`${this.passed} passed, ${this.failed} failed, ${this.skipped} skipped\n`);
     });
+  }
+
+  onTestRunStart(files: readonly unknown[]): void {
+    this.files = files.length;
+    this.finishedFiles = 0;
+  }
+
+  onTestModuleEnd(): void {
+    this.finishedFiles++;
+    if (this.finishedFiles % Math.ceil(this.files / PROGRESS_LINES_MAX) > 0) return;
+    const seconds = process.uptime().toFixed(0);
+    process.stdout.write(`Finished ${this.finishedFiles} of ${this.files} test files in ${seconds} s\n`);
   }
 
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {

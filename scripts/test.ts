@@ -8,6 +8,7 @@ const HELP = `Usage: pnpm test [vitest arguments]               unit, vector and
        pnpm test:long [vitest arguments]          unit and browser tests with full sample sizes, and *.long.test.ts
 
 Arguments are passed to vitest, for example part of a file path, or -t "part of a test name".
+Only failed tests are listed. Add --reporter=verbose to list all tests.
 Temporary files go to /dev/shm if it is large enough. Set TMPDIR to choose another directory.
 The last line counts the passed, failed and skipped tests. A run without any test fails.
 `;

@@ -7,7 +7,7 @@ const PASSING = 'test("passes", () => {});\n';
 
 /** Runs fixture test files with the real reporter. */
 function runFiles(files: Readonly<Record<string, string>>) {
-  const reporters = ["--reporter=default", `--reporter=${join(ROOT, "scripts/summary-reporter.ts")}`];
+  const reporters = ["--reporter=minimal", `--reporter=${join(ROOT, "scripts/summary-reporter.ts")}`];
   const directory = writeFixture(files);
   const args = ["run", "--root", directory, "--globals", "--passWithNoTests", ...reporters];
   return { directory, ...runGate("vitest", args, directory) };
@@ -19,13 +19,14 @@ function runSuite(files: Readonly<Record<string, string>>) {
   return { code, lastLine: stdout.trimEnd().split("\n").at(-1) };
 }
 
-test("a run records the time of each file, prints the slowest and ends with the counts", () => {
+test("a run prints its progress, records the time of each file, prints the slowest and ends with the counts", () => {
   const skipped = joined("test.sk", 'ip("is skipped", () => {});\n');
   const { code, stdout, directory } = runFiles({
     "a.test.ts": PASSING + skipped,
     "b.test.ts": PASSING + PASSING,
   });
   expect(code).toBe(0);
+  expect(stdout).toContain("Finished 1 of 2 test files");
   expect(stdout).toMatch(
     /Slowest files.*\n( +[\d.]+ s {2}[ab]\.test\.ts\n){2}\n3 passed, 0 failed, 1 skipped\n$/,
   );

@@ -15,10 +15,13 @@ import { genesisParameter } from "@touchmark/client";
 import {
   Actors,
   createDevnet,
+  DevnetChannel,
   DevnetServers,
+  DevnetService,
   existingDevnet,
   nodeHome,
   nodeInitialiser,
+  serviceUrl,
   setUp,
 } from "@touchmark/devnet";
 import { expect, inject, vi } from "vitest";
@@ -121,10 +124,18 @@ export class TestDevnet {
   }
 
   /** Runs the chain in this process, without consensus. It has no log, metrics or admin socket. */
-  async startInProcess(): Promise<void> {
+  async startInProcess(env = this.nodeEnv): Promise<void> {
     const { devnet } = this.actors;
     const homes = devnet.keys.map((_, index) => nodeHome(devnet, index));
-    this.chain = await InProcessChain.start(homes, this.nodeEnv, (cleanup) => this.cleanups.push(cleanup));
+    this.chain = await InProcessChain.start(homes, env, (cleanup) => this.cleanups.push(cleanup));
+  }
+
+  /** Like `startInProcess`, with the service that gives the web app the participants' keys. */
+  async startForBrowser(): Promise<void> {
+    const service = new DevnetService(this.actors, new DevnetChannel(realNodeHost(), this.actors));
+    await service.listen();
+    this.cleanups.push(() => service.close());
+    await this.startInProcess({ TOUCHMARK_WEB_DEVNET_SERVICE: serviceUrl(this.actors.devnet) });
   }
 
   /** Runs `touchmark devnet` with these flags, which starts node processes. Returns its output so far. */
@@ -256,6 +267,13 @@ export async function privateDevnet(...args: Parameters<typeof stoppedDevnet>): 
 export async function inProcessDevnet(...args: Parameters<typeof stoppedDevnet>): Promise<TestDevnet> {
   const devnet = await stoppedDevnet(...args);
   await devnet.startInProcess();
+  return devnet;
+}
+
+/** Like `inProcessDevnet`, for a test of the web app. Stop it afterwards. */
+export async function browserDevnet(chain?: ChainName): Promise<TestDevnet> {
+  const devnet = await stoppedDevnet(chain);
+  await devnet.startForBrowser();
   return devnet;
 }
 

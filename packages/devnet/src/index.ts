@@ -21,6 +21,7 @@ export {
   openDevnet,
   openFollower,
   openTestnet,
+  serviceUrl,
   testBankUrl,
   webUrl,
 } from "./devnet-home.ts";

@@ -13,7 +13,7 @@ import { afterAll, expect, test } from "vitest";
 import { answersFor } from "../../../packages/web/test/forms/answers.ts";
 import { Screen } from "../../../packages/web/test/forms/screen.ts";
 import { checkGeneratedForm, hasGeneratedForm } from "../../../packages/web/test/forms/variants.ts";
-import { privateDevnet } from "../../support/devnet.ts";
+import { browserDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { silentIo } from "../channels/support/channel-network.ts";
 import { checkLayout, VIEWS } from "./support/accessibility.ts";
@@ -26,7 +26,7 @@ import { CHANNEL_PAGES, PAGES, readPage } from "./support/pages.ts";
 const TITLE = "Confidential winch";
 const SERIAL = "WINCH-1";
 
-const devnet = await privateDevnet();
+const devnet = await browserDevnet();
 // A node rejects the TOUCHMARK_ variables of the test run.
 const supply = new DevnetChannel({ ...silentIo(devnet.home), env: {} }, devnet.actors, { size: 1 });
 afterAll(() => supply.stop().finally(() => devnet.stop()));

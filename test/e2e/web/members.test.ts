@@ -7,7 +7,7 @@ import { createPart } from "@touchmark/tasks/parts";
 import { createBatch } from "@touchmark/tasks/production";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
-import { privateDevnet } from "../../support/devnet.ts";
+import { browserDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { goTo, openBrowser } from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";
@@ -21,7 +21,7 @@ import {
 } from "./support/membership.ts";
 import { demoPaths, PAGES, readPage } from "./support/pages.ts";
 
-const devnet = await privateDevnet("manufacturing", "members");
+const devnet = await browserDevnet("manufacturing");
 afterAll(() => devnet.stop());
 const pathOf = await demoPaths(devnet.actors);
 

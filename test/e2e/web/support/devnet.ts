@@ -8,13 +8,13 @@ import { resolve, type TaskClient } from "@touchmark/tasks";
 import { createDesign, type DesignOptions } from "@touchmark/tasks/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
 import { acceptOrder, createOrder, type OrderTerms, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
-import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
+import { browserDevnet, type TestDevnet } from "../../../support/devnet.ts";
 
 let shared: Promise<TestDevnet> | undefined;
 
 /** A devnet with the records of the manufacturing demo. Files share it, so a test must choose names of its own. */
 export function webDevnet(): Promise<TestDevnet> {
-  shared ??= privateDevnet("manufacturing");
+  shared ??= browserDevnet("manufacturing");
   return shared;
 }
 
