@@ -45,3 +45,52 @@ jobs:
         if: matrix.part != 'check'
         run: node scripts/test-data.ts
       - run: bash .ci/run ${{ matrix.part }}
+
+  # The jobs below have never run. When one passes, update "Supported platforms" in docs/guide/install.md and the README.
+  platform:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: Linux arm64, runner: ubuntu-24.04-arm }
+          - { name: macOS, runner: macos-15 }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npx -y pnpm install --frozen-lockfile
+      - run: npx -y pnpm start --exit
+      - run: npx -y pnpm test
+
+  windows:
+    name: Windows (CLI and SDK)
+    runs-on: windows-2025
+    defaults:
+      run:
+        shell: bash
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npx -y pnpm install --frozen-lockfile
+      - name: Test the SDK
+        run: >-
+          npx -y pnpm test compatibility/platforms packages/core/test client/test/light
+          client/test/{http,sign-in,sqlite,submit,transaction}.test.ts
+      - name: Create a key and a genesis with the CLI, and read the key
+        env:
+          TOUCHMARK_PASSPHRASE: insecure test passphrase
+        run: |
+          npx -y pnpm touchmark key create ada
+          npx -y pnpm touchmark key show ada
+          npx -y pnpm touchmark node genesis create "$RUNNER_TEMP/genesis.json" --name mint

@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { createDirectory } from "./files.ts";
+import { canSyncDirectories, createDirectory } from "./files.ts";
 
 export function hasCode(error: unknown, code: string): boolean {
   return error instanceof Error && "code" in error && error.code === code;
@@ -21,7 +21,12 @@ export function writeDurably(path: string, text: string): void {
     closeSync(file);
   }
   renameSync(temporary, path);
-  // Sync the directory to make the rename durable.
+  syncDirectory(directory);
+}
+
+/** Makes created, renamed and removed entries durable. */
+export function syncDirectory(directory: string): void {
+  if (!canSyncDirectories()) return;
   const handle = openSync(directory, "r");
   try {
     fsyncSync(handle);

@@ -15,9 +15,8 @@ import {
 } from "@touchmark/client/files";
 import { passphraseIdentity, passphraseRecipient } from "./age-passphrase.ts";
 import { writeDurably } from "./durable-files.ts";
-import { errnoOf, KeyFileError } from "./files.ts";
+import { errnoOf, KeyFileError, requireOwnerOnlyKey } from "./files.ts";
 
-const GROUP_AND_OTHER_BITS = 0o077;
 const ARMOR_START = "-----BEGIN AGE ENCRYPTED FILE-----";
 
 /** The encryption key file that belongs to a signing key file: `mia.json` has `mia.encryption.txt`. */
@@ -30,8 +29,7 @@ async function readText(path: string): Promise<string> {
   try {
     const handle = await open(path, "r");
     try {
-      if (((await handle.stat()).mode & GROUP_AND_OTHER_BITS) !== 0)
-        throw new KeyFileError("KEY_FILE_PERMISSIONS", { path });
+      requireOwnerOnlyKey(path, (await handle.stat()).mode);
       return (await handle.readFile("utf8")).trim();
     } finally {
       await handle.close();

@@ -50,6 +50,7 @@ const MESSAGES = {
 
 const OWNER_ONLY = 0o600;
 const OWNER_ONLY_DIRECTORY = 0o700;
+const GROUP_AND_OTHER_BITS = 0o077;
 
 export type KeyFileCode = keyof typeof MESSAGES;
 
@@ -78,6 +79,12 @@ export class KeyFileError extends Error {
 /** The code of a Node system error, such as ENOENT. */
 export function errnoOf(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
+}
+
+/** Windows protects files with access control lists, and reports every file's mode as readable by all. */
+export function requireOwnerOnlyKey(path: string, mode: number): void {
+  if (process.platform !== "win32" && (mode & GROUP_AND_OTHER_BITS) !== 0)
+    throw new KeyFileError("KEY_FILE_PERMISSIONS", { path });
 }
 
 /** Creates the file before computing its contents. Fails if it exists, so it also works as a lock. */
@@ -110,8 +117,14 @@ export function createDirectory(path: string): void {
   }
 }
 
+/** On Windows, syncing a directory that is open for reading fails with EPERM. */
+export function canSyncDirectories(): boolean {
+  return process.platform !== "win32";
+}
+
 /** Makes the file's directory entry durable. */
 export async function syncParentDirectory(path: string): Promise<void> {
+  if (!canSyncDirectories()) return;
   const directory = await open(dirname(path), "r");
   try {
     await directory.sync();

@@ -14,7 +14,7 @@ export { passphraseIdentity, passphraseRecipient } from "./age-passphrase.ts";
 export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";
 export { directorySpool } from "./directory-spool.ts";
-export { hasCode, writeDurably } from "./durable-files.ts";
+export { hasCode, syncDirectory, writeDurably } from "./durable-files.ts";
 export {
   addEncryptionKey,
   currentEncryptionKey,

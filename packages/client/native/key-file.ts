@@ -15,7 +15,7 @@ import {
 } from "@touchmark/client/keys";
 import { bytesToHex, type SecretKey, type Signer } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
-import { createJsonFile, errnoOf, KeyFileError, syncParentDirectory } from "./files.ts";
+import { createJsonFile, errnoOf, KeyFileError, requireOwnerOnlyKey, syncParentDirectory } from "./files.ts";
 import {
   type HsmKeyOrigin,
   type HsmLocation,
@@ -25,8 +25,6 @@ import {
   provisionHsmKey,
 } from "./hsm-key.ts";
 import { HSM_KEY_FILE_VERSION, type HsmKeyFile, parseHsmKeyFile, pinContextOf } from "./hsm-key-file.ts";
-
-const GROUP_AND_OTHER_BITS = 0o077;
 
 const NATIVE: KeyFileCrypto = {
   signerOf: nativeSigner,
@@ -49,7 +47,7 @@ async function readFile(path: string): Promise<KeyFile | HsmKeyFile> {
   try {
     handle = await open(path, "r");
     const { size, mode } = await handle.stat();
-    if ((mode & GROUP_AND_OTHER_BITS) !== 0) throw new KeyFileError("KEY_FILE_PERMISSIONS", { path });
+    requireOwnerOnlyKey(path, mode);
     if (size > KEY_FILE_BYTES_MAX) throw new KeyFileError("KEY_FILE_FORMAT", { path });
     text = await handle.readFile("utf8");
   } catch (error) {

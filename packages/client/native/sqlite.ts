@@ -42,6 +42,8 @@ export class Sqlite {
     this.connection = new (loadSqlite().DatabaseSync)(path, { readOnly });
     this.readBigInts = readBigInts;
     try {
+      // Without this, a commit on macOS can stay in the drive's cache. Other systems ignore it.
+      this.define("PRAGMA fullfsync = ON");
       this.define(setup);
     } catch (error) {
       this.close();

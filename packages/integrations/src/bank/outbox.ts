@@ -6,33 +6,14 @@
  * ledger accepts only one lock, so no marker that is created later can match it (BK-4).
  */
 import { randomBytes } from "node:crypto";
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  truncateSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createDirectory } from "@touchmark/client/native";
+import { createDirectory, syncDirectory } from "@touchmark/client/native";
 import { bytesToHex, DIGEST_BYTES, type Digest, hexToBytes, type Id, toDigest } from "@touchmark/core";
 import { paymentIdOf } from "@touchmark/tasks/payments";
 
 /** The bank's software may run as another user of the same group. */
 const FILE_MODE = 0o640;
-
-function syncDirectory(path: string): void {
-  const handle = openSync(path, "r");
-  try {
-    fsyncSync(handle);
-  } finally {
-    closeSync(handle);
-  }
-}
 
 export function newLockId(): Digest {
   return toDigest(Uint8Array.from(randomBytes(DIGEST_BYTES)));

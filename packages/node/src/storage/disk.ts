@@ -24,7 +24,7 @@ export const SECTOR_BYTES = 512;
 /**
  * - `read`: the file must exist.
  * - `write`: creates the file if it is missing. Writes are durable after `sync`.
- * - `write-through`: the file must exist. Each write is durable when it completes (O_DSYNC).
+ * - `write-through`: the file must exist. Each write is durable when it completes.
  */
 export type OpenMode = "read" | "write" | "write-through";
 
@@ -64,11 +64,21 @@ const OPEN_FLAGS: Readonly<Record<OpenMode, number>> = {
   "write-through": constants.O_RDWR | constants.O_DSYNC,
 };
 
+/**
+ * On macOS, O_DSYNC and the system's fsync leave data in the drive's cache. Node's sync calls use F_FULLFSYNC
+ * there, which flushes that whole cache.
+ */
+export function needsDriveFlush(): boolean {
+  return process.platform === "darwin";
+}
+
 class LocalFile implements DiskFile {
   private readonly descriptor: number;
+  private readonly syncsEachWrite: boolean;
 
   constructor(path: string, mode: OpenMode) {
     this.descriptor = openSync(path, OPEN_FLAGS[mode], 0o600);
+    this.syncsEachWrite = mode === "write-through" && needsDriveFlush();
   }
 
   size(): number {
@@ -93,13 +103,14 @@ class LocalFile implements DiskFile {
   write(bytes: Uint8Array, position: number): void {
     for (let done = 0; done < bytes.length; )
       done += writeSync(this.descriptor, bytes, done, bytes.length - done, position + done);
+    if (this.syncsEachWrite) fdatasyncSync(this.descriptor);
   }
 
   writeAsync(bytes: Uint8Array, position: number): Promise<void> {
     return new Promise((resolve, reject) => {
       write(this.descriptor, bytes, 0, bytes.length, position, (error, count) => {
         if (error !== null) reject(error);
-        else if (count === bytes.length) resolve();
+        else if (count === bytes.length) resolve(this.syncsEachWrite ? this.flush() : undefined);
         else resolve(this.writeAsync(bytes.subarray(count), position + count));
       });
     });
@@ -111,6 +122,10 @@ class LocalFile implements DiskFile {
 
   sync(): Promise<void> {
     countWork("synced_write");
+    return this.flush();
+  }
+
+  private flush(): Promise<void> {
     return new Promise((resolve, reject) => {
       fdatasync(this.descriptor, (error) => (error === null ? resolve() : reject(error)));
     });

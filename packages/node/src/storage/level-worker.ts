@@ -6,6 +6,7 @@ import { markLoaded } from "../runtime/child-loading.ts";
 import { syncPath } from "../runtime/durable-file.ts";
 import { countWork } from "../runtime/work-counters.ts";
 import { isDamage } from "./damage-reports.ts";
+import { needsDriveFlush } from "./disk.ts";
 import {
   type LevelReply,
   type LevelRequest,
@@ -52,6 +53,8 @@ async function writeAll(db: Database, writes: readonly Write[], sync: boolean): 
   }
   if (sync) countWork("synced_write");
   await batch.write({ sync });
+  // LevelDB 1.20 calls only the system's fsync.
+  if (sync && needsDriveFlush()) syncPath(db.location);
 }
 
 interface Page {
