@@ -2,27 +2,19 @@ import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
 import { Api } from "@touchmark/client";
 import { expect, inject, onTestFinished, test, vi } from "vitest";
 import { TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { scratchDirectory } from "../support/devnet.ts";
 import { claimPorts } from "../support/ports.ts";
-import { createIdentity, ENTRIES, FILES_ARCHIVE, RELEASES_DIRECTORY, recordedReleases } from "./releases.ts";
+import { createIdentity, FILES_ARCHIVE, RELEASES_DIRECTORY, recordedReleases, unpack } from "./releases.ts";
 
 const WAIT = { timeout: 240_000, interval: 200 };
-
-function unpack(release: string): (entry: keyof typeof ENTRIES) => string {
-  const directory = scratchDirectory();
-  const input = brotliDecompressSync(readFileSync(join(RELEASES_DIRECTORY, release, FILES_ARCHIVE)));
-  execFileSync("tar", ["--extract", "--no-same-owner"], { cwd: directory, input });
-  return (entry) => join(directory, ENTRIES[entry]);
-}
 
 test.each(recordedReleases())(
   "the files of release %s can be read, and its chain continues",
   async (release) => {
-    const path = unpack(release);
+    const path = unpack(join(RELEASES_DIRECTORY, release, FILES_ARCHIVE), scratchDirectory());
     const home = ["--home", path("home")];
     const genesis = join(path("home"), "config/genesis.json");
     const user = new TestUser(inject("runDirectory"));

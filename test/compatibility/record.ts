@@ -1,87 +1,52 @@
-/** `pnpm record-release`: records the interfaces and the files of this minor release, for later releases to test. */
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
-import { brotliCompressSync, constants } from "node:zlib";
-import { Api, op } from "@touchmark/client";
-import { Amount } from "@touchmark/core";
-import { Actors, existingDevnet } from "@touchmark/devnet";
-import { interfaceNames } from "./interfaces.ts";
-import {
-  CANDIDATE,
-  CURRENT_RELEASE,
-  createIdentity,
-  ENTRIES,
-  FILES_ARCHIVE,
-  INTERFACES_FILE,
-  RELEASES_DIRECTORY,
-} from "./releases.ts";
+import { SUPPORTED_VERSION } from "@touchmark/state";
+import { recordChains } from "../../packages/state/test/replay/record.ts";
+import { recordRelease } from "./record-release.ts";
+import { CURRENT_RELEASE, RELEASES_DIRECTORY, releasedFixtures } from "./releases.ts";
 
-const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
-const PORT_BASE = 17_700;
-const API_URL = `http://127.0.0.1:${PORT_BASE + 2}`;
-const ARCHIVE_BYTES_MAX = 2 ** 30;
-/** A snapshot needs a checkpoint, and the first one is at height 1,000 (S-8). */
-const HEIGHT_AFTER_CHECKPOINT = 1_010;
+const HELP = `Usage: pnpm record [PART...]
 
-async function payUntilCheckpoint(home: string): Promise<void> {
-  const actors = new Actors(existingDevnet(home), new AbortController().signal);
-  const api = new Api({ url: API_URL });
-  const payment = op("pay.transfer", { to: actors.account("mia"), currency: "EUR", amount: Amount.of(1) });
-  for (let at = 0; (await api.status()).finalHeight < HEIGHT_AFTER_CHECKPOINT; at++)
-    await (await actors.once("cy", `payment-${at}`)).submit("payment", at, () => [payment]);
+Records the test fixtures again, except those of release 1.0 or later. The default is every part:
+  vectors   the golden.json files and Vitest snapshots
+  chains    the random walks and the stories' state roots
+  release   the interface names, and a node's home, backup and snapshot (needs age and tar)`;
+
+/** Filters for the test files that call `expectGolden` or have a Vitest snapshot. */
+const VECTOR_TESTS = ["golden.test.ts", "wire/wal-codec.test.ts"];
+
+const released = releasedFixtures(RELEASES_DIRECTORY, CURRENT_RELEASE, SUPPORTED_VERSION);
+
+function recordVectors(): void {
+  const script = join(import.meta.dirname, "../../scripts/test.ts");
+  // Two test files can write to the same golden.json.
+  const args = [script, ...VECTOR_TESTS, "--no-file-parallelism", "--update"];
+  const env = { ...process.env, TOUCHMARK_RECORD_GOLDEN: released.vectors ? "add" : "replace" };
+  if (spawnSync(process.execPath, args, { env, stdio: "inherit" }).status !== 0) process.exit(1);
 }
 
-/** Runs a demo on one validator, and returns a tar file with what the node and its commands wrote. */
-async function recordFiles(cwd: string): Promise<Uint8Array> {
-  const env = { PATH: process.env["PATH"] };
-  const touchmark = (line: string) =>
-    execFileSync(process.execPath, [TOUCHMARK, ...line.split(" ")], { cwd, env });
-  const flags = `--home . --validators 1 --port-base ${PORT_BASE} --no-servers --demo recall`.split(" ");
-  const devnet = spawn(process.execPath, [TOUCHMARK, "devnet", ...flags], {
-    cwd,
-    env,
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-  const exited = once(devnet, "exit");
-  try {
-    for await (const line of createInterface(devnet.stdout)) if (line.includes("Press Ctrl-C")) break;
-    const recipient = createIdentity(join(cwd, "identity"));
-    touchmark(`node backup --home ${ENTRIES.home} --to backup.age --recipient ${recipient}`);
-    execFileSync("age", ["--decrypt", "-i", "identity", "-o", ENTRIES.backup, "backup.age"], { cwd });
-    await payUntilCheckpoint(cwd);
-    const proof = touchmark(`chain proof get EUR --home . --node ${API_URL}`);
-    writeFileSync(join(cwd, ENTRIES.proof), proof);
-    touchmark(`node snapshot export --home ${ENTRIES.home} --to ${ENTRIES.snapshot}`);
-  } finally {
-    devnet.stdout.resume();
-    devnet.kill("SIGINT");
-    await exited;
-  }
-  const tar = ["--create", "--numeric-owner", ...Object.values(ENTRIES)];
-  return execFileSync("tar", tar, { cwd, maxBuffer: ARCHIVE_BYTES_MAX });
-}
+/** `release` is last, because its recording marks the other parts as released. */
+const PARTS: Readonly<Record<string, () => void | Promise<void>>> = {
+  vectors: recordVectors,
+  chains: () =>
+    released.chains
+      ? console.log(
+          `  Skipped: ledger version ${SUPPORTED_VERSION} is released. A changed rule needs a new one.`,
+        )
+      : recordChains(),
+  release: () =>
+    released.release
+      ? console.log(`  Skipped: ${CURRENT_RELEASE} is released. Raise the version in the manifests first.`)
+      : recordRelease(),
+};
 
-const directory = join(RELEASES_DIRECTORY, CURRENT_RELEASE);
-if (CURRENT_RELEASE !== CANDIDATE && existsSync(directory)) {
-  console.error(`Release ${CURRENT_RELEASE} is already recorded. Raise the version in the manifests first.`);
-  process.exit(2);
+const chosen = process.argv.slice(2);
+if (!chosen.every((it) => Object.hasOwn(PARTS, it))) {
+  console.log(HELP);
+  process.exit(chosen.includes("--help") ? 0 : 2);
 }
-const scratch = mkdtempSync(join(tmpdir(), "touchmark-record-"));
-try {
-  const files = await recordFiles(scratch);
-  const names = [...(await interfaceNames())].sort((a, b) => a.localeCompare(b, "en"));
-  rmSync(join(RELEASES_DIRECTORY, CANDIDATE), { recursive: true, force: true });
-  mkdirSync(directory, { recursive: true });
-  writeFileSync(
-    join(directory, FILES_ARCHIVE),
-    brotliCompressSync(files, { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } }),
-  );
-  writeFileSync(join(directory, INTERFACES_FILE), brotliCompressSync(names.join("\n")));
-  console.log(`Recorded release ${CURRENT_RELEASE}, with ${names.length} interface names.`);
-} finally {
-  rmSync(scratch, { recursive: true, force: true });
+for (const [name, record] of Object.entries(PARTS)) {
+  if (chosen.length > 0 && !chosen.includes(name)) continue;
+  console.log(`Recording the ${name}`);
+  await record();
 }

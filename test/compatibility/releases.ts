@@ -1,16 +1,19 @@
 import { execFileSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { brotliDecompressSync } from "node:zlib";
 import { RELEASE } from "@touchmark/node";
 
 /** A patch release changes no format, so only minor releases are recorded. */
 const MINOR_RELEASE = RELEASE.split(".").slice(0, 2).join(".");
 /** The candidates of a minor release share one recording, which each new recording replaces. */
-export const CANDIDATE = `${MINOR_RELEASE}-rc`;
+const CANDIDATE = `${MINOR_RELEASE}-rc`;
 export const CURRENT_RELEASE = RELEASE.includes(".0-rc.") ? CANDIDATE : MINOR_RELEASE;
 export const RELEASES_DIRECTORY = join(import.meta.dirname, "releases");
 /** The lines of `interfaceNames`, compressed with Brotli. */
 export const INTERFACES_FILE = "interfaces.txt.br";
+/** The latest ledger version that the release supports. */
+export const LEDGER_VERSION_FILE = "ledger-version.txt";
 /** A tar file, compressed with Brotli. It has the entries below. */
 export const FILES_ARCHIVE = "files.tar.br";
 export const ENTRIES = {
@@ -24,6 +27,31 @@ export const ENTRIES = {
 
 export function recordedReleases(): readonly string[] {
   return readdirSync(RELEASES_DIRECTORY);
+}
+
+/** False for the recording of a candidate or of a version before 1.0, whose formats can still change. */
+export function isReleased(recording: string): boolean {
+  return /^[1-9]\d*\.\d+$/.test(recording);
+}
+
+/** Which fixtures a recorded release depends on. `pnpm record` must not replace them. */
+export function releasedFixtures(directory: string, release: string, ledgerVersion: number) {
+  const released = readdirSync(directory).filter(isReleased);
+  const versions = released.map((it) =>
+    Number(readFileSync(join(directory, it, LEDGER_VERSION_FILE), "utf8")),
+  );
+  return {
+    vectors: released.length > 0,
+    chains: versions.some((it) => it >= ledgerVersion),
+    release: released.includes(release),
+  };
+}
+
+/** Unpacks a `FILES_ARCHIVE`, and returns a function that gives the path of each entry. */
+export function unpack(archive: string, directory: string): (entry: keyof typeof ENTRIES) => string {
+  const input = brotliDecompressSync(readFileSync(archive));
+  execFileSync("tar", ["--extract", "--no-same-owner"], { cwd: directory, input });
+  return (entry) => join(directory, ENTRIES[entry]);
 }
 
 /** Writes a new `age` identity, and returns its recipient. */

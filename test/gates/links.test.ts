@@ -34,3 +34,13 @@ test("the home page, and so the site's sidebar, lists every guide and specificat
   const pages = PAGES.filter((it) => /^docs\/(?:start|guide|spec)\//.test(it));
   expect(pages.filter((it) => !listed.includes(it))).toEqual([]);
 });
+
+test("every source path in ARCHITECTURE.md exists", () => {
+  const paths = [...readPage("ARCHITECTURE.md").matchAll(/`([\w-]+\/[\w./-]+)`/g)].map(([, it = ""]) => it);
+  // `chain` is a directory of a node's data.
+  const sources = paths.filter((it) => !it.startsWith("chain/"));
+  const exists = (path: string) =>
+    [".", "packages", "packages/node/src"].some((it) => existsSync(join(ROOT, it, path)));
+  expect(sources).not.toEqual([]);
+  expect(sources.filter((it) => !exists(it))).toEqual([]);
+});

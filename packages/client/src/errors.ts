@@ -61,6 +61,10 @@ const MESSAGES = {
     "the saved validator set is damaged",
     "Delete it, and trust the current fingerprint from a validator's operator.",
   ],
+  FORMAT_UNSUPPORTED: [
+    "unsupported format",
+    "Use the version of Touchmark that created it, or start a new chain in a new directory.",
+  ],
   GENESIS_INVALID: ["invalid genesis", "Correct the input, or get the genesis file from a validator."],
   FILE_NOT_REGULAR: ["not a regular file", "Pass the path of a file, not of a directory, pipe or device."],
   FILE_CHANGED: [

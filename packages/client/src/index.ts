@@ -27,6 +27,7 @@ export {
   GenesisDraft,
   genesisParameter,
 } from "./genesis/genesis-draft.ts";
+export { requireGenesisFormat } from "./genesis-format.ts";
 export { Api, type ApiOptions, type Credentials, type ListingOptions, type Wait } from "./http/api.ts";
 export type { FetchResponse, TokenNeed, TokenSource } from "./http/authorizer.ts";
 export { BusyRetries, backoffMs, type RetryTimer, systemTimer } from "./http/backoff.ts";

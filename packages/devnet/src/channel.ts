@@ -27,6 +27,7 @@ import {
   devnetParameters,
   existingDevnet,
   nodeInitialiser,
+  requireFreePorts,
 } from "./devnet-home.ts";
 import { NodeProcesses } from "./node-processes.ts";
 import { PARTICIPANTS } from "./participants.ts";
@@ -107,6 +108,7 @@ export class DevnetChannel {
   private async open(): Promise<Actors> {
     const { host, main } = this;
     const devnet = this.exists ? existingDevnet(this.directory) : await this.create();
+    await requireFreePorts(devnet, []);
     const credentials = { signer: await main.signer("mia") };
     const nodes = new NodeProcesses(host, devnet, { main: main.devnet, credentials });
     this.nodes = nodes;

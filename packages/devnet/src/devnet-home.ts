@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { type DraftPlan, defaultGenesisTime, genesisParameter, InputError } from "@touchmark/client";
 import { newEncryptionKeyPair } from "@touchmark/client/files";
@@ -16,7 +18,7 @@ import {
   writeKeyFile,
 } from "@touchmark/client/native";
 import { bytesToHex, idToText, type Json, must, type SecretKey } from "@touchmark/core";
-import { ledgerSecretToText, type Role } from "@touchmark/state";
+import { genesisFormatMismatch, ledgerSecretToText, type Role } from "@touchmark/state";
 import {
   draftFromRequests,
   hasValidator,
@@ -25,6 +27,7 @@ import {
   signOperatorRequest,
 } from "@touchmark/tasks/governance";
 import { DevnetError } from "./errors.ts";
+import { listenOnLoopback } from "./listen.ts";
 import { PARTICIPANTS } from "./participants.ts";
 
 /** The values of a node's `api.access` setting. */
@@ -134,11 +137,28 @@ const SERVICE_PORT_OFFSETS = {
   maker: 14,
 } as const;
 
-export function servicePort(
-  { portBase }: Pick<Devnet, "portBase">,
-  name: keyof typeof SERVICE_PORT_OFFSETS,
-): number {
+export type ServiceName = keyof typeof SERVICE_PORT_OFFSETS;
+
+export function servicePort({ portBase }: Pick<Devnet, "portBase">, name: ServiceName): number {
   return portBase + SERVICE_PORT_OFFSETS[name];
+}
+
+/** A node listens for peers, API requests and metrics requests. */
+const NODE_PORT_OFFSETS = [1, 2, 3];
+
+/** Call this before creating a devnet, because its ports cannot change afterwards. */
+export async function requireFreePorts(
+  { portBase = DEFAULT_PORT_BASE, validators = DEFAULT_VALIDATORS }: DevnetPlan,
+  services: readonly ServiceName[],
+): Promise<void> {
+  const nodePorts = Array.from({ length: validators }, (_, index) =>
+    NODE_PORT_OFFSETS.map((offset) => portBase + PORT_STRIDE * index + offset),
+  );
+  for (const port of [...nodePorts.flat(), ...services.map((it) => servicePort({ portBase }, it))]) {
+    const server = createServer((socket) => socket.destroy());
+    await listenOnLoopback(server, port);
+    await once(server.close(), "close");
+  }
 }
 
 export function serviceUrl(devnet: Pick<Devnet, "portBase">): string {
@@ -168,7 +188,8 @@ export async function openDevnet(
   plan: DevnetPlan,
   initialise = nodeInitialiser(host),
 ): Promise<Devnet> {
-  if (existsSync(join(plan.directory, DEVNET_FILE))) return loadDevnet(plan);
+  const existing = findDevnet(plan);
+  if (existing !== undefined) return existing;
   if (existsSync(plan.directory) && existsSync(join(plan.directory, "nodes.new"))) {
     throw new InputError(
       `${plan.directory} contains a partly created devnet`,
@@ -178,6 +199,20 @@ export async function openDevnet(
   return await createDevnet(plan, initialise);
 }
 
+function requireFormat(directory: string): void {
+  const mismatch = genesisFormatMismatch(JSON.parse(readFileSync(join(directory, "genesis.json"), "utf8")));
+  if (mismatch !== undefined)
+    throw new InputError(
+      `cannot use the devnet in ${directory}: ${mismatch}`,
+      "To create a new devnet, move or delete the directory, or choose another with --home.",
+    );
+}
+
+/** The devnet in the plan's directory, if there is one. Throws if it differs from the plan. */
+export function findDevnet(plan: DevnetPlan): Devnet | undefined {
+  return existsSync(join(plan.directory, DEVNET_FILE)) ? loadDevnet(plan) : undefined;
+}
+
 function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
   const found: unknown = JSON.parse(readFileSync(join(directory, DEVNET_FILE), "utf8"));
   if (!isDevnet(found))
@@ -185,6 +220,7 @@ function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): De
       `${join(directory, DEVNET_FILE)} is corrupt`,
       "Delete the directory, or choose another with --home.",
     );
+  requireFormat(directory);
   const conflicts = (requested: number | undefined, actual: number) =>
     requested !== undefined && requested !== actual;
   if (conflicts(validators, found.validators) || conflicts(portBase, found.portBase)) {

@@ -6,6 +6,7 @@ export { publishCatalogue } from "./demos/catalogue.ts";
 export type { Demo, DemoOutput } from "./demos/demo.ts";
 export { runManufacturingDemo } from "./demos/manufacturing.ts";
 export { equipMaker, makeStock, publishProduct } from "./demos/products.ts";
+export { connectToDevnet, devnetStatus } from "./demos/running-devnet.ts";
 export {
   ACCESS_MODES,
   type Access,
@@ -14,6 +15,7 @@ export {
   createDevnet,
   type Devnet,
   existingDevnet,
+  findDevnet,
   mailViewerUrl,
   metricsUrl,
   nodeHome,
@@ -21,12 +23,15 @@ export {
   openDevnet,
   openFollower,
   openTestnet,
+  requireFreePorts,
+  type ServiceName,
   testBankUrl,
   webUrl,
 } from "./devnet-home.ts";
 export { fund, giveMoney } from "./faucet.ts";
 export { PREFIXES } from "./gtins.ts";
 export { emailedCode, mailTo, startMail } from "./mail.ts";
+export { nodeApi } from "./node-api.ts";
 export { NodeProcesses } from "./node-processes.ts";
 export { withOperatorApis } from "./operator-apis.ts";
 export { listedParticipants } from "./participants.ts";

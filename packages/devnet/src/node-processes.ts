@@ -40,7 +40,7 @@ interface ChannelNodes {
 
 /** Starts, monitors and stops a devnet's node processes. */
 export class NodeProcesses {
-  readonly apis: readonly Api[];
+  private readonly apis: readonly Api[];
   private readonly running: readonly NodeProcess[];
   private readonly devnet: Devnet;
   private readonly host: NodeHost;

@@ -1,12 +1,12 @@
-import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { Amount, bytesToHex, idToText } from "@touchmark/core";
 import { type Actors, accountId } from "./actors.ts";
 import type { DevnetChannel } from "./channel.ts";
 import { apiUrl, mailViewerUrl, serviceUrl } from "./devnet-home.ts";
-import { DevnetError } from "./errors.ts";
 import { giveMoney } from "./faucet.ts";
+import { listenOnLoopback } from "./listen.ts";
 import { listedParticipants } from "./participants.ts";
+import type { DevnetServers } from "./servers.ts";
 import { EQUIPMENT_ROUTES } from "./service-equipment.ts";
 
 /** 1,000 EUR. */
@@ -35,28 +35,34 @@ const ROUTES: Readonly<Record<string, Handler>> = {
 
 /**
  * Gives the web app a devnet's test keys and test money. It runs in the devnet command, so that a node
- * has no code that serves keys.
+ * has no code that serves keys. A second devnet command also calls it, to run a demo on this network.
  */
 export class DevnetService {
+  /** True once the setup and the first demos have finished. */
+  isReady = false;
+  private readonly routes: Readonly<Record<string, Handler>>;
   private readonly actors: Actors;
   private readonly channel: DevnetChannel;
   private channelActors: Actors | undefined;
   private readonly url: URL;
   private readonly server: Server;
 
-  constructor(actors: Actors, channel: DevnetChannel) {
+  constructor(actors: Actors, channel: DevnetChannel, servers: DevnetServers) {
+    this.routes = {
+      ...ROUTES,
+      "GET /status": () => Promise.resolve({ chainId: actors.devnet.chainId, isReady: this.isReady }),
+      "GET /channels": () => Promise.resolve(this.listChannels()),
+      "POST /channel/start": () => channel.start().then(() => ({})),
+      "POST /servers/start": () => servers.start().then(() => ({})),
+    };
     this.actors = actors;
     this.channel = channel;
     this.url = new URL(serviceUrl(actors.devnet));
     this.server = createServer((request, response) => void this.respond(request, response));
   }
 
-  async listen(): Promise<void> {
-    const { hostname, port } = this.url;
-    await once(this.server.listen(Number(port), hostname), "listening").catch((error: unknown) => {
-      const advice = "Stop the program that uses the port, or create a devnet with another --port-base.";
-      throw new DevnetError("DEVNET_PORT", `cannot listen on port ${port}: ${error}`, advice);
-    });
+  listen(): Promise<void> {
+    return listenOnLoopback(this.server, Number(this.url.port));
   }
 
   close(): void {
@@ -88,8 +94,7 @@ export class DevnetService {
     response.setHeader("access-control-allow-origin", origin);
     try {
       const { pathname, searchParams } = new URL(url, this.url);
-      if (method === "GET" && pathname === "/channels") return send(200, this.listChannels());
-      const handler = ROUTES[`${method} ${pathname}`];
+      const handler = this.routes[`${method} ${pathname}`];
       if (handler === undefined) return send(404, { error: "The devnet service has no such route." });
       const actors = searchParams.get("chain") === "channel" ? this.inChannel() : this.actors;
       send(200, await handler(actors, searchParams));

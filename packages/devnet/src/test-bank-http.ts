@@ -1,10 +1,8 @@
-/** The test bank's web page and JSON API. */
-import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { InputError } from "@touchmark/client";
 import { parseMoney } from "@touchmark/client/text";
 import { parseHolderName, parseIban } from "@touchmark/standards/bank";
-import { DevnetError } from "./errors.ts";
+import { listenOnLoopback } from "./listen.ts";
 import { ISSUER_ACCOUNT, type TestBank } from "./test-bank.ts";
 import { type Booking, EURO } from "./test-bank-files.ts";
 import { sentPage, transferPage } from "./test-bank-page.ts";
@@ -93,9 +91,6 @@ export async function serveTestBank(bank: TestBank, port: number): Promise<() =>
     response.end(typeof body === "string" ? body : JSON.stringify(body));
   };
   const server = createServer((request, response) => void respond(request, response));
-  await once(server.listen(port, "127.0.0.1"), "listening").catch((error: unknown) => {
-    const advice = "Stop the program that uses the port, or create a devnet with another --port-base.";
-    throw new DevnetError("DEVNET_PORT", `cannot listen on port ${port}: ${error}`, advice);
-  });
+  await listenOnLoopback(server, port);
   return () => server.close().closeAllConnections();
 }

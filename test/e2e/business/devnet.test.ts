@@ -1,7 +1,7 @@
 /** `touchmark devnet` as a user starts it: a process with four validators and the default home. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -88,6 +88,31 @@ describe("a new devnet", () => {
     const env = { ...process.env, HOME: user.directory };
     const send = async () => JSON.parse((await promisify(execFile)("bash", ["-c", script], { env })).stdout);
     await expect.poll(send, EVENTUALLY).toMatchObject({ task: "part.create", status: "succeeded" });
+  });
+
+  test("runs the README's commands, whose paths are relative to the clone", async () => {
+    const lines = readGuide("../../README.md").match(/(?<=^npx -y pnpm touchmark )(?!devnet).+/gm) ?? [];
+    expect(lines).not.toEqual([]);
+    for (const line of lines) {
+      const words = [...line.matchAll(/"(.+?)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
+      const args = words.map((it) => (it.includes("/") ? join(TOUCHMARK, "../..", it) : it));
+      const { code, err } = await user.runIn({ env: { TOUCHMARK_NODE: undefined } }, ...args);
+      expect(code, `${line}\n${err}`).toBe(EXIT.ok);
+    }
+  });
+
+  test("runs a demo from a second terminal, and refuses to start twice", async () => {
+    const out = expect.stringMatching(/All 4 nodes agree.*still running/s);
+    expect(await inNewTerminal("devnet --demo payments")).toMatchObject({ code: EXIT.ok, out });
+    const err = expect.stringContaining("is already running");
+    expect(await inNewTerminal("devnet")).toMatchObject({ code: EXIT.usage, err });
+  });
+
+  test("another devnet on its ports gets an error that names the port, and creates nothing", async () => {
+    const home = join(user.directory, "other");
+    const { err } = await inNewTerminal(`devnet --home ${home} --port-base ${portBase}`);
+    expect(err).toContain(`port ${portBase + 1}: another devnet or program uses it`);
+    expect(existsSync(home)).toBe(false);
   });
 
   test("serves a follower", async () => {

@@ -8,19 +8,27 @@ import {
   type Access,
   Actors,
   CURRENCY,
+  connectToDevnet,
   DEMOS,
   type Demo,
   type DemoOutput,
+  type Devnet,
   DevnetChannel,
   DevnetServers,
   DevnetService,
+  devnetStatus,
   existingDevnet,
+  findDevnet,
   giveMoney,
   NodeProcesses,
+  nodeApi,
   openDevnet,
   openFollower,
+  requireFreePorts,
   runManufacturingDemo,
+  type ServiceName,
   setUp,
+  webUrl,
   withOperatorApis,
 } from "@touchmark/devnet";
 import { type Command, Option } from "commander";
@@ -140,22 +148,69 @@ function checkDemoNames(demo: DevnetOptions["demo"]): void {
     throw usageError(`unknown demo ${unknown}`, `Use --demo alone, or with some of: ${DEMO_NAMES}.`);
 }
 
-async function runDevnet(
-  session: Session,
-  directory: string,
-  { validators, portBase, access, demo, exit, protocol, servers: hasServers }: DevnetOptions,
-) {
+function servicesOf({ demo, exit, servers }: DevnetOptions): readonly ServiceName[] {
+  if (servers !== true || exit === true) return ["service"];
+  const services = ["service", "registrar", "issuer", "smtp", "mailViewer", "testBank"] as const;
+  return demo === undefined ? services : [...services, "maker"];
+}
+
+async function runDevnet(session: Session, directory: string, options: DevnetOptions): Promise<void> {
   const { io, out } = session;
+  const { validators, portBase, access, demo, protocol } = options;
+  if (process.platform === "win32") throw usageError("a devnet cannot run on Windows", "Run it in WSL 2.");
   checkDemoNames(demo);
   const nodeIo = withProtocol(io, protocol);
-  out.note(`Starting a local network in ${directory}`);
-  const devnet = await openDevnet(io, {
+  const plan = {
     directory,
     access,
     validators:
       validators === undefined ? undefined : parseInteger("--validators", validators, 1, VALIDATORS_MAX),
     portBase: parsePortBase(portBase),
-  });
+  };
+  const existing = findDevnet(plan);
+  if (existing !== undefined && (await devnetStatus(io, existing)) !== "stopped")
+    return await useRunningDevnet(session, existing, options);
+  await requireFreePorts(existing ?? plan, servicesOf(options));
+  out.note(`Starting a local network in ${directory}`);
+  await startDevnet(session, nodeIo, existing ?? (await openDevnet(io, plan)), options);
+}
+
+/** Runs the demos on a devnet that another process started, and leaves it running. */
+async function useRunningDevnet(
+  { io, out }: Session,
+  devnet: Devnet,
+  { demo, protocol }: DevnetOptions,
+): Promise<void> {
+  const url = `${webUrl(devnet, 0)}/`;
+  if (demo === undefined || protocol !== undefined)
+    throw usageError(
+      `the devnet in ${devnet.directory} is already running at ${url}`,
+      "Stop it first, or create a separate devnet with --home DIRECTORY --port-base PORT.",
+    );
+  out.note(`Using the running network in ${devnet.directory}`);
+  let status = await devnetStatus(io, devnet);
+  if (status === "starting") out.note("  Wait until its setup and its demo have finished");
+  while (status === "starting") {
+    await systemTimer.sleep(STATUS_INTERVAL_MS, io.interrupted);
+    status = await devnetStatus(io, devnet);
+  }
+  try {
+    if (status === "stopped")
+      throw usageError("the devnet has stopped", "Run this command again to start it.");
+    await runDemos(out, connectToDevnet(io, devnet), demo);
+  } catch (error) {
+    if (!io.interrupted.aborted) throw error;
+  }
+  out.note("", `The network is still running: ${url}`);
+}
+
+async function startDevnet(
+  session: Session,
+  nodeIo: Session["io"],
+  devnet: Devnet,
+  { demo, exit, protocol, servers: hasServers }: DevnetOptions,
+): Promise<void> {
+  const { io, out } = session;
   if (protocol !== undefined) out.note(`  Use the consensus protocol in ${protocol}`);
   out.note(`  Start ${devnet.validators} ${devnet.validators === 1 ? "validator" : "validators"}`);
   const nodes = new NodeProcesses(nodeIo, devnet);
@@ -164,29 +219,34 @@ async function runDevnet(
   const failed = AbortSignal.any([nodes.failed, channel.failed]);
   const signal = AbortSignal.any([io.interrupted, failed]);
   const servers = new DevnetServers(actors);
-  const stop = () => Promise.all([servers.stop(), channel.stop()]).finally(() => nodes.stop());
-  const service = new DevnetService(actors, channel);
+  const service = new DevnetService(actors, channel, servers);
+  const stop = () => {
+    // The service closes first, because it can start the servers and the channel.
+    service.close();
+    return Promise.all([servers.stop(), channel.stop()]).finally(() => nodes.stop());
+  };
   try {
-    await nodes.waitUntilHealthy(signal);
     await service.listen();
+    await nodes.waitUntilHealthy(signal);
     out.note("  Give the participants money, machines and seals");
     const selection = saveNetwork(session, devnet);
     if (!signal.aborted) await setUp(actors);
     if (!signal.aborted && channel.exists) await channel.start();
-    const unit = await runDemos(out, { actors, channel, servers }, nodes, demo).catch((error: unknown) => {
+    const unit = await runDemos(out, { actors, channel, servers }, demo).catch((error: unknown) => {
       // Users may have changed what the demo needs, and their network must still start.
       const failure = exit === true || signal.aborted ? undefined : toCliError(error);
       if (failure === undefined) throw error;
       out.note(
         "",
         `The demo stopped: ${failure.message}.`,
-        `To start again from an empty ledger, delete ${directory}.`,
+        `To start again from an empty ledger, delete ${devnet.directory}.`,
       );
       return undefined;
     });
     const startsServers = hasServers === true && exit !== true && !signal.aborted;
     if (startsServers) await servers.start();
     const maker = startsServers && demo !== undefined ? await servers.startMaker() : undefined;
+    service.isReady = exit !== true;
     printWelcome(session, devnet, { selection, unit, maker, hasServers: startsServers });
     if (exit !== true) await watch(session, nodes, signal);
     failed.throwIfAborted();
@@ -197,8 +257,6 @@ async function runDevnet(
     failed.throwIfAborted();
     if (io.interrupted.aborted) return out.note("", STOPPED);
     throw error;
-  } finally {
-    service.close();
   }
   await stop();
   out.note("", STOPPED);
@@ -222,12 +280,12 @@ function demoOutput(out: Output): DemoOutput {
 async function runDemos(
   out: Output,
   context: Omit<Demo, "apis" | "out">,
-  nodes: NodeProcesses,
   demo: DevnetOptions["demo"],
 ): Promise<Id<"unit"> | undefined> {
   const { devnet, signal } = context.actors;
   if (demo === undefined || signal.aborted) return undefined;
-  return await withOperatorApis(devnet, nodes.apis, async (apis) => {
+  const anonymous = devnet.keys.map((_, index) => nodeApi(devnet, index));
+  return await withOperatorApis(devnet, anonymous, async (apis) => {
     if (demo !== true) {
       for (const name of demo)
         if (!signal.aborted) await DEMOS[name]?.({ ...context, apis, out: demoOutput(out) });

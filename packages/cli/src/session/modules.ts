@@ -1,6 +1,7 @@
 /** N-473: where the CLI keeps a channel's custom modules. Its node has a copy of its own. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { requireGenesisFormat } from "@touchmark/client";
 import {
   loadModules,
   ModuleError,
@@ -17,6 +18,7 @@ import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import type { Session } from "./session.ts";
 
 export function modulesOfGenesis(json: Json): readonly CustomModuleEntry[] {
+  requireGenesisFormat(json);
   const genesis = fromJson(genesisSchema, json);
   if (isRejection(genesis))
     throw usageError(`invalid genesis: ${genesis}`, "Use an unedited copy of the chain's genesis.");

@@ -12,6 +12,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import {
+  CHAIN_FORMAT,
   chainIdOf,
   type GenesisBody,
   type GenesisParticipant,
@@ -103,7 +104,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     const index = must(indexByKey.get(bytesToKey(publicKey)), "participant in the genesis plan");
     return deriveId(portableHasher, "acct", digest, 0, index);
   };
-  const genesis = { body, proofs: signEntries(plan, body) };
+  const genesis = { format: CHAIN_FORMAT, body, proofs: signEntries(plan, body) };
   return { json: toJson(genesisSchema, genesis), chainId: chainIdOf(body.name, digest), idOf };
 }
 

@@ -36,6 +36,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import {
+  CHAIN_FORMAT,
   chainName,
   currencies,
   findTradeGaps,
@@ -62,6 +63,7 @@ import {
   viewOf,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
+import { requireGenesisFormat } from "../genesis-format.ts";
 import { newKey, signerOf } from "../keys/keys.ts";
 import { parseParameter } from "../text/parameter-text.ts";
 
@@ -79,6 +81,7 @@ export function fundEntryOf(network: string, fundKey: Uint8Array): GenesisPartic
 }
 
 const draftSchema = tuple({
+  format: integer(CHAIN_FORMAT, CHAIN_FORMAT),
   body: tuple({
     name: chainName,
     time: Nanos.schema,
@@ -181,13 +184,14 @@ export class GenesisDraft {
       ledgerVersion: SUPPORTED_VERSION,
       channel,
     };
-    const draft = GenesisDraft.parse(toJson(draftSchema, { body, proofs: [] }));
+    const draft = GenesisDraft.parse(toJson(draftSchema, { format: CHAIN_FORMAT, body, proofs: [] }));
     draft.putParticipant(fundEntryOf(name, fund.publicKey));
     draft.sign(fund);
     return draft;
   }
 
   static parse(json: unknown): GenesisDraft {
+    requireGenesisFormat(json);
     const parsed = fromJson(draftSchema, json);
     if (isRejection(parsed)) throw invalid(`${parsed}`);
     const draft = new GenesisDraft(parsed.body);
@@ -201,7 +205,7 @@ export class GenesisDraft {
 
   get json(): Json {
     const proofs = this.requiredSignatures().map((it) => this.proofs.get(bytesToKey(it.key)) ?? UNSIGNED);
-    return toJson(draftSchema, { body: this.body, proofs });
+    return toJson(draftSchema, { format: CHAIN_FORMAT, body: this.body, proofs });
   }
 
   /** L-30: whether the chain has no ledger secret. */

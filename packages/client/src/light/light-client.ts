@@ -26,6 +26,7 @@ import {
   storeKey,
 } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
+import { requireGenesisFormat } from "../genesis-format.ts";
 import { LightApi } from "../http/light-api.ts";
 import { fetchSetChanges, followSetChanges, type LightSource } from "./set-changes.ts";
 import type { EpochSet, TrustPoint, Witnesses } from "./trust-point.ts";
@@ -69,6 +70,7 @@ export const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
 
 /** L-20: derives the initial trust point from parsed genesis.json. */
 export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPTO): TrustPoint {
+  requireGenesisFormat(json);
   const genesis = fromJson(genesisSchema, json);
   if (isRejection(genesis)) throw new ClientError("GENESIS_INVALID", "genesis", `${genesis}`);
   const start = initialStateOf({ isRegistrableKey, ...crypto }, encode(genesisSchema, genesis));

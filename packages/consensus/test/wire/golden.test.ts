@@ -1,19 +1,17 @@
 import { hash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { expectGolden } from "../../../../test/support/golden.ts";
 import * as consensus from "../../src/index.ts";
 import { digests, POINT } from "./signed-digests.ts";
 import { batch, CHAIN, COMMITTEE, digestOf, height, SAMPLES, view, viewChange } from "./signed-world.ts";
 
-interface Golden {
-  readonly encodings: Readonly<Record<string, string>>;
-  readonly digests: Readonly<Record<string, string>>;
-}
-const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), "utf8")) as Golden;
+const GOLDEN = new URL("golden.json", import.meta.url);
 
 const hexes = (values: Readonly<Record<string, Uint8Array>>): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(values).map(([name, bytes]) => [name, core.bytesToHex(bytes)]));
+
+const DIGESTS = hexes(digests());
 
 describe("golden vectors", () => {
   test("W-1 the encoding of every message kind matches its vector", () => {
@@ -22,15 +20,15 @@ describe("golden vectors", () => {
     const encodings = Object.entries(SAMPLES).map(
       ([name, it]) => [name, core.encode(consensus.message, it)] as const,
     );
-    expect(hexes(Object.fromEntries(encodings))).toEqual(GOLDEN.encodings);
+    expectGolden(GOLDEN, "encodings", hexes(Object.fromEntries(encodings)));
   });
 
   test("M-1 every signed digest matches its vector", () => {
-    expect(hexes(digests())).toEqual(GOLDEN.digests);
+    expectGolden(GOLDEN, "digests", DIGESTS);
   });
 
   test("M-1 all signed digests are distinct", () => {
-    const all = Object.values(hexes(digests()));
+    const all = Object.values(DIGESTS);
     expect(new Set(all).size).toBe(all.length);
   });
 });
@@ -49,7 +47,7 @@ const sha256 = (...parts: readonly Uint8Array[]): string => hash("sha256", Buffe
 describe("digests computed independently", () => {
   test("M-1 a PREPARE signs the tag, chain, epoch, view, height and digest", () => {
     const byHand = sha256(domain("prepare"), u64(1), u64(12), digestOf("cut"));
-    expect(byHand).toBe(GOLDEN.digests["prepare"]);
+    expect(byHand).toBe(DIGESTS["prepare"]);
   });
 
   test("M-1 a batch's digest covers the MessagePack encoding of every field but the signature", () => {
@@ -68,7 +66,7 @@ describe("digests computed independently", () => {
       Buffer.from([0x92]),
       ...entries,
     ]);
-    expect(sha256(domain("batch"), body)).toBe(GOLDEN.digests["batch"]);
+    expect(sha256(domain("batch"), body)).toBe(DIGESTS["batch"]);
   });
 
   test("M-1 a VIEW-CHANGE signs its view, its finality certificate and its prepare certificates", () => {
@@ -83,16 +81,14 @@ describe("digests computed independently", () => {
       fc.digest,
       ...certificates,
     );
-    expect(byHand).toBe(GOLDEN.digests["viewchange"]);
-    expect(sha256(domain("viewchange"), u64(2), Buffer.from([0]))).toBe(
-      GOLDEN.digests["viewchange at genesis"],
-    );
+    expect(byHand).toBe(DIGESTS["viewchange"]);
+    expect(sha256(domain("viewchange"), u64(2), Buffer.from([0]))).toBe(DIGESTS["viewchange at genesis"]);
   });
 
   test("M-1 a block hash covers the cut, the parent and the transactions, but not the state", () => {
     const order = sha256(domain("order"), u64(1), digestOf("tx a"), u64(1_780_000_000_000_000_070n));
     const byHand = sha256(domain("block"), digestOf("cut"), digestOf("parent"), Buffer.from(order, "hex"));
-    expect(byHand).toBe(GOLDEN.digests["block"]);
+    expect(byHand).toBe(DIGESTS["block"]);
   });
 
   test("M-1 changing any field, the chain or the epoch changes the digest", () => {

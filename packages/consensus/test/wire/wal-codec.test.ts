@@ -1,14 +1,12 @@
-import { readFileSync } from "node:fs";
 import * as core from "@touchmark/core";
 import { Cluster, quietPlan } from "@touchmark/simulator";
 import { describe, expect, test } from "vitest";
+import { expectGolden } from "../../../../test/support/golden.ts";
 import * as consensus from "../../src/index.ts";
 import { Replica } from "../../src/replica/replica.ts";
 import { at, batch, CHAIN, cutAt, digestOf, EPOCH, SAMPLES } from "./signed-world.ts";
 
-const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), "utf8")) as {
-  readonly records: Readonly<Record<string, readonly string[]>>;
-};
+const GOLDEN = new URL("golden.json", import.meta.url);
 
 function sample<K extends consensus.Message["kind"]>(kind: K): consensus.MessageOf<K> {
   const found = Object.values(SAMPLES).find((it): it is consensus.MessageOf<K> => it.kind === kind);
@@ -80,7 +78,7 @@ describe("WAL records", () => {
     const stored = new Stored();
     const encoded = Object.entries(RECORDS).map(([name, it]) => [name, stored.encode(it)] as const);
     const hexes = encoded.map(([name, it]) => [name, it.map((bytes) => core.bytesToHex(bytes))]);
-    expect(Object.fromEntries(hexes)).toEqual(GOLDEN.records);
+    expectGolden(GOLDEN, "records", Object.fromEntries(hexes));
     for (const [name, bytes] of encoded) expect(stored.decode(...bytes)).toEqual([RECORDS[name]]);
     expect(stored.decode(...encoded.flatMap(([, bytes]) => bytes))).toEqual(Object.values(RECORDS));
   });

@@ -32,9 +32,9 @@ export interface Demo {
   /** One for each node. They can read every record, and are used only for the demo's reports. */
   readonly apis: readonly Api[];
   readonly out: DemoOutput;
-  readonly channel: DevnetChannel;
+  readonly channel: Pick<DevnetChannel, "id" | "start">;
   /** A demo that needs the servers starts them. */
-  readonly servers: DevnetServers;
+  readonly servers: Pick<DevnetServers, "start">;
 }
 
 export function mismatchError(message: string): DevnetError {

@@ -3,14 +3,22 @@ import { existsSync } from "node:fs";
 import { loadModules, readSavedModules } from "@touchmark/client/native";
 import { fromJson, isRejection } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
-import { homePaths, readJsonFile } from "./home.ts";
+import { homePaths, readGenesisJson } from "./home.ts";
 
-/** A missing or invalid genesis is left to the command, which reports it with more context. */
+/** For a command that changes a home without loading its chain. */
+export function requireHomeFormat(home: string): void {
+  const { genesis } = homePaths(home);
+  if (existsSync(genesis)) readGenesisJson(genesis);
+}
+
+/**
+ * Throws for a home of another format, before a command can change it. A missing or invalid genesis is left to the
+ * command, which reports it with more context.
+ */
 export async function loadHomeModules(home: string): Promise<void> {
   const paths = homePaths(home);
   if (!existsSync(paths.genesis)) return;
-  const json = readJsonFile(paths.genesis, "GENESIS_REFUSED", "the file is missing or is not valid JSON");
-  const genesis = fromJson(genesisSchema, json);
+  const genesis = fromJson(genesisSchema, readGenesisJson(paths.genesis));
   if (isRejection(genesis)) return;
   await loadModules(readSavedModules(paths.modules, genesis.body.channel?.modules ?? []));
 }

@@ -42,7 +42,7 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { type GenesisBody, genesisSchema, initialStateOf } from "@touchmark/state";
+import { type GenesisBody, genesisFormatMismatch, genesisSchema, initialStateOf } from "@touchmark/state";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import type { ValidatorKeySource } from "../signer/key-holder.ts";
 import { signerPublicKey } from "../signer/remote-signer.ts";
@@ -281,10 +281,17 @@ interface GenesisFile extends Pick<GenesisBody, "name" | "secretDigest" | "chann
   readonly validators: readonly Uint8Array[];
 }
 
+/** L-20: Reads a genesis file, and checks only its format number. */
+export function readGenesisJson(path: string): unknown {
+  const json = readJsonFile(path, "GENESIS_REFUSED", "the file is missing or is not valid JSON");
+  const detail = genesisFormatMismatch(json);
+  if (detail !== undefined) throw new NodeError("FORMAT_UNSUPPORTED", { at: path, detail });
+  return json;
+}
+
 /** L-20: Reads and validates a genesis file in its JSON form (W-12). */
 export function readGenesis(path: string): GenesisFile {
-  const json = readJsonFile(path, "GENESIS_REFUSED", "the file is missing or is not valid JSON");
-  const genesis = fromJson(genesisSchema, json);
+  const genesis = fromJson(genesisSchema, readGenesisJson(path));
   if (isRejection(genesis)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${genesis}` });
   const bytes = encode(genesisSchema, genesis);
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };

@@ -15,6 +15,8 @@ const SETUP_ERRORS = {
   HOME_IO: "Cannot read or write a file. Check that the path exists and that this user can access it.",
   API_KEYS_INVALID:
     "Cannot read the API key file. Delete it, then issue new keys with `touchmark node admin api-key issue`.",
+  FORMAT_UNSUPPORTED:
+    "Unsupported format. Use the version of Touchmark that created it, or start a new chain in a new directory.",
   GENESIS_REFUSED:
     "Invalid genesis file. Use an unedited copy of the genesis file that the validators signed. `touchmark node genesis show FILE` explains the error.",
   GENESIS_MISMATCH:

@@ -31,6 +31,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
 import {
+  CHAIN_FORMAT,
   Engine,
   envelopeSchema,
   type GenesisBody,
@@ -131,7 +132,7 @@ export function genesisOf(changes: Partial<GenesisBody> = {}): Uint8Array {
       signerOf(validatorName(index)).sign(genesisEntryDigest(ports, body.name, { kind: "validator", value })),
     ),
   ];
-  return encode(genesisSchema, { body, proofs });
+  return encode(genesisSchema, { format: CHAIN_FORMAT, body, proofs });
 }
 
 export interface FullBlock {

@@ -35,7 +35,6 @@ import {
   decode,
   Epoch,
   encode,
-  equalBytes,
   type Height,
   isRejection,
   list,
@@ -58,6 +57,8 @@ import type {
   SnapshotResponse,
 } from "@touchmark/node/sync/snapshot-protocol";
 import {
+  CHAIN_FORMAT,
+  formatMismatch,
   type ImportCode,
   MemoryStore,
   numberOfKey,
@@ -255,7 +256,8 @@ const fileHeader = variant({
   ],
 });
 
-const FORMAT = utf8ToBytes("touchmark node snapshot 1");
+const FORMAT = utf8ToBytes(`touchmark node snapshot ${CHAIN_FORMAT}`);
+const ANY_FORMAT = /^touchmark node snapshot (\d{1,5})$/;
 const LENGTH_BYTES = 4;
 /** Limit on one entry of the file. The largest is a header with many validator set changes. */
 const ENTRY_BYTES_MAX = 64 * 1024 * 1024;
@@ -332,8 +334,10 @@ export class SnapshotFile implements StateChunks {
   private constructor(start: ChainGenesis, path: string, file: number) {
     this.path = path;
     this.file = file;
-    if (!equalBytes(this.readEntry(), FORMAT))
-      throw invalidSnapshot(path, "not a snapshot file, or an unsupported format version");
+    const format = ANY_FORMAT.exec(new TextDecoder().decode(this.readEntry()))?.[1];
+    if (format === undefined) throw invalidSnapshot(path, "not a snapshot file");
+    const detail = formatMismatch(Number(format));
+    if (detail !== undefined) throw new NodeError("FORMAT_UNSUPPORTED", { at: path, detail });
     const header = decode(fileHeader, this.readEntry());
     if (isRejection(header)) throw invalidSnapshot(path, "the header is corrupt");
     verifyHeader(start, header, path);

@@ -5,10 +5,11 @@ import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { parseEncryptionKeys } from "@touchmark/client/native";
 import { Height } from "@touchmark/core";
 import { walkDirectory } from "@touchmark/node/runtime/durable-file";
+import { NodeError } from "@touchmark/node/runtime/errors";
+import { CHAIN_FORMAT, formatMismatch } from "@touchmark/state";
 import { type Decryption, type Entry, extract, invalidBackup, readArchive } from "./archive.ts";
 
 const MANIFEST = "backup.json";
-const VERSION = 1;
 /** The limit for the two entries that are read into memory. */
 const TEXT_BYTES_MAX = 1_048_576;
 
@@ -38,7 +39,7 @@ export interface Manifest {
 }
 
 export function manifestEntry(manifest: Manifest): Entry {
-  return { name: MANIFEST, text: `${JSON.stringify({ touchmarkBackup: VERSION, ...manifest })}\n` };
+  return { name: MANIFEST, text: `${JSON.stringify({ touchmarkBackup: CHAIN_FORMAT, ...manifest })}\n` };
 }
 
 /** The files below `root/directory`, named by their paths from `root`. */
@@ -51,12 +52,10 @@ export function* entriesUnder(root: string, directory: string): Iterable<Entry> 
 }
 
 function parseManifest(at: string, text: string): Manifest {
-  const { touchmarkBackup: version, chainId, kind, height, time }: Record<string, unknown> = JSON.parse(text);
-  if (version !== VERSION)
-    throw invalidBackup(
-      at,
-      `its format is version ${Number(version)}, and this release reads version ${VERSION}`,
-    );
+  const { touchmarkBackup: format, chainId, kind, height, time }: Record<string, unknown> = JSON.parse(text);
+  if (typeof format !== "number") throw invalidBackup(at, `${MANIFEST} is invalid`);
+  const detail = formatMismatch(format);
+  if (detail !== undefined) throw new NodeError("FORMAT_UNSUPPORTED", { at, detail });
   const isKind = kind === "validator" || kind === "follower" || kind === "export";
   const isChainId = typeof chainId === "string" && /^[\w-]{1,100}$/.test(chainId);
   const isHeight = typeof height === "number" && Height.is(height);

@@ -20,7 +20,7 @@ import {
   resolveHome,
   toHomeError,
 } from "@touchmark/node/config/home";
-import { loadHomeModules } from "@touchmark/node/config/home-modules";
+import { loadHomeModules, requireHomeFormat } from "@touchmark/node/config/home-modules";
 import { flagOf, SETTING_NAMES, SETTINGS, type SettingName } from "@touchmark/node/config/settings";
 import { categoryOf, causeOf, NodeError } from "@touchmark/node/runtime/errors";
 import { limitHeapGrowth } from "@touchmark/node/runtime/heaps";
@@ -119,6 +119,7 @@ class Invocation {
           requireHomeAccess(this.home);
         }
         if (!WITHOUT_OWN_CHAIN.some((it) => names.includes(it))) await loadHomeModules(this.home);
+        else if (names.includes("set")) requireHomeFormat(this.home);
       });
   }
 
@@ -504,6 +505,11 @@ export async function runNode(
 
 /** Runs `touchmark-node` as this process. A consensus fork calls this with its own replica factory. */
 export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
+  if (process.platform === "win32") {
+    process.stderr.write("A node cannot run on Windows. Use WSL 2 or a container.\n");
+    process.exitCode = EXIT.setup;
+    return;
+  }
   process.on("uncaughtExceptionMonitor", (error: unknown) => {
     if (error instanceof Error) error.stack = stackWithSources(`${error.stack}`);
   });

@@ -110,9 +110,9 @@ test("N-594 a wrong key or passphrase, another kind of file and a later version 
   );
   expect(await refusalOf(await written(ENTRIES.slice(1)))).toContain("does not start with backup.json");
   expect(await refusalOf(await written([MANIFEST]))).toContain("no chain data");
-  expect(await refusalOf(await written([{ name: "backup.json", text: '{"touchmarkBackup":2}' }]))).toContain(
-    "version 2",
-  );
+  expect(
+    await refusalOf(await written([{ name: "backup.json", text: '{"touchmarkBackup":999}' }])),
+  ).toContain("format 999, from a later version");
 });
 
 test("N-594 an entry that leaves the home, is a link, is repeated or is a signing key is rejected", async () => {

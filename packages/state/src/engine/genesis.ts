@@ -67,6 +67,7 @@ import { currencies, newCurrency } from "../records/payments.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
 import { MemoryStore, type Write } from "../store/store.ts";
+import { CHAIN_FORMAT } from "./chain-format.ts";
 import {
   channelIdOf,
   firstAnchor,
@@ -131,6 +132,7 @@ export type GenesisBody = ValueOf<typeof genesisBody>;
 
 /** The body and its proofs of possession, in order: participant keys, recovery keys, validator keys. */
 export const genesisSchema = tuple({
+  format: integer(CHAIN_FORMAT, CHAIN_FORMAT),
   body: genesisBody,
   proofs: list(binary(SIGNATURE_BYTES), 1, 2 * PARTICIPANTS_MAX + VALIDATORS_MAX),
 });

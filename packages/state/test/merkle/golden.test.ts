@@ -12,26 +12,20 @@ import {
   verifyProof,
 } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
+import { expectGolden } from "../../../../test/support/golden.ts";
 import { referenceChunks } from "./reference-chunks.ts";
 import { bytesOf, type Change, keyOf, SALT, toHex, treeOf } from "./world.ts";
 
-interface GoldenTree {
-  readonly root: string;
-  /** Encoded proofs, by key. */
-  readonly proofs: Readonly<Record<string, string>>;
-}
-
+/** The inputs of the vectors. The names in `proofs` are the keys to prove. */
 interface Golden {
   readonly secret: string;
-  readonly keyHash0: string;
-  readonly salt0: string;
-  readonly valueHash0: string;
-  readonly trees: Readonly<Record<string, GoldenTree>>;
-  readonly lastBit: { readonly leaves: readonly Change[]; readonly root: string; readonly proof: string };
-  readonly chunk: { readonly keys: number; readonly leavesMax: number; readonly proofs: readonly string[] };
+  readonly trees: Readonly<Record<string, { readonly proofs: object }>>;
+  readonly lastBit: { readonly leaves: readonly Change[] };
+  readonly chunk: { readonly keys: number; readonly leavesMax: number };
 }
 
-const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), "utf8")) as Golden;
+const FILE = new URL("golden.json", import.meta.url);
+const GOLDEN = JSON.parse(readFileSync(FILE, "utf8")) as Golden;
 
 const keyOfNumber = (i: number): Uint8Array => Uint8Array.of(0, 7, 0, 0, i >> 8, i & 255);
 const valueOfNumber = (i: number): Uint8Array => utf8ToBytes(`value ${i}`);
@@ -48,47 +42,47 @@ function commitmentOfKeys(count: number): TreeCommitment {
 
 describe("golden vectors", () => {
   test("T-1 T-13 key hashes, salts and value hashes match the golden vectors", () => {
-    expect(toHex(keyHashOf(portableHasher, keyOfNumber(0)))).toBe(GOLDEN.keyHash0);
     const salt = entrySalt(KEYING, keyOfNumber(0), valueOfNumber(0));
-    expect(toHex(salt)).toBe(GOLDEN.salt0);
-    expect(toHex(valueHashOf(portableHasher, salt, valueOfNumber(0)))).toBe(GOLDEN.valueHash0);
+    expectGolden(FILE, "hashes", {
+      keyHash0: toHex(keyHashOf(portableHasher, keyOfNumber(0))),
+      salt0: toHex(salt),
+      valueHash0: toHex(valueHashOf(portableHasher, salt, valueOfNumber(0))),
+    });
   });
 
-  test("T-2 T-3 the roots of trees of 0, 1, 2, 5 and 100 keys match the golden vectors", () => {
+  test("T-2 T-3 T-7 T-8 roots, and presence and absence proofs, match the golden vectors and verify", () => {
     expect(Object.keys(GOLDEN.trees)).toEqual(["0 keys", "1 keys", "2 keys", "5 keys", "100 keys"]);
-    for (const [name, { root }] of Object.entries(GOLDEN.trees)) {
-      expect(toHex(commitmentOfKeys(Number.parseInt(name, 10)).root)).toBe(root);
-    }
-  });
-
-  test("T-7 T-8 presence and absence proofs match the golden vectors and verify", () => {
     const kinds = new Set<string>();
-    for (const [name, { root, proofs }] of Object.entries(GOLDEN.trees)) {
+    const trees = Object.entries(GOLDEN.trees).map(([name, tree]) => {
       const count = Number.parseInt(name, 10);
       const commitment = commitmentOfKeys(count);
-      for (const [key, bytes] of Object.entries(proofs)) {
+      const proofs = Object.keys(tree.proofs).map((key) => {
         const i = Number.parseInt(key.slice(4), 16);
         const claim = { key: bytesOf(key), value: i < count ? valueOfNumber(i) : undefined };
-        expect(toHex(encode(stateProof, commitment.prove(claim.key, claim.value)))).toBe(bytes);
-        const decoded = decode(stateProof, bytesOf(bytes));
+        const bytes = encode(stateProof, commitment.prove(claim.key, claim.value));
+        const decoded = decode(stateProof, bytes);
         if (isRejection(decoded)) throw new Error("a golden proof does not decode");
-        expect(verifyProof(portableHasher, toStateRoot(bytesOf(root)), claim, decoded)).toBe(claim);
+        expect(verifyProof(portableHasher, toStateRoot(commitment.root), claim, decoded)).toBe(claim);
         kinds.add(decoded.kind);
-      }
-    }
+        return [key, toHex(bytes)];
+      });
+      return [name, { root: toHex(commitment.root), proofs: Object.fromEntries(proofs) }];
+    });
+    expectGolden(FILE, "trees", Object.fromEntries(trees));
     expect([...kinds].sort()).toEqual(["occupied", "present", "vacant"]);
   });
 
   test("T-3 T-7 the root and proof for two keys that differ in the last bit match the golden vectors", () => {
-    const tree = treeOf(GOLDEN.lastBit.leaves);
-    expect(toHex(tree.root)).toBe(GOLDEN.lastBit.root);
-    const [first] = GOLDEN.lastBit.leaves;
-    expect(toHex(encode(stateProof, tree.prove(keyOf(first?.[0] ?? ""), SALT)))).toBe(GOLDEN.lastBit.proof);
+    const { leaves } = GOLDEN.lastBit;
+    const tree = treeOf(leaves);
+    const proof = toHex(encode(stateProof, tree.prove(keyOf(leaves[0]?.[0] ?? ""), SALT)));
+    expectGolden(FILE, "lastBit", { leaves, root: toHex(tree.root), proof });
   });
 
   test("T-9 chunk proofs match the golden vectors", () => {
-    const { keys, leavesMax, proofs } = GOLDEN.chunk;
+    const { keys, leavesMax } = GOLDEN.chunk;
     const chunks = referenceChunks(commitmentOfKeys(keys).tree, leavesMax);
-    expect(chunks.map((chunk) => toHex(encode(chunkProof, chunk.proof)))).toEqual(proofs);
+    const proofs = chunks.map((chunk) => toHex(encode(chunkProof, chunk.proof)));
+    expectGolden(FILE, "chunk", { keys, leavesMax, proofs });
   });
 });

@@ -1,9 +1,6 @@
-/**
- * Records random walks and the stories' roots as replay fixtures: `pnpm record-chain DIRECTORY`. Run it for each
- * new ledger version. The fixtures of a released version must never be recorded again.
- */
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { load, STORIES } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
 import { SERIES_SEED } from "../walk/generator.ts";
@@ -14,12 +11,14 @@ import { STORY_ROOTS_FILE, storyRoot } from "./story-roots.ts";
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, SERIES_SEED];
 const OPS_PER_WALK = 2_000;
 
-const [directory] = process.argv.slice(2);
-if (directory === undefined || existsSync(directory)) {
-  console.error("Usage: pnpm record-chain DIRECTORY\nThe directory must not exist yet.");
-  process.exit(2);
+/** Replaces the random walks and the stories' roots of the latest ledger version. */
+export function recordChains(): void {
+  // Everything runs before the first write, so that a failure leaves the fixtures as they were.
+  const roots = Object.fromEntries(STORIES.map((it) => [it, storyRoot(playStory(load(it), load).ledger)]));
+  const walks = SEEDS.map((seed) => [`walk-${seed}.br`, recordWalk(seed, OPS_PER_WALK)] as const);
+  const directory = join(import.meta.dirname, `fixtures/version-${SUPPORTED_VERSION}`);
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, STORY_ROOTS_FILE), `${JSON.stringify(roots, undefined, 2)}\n`);
+  for (const [name, walk] of walks) writeRecording(join(directory, name), walk);
 }
-mkdirSync(directory, { recursive: true });
-const roots = Object.fromEntries(STORIES.map((it) => [it, storyRoot(playStory(load(it), load).ledger)]));
-writeFileSync(join(directory, STORY_ROOTS_FILE), `${JSON.stringify(roots, undefined, 2)}\n`);
-for (const seed of SEEDS) writeRecording(join(directory, `walk-${seed}.br`), recordWalk(seed, OPS_PER_WALK));

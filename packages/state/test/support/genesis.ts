@@ -1,4 +1,5 @@
 import { encode, Nanos, portableHasher } from "@touchmark/core";
+import { CHAIN_FORMAT } from "../../src/engine/chain-format.ts";
 import {
   type Genesis,
   type GenesisBody,
@@ -97,6 +98,7 @@ export function genesisOf(body: GenesisBody): Genesis {
   const proofOf = (key: Uint8Array, entry: Parameters<typeof genesisEntryDigest>[2]) =>
     signerOfKey(key).sign(genesisEntryDigest(ports, body.name, entry));
   return {
+    format: CHAIN_FORMAT,
     body,
     proofs: [
       ...body.participants.map((value) => proofOf(value.key, { kind: "participant", value })),

@@ -1,15 +1,6 @@
-import { readFileSync } from "node:fs";
-import {
-  bytesToHex,
-  decode,
-  encode,
-  hexToBytes,
-  must,
-  portableHasher,
-  type Schema,
-  toTxid,
-} from "@touchmark/core";
+import { bytesToHex, decode, encode, portableHasher, type Schema, toTxid } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { expectGolden } from "../../../../test/support/golden.ts";
 import { chainIdOf, genesisDigest } from "../../src/engine/genesis.ts";
 import { type Receipt, receiptSchema } from "../../src/engine/receipt.ts";
 import { receiptDigests, receiptsRoot } from "../../src/engine/receipt-digest.ts";
@@ -24,44 +15,34 @@ import { keyOf, signerOf } from "../support/parties.ts";
 import { SAMPLES } from "./samples/all.ts";
 import { SAMPLE_AMOUNT, SAMPLE_TIME, sampleDigest, sampleId } from "./samples/sample.ts";
 
-type Table = Readonly<Record<string, string>>;
-const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), "utf8")) as {
-  readonly operations: Table;
-  readonly timers: Table;
-  readonly events: Table;
-  readonly formats: Table;
-};
+const GOLDEN = new URL("golden.json", import.meta.url);
 
 function hexOf<T>(schema: Schema<T>, value: T): string {
   return bytesToHex(encode(schema, value));
 }
 
-/** Compares whole tables, so that a failure prints the missing rows in the format of golden.json. */
-function expectTable(samples: readonly Named[], schema: Schema<Named>, pinned: Table): void {
-  expect(Object.fromEntries(samples.map((it) => [it.kind, hexOf(schema, it)]))).toEqual(pinned);
-  for (const sample of samples) {
-    const bytes = must(hexToBytes(must(pinned[sample.kind], "pinned bytes")), "hex");
-    expect(decode(schema, bytes)).toEqual(sample);
-  }
+function expectTable(samples: readonly Named[], schema: Schema<Named>, table: string): void {
+  expectGolden(GOLDEN, table, Object.fromEntries(samples.map((it) => [it.kind, hexOf(schema, it)])));
+  for (const sample of samples) expect(decode(schema, encode(schema, sample))).toEqual(sample);
 }
 
 describe("golden bytes", () => {
   test("L-2 every operation matches its golden encoding", () => {
     const samples = SAMPLES.flatMap((it) => it.operations);
     expect(samples.map((it) => it.kind).sort()).toEqual(registry.operations.map((it) => it.name).sort());
-    expectTable(samples, registry.operationSchema, GOLDEN.operations);
+    expectTable(samples, registry.operationSchema, "operations");
   });
 
   test("L-10 every timer matches its golden encoding", () => {
     const samples = SAMPLES.flatMap((it) => it.timers);
     expect(samples.map((it) => it.kind).sort()).toEqual(registry.timers.map((it) => it.name).sort());
-    expectTable(samples, registry.timerSchema, GOLDEN.timers);
+    expectTable(samples, registry.timerSchema, "timers");
   });
 
   test("L-15 every event matches its golden encoding", () => {
     const samples = SAMPLES.flatMap((it) => it.events);
     expect(samples.map((it) => it.kind).sort()).toEqual(registry.events.map((it) => it.name).sort());
-    expectTable(samples, registry.eventSchema, GOLDEN.events);
+    expectTable(samples, registry.eventSchema, "events");
   });
 
   const transfer = {
@@ -124,7 +105,7 @@ describe("golden bytes", () => {
     const digest = genesisDigest(chain, body);
     const digests = receiptDigests({ ...chain, secret: ZERO_SECRET }, registry, [succeeded, refusal, ran]);
     const sent = signTransaction(envelopeSchema(registry), portableHasher, signerOf("Ada"), unsigned);
-    expect({
+    expectGolden(GOLDEN, "formats", {
       transaction: bytesToHex(sent),
       succeeded: hexOf(receipts, succeeded),
       refused: hexOf(receipts, refusal),
@@ -134,7 +115,7 @@ describe("golden bytes", () => {
       recent: hexOf(recentList, [{ ...entry, group: undefined }]),
       "genesis digest": bytesToHex(digest),
       "chain id": chainIdOf(body.name, digest),
-    }).toEqual(GOLDEN.formats);
+    });
     expect(decodeTransaction(envelopeSchema(registry), portableHasher, sent)).toMatchObject(unsigned);
   });
 

@@ -4,7 +4,7 @@
  * records the secret's digest.
  */
 
-import { InputError } from "@touchmark/client";
+import { InputError, requireGenesisFormat } from "@touchmark/client";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { trustGenesis } from "@touchmark/client/light";
 import {
@@ -89,6 +89,7 @@ export async function sealInvitation(
 }
 
 export function parseInvitation(json: unknown): ChannelInvitation {
+  requireGenesisFormat(Object(json).genesis);
   const file = fromJson(invitationFile, json);
   if (isRejection(file)) throw new InputError(`this is not a channel invitation (${file})`, ASK_AGAIN);
   const genesis = channelGenesisOf(toJson(genesisSchema, file.genesis));

@@ -1,6 +1,13 @@
 /** N-511: the public file from which an organisation sets up its node. A newcomer's invitation has the same format. */
 
-import { ClientError, type DraftPlan, fundEntryOf, GenesisDraft, InputError } from "@touchmark/client";
+import {
+  ClientError,
+  type DraftPlan,
+  fundEntryOf,
+  GenesisDraft,
+  InputError,
+  requireGenesisFormat,
+} from "@touchmark/client";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { trustGenesis } from "@touchmark/client/light";
 import {
@@ -81,6 +88,7 @@ function validatedChainId(genesisJson: Json): string {
 
 /** Parses the file, and validates its genesis. */
 export function parseNetworkFile(json: unknown): NetworkFile {
+  requireGenesisFormat(Object(json).genesis);
   const file = fromJson(networkSchema, json);
   if (isRejection(file))
     throw new InputError(
