@@ -40,3 +40,13 @@ test("the index of decision records lists every record once", () => {
   const listed = LINKS.filter((it) => it.page === "docs/adr/README.md").map((it) => it.target);
   expect(listed.filter(isRecord).toSorted()).toEqual(PAGES.filter(isRecord).toSorted());
 });
+
+test("every source path in ARCHITECTURE.md exists", () => {
+  const paths = [...readPage("ARCHITECTURE.md").matchAll(/`([\w-]+\/[\w./-]+)`/g)].map(([, it = ""]) => it);
+  // `chain` is a directory of a node's data.
+  const sources = paths.filter((it) => !it.startsWith("chain/"));
+  const exists = (path: string) =>
+    [".", "packages", "packages/node/src"].some((it) => existsSync(join(ROOT, it, path)));
+  expect(sources).not.toEqual([]);
+  expect(sources.filter((it) => !exists(it))).toEqual([]);
+});
