@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { assertNativeCrypto } from "@touchmark/core/native";
+import { compareWithCommit } from "./commits/main.ts";
 import { comparison } from "./compare.ts";
 import { parseFactoryOptions, runFactory } from "./factory/main.ts";
 import { drawFlame } from "./flame.ts";
@@ -13,7 +14,7 @@ import { PARTS, plotPart } from "./scale-plots.ts";
 import { SUITES } from "./suites.ts";
 
 const EXIT_OK = 0;
-const EXIT_MISSED = 1;
+const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
 async function runAll(options: Options, { benches, isWanted }: Selection): Promise<number> {
@@ -59,9 +60,20 @@ function orUsage(work: () => void): number {
   }
 }
 
+async function printComparison(result: Promise<string>): Promise<number> {
+  try {
+    console.log(await result);
+    return EXIT_OK;
+  } catch (error) {
+    console.error(`The comparison failed. ${error instanceof Error ? error.message : error}`);
+    return EXIT_FAILED;
+  }
+}
+
 function compare([before, after, ...more]: readonly string[]): number {
   if (before === undefined || after === undefined || more.length > 0) {
     console.error("Usage: pnpm bench compare BEFORE AFTER (two files written by pnpm bench --json)");
+    console.error("       pnpm bench compare --with COMMIT");
     return EXIT_USAGE;
   }
   return orUsage(() => {
@@ -83,11 +95,11 @@ async function factory(args: readonly string[]): Promise<number> {
     options = parseFactoryOptions(args);
   });
   if (exitCode !== EXIT_OK) return exitCode;
-  return (await runFactory(options)) ? EXIT_OK : EXIT_MISSED;
+  return (await runFactory(options)) ? EXIT_OK : EXIT_FAILED;
 }
 
 async function main(args: readonly string[]): Promise<number> {
-  if (args[0] === "compare") return compare(args.slice(1));
+  if (args[0] === "compare" && !args.some((it) => it.startsWith("--"))) return compare(args.slice(1));
   if (args[0] === "flame") return flame(args.slice(1));
   // W-29: do not measure native code that gives wrong results.
   assertNativeCrypto();
@@ -101,8 +113,9 @@ async function main(args: readonly string[]): Promise<number> {
   if (options.protocol !== undefined) process.env["TOUCHMARK_CONSENSUS_PROTOCOL"] = resolve(options.protocol);
   const { command } = options;
   if (command.kind === "suites") return await runAll(options, command);
+  if (command.kind === "peer") return await printComparison(compareWithPeer(options));
+  if (command.kind === "compare") return await printComparison(compareWithCommit(command));
   if (command.kind === "help") console.log(HELP);
-  else if (command.kind === "peer") console.log(await compareWithPeer(command.program, options));
   else for (const part of command.parts) console.log(`${await plotPart(part, command.out, options)}\n`);
   return EXIT_OK;
 }

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
+import { hashOf } from "./commits/build.ts";
+import type { Comparison } from "./commits/main.ts";
 import { type Bench, WORKLOADS, type Workload } from "./figure.ts";
 import type { Plan } from "./harness.ts";
 import { NODES } from "./net/load.ts";
@@ -10,8 +11,9 @@ import { SMALL_STATE } from "./state/state.ts";
 
 export const HELP = `Usage: pnpm bench [suite ...] [flags]
        pnpm bench factory [--tiny] [--keep DIRECTORY]
-       pnpm bench peer --program PATH [flags]
+       pnpm bench peer [flags]
        pnpm bench plot [part ...] [flags]
+       pnpm bench compare --with COMMIT [--separate] [--runs N] [--scale N] [--tiny]
        pnpm bench compare BEFORE AFTER
        pnpm bench flame PROFILE OUTPUT [FUNCTION]
 
@@ -36,15 +38,19 @@ for times, and higher is better for rates.
 factory imports 50,000 parts, and then makes, ships and receives a million pieces. --keep saves the
 network in a new directory.
 
-peer alternates runs of a CometBFT binary and of net --quick, and prints the medians and their ratios.
+peer alternates runs of CometBFT and of net --quick, and prints the medians and their ratios. It needs Go
+and Linux.
 
 plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
   validators      net --quick with 4, 7 and 10 validator processes
   regions         4 to 31 simulated validators in five regions
   state           the state suite with 10,000 to 20 million entries, or up to --entries
 
-compare shows the changes between two files written with --json. flame renders a CPU profile (from
-touchmark node admin profile or node --cpu-prof) as an SVG, optionally limited to one function.
+compare --with builds a commit, runs it beside the working tree, and compares their CPU time per
+transaction and per block. Without --with, it shows the changes between two files written with --json.
+
+flame renders a CPU profile (from touchmark node admin profile or node --cpu-prof) as an SVG, optionally
+limited to one function.
 
 Flags:
   --quick         only the headline figures of net: throughput, latency and memory
@@ -53,11 +59,13 @@ Flags:
   --protocol FILE run the nodes of a network suite with this consensus fork
   --validators N  validator processes of net, manufacturing, flood and soak, 4 to 31 (default: 4)
   --entries N     state entries of state (default: 1000000) and sync (default: 5000000)
-  --program PATH  the binary that peer runs
+  --with COMMIT   the commit, branch or tag that compare builds
+  --separate      compare gives each build its own network, even if they could share one
+  --scale N       compare warms up and measures N times as long (default: 1)
   --out DIRECTORY where plot writes its files (default: out/scale)
   --json          print one JSON line per figure instead of a table
   --seed N        seed for the inputs (default: 1)
-  --runs N        runs per median (default: 5; 3 for peer; 1 for search and network suites)
+  --runs N        runs per median (default: 5; 4 for compare; 3 for peer; 1 for search and network suites)
   --minutes N     duration of a soak test (default: 2)
   --rate N        transfers or requests per second in a soak test (default: 50)
   --workload NAME load of a soak test: transfers (default) or manufacturing
@@ -77,7 +85,8 @@ export interface Selection {
 type Command =
   | { readonly kind: "help" }
   | ({ readonly kind: "suites" } & Selection)
-  | { readonly kind: "peer"; readonly program: string }
+  | { readonly kind: "peer" }
+  | ({ readonly kind: "compare" } & Comparison)
   | { readonly kind: "plot"; readonly parts: readonly Part[]; readonly out: string };
 
 export interface Options {
@@ -113,7 +122,9 @@ const FLAGS = {
   protocol: { type: "string" },
   validators: { type: "string" },
   entries: { type: "string" },
-  program: { type: "string" },
+  with: { type: "string" },
+  separate: { type: "boolean" },
+  scale: { type: "string" },
   out: { type: "string" },
   json: { type: "boolean" },
   seed: { type: "string" },
@@ -126,16 +137,19 @@ const FLAGS = {
   help: { type: "boolean" },
 } as const;
 type Values = Readonly<Partial<Record<keyof typeof FLAGS, string | boolean>>>;
-/** The flags that `peer` and `plot` accept. The suites accept all except `--program` and `--out`. */
+/** The flags that `peer` and `plot` accept. */
 const COMMON_FLAGS = ["protocol", "seed", "runs", "tiny", "help"];
+const COMPARE_FLAGS = ["with", "separate", "scale"];
 const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Map([
-  ["peer", [...COMMON_FLAGS, "program"]],
+  ["peer", COMMON_FLAGS],
+  ["compare", [...COMPARE_FLAGS, "runs", "tiny", "help"]],
   ["plot", [...COMMON_FLAGS, "out", "entries"]],
 ]);
-const SUITE_FLAGS = Object.keys(FLAGS).filter((it) => it !== "program" && it !== "out");
-const SWITCHES: ReadonlySet<string> = new Set(["quick", "json", "no-combine", "tiny", "help"]);
+const SUITE_FLAGS = Object.keys(FLAGS).filter((it) => !COMPARE_FLAGS.includes(it) && it !== "out");
+const SWITCHES: ReadonlySet<string> = new Set(["quick", "separate", "json", "no-combine", "tiny", "help"]);
 const MINIMUMS: Readonly<Record<string, number>> = {
   runs: 1,
+  scale: 1,
   minutes: 1,
   rate: 1,
   validators: NODES,
@@ -144,6 +158,8 @@ const MINIMUMS: Readonly<Record<string, number>> = {
 const VALIDATORS_MAX = 31;
 const ENTRIES_MAX = 1_000_000_000;
 const PEER_RUNS = 3;
+const COMPARE_RUNS = 4;
+const SCALE_MAX = 100;
 const OUT = "out/scale";
 const RUNS_MAX = 999;
 const [MINUTES, MINUTES_TINY, MINUTES_MAX] = [2, 0.05, 10_080];
@@ -211,10 +227,26 @@ function toFilter(pattern: string, benches: readonly Bench[]): (name: string) =>
   throw new UsageError(`No figure name contains ${pattern}. Did you mean ${suggestion}?`);
 }
 
-function peerCommand({ program }: Values, rest: readonly string[]): Command {
-  if (typeof program === "string" && existsSync(program) && rest.length === 0)
-    return { kind: "peer", program: resolve(program) };
-  throw new UsageError("Usage: pnpm bench peer --program PATH, where PATH is an existing binary.");
+function peerCommand(rest: readonly string[]): Command {
+  if (rest.length === 0) return { kind: "peer" };
+  throw new UsageError("Usage: pnpm bench peer [flags]");
+}
+
+function compareCommand(values: Values, rest: readonly string[]): Command {
+  if (typeof values.with !== "string" || rest.length > 0)
+    throw new UsageError("Usage: pnpm bench compare --with COMMIT [flags]");
+  const hash = hashOf(`${values.with}^{commit}`);
+  if (hash === undefined)
+    throw new UsageError(`This checkout has no commit ${values.with}. Check the name, or run git fetch.`);
+  const isTiny = values.tiny === true;
+  return {
+    kind: "compare",
+    hash,
+    layout: values.separate === true ? "separate" : "mixed",
+    runs: toInteger("runs", values.runs, isTiny ? 1 : COMPARE_RUNS, RUNS_MAX),
+    scale: toInteger("scale", values.scale, 1, SCALE_MAX),
+    isTiny,
+  };
 }
 
 function plotCommand({ out = OUT }: Values, wanted: readonly string[], all: readonly Part[]): Command {
@@ -234,7 +266,8 @@ function commandOf(
 ): Command {
   const [first, ...rest] = positionals;
   if (values.help === true) return { kind: "help" };
-  if (first === "peer") return peerCommand(values, rest);
+  if (first === "peer") return peerCommand(rest);
+  if (first === "compare") return compareCommand(values, rest);
   if (first === "plot") return plotCommand(values, rest, parts);
   const all = pickBenches(suites, positionals);
   const benches = values.quick === true ? quickOf(all) : all;

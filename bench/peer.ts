@@ -1,6 +1,8 @@
 /** `pnpm bench peer`: compares the headline figures with those of a CometBFT network on the same host. */
-import { execFile } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
+import { join } from "node:path";
 import { promisify } from "node:util";
+import { claimPorts } from "../test/support/ports.ts";
 import { isMet, type Target } from "./figure.ts";
 import { median } from "./harness.ts";
 import { cellOf, markdownTable } from "./markdown.ts";
@@ -9,7 +11,8 @@ import type { Options } from "./options.ts";
 import { metToText, targetToText } from "./report.ts";
 import { figureNamed, runBench } from "./run-bench.ts";
 
-const PEER_ARGUMENTS = ["bench", "-seconds", "20"];
+const SOURCES = join(import.meta.dirname, "cometbft");
+const [PEAK_SECONDS, PEAK_SECONDS_TINY] = [20, 2];
 
 interface Measure {
   readonly title: string;
@@ -50,19 +53,28 @@ const MEASURES: readonly Measure[] = [
 /** One value per entry of `MEASURES`. */
 type Run = readonly number[];
 
-async function runPeer(program: string): Promise<Run> {
-  const { stdout } = await promisify(execFile)(program, PEER_ARGUMENTS);
+async function runPeer({ isTiny }: Options): Promise<Run> {
+  const flags = [
+    "-seconds",
+    `${isTiny ? PEAK_SECONDS_TINY : PEAK_SECONDS}`,
+    "-port",
+    `${await claimPorts()}`,
+  ];
+  const { stdout } = await promisify(execFile)("go", ["run", ".", "bench", ...flags], { cwd: SOURCES });
   const line = stdout.split("\n").findLast((it) => it.startsWith("{")) ?? "{}";
   const fields: Readonly<Record<string, unknown>> = JSON.parse(line);
   return MEASURES.map(({ field }) => {
     const value = fields[field];
     if (typeof value === "number") return value;
-    throw new Error(`${program} must print a JSON line with the number ${field}, but printed: ${stdout}`);
+    throw new Error(`bench/cometbft must print a JSON line with the number ${field}, but printed: ${stdout}`);
   });
 }
 
 /** The runs alternate, because the host's speed drifts. Returns a table of the medians and one of all runs. */
-export async function compareWithPeer(program: string, options: Options): Promise<string> {
+export async function compareWithPeer(options: Options): Promise<string> {
+  if (spawnSync("go", ["version"]).status !== 0)
+    throw new Error("Go is needed to build CometBFT. Install it from https://go.dev/dl and add it to PATH.");
+  console.error("Measuring CometBFT. The first build downloads its modules, and takes several minutes.");
   const [ours, theirs]: [Run[], Run[]] = [[], []];
   const viewChanges: number[] = [];
   // Report each run at once, so that a later failure does not lose it.
@@ -72,7 +84,7 @@ export async function compareWithPeer(program: string, options: Options): Promis
     console.error(`${name}, run ${runs.length} of ${options.repeats}: ${values.join("; ")}`);
   };
   for (let run = 0; run < options.repeats; run++) {
-    record("CometBFT", theirs, await runPeer(program));
+    record("CometBFT", theirs, await runPeer(options));
     const figures = await runBench(headlineBench, { ...options, repeats: 1 });
     record(
       "Touchmark",

@@ -74,12 +74,15 @@ export interface LoadOptions {
   readonly nodes?: number;
   /** Flags for every start of a node. */
   readonly flags?: readonly string[];
+  /** Bundles of `touchmark-node`, which are assigned to the validators in turn. */
+  readonly programs?: readonly string[];
   /** Runs before any node has started. */
   readonly prepare?: (network: TestNetwork) => Promise<void>;
 }
 
 /**
  * A network of validators and a load generator that sends pre-signed transactions to all of them in batches.
+ * `bench/commits` also loads this class from earlier commits, so renaming a member that it calls excludes them.
  */
 export class Load {
   readonly network: TestNetwork;
@@ -95,7 +98,13 @@ export class Load {
     this.apis = network.apis;
   }
 
-  static async start({ proxy, nodes = NODES, flags = [], prepare }: LoadOptions = {}): Promise<Load> {
+  static async start({
+    proxy,
+    nodes = NODES,
+    flags = [],
+    programs,
+    prepare,
+  }: LoadOptions = {}): Promise<Load> {
     const network = await TestNetwork.create({
       validators: nodes,
       flags,
@@ -107,7 +116,7 @@ export class Load {
     const load = new Load(network);
     try {
       await prepare?.(network);
-      await load.launch(proxy);
+      await load.launch(proxy, programs ?? [network.main]);
       return load;
     } catch (error) {
       await load.stop();
@@ -115,11 +124,12 @@ export class Load {
     }
   }
 
-  private async launch(proxy: NetworkProxy | undefined): Promise<void> {
+  private async launch(proxy: NetworkProxy | undefined, programs: readonly string[]): Promise<void> {
     const { network } = this;
     for (const signal of INTERRUPTIONS) process.on(signal, this.interrupted);
     await proxy?.open(network, this.apis.length);
-    await network.startNodes(network.validators);
+    for (const node of network.validators) network.startWith(node, { main: atTurn(programs, node) });
+    for (const node of network.validators) await network.healthy(node);
     await this.attestReserves();
     await this.fund(this.senders);
   }

@@ -53,10 +53,12 @@ export function quantile(values: readonly number[], share: number): number {
   return must(sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))], "a value");
 }
 
-function metricIn(text: string, name: string): number {
-  const found = text.match(new RegExp(`^${name} (\\S+)$`, "m"))?.[1];
-  if (found === undefined) throw new Error(`the node has no metric ${name}`);
-  return Number(found);
+/** `name` includes the labels of the series. */
+export function metricIn(text: string, name: string, fallback?: number): number {
+  const line = text.split("\n").find((it) => it.startsWith(`${name} `));
+  const value = line === undefined ? fallback : Number(line.slice(name.length));
+  if (value === undefined) throw new Error(`the node has no metric ${name}`);
+  return value;
 }
 
 export function readNodes({ network, apis }: Load): Promise<readonly NodeFigures[]> {

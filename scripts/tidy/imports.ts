@@ -208,8 +208,10 @@ function publicEntries(tree: Tree, name: string): ReadonlySet<string> {
 
 function checkRelativeImport(path: string, from: Importer, specifier: string): string | undefined {
   const target = posix.join(posix.dirname(path), specifier);
-  // The scripts are not a package, so their tests import them by path.
-  if (from.name === "test" && target.startsWith("scripts/")) return undefined;
+  // The scripts and the benchmarks have no public entries, so their tests import them by path.
+  if (from.name === "test" && /^(?:scripts|bench)\//.test(target)) return undefined;
+  // The benchmarks bundle other commits.
+  if (from.name === "bench" && target === "scripts/bundle-cache.ts") return undefined;
   // Tests of several packages and the benchmarks share the helpers that start real nodes.
   if ((from.isTest || from.name === "bench") && target.startsWith("test/support/")) return undefined;
   // Cross-package tests may reuse the test helpers of any package.

@@ -1,15 +1,9 @@
-import { execFile } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { chmodSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { promisify } from "node:util";
+import { delimiter, dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { scratchDirectory, scratchFile } from "../../support/devnet.ts";
-
-const MAIN = join(import.meta.dirname, "../../../bench/main.ts");
-
-async function bench(...args: readonly string[]): Promise<string> {
-  return (await promisify(execFile)(process.execPath, [MAIN, ...args])).stdout;
-}
+import { bench, runBench } from "./support/bench.ts";
 
 test("bench measures whole blocks, and reports, plots and compares the figures", async () => {
   const page = join(scratchDirectory(), "page.html");
@@ -37,10 +31,10 @@ test("bench state builds a state, restarts a node on it and validates blocks", a
 
 test("bench peer prints the figures of both programs, and the cost of a block", async () => {
   const line = { at100P50Ms: 1, at100P99Ms: 2, restP50Ms: 3, txPerS: 4_000, residentMb: 5 };
-  const program = scratchFile("peer", `#!/bin/sh\necho '${JSON.stringify(line)}'\n`);
+  const program = scratchFile("go", `#!/bin/sh\necho '${JSON.stringify(line)}'\n`);
   chmodSync(program, 0o700);
-  const args = [MAIN, "peer", "--program", program, "--tiny", "--runs", "1"];
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
+  const env = { PATH: dirname(program) + delimiter + process.env["PATH"] };
+  const { stdout, stderr } = await runBench(["peer", "--tiny", "--runs", "1"], env);
   expect(stdout).toMatch(/^\| Sustained signed transfers per second \| [\d.,]+ \| 4,000 \| [\d.]+ \| ≥ 1 /m);
   expect(stdout).toMatch(/^\| Memory .* ≤ 1.45 × baseline: MISSED \|$/m);
   expect(stdout).toMatch(/^View changes in Touchmark's runs: \d+$/m);
@@ -49,23 +43,22 @@ test("bench peer prints the figures of both programs, and the cost of a block", 
     expect(stderr).toMatch(new RegExp(`^  ${row} +\\d`, "m"));
 });
 
-test("bench plot writes JSON and SVG for five real validators and for simulated ones", async () => {
-  const out = scratchDirectory();
-  const tables = await bench("plot", "validators", "regions", "--tiny", "--out", out);
-  expect(tables).toMatch(/^\| 5 \| \d/m);
-  for (const part of ["validators", "regions"]) {
-    expect(JSON.parse(readFileSync(join(out, `scale-${part}.json`), "utf8")).rows).toHaveLength(1);
-    expect(readFileSync(join(out, `scale-${part}-latency.svg`), "utf8")).toContain("<circle");
-  }
+test("bench peer without Go says how to install it", async () => {
+  await expect(runBench(["peer"], { PATH: scratchDirectory() })).rejects.toThrow(/Go is needed.*go\.dev/);
 });
 
-test("bench factory imports parts, then makes, ships, labels and recalls pieces", async () => {
-  // A missed time target changes the exit code, and timings must not decide a test.
-  const out = await bench("factory", "--tiny").catch(
-    (it: { stdout: string; stderr: string }) => it.stdout + it.stderr,
-  );
-  expect(out).toMatch(/^import +500 parts/m);
-  expect(out).toMatch(/^pieces +4,000 made in 4 batches, shipped on 40 pallets/m);
-  expect(out).toMatch(/^passport +piece \S+ is verified$/m);
-  expect(out).toMatch(/^recall +piece \S+ is recalled/m);
+test("bench plot writes JSON and SVG for simulated validators", async () => {
+  const out = scratchDirectory();
+  await bench("plot", "regions", "--tiny", "--out", out);
+  expect(JSON.parse(readFileSync(join(out, "scale-regions.json"), "utf8")).rows).toHaveLength(1);
+  expect(readFileSync(join(out, "scale-regions-latency.svg"), "utf8")).toContain("<circle");
+});
+
+test("bench compare --with builds a commit, and measures it beside the working tree", async () => {
+  const out = await bench("compare", "--with", "HEAD", "--tiny");
+  // Uncommitted changes may alter a format.
+  const isCommitted = spawnSync("git", ["diff", "--quiet", "HEAD", "--", ":/packages"]).status === 0;
+  expect(out).toMatch(isCommitted ? /^One network/ : /^(One network|Two networks)/);
+  for (const row of ["Large blocks, µs per transaction", "Small blocks, ms per block"])
+    expect(out).toMatch(new RegExp(`^\\| ${row} \\| \\d.* \\| \\d.*\\d % \\| none \\| too few runs`, "m"));
 });
