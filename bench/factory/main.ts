@@ -29,12 +29,13 @@ export function parseFactoryOptions(args: readonly string[]): FactoryOptions {
 /** Returns whether every target was met. */
 export async function runFactory({ tiny, keep }: FactoryOptions): Promise<boolean> {
   const directory = keep === undefined ? makeDirectory() : resolve(keep);
+  const validators = tiny ? 1 : NODES;
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => stop.abort());
   const host = { env: process.env, nodeBinary: NODE_BINARY, interrupted: stop.signal };
   const allowance = Object.entries(ALLOWANCE);
   const devnet = await createDevnet(
-    { directory, validators: NODES, portBase: await claimPorts(), access: "members" },
+    { directory, validators, portBase: await claimPorts(), access: "members" },
     nodeInitialiser(host),
     allowance.map(([name, value]) => genesisParameter(name, `${value}`, true)),
   );
@@ -44,7 +45,7 @@ export async function runFactory({ tiny, keep }: FactoryOptions): Promise<boolea
     const actors = new Actors(devnet, AbortSignal.any([stop.signal, nodes.failed]));
     await setUp(actors);
     console.log(
-      `${NODES} validators in members mode, with ${allowance.map((it) => it.join("=")).join(", ")}`,
+      `${validators === 1 ? "One validator" : `${validators} validators`} in members mode, with ${allowance.map((it) => it.join("=")).join(", ")}`,
     );
     const run = await FactoryRun.connect(actors, tiny ? SMALL_SIZE : FULL_SIZE);
     return await run.runPhases();

@@ -31,7 +31,7 @@ export const FULL_SIZE = {
   perPallet: 1_000,
   transfers: 100_000,
 };
-export const SMALL_SIZE = { parts: 500, batches: 4, pieces: 1_000, perPallet: 100, transfers: 2_000 };
+export const SMALL_SIZE = { parts: 100, batches: 2, pieces: 1_000, perPallet: 100, transfers: 200 };
 type Size = typeof FULL_SIZE;
 
 const BATCHES_IN_FLIGHT = 8;

@@ -132,7 +132,8 @@ export class TestDevnet {
 
   /** Like `startInProcess`, with the service that gives the web app the participants' keys. */
   async startForBrowser(): Promise<void> {
-    const service = new DevnetService(this.actors, new DevnetChannel(realNodeHost(), this.actors));
+    const channel = new DevnetChannel(realNodeHost(), this.actors);
+    const service = new DevnetService(this.actors, channel, this.servers);
     await service.listen();
     this.cleanups.push(() => service.close());
     await this.startInProcess({ TOUCHMARK_WEB_DEVNET_SERVICE: serviceUrl(this.actors.devnet) });

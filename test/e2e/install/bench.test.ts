@@ -62,3 +62,14 @@ test("bench compare --with builds a commit, and measures it beside the working t
   for (const row of ["Large blocks, µs per transaction", "Small blocks, ms per block"])
     expect(out).toMatch(new RegExp(`^\\| ${row} \\| \\d.* \\| \\d.*\\d % \\| none \\| too few runs`, "m"));
 });
+
+test("bench factory imports parts, then makes, ships, labels and recalls pieces", async () => {
+  // A missed time target changes the exit code, and timings must not decide a test.
+  const out = await bench("factory", "--tiny").catch(
+    (it: { stdout: string; stderr: string }) => it.stdout + it.stderr,
+  );
+  expect(out).toMatch(/^import +100 parts/m);
+  expect(out).toMatch(/^pieces +2,000 made in 2 batches, shipped on 20 pallets/m);
+  expect(out).toMatch(/^passport +piece \S+ is verified$/m);
+  expect(out).toMatch(/^recall +piece \S+ is recalled/m);
+});
