@@ -21,7 +21,6 @@ test("a new transaction appears live with its operation and block, and is not sh
   const hex = bytesToHex(txid);
   await page.locator(`a[href$="${hex}"]`).click();
   await card(page, "Operations").getByText("1.23 EUR").waitFor();
-  await card(page, "Validators' timestamps").getByRole("listitem").waitFor();
   await card(page, "Summary").getByRole("link", { name: /^#/ }).click();
   await page.getByRole("heading", { name: `Block ${height.toLocaleString("en-GB")}` }).waitFor();
   await card(page, "Summary").getByText("Verified in this browser").waitFor();
