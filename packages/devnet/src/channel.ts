@@ -107,13 +107,15 @@ export class DevnetChannel {
 
   private async open(): Promise<Actors> {
     const { host, main } = this;
+    const signal = AbortSignal.any([main.signal, this.failed, this.stopping.signal]);
     const devnet = this.exists ? existingDevnet(this.directory) : await this.create();
     await requireFreePorts(devnet, []);
     const credentials = { signer: await main.signer("mia") };
+    // If `stop` has run in the meantime, nothing would stop these nodes.
+    signal.throwIfAborted();
     const nodes = new NodeProcesses(host, devnet, { main: main.devnet, credentials });
     this.nodes = nodes;
     nodes.failed.addEventListener("abort", () => this.failure.abort(nodes.failed.reason));
-    const signal = AbortSignal.any([main.signal, this.failed, this.stopping.signal]);
     await Promise.all([nodes.waitUntilHealthy(signal), this.register(devnet)]);
     const urls = devnet.keys.map((_, index) => apiUrl(devnet, index));
     saveChannel(this.directory, urls, this.genesis().json);

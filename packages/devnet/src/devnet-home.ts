@@ -196,6 +196,12 @@ export async function openDevnet(
       "Delete the directory, or choose another with --home.",
     );
   }
+  // A new devnet would replace this genesis and its ledger secret, or mix its files with a node's.
+  const genesis = ["genesis.json", "config/genesis.json"]
+    .map((it) => join(plan.directory, it))
+    .find(existsSync);
+  if (genesis !== undefined)
+    throw new InputError(`${genesis} belongs to another chain`, "Choose an empty directory for the devnet.");
   return await createDevnet(plan, initialise);
 }
 

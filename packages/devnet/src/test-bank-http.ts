@@ -1,3 +1,4 @@
+/** The test bank's web page and JSON API. */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { InputError } from "@touchmark/client";
 import { parseMoney } from "@touchmark/client/text";

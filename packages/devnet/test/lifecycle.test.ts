@@ -1,0 +1,39 @@
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { channelsDirectory } from "@touchmark/client/native";
+import { expect, onTestFinished, test } from "vitest";
+import { claimPorts } from "../../../test/support/ports.ts";
+import { Actors } from "../src/actors.ts";
+import { DevnetChannel } from "../src/channel.ts";
+import { openDevnet } from "../src/devnet-home.ts";
+
+const HOST = { env: {}, nodeBinary: "absent", interrupted: new AbortController().signal };
+
+function newDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+test.each(["genesis.json", "config/genesis.json"])(
+  "no devnet is created beside another chain's %s",
+  async (name) => {
+    const directory = newDirectory();
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), "{}");
+    await expect(openDevnet(HOST, { directory })).rejects.toThrow("belongs to another chain");
+    expect(readdirSync(directory)).toHaveLength(1);
+  },
+);
+
+test("a channel that is stopped while it starts launches no node", async () => {
+  const portBase = await claimPorts();
+  const create = (directory: string) =>
+    openDevnet(HOST, { directory, portBase, validators: 1 }, () => undefined);
+  const main = await create(newDirectory());
+  const supply = await create(join(channelsDirectory(main.directory), "supply"));
+  const channel = new DevnetChannel(HOST, new Actors(main, HOST.interrupted));
+  await Promise.all([expect(channel.start()).rejects.toThrow("aborted"), channel.stop()]);
+  expect(existsSync(join(supply.directory, "logs/node-0.log"))).toBe(false);
+});
