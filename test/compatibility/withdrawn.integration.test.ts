@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { channelsDirectory, saveChannel } from "@touchmark/client/native";
 import { toJson } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -27,6 +28,9 @@ beforeAll(async () => {
   const devnet = { chainId: "devnet", portBase: 7_700, validators: 1, keys: [] };
   writeFileSync(at(".touchmark/devnet/devnet.json"), JSON.stringify(devnet));
   writeFileSync(at("current.json"), JSON.stringify(toJson(genesisSchema, genesisOf(genesisBodyOf()))));
+  const saved = { nodes: ["http://127.0.0.1:1"], genesis: JSON.parse(readFileSync(at("old.json"), "utf8")) };
+  saveChannel(join(channelsDirectory(at("client")), "supply"), saved.nodes, saved.genesis);
+  writeFileSync(at("client/networks.json"), JSON.stringify({ inUse: "old", networks: { old: saved } }));
   const init = "init --home @current --genesis @current.json --insecure-plain-keys --api-access public";
   expect(await run(...wordsOf(init))).toMatchObject({ code: EXIT.ok });
 });
@@ -50,6 +54,7 @@ async function expectRefusal(code: number, command: () => Promise<RunResult>): P
 test.each([
   "start --home @node-0",
   "repair --home @node-0",
+  "signer key --home @node-0",
   "secret rotate --home @node-0",
   "config set api.access public --home @node-0",
   "init --home @new --genesis @old.json --insecure-plain-keys",
@@ -61,9 +66,17 @@ test.each([
 
 test.each([
   "devnet --demo",
+  "channel show supply --home @client --trust @current.json",
   "node genesis show @old.json",
   "chain proof verify @proof.json --trust @old.json",
   "chain proof verify @proof.json --home @node-0",
 ])("L-20 touchmark refuses the withdrawn format and changes no file: %s", async (line) => {
   await expectRefusal(EXIT.usage, () => user.run(...wordsOf(line)));
+});
+
+test("a saved network of the withdrawn format is listed, and --trust overrides it", async () => {
+  const list = await user.run(...wordsOf("network list --home @client"));
+  expect(list.out).toMatch(/old +unsupported format/);
+  const verify = "chain proof verify @proof.json --home @client --network old --trust @current.json";
+  expect(await user.run(...wordsOf(verify))).toMatchObject({ code: EXIT.unproven });
 });

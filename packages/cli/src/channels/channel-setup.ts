@@ -13,7 +13,6 @@ import {
   type ChannelInvitation,
   type ChannelPlan,
   type ChannelRequest,
-  channelGenesisOf,
   createChannel,
   isRetiredChannelKey,
   joinChannel,
@@ -27,7 +26,7 @@ import {
 } from "@touchmark/tasks/channels";
 import { Argument } from "commander";
 import { commands } from "../session/command.ts";
-import { onMainChain } from "../session/find-channel.ts";
+import { onMainChain, readSavedGenesis } from "../session/find-channel.ts";
 import { type Invocation, parsePeriod } from "../session/invocation.ts";
 import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
 import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
@@ -71,7 +70,7 @@ export function channelFileName(
 }
 
 function savedGenesis({ channels }: Session, name: string): ChannelGenesis | undefined {
-  return channels.names.includes(name) ? channelGenesisOf(channels.get(name).genesis) : undefined;
+  return channels.names.includes(name) ? readSavedGenesis(channels, name) : undefined;
 }
 
 function nameTaken({ channels }: Session, name: string): Error {

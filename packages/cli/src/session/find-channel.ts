@@ -1,4 +1,4 @@
-import { InputError } from "@touchmark/client";
+import { InputError, requireGenesisFormat } from "@touchmark/client";
 import { closestMatch, equalBytes, type Id } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
@@ -28,8 +28,15 @@ export function onMainChain(add: AddCommands): AddCommands {
     });
 }
 
+/** Undefined if the genesis is corrupt. Another format is an error, so that no command replaces its files. */
+export function readSavedGenesis(channels: Session["channels"], name: string): ChannelGenesis | undefined {
+  const { genesis } = channels.get(name);
+  requireGenesisFormat(genesis, channels.directoryOf(name));
+  return channelGenesisOf(genesis);
+}
+
 function savedChannelGenesis({ channels }: Session, name: string): ChannelGenesis {
-  const genesis = channelGenesisOf(channels.get(name).genesis);
+  const genesis = readSavedGenesis(channels, name);
   if (genesis !== undefined) return genesis;
   throw usageError(
     `the saved genesis of channel ${name} is corrupt`,

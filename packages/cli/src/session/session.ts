@@ -18,7 +18,7 @@ import {
   unprivilegedOwnerOf,
 } from "@touchmark/client/native";
 import { HOUR, MILLISECOND, SECOND } from "@touchmark/core";
-import type { Op } from "@touchmark/state";
+import { genesisFormatMismatch, type Op } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
@@ -216,7 +216,9 @@ export class Session {
     // The witnesses and the anchor apply only to the saved chain.
     const isSaved =
       saved === genesis ||
-      (saved !== undefined && trustGenesis(saved, NATIVE_CRYPTO).chainId === point.chainId);
+      (saved !== undefined &&
+        genesisFormatMismatch(saved) === undefined &&
+        trustGenesis(saved, NATIVE_CRYPTO).chainId === point.chainId);
     const store = homeTrustStore(this.home, point.chainId);
     if (!isSaved) return { ...point, store };
     return { ...point, store, witnesses: this.network?.witnesses, readCheckpoint: () => this.readAnchor() };

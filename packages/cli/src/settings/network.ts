@@ -9,6 +9,7 @@ import {
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, hexToBytes, Nanos, toJson } from "@touchmark/core";
+import { genesisFormatMismatch } from "@touchmark/state";
 import type { Command } from "commander";
 import { command, commands } from "../session/command.ts";
 import type { GlobalOptions, Session } from "../session/session.ts";
@@ -121,6 +122,11 @@ const trustCommand = command("network trust [fingerprint]", {
   ],
 }).onSession((session, text: string | undefined, flags: TrustFlags) => trustNetwork(session, text, flags));
 
+/** A network that another version saved must not hide the others. */
+function listedChainId(genesis: unknown): string {
+  return genesisFormatMismatch(genesis) === undefined ? trustGenesis(genesis).chainId : "unsupported format";
+}
+
 const listCommand = command("network list", {
   summary: "List saved networks; * marks the current one",
   examples: ["network list"],
@@ -130,7 +136,7 @@ const listCommand = command("network list", {
   const rows = networks.all.map(([name, { nodes, genesis }]) => ({
     inUse: isJson ? name === inUse : name === inUse ? "*" : "",
     name,
-    chainId: genesis === undefined ? "" : trustGenesis(genesis).chainId,
+    chainId: genesis === undefined ? "" : listedChainId(genesis),
     nodes: out.items(nodes, " "),
   }));
   out.list(

@@ -119,7 +119,7 @@ class Invocation {
           requireHomeAccess(this.home);
         }
         if (!WITHOUT_OWN_CHAIN.some((it) => names.includes(it))) await loadHomeModules(this.home);
-        else if (names.includes("set")) requireHomeFormat(this.home);
+        else if (names.includes("set") || names.includes("signer")) requireHomeFormat(this.home);
       });
   }
 
