@@ -65,6 +65,9 @@ jobs:
         with:
           node-version: 24
       - run: npx -y pnpm install --frozen-lockfile
+      - name: Add the loopback addresses from which tests connect
+        if: runner.os == 'macOS'
+        run: for host in 2 3 4 5; do sudo ifconfig lo0 alias "127.0.0.$host" up; done
       - run: npx -y pnpm start --exit
       - run: npx -y pnpm test
 
