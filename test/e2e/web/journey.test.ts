@@ -164,6 +164,12 @@ test("a visitor signs up, pays by bank transfer, orders, receives and reviews, a
   await card(maker, "Reviews").getByText("A sturdy planter.").waitFor();
   expect(await card(maker, "Reviews").innerText()).toContain("4.0 of 5 from 1 buyer");
   await screenshot(maker, "reviews");
+  // The other browser tests run without consensus, so their transactions have no validators' timestamps.
+  const { txid } = await devnet.json(
+    `chain op pay transfer --to ${devnet.actors.devnet.accounts["bob"]} --currency EUR --amount 1 --as cy`,
+  );
+  await goTo(maker, `/explorer/transactions/${txid}`, "cy");
+  await card(maker, "Validators' timestamps").getByRole("listitem").waitFor();
   await buyer.getByRole("link", { name: "Faceted planter" }).first().click();
   await card(buyer, "Reviews").getByText("A sturdy planter.").waitFor();
   await screenshot(buyer, "product-reviews");
