@@ -5,11 +5,9 @@ import {
   equalBytes,
   type Hasher,
   hexToBytes,
-  isRegistrableKey,
   type KeyCheck,
   must,
   portableHasher,
-  portableSigner,
   type SecretKey,
   SIGNATURE_ALGORITHMS,
   type SignatureAlgorithm,
@@ -130,11 +128,17 @@ function assertHasher({ hasher }: CryptoUnderTest): void {
   }
 }
 
+/** Recorded, because the portable signer would first build its tables, which delays every start. */
+const PUBLIC_KEYS_OF_PATTERN = {
+  ed25519: "d87008b011bc8e4f854ffd54e29cf3a85f1af5075f6971936bf0ac01f7dd7e2a",
+  p256: "03386156c6d7b0c12269be9f7609f99252f2d1d6737116ebd0379c7e7f47cd16de",
+};
+
 function assertSigner({ createSigner, verifier }: CryptoUnderTest): void {
   for (const algorithm of SIGNATURE_ALGORITHMS) {
     const secret = secretKeyFromSeed(algorithm, pattern(DIGEST_BYTES));
     const { publicKey, sign } = createSigner(secret);
-    const isSameKey = equalBytes(publicKey, portableSigner(secret).publicKey);
+    const isSameKey = bytesToHex(publicKey) === PUBLIC_KEYS_OF_PATTERN[algorithm];
     assert(isSameKey, `native self-test: wrong public key for ${algorithm}`);
     const message = utf8ToBytes("signed by the self-test");
     const isValid = verifier.verify({ algorithm, publicKey, message, signature: sign(message) });
@@ -145,7 +149,7 @@ function assertSigner({ createSigner, verifier }: CryptoUnderTest): void {
 function assertKeyCheck(crypto: CryptoUnderTest): void {
   for (const hex of [ED25519_KEY, MIXED_ORDER_KEY, SMALL_ORDER_KEY]) {
     const key = bytes(hex);
-    const isEqual = crypto.isRegistrableKey("ed25519", key) === isRegistrableKey("ed25519", key);
+    const isEqual = crypto.isRegistrableKey("ed25519", key) === (hex === ED25519_KEY);
     assert(isEqual, `native self-test: wrong registration check for key ${hex}`);
   }
 }

@@ -31,6 +31,18 @@ test("a P2P or API port that is in use is reported", async () => {
   }
 });
 
+test("W-29 a node does not start if its native crypto library gives a wrong result", async () => {
+  const fault = `import crypto from "node:crypto";
+    import { syncBuiltinESMExports } from "node:module";
+    crypto.verify = () => true;
+    syncBuiltinESMExports();`;
+  const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(fault)}` };
+  network.startWith(0, { env });
+  await expect(network.healthy(0)).rejects.toThrow("did not become healthy");
+  expect(await network.exitCodeOf(0)).not.toBe(0);
+  expect(network.outputOf(0)).toContain("native self-test: wrong verification result");
+});
+
 test("a mismatched genesis and foreign data are rejected and left unchanged", async () => {
   network.start(0);
   await network.healthy(0);

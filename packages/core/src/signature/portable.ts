@@ -9,7 +9,7 @@ import { decodeEd25519Point, type SecretKey } from "./keys.ts";
 import { createVerifier, type SignatureEquation, type Signer } from "./verifier.ts";
 
 /**
- * Signing and verification in pure TypeScript, for browsers and as the reference for the native self-test.
+ * Signing and verification in pure TypeScript, for browsers and as the reference for the native code.
  */
 const { Point } = ed25519;
 

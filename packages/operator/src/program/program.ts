@@ -10,6 +10,7 @@ import {
   unprivilegedOwnerOf,
 } from "@touchmark/client/native";
 import { bytesToHex, Height } from "@touchmark/core";
+import { assertNativeCrypto } from "@touchmark/core/native";
 import type { NodeOptions } from "@touchmark/node/app/node";
 import { parsePeerFlag } from "@touchmark/node/config/config";
 import {
@@ -513,6 +514,7 @@ export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
   process.on("uncaughtExceptionMonitor", (error: unknown) => {
     if (error instanceof Error) error.stack = stackWithSources(`${error.stack}`);
   });
+  assertNativeCrypto();
   const stdout = pino.destination({ dest: 1, sync: true });
   const io: ProgramIo = {
     env: process.env,
