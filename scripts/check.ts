@@ -21,17 +21,21 @@ interface Gate {
 const BIOME_COLORS = process.stdout.isTTY ? [] : ["--colors=off"];
 
 const GATES: readonly Gate[] = [
-  { name: "types", command: join(BIN, "tsc"), args: ["-b"] },
+  // Projects already build in parallel. Each further checker would compute the same large types again.
+  { name: "types", command: join(BIN, "tsc"), args: ["-b", "--checkers", "1"] },
   { name: "lint", command: join(BIN, "biome"), args: ["ci", "--error-on-warnings", ...BIOME_COLORS] },
   { name: "unused", command: join(BIN, "knip"), args: ["--treat-config-hints-as-errors"] },
   { name: "tidy", command: process.execPath, args: [join(ROOT, "scripts/tidy.ts")] },
 ];
 
+/** The compiler is a Go program. These settings trade memory for fewer garbage collections. */
+const ENV = { GOGC: "400", GOMEMLIMIT: "4GiB", ...process.env };
+
 function passes({ name, command, args }: Gate): boolean {
   console.log(`=== ${name}`);
   const startedAt = performance.now();
   // Send each tool's stderr to stdout, so that all findings appear in one stream.
-  const run = spawnSync(command, args, { cwd: ROOT, stdio: ["ignore", 1, 1] });
+  const run = spawnSync(command, args, { cwd: ROOT, env: ENV, stdio: ["ignore", 1, 1] });
   if (run.error !== undefined) throw run.error;
   const seconds = (performance.now() - startedAt) / 1_000;
   console.log(`=== ${name}: ${run.status === 0 ? "ok" : "FAILED"}, ${seconds.toFixed(1)} s\n`);
