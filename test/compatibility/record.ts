@@ -19,8 +19,10 @@ const released = releasedFixtures(RELEASES_DIRECTORY, CURRENT_RELEASE, SUPPORTED
 
 function recordVectors(): void {
   const script = join(import.meta.dirname, "../../scripts/test.ts");
+  // A released snapshot must not change, so Vitest may then only add snapshots.
+  const update = released.vectors ? "--update=new" : "--update";
   // Two test files can write to the same golden.json.
-  const args = [script, ...VECTOR_TESTS, "--no-file-parallelism", "--update"];
+  const args = [script, ...VECTOR_TESTS, "--no-file-parallelism", update];
   const env = { ...process.env, TOUCHMARK_RECORD_GOLDEN: released.vectors ? "add" : "replace" };
   if (spawnSync(process.execPath, args, { env, stdio: "inherit" }).status !== 0) process.exit(1);
 }
