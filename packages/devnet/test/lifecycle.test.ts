@@ -22,7 +22,9 @@ test.each(["genesis.json", "config/genesis.json"])(
     const directory = newDirectory();
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), "{}");
-    await expect(openDevnet(HOST, { directory })).rejects.toThrow("belongs to another chain");
+    await expect(
+      openDevnet(HOST, { directory, validators: 1, portBase: undefined, access: undefined }),
+    ).rejects.toThrow("belongs to another chain");
     expect(readdirSync(directory)).toHaveLength(1);
   },
 );
@@ -30,7 +32,7 @@ test.each(["genesis.json", "config/genesis.json"])(
 test("a channel that is stopped while it starts launches no node", async () => {
   const portBase = await claimPorts();
   const create = (directory: string) =>
-    openDevnet(HOST, { directory, portBase, validators: 1 }, () => undefined);
+    openDevnet(HOST, { directory, portBase, validators: 1, access: undefined }, () => undefined);
   const main = await create(newDirectory());
   const supply = await create(join(channelsDirectory(main.directory), "supply"));
   const channel = new DevnetChannel(HOST, new Actors(main, HOST.interrupted));
