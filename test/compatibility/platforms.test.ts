@@ -30,7 +30,7 @@ function imitate(platform: string): string {
   return directory;
 }
 
-test("N-80 on Windows, key files are written without syncing a directory, and are read with mode 0666", async () => {
+test("N-80 on Windows, a key's directory is opened for writing to sync it, and the key is read with mode 0666", async () => {
   const opens = [vi.spyOn(fs, "openSync"), vi.spyOn(fs.promises, "open")];
   const directory = imitate("win32");
   const [keyFile, encryptionFile] = [join(directory, "key.json"), join(directory, "key.encryption.txt")];
@@ -38,7 +38,8 @@ test("N-80 on Windows, key files are written without syncing a directory, and ar
   await writeKeyFile(keyFile, key, undefined);
   await writeEncryptionKeys(encryptionFile, [pair], undefined);
   for (const open of opens) {
-    expect(open).toHaveBeenCalled();
+    // This host refuses that call, as a network share on Windows does.
+    expect(open).toHaveBeenCalledWith(directory, "r+");
     expect(open).not.toHaveBeenCalledWith(directory, "r");
   }
   for (const path of [keyFile, encryptionFile]) fs.chmodSync(path, 0o666);

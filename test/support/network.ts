@@ -356,6 +356,7 @@ export class TestNetwork {
       process.execPath,
       main,
       "start",
+      ...(process.platform === "darwin" ? ["--unsafe-storage"] : []),
       "--home",
       node.home,
       ...(this.options.flags ?? []),

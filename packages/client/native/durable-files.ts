@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { canSyncDirectories, createDirectory } from "./files.ts";
+import { createDirectory, directorySyncFlags, ignoreUnsupportedSync } from "./files.ts";
 
 export function hasCode(error: unknown, code: string): boolean {
   return error instanceof Error && "code" in error && error.code === code;
@@ -26,11 +26,13 @@ export function writeDurably(path: string, text: string): void {
 
 /** Makes created, renamed and removed entries durable. */
 export function syncDirectory(directory: string): void {
-  if (!canSyncDirectories()) return;
-  const handle = openSync(directory, "r");
+  let handle: number | undefined;
   try {
+    handle = openSync(directory, directorySyncFlags());
     fsyncSync(handle);
+  } catch (error) {
+    ignoreUnsupportedSync(error);
   } finally {
-    closeSync(handle);
+    if (handle !== undefined) closeSync(handle);
   }
 }

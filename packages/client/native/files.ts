@@ -117,18 +117,20 @@ export function createDirectory(path: string): void {
   }
 }
 
-/** On Windows, syncing a directory that is open for reading fails with EPERM. */
-export function canSyncDirectories(): boolean {
-  return process.platform !== "win32";
+/** Windows syncs only what is open for writing. Other systems cannot open a directory for writing. */
+export function directorySyncFlags(): "r" | "r+" {
+  return process.platform === "win32" ? "r+" : "r";
+}
+
+/** Some file systems on Windows, such as network shares, cannot sync a directory. Rethrows any other error. */
+export function ignoreUnsupportedSync(error: unknown): void {
+  const isUnsupported = ["EPERM", "EISDIR", "EINVAL", "ENOTSUP"].some((it) => it === errnoOf(error));
+  if (process.platform !== "win32" || !isUnsupported) throw error;
 }
 
 /** Makes the file's directory entry durable. */
-export async function syncParentDirectory(path: string): Promise<void> {
-  if (!canSyncDirectories()) return;
-  const directory = await open(dirname(path), "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
+export function syncParentDirectory(path: string): Promise<void> {
+  return open(dirname(path), directorySyncFlags())
+    .then((directory) => directory.sync().finally(() => directory.close()))
+    .catch(ignoreUnsupportedSync);
 }

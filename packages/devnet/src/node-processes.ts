@@ -67,7 +67,7 @@ export class NodeProcesses {
     const log = join(this.devnet.directory, "logs", `node-${at}.log`);
     const logFile = openSync(log, "a", 0o600);
     const args = [this.host.nodeBinary, "start", "--home", nodeHome(this.devnet, at)];
-    args.push("--web-devnet-service", this.serviceUrl);
+    args.push("--unsafe-storage", "--web-devnet-service", this.serviceUrl);
     const child = spawn(process.execPath, args, {
       stdio: ["ignore", logFile, logFile],
       env: devnetEnv(this.host, this.devnet.directory),

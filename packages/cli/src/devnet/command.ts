@@ -94,7 +94,14 @@ export function addDevnetCommand(
       const { portBase, protocol } = command.optsWithGlobals<DevnetOptions>();
       const running = existingDevnet(devnetDirectory(session, command));
       const home = openFollower(session.io, running, parsePortBase(portBase));
-      setExit(await runNodeBinary(withProtocol(session.io, protocol), ["start", "--home", home]));
+      setExit(
+        await runNodeBinary(withProtocol(session.io, protocol), [
+          "start",
+          "--unsafe-storage",
+          "--home",
+          home,
+        ]),
+      );
     });
   withExample(follow, "devnet follow");
   addFund(devnet, sessionOf);

@@ -63,6 +63,8 @@ export interface ProgramIo {
   onSignal(stop: () => void): void;
   /** Present if the process runs as root. */
   becomeUser?(user: User): void;
+  /** True on macOS, where LevelDB's compactions do not flush the drive. */
+  readonly hasUnsafeStorage?: boolean;
 }
 
 const EXIT = { ok: 0, mismatch: 1, internal: 1, usage: 2, setup: 3, disk: 4, network: 5, halted: 6 } as const;
@@ -222,6 +224,10 @@ async function init(run: Invocation, flags: InitFlags, command: Command): Promis
 
 async function start(run: Invocation, command: Command, options: NodeOptions): Promise<void> {
   const { io } = run;
+  if (io.hasUnsafeStorage === true && command.getOptionValue("unsafeStorage") !== true)
+    run.usageError(
+      "on macOS, a power failure can damage the node's database. Run the node on Linux, or pass --unsafe-storage for a test network.",
+    );
   const passphrase = () => run.requirePassphrase();
   const home = await openHome(run.home, { flags: settingsOf(command), env: io.env, passphrase });
   const { "log.level": level, "log.format": format } = home.config;
@@ -246,6 +252,7 @@ function addNodeCommands(run: Invocation, options: NodeOptions): void {
   withSettings(initCommand).action((flags: InitFlags, command: Command) => init(run, flags, command));
   withSettings(program.command("start"))
     .description("run the node in the foreground; flags override TOUCHMARK_* variables and config.toml")
+    .option("--unsafe-storage", "run a test node on macOS, where a power failure can damage its database")
     .action((_: object, command: Command) => start(run, command, options));
 }
 
@@ -520,6 +527,7 @@ export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
     env: process.env,
     out: (text) => void stdout.write(text),
     log: logWriter(),
+    hasUnsafeStorage: process.platform === "darwin",
     ...(process.geteuid?.() === 0 && { becomeUser }),
     err: (text) => void process.stderr.write(text),
     onSignal: (stop) => {

@@ -32,7 +32,7 @@ import { ClassicLevel } from "classic-level";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { claimPorts } from "../../../../test/support/ports.ts";
 import { MemoryWal } from "../../../node/test/consensus/fakes.ts";
-import { run, runUntil } from "./run.ts";
+import { run, runWith } from "./run.ts";
 
 const keyOf = (seed: number) => secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed));
 const signerOf = (seed: number) => nativeSigner(keyOf(seed));
@@ -202,9 +202,18 @@ describe("touchmark-node", () => {
     expect((await run("start", "--help")).out).toContain("--storage-archive");
   });
 
-  test("a signal during startup stops the node", async () => {
+  test("a node on macOS needs --unsafe-storage, and a signal during startup stops it", async () => {
     await init("--insecure-plain-keys", "--port-base", `${await claimPorts()}`);
-    const ended = await runUntil((stop) => stop(), "start", "--home", at("home"));
+    const start = (...flags: readonly string[]) =>
+      runWith(
+        { hasUnsafeStorage: true, onSignal: (stop) => stop() },
+        "start",
+        "--home",
+        at("home"),
+        ...flags,
+      );
+    expect(await start()).toMatchObject({ code: 2, err: expect.stringContaining("Run the node on Linux") });
+    const ended = await start("--unsafe-storage");
     expect(ended).toMatchObject({ code: 0, err: "", out: expect.stringContaining("stopped") });
   });
 });

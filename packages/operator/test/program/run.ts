@@ -1,10 +1,10 @@
-import { runNode } from "../../src/program/program.ts";
+import { type ProgramIo, runNode } from "../../src/program/program.ts";
 
 /** Runs `touchmark-node` in this process and returns its output and exit code. */
-export const run = (...args: readonly string[]) => runUntil(() => undefined, ...args);
+export const run = (...args: readonly string[]) => runWith({}, ...args);
 
-/** Like `run`, but passes the node's signal handler to `onSignal`. */
-export async function runUntil(onSignal: (stop: () => void) => void, ...args: readonly string[]) {
+/** Like `run`, but replaces parts of the process environment. */
+export async function runWith(io: Partial<ProgramIo>, ...args: readonly string[]) {
   const output = { out: "", err: "" };
   const code = await runNode(args, {
     env: {},
@@ -14,7 +14,8 @@ export async function runUntil(onSignal: (stop: () => void) => void, ...args: re
     err: (text) => {
       output.err += text;
     },
-    onSignal,
+    onSignal: () => undefined,
+    ...io,
   });
   return { code, ...output };
 }
