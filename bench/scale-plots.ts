@@ -32,7 +32,7 @@ export interface Part {
   measure(options: Options): Iterable<Sample> | AsyncIterable<Sample>;
 }
 
-const [PROCESSES, PROCESSES_TINY] = [[4, 7, 10], [5]];
+const [PROCESSES, PROCESSES_TINY] = [[4, 7, 10], [1]];
 const [SIMULATED, SIMULATED_TINY] = [[4, 7, 10, 16, 22, 31], [4]];
 /** The same workload as `pnpm sim compare`. */
 const [PAIRS, PAIRS_TINY] = [30, 1];

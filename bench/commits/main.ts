@@ -21,7 +21,7 @@ const SHORT_HASH_LENGTH = 8;
 const SHUTDOWN_MS = 10_000;
 const LAYOUTS: Readonly<Record<Layout, string>> = {
   mixed: "One network with two validators of each build",
-  separate: "Two networks with four validators each",
+  separate: "Two networks, one of each build",
 };
 const COSTS = [
   { name: "µs per transaction", of: (it: Usage) => (1e6 * it.cpuSeconds) / it.transactions },
@@ -50,7 +50,7 @@ async function stopAll(loads: readonly Load[]): Promise<void> {
 
 /** Returns when every validator has finalized a transfer. */
 async function startNetworks(
-  layout: Layout,
+  { layout, isTiny }: Comparison,
   run: number,
   before: Build,
   after: Build,
@@ -60,7 +60,9 @@ async function startNetworks(
   try {
     if (layout === "mixed")
       loads.push(await after.startLoad({ nodes: NODES, programs: builds.map((it) => it.program) }));
-    else for (const it of builds) loads.push(await it.startLoad({ nodes: NODES, programs: [it.program] }));
+    else
+      for (const it of builds)
+        loads.push(await it.startLoad({ nodes: isTiny ? 1 : NODES, programs: [it.program] }));
     await Promise.all(loads.flatMap((it) => it.apis.map((_, node) => it.submit(it.transfer(node), node))));
     return loads;
   } catch (error) {
@@ -111,7 +113,7 @@ async function compareBuilds(comparison: Comparison, before: Build, after: Build
     console.error(`Run ${run + 1} of ${comparison.runs}`);
     let loads: readonly Load[];
     try {
-      loads = await startNetworks(comparison.layout, run, before, after);
+      loads = await startNetworks(comparison, run, before, after);
     } catch (error) {
       // No version number covers every format and ledger rule, so only an attempt shows whether they match.
       if (comparison.layout === "separate" || run > 0) throw error;

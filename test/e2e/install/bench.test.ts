@@ -73,3 +73,13 @@ test("bench factory imports parts, then makes, ships, labels and recalls pieces"
   expect(out).toMatch(/^passport +piece \S+ is verified$/m);
   expect(out).toMatch(/^recall +piece \S+ is recalled/m);
 });
+
+test("bench plot measures real validators", async () => {
+  expect(await bench("plot", "validators", "--tiny", "--out", scratchDirectory())).toMatch(/^\| 1 \| \d/m);
+});
+
+test("bench compare --separate runs one network of each build", async () => {
+  const out = await bench("compare", "--with", "HEAD", "--separate", "--tiny");
+  expect(out).toMatch(/^Two networks/);
+  expect(out).toMatch(/^\| Small blocks, ms per block \| \d/m);
+});
