@@ -35,6 +35,7 @@ export {
   checkPassphrase,
   isHsmKeyFile,
   keyNeedsPassphrase,
+  nativeSignerOf,
   openSigner,
   readKeyFile,
   readPublicKey,

@@ -2,6 +2,7 @@
 import { scrypt } from "node:crypto";
 import { type FileHandle, open } from "node:fs/promises";
 import {
+  type AsyncSigner,
   decryptKeyFile,
   encryptKeyFile,
   isKeyFileEncrypted,
@@ -12,6 +13,7 @@ import {
   publicKeyOfFile,
   sealSecret,
   unsealSecret,
+  withDecryptionKey,
 } from "@touchmark/client/keys";
 import { bytesToHex, type SecretKey, type Signer } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
@@ -25,6 +27,11 @@ import {
   provisionHsmKey,
 } from "./hsm-key.ts";
 import { HSM_KEY_FILE_VERSION, type HsmKeyFile, parseHsmKeyFile, pinContextOf } from "./hsm-key-file.ts";
+
+/** Like `signerOf`, but without the table that the portable code builds before its first signature. */
+export function nativeSignerOf(secret: SecretKey): AsyncSigner<Uint8Array> {
+  return withDecryptionKey(nativeSigner(secret), secret);
+}
 
 const NATIVE: KeyFileCrypto = {
   signerOf: nativeSigner,

@@ -5,7 +5,6 @@ import {
   equalBytes,
   type Hasher,
   pairOutputBuffer,
-  portableHasher,
   type StreamHasher,
   toDigest,
 } from "@touchmark/core";
@@ -45,11 +44,11 @@ function hashtreePairs({ hashInto }: Hashtree): PairHash {
 /** Numbers of pairs to test, chosen around the SIMD vector widths. */
 const SELF_TEST_SIZES = [1, 2, 3, 4, 7, 8, 9, 16, 31, 33, 65] as const;
 
-/** W-29: checks the native code against the pure TypeScript hasher before it computes any state root. */
+/** W-29: checks the native code against OpenSSL before it computes any state root. */
 function assertPairs(hashPairs: PairHash): void {
   for (const pairs of SELF_TEST_SIZES) {
     const level = Uint8Array.from({ length: pairs * PAIR_BYTES }, (_, at) => (at * 29 + pairs) & 0xff);
-    const isEqual = equalBytes(hashPairs(level), portableHasher.sha256Pairs(level));
+    const isEqual = equalBytes(hashPairs(level), opensslPairs(level));
     assert(isEqual, `native self-test: hashtree returned wrong digests for ${pairs} pairs`);
   }
 }

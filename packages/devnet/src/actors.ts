@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { InputError } from "@touchmark/client";
 import { bytesSource, type FileInput } from "@touchmark/client/files";
-import { newKey, signerOf } from "@touchmark/client/keys";
+import { newKey } from "@touchmark/client/keys";
 import { type TrustPoint, trustGenesis } from "@touchmark/client/light";
-import { Journal, NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
+import { Journal, NATIVE_CRYPTO, nativeSignerOf, readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { equalBytes, type Id, idFromText, isRejection, type SecretKey, type Signer } from "@touchmark/core";
 import { memoryStore, TaskClient } from "@touchmark/tasks";
 import type { Devnet } from "./devnet-home.ts";
@@ -33,7 +33,7 @@ export class Actors {
 
   /** The key with this name, which is created if necessary. */
   async signer(name: string): Promise<Signer> {
-    return signerOf(await this.secret(name));
+    return nativeSignerOf(await this.secret(name));
   }
 
   async secret(name: string): Promise<SecretKey> {

@@ -3,12 +3,12 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { genesisParameter, InputError } from "@touchmark/client";
-import { signerOf } from "@touchmark/client/keys";
 import {
   CHANNEL_FILE,
   channelsDirectory,
   DEVNET_FILE,
   type NodeHost,
+  nativeSignerOf,
   readKeyFile,
   saveChannel,
 } from "@touchmark/client/native";
@@ -171,7 +171,10 @@ export class DevnetChannel {
           currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
           members: people
             .slice(0, members.length)
-            .map(({ name, secret }) => ({ key: signerOf(secret).publicKey, account: main.account(name) })),
+            .map(({ name, secret }) => ({
+              key: nativeSignerOf(secret).publicKey,
+              account: main.account(name),
+            })),
           modules: [],
         },
       },
@@ -192,7 +195,7 @@ export class DevnetChannel {
       .slice(0, validators)
       .map(async (name, index) => {
         const path = join(this.directory, "validators", `${index}.json`);
-        const key = signerOf(await readKeyFile(path, () => Promise.resolve("")));
+        const key = nativeSignerOf(await readKeyFile(path, () => Promise.resolve("")));
         const client = await main.once(name, `channel-join-${name}`);
         const proof = key.sign(channelJoinDigest(client.light.chain, id, main.account(name)));
         await client.submit("channel.join", id, () => ({

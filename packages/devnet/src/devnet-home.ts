@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { type DraftPlan, defaultGenesisTime, genesisParameter, InputError } from "@touchmark/client";
 import { newEncryptionKeyPair } from "@touchmark/client/files";
-import { newKey, newLedgerSecret, signerOf } from "@touchmark/client/keys";
+import { newKey, newLedgerSecret } from "@touchmark/client/keys";
 import {
   addEncryptionKey,
   createDirectory,
@@ -12,6 +12,7 @@ import {
   encryptionKeyPathOf,
   listenHostOf,
   type NodeHost,
+  nativeSignerOf,
   nodeEnv,
   peerAddressOf,
   runNodeCommand,
@@ -295,7 +296,7 @@ async function requestOf(
   const currenciesAs = (role: Role) => (roles.includes(role) ? terms.currencies.map((it) => it.code) : []);
   const offices = { issues: currenciesAs("issuer"), attests: currenciesAs("attestor") };
   const details = { network: terms.name, name, country: "DE", legalId: `devnet ${name}`, roles, ...offices };
-  const [account, index] = [signerOf(secret), operators.indexOf(name)];
+  const [account, index] = [nativeSignerOf(secret), operators.indexOf(name)];
   if (index < 0) return signFounderRequest(details, account);
   const [path, validator, encryption] = [
     join(directory, "validators", `${index}`),
@@ -305,7 +306,7 @@ async function requestOf(
   await writePlain(path, validator);
   await addEncryptionKey(encryptionKeyPathOf(`${path}.json`), encryption);
   // A devnet's nodes register no recovery key, so this one is not saved.
-  const keys = { account, validator: signerOf(validator), recovery: signerOf(newKey()) };
+  const keys = { account, validator: nativeSignerOf(validator), recovery: nativeSignerOf(newKey()) };
   return signOperatorRequest(
     { ...details, address: loopbackAddress(portBase, index) },
     { ...keys, encryptionKey: encryption.publicKey },
@@ -338,7 +339,7 @@ export async function createChain(
   // The validators list this key from the start, so that a follower can also join in members mode.
   const follower = newKey();
   await writePlain(join(directory, "validators", FOLLOWER), follower);
-  const followerKey = bytesToHex(signerOf(follower).publicKey);
+  const followerKey = bytesToHex(nativeSignerOf(follower).publicKey);
   const network = { directory, portBase, access, keys, followerKey };
   for (const index of keys.keys()) initialise(network, index);
 

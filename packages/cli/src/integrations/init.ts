@@ -2,8 +2,8 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { newKey, signerOf } from "@touchmark/client/keys";
-import { writeDurably } from "@touchmark/client/native";
+import { newKey } from "@touchmark/client/keys";
+import { nativeSignerOf, writeDurably } from "@touchmark/client/native";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { performTask } from "@touchmark/tasks";
 import { appointServer, requestAppointment } from "@touchmark/tasks/identity";
@@ -49,7 +49,11 @@ async function prepare({ session, client }: Invocation, company: Id<"acct">, nam
   const keyFile = settings.keyFile ?? `${resolve(settings.dataDirectory)}.key`;
   if (!existsSync(keyFile))
     await session.keys.writeFile(keyFile, newKey(), { isPlain: flags.insecurePlainKeys === true });
-  const request = await requestAppointment(client, signerOf(await session.keys.readFile(keyFile)), company);
+  const request = await requestAppointment(
+    client,
+    nativeSignerOf(await session.keys.readFile(keyFile)),
+    company,
+  );
   const paths = Object.entries({ data: settings.dataDirectory, "key-file": keyFile });
   const added = Object.fromEntries(paths.filter(([key]) => !config.has(key)));
   const save = (endorsement?: string) => writeDurably(file, withSettings(text, { ...added, endorsement }));

@@ -1,7 +1,7 @@
 /** Runs the integration server and manages its API keys. */
 
 import { once } from "node:events";
-import { signerOf } from "@touchmark/client/keys";
+import { nativeSignerOf } from "@touchmark/client/native";
 import { formatSize, parseMoney, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
 import { DAY, Duration, durationToText, HOUR, MILLISECOND } from "@touchmark/core";
 import type { AuditQuery, SpendingLimit } from "@touchmark/integrations";
@@ -30,7 +30,8 @@ const serveCommand = command("integrations serve", {
   const log = { info: logAt("info"), warn: logAt("warn") };
   const { apis, trusted, crypto, spool, timeoutMs } = client.options;
   const { keyFile } = plan.settings;
-  const key = keyFile === undefined ? client.options.key : signerOf(await session.keys.readFile(keyFile));
+  const key =
+    keyFile === undefined ? client.options.key : nativeSignerOf(await session.keys.readFile(keyFile));
   const options = { apis, trusted, crypto, key, spool, timeoutMs, onWarning: log.warn };
   const server = await library.startServer(plan, options, log);
   log.info(`The integration server is running at ${plan.settings.publicUrl}. Press Ctrl-C to stop it.`);

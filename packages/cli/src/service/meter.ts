@@ -1,4 +1,4 @@
-import { signerOf } from "@touchmark/client/keys";
+import { nativeSignerOf } from "@touchmark/client/native";
 import { shortId, TIME_FORMAT, timeFromText } from "@touchmark/client/text";
 import { bytesToHex, idToText, MILLISECOND, Nanos, toJson } from "@touchmark/core";
 import { participantName, readUnitUsage } from "@touchmark/tasks";
@@ -34,7 +34,7 @@ const signCommand = command("service meter sign <unit-id> <values...>", {
   const at = flags.at === undefined ? Nanos.of(BigInt(now) * MILLISECOND) : timeFromText(flags.at, now);
   if (at === undefined) throw usageError(`invalid --at ${flags.at}`, `Expected a ${TIME_FORMAT}.`);
   const reading = { unit: parseId("unit", unit), at, values: values.map(parseMeterValue) };
-  const device = signerOf(await session.keys.read(flags.device));
+  const device = nativeSignerOf(await session.keys.read(flags.device));
   const signed = await signReading(flags.chain ?? (await session.chainId()), device, reading);
   session.io.out(`${JSON.stringify(toJson(signedReadingSchema, signed))}\n`);
 });

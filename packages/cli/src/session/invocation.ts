@@ -5,12 +5,12 @@ import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RunEntries } from "@touchmark/client";
-import { signerOf } from "@touchmark/client/keys";
 import {
   directorySpool,
   Journal,
   KeyFileError,
   NATIVE_CRYPTO,
+  nativeSignerOf,
   readModelInNode,
 } from "@touchmark/client/native";
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
@@ -171,7 +171,7 @@ export class Invocation {
   /** Unlocks a key in the key store. */
   async signer(name: string): Promise<Signer> {
     this.progress.clear();
-    return signerOf(await this.session.keys.read(name));
+    return nativeSignerOf(await this.session.keys.read(name));
   }
 
   /** Unlocks the local key that has this public key, such as a machine's. Undefined if there is none. */

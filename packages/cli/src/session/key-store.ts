@@ -1,7 +1,6 @@
 import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type EncryptionKeyPair, newEncryptionKeyPair } from "@touchmark/client/files";
-import { signerOf } from "@touchmark/client/keys";
 import {
   checkPassphrase,
   createDirectory,
@@ -12,6 +11,7 @@ import {
   isHsmKeyFile,
   KeyFileError,
   keyNeedsPassphrase,
+  nativeSignerOf,
   openSigner,
   readEncryptionKeys,
   readKeyFile,
@@ -86,7 +86,9 @@ export class KeyStore {
   async publicKey(name: string): Promise<string> {
     const path = this.path(name);
     const unlocked = this.isDryRun ? await this.unlocked.get(path) : undefined;
-    return bytesToHex(unlocked === undefined ? await readPublicKey(path) : signerOf(unlocked).publicKey);
+    return bytesToHex(
+      unlocked === undefined ? await readPublicKey(path) : nativeSignerOf(unlocked).publicKey,
+    );
   }
 
   read(name: string): Promise<SecretKey> {
@@ -140,7 +142,7 @@ export class KeyStore {
   /** Opens a validator key, which may be in an HSM (N-570). */
   async validatorSigner(path: string, label = path): Promise<Signer> {
     if (this.unlocked.has(path) || !(await isHsmKeyFile(path)))
-      return signerOf(await this.readFile(path, label));
+      return nativeSignerOf(await this.readFile(path, label));
     return await openSigner(path, () => this.passphraseOf(path, label));
   }
 

@@ -3,8 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHAIN_HEADER, type TokenResponse } from "@touchmark/api";
 import { Api, ApiError, type Credentials, type Fetch, type TokenNeed } from "@touchmark/client";
-import { signerOf } from "@touchmark/client/keys";
-import { nodeFetch, writeDurably } from "@touchmark/client/native";
+import { nativeSignerOf, nodeFetch, writeDurably } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import type { Io } from "../terminal/io.ts";
@@ -71,7 +70,7 @@ export class ReadAccess {
 
   /** Signs in, even if a token is cached. */
   async signIn(api: Api, name: string): Promise<TokenResponse> {
-    const response = await api.signIn(signerOf(await this.options.keys.read(name)));
+    const response = await api.signIn(nativeSignerOf(await this.options.keys.read(name)));
     writeDurably(await this.tokenPath(api, name), bytesToHex(response.token));
     return response;
   }

@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type Api, Submitter, TransactionBuilder } from "@touchmark/client";
-import { signerOf } from "@touchmark/client/keys";
 import {
   type Checkpoint,
   LightClient,
@@ -15,6 +14,7 @@ import {
   becomeUser,
   isNodeHome,
   NATIVE_CRYPTO,
+  nativeSignerOf,
   unprivilegedOwnerOf,
 } from "@touchmark/client/native";
 import { HOUR, MILLISECOND, SECOND } from "@touchmark/core";
@@ -294,7 +294,7 @@ export class Session {
   }
 
   async sign(ops: readonly Op[], { as, chain, ...rest }: SigningOptions) {
-    const signer = signerOf(await this.keys.read(this.keyName(as)));
+    const signer = nativeSignerOf(await this.keys.read(this.keyName(as)));
     const chainId = chain ?? (await this.chainId());
     return new TransactionBuilder({ chainId, signer, ...rest }).build(...ops);
   }

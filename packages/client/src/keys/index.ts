@@ -15,7 +15,15 @@ export {
   sealSecret,
   unsealSecret,
 } from "./key-file.ts";
-export { type AsyncSigner, keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
+export {
+  type AsyncSigner,
+  keyFromSeed,
+  newKey,
+  newLedgerSecret,
+  SEED_BYTES,
+  signerOf,
+  withDecryptionKey,
+} from "./keys.ts";
 export {
   importWebCryptoKey,
   newWebCryptoKey,

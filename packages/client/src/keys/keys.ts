@@ -22,7 +22,11 @@ export function newKey(): SecretKey {
 }
 
 export function signerOf(secret: SecretKey): AsyncSigner<Uint8Array> {
-  return { ...portableSigner(secret), decryptionKey: () => ed25519.utils.toMontgomerySecret(secret.bytes) };
+  return withDecryptionKey(portableSigner(secret), secret);
+}
+
+export function withDecryptionKey(signer: Signer, secret: SecretKey): AsyncSigner<Uint8Array> {
+  return { ...signer, decryptionKey: () => ed25519.utils.toMontgomerySecret(secret.bytes) };
 }
 
 /** L-30: generates the ledger secret of a new chain. */

@@ -2,7 +2,8 @@
 
 import { getUnitMaintenance } from "@touchmark/api";
 import { op } from "@touchmark/client";
-import { newKey, signerOf } from "@touchmark/client/keys";
+import { newKey } from "@touchmark/client/keys";
+import { nativeSignerOf } from "@touchmark/client/native";
 import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
 import { readUnitUsage, type TaskClient } from "@touchmark/tasks";
 import {
@@ -75,7 +76,7 @@ async function setUp(demo: Demo): Promise<Fleet> {
     actors.as("max", 1 % apis.length),
     actors.as("certifier", 2 % apis.length),
   ]);
-  const withDevice = (at: number): Engine => ({ ...engine(at), device: signerOf(newKey()) });
+  const withDevice = (at: number): Engine => ({ ...engine(at), device: nativeSignerOf(newKey()) });
   const [engines, fans] = [[withDevice(0), withDevice(1)] as const, [fan(0), fan(1), fan(2)] as const];
   const units = [...engines, ...fans].map((it) => it.unit);
   await Promise.all([

@@ -1,8 +1,9 @@
 /** The power-by-the-hour demo. A customer pays for the hours that a generator runs, and tries to pay for fewer. */
 
 import { InputError, op } from "@touchmark/client";
-import { newKey, signerOf } from "@touchmark/client/keys";
+import { newKey } from "@touchmark/client/keys";
 import { verifyRightOfUse } from "@touchmark/client/light";
+import { nativeSignerOf } from "@touchmark/client/native";
 import { Amount, DAY, Duration, equalBytes, type Id, Nanos, SECOND, type Signer } from "@touchmark/core";
 import { contracts, units } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
@@ -78,7 +79,7 @@ async function setUp(demo: Demo): Promise<Lease> {
     declareServicePlan(await actors.as("ada"), { version: design.version, maxRate: [hours] }),
   ]);
   const unit = itemOf(stock.units);
-  const device = signerOf(newKey());
+  const device = nativeSignerOf(newKey());
   await authoriseService(provider, {
     units: [unit],
     organisation: actors.account("certifier"),

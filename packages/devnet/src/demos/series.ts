@@ -1,5 +1,6 @@
 /** The series demo. Adhesive passes through three tiers of suppliers, and its raw material is recalled. */
-import { newKey, signerOf } from "@touchmark/client/keys";
+import { newKey } from "@touchmark/client/keys";
+import { nativeSignerOf } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { LOGGER_DECIMALS, loggerReadingDigest, lots, purchaseOrders, shipments } from "@touchmark/state";
@@ -27,7 +28,7 @@ const COLD_CHAIN = { measure: "temperature C", min: 2 * DEGREE, max: 8 * DEGREE 
 async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): Promise<Id<"lot">> {
   const { actors, out } = demo;
   const [max, mia, carl] = await Promise.all([actors.as("max"), actors.as("mia"), actors.as("carl")]);
-  const logger = signerOf(newKey());
+  const logger = nativeSignerOf(newKey());
   const { id: shipment } = await despatchLot(max, adhesive, batch, {
     logger: logger.publicKey,
     limits: [COLD_CHAIN],

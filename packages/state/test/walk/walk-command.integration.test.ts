@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { parseOptions } from "./options.ts";
 
 const MAIN = join(import.meta.dirname, "main.ts");
 
@@ -39,10 +40,7 @@ test("invalid arguments exit with code 2 and run no walk", () => {
     [["--planted-fault", "nothing"], "--planted-fault must be one of: identity-close"],
     [["7"], "walk takes flags only"],
   ];
-  for (const [args, message] of cases) {
-    const { status, stdout, stderr } = walk(...args);
-    expect(stderr).toContain(message);
-    expect(stdout).toBe("");
-    expect(status).toBe(2);
-  }
+  for (const [args, message] of cases)
+    expect(parseOptions(args)).toEqual({ error: expect.stringContaining(message) });
+  expect(walk("7")).toEqual({ status: 2, stdout: "", stderr: expect.stringContaining("flags only") });
 });

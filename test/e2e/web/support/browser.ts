@@ -120,6 +120,9 @@ export async function actAs(page: Page, name: string): Promise<void> {
   await page.locator(name === "" ? ".join-link" : `[aria-label="Account menu for ${name}"]`).waitFor();
 }
 
+/** By default, Playwright checks a condition on every frame, which makes Chromium render continuously. */
+export const PAGE_POLLING = { polling: 25 };
+
 /** Waits until the page has rendered and nothing on it is loading. */
 export async function settled(page: Page): Promise<void> {
   await page.waitForFunction(
@@ -128,6 +131,8 @@ export async function settled(page: Page): Promise<void> {
       const { document } = Object(globalThis);
       return document.querySelector("h1, [role=alert]") && !document.querySelector("[aria-busy=true]");
     },
+    undefined,
+    PAGE_POLLING,
   );
 }
 

@@ -1,6 +1,7 @@
 /** Finds and operates the controls of the app. */
 import { readFileSync } from "node:fs";
 import type { Locator, Page } from "playwright-core";
+import { PAGE_POLLING } from "./browser.ts";
 
 export function button(scope: Page | Locator, name: string | RegExp): Locator {
   return scope.getByRole("button", { name, exact: true });
@@ -34,14 +35,18 @@ export async function press(scope: Page | Locator, name: string | RegExp): Promi
 
 async function signUntilDone(page: Page): Promise<void> {
   for (;;) {
-    // Checked on every frame. A locator would check less and less often, and so wait longer than necessary.
-    const state = await page.waitForFunction(() => {
-      const dialog = Object(globalThis).document.querySelector(".action-dialog");
-      const fieldError = Object(globalThis).document.querySelector(".field-error")?.innerText;
-      if (dialog === null) return !Object(globalThis).isAwaitingDialog && (fieldError ?? "done");
-      const canSign = dialog.querySelector("[type=submit]")?.textContent === "Sign";
-      return dialog.querySelector("[role=alert]")?.innerText ?? (canSign && "sign");
-    });
+    // A locator would check less and less often, and so wait longer than necessary.
+    const state = await page.waitForFunction(
+      () => {
+        const dialog = Object(globalThis).document.querySelector(".action-dialog");
+        const fieldError = Object(globalThis).document.querySelector(".field-error")?.innerText;
+        if (dialog === null) return !Object(globalThis).isAwaitingDialog && (fieldError ?? "done");
+        const canSign = dialog.querySelector("[type=submit]")?.textContent === "Sign";
+        return dialog.querySelector("[role=alert]")?.innerText ?? (canSign && "sign");
+      },
+      undefined,
+      PAGE_POLLING,
+    );
     const step = await state.jsonValue();
     if (step === "done") return;
     if (step !== "sign") throw new Error(step);

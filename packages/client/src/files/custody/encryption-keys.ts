@@ -31,7 +31,8 @@ export function identityToText({ secret }: EncryptionKeyPair): string {
 
 export function identityFromText(text: string): EncryptionKeyPair | undefined {
   const secret = keyFromText(SECRET_PREFIX, text);
-  return secret && encryptionKeyPairOf(secret);
+  // The first call of `getPublicKey` builds a large table, which would delay the start of every node.
+  return secret && { secret, publicKey: x25519.scalarMult(secret, x25519.GuBytes) };
 }
 
 /** The public key as an `age` recipient: `age1…`. */
