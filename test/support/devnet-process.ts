@@ -7,18 +7,16 @@ import { claimPorts } from "./ports.ts";
 
 export const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");
 
-export interface RunningDevnet {
+interface RunningDevnet {
   /** The API of the first node. */
   readonly url: string;
   stop(signal?: NodeJS.Signals): Promise<unknown>;
 }
 
-/** Starts a devnet, and waits until it is set up. It has one validator unless `flags` say otherwise. */
-export function startDevnet(home: string, ...flags: readonly string[]): Promise<RunningDevnet> {
-  return startDevnetWith(TOUCHMARK, home, flags);
-}
-
-/** `script` is the main file of the CLI. */
+/**
+ * Starts a devnet, and waits until it is set up. It has one validator unless `flags` say otherwise.
+ * `script` is the main file of the CLI.
+ */
 export async function startDevnetWith(
   script: string,
   home: string,

@@ -1,4 +1,4 @@
-/** Encrypted files on four validators in members mode. The tests share one design, and run in order. */
+/** Encrypted files with four custodians in members mode. The tests share one design, and run in order. */
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -31,8 +31,7 @@ import { memoryStore, resolve, TaskClient, type TaskClientOptions } from "@touch
 import { fetchFile, fileAccessLog, releaseFileKey, resolveFile, storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
-import { type RunningDevnet, startDevnet } from "../../support/devnet-process.ts";
-import { pidOfNode } from "../../support/node-pid.ts";
+import { storyHome, TestDevnet } from "../../support/devnet.ts";
 
 const VALIDATORS = [0, 1, 2, 3];
 const TITLE = "Impeller";
@@ -52,9 +51,9 @@ const FACETS = [
 const DESIGN = `solid ${SECRET_MARK}\n${FACETS}endsolid ${SECRET_MARK}\n`;
 
 const user = new TestUser();
-const home = join(user.directory, "net");
+const home = await storyHome(VALIDATORS.length);
+const devnet = new TestDevnet(home);
 const pathOf = (name: string) => join(user.directory, name);
-let devnet: RunningDevnet;
 let file: Id<"file">;
 
 function tryCli(name: string, ...words: readonly string[]) {
@@ -109,7 +108,7 @@ async function custodyOfDesign() {
 }
 
 beforeAll(async () => {
-  devnet = await startDevnet(home, "--access", "members", "--validators", `${VALIDATORS.length}`);
+  await devnet.startInProcess();
   writeFileSync(pathOf("impeller.stl"), DESIGN);
   const terms = ["--title", TITLE, "--price", "2.50", "--policy", "licensed"];
   await cli("ada", "design", "create", pathOf("impeller.stl"), ...terms);
@@ -333,14 +332,6 @@ test("F-4 F-15 no node's disk holds the plaintext, a confidential title or the f
     await expect.poll(() => holds(ciphertext), { timeout: 60_000 }).toBe(true);
     expect([SECRET_MARK, secret, secret.toString("hex")].map(holds)).toEqual([false, false, false]);
   }
-});
-
-test("F-5 a maker decrypts while one validator is down", async () => {
-  const pid = pidOfNode(join(home, "node-3"));
-  // The devnet stops if a node exits. A frozen node is also the harder case, because its connections stay open.
-  process.kill(pid, "SIGSTOP");
-  onTestFinished(() => void process.kill(pid, "SIGCONT"));
-  await expectToRead("mia");
 });
 
 test("F-7 a file with a wrong key leaves no output, and the arbiter's ruling refunds the fee", async () => {

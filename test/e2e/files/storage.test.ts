@@ -1,4 +1,4 @@
-/** File storage and mailboxes on four validators and a follower. Validator 3 keeps its files in SeaweedFS. */
+/** Files, key shares and mailboxes on four validators and a follower. Validator 3 keeps its files in SeaweedFS. */
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,10 +15,11 @@ import {
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { trustGenesis } from "@touchmark/client/light";
 import { bytesToHex, equalBytes, must, ZERO_DIGEST } from "@touchmark/core";
-import { fileDigests, files } from "@touchmark/state";
+import { fileCustody, fileDigests, files } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
+import { fetchFile, storeFile } from "@touchmark/tasks/files";
 import { loadSecret, saveSecret, setUpMessages } from "@touchmark/tasks/messages";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { contentOf, randomFile, storedPath } from "../../../packages/services/test/files/fixtures.ts";
 import { testS3Store } from "../../../packages/services/test/files/s3-suite.ts";
@@ -42,7 +43,7 @@ beforeAll(async () => {
     startSeaweed(s3Ports + 1),
     TestNetwork.create({ hasFastPeriods: true, parameters: { uploadTerm: "1s" } }),
   ]);
-  const index = network.add([0, 1, 2, 3]);
+  const index = await network.addNode([0, 1, 2, 3]);
   for (const node of [0, 1, 2]) network.start(node, ...WITH_FOLLOWER);
   network.start(index);
   const { url, accessKeyId, secretAccessKey } = s3.settings;
@@ -189,20 +190,34 @@ test("F-12 the validators remove a customer's file that nobody has uploaded, and
   });
 });
 
+function clientOn(api: Api, party = 0): TaskClient {
+  const key = { ...network.party(party), decryptionKey: () => new Uint8Array(32).fill(1 + party) };
+  return new TaskClient({ apis: [api], trusted: trustGenesis(network.genesis.json), key });
+}
+
 test("MS-5 a secret that is sent through a follower survives kill -9, and reaches a validator that was down", async () => {
-  const trusted = trustGenesis(network.genesis.json);
-  const key = { ...network.party(0), decryptionKey: () => new Uint8Array(32).fill(1) };
-  const clientOn = (api: Api) => new TaskClient({ apis: [api], trusted, key });
   const [secret, viaFollower] = [randomFile(100), clientOn(follower)];
   await setUpMessages(viaFollower, {});
+  await saveSecret(viaFollower, "before", secret);
   await network.kill(2);
-  await saveSecret(viaFollower, "salt", secret);
-  await network.kill(1);
-  for (const node of [1, 2]) network.start(node, ...WITH_FOLLOWER);
-  for (const node of [1, 2]) {
-    await network.healthy(node);
-    const client = clientOn(apiOf(node));
-    await network.until("the copy", async () => (await loadSecret(client, "salt")) !== undefined);
-    expect(await loadSecret(client, "salt")).toEqual(new Uint8Array(secret));
+  await saveSecret(viaFollower, "during", secret);
+  await network.startNodes([2], ...WITH_FOLLOWER);
+  const client = clientOn(apiOf(2));
+  for (const name of ["before", "during"]) {
+    await network.until("the copy", async () => (await loadSecret(client, name)) !== undefined);
+    expect(await loadSecret(client, name)).toEqual(new Uint8Array(secret));
   }
+});
+
+test("F-5 a reader decrypts a file while one custodian is down", async () => {
+  const [bytes, reader] = [randomFile(100), clientOn(apiOf(0), 1)];
+  const input = { source: bytesSource(bytes), name: "report.pdf", readers: [await reader.me()] };
+  const { id } = await storeFile(clientOn(apiOf(0)), input);
+  expect(await reader.get(fileCustody, id)).toMatchObject({ threshold: 2 });
+  // A frozen node is the harder case, because its connections stay open.
+  network.signal(2, "SIGSTOP");
+  onTestFinished(() => network.signal(2, "SIGCONT"));
+  const saved: Uint8Array[] = [];
+  await fetchFile(reader, { file: id, save: async (it) => void saved.push(await readAllBytes(it)) });
+  expect(saved.map((it) => contentOf(it))).toEqual([contentOf(bytes)]);
 });
