@@ -20,6 +20,8 @@ import { Organisation } from "./support/organisation.ts";
 const GUIDE = readFileSync(join(import.meta.dirname, "../../../docs/guide/channels.md"), "utf8");
 const EXTRA_MONEY = Amount.of(1_000_000);
 const WAIT_MS_MAX = 300_000;
+/** A poll can sign in and make a block on five nodes, so frequent polls are expensive. */
+const POLL_INTERVAL_MS = 1_000;
 const START = "touchmark node start --channel supply";
 
 /** All organisations work in this directory, which stands for sending each other files. */
@@ -82,7 +84,7 @@ async function follow(block: Block | undefined, actors = block?.actors ?? []): P
 }
 
 function eventually<T>(check: () => Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: WAIT_MS_MAX, interval: 200 });
+  return vi.waitFor(check, { timeout: WAIT_MS_MAX, interval: POLL_INTERVAL_MS });
 }
 
 function apiOf(member: Organisation): string {
@@ -200,15 +202,6 @@ describe("one channel, with a separate home for each organisation", () => {
     expect(await mainBalance(mia)).toBe(before - 50_000);
   });
 
-  test("an error names the command that starts a stopped node, and the node then catches up", async () => {
-    await sue.stop();
-    expect(await sue.failure("touchmark chain status --channel supply")).toContain(`\`${START}\``);
-    await mia.run("touchmark pay transfer sue 2 EUR --channel supply --yes");
-    sue.start(START);
-    await untilReady(sue);
-    await eventually(async () => expect(await channelBalance(sue)).toContain("42.00"));
-  });
-
   test("a member that has lost its disk recovers with its organisation's key, and stays a member", async () => {
     await mia.run("touchmark pay transfer max 7 EUR --channel supply --yes");
     await max.stop();
@@ -234,23 +227,25 @@ describe("one channel, with a separate home for each organisation", () => {
     await sue.stop();
     await follow(newAccept);
     await untilReady(otto);
-    sue.start(START);
     await untilMembers(mia, max, sue, moe, otto);
     await otto.run("touchmark channel deposit supply 5 EUR --yes");
     expect(await channelBalance(otto)).toContain("5.00");
+  });
+
+  test("an error names the command that starts a stopped node", async () => {
+    expect(await sue.failure("touchmark chain status --channel supply")).toContain(`\`${START}\``);
   });
 
   test("a removed member gets its balance on the main chain, and cannot sign in", async () => {
     const before = await mainBalance(sue);
     expect((await follow(remove)).at(-1)).toContain("Removed sue");
     await untilMembers(mia, max, moe, otto);
-    await eventually(async () => expect(await mainBalance(sue)).toBe(before + 4_200));
+    await eventually(async () => expect(await mainBalance(sue)).toBe(before + 4_000));
     const read = await sue.failure(`touchmark chain status --channel supply --node ${apiOf(mia)}`);
     expect(read).toContain("SIGN_IN_DENIED");
   });
 
-  test("a removed member returns with a new node key, and gets its participant back", async () => {
-    await sue.stop();
+  test("a removed member returns with a new node key, catches up, and gets its participant back", async () => {
     expect(await sue.failure("touchmark channel join supply")).toContain(
       "touchmark node recover key --channel supply",
     );

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
 import { Amount, bytesToHex } from "@touchmark/core";
-import { type Actors, nodeHome } from "@touchmark/devnet";
+import { type Actors, type Devnet, nodeHome } from "@touchmark/devnet";
 import { runNode } from "@touchmark/operator";
 import {
   type Action,
@@ -50,11 +50,11 @@ async function balanceOf(actors: Actors, name: string): Promise<number> {
   return (await client.get(balances, { account: actors.account(name), currency: "EUR" }))?.free ?? 0;
 }
 
-/** Mia pays Max 1, 2, 3 and so on cents. Returns the total. */
-async function pay(actors: Actors, count: number): Promise<number> {
+/** Mia pays 1, 2, 3 and so on cents. Returns the total. */
+async function pay(actors: Actors, count: number, payee = "max"): Promise<number> {
   const mia = await actors.as("mia");
   for (let cents = 1; cents <= count; cents++)
-    await transferMoney(mia, { ...euros(cents), to: actors.account("max") });
+    await transferMoney(mia, { ...euros(cents), to: actors.account(payee) });
   return (count * (count + 1)) / 2;
 }
 
@@ -65,12 +65,13 @@ async function shrinkSet(
   action: Extract<Action, { participant: unknown }>,
 ) {
   const [first, second] = [await actors.as(voters[0]), await actors.as(voters[1])];
-  const size = async () => (await first.get(validatorSet, SINGLETON_KEY))?.current.length ?? 0;
+  const size = async () =>
+    (await (await actors.as("mia")).get(validatorSet, SINGLETON_KEY))?.current.length ?? 0;
   const before = await size();
   const { proposal } = await openProposal(first, { action });
   await voteOnProposal(second, { proposal, approves: true });
   // The epoch ends a few blocks later, and an idle chain makes only one block a minute.
-  const sizeAfterPayment = () => pay(actors, 1).then(size);
+  const sizeAfterPayment = () => pay(actors, 1, "ivo").then(size);
   await expect.poll(sizeAfterPayment, POLL).toBe(before - 1);
 }
 
@@ -91,25 +92,27 @@ async function catchUp(): Promise<void> {
 }
 
 /** Runs `touchmark-node recover` on the first main-chain node, and returns its result. */
-async function recover(...args: readonly string[]): Promise<Readonly<Record<string, string>>> {
+async function recover(main: Devnet, ...args: readonly string[]): Promise<Readonly<Record<string, string>>> {
   let out = "";
   const write = (text: string) => {
     out += text;
   };
-  const flags = ["--home", nodeHome(network.main.devnet, 0), "--json", "--insecure-plain-keys"];
+  const flags = ["--home", nodeHome(main, 0), "--json", "--insecure-plain-keys"];
   const io = { env: {}, out: write, err: write, onSignal: () => undefined };
   expect(await runNode(["recover", ...args, ...flags], io), out).toBe(0);
   return JSON.parse(out);
 }
 
-beforeAll(async () => {
-  network = await ChannelNetwork.start({ members: 3, validators: 2 });
-  for (const name of ["mia", "sue"])
-    await depositToChannel(linkClients(await clientsOf(name)), { channel: network.id, ...euros(10_000) });
-  // The node registers the key when the second test restarts it.
-  const { key } = await recover("new-key", "--to", join(network.home, "recovery-key.json"));
-  const config = join(nodeHome(network.main.devnet, 0), "config", "config.toml");
+/** The first node registers the key when it starts. */
+async function addRecoveryKey(main: Devnet): Promise<void> {
+  const { key } = await recover(main, "new-key", "--to", join(main.directory, "recovery-key.json"));
+  const config = join(nodeHome(main, 0), "config", "config.toml");
   writeFileSync(config, readFileSync(config, "utf8").replace("[recovery]", `[recovery]\nkey = "${key}"`));
+}
+
+beforeAll(async () => {
+  network = await ChannelNetwork.start({ members: 2, validators: 2, configure: addRecoveryKey });
+  await depositToChannel(linkClients(await clientsOf("mia")), { channel: network.id, ...euros(10_000) });
 });
 
 afterAll(() => network?.close());
@@ -137,28 +140,6 @@ test("H-5 H-8 the main chain runs and changes its validators while the channel i
   expect((await (await channel.as("mia")).get(channelAnchors, id))?.validators).toHaveLength(1);
 });
 
-test("H-4 H-5 members trade and remove a member while the main chain is halted, and the main chain catches up", async () => {
-  const { main, id } = network;
-  const channel = await network.channel();
-  const before = { max: await balanceOf(main, "max"), sue: await balanceOf(main, "sue") };
-  await withdrawFromChannel(linkClients(await clientsOf("max")), {
-    channel: network.id,
-    ...euros(300),
-    sendOnly: true,
-  });
-  await network.stopMain();
-  const paid = await pay(channel, PAYMENTS);
-  expect(await balanceOf(channel, "max")).toBe(400 + paid);
-  await shrinkSet(channel, ["mia", "max"], { kind: "member.remove", participant: channel.account("sue") });
-
-  await network.startMain();
-  await catchUp();
-  expect(await balanceOf(main, "max")).toBe(before.max + 300);
-  expect(await balanceOf(main, "sue")).toBe(before.sue + 10_000);
-  const { members, status } = await (await main.as("mia")).require(channels, id);
-  expect([members.length, status]).toEqual([2, "OPEN"]);
-});
-
 test("K-7 after a recovery of the main chain, the CLI continues, and transfers wait until the members confirm", async () => {
   const { main, home } = network;
   const channel = await network.channel();
@@ -180,9 +161,9 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
   await network.stopMain();
   const quorum = ["quorum", "--dir", join(home, "shared"), "--key", join(home, "recovery-key.json")];
   const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() - BACKDATED_MS);
-  await recover(...quorum, "--retire-key").finally(() => clock.mockRestore());
-  const { fingerprint } = await recover(...quorum);
-  await network.startMain();
+  await recover(main.devnet, ...quorum, "--retire-key").finally(() => clock.mockRestore());
+  const { fingerprint } = await recover(main.devnet, ...quorum);
+  await network.startMain(1);
   // The node reopens its API when its new key becomes a validator key. Only then can it order this transaction.
   await expect.poll(() => pay(main, 1), POLL).toBe(1);
   expect(await endorsers()).not.toContain(oldKey);
@@ -199,4 +180,27 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
   expect(await output(`${confirm} ${fingerprint} --as max`)).toContain("Transfers resume.");
   await catchUp();
   expect(await balanceOf(channel, "max")).toBe(before + 50);
+});
+
+test("H-4 H-5 members trade and remove a member while the main chain is halted, and the main chain catches up", async () => {
+  const { main, id } = network;
+  const channel = await network.channel();
+  const before = { mia: await balanceOf(main, "mia"), max: await balanceOf(main, "max") };
+  const deposited = await balanceOf(channel, "max");
+  await withdrawFromChannel(linkClients(await clientsOf("mia")), {
+    channel: network.id,
+    ...euros(300),
+    sendOnly: true,
+  });
+  await network.stopMain();
+  const paid = await pay(channel, PAYMENTS);
+  expect(await balanceOf(channel, "max")).toBe(deposited + paid);
+  await shrinkSet(channel, ["max", "mia"], { kind: "member.remove", participant: channel.account("max") });
+
+  await network.startMain(1);
+  await catchUp();
+  expect(await balanceOf(main, "mia")).toBe(before.mia + 300);
+  expect(await balanceOf(main, "max")).toBe(before.max + deposited + paid);
+  const { members, status } = await (await main.as("mia")).require(channels, id);
+  expect([members.length, status]).toEqual([1, "OPEN"]);
 });

@@ -185,6 +185,7 @@ test("a relayer with a session key continues after kill -9, and real scrapes mat
   const scrape = async ({ devnet }: Actors) =>
     (await fetch(`http://127.0.0.1:${devnet.portBase + METRICS_OFFSET}/metrics`)).text();
   const nodes = [await scrape(network.main), await scrape(await network.channel())];
+  for (const text of nodes) expect(text).toMatch(/^touchmark_channel_anchor_timeout_seconds\S* 86400$/m);
   await expectMonitoringMatches({ nodes, relayer: await metrics() });
   second.child.kill("SIGINT");
   expect(await second.ended).toEqual([EXIT.ok, null]);

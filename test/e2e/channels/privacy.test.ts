@@ -8,12 +8,13 @@ import { Api, op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { writeKeyFile } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
-import { type Actors, nodeHome } from "@touchmark/devnet";
+import { type Actors, DevnetChannel, nodeHome } from "@touchmark/devnet";
 import { openProposal, voteOnProposal } from "@touchmark/tasks/governance";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { ROUTE_NAMES } from "../../../packages/services/test/api/handlers.ts";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { ChannelNetwork } from "./support/channel-network.ts";
 
 const NODE_BINARY = join(import.meta.dirname, "../../../scripts/touchmark-node.ts");
 const SIGN_IN_ROUTES = ["GET /v1/auth/challenge", "POST /v1/auth/token"];
@@ -21,19 +22,19 @@ const EVENTUALLY = { timeout: 90_000, interval: 200 };
 const EPOCH_END_BLOCKS_MAX = 8;
 const [P2P_OFFSET, METRICS_OFFSET] = [1, 3];
 
-let network: ChannelNetwork;
+const main = await inProcessDevnet();
+const nodes = new DevnetChannel(realNodeHost(), main.actors, { size: 2, relays: false });
 let channel: Actors;
 /** A node that has the channel's genesis and ledger secret, and a key of its own. */
 const outsider = { key: newKey(), log: "", portBase: 0, process: undefined as ChildProcess | undefined };
 
 beforeAll(async () => {
-  network = await ChannelNetwork.start({ members: 2, access: "members" });
-  channel = await network.channel();
+  channel = await nodes.start();
 });
 
 afterAll(async () => {
   if (outsider.process?.kill("SIGKILL") === true) await once(outsider.process, "exit");
-  await network?.close();
+  await Promise.all([nodes.stop(), main.stop()]);
 });
 
 /** The port base of a member's node. Mia runs node 0, and Max node 1. */
@@ -57,7 +58,7 @@ function finalHeightOf(portBase: number): Promise<number> {
 
 async function startOutsider(): Promise<void> {
   const { directory, keys } = channel.devnet;
-  const [home, keyFile] = [join(network.home, "outsider"), join(network.home, "outsider.json")];
+  const [home, keyFile] = [join(main.home, "outsider"), join(main.home, "outsider.json")];
   await writeKeyFile(keyFile, outsider.key, undefined);
   outsider.portBase = await claimPorts();
   const peers = keys.map(async (key, i) => [
@@ -77,9 +78,9 @@ async function startOutsider(): Promise<void> {
 }
 
 test("every route denies an anonymous caller and a main-chain participant that is not a member", async () => {
-  const [{ api }, alice] = [await channel.as("mia"), await network.main.signer("alice")];
+  const [{ api }, alice] = [await channel.as("mia"), await main.actors.signer("alice")];
   await expect(new Api({ url: api.url }).signIn(alice)).rejects.toMatchObject({ code: "SIGN_IN_DENIED" });
-  const mainToken = (await (await network.main.as("alice")).api.signIn(alice)).token;
+  const mainToken = (await (await main.actors.as("alice")).api.signIn(alice)).token;
   const memberToken = (await api.signIn(await channel.signer("mia"))).token;
   for (const route of ROUTE_NAMES.filter((it) => !SIGN_IN_ROUTES.includes(it))) {
     const [method = "", path = ""] = route.split(" ");
@@ -94,22 +95,17 @@ test("every route denies an anonymous caller and a main-chain participant that i
   }
 });
 
-test("the nodes of both chains export the channel's metrics", async () => {
-  for (const { devnet } of [network.main, channel])
-    expect(await metricOf(devnet.portBase, "channel_anchor_timeout_seconds")).toBe(86_400);
-});
-
 test("a node with the genesis and the secret gets nothing until a member lists its key", async () => {
   await startOutsider();
   await expect.poll(() => outsider.log, EVENTUALLY).toContain("UNKNOWN_KEY");
   await expect.poll(() => metricOf(outsider.portBase, "peers"), EVENTUALLY).toBe(0);
   expect(await finalHeightOf(outsider.portBase)).toBe(0);
 
-  await network.nodes.stop();
+  await nodes.stop();
   const config = join(nodeHome(channel.devnet, 1), "config", "config.toml");
   const listed = `allowed-followers = "${bytesToHex(signerOf(outsider.key).publicKey)}"`;
   writeFileSync(config, readFileSync(config, "utf8").replace(/^allowed-followers = .*$/m, listed));
-  channel = await network.channel();
+  channel = await nodes.start();
   await expect.poll(() => finalHeightOf(outsider.portBase), EVENTUALLY).toBeGreaterThan(0);
 });
 
@@ -125,7 +121,7 @@ test("a removed member's node and its follower get no later block, and the chann
   // Max has no balance to pay out, so each transaction fails. Its proof must still verify across the set change.
   const makeBlock = () =>
     expect(
-      mia.submit("block", {}, () => op("channel.payOut", { account: network.main.account("max") })),
+      mia.submit("block", {}, () => op("channel.payOut", { account: main.actors.account("max") })),
     ).rejects.toMatchObject({ outcome: { kind: "failed", isVerified: true } });
   for (let blocks = 0; blocks < EPOCH_END_BLOCKS_MAX; blocks++) await makeBlock();
   await expect.poll(() => metricOf(miaNode, "peers"), EVENTUALLY).toBe(0);

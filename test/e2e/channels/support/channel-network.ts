@@ -26,6 +26,8 @@ interface ChannelNetworkOptions {
   /** The number of main-chain validators. The default is 1. */
   readonly validators?: number;
   readonly access?: Devnet["access"];
+  /** Runs after the main chain's homes have been created, and before its nodes start. */
+  readonly configure?: (main: Devnet) => Promise<void>;
 }
 
 /**
@@ -51,13 +53,15 @@ export class ChannelNetwork {
     members = 1,
     validators = 1,
     access,
+    configure,
   }: ChannelNetworkOptions = {}): Promise<ChannelNetwork> {
     const directory = mkdtempSync(join(tmpdir(), "touchmark-channel-"));
     const io = silentIo(directory);
     const devnet = await openDevnet(io, { directory, validators, portBase: await claimPorts(), access });
     const network = new ChannelNetwork(io, devnet, members);
     try {
-      await network.startMain();
+      await configure?.(devnet);
+      await network.startMain(validators);
       const accounts = ["mia", "max", "sue"].map((it) => network.main.account(it));
       await Promise.all([network.channel(), giveMoney(network.main, accounts, STARTING_BALANCE)]);
       return network;
@@ -93,8 +97,9 @@ export class ChannelNetwork {
     return { code, out };
   }
 
-  async startMain(): Promise<void> {
-    this.mainNodes = new NodeProcesses(this.io, this.main.devnet);
+  /** Starts the first `validators` nodes of the main chain. */
+  async startMain(validators: number): Promise<void> {
+    this.mainNodes = new NodeProcesses(this.io, { ...this.main.devnet, validators });
     const nodes = this.mainNodes;
     // Not `waitUntilHealthy`, because a validator that a test has removed no longer connects.
     while ((await nodes.statuses()).includes(undefined)) {
