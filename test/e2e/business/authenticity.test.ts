@@ -20,7 +20,7 @@ import { resolveParticipant, TaskClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
-import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { scratchDirectory, stoppedDevnet } from "../../support/devnet.ts";
 import { startSuccessorNode } from "../../support/successor-node.ts";
 
 /** The documented exit codes. */
@@ -39,7 +39,7 @@ interface Hinge {
   readonly chip: string;
 }
 
-const devnet = await privateDevnet("manufacturing", "members");
+const devnet = await stoppedDevnet("manufacturing", "members");
 const { home, url } = devnet;
 const proxy = await ByzantineProxy.start(url);
 const user = new TestUser();
@@ -78,6 +78,11 @@ function connect(node: string, options: { readonly fetch?: Fetch; readonly now?:
 }
 
 beforeAll(async () => {
+  // L-59: the demo's events use the old ledger secret, and those of the tests use the new one.
+  await devnet.run(`node secret rotate --home ${join(home, "node-0")}`);
+  await devnet.start();
+  const rotations = async () => (await connect(url).light.read(secretRotations, SINGLETON_KEY)).value;
+  await vi.waitUntil(rotations, { timeout: 120_000, interval: 200 });
   const seals = rowsOf(await asBuyer(url, "unit", "seal", "list", "--json"));
   hinges = readdirSync(join(home, "chips"))
     .filter((it) => it.startsWith("demo-"))
@@ -242,11 +247,6 @@ test("no altered, omitted or replayed response changes a verified digital thread
 test("L-59 a digital thread verifies across a rotation of the ledger secret", async () => {
   const threadOf = ({ api, light } = connect(url)) => readThread(api, light, parseId("unit", hinge(0).unit));
   const before = await threadOf();
-  await devnet.stop();
-  await devnet.run(`node secret rotate --home ${join(home, "node-0")}`);
-  await devnet.start();
-  const rotations = async () => (await connect(url).light.read(secretRotations, SINGLETON_KEY)).value;
-  await vi.waitUntil(rotations, { timeout: 120_000, interval: 200 });
   expect((await prove(url, hinge(0))).code).toBe(EXIT.ok);
   const { items } = await threadOf();
   expect([items.slice(0, before.items.length), items.length > before.items.length]).toEqual([

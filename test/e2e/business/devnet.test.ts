@@ -4,9 +4,10 @@ import { once } from "node:events";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { setUp } from "@touchmark/devnet";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { EXIT, TestUser } from "../../../packages/cli/test/support/test-io.ts";
-import { stoppedDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { readGuide, runGuide } from "../../support/guides/run-page.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { GOVERNANCE_PAGE } from "./support/guide-groups.ts";
@@ -133,10 +134,10 @@ describe("a new devnet", () => {
 });
 
 test("a devnet that was killed at the end of its setup repeats no step", async () => {
-  const devnet = await stoppedDevnet();
-  rmSync(join(devnet.home, "setup.done"));
-  await devnet.start();
+  const devnet = await inProcessDevnet();
   onTestFinished(() => devnet.stop());
+  rmSync(join(devnet.home, "setup.done"));
+  await setUp(devnet.actors);
   expect(await devnet.json("pay balance --as cy")).toMatchObject({ free: 1_000_000 });
   expect((await devnet.run("production machine list --json --as mia")).trimEnd().split("\n")).toHaveLength(3);
 });

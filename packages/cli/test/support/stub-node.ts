@@ -2,7 +2,6 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from
 import { createServer } from "node:http";
 import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
-import { stubApi } from "./stub-api.ts";
 
 /** A fake node binary for command tests. It has the real command line and serves the stub API. */
 const { values, positionals } = parseArgs({
@@ -51,6 +50,8 @@ if (verb === "init") {
   process.stderr.write("STORE_IO: the disk is full\n");
   process.exit(4);
 } else {
+  // This loads the ledger from source, which takes seconds. The other verbs do not need it.
+  const { stubApi } = await import("./stub-api.ts");
   const config = JSON.parse(readFileSync(join(home, "config/stub.json"), "utf8"));
   const directory = dirname(home);
   const { chainId } = JSON.parse(readFileSync(join(directory, "devnet.json"), "utf8"));
