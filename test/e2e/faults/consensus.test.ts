@@ -10,12 +10,13 @@ import { OTHER_CHAIN_ID } from "./support/attacker.ts";
 import { launchNetwork } from "./support/fault-network.ts";
 import { floodUntilRejected, historyBytes } from "./support/flood.ts";
 import { expectNoLeaks } from "./support/steady-load.ts";
+import { HOUR_MS, survivesWrongClock, TEN_YEARS_MS } from "./support/wrong-clocks.ts";
 
 const DAILY_BUDGET_MIB = 48;
 const NEW_VIEWS = /^touchmark_replica_events_total.*kind="newView"/;
 const PROPOSALS = /^touchmark_replica_events_total.*kind="proposed"/;
 
-/** The tests in this file share four validators. The last test stops one of them. */
+/** The tests in this file share four validators. The last two tests run without the fourth. */
 let network: TestNetwork;
 
 beforeAll(async () => {
@@ -134,6 +135,15 @@ test("S-3 payments that are received while half of the validators are down are f
   }
   const txids = await network.expectOneChain();
   expect(txids.filter((it) => backlog.includes(it)).sort()).toEqual(backlog.sort());
+});
+
+test("S-7 two validators that start with a wrong clock in turn neither move chain time nor stop payments", async () => {
+  await survivesWrongClock(network, 1, HOUR_MS);
+  await survivesWrongClock(network, 2, TEN_YEARS_MS);
+  expect(network.outputOf(2)).toContain("This node's clock is 3650 days ahead");
+  // The chain then needs the lanes of both.
+  await network.kill(3, "SIGTERM");
+  await network.pay(0);
 });
 
 test("a compromised validator is banned for protocol violations, and honest payments are still finalized", async () => {

@@ -10,6 +10,7 @@ import {
 } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
+import { runNode } from "@touchmark/operator";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { issueCertificate } from "../../../packages/node/test/config/certificate.ts";
 import { TestNetwork } from "../../support/network.ts";
@@ -40,27 +41,23 @@ interface Problem {
 /** An operator's shell, in which `touchmark` is the real command. */
 class Operator {
   private readonly network: TestNetwork;
-  private readonly bin: string;
 
   constructor(network: TestNetwork) {
     const { directory } = network;
     this.network = network;
-    this.bin = join(directory, "bin");
-    mkdirSync(this.bin);
+    const bin = join(directory, "bin");
+    mkdirSync(bin);
     const script = `#!/bin/sh\nexec "${process.execPath}" "${CLI}" "$@"\n`;
-    writeFileSync(join(this.bin, "touchmark"), script, { mode: 0o755 });
+    writeFileSync(join(bin, "touchmark"), script, { mode: 0o755 });
     // The host's own chrony may be unsynchronised.
-    writeFileSync(join(this.bin, "chronyc"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
+    writeFileSync(join(bin, "chronyc"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
+    vi.stubEnv("PATH", `${bin}:${process.env["PATH"]}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
   }
 
   run(script: string): Promise<{ readonly code: unknown; readonly out: string }> {
     const cwd = this.network.directory;
-    const env = {
-      ...process.env,
-      ...LENIENT,
-      SUDO_UID: undefined,
-      PATH: `${this.bin}:${process.env["PATH"]}`,
-    };
+    const env = { ...process.env, ...LENIENT, SUDO_UID: undefined };
     return new Promise((resolve) => {
       execFile("sh", ["-ec", script], { cwd, env }, (error, out, err) =>
         resolve({ code: error?.code ?? 0, out: out + err }),
@@ -68,8 +65,13 @@ class Operator {
     });
   }
 
-  doctor(node: number, flags = "") {
-    return this.run(`touchmark doctor --home ${this.network.homeOf(node)} ${flags}`);
+  /** Runs in this process, because the tests repeat it until a problem appears or disappears. */
+  async doctor(node: number, flag: string) {
+    const output: string[] = [];
+    const write = (text: string): void => void output.push(text);
+    const io = { env: LENIENT, out: write, err: write, onSignal: () => undefined };
+    const code = await runNode(["doctor", "--home", this.network.homeOf(node), flag], io);
+    return { code, out: output.join("") };
   }
 
   /** Waits until the doctor names all of these problems. */
@@ -127,12 +129,12 @@ test("N-530 the doctor names each mistake in a stopped node's home, changes noth
 
   await operator.pasteFixes(problems, "KEY_EXPOSED", "TLS_KEY_EXPOSED", "TLS_EXPIRING");
   appendFileSync(join(home, "config", "config.toml"), "[storage]\nsnyc = true\n");
-  const { code, out } = await operator.doctor(0);
+  const { code, out } = await operator.run(`touchmark doctor --home ${home}`);
   expect(code).toBe(2);
   expect(out).toContain("unknown setting storage.snyc (did you mean storage.sync?)");
   expect(out).toMatch(/^UNKNOWN +services, peers, lag, .*needs a running node/m);
   expect(out).not.toContain("permissions");
-  expect(await operator.doctor(0, "--verbos")).toMatchObject({ code: 3 });
+  expect(await operator.run(`touchmark doctor --home ${home} --verbos`)).toMatchObject({ code: 3 });
 });
 
 test("N-532 the doctor names each mistake in a running network, and is silent on a healthy node", async () => {
@@ -178,7 +180,7 @@ test("N-532 the doctor names each mistake in a running network, and is silent on
   await network.kill(healthy, "SIGTERM");
   await network.startNodes([healthy], "--files-min-free-mib", "0");
   await vi.waitFor(
-    async () => expect(await operator.doctor(healthy, "--doctor-skip trade")).toEqual({ code: 0, out: "" }),
+    async () => expect(await operator.doctor(healthy, "--doctor-skip=trade")).toEqual({ code: 0, out: "" }),
     PATIENTLY,
   );
 

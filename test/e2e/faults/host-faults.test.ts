@@ -50,15 +50,13 @@ test("an unwritable data directory is named in the error, and the node starts on
     expect(network.outputOf(0)).toMatch(new RegExp(`STORE_IO: .*${path}`));
     chmodSync(path, 0o700);
   }
-  network.startWith(0, { wrapper: WITHOUT_ROOT_OVERRIDE });
+  // The next test steps the clock of this process.
+  network.startWith(0, { wrapper: WITHOUT_ROOT_OVERRIDE, ...withClockShift(0, -HOUR_MS) });
   await network.healthy(0);
   await network.pay(0);
 });
 
 test("S-7 a node logs a warning when the wall clock goes back an hour, and keeps working across a restart", async () => {
-  await network.kill(0, "SIGTERM");
-  network.startWith(0, withClockShift(0, -HOUR_MS));
-  await network.healthy(0);
   network.signal(0, "SIGUSR2");
   await network.untilLogged(0, "system clock was stepped");
   await network.pay(0);

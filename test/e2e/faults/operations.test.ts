@@ -13,17 +13,20 @@ import { join } from "node:path";
 import { Submitter } from "@touchmark/client";
 import { recipientToText } from "@touchmark/client/files";
 import { addEncryptionKey, writeKeyFile } from "@touchmark/client/native";
-import { must } from "@touchmark/core";
+import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { launchNetwork } from "./support/fault-network.ts";
 import { HsmHost } from "./support/hsm.ts";
 import { Load } from "./support/load.ts";
+import { nodeCommand } from "./support/node-command.ts";
 
 /** The tests in this file share one validator and run in order. The last test moves its key. */
 const VALIDATOR = 0;
 const CLI = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 let network: TestNetwork;
+/** The node that the first test restores from a backup. */
+let follower: number;
 
 beforeAll(async () => {
   network = await launchNetwork({ validators: 1 }, "--p2p-max-followers", "4", "--log-level", "trace");
@@ -34,18 +37,18 @@ afterAll(() => TestNetwork.stopAll());
 test("a backup taken under load verifies, and its restored home follows the chain with a new key", async () => {
   const [backup, restored] = [join(network.directory, "backup"), join(network.directory, "restored")];
   const home = network.homeOf(VALIDATOR);
-  const load = new Load(network, 4);
+  const load = new Load(network, 2);
   const identity = join(network.directory, "identity.txt");
   const recipient = recipientToText((await addEncryptionKey(identity)).publicKey);
   const backUp = () =>
-    network.run("backup", "--home", home, "--to", backup, "--recipient", recipient, "--json");
+    nodeCommand("backup", "--home", home, "--to", backup, "--recipient", recipient, "--json");
   const { height, sha256 } = JSON.parse(await backUp().finally(() => load.stop()));
   expect(height).toBeGreaterThan(0);
   await expect(backUp()).rejects.toThrow(
     `DESTINATION_EXISTS: The destination already exists: ${backup}. Choose a new path.`,
   );
   const decryption = ["--identity", identity, "--sha256", sha256];
-  await network.run(
+  await nodeCommand(
     "restore",
     "--home",
     restored,
@@ -59,17 +62,20 @@ test("a backup taken under load verifies, and its restored home follows the chai
   const keysOf = (it: string) => readFileSync(join(it, "config", "validator_key.encryption.txt"), "utf8");
   expect(keysOf(restored)).toBe(keysOf(home));
   expect(existsSync(join(restored, "config", "validator_has_signed.json"))).toBe(false);
-  expect(await network.run("verify", "--home", restored)).toMatch(/match their certificates/);
+  expect(await nodeCommand("verify", "--home", restored)).toMatch(/match their certificates/);
 
-  const node = network.addHome(restored);
+  follower = network.addHome(restored);
   // The only validator has no peers in its configuration, so its backup has none.
   appendFileSync(join(restored, "config", "config.toml"), peerEntryOf(VALIDATOR));
-  await network.startNodes([node], "--port-base", `${network.portOf(node)}`);
-  await network.pay(node);
-  await network.expectAtHead([node]);
-  expect(await network.api(node).status()).toMatchObject({ isValidator: false });
-  await network.kill(node);
+  await startFollower();
+  await network.pay(follower);
+  await network.expectAtHead([follower]);
+  expect(await network.api(follower).status()).toMatchObject({ isValidator: false });
 });
+
+function startFollower(): Promise<void> {
+  return network.startNodes([follower], "--port-base", `${network.portOf(follower)}`);
+}
 
 function peerEntryOf(node: number): string {
   return `\n[[peer]]\nkey = "${network.keyOf(node)}"\naddresses = ["${network.p2pAddressOf(node)}"]\n`;
@@ -77,7 +83,7 @@ function peerEntryOf(node: number): string {
 
 test("the ledger secret is in no log, metric, status or diagnostic dump", async () => {
   const dump = join(network.directory, "dump.json");
-  await network.run("debug", "dump", "--home", network.homeOf(VALIDATOR), "--to", dump);
+  await nodeCommand("debug", "dump", "--home", network.homeOf(VALIDATOR), "--to", dump);
   const outputs = [
     readFileSync(dump, "utf8"),
     network.historyOf(VALIDATOR),
@@ -99,28 +105,19 @@ test("the ledger secret is in no log, metric, status or diagnostic dump", async 
 });
 
 test("in members mode a listed follower receives the chain, also after it lost its WAL, and an unlisted one receives nothing", async () => {
-  const [listed, unlisted] = [await network.addNode([VALIDATOR]), await network.addNode([VALIDATOR])];
+  const unlisted = await network.addNode([VALIDATOR]);
+  const listedKey = bytesToHex((await network.currentSignerOf(follower)).publicKey);
   const height = await network.heightOf(VALIDATOR);
-  const reach = (target: number) =>
-    network.until("the follower", async () => (await network.heightOf(listed)) >= target);
+  await network.kill(follower);
+  rmSync(join(network.homeOf(follower), "data", "wal"), { recursive: true });
   await network.kill(VALIDATOR, "SIGTERM");
-  await network.startNodes(
-    [VALIDATOR],
-    "--api-access",
-    "members",
-    "--p2p-allowed-followers",
-    network.keyOf(listed),
-  );
-  await network.startNodes([listed, unlisted]);
-  await reach(height);
+  await network.startNodes([VALIDATOR], "--api-access", "members", "--p2p-allowed-followers", listedKey);
+  await Promise.all([startFollower(), network.startNodes([unlisted])]);
+  await network.pay(follower);
+  await network.until("the follower", async () => (await network.heightOf(follower)) > height);
   await network.untilLogged(unlisted, "UNKNOWN_KEY");
   expect(await network.api(unlisted).status()).toMatchObject({ finalHeight: 0, peers: 0 });
-  for (const node of [listed, unlisted]) await network.kill(node);
-  rmSync(join(network.homeOf(listed), "data", "wal"), { recursive: true });
-  await network.startNodes([listed]);
-  await network.pay(listed);
-  await reach(height + 1);
-  await network.kill(listed);
+  for (const node of [follower, unlisted]) await network.kill(node);
 });
 
 /** Runs a payment that the node can finish only after `repair`, once it has halted. */

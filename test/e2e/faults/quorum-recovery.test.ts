@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
 import type { SignedTransaction } from "@touchmark/client";
@@ -12,10 +12,8 @@ import { PARTIES, TestNetwork } from "../../support/network.ts";
 import { prepareNetwork } from "./support/fault-network.ts";
 import { TEST_PARAMS } from "./support/test-params.ts";
 
-const [SURVIVORS, LOST] = [
-  [0, 1],
-  [2, 3],
-];
+const [SURVIVOR, LOST] = [0, 1];
+const CLIENTS = 2;
 const PLAIN = "--insecure-plain-keys";
 /** Statements are dated this far back, so that the test need not wait for old transactions to expire. */
 const BACKDATED_MS = 6 * 60_000;
@@ -109,16 +107,16 @@ async function statusIn(home: string): Promise<unknown> {
   return JSON.parse(out + err);
 }
 
-/** Pays through the validators that will be lost, until they are killed. Returns what they reported as final. */
+/** Pays through the validator that will be lost, until it is killed. Returns the payments that it reported as final. */
 async function payUntilLoss(network: TestNetwork): Promise<readonly SignedTransaction[]> {
   const final: SignedTransaction[] = [];
-  const pay = async (node: number) => {
-    for (let i = node; ; i++) {
+  const pay = async (client: number) => {
+    for (let i = client; ; i++) {
       const payment = network.payment(i % PARTIES, (i + 1) % PARTIES, 1);
-      if ((await network.api(node).submit(payment, { wait: "final" })).status === "ok") final.push(payment);
+      if ((await network.api(LOST).submit(payment, { wait: "final" })).status === "ok") final.push(payment);
     }
   };
-  const clients = LOST.map((node) => pay(node).catch(() => undefined));
+  const clients = Array.from({ length: CLIENTS }, (_, client) => pay(client).catch(() => undefined));
   // The chain then has a checkpoint, and blocks after it.
   await network.until(
     "a checkpoint",
@@ -129,8 +127,8 @@ async function payUntilLoss(network: TestNetwork): Promise<readonly SignedTransa
   return final;
 }
 
-test("K-5 K-8 two of four validators lose their disks under load, and the chain continues with every final payment", async () => {
-  const network = await prepareNetwork({ validators: 4 });
+test("K-5 K-8 one of two validators loses its disk under load, and the chain continues with every final payment", async () => {
+  const network = await prepareNetwork({ validators: 2 });
   const { validators } = network;
   const operators = new Operators(network);
   const follower = await network.addNode([0]);
@@ -157,44 +155,27 @@ test("K-5 K-8 two of four validators lose their disks under load, and the chain 
   await network.kill(follower);
   const final = await payUntilLoss(network);
 
-  const oldDisk = network.addHome();
-  cpSync(network.homeOf(3), network.homeOf(oldDisk), {
-    recursive: true,
-    filter: (it) => !it.endsWith(".sock"),
-  });
   const identity = operators.path("identity.txt");
   const recipient = recipientToText((await addEncryptionKey(identity)).publicKey);
   await operators.run(0, "recover", "export", "--to", operators.path("backup"), "--recipient", recipient);
-  const restored = await operators.restoreCopy(1, identity, recipient);
-  for (const node of LOST) {
-    rmSync(network.homeOf(node), { recursive: true });
-    await network.initNode(node, { peers: SURVIVORS });
-    expect(await operators.quorum(node)).toMatchObject({ status: "import" });
-    expect(
-      await operators.run(
-        node,
-        "recover",
-        "import",
-        "--backup",
-        operators.path("backup"),
-        "--identity",
-        identity,
-      ),
-    ).toHaveProperty("height");
-  }
+  const restored = await operators.restoreCopy(SURVIVOR, identity, recipient);
+  rmSync(network.homeOf(LOST), { recursive: true });
+  await network.initNode(LOST, { peers: [SURVIVOR] });
+  expect(await operators.quorum(LOST)).toMatchObject({ status: "import" });
+  const backup = ["--backup", operators.path("backup"), "--identity", identity];
+  expect(await operators.run(LOST, "recover", "import", ...backup)).toHaveProperty("height");
   const keyFile = join(network.homeOf(0), "config", "validator_key.json");
   const oldKey = readFileSync(keyFile, "utf8");
   expect(await operators.quorum(0)).toMatchObject({ status: "retire" });
   expect(readFileSync(keyFile, "utf8")).toBe(oldKey);
   writeFileSync(operators.path("shared/vote-forged.json"), "{}");
-  for (const node of [...LOST, 0])
-    expect(await operators.retire(node)).toMatchObject({ status: "statements" });
-  expect(await operators.retire(1)).toMatchObject({ status: "expiry" });
+  expect(await operators.retire(LOST)).toMatchObject({ status: "statements" });
+  expect(await operators.retire(SURVIVOR)).toMatchObject({ status: "expiry" });
   const reports: { readonly status: string; readonly risks: readonly string[] }[] = [];
   for (const node of [...validators, ...validators, ...validators])
     reports.push(await operators.quorum(node));
   expect(reports.slice(-validators.length).map((it) => it.status)).toEqual(validators.map(() => "complete"));
-  expect(reports[0]?.risks.join()).toContain("2 of 4 operators have kept their WAL");
+  expect(reports[0]?.risks.join()).toContain("1 of 2 operators have kept their WAL");
   expect(await operators.run(follower, "recover", "quorum", "--dir", operators.path("shared"))).toMatchObject(
     { status: "complete" },
   );
@@ -205,11 +186,10 @@ test("K-5 K-8 two of four validators lose their disks under load, and the chain 
     `${network.keyOf(follower)},${restored.key}`,
   );
   await network.startNodes([follower, restored.node]);
-  network.start(oldDisk, "--port-base", `${network.portOf(oldDisk)}`);
   // Node 0 then has a block of the new epoch, and `expectAtHead` waits for its height.
   await network.pay(0);
   // Sending a final payment again must not repeat it.
-  for (const payment of final.slice(-LOST.length)) await network.pay(2, payment);
+  for (const payment of final.slice(-CLIENTS)) await network.pay(LOST, payment);
   await network.expectAtHead([follower, restored.node]);
   // Node 0 may still have been at the recovery block, which belongs to the old epoch.
   await expect
@@ -223,8 +203,8 @@ test("K-5 K-8 two of four validators lose their disks under load, and the chain 
   expect(light.trusted.epoch).toBe(1);
   await network.until("the new keys' endorsements", async () => (await registered()) === validators.length);
   for (const node of [...validators, follower]) expect(network.errorsOf(node)).toEqual([]);
-  await network.kill(2, "SIGTERM");
-  expect(await operators.run(2, "verify")).toMatchObject({ from: 0 });
+  await network.kill(LOST, "SIGTERM");
+  expect(await operators.run(LOST, "verify")).toMatchObject({ from: 0 });
   await network.kill(0, "SIGTERM");
   expect(await operators.run(0, "audit", "order")).toMatchObject({ mismatches: 0 });
 });

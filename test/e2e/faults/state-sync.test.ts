@@ -13,6 +13,7 @@ import { submitAfterStart } from "../../support/submit.ts";
 import { withClockShift } from "./support/clock-shift.ts";
 import { serveCorruptState } from "./support/corrupt-sync-peer.ts";
 import { launchNetwork } from "./support/fault-network.ts";
+import { nodeCommand } from "./support/node-command.ts";
 import { TEST_PARAMS } from "./support/test-params.ts";
 
 /** Y-1: a node uses a snapshot that is more than `retainedHeights` ahead, unless it is an archive node. */
@@ -24,6 +25,8 @@ const TWO_DAYS_MS = 2 * 86_400_000;
 /** The tests in this file share one validator. The last two tests move its clock. */
 let network: TestNetwork;
 let madeAt: number;
+/** The archive follower, which keeps running until the ledger secret is rotated. */
+let archive: number;
 
 beforeAll(async () => {
   network = await launchNetwork({ validators: 1 }, ...SERVES_FOLLOWERS);
@@ -62,26 +65,24 @@ test("Y-1 state sync bans a peer that sends corrupt chunks, and the synced follo
 });
 
 test("Y-1 an archive follower replays every block", async () => {
-  const archive = await network.addNode([0]);
+  archive = await network.addNode([0]);
   await network.startNodes([archive]);
   await network.expectAtHead([archive]);
   expect(network.outputOf(archive)).not.toContain("starting state sync");
-  await network.kill(archive);
 });
 
 test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and old and new proofs verify", async () => {
-  const [running, late] = [await network.addNode([0]), await network.addNode([0])];
-  await network.startNodes([running]);
+  const late = await network.addNode([0]);
   const [old, recent] = [network.payment(0, 1, 1), network.payment(0, 1, 2)];
-  await network.pay(running, old);
-  const { digest } = JSON.parse(await network.run("secret", "rotate", "--json", "--home", network.homeOf(0)));
+  await network.pay(archive, old);
+  const { digest } = JSON.parse(await nodeCommand("secret", "rotate", "--json", "--home", network.homeOf(0)));
   await network.kill(0, "SIGTERM");
   await network.startNodes([0], ...SERVES_FOLLOWERS);
   await network.until("the rotation", async () => {
     await network.pay(0);
-    return network.historyOf(running).includes("SECRET_OUTDATED");
+    return network.historyOf(archive).includes("SECRET_OUTDATED");
   });
-  expect(await network.exitCodeOf(running)).toBe(3);
+  expect(await network.exitCodeOf(archive)).toBe(3);
   const rotatedAt = await network.heightOf(0);
   while ((await network.heightOf(0)) < rotatedAt + 2 * TEST_PARAMS.snapshotEvery) await network.pay(0);
   network.start(late, ...NOT_ARCHIVE);
@@ -90,21 +91,21 @@ test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and
   expect(network.historyOf(late)).not.toContain('"banned"');
 
   const file = join(network.homeOf(0), "config", "ledger.secret");
-  await network.run("secret", "install", file, "--home", network.homeOf(running));
+  await nodeCommand("secret", "install", file, "--home", network.homeOf(archive));
   const pipe = ["secret", "install", "-", "--home", network.homeOf(late)];
   // The writer is slow, like `age` when it asks for a passphrase.
   execFileSync("sh", ["-c", '(sleep 2; cat "$0") | "$@"', file, process.execPath, network.main, ...pipe]);
-  await Promise.all([network.startNodes([running]), network.startNodes([late], ...NOT_ARCHIVE)]);
+  await Promise.all([network.startNodes([archive]), network.startNodes([late], ...NOT_ARCHIVE)]);
   await network.pay(0, recent);
-  await network.expectAtHead([running, late]);
-  const doctor = await network.run("doctor", "--verbose", "--home", network.homeOf(running)).catch(String);
+  await network.expectAtHead([archive, late]);
+  const doctor = await nodeCommand("doctor", "--verbose", "--home", network.homeOf(archive)).catch(String);
   expect(doctor).toContain(`The ledger secret ${digest} is in force`);
-  const api = network.api(running);
+  const api = network.api(archive);
   const light = new LightClient(api, trustGenesis(network.genesis.json));
   for (const { txid } of [old, recent])
     expect(await proveReceipt(api, light, txid)).toMatchObject({ kind: "ok" });
-  for (const node of [running, late]) await network.kill(node, "SIGTERM");
-  await network.run("verify", "--home", network.homeOf(running));
+  for (const node of [archive, late]) await network.kill(node, "SIGTERM");
+  await nodeCommand("verify", "--home", network.homeOf(archive));
 });
 
 /** A `TransactionBuilder` would keep the later time for all following tests in this process. */
@@ -133,9 +134,9 @@ test("blocks older than storage.retention-days are pruned, and the rest verifies
   });
   await expect(network.api(0).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
   expect(await network.api(0).block(firstRecent)).toMatchObject({ height: firstRecent });
-  await network.run("snapshot", "export", "--home", home, "--to", snapshot);
+  await nodeCommand("snapshot", "export", "--home", home, "--to", snapshot);
   await network.kill(0, "SIGTERM");
-  await network.run("verify", "--home", home, "--snapshot", snapshot);
+  await nodeCommand("verify", "--home", home, "--snapshot", snapshot);
 });
 
 test("U-22 N-710 a passport verifies from the genesis after synced nodes have replaced the pruning validator", async () => {

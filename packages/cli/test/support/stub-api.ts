@@ -28,6 +28,7 @@ export interface StubOptions {
   readonly directory: string;
   readonly chainId: string;
   readonly peers: number;
+  readonly halted?: string | undefined;
 }
 
 /** A fake node API for command tests. Each transaction is one block and is final immediately. */
@@ -147,6 +148,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
           executedHeight: height,
           validators: 4,
           peers: options.peers,
+          ...(options.halted !== undefined && { halted: options.halted }),
         },
       };
     case "ledger-versions":

@@ -54,7 +54,8 @@ if (verb === "init") {
   const config = JSON.parse(readFileSync(join(home, "config/stub.json"), "utf8"));
   const directory = dirname(home);
   const { chainId } = JSON.parse(readFileSync(join(directory, "devnet.json"), "utf8"));
-  const server = stubApi({ directory, chainId, peers: config.peers }).listen(
+  const halted = process.env["STUB_HALTED"];
+  const server = stubApi({ directory, chainId, peers: config.peers, halted }).listen(
     Number(config.portBase) + 2,
     "127.0.0.1",
   );
