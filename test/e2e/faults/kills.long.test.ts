@@ -5,4 +5,4 @@ import { killAtRandom } from "./support/kills.ts";
 afterEach(() => TestNetwork.stopAll());
 
 test("P-7 60 kills and a kill of all nodes lose no acknowledged payment and cause no double signature", () =>
-  killAtRandom({ validators: 4, kills: 60, clients: 8 }));
+  killAtRandom({ kills: 60, clients: 8 }));

@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { bytesToHex, Prng, type Txid } from "@touchmark/core";
 import { expect } from "vitest";
 import { losePower } from "../../../../packages/node/test/storage/torn-leveldb.ts";
-import { RAISED_BUDGET, type TestNetwork } from "../../../support/network.ts";
+import { NODES, RAISED_BUDGET, type TestNetwork } from "../../../support/network.ts";
 import { prepareNetwork } from "./fault-network.ts";
 import { Load } from "./load.ts";
 
@@ -72,7 +72,7 @@ async function killAndRestart(network: TestNetwork, load: Load, random: Prng, ki
   };
   await waitForProgress();
   for (let kill = 0; kill < kills; kill++) {
-    const victim = random.below(network.validators.length);
+    const victim = random.below(NODES);
     await restarts.get(victim);
     await pause(random.between(20, BETWEEN_MAX_MS));
     await network.kill(victim);
@@ -99,15 +99,14 @@ function expectOneSignaturePerSlot(network: TestNetwork): void {
 
 /**
  * Kills and restarts nodes at random times while clients make payments. Several nodes can be down at once,
- * and at the end all are killed together. Half of the kills also simulate a power loss. Every acknowledged payment must be in the chain exactly once,
+ * and at the end all four are killed together. Half of the kills also simulate a power loss. Every acknowledged payment must be in the chain exactly once,
  * all nodes must end with the same chain, and no validator may sign two messages in one slot.
  */
 export async function killAtRandom(size: {
-  readonly validators: number;
   readonly kills: number;
   readonly clients: number;
 }): Promise<void> {
-  const network = await prepareNetwork({ validators: size.validators, parameters: RAISED_BUDGET });
+  const network = await prepareNetwork({ validators: NODES, parameters: RAISED_BUDGET });
   await expectNoLoss(network, {
     clients: size.clients,
     start: (node) => startNode(network, node),
