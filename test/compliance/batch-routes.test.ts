@@ -3,7 +3,7 @@ import { nativeHasher as hasher } from "@touchmark/core/native";
 import { PIECE_ROUTES } from "@touchmark/services/api/routes/pieces";
 import { findWarnings } from "@touchmark/services/api/warnings";
 import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "@touchmark/services/scheduling/scheduler";
-import { INHERITED_MARKS_MAX, pieceSecret, tokenToText } from "@touchmark/state";
+import { pieceSecret, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { ANONYMOUS, clientOf } from "../../packages/services/test/api/handlers.ts";
 import { memberViewer } from "../../packages/services/test/api/member-viewer.ts";
@@ -12,8 +12,7 @@ import { LARGE_BUDGETS, RecallFixture } from "../../packages/state/test/modules/
 
 test("RC-13 a lot has a warning until the ledger has copied all recalls to it", () => {
   const fixture = new RecallFixture(LARGE_BUDGETS);
-  const { lot } = fixture.certifiedLot();
-  fixture.flood("Sue", { kind: "lot", id: lot }, INHERITED_MARKS_MAX + 1);
+  const lot = fixture.floodedLot();
   fixture.spread();
   const part = idIn(fixture.sendAtOnce("Mia", fixture.splitOp(lot, 10)), "lot.split", "lot", "part");
   const kinds = () => {
@@ -25,6 +24,18 @@ test("RC-13 a lot has a warning until the ledger has copied all recalls to it", 
   expect(kinds()).toContain("recallsPending");
   fixture.spread();
   expect(kinds()).not.toContain("recallsPending");
+});
+
+test("RC-16 one issuer's recalls do not hide another issuer's from a product's page", () => {
+  const fixture = new RecallFixture();
+  const source = { kind: "job", id: fixture.running() } as const;
+  fixture.flood("Mia", source);
+  const real = idToText("rcll", fixture.recall("Ada", source));
+  const { view, now } = fixture.ledger;
+  const warnings = findWarnings(view, memberViewer(view, undefined, now), [
+    idToText("vers", fixture.version),
+  ]);
+  expect(warnings.map((it) => it.source)).toContain(real);
 });
 
 test("N-100 a node builds no tree of pieces for a caller that has used up its time meanwhile", async () => {

@@ -82,7 +82,7 @@ describe("the authenticity result", () => {
 
   test("RC-13 a unit is reported as recalled while the ledger copies its marks", async () => {
     const job = it.running();
-    it.flood("Mia", { kind: "job", id: job });
+    for (const by of ["Mia", "Ada"]) it.flood(by, { kind: "job", id: job });
     const unit = idIn(it.mustSend("printer", it.produceOp(job, 1)), "unit.made", "unit", "unit");
     expect(await checkAtOnce(unit)).toContain("recalled RECALLS_PENDING");
     expect(await check(unit)).not.toContain("RECALLS_PENDING");

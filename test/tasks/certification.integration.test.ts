@@ -14,6 +14,10 @@ taskStories("certification", {
     });
 
     const { certificate = "" } = await story.example(certification.createCertificate);
+    const recall = `service recall create --machine mia-printer --from 2026-01-01 --to 2026-01-02 --reason Drift --certificate ${certificate} --as certifier`;
+    expect(await story.failure(recall)).toContain("has not accepted your certificate");
+    await story.example(certification.acceptCertificate, { cert1k3v9x2mq: certificate });
+    await story.run(recall);
     await story.example(certification.revokeCertificate, { cert1k3v9x2mq: certificate });
 
     const { accreditation } = await story.example(certification.createAccreditation);

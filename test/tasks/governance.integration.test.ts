@@ -85,6 +85,7 @@ taskStories("governance", {
       'service recall create --design "Wheel hub" --reason "May crack" --as ada',
     );
     await enact(story, governance.proposeRecallCancellation, "Cancel the recall", { "rcll1…": recall });
+    await enact(story, governance.proposeIssuerRecallsCancellation, "Cancel all recalls of ada");
 
     await story.run("key create node --insecure-plain-keys");
     const keyFile = join(story.home, "keys/node.json");

@@ -36,6 +36,7 @@ taskStories("parts", {
     );
     await story.run("production job start mia/BRK-100 --stock --as max");
     await story.run("production job finish BRK-100 --as max");
+    expect(await story.run("part show BRK-100 --as mia")).toContain("max: 1pcs");
 
     await story.run("order create mia/BRK-100 --maker max --qty 1 --price 5 --due 14d --as mia");
     expect(await story.run("order accept BRK-100 --as max")).not.toContain("licence");

@@ -112,7 +112,7 @@ when | who     | action | result
                  ... items=[{lot lot=reel line=0 quantity=<100~900>}] -> ship inbound, lot chips
 +1 s | Mia     | shipment.receive shipment=inbound differences=[] isBreachAcknowledged=no
      | and     | batch.declare version=board quantity=<40~300> number=B-2 scrap=<1~0> consumed=[{lot=chips quantity=<82~900>}]
-                 ... pieces={seed=digest(<one~two>) root=digest(root) serials={pattern prefix=S-1 start=1 digits=3 suffix=EUR}} -> lot boards
+                 ... pieces={seed=digest(<one~two>) root=digest(root) serials={pattern prefix=S- start=1 digits=3 suffix=EUR}} -> lot boards
 +1 s | Mia     | purchase.confirm purchase=sale
      | and     | shipment.despatch reference=<B-2~B-3> receiver=<Cy~Ben> order=sale ssccs=[] until=@9 d
                  ... items=[{lot lot=boards line=0 quantity=<20~150>}] -> ship outbound

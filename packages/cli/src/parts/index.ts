@@ -33,7 +33,7 @@ const listCommand = command("part list [words...]", {
 
 export async function showPart(cli: Invocation, id: Id<"vers">): Promise<void> {
   const { client, out } = cli;
-  const { part, version, owner, newest, nameFile, boughtAs } = await readPartPage(client, id);
+  const { part, version, owner, newest, nameFile, boughtAs, madeBy } = await readPartPage(client, id);
   const names = await confidentialValues(cli, nameFile);
   out.record({
     version: idToText("vers", id),
@@ -46,6 +46,7 @@ export async function showPart(cli: Invocation, id: Id<"vers">): Promise<void> {
     status: version.status,
     newest: newest && (await versionTitle(client, newest)),
     boughtAs: boughtAs.length > 0 ? out.items(boughtAs, "; ") : undefined,
+    madeBy: madeBy.length > 0 ? out.items(madeBy, "; ") : undefined,
     warnings: (await warningLines(client.api, [idToText("vers", id)])).join("; ") || undefined,
   });
   out.verification(true);

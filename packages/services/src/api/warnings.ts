@@ -27,15 +27,27 @@ import type { Viewer } from "../access/viewer.ts";
 const SOURCE_LOTS_MAX = 32;
 const SOURCE_FAILURES_MAX = 32;
 
+/** The marks of one record that are examined. One issuer has at most 16 of them (RC-18). */
+const MARKS_MAX = 256;
+/** The warnings of one issuer that a record shows, so that they hide no other warning. */
+const ISSUER_WARNINGS_MAX = 4;
+
 type Finding = Omit<Warning, "record">;
 
 function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"unit">): readonly Finding[] {
-  return marksOf(state, subject).flatMap(({ recall, isInPart }) => {
-    const { isBlock, reason } = must(state.get(recalls, recall), "the recall of a mark");
-    const isRepaired = unit && !isInPart && state.get(remedies, { recall, unit })?.kind === "repair";
-    if (isRepaired) return [];
+  const notices = marksOf(state, subject, MARKS_MAX)
+    .filter(
+      ({ recall, isInPart }) => !unit || isInPart || state.get(remedies, { recall, unit })?.kind !== "repair",
+    )
+    .map(({ recall }) => ({ id: recall, ...must(state.get(recalls, recall), "the recall of a mark") }));
+  const byIssuer = [...Map.groupBy(notices, (it) => `${bytesToHex(it.issuer)} ${it.isBlock}`).values()];
+  // Every issuer's first recall comes first, because the caller shortens the list.
+  const rounds = Array.from({ length: ISSUER_WARNINGS_MAX }, (_, round) =>
+    byIssuer.flatMap((it) => it[round] ?? []),
+  );
+  return rounds.flat().map(({ id, isBlock, reason }) => {
     const kind = isBlock ? "blocked" : subject.kind === "product" ? "unitsRecalled" : "recalled";
-    return [{ kind, source: idToText("rcll", recall), detail: reason }];
+    return { kind, source: idToText("rcll", id), detail: reason };
   });
 }
 

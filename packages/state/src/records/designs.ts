@@ -444,6 +444,20 @@ export const partSources = keyspace(
   "blinded",
 );
 
+export const PART_MAKERS_MAX = 32;
+/** PT-3: how much other companies have made or imported of a part. The latest maker comes first. */
+export const partOutputs = keyspace(
+  "partOutputs",
+  814,
+  versionId,
+  list(tuple({ maker: acct, quantity: Quantity.schema }), 1, PART_MAKERS_MAX),
+  {
+    who: "The part's owner",
+    includes: (member, { key }) => isAmong(member, [ownerOfVersion(member.state, key)]),
+  },
+  "blinded",
+);
+
 /** PT-4: the owner's part for a supplier's version. */
 export const partMappings = keyspace(
   "partMappings",
@@ -495,6 +509,7 @@ export const designsManifest = {
     partNumbers,
     partShares,
     partSources,
+    partOutputs,
     partMappings,
   ],
   commands: { design: "Register designs, versions and remixes", part: "Register, share and map parts" },

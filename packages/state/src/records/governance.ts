@@ -77,6 +77,7 @@ export const ACTION_KINDS = {
   "arbiter.add": [17, participant],
   "arbiter.remove": [18, participant],
   "recall.withdraw": [19, { recall: idSchema("rcll") }],
+  "recall.withdrawAll": [34, participant],
   /** H-4: in a channel. The request's participant key signs `proof`, and its validator key `validatorProof`. */
   "member.add": [
     20,
@@ -135,6 +136,7 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "participant.reinstate": URGENT_RULE,
   "recovery.stop": URGENT_RULE,
   "recall.withdraw": URGENT_RULE,
+  "recall.withdrawAll": URGENT_RULE,
   "version.activate": { threshold: "quorum", delay: "versionDelay", veto: false },
   "kind.withdraw": QUORUM_RULE,
   "kind.restore": QUORUM_RULE,

@@ -66,13 +66,50 @@ export type SerialPattern = Extract<Pieces["serials"], { kind: "pattern" }>;
 
 export const pieceSiblings = list(digestSchema, PIECE_TREE_DEPTH, PIECE_TREE_DEPTH);
 
-/** PC-7: the highest ranges of numbers that a maker's patterns have used. Only clients check them. */
+/** PC-7: the highest ranges of numbers that a maker's patterns have used for any part. Only clients check them. */
 export const serialRanges = keyspace(
   "serialRanges",
   843,
   tuple({ maker: acct, prefix: text(0, PATTERN_MAX.prefix), suffix: text(0, PATTERN_MAX.suffix) }),
   list(tuple({ first: countSchema, last: countSchema }), 0, POSITION_RANGES_MAX),
   keyParties("The maker", (key) => [key.maker]),
+  "blinded",
+);
+
+/** PC-7: a page of `usedSerials` covers this many consecutive numbers. It has space for every other one. */
+export const PAGE_SERIALS = 4_096;
+/** PC-7: the numbers that a maker's patterns have used for a version, counted from the start of the page. */
+export const usedSerials = keyspace(
+  "usedSerials",
+  845,
+  tuple({
+    maker: acct,
+    version: idSchema("vers"),
+    prefix: text(0, PATTERN_MAX.prefix),
+    suffix: text(0, PATTERN_MAX.suffix),
+    page: countSchema,
+  }),
+  list(positionRange, 1, PAGE_SERIALS / 2),
+  keyParties("The maker", (key) => [key.maker]),
+  "blinded",
+);
+
+/** RC-9: the pieces with which a serialised lot was created. A lot never gains any. */
+export const initialPositions = keyspace(
+  "initialPositions",
+  846,
+  lotId,
+  positionsSchema,
+  "operator",
+  "blinded",
+);
+/** RC-9: the position of the piece from which a unit was converted. */
+export const unitPositions = keyspace(
+  "unitPositions",
+  847,
+  idSchema("unit"),
+  piecePosition,
+  "operator",
   "blinded",
 );
 
@@ -253,7 +290,12 @@ export type Batch = ValueOf<typeof batch>;
 export const batches = keyspace("batches", 830, lotId, batch, "label");
 
 /** Only imported stock of a part, without serial numbers, has no job. */
-const batchDetail = tuple({ job: optional(idSchema("job")), supplier: optional(supplierText) });
+const batchDetail = tuple({
+  job: optional(idSchema("job")),
+  supplier: optional(supplierText),
+  /** BA-4: the maker's previous batch of this version and number. */
+  previous: trailing(lotId),
+});
 export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
   who: "The batch's maker",
   includes: (member, { key }) => isAmong(member, [member.state.get(batches, key)?.maker]),
@@ -263,7 +305,7 @@ export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
   },
 });
 
-/** BA-1: the batches that a maker has made. The numbers of imported stock can repeat, so they are not here. */
+/** BA-1: a maker's latest batch with each number. Only an import can repeat a number. */
 export const batchNumbers = keyspace(
   "batchNumbers",
   832,
@@ -297,7 +339,10 @@ export const materialsManifest = {
     piecePages,
     lotsByHandle,
     serialRanges,
+    usedSerials,
     serialLists,
+    initialPositions,
+    unitPositions,
   ],
   commands: {
     lot: "Track lots of material",

@@ -16,7 +16,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { type Entry, keyspace, type Parties, SINGLETON_SCHEMA } from "../store/keyspace.ts";
-import { canRead, isAmong } from "../store/visibility.ts";
+import { canRead, isAmong, keyParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
 import { jobId, jobs } from "./fabrication.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
@@ -32,6 +32,8 @@ export const RECALL_UNITS_MAX = 64;
 export const RECALL_REASON_BYTES_MAX = 200;
 /** RC-13: an operation reads at most this many marks of one record, and copies at most this many from each input. */
 export const INHERITED_MARKS_MAX = 16;
+/** RC-18: how many recalls of one issuer can mark one record. Its blocks count separately. */
+export const ISSUER_MARKS_MAX = 16;
 /** RC-13: how many marks a new unit gets from its version. */
 export const VERSION_MARKS_MAX = 4;
 
@@ -131,6 +133,54 @@ export const recallMarkIndexes = keyspace(
   "label",
 );
 
+const issuerKey = { subject: recallSubject, issuer: acct, isBlock: boolean } as const;
+/** RC-18: how many of an issuer's recalls mark a subject, and how many more are waiting. Absent if both are 0. */
+export const issuerMarks = keyspace(
+  "issuerMarks",
+  713,
+  tuple(issuerKey),
+  tuple({ marks: countSchema, waiting: countSchema }),
+  "operator",
+  "blinded",
+);
+/** The last waiting recall takes the index of a removed one. */
+export const waitingRecalls = keyspace(
+  "waitingRecalls",
+  714,
+  tuple({ ...issuerKey, index: countSchema }),
+  recallId,
+  "operator",
+  "blinded",
+);
+export const waitingIndexes = keyspace(
+  "waitingIndexes",
+  715,
+  tuple({ recall: recallId, subject: recallSubject }),
+  countSchema,
+  "operator",
+  "blinded",
+);
+
+/** RC-7: each issuer's recalls, in the order in which it opened them. */
+export const issuedRecalls = keyspace(
+  "issuedRecalls",
+  716,
+  tuple({ issuer: acct, index: countSchema }),
+  recallId,
+  "operator",
+  "blinded",
+);
+
+/** RC-17: present once the producer has accepted the certifier's certificate of the subject. */
+export const recallConsents = keyspace(
+  "recallConsents",
+  717,
+  tuple({ subject: recallSubject, producer: acct, certifier: acct }),
+  boolean,
+  keyParties("The producer and the certifier", (key) => [key.producer, key.certifier]),
+  "blinded",
+);
+
 /** RC-12: present while any marks have yet to be added or removed. It has no size, which would count production. */
 export const recallBacklog = keyspace(
   "recallBacklog",
@@ -160,6 +210,8 @@ const spreadQueue = tuple({
   openedAt: optional(Nanos.schema),
   /** RC-13: the steps of copying that the participant has been charged for. */
   copySteps: countSchema,
+  /** The number of the participant's entries in `issuedRecalls`. */
+  issued: countSchema,
 });
 export type SpreadQueue = ValueOf<typeof spreadQueue>;
 export const spreadQueues = keyspace("spreadQueues", 706, acct, spreadQueue, "operator", "blinded");
@@ -171,6 +223,8 @@ const spreadTask = variant({
   recheck: [2, { unit: unitId, left: countSchema }],
   /** Copies the first `left` marks. `left` is absent until the copy starts. */
   copy: [3, { from: recallSubject, to: recallSubject, left: optional(countSchema) }],
+  /** RC-7: withdraws the participant's first `left` recalls. */
+  withdraw: [4, { left: countSchema }],
 });
 export type SpreadTask = ValueOf<typeof spreadTask>;
 const taskKey = tuple({ account: acct, index: countSchema });
@@ -303,6 +357,11 @@ export const recallsManifest = {
     recallCounts,
     recallMarks,
     recallMarkIndexes,
+    issuerMarks,
+    waitingRecalls,
+    waitingIndexes,
+    issuedRecalls,
+    recallConsents,
     recallSources,
     lotBlocks,
     recallBacklog,
@@ -359,7 +418,7 @@ export const recallsManifest = {
     RECALL_LIMIT: [
       3003,
       "Too many recalls by this issuer",
-      "See `reason` in the error details, and try again later.",
+      "See `reason` in the error details. Try again later, or withdraw a recall.",
     ],
   },
 } as const satisfies Manifest;

@@ -76,7 +76,7 @@ const GOODS: Area = {
       "offers",
       "offerSales",
     ],
-    ...["partNumbers", "partShares", "partSources", "partMappings"],
+    ...["partNumbers", "partShares", "partSources", "partOutputs", "partMappings"],
     ...["fileRequestCounts", "openJobCounts", "usedCapacity", "audits"],
   ],
   events: [
@@ -102,6 +102,7 @@ const WORKSHOP: Area = {
     "batchDetails",
     "batchNumbers",
     "serialRanges",
+    "usedSerials",
     "machineConditions",
     "fileGrants",
     "fileRequests",

@@ -12,6 +12,8 @@ import {
   recalls,
   remedies,
   VERSION_MARKS_MAX,
+  recallConsents,
+  waitingIndexes,
 } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";
 import { convertedPieces } from "./pieces.ts";
@@ -25,7 +27,7 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
   const all = [...readAll(reader, units)];
   const made = [
     ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
-    ...[...readAll(reader, batchDetails)].flatMap(([id, it]) => edges(id, [it.job])),
+    ...[...readAll(reader, batchDetails)].flatMap(([id, it]) => edges(id, [it.job, it.previous])),
     ...[...readAll(reader, lots)].flatMap(([id, it]) => edges(id, [...it.parents, it.recycledFrom])),
     ...[...readAll(reader, jobs)].flatMap(([id, it]) => it.lots.flatMap(({ lot }) => edges(id, [lot]))),
     ...[...convertedPieces(reader)].flatMap(([unit, lot]) => edges(unit, [lot])),
@@ -56,6 +58,14 @@ function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: Readon
     if (machine === undefined || hex(machine) !== hex(source.id)) return false;
     if (period === undefined || period.from > source.to) return false;
     if (recall.as === "producer" && hex(maker) !== hex(recall.issuer)) return false;
+    const consent = {
+      subject: { kind: "machine", id: machine },
+      producer: maker,
+      certifier: recall.issuer,
+    } as const;
+    if (recall.as === "certifier" && !view.get(recallConsents, consent)) return false;
+    // The state does not show whether the consent is older than the recall.
+    if (recall.as === "certifier") return marked.has(hex(job));
     // The state does not show whether an idle job was still running when the recall reached it.
     return (period.to >= source.from && period.from < recall.openedAt) || marked.has(hex(job));
   });
@@ -79,6 +89,9 @@ export function* reachFaults(reader: Reader): Iterable<string> {
   const { madeInto, installedIn } = edgesOf(reader);
   const stored = [...readAll(reader, recallMarks)].filter(([key]) => key.subject.kind !== "product");
   const marks = Map.groupBy(stored, ([, it]) => hex(it.recall));
+  const waits = [...readAll(reader, waitingIndexes)]
+    .map(([key]) => key)
+    .filter((it) => it.subject.kind !== "product");
   const repairs = [...readAll(reader, remedies)].filter(([, it]) => it.kind === "repair").map(([key]) => key);
   for (const [{ id }, { isPending }] of readAll(reader, recallCounts))
     if (isPending) yield `${hex(id)}: is pending without a backlog`;
@@ -87,7 +100,10 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     if (recall.isSpreading) yield `recall ${name}: is spreading without a backlog`;
     const marked = new Map(marks.get(name)?.map(([{ subject }, it]) => [hex(subject.id), it.isInPart]));
     const repaired = repairs.filter((it) => hex(it.recall) === name).map((it) => hex(it.unit));
-    const own = search(madeInto, startsOf(reader, id, recall, marked), repaired);
+    const waiting = waits.filter((it) => hex(it.recall) === name).map((it) => hex(it.subject.id));
+    if (recall.status === "WITHDRAWN" && waiting.length > 0)
+      yield `recall ${name}: waits although it is withdrawn`;
+    const own = search(madeInto, startsOf(reader, id, recall, marked), [...repaired, ...waiting]);
     const affected = search(installedIn, own, []);
     const uncopied = uncopiedUnits(reader, id);
     for (const it of marked.keys()) if (!affected.has(it)) yield `recall ${name}: must not mark ${it}`;

@@ -1,5 +1,5 @@
 /** State invariants of recalls (RC-2, RC-5, RC-8, RC-9). */
-import { bytesToHex, toId } from "@touchmark/core";
+import { bytesToHex, toId, type Id, must } from "@touchmark/core";
 import { isSameId } from "../../src/engine/checks.ts";
 import { hasReachedUnit } from "../../src/modules/unit-lifecycle/recalls.ts";
 import { holds } from "../../src/records/payments.ts";
@@ -11,12 +11,21 @@ import {
   recalls,
   remedies,
   remedyOffers,
+  ISSUER_MARKS_MAX,
+  type RecallSubject,
+  waitingIndexes,
 } from "../../src/records/recalls.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 import { reachFaults } from "./recall-reach.ts";
 
 export function recallViolations(reader: Reader): readonly string[] {
-  return [...markFaults(reader), ...reachFaults(reader), ...fundFaults(reader), ...remedyFaults(reader)];
+  return [
+    ...markFaults(reader),
+    ...limitFaults(reader),
+    ...reachFaults(reader),
+    ...fundFaults(reader),
+    ...remedyFaults(reader),
+  ];
 }
 
 function* markFaults(reader: Reader): Iterable<string> {
@@ -31,6 +40,22 @@ function* markFaults(reader: Reader): Iterable<string> {
     if (!isListed || view.get(recallMarkIndexes, { recall, subject }) !== index)
       yield `${subject.kind} ${bytesToHex(subject.id)}: mark ${index} is not indexed`;
   }
+}
+
+/** RC-18: an issuer has at most 16 marks on a record, and a recall waits only at that limit. */
+function* limitFaults(reader: Reader): Iterable<string> {
+  const view = viewOf(reader);
+  const nameOf = ({ kind, id }: RecallSubject, recall: Id<"rcll">) => {
+    const { issuer, isBlock } = must(view.get(recalls, recall), "a recall");
+    return `${kind} ${bytesToHex(id)}, ${isBlock ? "blocks" : "recalls"} of ${bytesToHex(issuer)}`;
+  };
+  const own = [...readAll(reader, recallMarks)].filter(([, it]) => !it.isInPart);
+  const groups = Map.groupBy(own, ([key, it]) => nameOf(key.subject, it.recall));
+  for (const [name, { length }] of groups)
+    if (length > ISSUER_MARKS_MAX) yield `${name}: has ${length} marks`;
+  for (const [{ subject, recall }] of readAll(reader, waitingIndexes))
+    if (groups.get(nameOf(subject, recall))?.length !== ISSUER_MARKS_MAX)
+      yield `${nameOf(subject, recall)}: one waits below the limit`;
 }
 
 function* fundFaults(reader: Reader): Iterable<string> {

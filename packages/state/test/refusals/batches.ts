@@ -1,4 +1,4 @@
-import { DAY, type Id } from "@touchmark/core";
+import { DAY, type Id, ZERO_DIGEST } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
 import { lots, POSITION_RANGES_MAX } from "../../src/records/materials.ts";
 import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
@@ -93,7 +93,14 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     MASS_OUT_OF_BOUNDS: (it) => it.trySend("Mia", declare(it, { scrap: 1 })),
     MATERIAL_MISMATCH: (it) => it.trySend("Mia", it.declareBatchOp({}, it.imported())),
   },
-  "lot.import": { ...outputCases(importStock), ...termsCases(importStock, 3144) },
+  "lot.import": {
+    ...outputCases(importStock),
+    ...termsCases(importStock, 3144),
+    PIECES_MISMATCH: (it) => {
+      const serials = { kind: "pattern", prefix: "S1", start: 1, digits: 1, suffix: "" };
+      it.trySend("Mia", it.importOp({ pieces: { seed: ZERO_DIGEST, root: ZERO_DIGEST, serials } }));
+    },
+  },
   "batch.inspect": {
     ok: (it) => it.trySend("Mia", it.sampleOp(it.make(), 0, { instrument: it.calliper })),
     NOT_ACCREDITED: (it) => it.trySend("Max", it.sampleOp(it.imported())),

@@ -1,6 +1,5 @@
 import { DAY, type Id, Nanos, toId } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
-import { SPREADING_RECALLS_MAX } from "../../src/modules/unit-lifecycle/recall-spread.ts";
 import { units } from "../../src/records/units.ts";
 import { plantRole, REASON } from "../modules/certification/world.ts";
 import { NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";
@@ -33,14 +32,15 @@ function refunded(it: RecallFixture): Recalled {
 
 /** Sends an operation on a new lot before the timer has copied its marks. */
 export function withPendingLot(it: RecallFixture, op: Named, field: "lots" | "consumed"): void {
-  const id = it.giveLot("Mia", 100);
-  it.flood("Sue", { kind: "lot", id });
+  const id = it.floodedLot();
   it.sendAtOnce("Mia", { ...op, [field]: [{ lot: it.split(id, 50), quantity: 10 }] });
 }
 
 function exceedLimit(it: RecallFixture, opOf: (id: Id<"lot">) => Named): void {
   const { root: id } = it.certifiedLot();
-  it.flood("Cert", { kind: "lot", id }, SPREADING_RECALLS_MAX);
+  const parts = [1, 2, 3, 4].map(() => it.split(id, 2, "Sue"));
+  for (const part of parts) it.split(part, 1, "Sue");
+  it.floodQueue("Cert", parts);
   it.sendAtOnce("Cert", opOf(id));
 }
 
@@ -80,6 +80,11 @@ const RECALLS = casesOf(setUp, {
       const id = it.register(10);
       it.trySend("Otto", it.recallOp({ kind: "lot", id }, [it.issue(id)]));
     },
+  },
+  "certificate.accept": {
+    ok: (it) => it.trySend("Sue", { kind: "certificate.accept", certificate: it.issue(it.register(10)) }),
+    NOT_YOURS: (it) =>
+      it.trySend("Mia", { kind: "certificate.accept", certificate: it.issue(it.giveLot("Mia", 10)) }),
   },
   "recall.spread": {
     ok: (it) => [it.recall("Sue", { kind: "lot", id: it.certifiedLot().root }), it.spread()],

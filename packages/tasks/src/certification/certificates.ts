@@ -1,9 +1,20 @@
 /** Certificates, which record that a design version, kit, lot, unit or machine passed or failed a standard. */
 
+import { participantName } from "../records/names.ts";
+import { unlessUnreadable } from "../runtime/refusals.ts";
 import { type FieldsOf, op } from "@touchmark/client";
 import { measurementIn, shortId, storageUnitOf } from "@touchmark/client/text";
-import { idToText, toId } from "@touchmark/core";
-import { type CertificateSubject, certificates, kits, machines, standards } from "@touchmark/state";
+import { idToText, toId, type Id } from "@touchmark/core";
+import {
+  type CertificateSubject,
+  certificates,
+  kits,
+  machines,
+  standards,
+  designs,
+  designVersions,
+  publicUnits,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField, measurementsField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
@@ -115,6 +126,49 @@ export const createCertificate = task({
       next: [suggest("certification.certificate.show", certificate)],
     };
   },
+});
+
+/** Who may accept a certificate. For a lot, only the ledger knows the producers. */
+async function producersOf(
+  client: TaskClient,
+  { kind, id }: Exclude<CertificateSubject, { kind: "lot" }>,
+): Promise<readonly Id<"acct">[]> {
+  if (kind === "kit") return [];
+  if (kind === "machine") return [(await client.require(machines, id)).owner];
+  if (kind === "version")
+    return [(await client.require(designs, (await client.require(designVersions, id)).design)).owner];
+  const { maker, version } = await client.require(publicUnits, id);
+  return [maker, ...(await producersOf(client, { kind: "version", id: version }))];
+}
+
+export const acceptCertificate = task({
+  name: "certification.certificate.accept",
+  title: "Accept the certificate",
+  summary: "Accept a certificate of your product or machine, so that its certifier can recall it",
+  examples: ["cert1k3v9x2mq --as mia"],
+  input: {
+    certificate: field
+      .record(certificates, {
+        where: async ({ issuer, subject }, { client, isMe }) =>
+          subject.kind === "lot"
+            ? !isMe(issuer)
+            : ((await unlessUnreadable(producersOf(client, subject))) ?? []).some((it) => isMe(it)),
+      })
+      .positional(),
+  },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { issuer, subject } = await client.require(certificates, input.certificate);
+      const scope =
+        subject.kind === "machine" ? "everything that you make on this machine" : `this ${subject.kind}`;
+      await client.confirm({
+        title: `Accept the certificate of ${await participantName(client, issuer)}`,
+        lines: [],
+        notes: [`While it is an accredited certifier, it can then recall ${scope}. This cannot be undone.`],
+      });
+      return op("certificate.accept", input);
+    }),
+  report: "Accepted the certificate.",
 });
 
 export const revokeCertificate = task({

@@ -6,6 +6,6 @@ export {
   suspendAccreditation,
 } from "./accreditations.ts";
 export * from "./certificate-page.ts";
-export { createCertificate, revokeCertificate } from "./certificates.ts";
+export { acceptCertificate, createCertificate, revokeCertificate } from "./certificates.ts";
 export * from "./programmes.ts";
 export { createStandard, retireStandard, reviseStandard } from "./standards.ts";

@@ -100,6 +100,7 @@ const AUDIENCES: readonly (readonly [Audience, readonly string[]])[] = [
   ],
   [["supplier"], ["production.lot.create", "unit.recycle"]],
   [PRODUCERS, ["certification.programme.create"]],
+  [[...PRODUCERS, "designer"], ["certification.certificate.accept"]],
   [
     [...PRODUCERS, "designer"],
     ["part", "import", "production.batch", "production.lot.import"],

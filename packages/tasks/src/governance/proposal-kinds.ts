@@ -221,6 +221,15 @@ export const proposeRecallCancellation = proposalTask({
   action: ({ recall }) => ({ kind: "recall.withdraw", recall }),
 });
 
+export const proposeIssuerRecallsCancellation = proposalTask({
+  verb: "cancel-all-recalls",
+  title: "Cancel all recalls of an issuer",
+  summary: "Cancel every recall that a participant has opened, and return their funds",
+  example: "ada",
+  input: { participant: participantField },
+  action: ({ participant }) => ({ kind: "recall.withdrawAll", participant }),
+});
+
 export const proposeArbiter = proposalTask({
   verb: "add-arbiter",
   title: "Add an arbiter",

@@ -109,6 +109,8 @@ export async function describeAction(client: TaskClient, action: Action): Promis
       return `Stop the recovery of ${subject}`;
     case "recall.withdraw":
       return `Cancel the recall ${subject}`;
+    case "recall.withdrawAll":
+      return `Cancel all recalls of ${subject}`;
     case "redemption.release":
       return `Refund the locked withdrawal ${subject}`;
     case "version.activate":

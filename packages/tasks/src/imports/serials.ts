@@ -18,7 +18,7 @@ import {
   type Stock,
 } from "./stock-lots.ts";
 
-const BATCH_COST = { stateBytes: 2_200, eventBytes: 200, quotaUnits: 6, openObjects: 1 };
+const BATCH_COST = { stateBytes: 2_500, eventBytes: 200, quotaUnits: 7, openObjects: 1 };
 const SHARED_SERIALS = 'If different parts share serial numbers, use the option "serials-per-part".';
 const NATURAL_ORDER = new Intl.Collator("en", { numeric: true });
 

@@ -28,7 +28,7 @@ const STOCK: Layout = {
   optional: ["reference", "location", "unit", "serial", ...LOT_FIELDS],
 };
 const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
-const LOT_COST = { stateBytes: 950, eventBytes: 100, quotaUnits: 2, openObjects: 1 };
+const LOT_COST = { stateBytes: 1_070, eventBytes: 100, quotaUnits: 2.3, openObjects: 1 };
 
 /** Identifies the rows that have no reference. Invalid rows count too, so that correcting one renumbers no other. */
 function derivedReferences(rows: readonly Row[]): ReadonlyMap<Row, string> {

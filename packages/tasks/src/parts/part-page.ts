@@ -1,3 +1,4 @@
+import { formatMeasurement } from "@touchmark/client/text";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import {
@@ -7,6 +8,7 @@ import {
   type PartSource,
   partNumbers,
   partSources,
+  partOutputs,
 } from "@touchmark/state";
 import { findConfidential } from "../files/confidential.ts";
 import { ownerOf, quotedTitle } from "../records/design-lookup.ts";
@@ -36,11 +38,18 @@ export async function describeSource(client: TaskClient, source: PartSource): Pr
 export async function readPartPage(client: TaskClient, id: Id<"vers">) {
   const [part, version] = await Promise.all([requirePart(client, id), client.require(designVersions, id)]);
   const { owner } = await client.require(designs, version.design);
-  const [newest, sources = [], nameFile] = await Promise.all([
+  const [newest, sources = [], outputs = [], nameFile] = await Promise.all([
     client.get(partNumbers, { owner, number: part.number, revision: undefined }).catch(ignoreDenial),
     client.get(partSources, id).catch(ignoreDenial),
+    client.get(partOutputs, id).catch(ignoreDenial),
     part.hiddenName && findConfidential(client, owner, part.hiddenName),
   ]);
   const boughtAs = await Promise.all(sources.map((it) => describeSource(client, it)));
-  return { id, part, version, owner, newest, nameFile, boughtAs };
+  const madeBy = await Promise.all(
+    outputs.map(
+      async (it) =>
+        `${await participantName(client, it.maker)}: ${formatMeasurement(it.quantity, part.unit)}`,
+    ),
+  );
+  return { id, part, version, owner, newest, nameFile, boughtAs, madeBy };
 }

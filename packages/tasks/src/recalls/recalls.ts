@@ -191,7 +191,7 @@ export const createRecall = task({
     certificates: field
       .record(certificates, {
         label: "Your certificates",
-        hint: "The id of your certificate of the source or of its design",
+        hint: "The id of your certificate of the source or of its design. The producer must have accepted it",
       })
       .list()
       .optional()

@@ -26,7 +26,7 @@ const BILL_COLUMNS: readonly Column<partTasks.BillRow>[] = [
 /** A version that is not a part has the page of a design. */
 export const describe: Describe<"vers"> = async (client, id) => {
   if ((await client.require(designVersions, id)).part === undefined) return undefined;
-  const [{ part, version, owner, newest, nameFile, boughtAs }, rows = []] = await Promise.all([
+  const [{ part, version, owner, newest, nameFile, boughtAs, madeBy }, rows = []] = await Promise.all([
     partTasks.readPartPage(client, id),
     partTasks.describeBill(client, id).catch(ignoreDenial),
   ]);
@@ -42,6 +42,7 @@ export const describe: Describe<"vers"> = async (client, id) => {
       ["Unit", formatUnit(part.unit)],
       ["Newest revision", newest && !equalBytes(newest, id) && <DesignLink version={newest} />],
       ["Bought as", lines(boughtAs)],
+      ["Made by", lines(madeBy)],
     ],
     main: (
       <Card title="Bill of materials">

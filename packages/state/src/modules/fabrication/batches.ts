@@ -75,6 +75,7 @@ import {
   recordOutput,
   recordProduction,
   requireActiveJob,
+  reportToOwner,
 } from "./output.ts";
 import {
   holdRoyalties,
@@ -150,7 +151,7 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   check(pieces === undefined || unit === "pcs", "WRONG_STATUS", {
     reason: "the part is not counted in pieces",
   });
-  const positions = pieces && serialiseBatch(ctx, lot, quantity, pieces);
+  const positions = pieces && serialiseBatch(ctx, lot, version, quantity, pieces);
   addLot(
     ctx,
     quantity,
@@ -168,11 +169,15 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
     passport,
     root: pieces?.root,
   });
-  ctx.put(batchDetails, lot, { job, supplier });
+  const previous = ctx.get(batchNumbers, { maker, version, number });
+  if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
+  ctx.put(batchDetails, lot, { job, supplier, previous });
   ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
   // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
   if (job !== undefined) linkInput(ctx, { kind: "job", id: job }, { kind: "lot", id: lot });
+  // BA-4: the labels of both batches show the same number, so they can be the same goods.
+  if (previous !== undefined) linkInput(ctx, { kind: "lot", id: previous }, { kind: "lot", id: lot });
   return lot;
 }
 
@@ -182,11 +187,7 @@ function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof
   check(ctx.get(batchNumbers, key) === undefined, "DUPLICATE", { number: fields.number });
   recordProduction(ctx, id, job, fields);
   const origin = job.machine === undefined ? "declared" : "machine";
-  ctx.put(
-    batchNumbers,
-    key,
-    addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) }),
-  );
+  addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
 }
 
 function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): readonly Uint8Array[] {
@@ -312,7 +313,10 @@ type ImportRow = ValueOf<typeof importRow>;
 /** BA-4: a design needs a job for its quota and royalties, and pieces need one to become units. */
 function jobOfImport(ctx: Context, row: ImportRow): Id<"job"> | undefined {
   const plan = planWithoutMachine(ctx, row, row.quantity);
-  if (mayMakePart(ctx, row.version, ctx.acting) && row.pieces === undefined) return undefined;
+  if (mayMakePart(ctx, row.version, ctx.acting) && row.pieces === undefined) {
+    reportToOwner(ctx, row.version, row.quantity);
+    return undefined;
+  }
   const output = { quantity: row.quantity, scrap: 0, consumed: [] };
   const { id, job } = addDeclaredJob(ctx, plan, { ...output, passport: "restricted" });
   recordOutput(ctx, id, job, output);
@@ -348,7 +352,7 @@ export const importStock = operation({
   who: "A maker, or a company that may make the parts",
   description:
     "Record opening stock, or goods from outside the network, as one batch per row. Another owner's version needs its consent, or the licence and royalties of making it. A row is skipped if its `reference` has already imported the same version and quantity.",
-  codes: IMPORT_CODES,
+  codes: [...IMPORT_CODES, "PIECES_MISMATCH"],
   events: IMPORT_EVENTS,
   objects: ({ rows }) => rows.map((it) => it.version),
   run(ctx, { rows }) {

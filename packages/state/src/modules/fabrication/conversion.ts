@@ -11,6 +11,7 @@ import {
   piecePosition,
   pieceSeeds,
   pieceSiblings,
+  unitPositions,
 } from "../../records/materials.ts";
 import { serialText, unitId, units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
@@ -70,6 +71,7 @@ export const convertPiece = operation({
       fingerprints: [],
     };
     createUnit(ctx, job, ctx.require(jobs, job), fields, unit);
+    ctx.put(unitPositions, unit, position);
     linkInput(ctx, { kind: "lot", id }, { kind: "unit", id: unit });
     startWarrantyOnConversion(ctx, unit, ctx.require(units, unit));
     ctx.emit(converted, { lot: id, owner, position, into: unit });

@@ -180,7 +180,7 @@ export const inspectBatch = operation({
   },
   who: "The batch's maker, or an independent accredited laboratory that owns a sample lot",
   description:
-    "Give a batch a verdict from a sample, while its first lot is in stock. A version with tolerances needs a calibrated instrument. A failure is final, and puts the first lot in quarantine.",
+    "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. A failure is final, and puts the first lot in quarantine.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "SAMPLE_INVALID"],
   events: [batchInspected, lotQuarantined],
   objects: (fields) => [fields.batch],
@@ -190,12 +190,14 @@ export const inspectBatch = operation({
     requireInspector(ctx, { order: undefined, maker }, standard);
     if (!equalBytes(maker, ctx.acting)) requireSampleLot(ctx, id, sampleLot);
     const { status } = ctx.require(lots, id);
-    check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
     // BA-6: the maker could otherwise draw samples until one passes.
     check(batch.verdict !== "FAIL", "WRONG_STATUS", { reason: "the batch has already failed" });
     if (instrument !== undefined) requireCalibrated(ctx, instrument);
     else check(ctx.require(designVersions, batch.version).characteristics.length === 0, "NOT_CALIBRATED");
     const verdict = result.kind === "stated" ? result.verdict : verdictOfSample(result.sample);
+    // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
+    if (verdict === "PASS")
+      check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
     ctx.put(batches, id, { ...batch, verdict });
     const counted = result.kind === "counted" ? result.sample : undefined;
     ctx.emit(batchInspected, {
@@ -207,7 +209,7 @@ export const inspectBatch = operation({
       sample: counted,
       digest,
     });
-    if (verdict === "FAIL" && status !== "QUARANTINED") quarantineLot(ctx, id);
+    if (verdict === "FAIL" && status !== "QUARANTINED" && status !== "EXHAUSTED") quarantineLot(ctx, id);
   },
 });
 

@@ -1,9 +1,18 @@
 /** J-4: the material, licence quota and royalties that units and batches use. */
+import { named } from "../../store/visibility.ts";
+import { acct } from "../../records/identity.ts";
 import { bytesToKey, type Id, Quantity } from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
+import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { designVersions } from "../../records/designs.ts";
+import {
+  designVersions,
+  mayMakePart,
+  ownerOfVersion,
+  versionId,
+  PART_MAKERS_MAX,
+  partOutputs,
+} from "../../records/designs.ts";
 import { type Job, jobs, type LotQuantities } from "../../records/fabrication.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { recordJobOutput } from "../job-lifecycle/periods.ts";
@@ -15,9 +24,17 @@ import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { requireUsableLot } from "../unit-lifecycle/recalls.ts";
 import { checkMass } from "./mass-balance.ts";
 
+const partMade = event(
+  "part.made",
+  3104,
+  { version: versionId, owner: acct, maker: acct, quantity: Quantity.schema },
+  named("owner", "maker"),
+);
+
 export const OUTPUT_CODES = [...new Set([...STOCK_CODES, ...USE_QUOTA_CODES])] as const;
 export const OUTPUT_EVENTS = [
   produced,
+  partMade,
   markAdded,
   lotConsumed,
   royaltiesPaid,
@@ -46,7 +63,12 @@ export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: 
   if (total === 0) refuse("QUANTITY_ZERO");
   const open = job.qty - job.made;
   if (quantity > open) refuse("QUANTITY_EXCEEDED", { open, count: quantity });
-  const { requiredSteps } = ctx.require(designVersions, job.version);
+  const { requiredSteps, part } = ctx.require(designVersions, job.version);
+  // PT-3: an order or a licence states its quantity. A consent does not, so it must still be in force.
+  if (part !== undefined && job.order === undefined && job.licence === undefined)
+    check(mayMakePart(ctx, job.version, job.maker), "NOT_YOURS", {
+      reason: "the part's owner has withdrawn its consent",
+    });
   for (const name of requiredSteps) check(job.stepsDone.includes(name), "STEPS_MISSING");
   checkMass(ctx, job.version, consumed, total);
   recordOutput(ctx, id, job, output);
@@ -69,7 +91,21 @@ export function recordOutput(
   for (const { lot } of consumed) requireUsableLot(ctx, id, lot);
   emitJobEvent(ctx, produced, { job: id, units: quantity, scrap });
   if (type === "stock") payDues(ctx, job, job.royaltyHold, quantity);
-  if (quantity > 0) recordJobOutput(ctx, id);
+  if (quantity === 0) return;
+  recordJobOutput(ctx, id);
+  reportToOwner(ctx, job.version, quantity);
+}
+
+/** PT-3: tells a part's owner how much another company has made or imported. */
+export function reportToOwner(ctx: Context, version: Id<"vers">, quantity: number): void {
+  const owner = ctx.require(designVersions, version).part && ownerOfVersion(ctx, version);
+  const maker = ctx.acting;
+  if (owner === undefined || isSameId(owner, maker)) return;
+  const outputs = ctx.get(partOutputs, version) ?? [];
+  const before = outputs.find((it) => isSameId(it.maker, maker));
+  const total = { maker, quantity: Quantity.of(Math.min(Quantity.max, (before?.quantity ?? 0) + quantity)) };
+  ctx.put(partOutputs, version, [total, ...outputs.filter((it) => it !== before)].slice(0, PART_MAKERS_MAX));
+  ctx.emit(partMade, { version, owner, maker, quantity: Quantity.of(quantity) });
 }
 
 export function requireActiveJob(ctx: Context, id: Id<"job">): Job {

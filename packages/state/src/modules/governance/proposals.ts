@@ -77,7 +77,7 @@ import {
 import { DEBIT_CODES, fundAccount, transfer } from "../payments/money.ts";
 import { redemptionRefunded, releaseRedemption } from "../payments/redemptions.ts";
 import { holdReleased } from "../payments/transfers.ts";
-import { WITHDRAWAL_EVENTS, withdrawRecall } from "../recalls/module.ts";
+import { WITHDRAWAL_EVENTS, withdrawRecall, withdrawAllRecalls } from "../recalls/module.ts";
 import { addArbiter, arbiterAdded, arbiterRemoved, removeArbiter } from "./arbiters.ts";
 import { addMember, CHANNEL_MEMBER_EVENTS, removeMember } from "./channel-members.ts";
 import { executeOperatorAdd } from "./operators.ts";
@@ -282,6 +282,8 @@ function execute(ctx: Context, action: Action): void {
       return stopRecovery(ctx, action.participant);
     case "recall.withdraw":
       return withdrawRecall(ctx, action.recall, undefined);
+    case "recall.withdrawAll":
+      return withdrawAllRecalls(ctx, action.participant);
     case "version.activate":
       return activateVersion(ctx, action.version, action.height);
     case "kind.withdraw":

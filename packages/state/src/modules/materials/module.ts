@@ -367,7 +367,7 @@ const unblock = operation({
   // The standards body is included so that an absent certifier cannot leave a lot blocked forever.
   who: "The certifier of the lot's programme, or the standards body",
   description: "Unblock a blocked lot, and remove this block from everything that was made from it.",
-  events: [lotUnblocked, recallWithdrawn, markCleared, offerLapsed],
+  events: [lotUnblocked, recallWithdrawn, markAdded, markCleared, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id }) {
     const lot = requireLot(ctx, id);

@@ -2,7 +2,7 @@
 import { equalBytes, type Id } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { check, refuse } from "../../engine/refusal.ts";
 import { files } from "../../records/files.ts";
 import {
   lotsByHandle,
@@ -16,9 +16,13 @@ import {
   pieceSeeds,
   serialLists,
   serialRanges,
+  PAGE_SERIALS,
+  PATTERN_MAX,
+  type SerialPattern,
+  usedSerials,
 } from "../../records/materials.ts";
 import { SERIAL_BYTES_MAX } from "../../records/units.ts";
-import { lotHandle, piecePageKey } from "./piece-tokens.ts";
+import { lotHandle, piecePageKey, patternSerial } from "./piece-tokens.ts";
 import { countPositions, lowestPositions, subtractPositions, unitePositions } from "./positions.ts";
 
 /** The ranges of a lot in a shipment. The rest of POSITION_RANGES_MAX is left for the receiver's differences. */
@@ -55,14 +59,47 @@ export function takePositions(
   return { taken, left: requireFewRanges(subtractPositions(held, taken)) };
 }
 
-/** Returns the positions of the batch's first lot. Refuses with QUANTITY_EXCEEDED. */
-export function serialiseBatch(ctx: Context, batch: Id<"lot">, count: number, pieces: Pieces): Positions {
+/** Returns the positions of the batch's first lot. Refuses with QUANTITY_EXCEEDED or PIECES_MISMATCH. */
+export function serialiseBatch(
+  ctx: Context,
+  batch: Id<"lot">,
+  version: Id<"vers">,
+  count: number,
+  pieces: Pieces,
+): Positions {
   check(count <= PIECES_MAX, "QUANTITY_EXCEEDED", { max: PIECES_MAX, quantity: count });
   ctx.put(pieceSeeds, batch, { ...pieces, maker: ctx.acting, count });
+  if (pieces.serials.kind === "pattern") claimSerials(ctx, version, pieces.serials, count);
   recordSerials(ctx, pieces, count);
   const positions = [{ first: 0, last: count - 1 }];
   movePieces(ctx, batch, positions, batch);
   return positions;
+}
+
+/** PC-7: with the counter as its last number, a serial number has only one prefix and one suffix. */
+function requireCounterLast({ prefix, start, digits, suffix }: SerialPattern, count: number): void {
+  const isWholeNumber = digits === PATTERN_MAX.digits || !/\d$/.test(prefix);
+  check(isWholeNumber && !/\d/.test(suffix) && start + count <= PATTERN_MAX.start, "PIECES_MISMATCH", {
+    reason: `a pattern must count with the last number of the serial number, up to ${PATTERN_MAX.digits} digits`,
+  });
+}
+
+/** PC-7: a maker could otherwise give recalled pieces new, clean passports. */
+function claimSerials(ctx: Context, version: Id<"vers">, pattern: SerialPattern, count: number): void {
+  requireCounterLast(pattern, count);
+  const { prefix, suffix, start } = pattern;
+  const end = start + count;
+  for (let base = start - (start % PAGE_SERIALS); base < end; base += PAGE_SERIALS) {
+    const key = { maker: ctx.acting, version, prefix, suffix, page: base / PAGE_SERIALS };
+    const range = { first: Math.max(0, start - base), last: Math.min(PAGE_SERIALS, end - base) - 1 };
+    const used = ctx.get(usedSerials, key) ?? [];
+    const overlap = used.find((it) => it.first <= range.last && range.first <= it.last);
+    if (overlap !== undefined)
+      refuse("DUPLICATE", {
+        serial: patternSerial(pattern, base + Math.max(overlap.first, range.first) - start),
+      });
+    ctx.put(usedSerials, key, unitePositions(used, [range]));
+  }
 }
 
 /** The authentication tag of an encrypted list. */

@@ -14,6 +14,7 @@ import {
   lots,
   type Portion,
   portionFields,
+  initialPositions,
 } from "../../records/materials.ts";
 import { namingConsents } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
@@ -123,6 +124,7 @@ export function addLot(
 ): Id<"lot"> {
   openObject(ctx, attributes.owner);
   ctx.put(lotProducers, lot, producers);
+  if (attributes.positions !== undefined) ctx.put(initialPositions, lot, attributes.positions);
   ctx.put(lots, lot, {
     ...attributes,
     registered: quantity,

@@ -1,15 +1,16 @@
 /** RC-1: who may recall what. */
+import { named } from "../../store/visibility.ts";
 import { equalBytes, type Id } from "@touchmark/core";
-import { includesId, isSameId } from "../../engine/checks.ts";
-import type { Context } from "../../engine/module.ts";
+import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { certificates } from "../../records/certificates.ts";
-import { programmes } from "../../records/certification.ts";
+import { programmes, certificateId } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { machines } from "../../records/identity.ts";
-import { lotProducers, lots } from "../../records/materials.ts";
-import type { Recall, RecallSubject } from "../../records/recalls.ts";
+import { machines, acct, hasRole, participants } from "../../records/identity.ts";
+import { lotProducers, lots, batches } from "../../records/materials.ts";
+import { type Recall, type RecallSubject, recallConsents } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { requireAccredited } from "../identity/guards.ts";
 
@@ -23,17 +24,25 @@ export function designOwnerOf(ctx: Context, version: Id<"vers">): Id<"acct"> {
   return ctx.require(designs, ctx.require(designVersions, version).design).owner;
 }
 
+/** `lotProducers` includes every holder that has merged the goods, and merging alone gives no authority. */
+function originOfLot(ctx: Context, id: Id<"lot">): Origin {
+  const { batch, parents } = ctx.require(lots, id);
+  if (batch !== undefined) {
+    const { maker, version } = ctx.require(batches, batch);
+    return { producers: [maker, designOwnerOf(ctx, version)], version };
+  }
+  const producers = ctx.require(lotProducers, id);
+  if (parents.length === 0) return { producers };
+  return { producers: producers.filter((it) => hasRole(ctx.require(participants, it), "supplier", ctx.now)) };
+}
+
 function originOf(ctx: Context, subject: RecallSubject): Origin {
   switch (subject.kind) {
     case "version":
     case "product":
       return { producers: [designOwnerOf(ctx, subject.id)] };
-    case "lot": {
-      const { version } = ctx.require(lots, subject.id);
-      const producers = ctx.require(lotProducers, subject.id);
-      if (version === undefined) return { producers };
-      return { producers: [...producers, designOwnerOf(ctx, version)], version };
-    }
+    case "lot":
+      return originOfLot(ctx, subject.id);
     case "machine":
       return { producers: [ctx.require(machines, subject.id).owner] };
     case "job":
@@ -45,11 +54,42 @@ function originOf(ctx: Context, subject: RecallSubject): Origin {
   }
 }
 
+const certificateAccepted = event(
+  "certificate.accepted",
+  232,
+  { certificate: certificateId, producer: acct, certifier: acct },
+  named("producer", "certifier"),
+);
+
+/** RC-17: a certifier can issue a certificate unasked, so the certificate alone gives it no authority. */
+export const acceptCertificate = operation({
+  name: "certificate.accept",
+  number: 232,
+  fields: { certificate: certificateId },
+  who: "The designer, maker or supplier of the certificate's subject, or a machine's owner",
+  description: "Accept a certificate permanently. Its certifier can then recall the subject, as you can.",
+  events: [certificateAccepted],
+  objects: (fields) => [fields.certificate],
+  run(ctx, { certificate }) {
+    const { subject, issuer: certifier } = ctx.require(certificates, certificate);
+    check(subject.kind !== "kit", "WRONG_STATUS", { reason: "a kit cannot be recalled" });
+    requireActing(ctx, ...originOf(ctx, subject).producers);
+    ctx.put(recallConsents, { subject, producer: ctx.acting, certifier }, true);
+    ctx.emit(certificateAccepted, { certificate, producer: ctx.acting, certifier });
+  },
+});
+
 /** The id of the record that a certificate covers. Revoked certificates count, because a recall often follows one. */
 function requireOwnCertificate(ctx: Context, id: Id<"cert">): Uint8Array {
-  const { issuer, standard, subject } = ctx.require(certificates, id);
-  check(equalBytes(issuer, ctx.acting), "NOT_YOURS");
+  const { issuer: certifier, standard, subject } = ctx.require(certificates, id);
+  requireActing(ctx, certifier);
   requireAccredited(ctx, standard, "certifier");
+  const isAccepted =
+    subject.kind !== "kit" &&
+    originOf(ctx, subject).producers.some(
+      (producer) => ctx.get(recallConsents, { subject, producer, certifier }) === true,
+    );
+  check(isAccepted, "NOT_YOURS", { reason: "the producer has not accepted your certificate" });
   return subject.id;
 }
 

@@ -1,7 +1,9 @@
 /** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { addTask, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "../unit-lifecycle/recall-queue.ts";
 import { bytesToKey, digestSchema, equalBytes, type Id, list, optional } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
-import { type Context, type Module, operation } from "../../engine/module.ts";
+import { type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { certificateId } from "../../records/certification.ts";
 import { designVersions, isListed } from "../../records/designs.ts";
@@ -14,18 +16,22 @@ import {
   recallSources,
   recalls,
   subjectsOfSource,
+  issuedRecalls,
+  recallBacklog,
+  type SpreadTask,
+  spreadTurns,
 } from "../../records/recalls.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import {
   markAdded,
-  markCleared,
   recallOpened,
   recallWithdrawn,
   unitRecalled,
+  MARK_EVENTS,
 } from "../unit-lifecycle/recall-events.ts";
 import { applyRecall } from "../unit-lifecycle/recall-marks.ts";
-import { endRecall, openRecall, spread } from "../unit-lifecycle/recall-spread.ts";
-import { designOwnerOf, productOf, requireRecallAuthority } from "./authority.ts";
+import { advanceMarks, endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
+import { designOwnerOf, productOf, requireRecallAuthority, acceptCertificate } from "./authority.ts";
 import { assignMarket, registerCode, useCode } from "./codes.ts";
 import { fund, fundEnds, fundReturned, requireOpenRecall, returnFund } from "./fund.ts";
 import { acceptRemedy, offerRemedy } from "./remedies.ts";
@@ -40,7 +46,7 @@ const open = operation({
     /** A certifier's own certificates of the source. */
     certificates: list(certificateId, 0, RECALL_UNITS_MAX),
   },
-  who: "The designer, maker or supplier of the source, or an accredited certifier that certified it",
+  who: "The designer, maker or supplier of the source, or an accredited certifier whose certificate that producer has accepted",
   description:
     "Recall a design version, a job, a lot, a machine's output over a past period, or up to 64 units. The ledger then marks everything that was made from it, and charges your storage budget for each step. Your name and the reason are public.",
   codes: ["NOT_ACCREDITED", "RECALL_LIMIT"],
@@ -65,7 +71,7 @@ const open = operation({
   },
 });
 
-export const WITHDRAWAL_EVENTS = [recallWithdrawn, markCleared, fundReturned] as const;
+export const WITHDRAWAL_EVENTS = [recallWithdrawn, ...MARK_EVENTS, fundReturned] as const;
 
 export function withdrawRecall(ctx: Context, id: Id<"rcll">, by: Id<"acct"> | undefined): void {
   requireOpenRecall(ctx, id);
@@ -94,6 +100,41 @@ const withdraw = operation({
   },
 });
 
+/** RC-7: has the timer withdraw every recall that the issuer has opened so far. */
+export function withdrawAllRecalls(ctx: Context, issuer: Id<"acct">): void {
+  const { issued } = queueOf(ctx, issuer);
+  check(issued > 0, "WRONG_STATUS", { reason: "the participant has opened no recall" });
+  addTask(ctx, issuer, { kind: "withdraw", left: issued });
+}
+
+/** Takes one turn, and returns the steps left. */
+function advance(ctx: Context, task: SpreadTask, account: Id<"acct">): number {
+  if (task.kind !== "withdraw") return advanceMarks(ctx, task, account);
+  const index = task.left - 1;
+  const id = ctx.require(issuedRecalls, { issuer: account, index });
+  const { status, isBlock } = ctx.require(recalls, id);
+  if (status === "OPEN" && !isBlock) withdrawRecall(ctx, id, undefined);
+  return index;
+}
+
+/** A run starts no turn after this many quota units. With its last turn, it stays below half of the timer budget. */
+const RUN_COST_MAX = 1_000;
+
+const spread = timer({
+  ...RECALL_SPREAD,
+  number: 710,
+  description:
+    "Mark what was made from recalled or blocked records, and remove the marks that no longer apply. After a vote, withdraw all recalls of an issuer. Issuers take turns. The timer runs at most once per block, until nothing is left to do.",
+  events: WITHDRAWAL_EVENTS,
+  run(ctx) {
+    while (ctx.get(spreadTurns, SINGLETON_KEY) !== undefined) {
+      if (ctx.cost >= RUN_COST_MAX) return scheduleSpread(ctx);
+      takeTurn(ctx, (task, account) => advance(ctx, task, account));
+    }
+    ctx.remove(recallBacklog, SINGLETON_KEY);
+  },
+});
+
 export const recallsModule = {
   name: "recalls",
   operations: {
@@ -102,6 +143,7 @@ export const recallsModule = {
     "recall.fund": fund,
     "recall.offerRemedy": offerRemedy,
     "recall.acceptRemedy": acceptRemedy,
+    "certificate.accept": acceptCertificate,
     "code.register": registerCode,
     "code.use": useCode,
     "unit.assignMarket": assignMarket,

@@ -1,6 +1,8 @@
 /** RC-9: remedies. The issuer offers one and the owner accepts it. Most refunds need no offer. */
+import { hasPosition } from "../materials/positions.ts";
+import { initialPositions, lots, unitPositions } from "../../records/materials.ts";
 import { encode, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { includesId, requireActing, requireWithin } from "../../engine/checks.ts";
+import { includesId, requireActing, requireWithin, isSameId } from "../../engine/checks.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {
@@ -98,9 +100,25 @@ export const offerRemedy = operation({
   },
 });
 
+/** A merge with one recalled piece marks every other piece in the new lot. */
+function isOfLot(ctx: Context, id: Id<"unit">, unit: Unit, lot: Id<"lot">): boolean {
+  const { version, batch } = ctx.require(lots, lot);
+  if (unit.batch === undefined || !isSameId(version, unit.version)) return true;
+  return (
+    isSameId(batch, unit.batch) &&
+    hasPosition(ctx.require(initialPositions, lot), ctx.require(unitPositions, id))
+  );
+}
+
 /** Anyone who recycles one recalled unit can make many others from it, and the recall reaches those too. */
-function isOfSource(id: Id<"unit">, unit: Unit, { as, issuer }: Recall, source: RecallSource): boolean {
-  if (source.kind === "lot") return true;
+function isOfSource(
+  ctx: Context,
+  id: Id<"unit">,
+  unit: Unit,
+  { as, issuer }: Recall,
+  source: RecallSource,
+): boolean {
+  if (source.kind === "lot") return isOfLot(ctx, id, unit, source.id);
   if (source.kind === "machine") return as === "certifier" || equalBytes(unit.maker, issuer);
   const recalled = subjectsOfSource(source).map((it) => it.id);
   return [id, unit.job, unit.version].some((it) => includesId(recalled, it));
@@ -114,7 +132,7 @@ function isRefundable(ctx: Context, key: RemedyKey, unit: Unit, recall: Recall):
   const period = ctx.get(jobPeriods, unit.job);
   const source = ctx.require(recallSources, key.recall);
   const isOlder = period === undefined || period.to < recall.openedAt;
-  return unit.royalty === "PAID" && isOlder && isOfSource(key.unit, unit, recall, source);
+  return unit.royalty === "PAID" && isOlder && isOfSource(ctx, key.unit, unit, recall, source);
 }
 
 function isOffered(ctx: Context, key: RemedyKey, remedy: Remedy): boolean {

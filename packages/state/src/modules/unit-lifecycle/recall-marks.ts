@@ -1,4 +1,6 @@
 /** RC-2, RC-5: adds and removes marks, and reports each change to the holders. */
+import { followLater } from "./recall-queue.ts";
+import { releaseMark, reserveMark, stopWaiting } from "./recall-cap.ts";
 import { type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { jobs } from "../../records/fabrication.ts";
@@ -94,23 +96,47 @@ function removeMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): b
   return true;
 }
 
-/** Recomputes one recall's mark on a unit and on the assemblies above it. Returns whether the unit's changed. */
-export function updateUnitMark(ctx: Context, recall: Id<"rcll">, id: Id<"unit">, isReached = false): boolean {
-  const subject = { kind: "unit", id } as const;
-  const { parent } = ctx.require(units, id);
-  const isOwn =
-    (isReached || markOf(ctx, recall, subject)?.isInPart === false) && !isRepaired(ctx, recall, id);
-  const applies =
-    ctx.require(recalls, recall).status === "OPEN" &&
-    (isOwn || installedParts(ctx, id).some((it) => isMarked(ctx, recall, { kind: "unit", id: it.unit })));
+function updateParent(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubject): void {
+  const parent = kind === "unit" ? ctx.require(units, id).parent : undefined;
+  if (parent !== undefined) updateUnitMark(ctx, recall, parent);
+}
+
+/** RC-18: a waiting recall may have been withdrawn. Its withdrawal has then yet to arrive, and will remove the mark. */
+function passMarkOn(ctx: Context, from: Id<"rcll">, subject: RecallSubject): void {
+  const next = releaseMark(ctx, from, subject);
+  if (next === undefined) return;
+  addMark(ctx, next, subject, false);
+  if (ctx.require(recalls, next).status !== "OPEN") return;
+  updateParent(ctx, next, subject);
+  followLater(ctx, next, subject);
+}
+
+function hasMarkedPart(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSubject): boolean {
+  return (
+    kind === "unit" && installedParts(ctx, id).some((it) => isMarked(ctx, recall, { kind, id: it.unit }))
+  );
+}
+
+/** Recomputes one recall's mark on a subject and on the assemblies above it. Returns whether the subject's changed. */
+function updateMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isReached: boolean): boolean {
+  const isOpen = ctx.require(recalls, recall).status === "OPEN";
+  const canApply = isOpen && !(subject.kind === "unit" && isRepaired(ctx, recall, subject.id));
+  const wasOwn = markOf(ctx, recall, subject)?.isInPart === false;
+  const isOwn = canApply && (wasOwn || (isReached && reserveMark(ctx, recall, subject)));
+  const applies = isOwn || (isOpen && hasMarkedPart(ctx, recall, subject));
   const isChanged = applies ? addMark(ctx, recall, subject, !isOwn) : removeMark(ctx, recall, subject);
-  if (isChanged && parent !== undefined) updateUnitMark(ctx, recall, parent);
+  if (isChanged) updateParent(ctx, recall, subject);
+  if (wasOwn && !isOwn) passMarkOn(ctx, recall, subject);
+  else if (!canApply) stopWaiting(ctx, recall, subject);
   return isChanged;
 }
 
-/** Marks the subject if the recall is open, and clears it otherwise. Returns whether that changed anything. */
+/** Call this after a repair of the unit, or after a change of its parts or of their marks. */
+export function updateUnitMark(ctx: Context, recall: Id<"rcll">, id: Id<"unit">): void {
+  updateMark(ctx, recall, { kind: "unit", id }, false);
+}
+
+/** Marks the subject if the recall is open, and clears it otherwise. Returns whether its mark changed. */
 export function applyRecall(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): boolean {
-  if (subject.kind === "unit") return updateUnitMark(ctx, recall, subject.id, true);
-  const isOpen = ctx.require(recalls, recall).status === "OPEN";
-  return isOpen ? addMark(ctx, recall, subject, false) : removeMark(ctx, recall, subject);
+  return updateMark(ctx, recall, subject, true);
 }

@@ -10,6 +10,10 @@ import {
   spreadQueues,
   spreadTasks,
   spreadTurns,
+  linkCounts,
+  type RecallSubject,
+  recalls,
+  spreadProgress,
 } from "../../records/recalls.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 
@@ -38,6 +42,7 @@ const EMPTY_QUEUE: SpreadQueue = {
   spreading: 0,
   openedAt: undefined,
   copySteps: 0,
+  issued: 0,
 };
 
 export function queueOf(ctx: Context, account: Id<"acct">): SpreadQueue {
@@ -89,4 +94,21 @@ export function takeTurn(ctx: Context, advance: (task: SpreadTask, account: Id<"
 export function recheckAssemblyLater(ctx: Context, unit: Id<"unit">, owner: Id<"acct">): void {
   const { open: left = 0, isPending = false } = ctx.get(recallCounts, { kind: "unit", id: unit }) ?? {};
   if (left > 0 || isPending) addTask(ctx, owner, { kind: "recheck", unit, left });
+}
+
+export function setSpreading(ctx: Context, id: Id<"rcll">, isSpreading: boolean): void {
+  const recall = ctx.require(recalls, id);
+  ctx.put(recalls, id, { ...recall, isSpreading });
+  const { spreading } = queueOf(ctx, recall.issuer);
+  changeQueue(ctx, recall.issuer, { spreading: spreading + (isSpreading ? 1 : -1) });
+}
+
+/** Later links need no step, because their targets inherit (RC-13). */
+export function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubject): void {
+  const left = ctx.get(linkCounts, from);
+  if (left === undefined) return;
+  const { tasks = 0, steps = 0 } = ctx.get(spreadProgress, recall) ?? {};
+  ctx.put(spreadProgress, recall, { tasks: tasks + 1, steps });
+  if (tasks === 0) setSpreading(ctx, recall, true);
+  addTask(ctx, ctx.require(recalls, recall).issuer, { kind: "follow", recall, from, left });
 }

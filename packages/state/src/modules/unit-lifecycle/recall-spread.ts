@@ -1,67 +1,51 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
+import { isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
 import { DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
 import { budgetLevel, budgetOf } from "../../engine/limits/budgets.ts";
-import { type Context, timer } from "../../engine/module.ts";
+import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
 import {
   forwardLinks,
   jobPeriods,
-  linkCounts,
   type Recall,
   type RecallSource,
   type RecallSubject,
-  recallBacklog,
   recallMarks,
   recallSources,
   recalls,
   type SpreadTask,
   spreadProgress,
-  spreadTurns,
   subjectsOfSource,
+  ISSUER_MARKS_MAX,
+  issuedRecalls,
+  recallConsents,
 } from "../../records/recalls.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { advanceCopy, updatePending } from "./recall-copies.ts";
-import { MARK_EVENTS, recallOpened, recallWithdrawn } from "./recall-events.ts";
+import { recallOpened, recallWithdrawn } from "./recall-events.ts";
 import { applyRecall, isRepaired, updateUnitMark } from "./recall-marks.ts";
 import {
-  addTask,
   changeQueue,
   chargeSteps,
   queueOf,
-  RECALL_SPREAD,
-  scheduleSpread,
   TURN_STEPS_MAX,
-  takeTurn,
+  followLater,
+  setSpreading,
 } from "./recall-queue.ts";
 
-export const SPREADING_RECALLS_MAX = 64;
-/** A run starts no turn after this many quota units. With its last turn, it stays below half of the timer budget. */
-const RUN_COST_MAX = 1_000;
-
+const SPREADING_RECALLS_MAX = 64;
 /** Opening is essential (L-57), so without this limit an issuer could add debt without end. */
 const DEBT_LIMIT = { level: DAY, interval: HOUR } as const;
-
-function setSpreading(ctx: Context, id: Id<"rcll">, isSpreading: boolean): void {
-  const recall = ctx.require(recalls, id);
-  ctx.put(recalls, id, { ...recall, isSpreading });
-  const { spreading } = queueOf(ctx, recall.issuer);
-  changeQueue(ctx, recall.issuer, { spreading: spreading + (isSpreading ? 1 : -1) });
-}
-
-/** Later links need no step, because their targets inherit (RC-13). */
-function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubject): void {
-  const left = ctx.get(linkCounts, from);
-  if (left === undefined) return;
-  const { tasks = 0, steps = 0 } = ctx.get(spreadProgress, recall) ?? {};
-  ctx.put(spreadProgress, recall, { tasks: tasks + 1, steps });
-  if (tasks === 0) setSpreading(ctx, recall, true);
-  addTask(ctx, ctx.require(recalls, recall).issuer, { kind: "follow", recall, from, left });
-}
 
 function spreadFrom(ctx: Context, recall: Id<"rcll">, source: RecallSource): void {
   for (const subject of subjectsOfSource(source)) {
     if (subject.kind !== "machine") applyRecall(ctx, recall, subject);
+    // A machine has no marks, but its recalls have the same limit.
+    else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject);
+    else releaseMark(ctx, recall, subject);
+    check(!isWaiting(ctx, recall, subject), "RECALL_LIMIT", {
+      reason: `${ISSUER_MARKS_MAX} of your recalls already apply to this ${subject.kind}`,
+    });
     followLater(ctx, recall, subject);
   }
 }
@@ -86,7 +70,9 @@ export function openRecall(
 ): Id<"rcll"> {
   const [recall, issuer, openedAt] = [ctx.newId("rcll"), ctx.acting, ctx.now];
   requireWithinLimits(ctx, issuer);
-  changeQueue(ctx, issuer, { openedAt });
+  const { issued } = queueOf(ctx, issuer);
+  changeQueue(ctx, issuer, { openedAt, issued: issued + 1 });
+  ctx.put(issuedRecalls, { issuer, index: issued }, recall);
   ctx.put(recalls, recall, { ...notice, issuer, openedAt, isSpreading: false, status: "OPEN" });
   ctx.put(recallSources, recall, source);
   ctx.emit(recallOpened, { recall, issuer, version: notice.version, reason: notice.reason });
@@ -94,7 +80,7 @@ export function openRecall(
   return recall;
 }
 
-/** RC-7: emits `recallWithdrawn` and `markCleared`. No limit refuses a withdrawal. */
+/** RC-7: emits `recallWithdrawn` and MARK_EVENTS. No limit refuses a withdrawal. */
 export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | undefined): void {
   ctx.put(recalls, recall, { ...ctx.require(recalls, recall), status: "WITHDRAWN" });
   ctx.emit(recallWithdrawn, { recall, by });
@@ -107,6 +93,12 @@ function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): 
   // Buying a used machine gives no right to recall what its previous owner made.
   if (as === "producer" && !equalBytes(issuer, maker)) return false;
   if (source.kind !== "machine" || period === undefined) return false;
+  const consent = {
+    subject: { kind: "machine", id: source.id },
+    producer: maker,
+    certifier: issuer,
+  } as const;
+  if (as === "certifier" && ctx.get(recallConsents, consent) === undefined) return false;
   return period.from <= source.to && (status === "RUNNING" || period.to >= source.from);
 }
 
@@ -119,7 +111,7 @@ function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index
   // A version's marks apply to new units without a copy (RC-4), so its recall only passes through its jobs.
   const isNew = (from.kind === "version" && to.kind === "job") || applyRecall(ctx, recall, to);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
-  if (isNew || to.kind === "unit") followLater(ctx, recall, to);
+  if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to);
 }
 
 function recordSteps(ctx: Context, recall: Id<"rcll">, count: number, isTaskDone: boolean): void {
@@ -137,7 +129,11 @@ function recheckMark(ctx: Context, id: Id<"unit">, index: number): void {
 }
 
 /** Counts down, so that a mark that moves to a lower index meanwhile is not missed. */
-function advance(ctx: Context, task: SpreadTask, account: Id<"acct">): number {
+export function advanceMarks(
+  ctx: Context,
+  task: Exclude<SpreadTask, { kind: "withdraw" }>,
+  account: Id<"acct">,
+): number {
   if (task.kind === "copy") {
     advanceCopy(ctx, task, account);
     return 0;
@@ -151,18 +147,3 @@ function advance(ctx: Context, task: SpreadTask, account: Id<"acct">): number {
   else updatePending(ctx, { kind: "unit", id: task.unit });
   return left;
 }
-
-export const spread = timer({
-  ...RECALL_SPREAD,
-  number: 710,
-  description:
-    "Mark what was made from recalled or blocked records, and remove the marks that no longer apply. Issuers take turns. The timer runs at most once per block, until nothing is left to do.",
-  events: MARK_EVENTS,
-  run(ctx) {
-    while (ctx.get(spreadTurns, SINGLETON_KEY) !== undefined) {
-      if (ctx.cost >= RUN_COST_MAX) return scheduleSpread(ctx);
-      takeTurn(ctx, (task, account) => advance(ctx, task, account));
-    }
-    ctx.remove(recallBacklog, SINGLETON_KEY);
-  },
-});

@@ -8,7 +8,7 @@ import {
   unitOfPiece,
 } from "../../../src/modules/materials/piece-tokens.ts";
 import { toPositions } from "../../../src/modules/materials/positions.ts";
-import { lotsByHandle, type Pieces, piecePages } from "../../../src/records/materials.ts";
+import { lotsByHandle, type Pieces, piecePages, pieceSeeds } from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import type { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
@@ -29,10 +29,7 @@ export class TestBatch {
   readonly world: FabricationFixture;
   private readonly tree: PieceTree;
 
-  constructor(
-    world: FabricationFixture,
-    { count = 10, passport = "open", serials = PATTERN }: BatchOptions = {},
-  ) {
+  constructor(world: FabricationFixture, { count = 10, passport = "open", serials }: BatchOptions = {}) {
     this.world = world;
     const all = Array.from({ length: count }, (_, at) => patternSerial(PATTERN, at));
     this.tree = new PieceTree(this.hasher, SEED, all);
@@ -45,11 +42,17 @@ export class TestBatch {
       job: world.running(world.stock(), { qty: count, lot: this.material, passport }),
       quantity: count,
       number: world.serial(),
-      pieces: { seed: SEED, root: this.tree.root, serials },
+      pieces: { seed: SEED, root: this.tree.root, serials: serials ?? this.unusedPattern() },
       scrap: 0,
       consumed: [{ lot: this.material, quantity: count * 5 }],
     });
     this.id = idIn(receipt, "batch.made", "lot", "lot");
+  }
+
+  /** PC-7: a later batch declares another prefix. Its root still has the same serial numbers. */
+  private unusedPattern() {
+    const isFirst = this.world.ledger.store.all(pieceSeeds).length === 0;
+    return isFirst ? PATTERN : { ...PATTERN, prefix: `${this.world.serial()}-` };
   }
 
   private get hasher() {

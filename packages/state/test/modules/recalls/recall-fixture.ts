@@ -10,7 +10,7 @@ import type { CertificateSubject } from "../../../src/records/certification.ts";
 import { lots, PARTS_MAX } from "../../../src/records/materials.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
 import {
-  INHERITED_MARKS_MAX,
+  ISSUER_MARKS_MAX,
   type RecallSource,
   type RecallSubject,
   type Remedy,
@@ -64,9 +64,26 @@ export class RecallFixture extends FabricationFixture {
     return this.recalled(unit);
   }
 
-  /** By default, opens one recall more than a new record inherits at once. */
-  flood(by: string, source: RecallSource, count = INHERITED_MARKS_MAX + 1): void {
+  /** By default, opens as many recalls as an issuer may, which is as many as a new record inherits at once. */
+  flood(by: string, source: RecallSource, count = ISSUER_MARKS_MAX): void {
     this.repeat(by, this.recallOp(source), count);
+  }
+
+  /** Mia's lot, with more marks than a new record inherits at once. The last 16 are Sue's. */
+  floodedLot(): Id<"lot"> {
+    const { lot: id } = this.certifiedLot();
+    for (const by of ["Cert", "Sue"]) this.flood(by, { kind: "lot", id });
+    return id;
+  }
+
+  /** Opens as many recalls of these four lots as can spread at once. */
+  floodQueue(by: string, ids: readonly Id<"lot">[]): void {
+    this.mustSend(
+      by,
+      ...ids.flatMap((id) =>
+        Array.from({ length: ISSUER_MARKS_MAX }, () => this.recallOp({ kind: "lot", id })),
+      ),
+    );
   }
 
   /** Splits off at least `count` lots. */

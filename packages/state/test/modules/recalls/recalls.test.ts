@@ -39,10 +39,13 @@ describe("opening a recall", () => {
     const it = new RecallFixture();
     const [certified, other] = [it.liveUnit(), it.liveUnit()];
     const ofUnit = it.certify("Cert", { kind: "unit", id: certified });
+    it.mustSend("Mia", { kind: "certificate.accept", certificate: ofUnit });
     const both = { kind: "units", ids: [certified, other] } as const;
     expect(it.trySend("Cert", it.recallOp({ kind: "units", ids: [certified] }, [ofUnit]))).toBe("ok");
     expect(it.trySend("Cert", it.recallOp(both, [ofUnit]))).toBe("NOT_YOURS");
     const ofVersion = it.certify("Cert", { kind: "version", id: it.version });
+    expect(it.trySend("Cert", it.recallOp(both, [ofVersion]))).toBe("NOT_YOURS");
+    it.mustSend("Ada", { kind: "certificate.accept", certificate: ofVersion });
     expect(it.trySend("Cert2", it.recallOp(both, [ofVersion]))).toBe("NOT_YOURS");
     expect(it.trySend("Cert", it.recallOp(both, [ofVersion]))).toBe("ok");
     const lot = { kind: "lot", id: it.register(10, { programme: it.programme() }) } as const;

@@ -3,11 +3,16 @@ import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { budgetLevel, budgetOf, budgetUsage, levelOfBytes } from "../../../src/engine/limits/budgets.ts";
 import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
-import { SPREADING_RECALLS_MAX } from "../../../src/modules/unit-lifecycle/recall-spread.ts";
 import { markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
-import { INHERITED_MARKS_MAX, lotBlocks, recallCounts, recalls } from "../../../src/records/recalls.ts";
+import {
+  INHERITED_MARKS_MAX,
+  lotBlocks,
+  recallCounts,
+  recalls,
+  ISSUER_MARKS_MAX,
+} from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
@@ -15,7 +20,6 @@ import { idIn, plantRole, quantity, REASON } from "../certification/world.ts";
 import { LARGE_BUDGETS, REPAIR, RecallFixture } from "./recall-fixture.ts";
 import { expectRecallToCrossCompanies } from "./supply-chain.ts";
 
-const JUNK = sampleSize({ quick: 1_024, full: 4_096 });
 const ofLot = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
 
 test("RC-3 RC-12 one transaction recalls 1,600 lots of four companies within the timer budget", () => {
@@ -58,8 +62,9 @@ describe("attacks", () => {
     const { unit } = it.madeFrom(it.split(lot, 50));
     plantRole(it.ledger, "Max", "supplier");
     const junk = it.register(1_000, {}, "Max");
-    it.fanOut("Max", junk, 256);
-    it.flood("Max", ofLot(junk), SPREADING_RECALLS_MAX);
+    const parts = [1, 2, 3, 4].map(() => it.split(junk, 200, "Max"));
+    for (const part of parts) it.fanOut("Max", part, 64);
+    it.floodQueue("Max", parts);
     expect(it.sendAtOnce("Max", it.recallOp(ofLot(junk))).refusal?.code).toBe("RECALL_LIMIT");
     it.recall("Sue", ofLot(lot));
     expect(it.ledger.wait(DAY).receipts).toHaveLength(1);
@@ -71,7 +76,7 @@ describe("attacks", () => {
     const lot = it.giveLot("Mia", 100);
     const [{ unit }, assembly] = [it.madeFrom(lot), it.liveUnit()];
     it.mustSend("Mia", it.installOp(unit, assembly));
-    it.flood("Mia", { kind: "units", ids: [unit] }, JUNK);
+    for (const by of ["Mia", "Ada"]) it.flood(by, { kind: "units", ids: [unit] });
     const recall = it.recall("Sue", ofLot(lot));
     it.spread();
     expect(it.isMarked(recall, { kind: "unit", id: assembly })).toBe(true);
@@ -79,7 +84,7 @@ describe("attacks", () => {
     expect(it.ledger.lastCost).toBeLessThan(50);
     it.spread();
     expect(it.view.get(recallCounts, { kind: "unit", id: assembly })?.open).toBe(0);
-    it.mustSend("Mia", it.installOp(unit, assembly, JUNK + 1));
+    it.mustSend("Mia", it.installOp(unit, assembly, markCountOf(it.view, unit)));
     expect(it.ledger.lastCost).toBeLessThan(50);
     it.spread();
     expect(it.isMarked(recall, { kind: "unit", id: assembly })).toBe(true);
@@ -91,7 +96,7 @@ describe("attacks", () => {
     const { root, lot } = it.certifiedLot();
     const purpose = { kind: "order", order: it.plantOrder() };
     const job = it.running(purpose, { lot });
-    for (const by of ["Sue", "Cert"]) it.flood(by, ofLot(root));
+    for (const by of ["Sue", "Cert"]) it.flood(by, ofLot(root), ISSUER_MARKS_MAX - 1);
     it.spread();
     expect(it.trySend("Mia", it.splitOp(lot, 1))).toBe("ok");
     const early = it.acknowledgeOp(job, it.marksAdded(lot));
@@ -114,7 +119,7 @@ describe("attacks", () => {
     const it = new RecallFixture(LARGE_BUDGETS);
     const { root, lot } = it.certifiedLot();
     const other = it.split(lot, 10);
-    it.flood("Sue", ofLot(lot), 3 * INHERITED_MARKS_MAX);
+    for (const by of ["Sue", "Cert"]) it.flood(by, ofLot(lot));
     it.mustSend("Cert", { kind: "lot.block", lot: root, reason: REASON });
     it.spread();
     const split = (id: Id<"lot">, count: number) =>
@@ -191,10 +196,9 @@ describe("charges", () => {
 
   test("RC-13 the sender pays for the first 16 steps of a copy, and the issuers for the rest", () => {
     const it = new RecallFixture();
-    const lot = it.giveLot("Mia", 100);
-    it.flood("Sue", ofLot(lot), INHERITED_MARKS_MAX + 128);
+    const lot = it.floodedLot();
     it.split(lot, 1);
-    const payers = Object.entries({ Mia: 64, Sue: 128 }).map(([name, kib]) => {
+    const payers = Object.entries({ Mia: 64, Sue: 64 }).map(([name, kib]) => {
       const budget = budgetOf(it.view, { account: it.ledger.id(name), by: "key" });
       const before = budgetLevel(it.view, budget, it.after(SECOND));
       return { budget, expected: before + levelOfBytes(budget, kib * 1_024) };
@@ -319,7 +323,9 @@ function randomActions(it: RecallFixture, prng: Prng): readonly (() => unknown)[
       { kind: "machine", id: it.printer, from: Nanos.of(0n), to: it.ledger.now },
     ] as const;
     const op = it.recallOp(must(sources[prng.below(sources.length)], "a source"));
-    issuers.some((by) => send(by, op).refusal === undefined);
+    // Repeated recalls reach the limit of RC-18.
+    const ops = Array.from({ length: prng.below(3) === 0 ? ISSUER_MARKS_MAX / 2 : 1 }, () => op);
+    issuers.some((by) => send(by, ...ops).refusal === undefined);
   };
   const repair = (key = { recall: openRecall(), unit: pick(units) }) => {
     for (const by of issuers) send(by, it.offerRemedyOp(key, REPAIR));
@@ -345,7 +351,7 @@ test.each(SEEDS)(
     const it = new RecallFixture(LARGE_BUDGETS);
     plantRole(it.ledger, "Mia", "supplier");
     it.recalled();
-    if (seed % 2 === 0) it.flood("Sue", ofLot(it.giveLot("Mia", 200)));
+    if (seed % 2 === 0) it.floodedLot();
     const prng = new Prng(seed);
     const actions = randomActions(it, prng);
     for (let round = 0; round < 16; round++) {

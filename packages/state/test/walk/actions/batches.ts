@@ -42,7 +42,7 @@ function pickWork(world: World): Work | undefined {
 
 function newPieces(world: World, count: number): Pieces {
   const seed = world.digest();
-  const serials = { kind: "pattern", prefix: newName(world), start: 1, digits: 3, suffix: "" } as const;
+  const serials = { kind: "pattern", prefix: `${newName(world)}-`, start: 1, digits: 3, suffix: "" } as const;
   const all = Array.from({ length: count }, (_, at) => patternSerial(serials, at));
   const tree = new PieceTree(world.chain.hasher, seed, all);
   world.pieceTrees.set(bytesToKey(seed), tree);

@@ -102,11 +102,11 @@ function setBill(world: World): WalkAction | undefined {
   return world.by(owner, { kind: "part.setBill", version, lines });
 }
 
-/** RC-13: recalls one part until its new lots have more marks than an operation copies, and so are pending. */
+/** RC-13: recalls one part until it has as many marks as an operation copies. One more makes a new lot pending. */
 export function recallPart(world: World): WalkAction | undefined {
   const marksOf = (it: OwnedPart) => world.find(recallCounts, { kind: "version", id: it.version })?.open ?? 0;
   const [part] = allParts(world).toSorted((a, b) => marksOf(b) - marksOf(a));
-  if (part === undefined || marksOf(part) > INHERITED_MARKS_MAX) return undefined;
+  if (part === undefined || marksOf(part) >= INHERITED_MARKS_MAX) return undefined;
   const source = { kind: "version", id: part.version } as const;
   const notice = { reason: "Defect", notice: undefined, certificates: [] };
   return world.by(part.owner, { kind: "recall.open", source, ...notice });

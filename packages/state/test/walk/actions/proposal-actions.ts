@@ -239,6 +239,13 @@ const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawA
       return recall && { kind: "recall.withdraw", recall };
     },
   ],
+  "recall.withdrawAll": [
+    1,
+    (world) => {
+      const participant = world.pickLikely(recalls, (it) => it.status === "OPEN")?.[1].issuer;
+      return participant && { kind: "recall.withdrawAll", participant };
+    },
+  ],
   "storage.set": [
     1,
     (world) => {

@@ -182,6 +182,15 @@ export const recallActions: ActionTable<keyof (typeof recallsModule)["operations
       return found && world.by(found[1].issuer, { kind: "recall.withdraw", recall: found[0] });
     },
   ],
+  "certificate.accept": [
+    1,
+    (world) => {
+      const [certificate, record] = world.pickMatching(certificates, (it) => it.subject.kind === "lot") ?? [];
+      const producer =
+        record?.subject.kind === "lot" ? world.find(lotProducers, record.subject.id)?.[0] : undefined;
+      return certificate && producer && world.by(producer, { kind: "certificate.accept", certificate });
+    },
+  ],
   "recall.fund": [6, fund],
   "recall.offerRemedy": [7, offerRemedy],
   "recall.acceptRemedy": [9, acceptRemedy],

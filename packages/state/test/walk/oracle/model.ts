@@ -158,6 +158,8 @@ export interface ModelRecall {
   readonly openedAt: bigint;
   readonly isWithdrawn: boolean;
   readonly period: { readonly from: bigint; readonly to: bigint; readonly isCertified: boolean } | undefined;
+  /** The source, if that is a lot. */
+  readonly lot?: string;
   /** The ids of the source, if that is a version, a job or units. */
   readonly products: ReadonlySet<string> | undefined;
   /** The ids of the version and the units that it has reached. */

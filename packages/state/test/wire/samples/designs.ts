@@ -92,6 +92,7 @@ export const designSamples: Samples = {
     { kind: "design.representationAdded", version, digest },
     { kind: "part.billSet", version, owner: ben },
     { kind: "part.registered", version, owner: ada },
+    { kind: "part.made", version, owner: ada, maker: ben, quantity: 40 },
     { kind: "part.shared", version, owner: ada, with: ben, mayMake: true },
     { kind: "part.mapped", version, owner: ada },
     { kind: "part.unmapped", version, owner: ada },

@@ -52,6 +52,7 @@ export const ACTION_SAMPLES: readonly Named[] = [
   { kind: "arbiter.add", participant },
   { kind: "arbiter.remove", participant },
   { kind: "recall.withdraw", recall: sampleId("rcll", 1) },
+  { kind: "recall.withdrawAll", participant: sampleId("acct", 1) },
   { kind: "redemption.release", hold: sampleId("hold", 7) },
   { kind: "timer.retry" },
   { kind: "timer.refund", parked: 3 },

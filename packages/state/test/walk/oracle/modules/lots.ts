@@ -120,6 +120,7 @@ export function addLot(
   provenance: Provenance,
   id = ctx.newId("lot"),
 ): string {
+  if (provenance.positions) ctx.model.series.initialPieces.set(id, provenance.positions);
   ctx.model.lots.set(id, {
     ...provenance,
     registered: quantity,

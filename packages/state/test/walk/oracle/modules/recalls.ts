@@ -40,6 +40,7 @@ const NEW_RECALL = { fund: undefined, remedies: new Map(), offers: new Map() };
 function open(ctx: OracleContext, { source, certificates }: OpOf<"recall.open">): Effect {
   const ids = new Set((source.kind === "units" ? source.ids : [source.id]).map(show));
   const opening = {
+    ...(source.kind === "lot" && { lot: show(source.id) }),
     period: source.kind === "machine" ? { ...source, isCertified: certificates.length > 0 } : undefined,
     products: source.kind === "lot" || source.kind === "machine" ? undefined : ids,
     marked: source.kind === "units" || source.kind === "version" ? ids : new Set<string>(),
@@ -50,13 +51,17 @@ function open(ctx: OracleContext, { source, certificates }: OpOf<"recall.open">)
   return () => void ctx.model.recalls.set(ctx.newId("rcll"), { ...NEW_RECALL, ...opening });
 }
 
-export function followRecall({ model, now }: OracleContext, event: Named): void {
+export function followRecall(ctx: OracleContext, event: Named): void {
+  const { model, now } = ctx;
   const id = show(event["recall"]);
   const recall = model.recalls.get(id);
   if (recall === undefined) {
     // RC-15: the operations on recalls treat a block like a withdrawn recall.
     const block = { period: undefined, products: undefined, marked: new Set<string>(), isWithdrawn: true };
     model.recalls.set(id, { ...NEW_RECALL, ...block, issuer: show(event["issuer"]), openedAt: now });
+  } else if (event.kind === "recall.withdrawn" && ctx.acting === undefined && !recall.isWithdrawn) {
+    // RC-7: the timer withdraws an issuer's recalls after a vote.
+    withdrawRecall(ctx, id)?.();
   } else if (event.kind === "recall.marked" && event["isInPart"] === false) {
     const subject = event["subject"] as Named;
     if (subject.kind === "unit")
@@ -149,6 +154,14 @@ function offerRemedy(ctx: OracleContext, op: OpOf<"recall.offerRemedy">): Effect
   };
 }
 
+/** RC-9: whether the unit was a piece of the recalled lot's version, but never of that lot. */
+function isOtherPiece({ lots, series }: Model, { lot = "" }: ModelRecall, unit: string): boolean {
+  const [piece, source] = [series.unitPieces.get(unit), lots.get(lot)];
+  if (piece === undefined || source?.version !== lots.get(piece.batch)?.version) return false;
+  const held = source?.batch === piece.batch ? series.initialPieces.get(lot) : [];
+  return !held?.some((it) => it.first <= piece.position && piece.position <= it.last);
+}
+
 function acceptRemedy(ctx: OracleContext, op: OpOf<"recall.acceptRemedy">): Effect {
   const { model, now, acting: owner = "" } = ctx;
   const [id, unit, isRefund] = [show(op.recall), show(op.unit), op.remedy.kind === "refund"];
@@ -162,7 +175,11 @@ function acceptRemedy(ctx: OracleContext, op: OpOf<"recall.acceptRemedy">): Effe
       ? period?.isCertified !== false || job?.maker === issuer
       : reaches(model, { marked: products }, unit);
   const isClaim =
-    isRefund && isOfSource && model.paidUnits.has(unit) && (job?.lastOutputAt ?? 0n) < recall.openedAt;
+    isRefund &&
+    isOfSource &&
+    !isOtherPiece(model, recall, unit) &&
+    model.paidUnits.has(unit) &&
+    (job?.lastOutputAt ?? 0n) < recall.openedAt;
   ctx.check(isClaim || (offer?.remedy === show(op.remedy) && now <= offer.until), "REMEDY_NOT_OFFERED");
   return () => {
     change(model, id, { remedies: new Map(recall.remedies).set(unit, op.remedy.kind) });

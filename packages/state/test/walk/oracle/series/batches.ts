@@ -1,5 +1,5 @@
 /** BA-1 to BA-7, PC-4: the oracle's model of batches. */
-import type { Pieces } from "../../../../src/records/materials.ts";
+import { type Pieces, type SerialPattern } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 import type { LotQuantity, ModelJob, OracleContext } from "../model.ts";
 import {
@@ -30,11 +30,22 @@ const DESIGN_PIECES_MAX = 10_000_000;
 const NO_DIGEST = "00".repeat(32);
 
 interface NewBatch {
+  readonly number: string;
   readonly quantity: number;
   readonly bestBefore: bigint | undefined;
   readonly pieces?: Pieces | undefined;
   readonly programme?: Uint8Array | undefined;
   readonly producedAt?: bigint | undefined;
+}
+
+/** PC-7: remembers each number, where the ledger uses pages of ranges. */
+function useSerials(ctx: OracleContext, version: string, pattern: SerialPattern, count: number): void {
+  const { prefix, start, digits, suffix } = pattern;
+  const last = `${prefix}${`${start + count - 1}`.padStart(digits, "0")}${suffix}`;
+  const [, before, after] = /^(.*?)\d{1,15}(\D*)$/s.exec(last) ?? [];
+  ctx.check(before === prefix && after === suffix, "PIECES_MISMATCH");
+  for (let at = 0; at < count; at++)
+    useName(ctx, ["serial", version, prefix, `${start + at}`, suffix], "DUPLICATE");
 }
 
 export function addBatch(
@@ -58,6 +69,9 @@ export function addBatch(
   ctx.check(pieces === undefined || quantity <= PIECES_MAX, "QUANTITY_EXCEEDED");
   ctx.check(pieces === undefined || goods.unit === "pcs", "WRONG_STATUS");
   if (programme !== undefined) checkCapacity(ctx, programme, goods, BigInt(quantity))?.();
+  if (pieces?.serials.kind === "pattern" && quantity <= PIECES_MAX)
+    useSerials(ctx, version, pieces.serials, quantity);
+  useName(ctx, ["batch", version, batch.number], undefined);
   const id = ctx.newId("lot");
   const provenance = {
     ...{ ...goods, owner, programme, producedAt, bestBefore, version },
@@ -180,9 +194,9 @@ export function inspect(ctx: OracleContext, op: OpOf<"batch.inspect">): void {
   const [batch, lot, verdict] = [series.batches.get(id), lots.get(id), verdictOf(ctx, op)];
   ctx.check(batch !== undefined, "NOT_FOUND");
   if (batch === undefined || lot === undefined) return;
-  ctx.check(lot.left > 0n && batch.verdict !== "FAIL", "WRONG_STATUS");
+  ctx.check((lot.left > 0n || verdict === "FAIL") && batch.verdict !== "FAIL", "WRONG_STATUS");
   series.batches.set(id, { ...batch, verdict });
-  if (verdict === "FAIL" && lot.status !== "QUARANTINED") putInQuarantine(ctx, id);
+  if (verdict === "FAIL" && lot.left > 0n && lot.status !== "QUARANTINED") putInQuarantine(ctx, id);
 }
 
 export function convert(ctx: OracleContext, { lot, position, serial }: OpOf<"piece.convert">): void {
@@ -200,4 +214,5 @@ export function convert(ctx: OracleContext, { lot, position, serial }: OpOf<"pie
   model.serials.add(name);
   model.unitJobs.set(unit, job);
   model.paidUnits.add(unit);
+  model.series.unitPieces.set(unit, { batch, position });
 }

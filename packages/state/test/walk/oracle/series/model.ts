@@ -1,4 +1,5 @@
 /** The oracle's records of parts, batches, purchase orders and shipments. */
+import type { Positions } from "../../../../src/records/materials.ts";
 import type { LineTerms, PurchaseOrder, Shipment } from "../../../../src/records/purchasing.ts";
 import { show } from "../encoding.ts";
 
@@ -44,11 +45,15 @@ export class SeriesModel {
   consents = new Map<string, boolean>();
   /** The owner's part, keyed by owner and supplier's version. */
   mappings = new Map<string, string>();
-  /** The part numbers, batch numbers and references that each company has used. */
+  /** The part numbers, batch numbers, serial numbers and references that each company has used. */
   names = new Set<string>();
   /** The version and quantity, keyed by importer and reference. */
   imports = new Map<string, string>();
   batches = new Map<string, ModelBatch>();
+  /** The pieces with which each serialised lot was created. */
+  initialPieces = new Map<string, Positions>();
+  /** The piece from which each unit was converted. */
+  unitPieces = new Map<string, { readonly batch: string; readonly position: number }>();
   purchases = new Map<string, ModelPurchase>();
   shipments = new Map<string, ModelShipment>();
 
@@ -60,6 +65,8 @@ export class SeriesModel {
     copy.names = new Set(this.names);
     copy.imports = new Map(this.imports);
     copy.batches = new Map(this.batches);
+    copy.initialPieces = new Map(this.initialPieces);
+    copy.unitPieces = new Map(this.unitPieces);
     copy.purchases = new Map(this.purchases);
     copy.shipments = new Map(this.shipments);
     return copy;

@@ -20,10 +20,10 @@ export function hasConsent({ model, acting }: OracleContext, version: string): b
   );
 }
 
-/** Expects `code` if the acting company has used this name before. */
-export function useName(ctx: OracleContext, name: readonly string[], code: string): void {
+/** Expects `code`, if one is given, when the acting company has used this name before. */
+export function useName(ctx: OracleContext, name: readonly string[], code: string | undefined): void {
   const key = JSON.stringify([ctx.acting, ...name]);
-  ctx.check(!ctx.model.series.names.has(key), code);
+  if (code !== undefined) ctx.check(!ctx.model.series.names.has(key), code);
   ctx.model.series.names.add(key);
 }
 
