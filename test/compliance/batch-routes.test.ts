@@ -28,7 +28,7 @@ test("RC-13 a lot has a warning until the ledger has copied all recalls to it", 
 
 test("RC-16 one issuer's recalls do not hide another issuer's from a product's page", () => {
   const fixture = new RecallFixture();
-  const source = { kind: "job", id: fixture.running() } as const;
+  const source = { kind: "job", id: fixture.unit(fixture.liveUnit()).job } as const;
   fixture.flood("Mia", source);
   const real = idToText("rcll", fixture.recall("Ada", source));
   const { view, now } = fixture.ledger;

@@ -50,7 +50,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
   ["QUANTITY_ZERO QUANTITY_EXCEEDED", "piece.convert", "It takes one piece from an open, unreserved lot."],
   ["STEPS_MISSING", "batch.declare", "It refuses a version that requires steps."],
   ["PROGRAMME_MISMATCH NOT_IN_PERIOD CAPACITY_EXCEEDED", "lot.import", "It has no programme."],
-  ["LOT_RECALLED LOT_BLOCKED RECALLS_PENDING PIECES_MISMATCH LIST_FULL", "lot.import", "It has no inputs."],
+  ["LOT_RECALLED LOT_BLOCKED RECALLS_PENDING LIST_FULL", "lot.import", "It has no inputs."],
   [
     "RECALLS_PENDING",
     "job.produce job.produceBatch",

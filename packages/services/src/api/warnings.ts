@@ -27,10 +27,10 @@ import type { Viewer } from "../access/viewer.ts";
 const SOURCE_LOTS_MAX = 32;
 const SOURCE_FAILURES_MAX = 32;
 
-/** The marks of one record that are examined. One issuer has at most 16 of them (RC-18). */
+/** The marks of one record that are examined. */
 const MARKS_MAX = 256;
-/** The warnings of one issuer that a record shows, so that they hide no other warning. */
-const ISSUER_WARNINGS_MAX = 4;
+/** The latest warnings of one issuer that a record shows, so that they hide no other warning. */
+const ISSUER_WARNINGS_MAX = 8;
 
 type Finding = Omit<Warning, "record">;
 
@@ -41,9 +41,9 @@ function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"uni
     )
     .map(({ recall }) => ({ id: recall, ...must(state.get(recalls, recall), "the recall of a mark") }));
   const byIssuer = [...Map.groupBy(notices, (it) => `${bytesToHex(it.issuer)} ${it.isBlock}`).values()];
-  // Every issuer's first recall comes first, because the caller shortens the list.
+  // The issuers alternate, because the caller shortens the list.
   const rounds = Array.from({ length: ISSUER_WARNINGS_MAX }, (_, round) =>
-    byIssuer.flatMap((it) => it[round] ?? []),
+    byIssuer.flatMap((it) => it.slice(-ISSUER_WARNINGS_MAX)[round] ?? []),
   );
   return rounds.flat().map(({ id, isBlock, reason }) => {
     const kind = isBlock ? "blocked" : subject.kind === "product" ? "unitsRecalled" : "recalled";

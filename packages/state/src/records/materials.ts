@@ -305,7 +305,7 @@ export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
   },
 });
 
-/** BA-1: a maker's latest batch with each number. Only an import can repeat a number. */
+/** BA-1: a maker's latest batch with each number. */
 export const batchNumbers = keyspace(
   "batchNumbers",
   832,

@@ -161,6 +161,16 @@ export const waitingIndexes = keyspace(
   "blinded",
 );
 
+/** RC-18: how often a unit was repaired under an issuer's recalls. */
+export const repairCounts = keyspace(
+  "repairCounts",
+  718,
+  tuple({ unit: unitId, issuer: acct }),
+  countSchema,
+  "operator",
+  "blinded",
+);
+
 /** RC-7: each issuer's recalls, in the order in which it opened them. */
 export const issuedRecalls = keyspace(
   "issuedRecalls",
@@ -171,12 +181,12 @@ export const issuedRecalls = keyspace(
   "blinded",
 );
 
-/** RC-17: present once the producer has accepted the certifier's certificate of the subject. */
+/** RC-17: present once the producer has accepted the certifier's certificate. `until` is its expiry. */
 export const recallConsents = keyspace(
   "recallConsents",
   717,
   tuple({ subject: recallSubject, producer: acct, certifier: acct }),
-  boolean,
+  tuple({ until: optional(Nanos.schema) }),
   keyParties("The producer and the certifier", (key) => [key.producer, key.certifier]),
   "blinded",
 );
@@ -223,8 +233,8 @@ const spreadTask = variant({
   recheck: [2, { unit: unitId, left: countSchema }],
   /** Copies the first `left` marks. `left` is absent until the copy starts. */
   copy: [3, { from: recallSubject, to: recallSubject, left: optional(countSchema) }],
-  /** RC-7: withdraws the participant's first `left` recalls. */
-  withdraw: [4, { left: countSchema }],
+  /** RC-7: withdraws the issuer's first `left` recalls. */
+  withdraw: [4, { issuer: acct, left: countSchema }],
 });
 export type SpreadTask = ValueOf<typeof spreadTask>;
 const taskKey = tuple({ account: acct, index: countSchema });
@@ -360,6 +370,7 @@ export const recallsManifest = {
     issuerMarks,
     waitingRecalls,
     waitingIndexes,
+    repairCounts,
     issuedRecalls,
     recallConsents,
     recallSources,

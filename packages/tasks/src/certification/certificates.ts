@@ -160,7 +160,9 @@ export const acceptCertificate = task({
     run.submitOnly(async () => {
       const { issuer, subject } = await client.require(certificates, input.certificate);
       const scope =
-        subject.kind === "machine" ? "everything that you make on this machine" : `this ${subject.kind}`;
+        subject.kind === "machine"
+          ? "what you make on this machine until the certificate expires"
+          : `this ${subject.kind}`;
       await client.confirm({
         title: `Accept the certificate of ${await participantName(client, issuer)}`,
         lines: [],

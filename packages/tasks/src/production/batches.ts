@@ -231,7 +231,12 @@ export const createBatch = task({
     const { version, number, programme, job, shelfLife } = input;
     const { unit, ...goods } = await prepareGoods(client, run, input);
     const receipt = await run.submit("batch", async () => {
-      if (await getIfReadable(client, batchNumbers, { maker: await client.me(), version, number }))
+      const previous = await getIfReadable(client, batchNumbers, {
+        maker: await client.me(),
+        version,
+        number,
+      });
+      if (previous && (await client.require(batches, previous)).origin !== "imported")
         throw new InputError(
           `you have already made batch ${number} of this part`,
           "Choose another number.",

@@ -147,7 +147,7 @@ export class Tracer {
       balance: this.balanceOf(lot, incoming, outgoing) ?? (readable && recordedBalance(lot)),
       outsideSupplier: this.read(batchDetails, id)?.supplier,
       owner: readable && accountText(readable.owner),
-      producers: this.producersOf(state.get(lotProducers, id) ?? [], lot.version),
+      producers: this.producersOf(state.get(lotProducers, lot.batch ?? id) ?? [], lot.version),
       certificates: this.validPasses(lot.certificates),
       hasFailedInspection: batch?.verdict === "FAIL",
       edges: await this.edges(text, await this.pieceFilter(text)),

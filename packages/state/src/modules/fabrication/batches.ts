@@ -183,8 +183,10 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
 
 function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof productionFields>): void {
   const { maker, version } = job;
-  const key = { maker, version, number: fields.number };
-  check(ctx.get(batchNumbers, key) === undefined, "DUPLICATE", { number: fields.number });
+  const previous = ctx.get(batchNumbers, { maker, version, number: fields.number });
+  check(previous === undefined || ctx.require(batches, previous).origin === "imported", "DUPLICATE", {
+    number: fields.number,
+  });
   recordProduction(ctx, id, job, fields);
   const origin = job.machine === undefined ? "declared" : "machine";
   addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });

@@ -71,10 +71,14 @@ export const acceptCertificate = operation({
   events: [certificateAccepted],
   objects: (fields) => [fields.certificate],
   run(ctx, { certificate }) {
-    const { subject, issuer: certifier } = ctx.require(certificates, certificate);
+    const { subject, issuer: certifier, until } = ctx.require(certificates, certificate);
     check(subject.kind !== "kit", "WRONG_STATUS", { reason: "a kit cannot be recalled" });
     requireActing(ctx, ...originOf(ctx, subject).producers);
-    ctx.put(recallConsents, { subject, producer: ctx.acting, certifier }, true);
+    const key = { subject, producer: ctx.acting, certifier };
+    const before = ctx.get(recallConsents, key);
+    // Accepting an older certificate must not shorten the consent.
+    const isLonger = before === undefined || until === undefined || until > (before.until ?? until);
+    if (isLonger) ctx.put(recallConsents, key, { until });
     ctx.emit(certificateAccepted, { certificate, producer: ctx.acting, certifier });
   },
 });
@@ -87,7 +91,7 @@ function requireOwnCertificate(ctx: Context, id: Id<"cert">): Uint8Array {
   const isAccepted =
     subject.kind !== "kit" &&
     originOf(ctx, subject).producers.some(
-      (producer) => ctx.get(recallConsents, { subject, producer, certifier }) === true,
+      (producer) => ctx.get(recallConsents, { subject, producer, certifier }) !== undefined,
     );
   check(isAccepted, "NOT_YOURS", { reason: "the producer has not accepted your certificate" });
   return subject.id;

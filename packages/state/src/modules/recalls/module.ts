@@ -1,4 +1,6 @@
 /** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
+import { jobs } from "../../records/fabrication.ts";
+import { fundAccount } from "../payments/money.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { addTask, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "../unit-lifecycle/recall-queue.ts";
 import { bytesToKey, digestSchema, equalBytes, type Id, list, optional } from "@touchmark/core";
@@ -60,7 +62,9 @@ const open = operation({
       check(source.from <= source.to && source.to <= ctx.now, "DEADLINE_OUT_OF_BOUNDS", {
         reason: "the period is reversed or ends in the future",
       });
-    const product = productOf(ctx, subjects);
+    // RC-16: any maker can open a job of an open design, at no cost.
+    const isEmpty = source.kind === "job" && ctx.require(jobs, source.id).made === 0;
+    const product = isEmpty ? undefined : productOf(ctx, subjects);
     const version = product && isListed(ctx.require(designVersions, product)) ? product : undefined;
     const recall = openRecall(ctx, source, { as, isBlock: false, version, reason, notice });
     // RC-16: on the page of a private design, a maker's recall would reveal who supplies the design's owner.
@@ -104,14 +108,15 @@ const withdraw = operation({
 export function withdrawAllRecalls(ctx: Context, issuer: Id<"acct">): void {
   const { issued } = queueOf(ctx, issuer);
   check(issued > 0, "WRONG_STATUS", { reason: "the participant has opened no recall" });
-  addTask(ctx, issuer, { kind: "withdraw", left: issued });
+  // In the issuer's own queue, this task would wait for the recalls that it must stop.
+  addTask(ctx, fundAccount(ctx), { kind: "withdraw", issuer, left: issued });
 }
 
 /** Takes one turn, and returns the steps left. */
 function advance(ctx: Context, task: SpreadTask, account: Id<"acct">): number {
   if (task.kind !== "withdraw") return advanceMarks(ctx, task, account);
   const index = task.left - 1;
-  const id = ctx.require(issuedRecalls, { issuer: account, index });
+  const id = ctx.require(issuedRecalls, { issuer: task.issuer, index });
   const { status, isBlock } = ctx.require(recalls, id);
   if (status === "OPEN" && !isBlock) withdrawRecall(ctx, id, undefined);
   return index;

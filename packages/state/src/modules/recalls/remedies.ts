@@ -17,6 +17,8 @@ import {
   remedies,
   remedyOffers,
   subjectsOfSource,
+  ISSUER_MARKS_MAX,
+  repairCounts,
 } from "../../records/recalls.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
@@ -150,6 +152,15 @@ function transferReplacement(ctx: Context, id: Id<"unit">, recall: Recall): void
   startWarrantyOnSale(ctx, id, unit);
 }
 
+/** RC-18: a recall can be waiting at the unit's job or material. Repairing all the others must not clear the unit. */
+function countRepair(ctx: Context, unit: Id<"unit">, { issuer }: Recall): void {
+  const count = (ctx.get(repairCounts, { unit, issuer }) ?? 0) + 1;
+  check(count < ISSUER_MARKS_MAX, "WRONG_STATUS", {
+    reason: `this issuer has repaired the unit ${count - 1} times: ask for a replacement or a refund`,
+  });
+  ctx.put(repairCounts, { unit, issuer }, count);
+}
+
 export const acceptRemedy = operation({
   name: "recall.acceptRemedy",
   number: 1306,
@@ -169,6 +180,7 @@ export const acceptRemedy = operation({
     requireActing(ctx, holdersOf(ctx, unit).owner);
     const isClaim = remedy.kind === "refund" && isRefundable(ctx, key, unit, recall);
     check(isClaim || isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
+    if (remedy.kind === "repair") countRepair(ctx, recalled, recall);
     if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall);
     if (remedy.kind === "refund") {
       requireFunded(ctx, id, remedy);

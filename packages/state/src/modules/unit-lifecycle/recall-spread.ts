@@ -93,12 +93,11 @@ function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): 
   // Buying a used machine gives no right to recall what its previous owner made.
   if (as === "producer" && !equalBytes(issuer, maker)) return false;
   if (source.kind !== "machine" || period === undefined) return false;
-  const consent = {
-    subject: { kind: "machine", id: source.id },
-    producer: maker,
-    certifier: issuer,
-  } as const;
-  if (as === "certifier" && ctx.get(recallConsents, consent) === undefined) return false;
+  if (as === "certifier") {
+    const subject = { kind: "machine", id: source.id } as const;
+    const consent = ctx.get(recallConsents, { subject, producer: maker, certifier: issuer });
+    if (consent === undefined || period.from > (consent.until ?? period.from)) return false;
+  }
   return period.from <= source.to && (status === "RUNNING" || period.to >= source.from);
 }
 

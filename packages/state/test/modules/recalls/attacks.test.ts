@@ -121,7 +121,7 @@ test("BA-4 an import that reuses a batch number has that batch's earlier and lat
   it.recall("Mia", ofLot(batch));
   it.spread();
   expect(imports.map(openMarks)).toEqual([2, 2, 0]);
-  expect(it.trySend("Mia", it.declareBatchOp({ version, number: "B1", consumed: [] }))).toBe("DUPLICATE");
+  expect(openMarks(it.make(it.declareBatchOp({ version, number: "B1", consumed: [] })))).toBe(2);
 });
 
 test("RC-18 an issuer cannot open a seventeenth recall of one source", () => {
@@ -183,4 +183,43 @@ test("RC-7 one vote withdraws all recalls of an issuer, and returns their funds"
   const open = it.ledger.store.all(recalls).filter(([, { status }]) => status === "OPEN");
   expect(open.map(([id]) => id)).toEqual([real]);
   expect([openMarks(child), it.free("Mia")]).toEqual([1, before]);
+});
+
+test("RC-18 repairs do not clear a unit while a recall waits at its job", () => {
+  const { job, unit } = it.madeFrom(it.giveLot("Mia", 100));
+  const keys = Array.from({ length: 16 }, () => ({
+    unit,
+    recall: it.recall("Mia", { kind: "job", id: job }),
+  }));
+  it.recall("Mia", { kind: "machine", id: it.printer, from: Nanos.of(0n), to: it.ledger.now });
+  const codes = keys.map((key) =>
+    it.trySend("Mia", it.offerRemedyOp(key, REPAIR), it.acceptRemedyOp(key, REPAIR)),
+  );
+  expect(codes.slice(-2)).toEqual(["ok", "WRONG_STATUS"]);
+  expect(it.isAffected(unit)).toBe(true);
+});
+
+test("RC-16 the recall of a job without output is not on the product's page", () => {
+  const recall = it.recall("Mia", { kind: "job", id: it.running() });
+  expect(it.isMarked(recall, { kind: "product", id: it.version })).toBe(false);
+});
+
+test("RC-17 a certifier cannot recall a job that started after the machine's certificate expired", () => {
+  const lot = it.giveLot("Mia", 100);
+  const issue = {
+    ...it.certificateOp(lot),
+    subject: { kind: "machine", id: it.printer },
+    until: it.after(DAY),
+  };
+  const certificate = idIn(it.mustSend("Cert", issue), "certificate.issued", "cert", "certificate");
+  it.mustSend("Mia", { kind: "certificate.accept", certificate });
+  const early = it.madeFrom(lot);
+  it.ledger.wait(DAY);
+  const late = it.madeFrom(lot);
+  it.mustSend(
+    "Cert",
+    it.recallOp({ kind: "machine", id: it.printer, from: Nanos.of(0n), to: it.ledger.now }, [certificate]),
+  );
+  it.spread();
+  expect([early, late].map(({ unit }) => it.isAffected(unit))).toEqual([true, false]);
 });

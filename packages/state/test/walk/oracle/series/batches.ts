@@ -22,7 +22,7 @@ import {
 import { checkDebit, createHold, type OpOf } from "../modules/payments.ts";
 import { checkCapacity } from "../modules/programmes.ts";
 import { checkMaterials } from "./mass-balance.ts";
-import { hasConsent, unitOf, useName } from "./parts.ts";
+import { hasConsent, unitOf, useName, releaseName } from "./parts.ts";
 import { unitIdOf } from "./pieces.ts";
 
 const PIECES_MAX = 65_536;
@@ -71,7 +71,8 @@ export function addBatch(
   if (programme !== undefined) checkCapacity(ctx, programme, goods, BigInt(quantity))?.();
   if (pieces?.serials.kind === "pattern" && quantity <= PIECES_MAX)
     useSerials(ctx, version, pieces.serials, quantity);
-  useName(ctx, ["batch", version, batch.number], undefined);
+  // BA-1: production can continue the number of an import.
+  if (job === undefined || model.jobs.get(job)?.isImport) releaseName(ctx, ["batch", version, batch.number]);
   const id = ctx.newId("lot");
   const provenance = {
     ...{ ...goods, owner, programme, producedAt, bestBefore, version },

@@ -20,11 +20,15 @@ export function hasConsent({ model, acting }: OracleContext, version: string): b
   );
 }
 
-/** Expects `code`, if one is given, when the acting company has used this name before. */
-export function useName(ctx: OracleContext, name: readonly string[], code: string | undefined): void {
+/** Expects `code` if the acting company has used this name before. */
+export function useName(ctx: OracleContext, name: readonly string[], code: string): void {
   const key = JSON.stringify([ctx.acting, ...name]);
-  if (code !== undefined) ctx.check(!ctx.model.series.names.has(key), code);
+  ctx.check(!ctx.model.series.names.has(key), code);
   ctx.model.series.names.add(key);
+}
+
+export function releaseName(ctx: OracleContext, name: readonly string[]): void {
+  ctx.model.series.names.delete(JSON.stringify([ctx.acting, ...name]));
 }
 
 function checkOwnPart(ctx: OracleContext, version: string): void {
