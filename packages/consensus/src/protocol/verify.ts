@@ -332,7 +332,7 @@ class SignatureCollector {
       const failure = this.laterFinality(committee, change.finality);
       if (failure !== undefined) return failure;
       const { epoch } = change.finality;
-      if (!namesNextSet(this.chain, change.finality, change.validators))
+      if (epoch === Epoch.max || !namesNextSet(this.chain, change.finality, change.validators))
         return reject("CERTIFICATE_MISMATCH", { epoch });
       committee = new Committee(Epoch.of(epoch + 1), change.validators);
     }

@@ -10,6 +10,8 @@ import type { ReplicaContext } from "../state/replica-state.ts";
 const STALL_TIMEOUT = 5_000_000_000n;
 const STALL_TIMEOUT_MAX = 60_000_000_000n;
 const RESPONSE_TIMEOUT = 1_000_000_000n;
+/** How long the first offer of a snapshot waits for offers from other validators. */
+const OFFER_TIMEOUT = 2n * RESPONSE_TIMEOUT;
 /** After this many consecutive failures, assume that no peer serves the snapshot any more. */
 const FAILURES_MAX = 4;
 
@@ -17,6 +19,13 @@ const FAILURES_MAX = 4;
 export interface FetchedSnapshot {
   readonly snapshot: FinalSnapshot;
   readonly changes: readonly SetChange[];
+}
+
+/** A Byzantine peer can be the first to respond, with an old snapshot whose state no other peer still has. */
+interface Offers {
+  readonly since: bigint;
+  readonly peers: Map<string, PeerKey>;
+  newest: { readonly from: PeerKey; readonly message: MessageOf<"snapshot"> };
 }
 
 interface Download {
@@ -27,6 +36,8 @@ interface Download {
   /** The indexes of the missing chunks, in ascending order. */
   readonly missing: Set<number>;
   peer: PeerKey;
+  /** The other peers that offered a snapshot. They are tried next. */
+  readonly fallbacks: PeerKey[];
   /** The indexes requested from `peer` and not yet received. */
   requested: Set<number>;
   requestedAt: bigint;
@@ -52,6 +63,7 @@ export class SnapshotFetch {
   /** The highest final height that any peer has reported. It is unverified, and only triggers requests. */
   private claimed = 0;
   private turn = 0;
+  private offers: Offers | undefined;
   private download: Download | undefined;
   /** Chunks from an abandoned download. The next snapshot usually shares most of them. */
   private leftover: ReadonlyMap<string, PackedChunk> = new Map();
@@ -71,12 +83,26 @@ export class SnapshotFetch {
       this.requestChunks(this.download);
       return;
     }
+    if (this.offers !== undefined) {
+      if (state.now >= this.offers.since + OFFER_TIMEOUT) this.startDownload(this.offers);
+      else if (state.now >= (this.requestedAt ?? 0n) + RESPONSE_TIMEOUT) this.requestOffers(this.offers);
+      return;
+    }
     if (!this.isBehind || state.now < this.nextRequestAt) return;
     if (this.peersLeft === 0) this.beginRound();
     const peer = this.nextPeer();
     this.peersLeft--;
     this.requestedAt = state.now;
-    if (peer === undefined) return;
+    if (peer !== undefined) this.request(peer);
+  }
+
+  private requestOffers({ peers }: Offers): void {
+    this.requestedAt = this.context.state.now;
+    for (const peer of this.others) if (!peers.has(bytesToKey(peer))) this.request(peer);
+  }
+
+  private request(peer: PeerKey): void {
+    const { state } = this.context;
     const { epoch } = state.committee;
     state.out.send(peer, { kind: "getSnapshot", epoch, height: state.delivered.height });
   }
@@ -101,6 +127,8 @@ export class SnapshotFetch {
     this.height = state.delivered.height;
     this.progressAt = state.now;
     this.stallTimeout = STALL_TIMEOUT;
+    if (this.offers !== undefined && !this.isTooFar(this.offers.newest.message.manifest.height))
+      this.offers = undefined;
     if (this.download !== undefined && this.download.response.manifest.height <= this.height)
       this.download = undefined;
   }
@@ -148,6 +176,21 @@ export class SnapshotFetch {
     if (message.knownEpoch !== state.committee.epoch) return;
     // Prefer block sync while it is making progress.
     if (!this.isTooFar(height) && state.now < this.progressAt + STALL_TIMEOUT) return;
+    const isFirst = this.offers === undefined;
+    const offers: Offers = this.offers ?? { since: state.now, peers: new Map(), newest: { from, message } };
+    this.offers = offers;
+    offers.peers.set(bytesToKey(from), from);
+    if (height > offers.newest.message.manifest.height) offers.newest = { from, message };
+    // The newest offer of f + 1 validators is at least as new as that of a correct one.
+    const { keys, f } = state.committee;
+    if (keys.filter((key) => offers.peers.has(bytesToKey(key))).length > f) this.startDownload(offers);
+    else if (isFirst) this.requestOffers(offers);
+  }
+
+  private startDownload({ peers, newest: { from, message } }: Offers): void {
+    const { state } = this.context;
+    this.offers = undefined;
+    const fallbacks = [...peers.values()].filter((it) => !equalBytes(it, from));
     const digests = chunkDigests(message.manifest);
     const chunks = new Map<string, PackedChunk>();
     const missing = new Set<number>();
@@ -160,7 +203,7 @@ export class SnapshotFetch {
     this.leftover = new Map();
     const requested = new Set<number>();
     const initial = { response: message, digests, chunks, missing, requested };
-    this.download = { ...initial, peer: from, requestedAt: state.now, failures: 0 };
+    this.download = { ...initial, peer: from, fallbacks, requestedAt: state.now, failures: 0 };
     this.requestChunks(this.download);
   }
 
@@ -183,9 +226,10 @@ export class SnapshotFetch {
 
   /** Switches to the next peer, and abandons the snapshot after repeated failures. */
   private switchPeer(download: Download): void {
-    download.peer = this.nextPeer() ?? download.peer;
+    const fallback = download.fallbacks.shift();
+    download.peer = fallback ?? this.nextPeer() ?? download.peer;
     download.requested.clear();
-    if (++download.failures < FAILURES_MAX) return;
+    if (fallback !== undefined || ++download.failures < FAILURES_MAX) return;
     this.download = undefined;
     this.leftover = download.chunks;
     this.stallTimeout = STALL_TIMEOUT;

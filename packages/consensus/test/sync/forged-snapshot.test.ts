@@ -80,6 +80,11 @@ describe("validator set changes", () => {
     expect(verifyCode({ ...world.snapshot({}, [0, 2]), changes: over.changes })).toBe("CERTIFICATE_MISMATCH");
   });
 
+  test("Y-1 attack: a change in the last possible epoch is rejected without an exception", () => {
+    const changes = [world.changeTo(KEYS, core.Epoch.max)];
+    expect(verifyCode({ ...world.snapshot(), changes })).toBe("CERTIFICATE_MISMATCH");
+  });
+
   test("Y-1 rejects a set that its certificate does not sign, and an unsorted set", () => {
     const change = world.changeTo(KEYS.slice(0, 3));
     const good = world.snapshotOverChange();
@@ -150,9 +155,9 @@ describe("chunks", () => {
           sent.push([core.bytesToHex(to), message]);
       }
     };
-    const sendManifest = (from: consensus.ValidatorKey): void => {
-      const finality = { ...world.finality(), height: core.Height.of(40) };
-      const { manifest } = snapshot;
+    const offer = (from: consensus.ValidatorKey, height = 40): void => {
+      const finality = { ...world.finality(), height: core.Height.of(height) };
+      const manifest = { ...snapshot.manifest, height: finality.height };
       snapshotFetch.onSnapshot(from, {
         kind: "snapshot",
         knownEpoch: core.Epoch.of(0),
@@ -162,6 +167,10 @@ describe("chunks", () => {
       });
       collect(state.out.take());
     };
+    /** A second validator offers the same snapshot, so that the download starts at once. */
+    const sendManifest = (from: consensus.ValidatorKey): void => {
+      for (const peer of [from, core.must(KEYS[3], "key")]) offer(peer);
+    };
     const sendChunk = (from: consensus.ValidatorKey, index: number, entries: consensus.Chunk): void => {
       snapshotFetch.onChunk(from, { kind: "chunk", height: core.Height.of(40), index, entries });
       snapshotFetch.tick();
@@ -169,7 +178,7 @@ describe("chunks", () => {
     };
     advance(0n);
     snapshotFetch.onPeerHeight(40);
-    return { advance, sendManifest, sendChunk, sent, done, state: context.state };
+    return { advance, offer, sendManifest, sendChunk, sent, done, state: context.state };
   }
 
   const good = snapshot.chunks.map((it) => it.entries());
@@ -193,6 +202,23 @@ describe("chunks", () => {
     advance(6n);
     sendManifest(byzantine);
     expect(sent.map(([, it]) => it.kind)).toEqual(["getSnapshot"]);
+  });
+
+  test("Y-1 attack: an old snapshot that is offered first does not displace the newest one", () => {
+    const { advance, offer, sent } = setUp();
+    advance(6n);
+    for (const height of [20, 24]) offer(byzantine, height);
+    offer(honest);
+    expect(chunkRequests(sent)).toMatchObject([[core.bytesToHex(honest), { height: 40 }]]);
+  });
+
+  test("Y-1 a single offer is downloaded after the other validators have been asked", () => {
+    const { advance, offer, sent } = setUp();
+    advance(6n);
+    offer(byzantine);
+    expect([new Set(sent.map(([to]) => to)).size, chunkRequests(sent)]).toEqual([3, []]);
+    advance(2n);
+    expect(chunkRequests(sent)).toHaveLength(1);
   });
 
   test("Y-1 a forged chunk is discarded and the next peer is tried", () => {

@@ -56,7 +56,7 @@ export class StateSync {
       return `downloaded ${(100 * this.share).toFixed(1)}% of the state at height ${this.snapshot.height}`;
     if (this.peers === undefined) return undefined;
     const height = this.options.finalHeight();
-    const latest = Math.max(height, ...this.peers.sources.map((it) => it.latest ?? 0));
+    const latest = Math.max(height, this.peers.reportedHeight ?? 0);
     return `catching up, at height ${height} of ${latest}`;
   }
 
@@ -102,11 +102,11 @@ export class StateSync {
   }
 
   /** Needs both sources: peers can lie, and the node cannot verify the heights of later epochs. */
-  private isCaughtUp({ sources }: SyncPeers): boolean {
+  private isCaughtUp({ reportedHeight }: SyncPeers): boolean {
     const { finalHeight, networkHeight, retainedHeights } = this.options;
-    const reported = sources.flatMap((it) => it.latest ?? []);
-    const latest = Math.max(networkHeight() ?? Number.POSITIVE_INFINITY, ...reported);
-    return reported.length > 0 && latest <= finalHeight() + retainedHeights / 2;
+    if (reportedHeight === undefined) return false;
+    const latest = Math.max(networkHeight() ?? Number.POSITIVE_INFINITY, reportedHeight);
+    return latest <= finalHeight() + retainedHeights / 2;
   }
 
   private logProgress(): void {

@@ -47,7 +47,9 @@ export class SyncPeer {
 /** N-700: the peers of a node that is syncing, and the leases that it holds on them. */
 export class SyncPeers {
   private readonly network: SyncNetwork;
-  private byKey = new Map<string, SyncPeer>();
+  /** Includes disconnected peers, so that reconnecting resets neither an exclusion nor a cost. */
+  private readonly byKey = new Map<string, SyncPeer>();
+  private connected: readonly SyncPeer[] = [];
   private stalledTicks = 0;
 
   constructor(network: SyncNetwork) {
@@ -56,7 +58,13 @@ export class SyncPeers {
 
   /** The peers that may have what this node needs. */
   get sources(): readonly SyncPeer[] {
-    return [...this.byKey.values()].filter((it) => !it.hasRefused && !it.isExcluded);
+    return this.connected.filter((it) => !it.hasRefused && !it.isExcluded);
+  }
+
+  /** The median of the heights that the sources report, because a minority may lie. */
+  get reportedHeight(): Height | undefined {
+    const heights = this.sources.flatMap((it) => it.latest ?? []).sort((a, b) => a - b);
+    return heights[Math.floor(heights.length / 2)];
   }
 
   get isStalled(): boolean {
@@ -70,7 +78,8 @@ export class SyncPeers {
   /** Renews the lease on every connected peer. */
   tick(height: Height, includesState: boolean): void {
     const peers = this.network.peers().map((key) => this.byKey.get(bytesToKey(key)) ?? new SyncPeer(key));
-    this.byKey = new Map(peers.map((it) => [bytesToKey(it.key), it]));
+    for (const peer of peers) this.byKey.set(bytesToKey(peer.key), peer);
+    this.connected = peers;
     // A node that is offline gains nothing by starting again.
     this.stalledTicks = peers.length === 0 ? 0 : this.stalledTicks + 1;
     for (const peer of peers)

@@ -12,7 +12,7 @@ import {
   snapshotResponse,
 } from "../../src/sync/snapshot-protocol.ts";
 import { StateSync } from "../../src/sync/state-sync.ts";
-import type { SyncNetwork } from "../../src/sync/sync-peers.ts";
+import { type SyncNetwork, SyncPeers } from "../../src/sync/sync-peers.ts";
 import { ChainBuilder, genesisOf } from "../execution/test-chain.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 
@@ -101,6 +101,18 @@ test("N-47 a peer that sends an invalid chunk is reported and excluded", async (
   expect([isComplete, rejected]).toEqual([true, [0]]);
 });
 
+test("N-47 attack: an excluded peer stays excluded after it reconnects", () => {
+  const connected = [honest];
+  const peers = new SyncPeers(networkOf(connected).network);
+  peers.tick(LATEST, true);
+  peers.exclude(must(peers.sources[0], "a peer"), "CHUNK_SECRET");
+  connected.pop();
+  peers.tick(LATEST, true);
+  connected.push(honest);
+  peers.tick(LATEST, true);
+  expect(peers.sources).toEqual([]);
+});
+
 test.each<[string, Responder]>([
   ["responds just before the timeout", (request) => sleep(9_000).then(() => honest(request))],
   ["sends tiny chunks", serving(1)],
@@ -132,7 +144,8 @@ test("N-47 a download waits while the node is offline, and fails if no peer serv
 test("N-701 a node prefers blocks across restarts until it has caught up, unless no block arrives", async () => {
   let height = Height.of(1_000);
   const options = {
-    ...networkOf([honest]),
+    // The last peer must not prolong the phase with a false height.
+    ...networkOf([honest, honest, () => ({ kind: "leased", latest: Height.max })]),
     path: join(temporaryDirectory(), "chain"),
     retainedHeights: 2_000,
     log: { info: () => undefined },

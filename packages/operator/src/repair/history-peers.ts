@@ -5,9 +5,12 @@ import {
   type HistoryPart,
   historyRequest,
 } from "@touchmark/node/execution/history-protocol";
+import { PAGE_BYTES } from "@touchmark/node/execution/read-budget";
 
 /** Limits the memory that a peer can fill with one part of a height. */
 const PART_BYTES_MAX = 256 * 1024 * 1024;
+/** A slower download counts as a failure when the peers are ranked. */
+const SLOW_MS = 1_000;
 
 export interface PeerConnections {
   readonly keys: readonly PeerKey[];
@@ -26,6 +29,8 @@ export class HistoryPeers {
   private readonly connect: () => Promise<PeerConnections>;
   private connections: PeerConnections | undefined;
   private readonly excluded = new Set<string>();
+  /** The time that each peer has spent on failed or slow downloads. The peer with the least is asked first. */
+  private readonly wastedMs = new Map<string, number>();
 
   constructor(connect: () => Promise<PeerConnections>) {
     this.connect = connect;
@@ -38,10 +43,15 @@ export class HistoryPeers {
     accept: (items: readonly Uint8Array[]) => T | undefined,
   ): Promise<Fetched<T> | undefined> {
     this.connections ??= await this.connect();
-    for (const from of this.connections.keys) {
+    const wastedBy = (peer: PeerKey) => this.wastedMs.get(bytesToKey(peer)) ?? 0;
+    for (const from of this.connections.keys.toSorted((a, b) => wastedBy(a) - wastedBy(b))) {
       if (this.excluded.has(bytesToKey(from))) continue;
+      const startedAt = performance.now();
       const items = await download(this.connections, from, part, height);
+      const ms = performance.now() - startedAt;
       const value = items && accept(items);
+      if (value === undefined || ms > SLOW_MS)
+        this.wastedMs.set(bytesToKey(from), wastedBy(from) + Math.max(ms, SLOW_MS));
       if (value !== undefined) return { value, from };
     }
     return undefined;
@@ -65,8 +75,9 @@ async function download(connections: PeerConnections, peer: PeerKey, part: Histo
     );
     const page = response && unpackList(response);
     if (response === undefined || page === undefined) return undefined;
-    if (page.length === 0) return items;
     items = items.concat(page);
+    // Only a full page has a successor. A peer could otherwise send one item per request.
+    if (response.length < PAGE_BYTES) return items;
     bytes += response.length;
   }
   return undefined;

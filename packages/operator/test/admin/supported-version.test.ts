@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { compareBytes, encode, Height, must } from "@touchmark/core";
+import { compareBytes, concatBytes, encode, Height, must } from "@touchmark/core";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainStore } from "@touchmark/node/execution/chain-store";
 import { StateImport } from "@touchmark/node/execution/state-import";
@@ -57,6 +57,16 @@ test("N-372 a certified record of an unknown kind stops state sync, and a forged
   onTestFinished(() => state.close());
   expect(accept((it) => ({ ...it, value: Uint8Array.of(2) }))).toBe("CHUNK_ROOT");
   expect(() => accept()).toThrow(UPGRADE_REQUIRED);
+});
+
+test("N-372, T-19 attack: a blinded entry that is sent under the preimage of its key hash is the sender's fault", async () => {
+  const blinded = { key: Uint8Array.of(0, 1, 0xc1, 7), value: Uint8Array.of(1) };
+  const { hasher, secret } = start.chain;
+  const key = concatBytes(new Uint8Array(2), hasher.sha256(concatBytes(blinded.key, secret)), blinded.key);
+  const { state, accept } = await importWith(blinded);
+  onTestFinished(() => state.close());
+  expect(accept((it) => (it.key === blinded.key ? { ...it, key } : it))).toBe("CHUNK_MALFORMED");
+  expect(accept()).toBeUndefined();
 });
 
 test("N-372 a snapshot of a later version does not replace the node's state", async () => {

@@ -130,6 +130,8 @@ export class SnapshotImport {
     if (bytes.length > SNAPSHOT_CHUNK_BYTES_MAX) return reject("CHUNK_TOO_LONG", { bytes: bytes.length });
     const chunk = decode(snapshotChunk, bytes);
     if (isRejection(chunk)) return reject("CHUNK_MALFORMED", { code: chunk.code });
+    // T-19: no entry is in keyspace 0, but such a key can have the hash of a blinded key, and so match the root.
+    if (chunk.leaves.some(({ key }) => numberOfKey(key) === 0)) return reject("CHUNK_MALFORMED");
     const salts = saltSourceOf(this.chain, chunk.secret);
     if (salts === undefined) return reject("CHUNK_SECRET");
     const hasher = new EntryHasher(salts);
