@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { SET_CHANGES_PAGE } from "@touchmark/api";
 import type { SetChange } from "@touchmark/consensus";
 import { Epoch, must } from "@touchmark/core";
 import { expect, test } from "vitest";
@@ -17,7 +18,7 @@ function open(changes: readonly SetChange[] = [], directory = temporaryDirectory
   return new ConfiguredPeers({
     peers: [peerOf(1)],
     path: join(directory, "peer-keys"),
-    chain: { setChanges: () => Promise.resolve(changes) },
+    chain: { setChanges: (from, limit) => Promise.resolve(changes.slice(from, from + limit)) },
     trusted: () => ({ chainId: CHAIN.chainId, epoch: Epoch.of(0), validators: keysOf(OLD) }),
     onNewKey: () => undefined,
   });
@@ -32,6 +33,17 @@ test("K-8 a peer's newest proven key gets its address, also after a restart", as
   const second = changeOf({ epoch: 1, height: 20, by: NEW, next: validatorsOf(6, 7, 8, 9) });
   await peers.examine(peerOf(5).key, peerOf(9).key, (from) => open([first, second]).serve(from));
   expect(open([], directory).all).toEqual([peerOf(1), peerOf(9)]);
+});
+
+test("K-8 a key that more than one page of changes proves is accepted at the next dial", async () => {
+  const setOf = (epoch: number) => (epoch > SET_CHANGES_PAGE ? NEW : OLD.slice(epoch % 2));
+  const changes = Array.from({ length: SET_CHANGES_PAGE + 1 }, (_, epoch) =>
+    changeOf({ epoch, height: epoch + 1, by: setOf(epoch), next: setOf(epoch + 1) }),
+  );
+  const [peers, listener] = [open(), open(changes)];
+  for (let dial = 0; dial < 2; dial++)
+    await peers.examine(peerOf(1).key, peerOf(5).key, (from) => listener.serve(from));
+  expect(peers.all).toEqual([peerOf(1), peerOf(5)]);
 });
 
 test.each([

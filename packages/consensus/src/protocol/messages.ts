@@ -103,13 +103,17 @@ const REMEMBERED_CHUNKS_MAX = 65_536;
 export const PAST_LANES_MAX = 4_096;
 /** Y-1: the maximum number of chunks in one request. */
 export const CHUNKS_PER_REQUEST_MAX = 256;
-/** Y-1: the maximum number of validator set changes that a snapshot can prove. */
-export const SET_CHANGES_MAX = 128;
+/** Y-1: the maximum number of validator set changes in one message. */
+export const SET_CHANGES_PER_MESSAGE = 128;
+/** Y-1: the changes that a checkpoint or a snapshot file holds. With the largest sets, they take about 30 MB. */
+export const SET_CHANGES_MAX = 8_192;
 /**
  * The number of recent epochs whose last certificate is stored. If an epoch ended with a validator set
  * change, its last certificate is stored for longer.
  */
 export const RECENT_ENDS_MAX = 64;
+/** The maximum number of epoch ends (the last certificate of an epoch) in a checkpoint. */
+export const EPOCH_ENDS_MAX: number = SET_CHANGES_MAX + RECENT_ENDS_MAX;
 
 /** Y-1: part of a snapshot. `at` is a sighting's timestamp, or an ordered transaction's `validUntil`. */
 export const chunk = list(chunkEntry, 1, CHUNK_ENTRIES_MAX);
@@ -303,7 +307,7 @@ export const message = variant({
     20,
     {
       knownEpoch: Epoch.schema,
-      changes: list(setChange, 0, SET_CHANGES_MAX),
+      changes: list(setChange, 0, SET_CHANGES_PER_MESSAGE),
       finality: finalityCertificate,
       manifest,
     },
@@ -317,6 +321,8 @@ export const message = variant({
   committed: [23, votesFields],
   /** M-3: a message of a protocol fork, with any number of signers. Touchmark's own replica ignores it. */
   custom: [24, { ...customFields, signers: list(signer, 0, VALIDATORS_MAX) }],
+  /** Y-1: the response to `getSnapshot` while the changes since `knownEpoch` do not fit in one message. */
+  setChanges: [25, { knownEpoch: Epoch.schema, changes: list(setChange, 1, SET_CHANGES_PER_MESSAGE) }],
 });
 export type Message = ValueOf<typeof message>;
 export type MessageOf<Kind extends Message["kind"]> = Extract<Message, { readonly kind: Kind }>;

@@ -127,6 +127,8 @@ class SignatureCollector {
         return this.signers(message.epoch, message.signers, voteDigest(this.chain, "commit", message));
       case "snapshot":
         return this.snapshot(message);
+      case "setChanges":
+        return this.setChanges(message.knownEpoch, message.changes);
       case "pong":
         return this.byValidator(message, pongDigest(this.chain, message));
       case "custom":
@@ -326,6 +328,15 @@ class SignatureCollector {
       equalBytes(finality.blockHash, manifest.blockHash) &&
       equalBytes(finality.liveHash, manifestDigest(this.chain, manifest));
     if (!matches) return reject("CERTIFICATE_MISMATCH", { height: manifest.height });
+    return this.setChanges(knownEpoch, changes, finality);
+  }
+
+  /** The last validator set must have signed `finality`, if it is given. */
+  private setChanges(
+    knownEpoch: Epoch,
+    changes: MessageOf<"setChanges">["changes"],
+    finality?: FinalityCertificate,
+  ): Failure {
     let committee = this.committeeOf(knownEpoch);
     if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch: knownEpoch });
     for (const change of changes) {
@@ -336,7 +347,7 @@ class SignatureCollector {
         return reject("CERTIFICATE_MISMATCH", { epoch });
       committee = new Committee(Epoch.of(epoch + 1), change.validators);
     }
-    return this.laterFinality(committee, finality);
+    return finality && this.laterFinality(committee, finality);
   }
 
   private laterFinality(known: Committee, finality: FinalityCertificate): Failure {

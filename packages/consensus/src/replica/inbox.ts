@@ -156,6 +156,9 @@ export class Inbox {
       case "snapshot":
         snapshotFetch.onSnapshot(from, message);
         break;
+      case "setChanges":
+        snapshotFetch.onSetChanges(message);
+        break;
       case "getChunks":
         server.onGetChunks(from, message);
         break;

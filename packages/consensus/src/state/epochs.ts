@@ -2,6 +2,7 @@ import { equalBytes } from "@touchmark/core";
 import { Lane } from "../lanes/lane.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import {
+  EPOCH_ENDS_MAX,
   type FinalityCertificate,
   RECENT_ENDS_MAX,
   SET_CHANGES_MAX,
@@ -38,7 +39,7 @@ export class Epochs {
   /** Y-1: the stored epoch ends, followed by the later changes that came with a snapshot. */
   knownWith(changes: readonly SetChange[]): readonly SetChange[] {
     const last = this.ends[this.ends.length - 1]?.finality.epoch ?? -1;
-    return [...this.known, ...changes.filter((it) => it.finality.epoch > last)];
+    return [...this.known, ...changes.filter((it) => it.finality.epoch > last)].slice(-EPOCH_ENDS_MAX);
   }
 
   /**
@@ -55,15 +56,13 @@ export class Epochs {
 
   /** Y-1: restores the epoch ends from a checkpoint. */
   restore(ends: readonly SetChange[]): void {
-    let keys = this.context.state.config.genesis.validators;
-    for (const end of ends) {
-      this.record(end, !isSameSet(keys, end.validators));
-      keys = end.validators;
-    }
+    const { genesis } = this.context.state.config;
+    const keysBefore = (i: number) => (ends[i - 1] ?? genesis).validators;
+    this.record(ends.map((it, i) => ({ ...it, changesSet: !isSameSet(keysBefore(i), it.validators) })));
   }
 
-  private record(end: SetChange, changesSet: boolean): void {
-    const ends = [...this.ends, { ...end, changesSet }];
+  private record(added: readonly EpochEnd[]): void {
+    const ends = [...this.ends, ...added];
     const recent = ends.length - RECENT_ENDS_MAX;
     const firstChange = ends.filter((it) => it.changesSet).length - SET_CHANGES_MAX;
     let changes = 0;
@@ -79,7 +78,7 @@ export class Epochs {
     // Y-1: after starting from a checkpoint, the execution result may still be pending.
     if (executed === undefined) return false;
     const keys = executed.nextValidators ?? committee.keys;
-    this.record({ finality, validators: keys }, !isSameSet(committee.keys, keys));
+    this.record([{ finality, validators: keys, changesSet: !isSameSet(committee.keys, keys) }]);
     for (const key of keys) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
     // S-5: only on-chain evidence stops a lane from counting. Local evidence differs between replicas.
     for (const key of executed.suspended) {

@@ -1,4 +1,4 @@
-import type { Digest, Height, Nanos, Txid, View } from "@touchmark/core";
+import type { Digest, Epoch, Height, Nanos, Txid, View } from "@touchmark/core";
 import type {
   ArchivedBlock,
   Block,
@@ -101,6 +101,8 @@ export type Effect =
   | { readonly kind: "release"; readonly txids: readonly Txid[] }
   /** S-1: verification of these bodies timed out, so their timestamps were discarded. */
   | { readonly kind: "dropped"; readonly refs: readonly number[] }
+  /** Y-1: verified set changes lead to these validators. The host verifies messages of that epoch against them. */
+  | { readonly kind: "trust"; readonly epoch: Epoch; readonly validators: readonly ValidatorKey[] }
   /**
    * Y-1: continue from this final height, and deliver nothing at or below it. If the host lacks that state,
    * it fetches one with the certificate's root and makes it durable. It responds with the `executed` input

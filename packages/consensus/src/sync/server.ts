@@ -1,5 +1,10 @@
 import { bytesToKey, Height, Nanos, SECOND } from "@touchmark/core";
-import type { LaneBatch, Message, MessageOf } from "../protocol/messages.ts";
+import {
+  type LaneBatch,
+  type Message,
+  type MessageOf,
+  SET_CHANGES_PER_MESSAGE,
+} from "../protocol/messages.ts";
 import type { Epochs } from "../state/epochs.ts";
 import type { ArchiveRequest, PeerKey } from "../state/io.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
@@ -85,7 +90,7 @@ export class SyncServer {
     return true;
   }
 
-  /** Y-1: sends the newest snapshot, with the validator set changes since the peer's epoch. */
+  /** Y-1: sends the newest snapshot, with the validator set changes since the peer's epoch, or their next page. */
   onGetSnapshot(from: PeerKey, request: MessageOf<"getSnapshot">): void {
     const { state } = this.context;
     const snapshot = this.context.checkpoints.newest;
@@ -98,8 +103,17 @@ export class SyncServer {
     if (known === undefined) return;
     this.snapshotSentAt.set(bytesToKey(from), state.now);
     const { manifest, finality } = snapshot;
-    this.context.checkpoints.fetch(manifest.height);
     const changes = known.filter((it) => it.finality.height < manifest.height);
+    if (changes.length > SET_CHANGES_PER_MESSAGE) {
+      const page = changes.slice(0, SET_CHANGES_PER_MESSAGE);
+      this.send(
+        from,
+        { kind: "setChanges", knownEpoch: request.epoch, changes: page },
+        MESSAGE_BYTES * page.length,
+      );
+      return;
+    }
+    this.context.checkpoints.fetch(manifest.height);
     const bytes = DIGEST_BYTES * manifest.remembered.length + MESSAGE_BYTES * (2 + changes.length);
     this.send(from, { kind: "snapshot", knownEpoch: request.epoch, changes, finality, manifest }, bytes);
   }

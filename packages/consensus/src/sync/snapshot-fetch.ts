@@ -1,5 +1,11 @@
-import { bytesToKey, type Digest, equalBytes, must } from "@touchmark/core";
-import { CHUNKS_PER_REQUEST_MAX, type MessageOf, type SetChange } from "../protocol/messages.ts";
+import { bytesToKey, type Digest, Epoch, equalBytes, must } from "@touchmark/core";
+import {
+  CHUNKS_PER_REQUEST_MAX,
+  type MessageOf,
+  SET_CHANGES_MAX,
+  SET_CHANGES_PER_MESSAGE,
+  type SetChange,
+} from "../protocol/messages.ts";
 import { PackedChunk } from "../protocol/packed-chunk.ts";
 import { chunkDigests, type FinalSnapshot, snapshotOf } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
@@ -63,6 +69,8 @@ export class SnapshotFetch {
   /** The highest final height that any peer has reported. It is unverified, and only triggers requests. */
   private claimed = 0;
   private turn = 0;
+  /** The pages of validator set changes received so far. */
+  private changes: readonly SetChange[] = [];
   private offers: Offers | undefined;
   private download: Download | undefined;
   /** Chunks from an abandoned download. The next snapshot usually shares most of them. */
@@ -103,8 +111,7 @@ export class SnapshotFetch {
 
   private request(peer: PeerKey): void {
     const { state } = this.context;
-    const { epoch } = state.committee;
-    state.out.send(peer, { kind: "getSnapshot", epoch, height: state.delivered.height });
+    state.out.send(peer, { kind: "getSnapshot", epoch: this.knownEpoch, height: state.delivered.height });
   }
 
   private beginRound(): void {
@@ -167,13 +174,31 @@ export class SnapshotFetch {
     return others[this.turn++ % Math.max(others.length, 1)];
   }
 
+  /** The latest epoch whose validators this replica has verified. */
+  private get knownEpoch(): Epoch {
+    const lastEnded = this.changes.at(-1)?.finality.epoch ?? -1;
+    return Epoch.of(Math.max(this.context.state.committee.epoch, lastEnded + 1));
+  }
+
+  onSetChanges({ knownEpoch, changes }: MessageOf<"setChanges">): void {
+    if (this.requestedAt === undefined || this.download !== undefined || knownEpoch !== this.knownEpoch)
+      return;
+    // Only a full page counts, because each page makes the other peers' responses obsolete.
+    const last = changes[SET_CHANGES_PER_MESSAGE - 1];
+    if (last === undefined) return;
+    this.changes = [...this.changes, ...changes].slice(-SET_CHANGES_MAX);
+    this.offers = undefined;
+    this.peersLeft = this.others.length;
+    this.context.state.out.push({ kind: "trust", epoch: this.knownEpoch, validators: last.validators });
+  }
+
   onSnapshot(from: PeerKey, message: MessageOf<"snapshot">): void {
     const { state } = this.context;
     const { height } = message.manifest;
     if (this.requestedAt === undefined || this.download !== undefined || height <= state.delivered.height)
       return;
-    // Y-1: the proof must start from the current committee. Earlier keys may have been compromised.
-    if (message.knownEpoch !== state.committee.epoch) return;
+    // Y-1: the proof must start from the latest known committee. Earlier keys may have been compromised.
+    if (message.knownEpoch !== this.knownEpoch) return;
     // Prefer block sync while it is making progress.
     if (!this.isTooFar(height) && state.now < this.progressAt + STALL_TIMEOUT) return;
     const isFirst = this.offers === undefined;
@@ -263,6 +288,6 @@ export class SnapshotFetch {
     const { finality, manifest, changes } = response;
     const inOrder = digests.map((digest) => must(chunks.get(bytesToKey(digest)), "chunk"));
     const snapshot = snapshotOf(this.context.state.chain, manifest, inOrder);
-    this.done({ snapshot: { ...snapshot, finality }, changes });
+    this.done({ snapshot: { ...snapshot, finality }, changes: [...this.changes, ...changes] });
   }
 }

@@ -22,6 +22,7 @@ import {
 } from "@touchmark/core";
 import {
   cut,
+  EPOCH_ENDS_MAX,
   finalityCertificate,
   laneBatch,
   type Manifest,
@@ -30,8 +31,6 @@ import {
   manifest,
   message,
   prepareCertificate,
-  RECENT_ENDS_MAX,
-  SET_CHANGES_MAX,
   setChange,
 } from "../protocol/messages.ts";
 import { PackedChunk } from "../protocol/packed-chunk.ts";
@@ -60,13 +59,6 @@ const SIGNED_ONCE: ReadonlySet<Message["kind"]> = new Set([
   "viewChange",
   "newView",
 ]);
-
-/**
- * The maximum number of epoch ends (the last certificate of an epoch) in a checkpoint record. A replica
- * stores the RECENT_ENDS_MAX latest ends and up to SET_CHANGES_MAX ends that changed the validator set. A
- * snapshot can add up to SET_CHANGES_MAX more.
- */
-const EPOCH_ENDS_MAX = 2 * SET_CHANGES_MAX + RECENT_ENDS_MAX;
 
 function messageOfKind<M extends Message>(is: (it: Message) => it is M): Schema<M> {
   return refine(message, is);

@@ -392,6 +392,7 @@ export class SmallCluster {
       case "archiveBodies":
         node.archivedBodies.push(...effect.txids);
         break;
+      case "trust":
       case "dropped":
       case "evidence":
         break;

@@ -16,7 +16,7 @@ const DIGESTS = hexes(digests());
 describe("golden vectors", () => {
   test("W-1 the encoding of every message kind matches its vector", () => {
     const kinds = new Set(Object.values(SAMPLES).map((it) => it.kind));
-    expect(kinds.size).toBe(24);
+    expect(kinds.size).toBe(25);
     const encodings = Object.entries(SAMPLES).map(
       ([name, it]) => [name, core.encode(consensus.message, it)] as const,
     );

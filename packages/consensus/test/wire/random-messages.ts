@@ -30,6 +30,7 @@ const KINDS = [
   "chunk",
   "committed",
   "custom",
+  "setChanges",
 ] as const;
 
 export class RandomMessages {
@@ -204,6 +205,8 @@ export class RandomMessages {
         const changes = this.some(0, 128, () => ({ finality: this.finality(), validators: this.keys() }));
         return { kind, knownEpoch: epoch, changes, finality: this.finality(), manifest: this.manifest() };
       }
+      case "setChanges":
+        return { kind, knownEpoch: epoch, changes: [{ finality: this.finality(), validators: this.keys() }] };
       case "getChunks":
         return { kind, height, indexes: this.some(1, 16, () => this.prng.below(60_000)) };
       case "chunk":

@@ -13,7 +13,7 @@ const MUTATIONS = sampleSize({ quick: 10_000, full: 50_000 });
 const KIND_NUMBERS = [
   "batch preprepare prepare commit final viewChange newView complaint evidence",
   "offer getBatches getCut cut getBlock block finality ping pong",
-  "getSnapshot snapshot getChunks chunk committed custom",
+  "getSnapshot snapshot getChunks chunk committed custom setChanges",
 ]
   .join(" ")
   .split(" ");

@@ -212,10 +212,14 @@ export function snapshot(
 }
 
 /** A certificate that signs these keys as the next validator set. */
-export function changeTo(validators: readonly consensus.ValidatorKey[], epoch = EPOCH): consensus.SetChange {
+export function changeTo(
+  validators: readonly consensus.ValidatorKey[],
+  epoch = EPOCH,
+  by: readonly number[] = [0, 1, 3],
+): consensus.SetChange {
   const nextValidatorsHash = consensus.validatorsHash(CHAIN, epoch, validators);
   const body = { ...finalBody(9), epoch, nextValidatorsHash };
-  const signers = signersOf(consensus.finalDigest(CHAIN, body), [0, 1, 3]);
+  const signers = signersOf(consensus.finalDigest(CHAIN, body), by);
   return { finality: { ...body, signers }, validators };
 }
 
@@ -256,4 +260,5 @@ export const SAMPLES: Readonly<Record<string, consensus.Message>> = {
   chunk: { kind: "chunk", height: height(10), index: 5, entries: CHUNK },
   committed: committed(),
   custom: custom(),
+  setChanges: { kind: "setChanges", knownEpoch: EPOCH, changes: [changeTo(KEYS.slice(0, 3))] },
 };

@@ -6,7 +6,6 @@ import {
   type FinalityCertificate,
   isValidatorKey,
   type Params,
-  SET_CHANGES_MAX,
   startingPoint,
   type ValidatorKey,
 } from "@touchmark/consensus";
@@ -55,7 +54,8 @@ const CHUNK_TIMEOUT_MS = 10_000;
 /** Logged by archive nodes, which need every block and so cannot catch up by state sync. */
 const BLOCK_UNAVAILABLE_WARNING =
   "no peer serves the next block; set storage.archive = false to continue from the latest snapshot instead";
-const SNAPSHOT_UNAVAILABLE_WARNING = `no peer serves the next block or a snapshot; if the validators have changed ${SET_CHANGES_MAX} times or more since this height, start from a file with \`touchmark node snapshot import\``;
+const SNAPSHOT_UNAVAILABLE_WARNING =
+  "no peer serves the next block or a snapshot; check the peers, or start from a file with `touchmark node snapshot import`";
 
 export interface NodeOptions {
   /** Replaces the standard replica, to run a consensus fork. Called again on each restart in this process. */

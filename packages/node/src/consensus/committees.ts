@@ -50,6 +50,11 @@ export class CommitteeRegistry {
     return committee;
   }
 
+  /** Y-1: forgets no committee, because this node is still in an earlier epoch. */
+  registerAhead(epoch: Epoch, validators: readonly ValidatorKey[]): void {
+    this.committees.set(epoch, new Committee(epoch, validators));
+  }
+
   private setLaneOwners(keys: readonly ValidatorKey[]): void {
     this.others = keys.filter((key) => !equalBytes(key, this.ownKey));
     this.hasLane = this.others.length < keys.length;

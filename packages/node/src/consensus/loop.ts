@@ -273,6 +273,9 @@ export class ConsensusLoop {
       case "dropped":
         mempool.dropped(effect.refs);
         break;
+      case "trust":
+        this.committees.registerAhead(effect.epoch, effect.validators);
+        break;
       case "adopt":
         this.committees.register(effect.finality.epoch, effect.validators);
         this.whenDurable(() => executor.adopt(effect.finality));
@@ -456,6 +459,7 @@ export function isCostlyToVerify(message: Message): boolean {
     case "newView":
     case "block":
     case "snapshot":
+    case "setChanges":
       return true;
     default:
       return false;
@@ -481,6 +485,7 @@ function epochsOf(message: Message): readonly Epoch[] {
     case "finality":
       return [message.finality.epoch];
     case "snapshot":
+    case "setChanges":
       return [message.knownEpoch];
     case "viewChange":
       return [message.epoch, ...epochOf(message.finality)];

@@ -49,6 +49,8 @@ function readNewKeys(path: string): NewKeys {
 export class ConfiguredPeers implements KeyChangeHandler {
   private readonly options: ConfiguredPeersOptions;
   private newKeys: NewKeys;
+  /** The set after the last full page of changes. A handshake permits one request, so the next dial continues here. */
+  private traced: TrustPoint | undefined;
 
   constructor(options: ConfiguredPeersOptions) {
     this.options = options;
@@ -75,9 +77,15 @@ export class ConfiguredPeers implements KeyChangeHandler {
   ): Promise<void> {
     const peer = this.find(this.newKeys.find((it) => equalBytes(it.key, dialled))?.configured ?? dialled);
     if (peer === undefined || this.all.some((it) => equalBytes(it.key, found))) return;
-    const set = new TrustedSet(this.options.trusted(), NATIVE_CRYPTO);
+    const own = this.options.trusted();
+    const set = new TrustedSet(
+      this.traced && this.traced.epoch > own.epoch ? this.traced : own,
+      NATIVE_CRYPTO,
+    );
     const changes = decode(setChangesResponse, await fetch(set.trusted.epoch));
     if (isRejection(changes) || isRejection(followSetChanges(set, changes.items))) return;
+    if (changes.items.length === SET_CHANGES_PAGE && set.trusted.epoch > (this.traced?.epoch ?? 0))
+      this.traced = set.trusted;
     const isValidator = (key: PeerKey) => set.trusted.validators.some((it) => equalBytes(it, key));
     if (!isValidator(found) || isValidator(dialled)) return;
     const others = this.newKeys.filter((it) => !equalBytes(it.configured, peer.key));

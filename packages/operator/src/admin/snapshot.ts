@@ -81,9 +81,6 @@ export interface ExportedSnapshot {
   readonly height: Height;
 }
 
-/** With the largest validator sets, this many changes still fit in one entry of the file. */
-const FILE_SET_CHANGES_MAX = 8_192;
-
 /** N-113: Exports the latest checkpoint, requesting its state from the node as a peer would (N-46). */
 export async function exportSnapshot(
   home: string,
@@ -123,11 +120,11 @@ export async function exportSnapshot(
 
 /** N-86: All validator set changes since genesis. The importer trusts only the genesis validators. */
 async function setChangesOf(reader: ChainReader, at: string): Promise<readonly SetChange[]> {
-  const changes = await reader.setChanges(Epoch.of(0), FILE_SET_CHANGES_MAX + 1);
+  const changes = await reader.setChanges(Epoch.of(0), SET_CHANGES_MAX + 1);
   if (changes === undefined)
     throw invalidSnapshot(at, "this node does not have the validator set changes since genesis");
-  if (changes.length > FILE_SET_CHANGES_MAX)
-    throw invalidSnapshot(at, `the validator set has changed more than ${FILE_SET_CHANGES_MAX} times`);
+  if (changes.length > SET_CHANGES_MAX)
+    throw invalidSnapshot(at, `the validator set has changed more than ${SET_CHANGES_MAX} times`);
   return changes;
 }
 
@@ -249,7 +246,7 @@ const fileHeader = variant({
     20,
     {
       knownEpoch: Epoch.schema,
-      changes: list(setChange, 0, FILE_SET_CHANGES_MAX),
+      changes: list(setChange, 0, SET_CHANGES_MAX),
       finality: finalityCertificate,
       manifest: manifestSchema,
     },
@@ -346,7 +343,7 @@ export class SnapshotFile implements StateChunks {
     this.changes = changes;
     this.finality = finality;
     this.head = { height: finality.height, root: toStateRoot(finality.stateRoot) };
-    this.checkpoint = { ...snapshot, finality, epochEnds: changes.slice(-SET_CHANGES_MAX), retained: [] };
+    this.checkpoint = { ...snapshot, finality, epochEnds: changes, retained: [] };
   }
 
   static open(start: ChainGenesis, path: string): SnapshotFile {

@@ -10,7 +10,7 @@ import {
   finalDigest,
   isValidatorIndex,
   manifestDigest,
-  SET_CHANGES_MAX,
+  SET_CHANGES_PER_MESSAGE,
   validatorsHash,
 } from "@touchmark/consensus";
 import { byteAt, Epoch, equalBytes, Height, must, secretKeyFromSeed } from "@touchmark/core";
@@ -122,8 +122,8 @@ test("N-113 a snapshot file proves more validator set changes than a peer can, a
   const state = SnapshotFile.open(start, snapshot.file);
   const { height, digest, blockHash, stateRoot } = state.finality;
   const body = { height, digest, blockHash, stateRoot, liveHash: undefined, nextValidatorsHash: undefined };
-  // A WAL checkpoint could not hold this many either. The last validator leaves and returns in turn.
-  const changes = Array.from({ length: 3 * SET_CHANGES_MAX }, (_, i) => {
+  // The last validator leaves and returns in turn.
+  const changes = Array.from({ length: 2 * SET_CHANGES_PER_MESSAGE }, (_, i) => {
     const [epoch, next] = [Epoch.of(i), validators.slice(0, 3 + (i % 2))];
     const end = {
       epoch,

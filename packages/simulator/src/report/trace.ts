@@ -71,6 +71,8 @@ export function messageToText(message: Message): string {
       return `getSnapshot h${message.height}`;
     case "snapshot":
       return `snapshot h${message.manifest.height} with ${message.changes.length} validator set changes`;
+    case "setChanges":
+      return `setChanges from epoch ${message.knownEpoch}`;
     case "getChunks":
       return `getChunks h${message.height} [${message.indexes.join(" ")}]`;
     case "chunk":

@@ -148,6 +148,7 @@ const MESSAGES: Readonly<Record<Message["kind"], true>> = {
   pong: true,
   getSnapshot: true,
   snapshot: true,
+  setChanges: true,
   getChunks: true,
   chunk: true,
   committed: true,

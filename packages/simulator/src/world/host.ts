@@ -268,6 +268,9 @@ export class Host implements Endpoint {
         disk.append(effect.record);
         if (effect.record.kind === "checkpoint") this.checkpoint(effect.record.checkpoint);
         break;
+      case "trust":
+        this.committees.learnSet(effect.epoch, effect.validators);
+        break;
       case "adopt":
         this.committees.learnSet(effect.finality.epoch, effect.validators);
         disk.whenDurable(() => this.adopt(effect.finality));

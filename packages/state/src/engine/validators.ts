@@ -62,6 +62,8 @@ const validatorRecord = tuple({
   formerRecoveryKey: trailing(publicKey),
   /** L-59: the digest of the next ledger secret, which this validator's node holds. */
   nextSecret: trailing(digestSchema),
+  /** G-4: when the validator regains its full allowance of key rotations. */
+  rotationsRefillAt: trailing(Nanos.schema),
 });
 type ValidatorRecord = ValueOf<typeof validatorRecord>;
 export const validators = keyspace(

@@ -1,4 +1,5 @@
-import { DAY, Duration, Height, HOUR, type Id, must, type Nanos, toId } from "@touchmark/core";
+import { DAY, Duration, Height, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
+import { validators } from "../../src/engine/validators.ts";
 import type { SignedBatch } from "../../src/modules/governance/consensus-messages.ts";
 import { type Action, ARBITERS_MAX, arbiterRoster } from "../../src/records/governance.ts";
 import { balances, currencies, type HoldOwner, holds } from "../../src/records/payments.ts";
@@ -313,6 +314,14 @@ const VALIDATORS = casesOf(setup, {
     NOT_YOURS: (it) => rotate(it, "Reg2", "newer", validatorKey("Reg")),
     WRONG_STATUS: (it) => [code(it, "Cy", submit(...conflictingBatches(it))), rotate(it, "Reg", "newer")],
     ALREADY_VALIDATOR: (it) => [rotate(it, "Reg", "newer"), rotate(it, "Reg", "newest")],
+    STILL_WAITING: (it) => {
+      const record = must(it.view.get(validators, validatorKey("Reg")), "a validator");
+      it.plant(validators, validatorKey("Reg"), {
+        ...record,
+        rotationsRefillAt: Nanos.of(it.now + 224n * DAY),
+      });
+      rotate(it, "Reg", "newer");
+    },
     ...keyRefusals((it, newKey) => {
       const op = { kind: "validator.rotate", key: validatorKey("Reg") } as const;
       code(it, "Reg", { ...op, newKey, proof: proofOf(it, "newer", it.id("Reg")) });

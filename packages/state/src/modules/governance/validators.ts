@@ -185,24 +185,35 @@ export const declareValidatorReady = operation({
   },
 });
 
+/** G-4: every new node and every proof file needs all set changes, so one validator must not add them freely. */
+const ROTATION_BURST = 32n;
+const ROTATION_INTERVAL = 7n * DAY;
+
 export const rotateValidatorKey = operation({
   name: "validator.rotate",
   number: 1011,
   fields: { key: publicKey, newKey: publicKey, proof: binary(SIGNATURE_BYTES) },
   who: "The participant that operates the validator",
   description:
-    "Replace an active validator's key without a vote. The new key joins like any new validator and takes over in the epoch after it is ready.",
-  codes: ["ALREADY_VALIDATOR"],
+    "Replace an active validator's key without a vote. The new key joins like any new validator and takes over in the epoch after it is ready. A validator can rotate 32 times in a row, and regains one rotation per week.",
+  codes: ["ALREADY_VALIDATOR", "STILL_WAITING"],
   events: [validatorAdmitted],
   alwaysAllowed: true,
   by: ["key"],
   run(ctx, { key, newKey, proof }) {
-    const { participant, status } = ctx.require(validators, key);
+    const { participant, status, rotationsRefillAt = ctx.now } = ctx.require(validators, key);
     requireActing(ctx, participant);
     // Otherwise a validator suspended for misbehaviour could return without a vote by rotating its key.
     check(status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     if (validatorKeysOf(ctx, participant).length > 1) refuse("ALREADY_VALIDATOR");
+    const refillAt = Nanos.of(
+      (rotationsRefillAt > ctx.now ? rotationsRefillAt : ctx.now) + ROTATION_INTERVAL,
+    );
+    const allowedAt = refillAt - ROTATION_BURST * ROTATION_INTERVAL;
+    if (ctx.now < allowedAt) refuse("STILL_WAITING", { until: Nanos.of(allowedAt) });
     admit(ctx, { participant, key: newKey, proof, replaces: key });
+    // Only the new key records the rotation, so one that never completes costs nothing.
+    ctx.put(validators, newKey, { ...ctx.require(validators, newKey), rotationsRefillAt: refillAt });
   },
 });
 

@@ -289,6 +289,24 @@ describe("rotating", () => {
     expect(recordOf(ledger, keyOf("new"))?.replaces).toBeUndefined();
   });
 
+  test("G-4 attack: after 32 rotations in a row, a validator can rotate only once a week", () => {
+    const ledger = new Ledger();
+    let count = 0;
+    const rotateAgain = () => {
+      const code = codeOf(
+        rotate(ledger, "Reg", `key ${count + 1}`, count === 0 ? undefined : keyOf(`key ${count}`)),
+      );
+      if (code !== "ok") return code;
+      ledger.wait(READY_AFTER);
+      ready(ledger, "Reg", `key ${++count}`);
+      advanceEpoch(ledger);
+      return code;
+    };
+    expect(Array.from({ length: 33 }, rotateAgain).indexOf("STILL_WAITING")).toBe(32);
+    ledger.wait(7n * DAY);
+    expect([rotateAgain(), rotateAgain()]).toEqual(["ok", "STILL_WAITING"]);
+  });
+
   test("G-4 only the validator's participant can rotate, to one new, proven key at a time", () => {
     const ledger = new Ledger();
     expect(codeOf(rotate(ledger, "Ada", "new", validatorKey("Reg")))).toBe("NOT_YOURS");
