@@ -26,13 +26,8 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "participant.close",
   // Disputes.
   "design.contest",
-  "design.resolve",
   "seal.report",
-  "file.rule",
-  "core.rule",
   "warranty.claim",
-  "warranty.rule",
-  "channel.rule",
   "evidence.deposit",
   "evidence.submit",
   // The documents of disputes and recalls.

@@ -24,7 +24,7 @@ import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { addGrant, granted } from "../file-lifecycle/grants.ts";
 import { canArbitrate } from "../identity/arbiters.ts";
-import { isIndependent } from "../identity/guards.ts";
+import { isIndependent, verifiedLegalDigest } from "../identity/guards.ts";
 
 export const drawFields = { case: arbitrationCase, filer: acct, respondent: acct } as const;
 export const bothSides = named("filer", "respondent");
@@ -67,17 +67,31 @@ export interface DrawTerms {
   readonly documents: readonly (readonly [party: Id<"acct">, digest: Digest])[];
 }
 
-/** The eligible arbiters, in an order that depends on the hash of the current block. */
-function eligibleArbiters(ctx: Context, terms: DrawTerms, replaced?: Id<"acct">): readonly Id<"acct">[] {
+/** The conditions on the arbiter of a case. */
+export interface Selection {
+  /** The id of the disputed record. */
+  readonly id: Uint8Array;
+  readonly sides: readonly Id<"acct">[];
+  readonly interested?: readonly Id<"acct">[];
+  readonly replaced?: Id<"acct"> | undefined;
+}
+
+export function selectionOf(terms: DrawTerms, replaced?: Id<"acct">): Selection {
   const { filer, respondent, involved = [], interested = [] } = terms;
+  return { id: terms.case.id, sides: [filer, respondent, ...involved], interested, replaced };
+}
+
+/** The eligible arbiters, in an order that depends on the hash of the current block. */
+export function eligibleArbiters(ctx: Context, selection: Selection): readonly Id<"acct">[] {
+  const { sides, interested = [], replaced } = selection;
   const rankOf = (id: Id<"acct">) =>
-    chainDigest(ctx.chain, "arbiter-draw", concatBytes(ctx.blockHash, terms.case.id, id));
+    chainDigest(ctx.chain, "arbiter-draw", concatBytes(ctx.blockHash, selection.id, id));
   const ranked = (ctx.get(arbiterRoster, SINGLETON_KEY) ?? [])
     .map((id) => ({ id, rank: rankOf(id) }))
     .sort((a, b) => compareBytes(a.rank, b.rank));
   const eligible: Id<"acct">[] = [];
   for (const { id } of ranked) {
-    if (!isSameId(id, replaced) && canArbitrate(ctx, id, [filer, respondent, ...involved])) eligible.push(id);
+    if (!isSameId(id, replaced) && canArbitrate(ctx, id, sides)) eligible.push(id);
     if (eligible.length === CANDIDATES_MAX) break;
   }
   const impartial = eligible.filter((id) => interested.every((it) => isIndependent(ctx, id, it, ctx.now)));
@@ -86,11 +100,22 @@ function eligibleArbiters(ctx: Context, terms: DrawTerms, replaced?: Id<"acct">)
 }
 
 export function hasEligibleArbiter(ctx: Context, terms: DrawTerms, replaced?: Id<"acct">): boolean {
-  return eligibleArbiters(ctx, terms, replaced).length > 0;
+  return eligibleArbiters(ctx, selectionOf(terms, replaced)).length > 0;
 }
 
-export function requireEligibleArbiter(ctx: Context, terms: DrawTerms): void {
-  check(hasEligibleArbiter(ctx, terms), "NOT_INDEPENDENT", {
+/**
+ * AR-1: for a filing with a deadline. It ignores affiliations, because one registrar could record them until the
+ * deadline has passed.
+ */
+export function hasOutsideArbiter(ctx: Context, { filer, respondent }: DrawTerms): boolean {
+  const sides = [filer, respondent].map((it) => verifiedLegalDigest(ctx, it));
+  return (ctx.get(arbiterRoster, SINGLETON_KEY) ?? []).some(
+    (id) => !sides.some((it) => isSameId(it, verifiedLegalDigest(ctx, id))),
+  );
+}
+
+export function requireAnyArbiter(hasArbiter: boolean): void {
+  check(hasArbiter, "NOT_INDEPENDENT", {
     reason: "no arbiter is independent of both sides",
   });
 }
@@ -136,7 +161,8 @@ export function advanceDraw(
   const about = { case: terms.case, filer, respondent };
   const draw = ctx.require(arbiterDraws, terms.case);
   const { candidate, isRejected, replaced } = draw;
-  const others = eligibleArbiters(ctx, terms, replaced).filter((it) => !isSameId(it, candidate));
+  const selection = selectionOf(terms, replaced);
+  const others = eligibleArbiters(ctx, selection).filter((it) => !isSameId(it, candidate));
   // With one eligible arbiter, a rejection could change nothing.
   if (candidate === undefined && others[0] !== undefined && others.length > 1) {
     const until = fromNow(ctx, "drawRejectionTerm");
@@ -145,21 +171,23 @@ export function advanceDraw(
     return { arbiter: undefined, until };
   }
   ctx.remove(arbiterDraws, terms.case);
-  const sides = [filer, respondent, ...(terms.involved ?? [])];
-  const kept = candidate !== undefined && canArbitrate(ctx, candidate, sides) ? candidate : undefined;
+  const kept =
+    candidate !== undefined && canArbitrate(ctx, candidate, selection.sides) ? candidate : undefined;
   // AR-2: a rejected candidate stays if nobody else is eligible, so that a rejection cannot end the case.
   const arbiter = isRejected ? (others[0] ?? kept) : (kept ?? others[0]);
   if (arbiter === undefined) return undefined;
   ctx.emit(appointed, { ...about, arbiter });
-  for (const [party, digest] of terms.documents) shareDocument(ctx, party, digest, arbiter);
+  shareDocuments(ctx, terms.documents, arbiter);
   return { arbiter, until: fromNow(ctx, rulingPeriod) };
 }
 
 /** AR-3: a party cannot know the arbiter when it files a document, so the ledger makes the grant. */
-function shareDocument(ctx: Context, party: Id<"acct">, digest: Digest, arbiter: Id<"acct">): void {
-  const id = ctx.get(fileDigests, { registrant: party, digest });
-  const file = id && ctx.get(files, id);
-  // An attached file is a design or a kit, and may have been sold since the party registered it.
-  if (id !== undefined && file?.plainDigest !== undefined && file.attachedTo === undefined)
-    addGrant(ctx, id, party, arbiter);
+export function shareDocuments(ctx: Context, documents: DrawTerms["documents"], arbiter: Id<"acct">): void {
+  for (const [party, digest] of documents) {
+    const id = ctx.get(fileDigests, { registrant: party, digest });
+    const file = id && ctx.get(files, id);
+    // An attached file is a design or a kit, and may have been sold since the party registered it.
+    if (id !== undefined && file?.plainDigest !== undefined && file.attachedTo === undefined)
+      addGrant(ctx, id, party, arbiter);
+  }
 }

@@ -9,7 +9,7 @@ import {
   must,
   type Nanos,
 } from "@touchmark/core";
-import { includesId, requireActing } from "../../engine/checks.ts";
+import { includesId } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
@@ -26,7 +26,8 @@ import {
 } from "../../records/channels.ts";
 import { choice } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { removeDependent, requireRole } from "../identity/guards.ts";
+import { type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { removeDependent } from "../identity/guards.ts";
 import { credit, moneyFields, payeeOrFund } from "../payments/money.ts";
 import { isUnanimous, requireChannel, requireMember } from "./guards.ts";
 import { poolOf } from "./pool.ts";
@@ -86,6 +87,12 @@ function payPool(ctx: Context, id: Id<"chan">, payouts: ChannelPayouts, basis: (
   ctx.emit(settled, { channel: id, basis });
 }
 
+function disputeOf(ctx: Context, id: Id<"chan">): Dispute {
+  const channel = ctx.require(channels, id);
+  const appoint = (arbiter: Id<"acct">) => ctx.put(channels, id, { ...channel, arbiter });
+  return { id, sides: channel.accounts, arbiter: channel.arbiter, appoint };
+}
+
 export const payoutDue = timer({
   name: "channel.payoutDue",
   number: 2001,
@@ -93,7 +100,8 @@ export const payoutDue = timer({
   description:
     "Pay out a closed channel's pool by the proven balances, or else by net deposits, because nobody has divided it.",
   events: PAYOUT_EVENTS,
-  run(ctx, { channel }) {
+  run(ctx, { channel }): void {
+    if (extendDispute(ctx, payoutDue, { channel }, disputeOf(ctx, channel))) return;
     payPool(ctx, channel, defaultPayouts(ctx, channel), "default");
   },
   postpone(ctx, { channel: id }, by) {
@@ -189,11 +197,11 @@ export const rule = operation({
     "Divide the whole pool of a closed channel among its current and former members. You can rule after the members' time to agree (the `payoutAgreementTerm` parameter), for the period in `rulingTerm`.",
   codes: ["MAIN_CHAIN_ONLY", "PAYOUTS_INVALID", "STILL_WAITING"],
   events: PAYOUT_EVENTS,
+  alwaysAllowed: true,
   by: ["key"],
   run(ctx, { channel: id, payouts }) {
     const channel = requireChannel(ctx, id);
-    requireActing(ctx, channel.arbiter);
-    requireRole(ctx, ctx.acting, "arbiter");
+    requireArbiter(ctx, channel.arbiter);
     // An arbiter that joined the channel later would rule on its own share.
     check(!includesId(channel.accounts, ctx.acting), "NOT_INDEPENDENT");
     const { agreeBy } = requireUnpaid(ctx, channel);

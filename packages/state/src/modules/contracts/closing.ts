@@ -7,7 +7,9 @@ import { postponeUntil } from "../../engine/timers/outages.ts";
 import { type Contract, type ContractOutcome, contracts, rightsOfUse } from "../../records/contracts.ts";
 import { choice } from "../../records/fields.ts";
 import { units } from "../../records/units.ts";
-import { requireUndismissedArbiter } from "../identity/arbiters.ts";
+import { type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { granted } from "../file-lifecycle/grants.ts";
+import { addDependent, removeDependent } from "../identity/guards.ts";
 import { postHold, releaseHold } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { contractEnded } from "../unit-lifecycle/events.ts";
@@ -206,21 +208,37 @@ export const rule = operation({
   objects: contractObject,
   run(ctx, { contract: id, award, feeFrom, isReturned, digest }) {
     const contract = requireContract(ctx, id, "DISPUTED");
-    requireActing(ctx, contract.terms.arbiter);
-    requireUndismissedArbiter(ctx);
+    requireArbiter(ctx, contract.terms.arbiter);
     const max = awardLimit(contract);
     check(award <= max, "AWARD_TOO_HIGH", { max, currency: contract.terms.currency });
     closeContract(ctx, id, { reason: "ruled", award, feeFrom, isReturned, ruling: digest });
   },
 });
 
+function disputeOf(ctx: Context, id: ContractId): Dispute {
+  const contract = ctx.require(contracts, id);
+  const { terms, dispute: opened } = contract;
+  return {
+    id,
+    sides: [terms.provider, terms.customer],
+    arbiter: terms.arbiter,
+    documents: opened?.by && opened.digest ? [[opened.by, opened.digest]] : [],
+    appoint(arbiter) {
+      removeDependent(ctx, terms.arbiter);
+      addDependent(ctx, arbiter);
+      ctx.put(contracts, id, { ...contract, terms: { ...terms, arbiter } });
+    },
+  };
+}
+
 export const rulingTermEnds = timer({
   ...TIMERS.rulingTermEnds,
   number: 1504,
   description:
     "Close a dispute that the arbiter did not decide. A customer that returned the unit with a final reading gets the deposit back. Otherwise the provider receives it, and the cap for every period without readings.",
-  events: CLOSING_EVENTS,
-  run(ctx, { contract: id }) {
+  events: [...CLOSING_EVENTS, granted],
+  run(ctx, { contract: id }): void {
+    if (extendDispute(ctx, rulingTermEnds, { contract: id }, disputeOf(ctx, id))) return;
     const contract = ctx.require(contracts, id);
     const award = accountOf(contract).returnedAt === undefined ? awardLimit(contract) : Amount.of(0);
     // The provider has not agreed that it has the unit, so custody stays where it is.

@@ -37,6 +37,7 @@ import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
+import { type Dispute, drawnDispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -45,7 +46,7 @@ import {
   drawStarted,
   hasEligibleArbiter,
   postponeDraw,
-  requireEligibleArbiter,
+  requireAnyArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
 import {
@@ -55,7 +56,6 @@ import {
   openObject,
   removeDependent,
   requireIndependent,
-  requireRole,
   requireVerified,
 } from "../identity/guards.ts";
 import {
@@ -175,6 +175,15 @@ function leavePeriod(ctx: Context, id: Id<"vers">, { until }: Contest): void {
   ctx.cancelTimer(contestLapses, until, { version: id });
 }
 
+function disputeOf(ctx: Context, id: Id<"vers">): Dispute | undefined {
+  const record = ctx.require(contests, id);
+  // D-8: a first ruling is no default, so an appeal does not wait for an arbiter without end.
+  if (record.ruling !== undefined && record.arbiter === undefined) return undefined;
+  return drawnDispute(ctx, drawTermsOf(ctx, id, record), record.arbiter, (arbiter) =>
+    ctx.put(contests, id, { ...record, arbiter }),
+  );
+}
+
 export const contestLapses = timer({
   name: "design.contestLapses",
   number: 402,
@@ -182,7 +191,8 @@ export const contestLapses = timer({
   description:
     "End the current period of a contest. Draw its arbiter, or apply a ruling that was not appealed. Replace an arbiter that did not decide in time (the `contestTerm` parameter), once. If no arbiter decides an appeal, the first ruling stands. If none decides the contest, the authors receive the withheld royalties and the contester gets the bond back.",
   events: [drawStarted, ...DRAW_EVENTS, contestUpheld, contestDismissed, contestLapsed, royaltiesPaid],
-  run(ctx, { version: id }) {
+  run(ctx, { version: id }): void {
+    if (extendDispute(ctx, contestLapses, { version: id }, disputeOf(ctx, id))) return;
     const record = ctx.require(contests, id);
     const { ruling } = record;
     if (ruling !== undefined && record.appeal === undefined) return applyRuling(ctx, id, record, ruling);
@@ -245,7 +255,7 @@ export const contest = operation({
       appeal: undefined,
     };
     const terms = drawTermsOf(ctx, id, filed);
-    requireEligibleArbiter(ctx, terms);
+    requireAnyArbiter(hasEligibleArbiter(ctx, terms));
     openObject(ctx, contester, ESSENTIAL_OBJECTS);
     const { currency } = version;
     const bond = takeHold(ctx, { payer: contester, currency, amount, owner: { kind: "object", id } });
@@ -273,11 +283,11 @@ export const resolve = operation({
   description:
     "Decide a contest or its appeal before the deadline. A first ruling takes effect after the `appealTerm` parameter, and a ruling on an appeal at once. An upheld contest retires the version, and the contester receives its authorship, the withheld royalties and the bond, but none of its files.",
   events: [contestRuled, contestUpheld, contestDismissed, royaltiesPaid],
+  alwaysAllowed: true,
   objects: (fields) => [fields.version],
   run(ctx, { version: id, upheld, reason }) {
     const record = ctx.require(contests, id);
-    requireActing(ctx, record.arbiter);
-    requireRole(ctx, ctx.acting, "arbiter");
+    requireArbiter(ctx, record.arbiter);
     leavePeriod(ctx, id, record);
     const ruling = { by: ctx.acting, upheld, reason };
     if (record.appeal !== undefined) return applyRuling(ctx, id, record, ruling);

@@ -20,8 +20,8 @@ import {
 import { licences } from "../../records/licences.ts";
 import { currentArbiter, orders } from "../../records/orders.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { requireArbiter } from "../arbitration/disputes.ts";
 import { certificateStatus, ownMachineCertificate } from "../certification/standing.ts";
-import { requireRole } from "../identity/guards.ts";
 
 export const ENTITLEMENT_CODES: readonly RefusalCode[] = [
   "NOT_ENTITLED",
@@ -41,7 +41,7 @@ export function requireEntitled(ctx: Context, file: FileRecord, access: Access):
   check(ctx.via !== "machine" || reason.kind === "licence", "NOT_PERMITTED");
   check(isEntitled(ctx, file, access), "NOT_ENTITLED", { reason: reason.kind });
   if (reason.kind === "licence") requireRestrictionMet(ctx, file, reason, access.recipient);
-  else if (reason.kind !== "owner" && reason.kind !== "grant") requireRole(ctx, ctx.acting, "arbiter");
+  else if (reason.kind !== "owner" && reason.kind !== "grant") requireArbiter(ctx, ctx.acting);
 }
 
 /** F-14: whether the request waits for the owner. That can take days, so its reason may have ended since. */

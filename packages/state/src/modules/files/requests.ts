@@ -36,17 +36,19 @@ import {
 import { acct } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
 import { readersOf } from "../../store/visibility.ts";
+import { type Dispute, drawnDispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
   DRAW_EVENTS,
   type DrawTerms,
   drawStarted,
+  hasOutsideArbiter,
   postponeDraw,
-  requireEligibleArbiter,
+  requireAnyArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
-import { closeObject, openObject, requireRole } from "../identity/guards.ts";
+import { closeObject, openObject } from "../identity/guards.ts";
 import { isSamePrice } from "../materials/module.ts";
 import { HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { awaitsRelease, ENTITLEMENT_CODES, requireEntitled } from "./entitlement.ts";
@@ -76,6 +78,15 @@ const expired = event("file.requestExpired", 1114, about, readers);
 const accepted = event("file.requestAccepted", 1115, about, readers);
 const keyReleased = event("file.keyReleased", 790, about, readers);
 
+function disputeOf(ctx: Context, id: Id<"freq">): Dispute | undefined {
+  const record = ctx.require(fileRequests, id);
+  const { challenge } = record;
+  if (challenge === undefined) return undefined;
+  return drawnDispute(ctx, drawTermsOf(ctx, id, record, challenge.digest), challenge.arbiter, (arbiter) =>
+    ctx.put(fileRequests, id, { ...record, challenge: { ...challenge, arbiter, isExamined: false } }),
+  );
+}
+
 export const requestEnds = timer({
   name: "file.requestEnds",
   number: 1100,
@@ -83,7 +94,8 @@ export const requestEnds = timer({
   description:
     "Draw the arbiter of a challenge, or end a request. If it was not challenged in time, or no arbiter ruled in time, the file's owner receives the access fee. If the owner had to release the key and did not, the fee is refunded.",
   events: [expired, confirmed, refunded, ...DRAW_EVENTS],
-  run(ctx, { request: id }) {
+  run(ctx, { request: id }): void {
+    if (extendDispute(ctx, requestEnds, { request: id }, disputeOf(ctx, id))) return;
     const record = ctx.require(fileRequests, id);
     if (record.status === "OPEN" || record.status === "WAITING") return lapse(ctx, id, record);
     const { challenge } = record;
@@ -305,7 +317,7 @@ export const challenge = operation({
     });
     leaveStatus(ctx, id, record, "PENDING");
     const terms = drawTermsOf(ctx, id, record, digest);
-    requireEligibleArbiter(ctx, terms);
+    requireAnyArbiter(hasOutsideArbiter(ctx, terms));
     const until = startDraw(ctx, terms);
     changeCount(ctx, file, "challenged", 1);
     ctx.setTimer(requestEnds, until, { request: id });
@@ -324,11 +336,11 @@ export const rule = operation({
     "Decide a challenge before its deadline. To uphold it you must first have requested the file, unless it was released only to a certified machine. The requester then gets the fee back and may leave its orders with `order.leave`. Otherwise the file's owner receives the fee.",
   codes: ["NOT_EXAMINED"],
   events: [confirmed, refunded],
+  alwaysAllowed: true,
   objects: (fields) => [fields.request],
   run(ctx, { request: id, upheld, digest }) {
     const record = ctx.require(fileRequests, id);
-    requireActing(ctx, record.challenge?.arbiter);
-    requireRole(ctx, ctx.acting, "arbiter");
+    requireArbiter(ctx, record.challenge?.arbiter);
     leaveStatus(ctx, id, record, "CHALLENGED");
     if (!upheld) return confirm(ctx, id, record, digest);
     // F-6: such a file needs a grant, and an owner must not win by withholding it.

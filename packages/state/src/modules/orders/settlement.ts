@@ -35,6 +35,7 @@ import { lots } from "../../records/materials.ts";
 import {
   currentArbiter,
   type Order,
+  orderDocuments,
   orderId,
   orderOutcomes,
   orders,
@@ -46,11 +47,12 @@ import type { Side } from "../../records/reputation.ts";
 import type { Seal } from "../../records/seals.ts";
 import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { certificateStatus } from "../certification/standing.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
+import { granted } from "../file-lifecycle/grants.ts";
 import { awaitsRelease } from "../files/entitlement.ts";
-import { requireUndismissedArbiter } from "../identity/arbiters.ts";
-import { isIndependent } from "../identity/guards.ts";
+import { addDependent, isIndependent, removeDependent } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
 import { isLicenceFree } from "../licences/module.ts";
 import { fundAccount } from "../payments/money.ts";
@@ -247,13 +249,31 @@ export const dispute = operation({
   },
 });
 
+function disputeOf(ctx: Context, id: Id<"ordr">): Dispute | undefined {
+  const order = ctx.require(orders, id);
+  if (order.dispute?.isBackup !== true) return undefined;
+  const { buyer, maker, inspector, carrier, backupArbiter } = order.terms;
+  return {
+    id,
+    sides: [buyer, maker, inspector, carrier].filter((it) => it !== undefined),
+    arbiter: backupArbiter,
+    documents: (ctx.get(orderDocuments, id) ?? []).map((it) => [it.by, it.digest] as const),
+    appoint(successor) {
+      removeDependent(ctx, backupArbiter);
+      addDependent(ctx, successor);
+      ctx.put(orders, id, { ...order, terms: { ...order.terms, backupArbiter: successor } });
+    },
+  };
+}
+
 export const rulingTermEnds = timer({
   ...TIMERS.rulingTermEnds,
   number: 613,
   description:
     "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays for the units it received, except those that failed inspection or still need one.",
-  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS],
-  run(ctx, { order: id }) {
+  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, granted],
+  run(ctx, { order: id }): void {
+    if (extendDispute(ctx, rulingTermEnds, { order: id }, disputeOf(ctx, id))) return;
     const order = ctx.require(orders, id);
     const { dispute: current } = order;
     if (current !== undefined && !current.isBackup) {
@@ -294,8 +314,7 @@ export const rule = operation({
   run(ctx, { order: id, ruling, digest }) {
     const order = requireOwnOrder(ctx, id, "DISPUTED");
     const by = currentArbiter(order);
-    requireActing(ctx, by);
-    requireUndismissedArbiter(ctx);
+    requireArbiter(ctx, by);
     checkVoidUnits(order, ruling);
     const until = fromNow(ctx, "settlementDelay");
     changeOrder(ctx, id, { ruling: { by, at: ctx.now, ruling }, until, status: "RULED" });

@@ -27,17 +27,19 @@ import { designVersions } from "../../records/designs.ts";
 import { choice } from "../../records/fields.ts";
 import { type CoreDeposit, coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
+import { type Dispute, drawnDispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
   DRAW_EVENTS,
   type DrawTerms,
   drawStarted,
+  hasOutsideArbiter,
   postponeDraw,
-  requireEligibleArbiter,
+  requireAnyArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
-import { closeObject, removeDependent, requireRole } from "../identity/guards.ts";
+import { closeObject, removeDependent } from "../identity/guards.ts";
 import { postHold, releaseHold } from "../payments/money.ts";
 import { DEPOSIT_ENDS } from "../unit-lifecycle/core-deposits.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
@@ -77,13 +79,23 @@ function drawTermsOf(id: Id<"core">, { buyer, seller }: CoreDeposit, digest: Dig
   return { case: { kind: "core", id }, filer: seller, respondent: buyer, documents: [[seller, digest]] };
 }
 
+function disputeOf(ctx: Context, id: Id<"core">): Dispute | undefined {
+  const record = ctx.require(coreDeposits, id);
+  const { dispute } = record;
+  if (dispute === undefined) return undefined;
+  return drawnDispute(ctx, drawTermsOf(id, record, dispute.digest), dispute.arbiter, (arbiter) =>
+    ctx.put(coreDeposits, id, { ...record, dispute: { ...dispute, arbiter } }),
+  );
+}
+
 export const depositEnds = timer({
   ...DEPOSIT_ENDS,
   number: 1410,
   description:
     "Draw the arbiter of a disputed core, or end a core deposit. It goes to the seller if no core was returned. It is refunded if the seller did not dispute the core in time, or no arbiter ruled in time.",
   events: [ended, ...DRAW_EVENTS],
-  run(ctx, { deposit: id }) {
+  run(ctx, { deposit: id }): void {
+    if (extendDispute(ctx, depositEnds, { deposit: id }, disputeOf(ctx, id))) return;
     const record = ctx.require(coreDeposits, id);
     const { dispute, status } = record;
     const isDrawing = dispute !== undefined && dispute.arbiter === undefined;
@@ -176,7 +188,7 @@ export const dispute = operation({
     requireActing(ctx, record.seller);
     leaveStatus(ctx, id, record, "RETURNED");
     const terms = drawTermsOf(id, record, digest);
-    requireEligibleArbiter(ctx, terms);
+    requireAnyArbiter(hasOutsideArbiter(ctx, terms));
     const until = startDraw(ctx, terms);
     ctx.put(coreDeposits, id, {
       ...record,
@@ -197,11 +209,11 @@ export const rule = operation({
   description:
     "Decide a dispute about a core before its deadline. If it is upheld, the seller receives the deposit. Otherwise the buyer is refunded. The seller keeps the core in both cases.",
   events: [ended],
+  alwaysAllowed: true,
   objects: (fields) => [fields.deposit],
   run(ctx, { deposit: id, upheld, digest }) {
     const record = ctx.require(coreDeposits, id);
-    requireActing(ctx, record.dispute?.arbiter);
-    requireRole(ctx, ctx.acting, "arbiter");
+    requireArbiter(ctx, record.dispute?.arbiter);
     leaveStatus(ctx, id, record, "DISPUTED");
     endDeposit(ctx, id, upheld ? "FORFEITED" : "REFUNDED", digest);
   },

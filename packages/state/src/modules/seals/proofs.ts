@@ -40,6 +40,8 @@ import { holds } from "../../records/payments.ts";
 import { attestations, type Seal, sealCases, sealId, seals } from "../../records/seals.ts";
 import { type Unit, units } from "../../records/units.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { canArbitrate } from "../identity/arbiters.ts";
 import {
   closeObject,
   ESSENTIAL_OBJECTS,
@@ -389,6 +391,13 @@ function bondRecipient(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct">
   return isIndependent(ctx, owner, by, ctx.now) ? owner : fundAccount(ctx);
 }
 
+function disputeOf(ctx: Context, id: Id<"seal">): Dispute | undefined {
+  const { unit, status } = ctx.require(seals, id);
+  if (status !== "SUSPECT" || unit === undefined) return undefined;
+  const { owner } = holdersOf(ctx, ctx.require(units, unit));
+  return { id, sides: [owner, ctx.require(sealCases, id).by], arbiter: undefined };
+}
+
 export const caseEnds = timer({
   name: "seal.caseEnds",
   number: 901,
@@ -396,7 +405,8 @@ export const caseEnds = timer({
   description:
     "Close a seal report that no arbiter decided in time (the `caseTerm` parameter). The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
   events: [cleared, caseEnded],
-  run(ctx, { seal: id }) {
+  run(ctx, { seal: id }): void {
+    if (extendDispute(ctx, caseEnds, { seal: id }, disputeOf(ctx, id))) return;
     const seal = ctx.require(seals, id);
     const isRetired = seal.status === "RETIRED";
     endCase(ctx, id, isRetired ? "undecided" : "genuine");
@@ -516,7 +526,9 @@ export const clear = operation({
 });
 
 function requireRosterArbiter(ctx: Context): void {
-  requireRole(ctx, ctx.acting, "arbiter");
+  requireArbiter(ctx, ctx.acting);
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
-  check(includesId(roster, ctx.acting), "ROLE_MISSING", { role: "arbiter" });
+  check(includesId(roster, ctx.acting) && canArbitrate(ctx, ctx.acting, []), "ROLE_MISSING", {
+    role: "arbiter",
+  });
 }

@@ -27,6 +27,7 @@ import {
   warrantyClaimId,
   warrantyClaims,
 } from "../../records/warranties.ts";
+import { type Dispute, drawnDispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -34,12 +35,13 @@ import {
   type DrawTerms,
   drawStarted,
   hasEligibleArbiter,
+  hasOutsideArbiter,
   postponeDraw,
-  requireEligibleArbiter,
+  requireAnyArbiter,
   startDraw,
 } from "../arbitration/draws.ts";
 import { canArbitrate } from "../identity/arbiters.ts";
-import { closeObject, ESSENTIAL_OBJECTS, openObject, requireRole } from "../identity/guards.ts";
+import { closeObject, ESSENTIAL_OBJECTS, openObject } from "../identity/guards.ts";
 import { payPrice } from "../materials/module.ts";
 import { DEBIT_CODES, HOLDING_CODES, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
@@ -60,6 +62,15 @@ function about(id: Id<"wclm">, { unit, claimant, warrantor }: WarrantyClaim) {
   return { unit, claim: id, claimant, warrantor };
 }
 
+function disputeOf(ctx: Context, id: Id<"wclm">): Dispute | undefined {
+  const record = ctx.require(warrantyClaims, id);
+  const [current, backup] = record.arbiters;
+  if (record.status !== "DISPUTED" || backup !== undefined) return undefined;
+  return drawnDispute(ctx, drawTermsOf(id, record), current, (arbiter) =>
+    ctx.put(warrantyClaims, id, { ...record, arbiters: [arbiter] }),
+  );
+}
+
 const claimEnds = timer({
   name: "warranty.claimEnds",
   number: 1450,
@@ -67,7 +78,8 @@ const claimEnds = timer({
   description:
     "Record an unanswered claim as unhonoured, or let an undisputed answer stand. Draw the arbiter of a dispute that has none. A dispute without a ruling passes to the backup arbiter, and then ends undecided. All stakes are returned.",
   events: [claimEnded, claimReassigned, drawStarted, ...DRAW_EVENTS],
-  run(ctx, { claim: id }) {
+  run(ctx, { claim: id }): void {
+    if (extendDispute(ctx, claimEnds, { claim: id }, disputeOf(ctx, id))) return;
     const record = ctx.require(warrantyClaims, id);
     if (record.status === "OPEN") endClaim(ctx, id, record, "UNHONOURED");
     else if (record.status === "ANSWERED") endClaim(ctx, id, record, outcomeOfAnswer(record));
@@ -290,7 +302,7 @@ const dispute = operation({
     const [arbiter] = arbiters;
     const terms = drawTermsOf(id, record);
     const isDrawn = arbiter === undefined;
-    if (isDrawn) requireEligibleArbiter(ctx, terms);
+    if (isDrawn) requireAnyArbiter(hasOutsideArbiter(ctx, terms));
     const until = isDrawn ? startDraw(ctx, terms) : fromNow(ctx, "rulingTerm");
     const disputed = { arbiters, drawsBackup: isDrawn, claimantStake: stakeFee(ctx, id, record) };
     enterStatus(ctx, id, { ...record, ...disputed, status: "DISPUTED" }, until);
@@ -306,11 +318,11 @@ const rule = operation({
   description:
     "Decide a disputed claim. If it is upheld, the warranty is recorded as unhonoured and the warrantor pays your fee. Otherwise the answer stands and the claimant pays it.",
   events: [claimEnded],
+  alwaysAllowed: true,
   objects: (fields) => [fields.claim],
   run(ctx, { claim: id, upheld, digest }) {
     const record = ctx.require(warrantyClaims, id);
-    requireActing(ctx, record.arbiters[0]);
-    requireRole(ctx, ctx.acting, "arbiter");
+    requireArbiter(ctx, record.arbiters[0]);
     leaveStatus(ctx, id, record, "DISPUTED");
     endClaim(ctx, id, record, upheld ? "UNHONOURED" : outcomeOfAnswer(record), {
       arbiter: ctx.acting,

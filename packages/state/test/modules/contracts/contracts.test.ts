@@ -343,7 +343,8 @@ describe("rulings", () => {
     change(it.ledger, "Arb", { roles: [] });
     expect(it.trySend("Arb", ruleOp(id, 500))).toBe("ROLE_MISSING");
     it.passDeadline(id);
-    expectClosed(id, "undecided", "Cy");
+    it.mustSend("Backup", ruleOp(id, 500));
+    expectClosed(id, "ruled", "Mia");
   });
 
   test("SC-10 attack: an arbiter cannot award the customer's unused funds", () => {

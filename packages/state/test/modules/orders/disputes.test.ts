@@ -44,15 +44,15 @@ describe("rulings", () => {
     expect(fixture.codeAt(untilOf(fixture, order) + 1n, "Backup", ruleOp(order))).toBe("ok");
   });
 
-  test("A-7 a dispute whose arbiters are both dismissed ends by itself and releases the escrow", () => {
+  test("A-7, AR-5 the order settles if the successor of a dismissed backup does not rule either", () => {
     const fixture = new OrderFixture();
     const order = fixture.disputed();
-    for (const name of ["Arb", "Backup"])
-      plantAccount(fixture.ledger, fixture.ledger.id(name), { roles: [] });
-    for (let term = 0; term < 2; term++)
+    plantAccount(fixture.ledger, fixture.ledger.id("Backup"), { roles: [] });
+    for (let term = 0; term < 3; term++)
       fixture.ledger.wait(untilOf(fixture, order) + 1n - fixture.ledger.now);
     expect(fixture.order(order).status).toBe("SETTLED");
     expect(fixture.held("Cy", "Mia")).toEqual([0, 0]);
+    fixture.expectInvariants();
   });
 
   test("A-7 neither a registrar's suspension nor the expiry of its role takes a dispute from its arbiter", () => {

@@ -1,0 +1,126 @@
+import { DAY } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import type { Named } from "../../../src/engine/registry.ts";
+import { PAY_IN_FULL } from "../../../src/modules/orders/settlement.ts";
+import { plantAccount } from "../../support/accounts.ts";
+import { codeOf, type Ledger } from "../../support/ledger.ts";
+import { digestOf } from "../../support/parties.ts";
+import { participantOf } from "../certification/world.ts";
+import { MainFixture } from "../channels/channel-fixture.ts";
+import { ContractFixture, ruleOp } from "../contracts/contract-fixture.ts";
+import { FileFixture } from "../files/file-fixture.ts";
+import { sendOk } from "../identity/world.ts";
+import { OrderFixture } from "../orders/order-fixture.ts";
+import { LaterLifeFixture } from "../remanufacture/later-life-fixture.ts";
+import { clearOp, SealFixture } from "../seals/seal-fixture.ts";
+
+const digest = digestOf("reasons");
+const ARBITERS = ["Arb", "Backup"];
+const RULING_TERM = 14n * DAY;
+
+/** Each dispute waits for the ruling of the last arbiter that it would get. */
+const DISPUTES: Readonly<Record<string, () => readonly [ledger: Ledger, arbiter: string, ruling: Named]>> = {
+  order() {
+    const it = new OrderFixture();
+    const order = it.disputed();
+    it.ledger.wait(RULING_TERM);
+    return [it.ledger, "Backup", { kind: "order.rule", order, ruling: PAY_IN_FULL, digest }];
+  },
+  contract() {
+    const it = new ContractFixture();
+    return [it.ledger, "Arb", ruleOp(it.disputed(), 500)];
+  },
+  core() {
+    const it = new LaterLifeFixture();
+    const [deposit, arbiter] = it.disputedCore();
+    return [it.ledger, arbiter, { kind: "core.rule", deposit, upheld: true, digest }];
+  },
+  warranty() {
+    const it = new LaterLifeFixture();
+    const claim = it.disputedClaim();
+    it.ledger.wait(RULING_TERM);
+    return [it.ledger, "Backup", { kind: "warranty.rule", claim, upheld: true, digest }];
+  },
+  file() {
+    const it = new FileFixture();
+    const { request, arbiter } = it.challenge();
+    return [it.ledger, arbiter, { kind: "file.rule", request, upheld: false, digest }];
+  },
+  design() {
+    const it = new FileFixture();
+    const version = it.subject.id;
+    it.contest(version);
+    it.ledger.wait(30n * DAY);
+    return [it.ledger, it.awaitArbiter(version), it.resolveOp(version, true)];
+  },
+  seal() {
+    const it = new SealFixture();
+    return [it.ledger, "Arb", clearOp(it.suspect(), false)];
+  },
+  channel() {
+    const it = new MainFixture();
+    it.closeFunded().ledger.wait(14n * DAY);
+    return [it.ledger, "Arb", it.divideOp("channel.rule", { Mia: 90 })];
+  },
+};
+
+function sendForArbiters(ledger: Ledger, kind: "participant.suspend" | "participant.reinstate"): void {
+  for (const name of ARBITERS) {
+    plantAccount(ledger, ledger.id(name), { registrar: ledger.id("Reg") });
+    sendOk(ledger, "Reg", { kind, participant: ledger.id(name) });
+  }
+}
+
+function send(ledger: Ledger, by: string, op: Named): string {
+  return codeOf(ledger.sendAny({ by, ops: [op] }));
+}
+
+describe.each(Object.entries(DISPUTES))("%s disputes", (_, open) => {
+  test("AR-4 attack: a registrar's suspension stops no ruling, and uses none of the time for it", () => {
+    const [ledger, arbiter, ruling] = open();
+    ledger.wait(10n * DAY);
+    sendForArbiters(ledger, "participant.suspend");
+    ledger.wait(25n * DAY);
+    expect(send(ledger, arbiter, ruling)).toBe("ok");
+  });
+
+  test("AR-5 a dispute whose arbiters are dismissed waits, until another arbiter can take it over", () => {
+    const [ledger, arbiter, ruling] = open();
+    const other = arbiter === "Arb" ? "Backup" : "Arb";
+    const { roles } = participantOf(ledger, other);
+    for (const name of ARBITERS) plantAccount(ledger, ledger.id(name), { roles: [] });
+    expect(send(ledger, arbiter, ruling)).toBe("ROLE_MISSING");
+    ledger.wait(50n * DAY);
+    plantAccount(ledger, ledger.id(other), { roles });
+    // Any arbiter can rule on a seal at once.
+    if (ruling.kind !== "seal.clear") ledger.wait(RULING_TERM);
+    expect(send(ledger, other, ruling)).toBe("ok");
+  });
+});
+
+test("AR-5 attack: after a reinstatement just before the deadline, the arbiter still gets a whole period", () => {
+  const it = new LaterLifeFixture();
+  const [deposit] = it.disputedCore();
+  sendForArbiters(it.ledger, "participant.suspend");
+  it.ledger.wait(RULING_TERM - DAY);
+  sendForArbiters(it.ledger, "participant.reinstate");
+  it.ledger.wait(RULING_TERM);
+  expect(it.coreDeposit(deposit).status).toBe("DISPUTED");
+  it.ledger.wait(3n * RULING_TERM);
+  expect(it.coreDeposit(deposit).status).toBe("REFUNDED");
+});
+
+test("AR-1, AR-5 attack: a registrar that affiliates every arbiter with a side neither blocks nor ends a dispute", () => {
+  const it = new LaterLifeFixture();
+  const [{ ledger }, deposit] = [it, it.returned()];
+  for (const name of ARBITERS)
+    sendOk(ledger, "Reg", {
+      kind: "participant.affiliate",
+      participant: ledger.id(name),
+      other: ledger.id("Cy"),
+      consent: undefined,
+    });
+  expect(send(ledger, "Mia", { kind: "core.dispute", deposit, digest })).toBe("ok");
+  ledger.wait(50n * DAY);
+  expect(it.coreDeposit(deposit).status).toBe("DISPUTED");
+});
