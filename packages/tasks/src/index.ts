@@ -68,3 +68,4 @@ export {
   task,
   tasksIn,
 } from "./runtime/task.ts";
+export { requireAcceptedTerms, summaryLines } from "./runtime/terms.ts";

@@ -109,6 +109,47 @@ test("a supplier goes from a part to a received shipment with its own references
   await expectRead(`/v1/parts?limit=1&cursor=${next}`, { items: [{ partNumber: "WIRE" }] });
 });
 
+/** Adds the digest of the terms that a dry run shows now. */
+async function withTerms(task: string, input: object) {
+  const { body } = await max.post(`/v1/tasks/${task}?dryRun=true`, input);
+  expect(body.status, JSON.stringify(body)).toBe("dry_run");
+  return { ...input, acceptTerms: body.terms };
+}
+
+test("attack: a proposal that replaces the one that the caller saw is not accepted", async () => {
+  await max.task("part/create", { number: "AXLE" });
+  await max.task("part/share", { parts: ["AXLE"], with: "mia" });
+  const lines = [{ part: "AXLE", quantity: "1", price: "60" }];
+  const order = { reference: "T1", supplier: "mia", payment: "receipt", lines };
+  const { purchase } = await max.task("purchase/create", order);
+  const propose = async (price: number) => {
+    await devnet.run(`purchase change ${purchase} --line "line 1=1 at ${price}" --as mia`);
+    return await withTerms("purchase/accept-change", { purchase });
+  };
+  const seen = await propose(65);
+  await propose(300);
+  expect((await post("purchase/accept-change", seen)).body.code).toBe("TERMS_CHANGED");
+  expect((await post("purchase/accept-change", { purchase })).body.code).toBe("TERMS_REQUIRED");
+  expect((await post("purchase/accept-change", await propose(4_750))).body.status).toBe("awaiting_approval");
+  await max.task("purchase/accept-change", await propose(65));
+  expect(Number((await max.get(`/v1/records/purchases/${purchase}`)).body.record.lines[0].price)).toBe(65);
+});
+
+test("attack: with --yes, a lot is not bought at a price that has changed since the dry run", async () => {
+  const { lot } = await devnet.json("production lot create ABS 25kg --as sue");
+  const accept = `production lot accept ${lot} --yes --as mia`;
+  const offer = async (price: number) => {
+    await devnet.run(`production lot transfer ${lot} --to mia --price ${price} --as sue`);
+    return (await devnet.json(`${accept} --dry-run`))["terms"];
+  };
+  const seen = await offer(1);
+  await devnet.run(`production lot cancel-transfer ${lot} --as sue`);
+  const current = await offer(90);
+  expect(await devnet.failure(accept)).toContain("TERMS_REQUIRED");
+  expect(await devnet.failure(`${accept} --accept-terms ${seen}`)).toContain("TERMS_CHANGED");
+  await devnet.run(`${accept} --accept-terms ${current}`);
+});
+
 test("a design is found in the catalogue and ordered", async () => {
   await devnet.run(
     `design create ${scratchFile("knob.stl", stl("knob"))} --title Knob --policy open --price 2.50 --as ada`,
@@ -125,7 +166,10 @@ test("a design is found in the catalogue and ordered", async () => {
   await devnet.run("shop card set --town Munich --country DE --shipping DE=4.90:2d --tax 0% --as mia");
   await expectRead("/v1/records/rate-cards", { items: [{}] });
   const address = { name: "Max", street: "Torstr. 1", town: "Berlin", country: "DE" };
-  const bought = await max.task("shop/buy", { version: items[0].version, ...address });
+  const bought = await max.task(
+    "shop/buy",
+    await withTerms("shop/buy", { version: items[0].version, ...address }),
+  );
   const mia = await devnet.actors.as("mia");
   const { id } = await eventually(() => resolve(mia, orders, bought.order));
   expect(await readAddress(mia, id)).toMatchObject({ status: "withheld", town: "Berlin" });

@@ -8,16 +8,22 @@ import { type Output, objectOf } from "../terminal/output.ts";
 export const DRY_RUN_FLAG = ["--dry-run", "Check the first transaction, and sign nothing"] as const;
 
 /** Throws the refusal, if there is one. */
-export function reportDryRun(out: Output, isJson: boolean, { ops, preview, refusal }: DryRunStop): void {
+export function reportDryRun(
+  out: Output,
+  isJson: boolean,
+  { ops, preview, refusal }: DryRunStop,
+  terms?: string,
+): void {
   const operations = ops.map((it) => objectOf(toJson(registry.operationSchema, it)));
   const events = preview.kind === "ok" ? preview.events.map((it) => it.kind) : undefined;
   const reason = preview.kind === "unknown" ? preview.reason : undefined;
-  if (isJson) out.record({ dryRun: preview.kind, reason, operations, events });
+  if (isJson) out.record({ dryRun: preview.kind, reason, operations, events, terms });
   else
     for (const { kind, ...fields } of operations) {
       out.note(`Operation ${kind}`);
       out.details(fields);
     }
+  if (terms !== undefined) out.note(`To accept these terms with --yes, add --accept-terms ${terms}`);
   if (refusal !== undefined) throw refusal;
   out.note(
     events === undefined

@@ -16,6 +16,7 @@ import {
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
 import {
+  requireAcceptedTerms,
   resolveParticipant,
   type Summary,
   TaskClient,
@@ -36,6 +37,7 @@ export interface SigningFlags extends ChipFlags {
   readonly for?: string;
   readonly once?: string;
   readonly yes?: boolean;
+  readonly acceptTerms?: string;
 }
 
 export interface CommandResult {
@@ -61,6 +63,8 @@ type Chains = Map<string | undefined, Invocation>;
 export class Invocation {
   readonly session: Session;
   readonly client: TaskClient;
+  /** The digest of the other party's terms in the latest summary that had any. */
+  terms: string | undefined;
   private readonly flags: SigningFlags;
   private readonly progress: ProgressLine;
   private readonly spoolDirectory: string;
@@ -263,7 +267,11 @@ export class Invocation {
   private async confirm(summary: Summary): Promise<boolean> {
     const { io, isJson, isDryRun } = this.session;
     this.progress.clear();
-    const isAsked = this.flags.yes !== true && !isDryRun;
+    const { yes, acceptTerms } = this.flags;
+    if (acceptTerms !== undefined || (yes === true && !isDryRun))
+      requireAcceptedTerms(summary, acceptTerms, "--accept-terms");
+    this.terms = summary.terms ?? this.terms;
+    const isAsked = yes !== true && !isDryRun;
     // The question goes to standard error, so its summary must too, in case standard output is redirected.
     if (!isJson) (isAsked ? io.err : io.out)(formatSummary(io, summary));
     else if (isAsked || isDryRun) io.err(`${JSON.stringify({ summary })}\n`);
@@ -273,7 +281,7 @@ export class Invocation {
       "CONFIRMATION_REQUIRED",
       EXIT.usage,
       "there is no terminal to confirm on",
-      "Check the summary, then repeat the command with --yes.",
+      `Check the summary, then repeat the command with --yes${summary.terms ? ` --accept-terms ${summary.terms}` : ""}.`,
     );
   }
 }

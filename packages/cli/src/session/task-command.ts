@@ -23,7 +23,8 @@ import type { SessionOf } from "./session.ts";
 import { commandOf, flagOf } from "./suggestions.ts";
 import { ONCE_FLAG } from "./transaction-flags.ts";
 
-const WRITE_FLAGS: readonly Flag[] = [KEY_FLAG, FOR_FLAG, YES_FLAG, ONCE_FLAG, DRY_RUN_FLAG];
+const TERMS_FLAG: Flag = ["--accept-terms <digest>", "Accept only the terms that --dry-run showed"];
+const WRITE_FLAGS: readonly Flag[] = [KEY_FLAG, FOR_FLAG, YES_FLAG, TERMS_FLAG, ONCE_FLAG, DRY_RUN_FLAG];
 
 function helpOf({ kind: { control }, options }: AnyField): string {
   const { label, hint = label, defaultText, isList, isPositional } = options;
@@ -130,7 +131,7 @@ export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSt
       try {
         await (local?.run(cli, entries, added.opts<Flags>(), added) ?? runTask(cli, task, entries));
       } catch (error) {
-        if (error instanceof DryRunStop) return reportDryRun(cli.out, cli.session.isJson, error);
+        if (error instanceof DryRunStop) return reportDryRun(cli.out, cli.session.isJson, error, cli.terms);
         if (!(error instanceof InputError) || error.field === undefined) throw error;
         const flag = flagTextOf(error.field, task.input[error.field]);
         if (flag !== undefined) error.message += ` (${flag})`;

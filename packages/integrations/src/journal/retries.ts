@@ -47,6 +47,8 @@ export function resultOfError(
     error instanceof TransactionError ||
     error instanceof HttpError ||
     code === APPROVAL_ENDED ||
+    code === "TERMS_REQUIRED" ||
+    code === "TERMS_CHANGED" ||
     code === KEY_PENDING;
   if (isRefusal || !hasEffects) return { status: "failed", response: describe(error) };
   // The task may have done all its work, and then read from a node or an index that lags.

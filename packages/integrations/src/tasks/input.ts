@@ -189,10 +189,18 @@ function propertyOf(field: AnyField): Property<Entry | UploadEntry> {
   return { format: formatOf(field), description, isRequired: isRequired && !condition, isList };
 }
 
+/** Every task takes it, because any step can meet another party's terms, such as the access fee of a file. */
+export const ACCEPT_TERMS = "acceptTerms";
+
+const TERMS_PROPERTY: Property<Entry | UploadEntry> = {
+  format: text(TEXT_CHARACTERS_MAX),
+  description: "The `terms` of a dry run. Required if it returns any",
+};
+
 export function inputOf({ name, input }: AnyTask) {
   const entered = Object.entries(input).filter(([, it]) => it.kind.control.kind !== "provided");
-  return object(
-    `${pascalCase(name)}Input`,
-    entered.map(([key, it]) => [key, propertyOf(it)] as const),
-  );
+  return object(`${pascalCase(name)}Input`, [
+    ...entered.map(([key, it]) => [key, propertyOf(it)] as const),
+    [ACCEPT_TERMS, TERMS_PROPERTY] as const,
+  ]);
 }

@@ -8,13 +8,14 @@ import {
   type Entry,
   performTask,
   preview,
+  requireAcceptedTerms,
   type StepToSign,
-  type Summary,
+  summaryLines,
   TaskClient,
   type TaskClientOptions,
 } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
-import { inputOf } from "./input.ts";
+import { ACCEPT_TERMS, inputOf } from "./input.ts";
 import { requireUploadSize, type Uploads } from "./uploads.ts";
 
 /** The only provided field for which the server has a value. It receives a file. */
@@ -115,11 +116,9 @@ async function readFile(stream: AsyncIterable<Uint8Array>): Promise<Uint8Array> 
   return Buffer.concat(chunks);
 }
 
-function linesOf({ title, lines, notes = [] }: Summary): readonly string[] {
-  return [title, ...lines.map((it) => `${it.label}: ${it.value}`), ...notes];
-}
-
 function describeStop({ ops, preview: result, refusal }: DryRunStop) {
+  if (refusal?.code === "APPROVAL_NEEDED")
+    return { message: "An approver must agree. Without dryRun, the server requests that.", isChecked: false };
   if (refusal !== undefined) throw refusal;
   const prediction =
     result.kind === "unknown"
@@ -142,13 +141,19 @@ async function describeUnsigned(client: TaskClient, { ops }: StepToSign) {
 
 /** The response has `unsigned` if the task stopped at a step for the company's key. */
 export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall) {
+  const { [ACCEPT_TERMS]: digests, ...entries } = await entriesOf(uploads, call);
+  const accepted = digests?.find((it) => typeof it === "string");
+  let terms: string | undefined;
   const summary: string[] = [];
   const warnings: string[] = [];
   const client = new TaskClient({
     ...restricted(base),
     onWarning: (it) => warnings.push(it),
     confirm(it) {
-      summary.push(...linesOf(it));
+      if (accepted !== undefined || base.options.dryRun !== true)
+        requireAcceptedTerms(it, accepted, ACCEPT_TERMS);
+      terms = it.terms ?? terms;
+      summary.push(...summaryLines(it));
       return Promise.resolve(true);
     },
   });
@@ -160,14 +165,15 @@ export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall
   const given =
     call.task.input[DESTINATION]?.kind.control.kind === "provided" ? { [DESTINATION]: { save } } : {};
   try {
-    const { report } = await performTask(client, call.task, await entriesOf(uploads, call), given);
+    const { report } = await performTask(client, call.task, entries, given);
     const result: Json = JSON.parse(
       JSON.stringify({ ...report.fields, ...report.json, ...report.table?.json, download }),
     );
     return { message: report.message, result, summary, warnings };
   } catch (error) {
     // A dry run is not in the audit log, so it must not return the operations, which can hold keys of files.
-    if (error instanceof DryRunStop) return { ...describeStop(error), summary, warnings };
+    if (error instanceof DryRunStop)
+      return { ...describeStop(error), ...(terms && { terms }), summary, warnings };
     if (error instanceof SignatureRequired)
       return { ...(await describeUnsigned(client, error.step)), summary, warnings };
     throw error;

@@ -42,8 +42,6 @@ export function taskProblem(error: unknown, input: unknown): HttpError | undefin
   if (!(isInvalidValue || error instanceof InputError || error instanceof TransactionError))
     return toHttpError(error);
   const code = isInvalidValue || error.code === "USAGE" ? INPUT_INVALID : error.code;
-  const advice =
-    code === "APPROVAL_NEEDED" ? "Without dryRun, the server requests the approval." : error.advice;
-  const detail = `${error.message}. ${advice}`.trim();
+  const detail = `${error.message}. ${error.advice}`.trim();
   return new HttpError(STATUSES.get(code) ?? 422, code, detail).about(fieldOf(error, input));
 }

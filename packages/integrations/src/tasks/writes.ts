@@ -63,6 +63,7 @@ const TASK_REQUEST = objectOf(
     message: TEXT,
     result: { ...ANY_OBJECT, description: "The ids of new records, and other results." },
     summary: { ...arrayOf(TEXT), description: "What a person would have been asked to confirm." },
+    terms: { ...TEXT, description: "After a dry run, the digest of the other party's terms in `summary`." },
     warnings: arrayOf(TEXT),
     transactions: arrayOf(TEXT),
     approval: { ...TEXT, description: "The id of the approval for which the task waits." },

@@ -30,6 +30,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { chooseArbiter } from "../trade/arbiters.ts";
 import { describeContractTerms, nextContractTask, unitWarnings } from "./contract-page.ts";
 
@@ -290,6 +291,7 @@ export const acceptContract = task({
       const start =
         reading === undefined ? [] : [`Billing starts at ${reading} ${terms.meter}. Check the unit's meter.`];
       await client.confirm({
+        terms: termsDigest(contract, reading),
         title: `Use ${await unitSerial(client, terms.unit)} from ${await participantName(client, terms.provider)}`,
         lines: [
           await moneyLine(client, "You put in escrow", total, currency),

@@ -17,6 +17,7 @@ import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { designField, isOwner, versionReport } from "./design-fields.ts";
 
 const SHARES_STAY =
@@ -122,6 +123,7 @@ export const acceptDesignSale = task({
           await requireReadableFiles(client, design);
         const contested = (await versionsOf(client, design)).filter((it) => it.record.status === "CONTESTED");
         await client.confirm({
+          terms: termsDigest(design, head, current, price, offeredAt),
           title: `Become the owner of ${title}`,
           lines: [
             {

@@ -30,6 +30,7 @@ import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import {
   type Entitlement,
   type FileRef,
@@ -141,7 +142,8 @@ async function confirmAccess(
       "INSUFFICIENT_FUNDS",
     );
   notes.push("You pay once. If the file is unavailable or wrong, you can ask an arbiter for a refund.");
-  await client.confirm({ title, lines: [{ label: `You pay ${owner} (access fee)`, value }], notes });
+  const lines = [{ label: `You pay ${owner} (access fee)`, value }];
+  await client.confirm({ title, lines, notes, terms: termsDigest(id, fee) });
 }
 
 async function takeLicence(client: TaskClient, run: Run, version: Id<"vers">): Promise<Id<"licn">> {

@@ -17,6 +17,7 @@ import { participantName } from "../records/names.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
 import {
   describeCredit,
@@ -112,6 +113,7 @@ export const acceptAdvance = task({
       await requireFunds(client, amount, currency);
       const name = await participantName(client, maker);
       await client.confirm({
+        terms: termsDigest(input.advance, terms),
         title: `Advance money to ${name} on the order for ${await describeGoods(client, terms)}`,
         lines: [
           await moneyLine(client, "You pay", amount, currency),
@@ -184,6 +186,7 @@ export const consentToChange = task({
         );
       const { lines, notes = [] } = await describeProposal(client, order, proposal);
       await client.confirm({
+        terms: termsDigest(input.advance, proposal),
         title: `Consent to ${proposal.kind} the order for ${await describeGoods(client, order.terms)}`,
         lines,
         notes: [

@@ -22,6 +22,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
 
 /** Nobody else can accept or has lent against the receivable. */
@@ -225,6 +226,7 @@ export const acceptReceivable = task({
         await participantName(client, from),
       ];
       await client.confirm({
+        terms: termsDigest(id, from, terms),
         title: `${repayment === undefined ? "Take over" : "Lend against"} ${seller}'s part of ${await describeInvoice(client, invoice)}`,
         lines: await dealLines(client, { ...terms, currency }, "You pay"),
         notes: [

@@ -2,20 +2,22 @@
 
 import { durationInWords } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
-import type { CoreCharge, Job, Price } from "@touchmark/state";
+import type { Job, Op } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
+import { termsDigest } from "../runtime/terms.ts";
 
-/** Asks the recipient of an offer to agree to its price and its core deposit, if it has either. */
+/** Asks the recipient of an offer to agree to its price and its core deposit, if it has either. Returns `acceptance`. */
 export async function confirmPurchase(
   client: TaskClient,
   goods: string,
   seller: Id<"acct">,
-  price: Price,
-  charge?: CoreCharge,
-): Promise<void> {
-  if (price === undefined && charge === undefined) return;
+  acceptance: Extract<Op, { kind: "lot.accept" | "unit.accept" }>,
+): Promise<Op> {
+  const { price } = acceptance;
+  const charge = acceptance.kind === "unit.accept" ? acceptance.coreCharge : undefined;
+  if (price === undefined && charge === undefined) return acceptance;
   const name = await participantName(client, seller);
   const lines: SummaryLine[] = [];
   for (const [label, it] of [
@@ -26,7 +28,9 @@ export async function confirmPurchase(
   const note =
     charge &&
     `${name} keeps the deposit unless you return a used unit of this design within ${durationInWords(charge.term)}.`;
-  await client.confirm({ title: `Buy ${goods} from ${name}`, lines, ...(note && { notes: [note] }) });
+  const terms = termsDigest(seller, acceptance);
+  await client.confirm({ title: `Buy ${goods} from ${name}`, lines, terms, ...(note && { notes: [note] }) });
+  return acceptance;
 }
 
 /** What a maker owes for units that no order pays for. Empty if that is nothing. */

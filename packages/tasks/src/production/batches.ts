@@ -48,6 +48,7 @@ import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { chooseInstrument } from "./inspections.ts";
 import { ownJobField, requireJob } from "./job-fields.ts";
 import { recordMissingSteps } from "./job-finish.ts";
@@ -97,7 +98,7 @@ async function agreeTerms(client: TaskClient, run: Run, version: Id<"vers">, qty
   const { licence, takesLicence } = await chooseLicence(client, version, { kind: "stock", qty });
   const lines = await dueLines(client, { ...record, fee: Amount.of(0) }, qty);
   const title = `Pay the royalties of ${qty} × ${await versionTitle(client, version)}`;
-  if (lines.length > 0) await client.confirm({ title, lines });
+  if (lines.length > 0) await client.confirm({ title, lines, terms: termsDigest(version, record.price) });
   const terms = { version, licence, maxPerUnit: record.price };
   if (!takesLicence) return terms;
   // The step is new in each attempt. A later attempt finds this licence, unless it has been used up.

@@ -42,6 +42,7 @@ import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { requireOrderFor } from "../trade/order-checks.ts";
 import { unplannedUnits } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
@@ -278,8 +279,8 @@ async function planWithoutOrder(
     kind === "test" ? [] : await dueLines(client, { ...version, fee: kit?.fee ?? Amount.of(0) }, qty);
   const notes = ["The money is held now and paid as units are made. The rest is returned when the job ends."];
   const title = `Make ${qty} × ${await versionTitle(client, id)} for stock`;
-  if (lines.length > 0) await client.confirm({ title, lines, notes });
   const maxPerUnit = Amount.of(version.price + (kit?.fee ?? 0));
+  if (lines.length > 0) await client.confirm({ title, lines, notes, terms: termsDigest(id, maxPerUnit) });
   const purpose =
     kind === "test"
       ? { kind, version: id, licence }

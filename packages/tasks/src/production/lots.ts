@@ -326,8 +326,8 @@ export const acceptLot = task({
     run.submitOnly(async () => {
       const { offer, owner, left } = await client.require(lots, lot);
       for (const it of await checkedWarningLines(client, [idToText("lot", lot)])) client.warn(it);
-      await confirmPurchase(client, await describeLot(client, lot), owner, offer?.price);
-      return op("lot.accept", { lot, quantity: left, price: offer?.price });
+      const acceptance = op("lot.accept", { lot, quantity: left, price: offer?.price });
+      return await confirmPurchase(client, await describeLot(client, lot), owner, acceptance);
     }),
   report: async ({ client, input }) => `You now own ${await describeLot(client, input.lot)}.`,
 });

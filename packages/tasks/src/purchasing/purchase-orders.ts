@@ -17,6 +17,7 @@ import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Viewer } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { describeCredit } from "../trade/order-summary.ts";
 import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
 import { hidePrices, pricedLines, purchaseCurrency } from "./prices.ts";
@@ -262,7 +263,8 @@ export const acceptPurchaseChange = task({
     run.submitOnly(async () => {
       const order = await client.require(purchaseOrders, purchase);
       const lines = await pricedLines(client, order.proposal?.change ?? order, run);
-      await client.confirm(await summaryOf(client, { ...order, title: `Change ${order.reference}`, lines }));
+      const summary = await summaryOf(client, { ...order, title: `Change ${order.reference}`, lines });
+      await client.confirm({ ...summary, terms: termsDigest(purchase, order.revision) });
       return op("purchase.agree", { purchase, revision: order.revision });
     }),
   fixes,

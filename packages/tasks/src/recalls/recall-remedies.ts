@@ -24,6 +24,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { OWN_RECALL } from "./recalls.ts";
 
 export const acknowledgeRecallField = field.flag(
@@ -248,6 +249,7 @@ export const acceptRemedy = task({
       const { recall, remedy } = await chooseRemedy(client, input, serial);
       const notes = [CONSEQUENCES[remedy.kind], "A unit gets one remedy per recall."];
       await client.confirm({
+        terms: termsDigest(recall, input.unit, remedy),
         title: `Accept ${await describeRemedy(client, remedy)} for ${serial}`,
         lines: [],
         notes,

@@ -91,6 +91,8 @@ export interface Summary {
   readonly title: string;
   readonly lines: readonly SummaryLine[];
   readonly notes?: readonly string[];
+  /** From `termsDigest`, if the step accepts terms that another party sets. */
+  readonly terms?: string | undefined;
 }
 
 export interface SummaryLine {
@@ -148,7 +150,7 @@ export interface TaskClientOptions {
   readonly spool?: Spool | undefined;
   /** The default cannot measure STEP files. In Node, `readModelInNode` can. */
   readonly readModel?: ModelReader | undefined;
-  /** Resolves to false to cancel. The default accepts everything. */
+  /** Resolves to false to cancel. The default accepts everything, so a program uses `requireAcceptedTerms`. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
   /**
    * Shows a step before it is signed, and throws to cancel it. It may return another key of the same

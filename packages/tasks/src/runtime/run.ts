@@ -63,10 +63,14 @@ function jsonOf(_: string, value: unknown): unknown {
   return value instanceof Uint8Array ? bytesToHex(value) : value;
 }
 
+/** The SHA-256 of a value's JSON, in hex. */
+export function jsonDigest(value: unknown): string {
+  return bytesToHex(portableHasher.sha256(new TextEncoder().encode(JSON.stringify(value, jsonOf))));
+}
+
 /** A name for a value that is safe to use as a file name. */
 export function storageName(value: unknown): string {
-  const bytes = new TextEncoder().encode(JSON.stringify(value, jsonOf));
-  return bytesToHex(portableHasher.sha256(bytes)).slice(0, NAME_DIGITS);
+  return jsonDigest(value).slice(0, NAME_DIGITS);
 }
 
 export class Run {

@@ -36,6 +36,7 @@ import { findRelated } from "../records/related.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { type AnyTask, suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { chooseArbiters } from "../trade/arbiters.ts";
 
 /** Like the passport's, with participants as names. */
@@ -192,7 +193,11 @@ export const remanufactureUnit = task({
         { label: "You pay a royalty of", value: await client.money(royalty, currency) },
         ...(await warrantyLines(client, warranty)),
       ];
-      await client.confirm({ title: `Remanufacture ${unit.serial}`, lines });
+      await client.confirm({
+        title: `Remanufacture ${unit.serial}`,
+        lines,
+        terms: termsDigest(licence, royalty),
+      });
       const values = results.map(({ code, value }) => ({ code, value }));
       return {
         readers: "public",

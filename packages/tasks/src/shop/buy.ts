@@ -30,6 +30,7 @@ import type { Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDay, moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { orderReport } from "../trade/order-checks.ts";
 import { describeOwnGoods, designGoods, type Goods, type OwnGoods, ownGoods } from "./goods.ts";
 import { type MakerQuote, Market, noQuoteError } from "./market.ts";
@@ -181,7 +182,7 @@ async function chooseQuote(client: TaskClient, input: BuyInput, { part }: Goods)
 
 async function confirmPurchase(
   client: TaskClient,
-  { qty, name, street, postcode, town, country }: BuyInput,
+  { version, qty, name, street, postcode, town, country }: BuyInput,
   { title }: Goods,
   price: MakerQuote,
   notes: readonly string[],
@@ -195,6 +196,7 @@ async function confirmPurchase(
     { label: "You pay now", amount: price.dueNow },
   ];
   await client.confirm({
+    terms: termsDigest(version, price.cardId, card.revision, price.dueNow),
     title: `Order ${qty} × ${title} in ${colour} ${material} from ${maker}`,
     lines: await Promise.all(amounts.map((it) => moneyLine(client, it.label, it.amount, currency))),
     notes: [

@@ -28,6 +28,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import {
   ORDER_ACTIONS,
   type OrderAction,
@@ -110,6 +111,7 @@ async function confirmAcceptance(client: TaskClient, id: Id<"ordr">, order: Purc
   for (const it of warnings) client.warn(it);
   const checkTerm = durationInWords(await client.parameter("fileCheckTerm"));
   await client.confirm({
+    terms: termsDigest(id),
     title: `Make ${await describeGoods(client, terms)} in ${purchase.colour} ${purchase.material}`,
     lines: [
       ...(size === undefined ? [] : [{ label: "Stated size", value: describeSize(size) }]),

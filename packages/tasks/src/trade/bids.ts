@@ -44,6 +44,7 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { rfqBonusNotes } from "./bid-bonus.ts";
 import { dealKitField, dealLicenceField, fabricatorField, OTHER_OPTIONS } from "./deal-fields.ts";
 import { ownFabricators } from "./offers.ts";
@@ -227,6 +228,7 @@ async function confirmBid(
   await checkPrice(client, terms);
   if (isFirst) await requireFunds(client, bond, currency);
   await client.confirmNow({
+    terms: termsDigest(buyer, agreement, rfq.dueAt, dues),
     title: `Bid ${await client.money(unitPrice, currency)} each for ${await describeGoods(client, terms)}`,
     lines: [
       await moneyLine(client, "If you win, the buyer pays", orderTotal(terms), currency),

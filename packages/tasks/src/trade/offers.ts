@@ -21,6 +21,7 @@ import { findMine, findRelated } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import {
   contractField,
   currencyField,
@@ -100,6 +101,7 @@ export const createOffer = task({
       const maxOrders = Math.min(qty, input.maxOrders ?? qty);
       const bonds = firm ? agreement.bond * maxOrders : 0;
       await client.confirm({
+        terms: termsDigest(version, royaltiesAndKitFee(dues)),
         title: `Offer up to ${qty} × ${await versionTitle(client, version)} until ${formatDeadline(until)}`,
         lines: [
           await moneyLine(client, "A buyer of one unit pays", orderTotal(sample), currency),

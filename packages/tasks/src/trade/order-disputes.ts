@@ -31,6 +31,7 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { OTHER_OPTIONS } from "./deal-fields.ts";
 import {
   ORDER_ACTIONS,
@@ -399,7 +400,7 @@ export const proposeOrderChange = task({
         in: ORDER_PROPOSAL_STATUSES[kindOfChange(change)],
       });
       const proposal = proposalOf(client, order, change);
-      await confirmProposal(client, "Propose", order, proposal);
+      await client.confirm(await proposalSummary(client, "Propose", order, proposal));
       return op("order.propose", { order: change.order, proposal });
     }),
   report: ({ input }) => ({
@@ -425,7 +426,7 @@ function proposalOf(client: TaskClient, { terms, ruling }: Order, change: OrderC
   return { kind: "amend", terms: { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } };
 }
 
-async function confirmProposal(client: TaskClient, verb: string, order: Order, proposal: OrderProposal) {
+async function proposalSummary(client: TaskClient, verb: string, order: Order, proposal: OrderProposal) {
   const { terms } = order;
   const held: string[] = [];
   if (proposal.kind === "amend") {
@@ -437,7 +438,7 @@ async function confirmProposal(client: TaskClient, verb: string, order: Order, p
   }
   const title = `${verb} to ${proposal.kind} the order for ${await describeGoods(client, terms)}`;
   const { lines, notes = [] } = await describeProposal(client, order, proposal);
-  await client.confirm({ title, lines, notes: [...held, ...notes] });
+  return { title, lines, notes: [...held, ...notes] };
 }
 
 export async function describeProposal(
@@ -513,7 +514,8 @@ export const approveOrderChange = task({
           "WRONG_STATUS",
           { fix: showOrder(id) },
         );
-      await confirmProposal(client, "Agree", order, proposal);
+      const summary = await proposalSummary(client, "Agree", order, proposal);
+      await client.confirm({ ...summary, terms: termsDigest(id, proposal) });
       return op("order.approve", { order: id, proposal });
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Approved. The change has taken effect."),

@@ -37,6 +37,7 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { checkSubOrder } from "./bills.ts";
 import {
   configurationField,
@@ -125,8 +126,8 @@ export const createOrder = task({
   async execute(client, input, run) {
     const documents = [await hashOptional(input.contract), await hashOptional(input.configuration)];
     const receipt = await run.submitOnly(async () => {
-      const { terms, operation, isFirm } = await draftOrder(client, input);
-      await confirmPlacement(client, terms, isFirm);
+      const { terms, operation, offer, isFirm } = await draftOrder(client, input);
+      await confirmPlacement(client, terms, offer, isFirm);
       return operation;
     });
     const { order } = receipt.event("order.placed");
@@ -167,7 +168,7 @@ async function draftOrder(client: TaskClient, input: OrderInput) {
     isTaken && id !== undefined
       ? op("offer.take", { offer: id, qty, configDigest, parent })
       : op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent, maxDuesPerUnit });
-  return { terms, operation, isFirm: isTaken && offer.firm };
+  return { terms, operation, offer: id, isFirm: isTaken && offer.firm };
 }
 
 export interface OrderPreview {
@@ -261,12 +262,19 @@ async function onlyOffer(client: TaskClient, { version, maker, qty }: OrderInput
   );
 }
 
-async function confirmPlacement(client: TaskClient, terms: Terms, isFirm: boolean): Promise<void> {
+async function confirmPlacement(
+  client: TaskClient,
+  terms: Terms,
+  offer: Id<"offr"> | undefined,
+  isFirm: boolean,
+): Promise<void> {
   const { currency, arbiterFee, unitPrice } = terms;
   const escrow = escrowTotal(terms);
   await requireFunds(client, escrow + arbiterFee, currency);
   const maker = await participantName(client, terms.maker);
   await client.confirm({
+    // Without an offer, the buyer has set the price, which includes the royalties.
+    terms: offer && termsDigest(offer),
     title: `Order ${await describeGoods(client, terms)} from ${maker} at ${await client.money(unitPrice, currency)} each`,
     lines: [
       ...(await buyerLines(client, terms)),
@@ -310,7 +318,7 @@ export const acceptOrder = task({
       await run.submit("accept", async () => {
         const order = await requireOrderFor(client, id, ORDER_ACTIONS.accept);
         const licence = input.licence ?? (await usableLicence(client, id, order.terms, order.terms.qty));
-        await confirmAcceptance(client, order.terms, licence !== undefined);
+        await confirmAcceptance(client, id, order.terms, licence !== undefined);
         return op("order.accept", { order: id, licence });
       });
     return { licence: await licenseOrder(client, run, id, input.licence) };
@@ -321,9 +329,15 @@ export const acceptOrder = task({
     }),
 });
 
-async function confirmAcceptance(client: TaskClient, terms: Terms, hasLicence: boolean): Promise<void> {
+async function confirmAcceptance(
+  client: TaskClient,
+  id: Id<"ordr">,
+  terms: Terms,
+  hasLicence: boolean,
+): Promise<void> {
   const { currency, bond } = terms;
   await client.confirm({
+    terms: termsDigest(id),
     title: `Accept the order for ${await describeGoods(client, terms)} from ${await participantName(client, terms.buyer)}`,
     lines: [
       await moneyLine(client, "The buyer pays", orderTotal(terms), currency),

@@ -25,6 +25,7 @@ import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { checkSubOrder } from "./bills.ts";
 import {
   configurationField,
@@ -347,6 +348,7 @@ export const chooseBid = task({
       const terms = termsOfBid(rfq, bid.record, bid.record.quote);
       const bonus = rfq.bonus === undefined ? 0 : earlyBidBonus(rfq.bonus, bid.record.priorityAt);
       await client.confirm({
+        terms: termsDigest(bid.id, bid.record.quote),
         title: `Order ${await describeGoods(client, terms)} from ${await participantName(client, terms.maker)}`,
         lines: [
           ...(await buyerLines(client, terms)),

@@ -88,8 +88,8 @@ export const acceptUnit = task({
       const acknowledged =
         what === "custody" ? undefined : await acknowledgementFor(client, unit, acknowledgeRecall, retry);
       const goods = what === "both" ? serial : `the ${what} of ${serial}`;
-      await confirmPurchase(client, goods, seller, price, coreCharge);
-      return op("unit.accept", { unit, acknowledged, what, price, coreCharge });
+      const acceptance = op("unit.accept", { unit, acknowledged, what, price, coreCharge });
+      return await confirmPurchase(client, goods, seller, acceptance);
     }),
   report: ({ input, shown }) => ({
     message: `Accepted ${shown.unit}.`,
