@@ -353,6 +353,13 @@ export class RunContext implements Context {
     if (this.actor?.staffRoles !== undefined) this.staffEffects.push({ kind: "unmeasured" });
   }
 
+  countTrade(cost?: Outflow): void {
+    const roles = this.actor?.staffRoles;
+    if (roles === undefined || cost?.amount === 0) return;
+    const effect: StaffEffect = cost === undefined ? { kind: "unmeasured" } : { kind: "outflow", ...cost };
+    this.staffEffects.push(roles.includes("integration") ? { kind: "onlyUnderCap", effect } : effect);
+  }
+
   continueApproved(approval: ApprovalRequest, staffRoles: readonly StaffRole[]): void {
     this.actor = { ...must(this.actor, "the approver"), via: "delegation", staffRoles, approval };
   }

@@ -24,7 +24,7 @@ import {
   staffActions,
   staffLog,
 } from "../records/staff.ts";
-import { rightsOf } from "../store/staff-roles.ts";
+import { DISPOSALS, rightsOf } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import type { Context, Operation } from "./module.ts";
 import { check, refuse } from "./refusal.ts";
@@ -40,6 +40,7 @@ export const STAFF_CHECK: Pick<Operation, "name" | "codes"> = {
 export type StaffEffect =
   | ({ readonly kind: "outflow" } & Outflow)
   | { readonly kind: "unmeasured" }
+  | { readonly kind: "onlyUnderCap"; readonly effect: StaffEffect }
   | { readonly kind: "cap"; readonly cost: Outflow | undefined }
   | { readonly kind: "created"; readonly opIndex: number; readonly id: Uint8Array };
 
@@ -63,14 +64,15 @@ export function finishStaffTransaction(
 ): void {
   const cost = totalOutflow(effects);
   const { requests } = rightsOf(must(staffRoles, "the roles of a staff member"));
-  const isMeasured =
-    !ops.some((op) => requests.includes(op.kind)) && !effects.some((it) => it.kind === "unmeasured");
   for (const cap of effects.filter((it) => it.kind === "cap")) {
-    check(isMeasured, "COST_UNKNOWN");
-    check(isWithin(cost, cap.cost), "COST_ABOVE_CAP", { ...cost });
+    const all = effects.map((it) => (it.kind === "onlyUnderCap" ? it.effect : it));
+    check(isMeasured(ops, all, [...requests, ...DISPOSALS]), "COST_UNKNOWN");
+    const total = totalOutflow(all);
+    check(isWithin(total, cap.cost), "COST_ABOVE_CAP", { ...total });
   }
   if (approval === undefined) {
-    if (!isMeasured || !chargeLimit(ctx, delegate, cost)) refuse("APPROVAL_NEEDED", { ...cost });
+    if (!isMeasured(ops, effects, requests) || !chargeLimit(ctx, delegate, cost))
+      refuse("APPROVAL_NEEDED", { ...cost });
   } else {
     requireAsRequested(registry, approval, ops.slice(1), cost);
     if (!chargeLimit(ctx, delegate, cost)) refuse("APPROVER_LIMIT", { ...cost });
@@ -90,6 +92,14 @@ export function finishStaffTransaction(
   if (last === undefined) return;
   const entry = { ...who, operation: registry.operation(last).number, cost, txid: ctx.cause };
   ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));
+}
+
+function isMeasured(
+  ops: readonly Named[],
+  effects: readonly StaffEffect[],
+  unmeasured: readonly string[],
+): boolean {
+  return !ops.some((op) => unmeasured.includes(op.kind)) && !effects.some((it) => it.kind === "unmeasured");
 }
 
 function addAction(ctx: Context, record: Uint8Array, action: StaffAction): void {

@@ -269,23 +269,31 @@ const DEPARTMENTS = {
   },
 } satisfies Record<string, RoleRights>;
 
+/** I-21: these give away, destroy or promise goods. An integration sends them alone, but never under a cap. */
+export const DISPOSALS: readonly string[] = verbs({
+  part: ["share"],
+  purchase: ["confirm"],
+  lot: ["offer", "lose", "withdraw"],
+  unit: ["offer", "scrap", "retire", "recycle"],
+  recall: ["acceptRemedy"],
+  core: ["return"],
+});
+
 /**
  * A company's own systems decide about its goods and documents, so their server needs no approval for those. It
  * needs one to give away money, a claim to money or a design in a way that no limit measures.
  */
 const INTEGRATION_SENDS = new Set([
   ...Object.values(DEPARTMENTS).flatMap((it) => it.sends),
+  ...DISPOSALS,
   ...verbs({
     pay: ["cap"],
-    part: ["share", "setBill"],
-    purchase: ["confirm", "propose", "agree"],
-    lot: ["offer", "rescind", "lose", "withdraw"],
+    part: ["setBill"],
+    purchase: ["propose", "agree"],
+    lot: ["rescind"],
     unit: [
-      "offer",
       "rescind",
       "remove",
-      "scrap",
-      "retire",
       "flag",
       "unflag",
       "fingerprint",
@@ -293,13 +301,10 @@ const INTEGRATION_SENDS = new Set([
       "regularise",
       "remanufacture",
       "refurbish",
-      "recycle",
     ],
     file: ["grant", "revoke", "accept", "release"],
-    recall: ["acceptRemedy"],
     service: ["record"],
     meter: ["submit", "refresh"],
-    core: ["return"],
     code: ["use"],
     gtin: ["unassignUnit", "unassignLot"],
   }),

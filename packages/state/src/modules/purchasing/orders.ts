@@ -245,6 +245,7 @@ export const propose = operation({
     }
     const after = withChange(ctx, order, change);
     if (equalBytes(by, order.buyer)) commitBuyer(ctx, order, raisedAmount(order, change));
+    else ctx.countTrade();
     if (order.supplier === undefined) {
       ctx.emit(changed, eventOf(id, order));
       putPurchase(ctx, id, after);
@@ -273,7 +274,10 @@ export const agree = operation({
     const after = withChange(ctx, order, change);
     const raised = raisedAmount(order, change);
     if (equalBytes(ctx.acting, order.buyer)) commitBuyer(ctx, order, raised);
-    else if (raised > 0 && order.payment.kind !== "outside") requireNoDefault(ctx, order.buyer);
+    else {
+      ctx.countTrade();
+      if (raised > 0 && order.payment.kind !== "outside") requireNoDefault(ctx, order.buyer);
+    }
     ctx.emit(changed, eventOf(id, order));
     putPurchase(ctx, id, { ...after, revision: revision + 1 });
   },

@@ -10,13 +10,6 @@ import { countLateInterest, issueInvoice, requireNoDefault } from "../invoice-li
 import { payCommitment } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 
-/** PO-2, SH-1: a company's own systems need no approval for trade that moves no money on the ledger. */
-export function isIntegration(ctx: Context): boolean {
-  return (
-    (ctx.delegate && staffOf(ctx, ctx.acting, ctx.delegate, ctx.now))?.roles.includes("integration") === true
-  );
-}
-
 /** PO-2, FI-3: the acting buyer commits to `amount` more. No limit applies when it is paid. */
 export function commitBuyer(
   ctx: Context,
@@ -24,11 +17,9 @@ export function commitBuyer(
   amount: number,
 ): void {
   if (payment.kind === "outside") {
-    if (isIntegration(ctx)) return;
     const isMeasured =
       ctx.get(currencies, currency) !== undefined && lines.every((it) => it.price !== undefined);
-    if (isMeasured) ctx.countOutflow(buyer, currency, amount);
-    else ctx.requireApproval();
+    ctx.countTrade(isMeasured ? { currency, amount: Amount.of(amount) } : undefined);
     return;
   }
   if (payment.kind === "invoice")

@@ -64,7 +64,6 @@ import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import { offerLapsed } from "../unit-lifecycle/events.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
-import { isIntegration } from "./payment.ts";
 
 export const shipmentEventFields = { shipment: shipmentId, sender: acct, receiver: acct } as const;
 export const SHIPMENT_READERS = readersOf(shipments, "shipment");
@@ -148,7 +147,7 @@ function bookDespatch(ctx: Context, { order: id, receiver, items }: Shipment): v
       "LINE_MISMATCH",
       { reason: "the shipment names no order" },
     );
-    if (!isIntegration(ctx)) ctx.requireApproval();
+    ctx.countTrade();
     return;
   }
   let order = requirePurchase(ctx, id, "CONFIRMED");

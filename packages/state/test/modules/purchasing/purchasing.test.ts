@@ -1,5 +1,6 @@
 import { Amount, DAY, SECOND } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
+import type { Op } from "../../../src/modules/all.ts";
 import { invoices, receivables } from "../../../src/records/finance.ts";
 import { usageOf } from "../../../src/records/identity.ts";
 import { batchDetails } from "../../../src/records/materials.ts";
@@ -13,6 +14,7 @@ import { expectMoneyConserved, free } from "../../support/money.ts";
 import { idIn, quantity, REASON } from "../certification/world.ts";
 import { NET_60 } from "../finance/finance-fixture.ts";
 import { Company } from "../identity/staff-world.ts";
+import { later } from "../identity/world.ts";
 import { difference, LOGGED, OUTSIDE, PurchasingFixture } from "./purchasing-fixture.ts";
 
 const INVOICED = { payment: { kind: "invoice", terms: NET_60 } } as const;
@@ -80,6 +82,37 @@ test("PO-2 an integration trades freely outside the ledger, but commits no ledge
   for (const op of [it.createOp(INVOICED), it.createOp({}), highInterest, ...raises])
     expect(cy.code("Ada", op)).toBe("APPROVAL_NEEDED");
   expect(cy.code("Ada", it.createOp({ ...INVOICED, lines: [it.line(2)] }))).toBe("ok");
+});
+
+const CAP = { kind: "pay.cap", cost: { currency: "EUR", amount: Amount.of(1) } } as const;
+
+test("I-21 attack: an order that is paid outside the ledger does not evade a cap", () => {
+  const cy = new Company(it.ledger).hire("Ada", "integration");
+  const codes = [{}, hiddenTerms(), { currency: "USD" }, { lines: [it.line(2)] }].map((terms) =>
+    cy.code("Ada", it.createOp({ ...OUTSIDE, ...terms }), CAP),
+  );
+  expect(codes).toEqual(["COST_ABOVE_CAP", "COST_UNKNOWN", "COST_UNKNOWN", "ok"]);
+});
+
+test("I-21 attack: under a cap, an integration can neither give goods away nor agree to sell them", () => {
+  const cy = new Company(it.ledger).hire("Ada", "integration");
+  const shipment = it.despatched(100, { order: it.confirmed() });
+  expect(cy.code("Ada", it.receiveOp(shipment), CAP)).toBe("ok");
+  const [lot, receiver] = [it.lotsOf(shipment).id, it.ledger.id("Max")];
+  const purchase = it.placed({ supplier: cy.id }, "Mia");
+  const expectOnlyWithoutCap = (op: Op) =>
+    expect([cy.code("Ada", op, CAP), cy.code("Ada", op)], op.kind).toEqual(["COST_UNKNOWN", "ok"]);
+  expectOnlyWithoutCap(it.despatchOp(it.portion(1, lot), { receiver }));
+  expectOnlyWithoutCap({ kind: "purchase.confirm", purchase });
+  expectOnlyWithoutCap(it.proposeOp(purchase));
+  expectOnlyWithoutCap(it.proposed("Mia", purchase));
+  expectOnlyWithoutCap({
+    kind: "lot.offer",
+    lot,
+    to: receiver,
+    price: undefined,
+    until: later(it.ledger, DAY),
+  });
 });
 
 test("PO-2 a raise counts against the approver's limit, from either party and even if the total stays", () => {
