@@ -11,7 +11,8 @@ import {
   RUN_ENTRIES_TABLE,
   RUNNING_PER_KEY_MAX,
 } from "@touchmark/integrations";
-import { TaskClient } from "@touchmark/tasks";
+import { approvalRequests } from "@touchmark/state";
+import { resolve, TaskClient } from "@touchmark/tasks";
 import { storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { signerOf } from "../../../packages/node/test/execution/test-chain.ts";
@@ -243,6 +244,21 @@ test("a request continues on another replica after its approval, and fails after
     expect(await requests.find(ERP, unwanted.id)).toMatchObject({ response: "APPROVAL_ENDED" });
   });
   expect(await paid()).toBe(large + 1);
+});
+
+test("attack: the request of a revoked key can no longer be approved, but that of another key can", async () => {
+  const body = { large: SERVER_LIMIT + 1 };
+  const { keys, replica, paid } = await setUp(body.large);
+  await keys.create("shop", []);
+  const { requests, pay } = await replica();
+  const other = await requests.submit({ name: "shop" }, { idempotencyKey: "k", task: "pay", body }, WAIT_MS);
+  const stolen = await pay("k", body);
+  await keys.revoke(ERP.name);
+  const max = await devnet.actors.as("max");
+  const { id } = await resolve(max, approvalRequests, `${stolen.response}`);
+  await eventually(async () => expect((await max.require(approvalRequests, id)).status).toBe("REJECTED"));
+  await devnet.run(`participant approval approve ${other.response} --as max`);
+  expect(await paid()).toBe(body.large);
 });
 
 test("a key's queue does not delay another key, and sends nothing after the key is revoked", async () => {

@@ -145,7 +145,7 @@ const listCommand = databaseCommand("integrations key list", {
 });
 
 const revokeCommand = databaseCommand("integrations key revoke <name>", {
-  summary: "Revoke an API key and stop its webhooks",
+  summary: "Revoke an API key, and end its webhooks and pending approvals",
   examples: ["integrations key revoke erp --as mia"],
   onAnyReplica: true,
 }).onOpen(async ({ cli, keys }, name: string) => {

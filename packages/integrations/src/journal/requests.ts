@@ -7,6 +7,7 @@ import { type ApiKey, activeKey } from "../server/api-keys.ts";
 import { reasonOf } from "../server/background.ts";
 import type { ServerContext } from "../server/integration.ts";
 import { sharedRunStore } from "../server/run-store.ts";
+import { withdrawAbandonedApprovals } from "./approvals.ts";
 import {
   type AttemptResult,
   LEASE_MS,
@@ -60,6 +61,9 @@ export class Requests {
   static async start(server: Server, handler: RequestHandler): Promise<Requests> {
     const requests = new Requests(server, await RequestStore.open(server.shared), handler);
     server.background("requests", (signal) => requests.dispatch(signal));
+    server.background("approvals", (signal) =>
+      withdrawAbandonedApprovals(server.shared, server.clientWith({ store: undefined, signal })),
+    );
     return requests;
   }
 

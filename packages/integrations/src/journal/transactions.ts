@@ -12,12 +12,16 @@ import {
 import { activeKey, type SpendingLimit } from "../server/api-keys.ts";
 import { HttpError } from "../server/http-error.ts";
 
-/** `outcome` is NULL until it is proven, and `bytes` is NULL afterwards. */
+/**
+ * `outcome` is NULL until it is proven, and `bytes` is NULL afterwards. `open_approvals` lists the transactions whose
+ * request for approval may still be pending.
+ */
 export const TRANSACTIONS_TABLE = `CREATE TABLE IF NOT EXISTS request_transactions (
   txid TEXT PRIMARY KEY, request TEXT NOT NULL, caller TEXT NOT NULL, valid_until_ms BIGINT NOT NULL,
   currency TEXT, amount BIGINT, bytes BYTEA, outcome TEXT);
   CREATE INDEX IF NOT EXISTS request_transactions_request ON request_transactions (request);
-  CREATE INDEX IF NOT EXISTS request_transactions_spent ON request_transactions (caller, currency, valid_until_ms)`;
+  CREATE INDEX IF NOT EXISTS request_transactions_spent ON request_transactions (caller, currency, valid_until_ms);
+  CREATE TABLE IF NOT EXISTS open_approvals (txid TEXT PRIMARY KEY)`;
 
 const ENVELOPE = envelopeSchema(registry);
 
@@ -62,6 +66,8 @@ export async function addTransaction(
   const [txid, validUntilMs] = [bytesToHex(transaction.txid), Number(transaction.validUntil / MILLISECOND)];
   const values = [txid, request, caller, validUntilMs, cost?.currency, cost?.amount, bytes];
   await sql.query("INSERT INTO request_transactions VALUES (?, ?, ?, ?, ?, ?, ?, NULL)", values);
+  if (isOpOf("approval.request", transaction.ops[0]))
+    await sql.query("INSERT INTO open_approvals VALUES (?)", [txid]);
 }
 
 export async function recordOutcome(sql: Sql, { txid, kind, isVerified }: Outcome): Promise<void> {

@@ -4,6 +4,8 @@ import {
   binary,
   boolean,
   compareBytes,
+  DAY,
+  Duration,
   digestSchema,
   ID_BYTES,
   type Id,
@@ -22,6 +24,9 @@ import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct, activeDelegation, participants, publicKey, type Staff } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
+
+/** I-22: how long a request can be approved. */
+export const APPROVAL_TERM: Duration = Duration.of(7n * DAY);
 
 export const EMPLOYERS_MAX = 8;
 

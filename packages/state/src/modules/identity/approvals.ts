@@ -4,12 +4,13 @@
  * or applied to other operations. `engine/staff.ts` compares them.
  */
 
-import { addNanos, DAY, Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { addNanos, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { acct, delegations, participants } from "../../records/identity.ts";
 import {
+  APPROVAL_TERM,
   type ApprovalRequest,
   approvalId,
   approvalRequestFields,
@@ -18,8 +19,6 @@ import {
 } from "../../records/staff.ts";
 import { named } from "../../store/visibility.ts";
 import { requireIndependent } from "./guards.ts";
-
-const APPROVAL_TERM = Duration.of(7n * DAY);
 
 const parties = { approval: approvalId, company: acct, requester: acct } as const;
 const readers = named("company", "requester");
