@@ -59,7 +59,7 @@ function codeOf(result: Promise<unknown>): Promise<string> {
 
 class Device {
   readonly signer: AsyncSigner;
-  private readonly client: TaskClient;
+  readonly client: TaskClient;
 
   constructor(signer: AsyncSigner = signerOf(newKey())) {
     const apis = [new Api({ url: devnet.url, credentials: { signer } })];
@@ -119,6 +119,21 @@ test("a provider that is down at the first sign-in is discovered later", async (
   expect(logged.join()).toContain(`The sign-on provider ${directory.url}/ failed`);
   directory.isDown = false;
   await signIn("Al");
+});
+
+test("attack: an approver cannot approve the request of their own sign-on account", async () => {
+  await devnet.run(
+    "participant staff invite cy --role approver --limit 500 --sign-on-id Cyril --as financier",
+  );
+  await devnet.run("participant staff accept financier --as cy");
+  const approvalOf = async (user: string) => {
+    const { client } = (await signIn(user)).device;
+    const payment = { to: devnet.actors.account("dave"), currency: "EUR", amount: Amount.of(10_100) };
+    const id = await transferMoney(client, payment).catch((error) => error.fix.record);
+    return `participant approval approve ${id} --as cy`;
+  };
+  expect(await devnet.failure(await approvalOf("Cyril"))).toContain("NOT_INDEPENDENT");
+  await devnet.run(await approvalOf("Cora"));
 });
 
 test("a person's devices share one account and limit, and signing out ends only one of them", async () => {

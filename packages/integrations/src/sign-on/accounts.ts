@@ -24,7 +24,7 @@ import {
   staffFields,
 } from "@touchmark/state";
 import { batchesOf, type TaskClient } from "@touchmark/tasks";
-import { SIGN_ON_RENEWAL_MS, type StaffMember, staffMember } from "@touchmark/tasks/identity";
+import { SIGN_ON_RENEWAL_MS, type StaffMember, signOnDigest, staffMember } from "@touchmark/tasks/identity";
 import { HttpError } from "../server/http-error.ts";
 import type { ServerContext } from "../server/integration.ts";
 import type { SignOnSettings } from "./settings.ts";
@@ -126,13 +126,23 @@ export class Accounts {
 
   /** The account gets its limit only after `save`, so a crash or a lost outcome cannot give a person two. */
   async create(
+    signOnId: string,
     terms: StaffTerms,
     { key, until: keyUntil }: Device,
     proof: Uint8Array,
     save: (account: Id<"acct">) => Promise<void>,
   ): Promise<Id<"acct">> {
     const until = this.termEnd();
-    const appoint = op("delegation.appoint", { ...terms, limit: undefined, until, key, proof, keyUntil });
+    const person = await signOnDigest(this.client, signOnId);
+    const appoint = op("delegation.appoint", {
+      ...terms,
+      person,
+      limit: undefined,
+      until,
+      key,
+      proof,
+      keyUntil,
+    });
     const { to } = (await this.submit([appoint])).event("delegation.appointed");
     await save(to);
     if (terms.limit !== undefined) await this.submit([op("delegation.update", { to, ...terms, until })]);

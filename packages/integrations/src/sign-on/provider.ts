@@ -10,6 +10,8 @@ import type { SignOnSettings } from "./settings.ts";
 export interface Identity {
   /** Includes the issuer, so that a user of another provider never gets an existing account. */
   readonly subject: string;
+  /** The `sub` claim alone. */
+  readonly signOnId: string;
   readonly name: string;
   readonly groups: readonly unknown[];
 }
@@ -126,6 +128,7 @@ export class Provider {
         : token;
     return {
       subject: `${issuer} ${claims.sub}`,
+      signOnId: claims.sub,
       name: nameIn(claims),
       groups: [claims[groupsClaim] ?? []].flat(),
     };

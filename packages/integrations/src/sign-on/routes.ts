@@ -39,7 +39,7 @@ async function finish(
   // A provider that sees a code twice revokes the tokens that it issued the first time.
   if ((await store.device(key)) !== undefined)
     throw new HttpError(409, "SIGN_ON_USED", "This sign-in has already been used. Sign in again.");
-  const { subject, name, groups, refreshToken } = await provider.redeem(key, query);
+  const { subject, signOnId, name, groups, refreshToken } = await provider.redeem(key, query);
   const terms = accounts.termsOf(groups);
   if (terms === undefined) {
     log.info(`Refused ${name}, because none of these groups is mapped: ${JSON.stringify(groups)}.`);
@@ -54,7 +54,8 @@ async function finish(
     if (known !== undefined && kept === undefined)
       await accounts.addDevice(known, terms, { key, until }, proof);
     const account =
-      known ?? (await accounts.create(terms, { key, until }, proof, (it) => store.saveAccount(person, it)));
+      known ??
+      (await accounts.create(signOnId, terms, { key, until }, proof, (it) => store.saveAccount(person, it)));
     await store.saveName(account, name);
     await store.addDevice(kept ?? key, person, refreshToken);
     log.info(`${name} (${subject}) signed in as ${idToText("acct", account)}: ${terms.roles.join(", ")}.`);

@@ -409,6 +409,9 @@ export const staffFields = {
 } as const;
 export type StaffTerms = TupleOf<typeof staffFields>;
 
+/** I-22: a digest of the member's id in the company's directory. All accounts of one person have the same. */
+export const personField = { person: trailing(digestSchema) } as const;
+
 /** Identifies one uninterrupted time as an administrator, so that earlier appointees do not return. */
 const term = idSchema("dlgt");
 const staffSchema = tuple({
@@ -419,6 +422,7 @@ const staffSchema = tuple({
   generation: countSchema,
   /** Absent if the company's key made the appointment. */
   appointedBy: optional(tuple({ administrator: acct, term })),
+  ...personField,
 });
 export type Staff = ValueOf<typeof staffSchema>;
 

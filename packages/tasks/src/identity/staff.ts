@@ -5,6 +5,7 @@ import { durationInWords, timeToText } from "@touchmark/client/text";
 import {
   type Amount,
   DAY,
+  type Digest,
   Duration,
   durationToText,
   HOUR,
@@ -12,9 +13,11 @@ import {
   idFromText,
   idToText,
   isRejection,
+  utf8ToBytes,
 } from "@touchmark/core";
 import {
   APPOINTABLE_ROLES,
+  chainDigest,
   managedAccounts,
   STAFF_MAX,
   STAFF_ROLES,
@@ -115,6 +118,26 @@ const memberField = field
   .flag("participant")
   .positional();
 
+const signOnField = field
+  .text(
+    "Sign-on id",
+    "The subject claim of their single sign-on. Needed to approve requests from sign-on accounts",
+  )
+  .optional();
+
+/** I-22: it covers the company, so that it does not link one person's accounts at two companies. */
+export async function signOnDigest(client: TaskClient, signOnId: string): Promise<Digest> {
+  return chainDigest(
+    client.light.chain,
+    "staff-person",
+    Uint8Array.from([...(await client.me()), ...utf8ToBytes(signOnId)]),
+  );
+}
+
+async function personOf(client: TaskClient, { signOnId }: { readonly signOnId: string | undefined }) {
+  return signOnId === undefined ? undefined : await signOnDigest(client, signOnId);
+}
+
 /** For example "500.00 EUR in any 30 days". */
 export async function limitText(
   client: TaskClient,
@@ -186,12 +209,13 @@ export const inviteStaff = task({
   title: "Invite a staff member",
   summary: "Let a person work for your company with their own account, roles and a limit",
   examples: ["ben --role finance --limit 100 --period 30d --as cy"],
-  input: { member: memberField, ...STAFF_FIELDS },
+  input: { member: memberField, ...STAFF_FIELDS, signOnId: signOnField },
   async execute(client, { member: to, ...input }, run) {
     const receipt = await run.submitOnly(async () => {
       const title = `Invite ${await participantName(client, to)} to your staff`;
       const notes = ["Check with the person that this account is theirs."];
-      return op("delegation.invite", { to, ...(await confirmStaffTerms(client, title, input, notes)) });
+      const terms = await confirmStaffTerms(client, title, input, notes);
+      return op("delegation.invite", { to, ...terms, person: await personOf(client, input) });
     });
     await shareOrderKeys(client, [to]);
     return receipt;
@@ -237,6 +261,7 @@ export const appointStaff = task({
   input: {
     ...STAFF_FIELDS,
     roles: rolesField(STAFF_ROLES.filter((it) => it !== "approver")),
+    signOnId: signOnField,
     signer: newKeyField,
   },
   async execute(client, { signer, ...input }, run) {
@@ -244,7 +269,14 @@ export const appointStaff = task({
       await requireUnusedKey(client, signer.publicKey);
       const terms = await confirmStaffTerms(client, "Create a managed account", input);
       const proof = await client.proofs.deviceKey(signer, await client.me());
-      return op("delegation.appoint", { ...terms, key: signer.publicKey, proof, keyUntil: terms.until });
+      const person = await personOf(client, input);
+      return op("delegation.appoint", {
+        ...terms,
+        person,
+        key: signer.publicKey,
+        proof,
+        keyUntil: terms.until,
+      });
     });
     return { member: receipt.event("delegation.appointed").to };
   },
@@ -268,6 +300,7 @@ export const changeStaff = task({
     roles: STAFF_FIELDS.roles.optional(),
     period: periodField.optional(),
     validFor: validForField.optional(),
+    signOnId: signOnField,
   },
   async execute(client, { member: to, ...input }, run) {
     const receipt = await run.submitOnly(async () => {
@@ -294,7 +327,7 @@ export const changeStaff = task({
       const renewal = devices
         .filter((it) => old.until <= it.until && it.until < terms.until)
         .map(({ key }) => op("delegation.renewDevices", { keys: [key], until: terms.until }));
-      return [op("delegation.update", { to, ...terms }), ...renewal];
+      return [op("delegation.update", { to, ...terms, person: await personOf(client, input) }), ...renewal];
     });
     await shareOrderKeys(client, [to]);
     return receipt;

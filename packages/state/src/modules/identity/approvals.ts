@@ -8,7 +8,8 @@ import { addNanos, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { acct, delegations, participants } from "../../records/identity.ts";
+import { staffRecord } from "../../engine/staff.ts";
+import { acct, delegations, participants, type Staff } from "../../records/identity.ts";
 import {
   APPROVAL_TERM,
   type ApprovalRequest,
@@ -63,6 +64,19 @@ function requireApprover(ctx: Context): void {
   check(isApprover || ctx.via === "key", "NOT_PERMITTED");
 }
 
+function requireSecondPerson(ctx: Context, requester: Id<"acct">, staff: Staff, approver: Id<"acct">): void {
+  // An administrator can add its own device to an appointee, so it counts as the requester.
+  requireIndependent(ctx, staff.appointedBy?.administrator ?? requester, approver);
+  if (staff.person === undefined) return;
+  const { person } = staffRecord(ctx, ctx.acting, approver);
+  check(person !== undefined, "NOT_PERMITTED", {
+    reason: "the company must first add your sign-on id to your appointment",
+  });
+  check(!equalBytes(person, staff.person), "NOT_INDEPENDENT", {
+    reason: "the request is from your own account",
+  });
+}
+
 function decide(
   ctx: Context,
   id: Id<"aprq">,
@@ -99,9 +113,7 @@ export const approve = operation({
     check(status !== "SUSPENDED", "WRONG_STATUS", {
       reason: "the requester is suspended",
     });
-    // An administrator can add its own device to an appointee, so it counts as the requester.
-    if (ctx.delegate !== undefined)
-      requireIndependent(ctx, staff.appointedBy?.administrator ?? requester, ctx.delegate);
+    if (ctx.delegate !== undefined) requireSecondPerson(ctx, requester, staff, ctx.delegate);
     decide(ctx, id, record, "APPROVED");
     ctx.continueApproved(record, staff.roles);
   },

@@ -9,6 +9,7 @@ import {
   type Delegation,
   delegations,
   participants,
+  personField,
   publicKey,
   type Staff,
   type StaffTerms,
@@ -40,7 +41,7 @@ import { proofSchema } from "./key-registry.ts";
 const STAFF_PERIOD_MIN = Duration.of(HOUR);
 
 const termsFields = { ...staffFields, until: Nanos.schema } as const;
-type Terms = StaffTerms & Pick<Delegation, "until">;
+type Terms = StaffTerms & Pick<Delegation, "until"> & Pick<Staff, "person">;
 
 const appointed = event("delegation.appointed", 3300, delegationOffered.fields, named("from", "to"));
 const updated = event("delegation.updated", 3301, delegationOffered.fields, named("from", "to"));
@@ -71,7 +72,7 @@ function requireValidTerms(ctx: Context, to: Id<"acct">, terms: Terms, by: Appoi
 
 /** New terms reset nothing that was spent. */
 function withTerms(ctx: Context, old: Omit<Staff, "roles" | "limit">, terms: Terms): Staff {
-  const { roles, limit, period, administers: bounds } = terms;
+  const { roles, limit, period, administers: bounds, person = old.person } = terms;
   const carry = (spent: Staff["spent"]) => (period === old.period ? spent : merged(spent, ctx.now));
   const administers = bounds && {
     ...bounds,
@@ -79,7 +80,7 @@ function withTerms(ctx: Context, old: Omit<Staff, "roles" | "limit">, terms: Ter
     people: old.administers?.people ?? 0,
     spent: carry(old.administers?.spent ?? []),
   };
-  return { ...old, roles, limit, period, administers, spent: carry(old.spent) };
+  return { ...old, roles, limit, period, administers, person, spent: carry(old.spent) };
 }
 
 /** The steps of an earlier period become one entry, so that the list stays within its bound. */
@@ -102,10 +103,10 @@ function newAppointment(ctx: Context, to: Id<"acct">, terms: Terms, appointedBy:
 export const invite = operation({
   name: "delegation.invite",
   number: 2800,
-  fields: { to: acct, ...termsFields },
+  fields: { to: acct, ...termsFields, ...personField },
   who: "The company, with its own key",
   description:
-    "Offer a participant a delegation as a staff member. Its roles decide what it can send and read. It can spend `limit` in any `period`, and needs an approval above that. The period must be at least an hour. Neither it nor the delegation can last more than 730 days. `administers` sets an administrator's bounds.",
+    "Offer a participant a delegation as a staff member. Its roles decide what it can send and read. It can spend `limit` in any `period`, and needs an approval above that. The period must be at least an hour. Neither it nor the delegation can last more than 730 days. `administers` sets an administrator's bounds. `person` is a digest of the member's sign-on id.",
   codes: ["SAME_PARTY"],
   events: [delegationOffered, delegationRevoked],
   by: ["key"],
@@ -118,7 +119,7 @@ export const invite = operation({
 export const appoint = operation({
   name: "delegation.appoint",
   number: 3300,
-  fields: { ...termsFields, key: publicKey, proof: proofSchema, keyUntil: Nanos.schema },
+  fields: { ...termsFields, key: publicKey, proof: proofSchema, keyUntil: Nanos.schema, ...personField },
   who: "A verified company with its own key, or an administrator within its bounds",
   description:
     "Create a managed account on the company's staff, with the terms of `delegation.invite`. Its first device has a new key with a proof of possession, and expires at `keyUntil`. The account cannot be an approver.",
@@ -142,10 +143,10 @@ export const appoint = operation({
 export const update = operation({
   name: "delegation.update",
   number: 3301,
-  fields: { to: acct, ...termsFields },
+  fields: { to: acct, ...termsFields, ...personField },
   who: "The company with its own key, or the administrator that appointed the member",
   description:
-    "Replace a staff member's terms. What it has spent still counts. An appointee stays within its administrator's bounds. A member that stops being an administrator loses its appointees.",
+    "Replace a staff member's terms. What it has spent still counts. Without `person`, the earlier value stays. An appointee stays within its administrator's bounds. A member that stops being an administrator loses its appointees.",
   codes: ["ADMINISTRATOR_LIMIT"],
   events: [updated],
   run(ctx, { to, ...terms }) {

@@ -127,6 +127,18 @@ test("I-22 an approver is never managed, an administrator or an integration, and
   expect(cy.code("Ben", cy.request("Ben", 500, cy.pay(500)), cy.pay(500))).toBe("NOT_INDEPENDENT");
 });
 
+test("I-22 attack: only an approver who is known to be another person approves a sign-on account's request", () => {
+  const appoint = { ...cy.appointOp("browser", "finance"), person: digestOf("Ben") };
+  expect(cy.code("server", appoint)).toBe("ok");
+  expect(cy.code("server", cy.updateOp("browser", "finance", 1))).toBe("ok");
+  const approve = cy.request("browser", 500, cy.pay(500));
+  const codes = [undefined, digestOf("Ben"), digestOf("Benedict")].map((person) => {
+    sendOk(ledger, "Cy", { ...cy.updateOp("Ben", "approver", 5_000), person });
+    return cy.code("Ben", approve, cy.pay(500));
+  });
+  expect(codes).toEqual(["NOT_PERMITTED", "NOT_INDEPENDENT", "ok"]);
+});
+
 test("I-31 the company's session cannot appoint staff, even if its scope lists the operation", () => {
   const ops = [ledger.registry.operation("delegation.appoint").number];
   sendOk(ledger, "Cy", { ...sessionGrant(ledger, cy.id, "session"), ops });
