@@ -5,6 +5,7 @@ import { ConfigSection } from "@touchmark/client";
 import { writeDurably } from "@touchmark/client/native";
 import { Amount, Duration, MINUTE } from "@touchmark/core";
 import type { ServerPlan } from "@touchmark/integrations";
+import { BANK_OPERATIONS } from "@touchmark/state";
 import { serverOf } from "@touchmark/tasks";
 import {
   appointServer,
@@ -20,6 +21,7 @@ import { MAIL_HOST, startMail } from "./mail.ts";
 
 /** The session with which the registrar's server admits customers. */
 const ADMISSION_KEY = "registrar-server";
+const BANK_KEY = "bank-server";
 /** Every request comes from the same address. */
 const CODES_PER_HOUR = 1_000;
 
@@ -103,7 +105,7 @@ export class DevnetServers {
     const port = servicePort(this.actors.devnet, "registrar");
     const { devnet } = this.actors;
     this.cleanups.push(await startMail(devnet));
-    await this.renewAdmissionKey();
+    await this.renewSession("registrar", ADMISSION_KEY, ["participant.admit"]);
     const registrar = {
       "smtp-host": MAIL_HOST,
       "smtp-port": servicePort(devnet, "smtp"),
@@ -115,15 +117,15 @@ export class DevnetServers {
   }
 
   /** A key can have only one session, so a session that ends soon is replaced together with its key. */
-  private async renewAdmissionKey(): Promise<void> {
+  private async renewSession(grantor: string, key: string, operations: readonly string[]): Promise<void> {
     const { actors } = this;
-    const client = await actors.as("registrar");
+    const client = await actors.as(grantor);
     const validFor = await client.parameter("sessionMax");
-    const session = await sessionOfKey(client, (await actors.signer(ADMISSION_KEY)).publicKey);
+    const session = await sessionOfKey(client, (await actors.signer(key)).publicKey);
     if (session?.status === "active" && session.record.until - client.now() > validFor / 2n) return;
-    actors.deleteKey(ADMISSION_KEY);
-    const signer = await actors.signer(ADMISSION_KEY);
-    const scope = { operations: ["participant.admit"], validFor: Duration.of(validFor - MINUTE) };
+    actors.deleteKey(key);
+    const signer = await actors.signer(key);
+    const scope = { operations, validFor: Duration.of(validFor - MINUTE) };
     await createSession(client, { ...scope, mayRead: true, signer });
   }
 
@@ -134,7 +136,8 @@ export class DevnetServers {
     const bank = new TestBank(this.actors);
     this.cleanups.push(() => bank.stop());
     this.cleanups.push(await serveTestBank(bank, servicePort(this.actors.devnet, "testBank")));
-    await this.publish({ name: "bank", port, sections: { bank: bank.issuerSettings() } });
+    await this.renewSession("bank", BANK_KEY, BANK_OPERATIONS);
+    await this.publish({ name: "bank", port, sections: { bank: bank.issuerSettings() }, key: BANK_KEY });
   }
 
   /** Starts the server of the participant `name`, and lists its address on the ledger. */

@@ -1,4 +1,4 @@
-export { payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/actor.ts";
+export { BANK_OPERATIONS, payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/chain-format.ts";

@@ -8,9 +8,9 @@ import { expect, test } from "vitest";
 import { OWN_IBAN } from "../../../packages/integrations/test/bank/support.ts";
 import { admission, code, newCode, newKey } from "../../../packages/state/test/modules/identity/world.ts";
 import { close } from "../../../packages/state/test/refusals/cases.ts";
-import { amount, fundedLedger } from "../../../packages/state/test/support/money.ts";
+import { amount } from "../../../packages/state/test/support/money.ts";
 import { notificationXml, PAYER_IBAN, PAYER_NAME, statementXml } from "../../support/bank-files.ts";
-import { TestIssuer } from "./issuer.ts";
+import { bankLedger, TestIssuer } from "./issuer.ts";
 
 function setup() {
   const issuer = new TestIssuer();
@@ -264,7 +264,7 @@ test("the report uses the latest balance, counts unminted credits as owed, and s
 test("BK-7 after a recovery nothing is minted until the operator resumes, and a lost mint is repeated", async () => {
   const { issuer, credit } = setup();
   await issuer.run(statementXml([credit("A")]));
-  issuer.ledger = fundedLedger({ Mia: 10_000 });
+  issuer.ledger = bankLedger();
   issuer.ledger.plant(recoveryCount, SINGLETON_KEY, 1);
   await expect(issuer.run(statementXml([credit("B")]))).rejects.toThrow("paused");
   expect(issuer.free("Cy")).toBe(0);

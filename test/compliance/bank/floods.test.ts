@@ -12,7 +12,7 @@ import { TestIssuer } from "./issuer.ts";
 
 const CUSTOMERS = Array.from({ length: 40 }, (_, index) => `Customer ${index}`);
 
-/** Each customer has 20 EUR. The smallest daily budget allows the issuer a burst of about 100 transactions. */
+/** Each customer has 20 EUR. The daily budget allows the server a burst of about 100 transactions. */
 function setup() {
   const issuer = new TestIssuer();
   const { ledger } = issuer;
@@ -26,7 +26,7 @@ function setup() {
       amount: amount(2_000),
     });
   }
-  ledger.plant(parameters, PARAMETERS.dailyBudgetMiB.number, { kind: "number", value: 16 });
+  ledger.plant(parameters, PARAMETERS.dailyBudgetMiB.number, { kind: "number", value: 32 });
   ledger.wait(HOUR);
   let requests = 0;
   const redeem = (by: string, cents: number, hasIban: boolean) => {

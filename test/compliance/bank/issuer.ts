@@ -5,7 +5,14 @@ import { join } from "node:path";
 import { previewError } from "@touchmark/client";
 import { DAY, type Id, toId } from "@touchmark/core";
 import { shortEntryId } from "@touchmark/integrations";
-import { budgetLevel, budgetOf, CLIENT_LEVEL_MAX, holds, participants } from "@touchmark/state";
+import {
+  allowanceOf,
+  BANK_OPERATIONS,
+  budgetLevel,
+  CLIENT_LEVEL_MAX,
+  holds,
+  participants,
+} from "@touchmark/state";
 import { payInReference, payoutDigest } from "@touchmark/tasks/payments";
 import { onTestFinished } from "vitest";
 import {
@@ -16,15 +23,27 @@ import {
   openBank,
 } from "../../../packages/integrations/test/bank/support.ts";
 import { readAll } from "../../../packages/state/test/invariants/reader.ts";
-import { createdId, later, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
+import {
+  createdId,
+  later,
+  sendOk,
+  sessionGrant,
+} from "../../../packages/state/test/modules/identity/world.ts";
 import type { Ledger } from "../../../packages/state/test/support/ledger.ts";
 import { amount, free, fundedLedger } from "../../../packages/state/test/support/money.ts";
-import { digestOf } from "../../../packages/state/test/support/parties.ts";
+import { digestOf, keyOf } from "../../../packages/state/test/support/parties.ts";
 import { PAYER_IBAN, PAYER_NAME } from "../../support/bank-files.ts";
 
+/** Mia starts with 100 EUR, and the issuer's server has a session. */
+export function bankLedger(): Ledger {
+  const ledger = fundedLedger({ Mia: 10_000 });
+  const ops = BANK_OPERATIONS.map((it) => ledger.registry.operation(it).number);
+  sendOk(ledger, "Iss", { ...sessionGrant(ledger, ledger.id("Iss"), "server", 30n * DAY), ops, limits: [] });
+  return ledger;
+}
+
 export class TestIssuer {
-  /** Mia starts with 100 EUR. */
-  ledger: Ledger = fundedLedger({ Mia: 10_000 });
+  ledger = bankLedger();
   readonly directory = mkdtempSync(join(tmpdir(), "touchmark-bank-"));
   readonly logged: string[] = [];
   /** Makes the next transaction end the pass, as a crash would. */
@@ -160,14 +179,19 @@ export class TestIssuer {
         return Promise.resolve(staleHold ?? this.ledger.view.get(holds, id));
       },
       now: () => this.ledger.now,
+      sender: () => Promise.resolve(keyOf("server")),
       submit: (ops) => {
         const { crash, ledger } = this;
         // N-650: validators stop accepting transactions before the ledger refuses them.
-        const budget = budgetOf(ledger.view, { account: ledger.id("Iss"), by: "key" });
-        if (budgetLevel(ledger.view, budget, ledger.now) > CLIENT_LEVEL_MAX)
+        const { regular } = allowanceOf(
+          ledger.view,
+          { account: ledger.id("Iss"), by: "session" },
+          keyOf("server"),
+        );
+        if (regular.some((it) => budgetLevel(ledger.view, it, ledger.now) > CLIENT_LEVEL_MAX))
           return Promise.reject(new Error("the issuer's budget is used up"));
         this.crash = undefined;
-        const refusal = crash === "before" ? undefined : this.ledger.send("Iss", ...ops).refusal;
+        const refusal = crash === "before" ? undefined : this.ledger.send("server", ...ops).refusal;
         if (crash !== undefined) return Promise.reject(new Error("crashed"));
         return refusal === undefined ? Promise.resolve() : Promise.reject(previewError(ops, refusal));
       },

@@ -3,6 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import {
   copyFileSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -87,7 +88,8 @@ function expand(name: string, script: string): string {
 /** Runs commands, and sends their JSON files to everyone. Keys are in the home, which is never sent. */
 async function run(name: string, script: string, expected = ""): Promise<string> {
   const passphrase = name === ENCRYPTING ? `export TOUCHMARK_PASSPHRASE="${PASSPHRASE}"` : "";
-  const page = ["```sh", passphrase, expand(name, script), "```", "```text", expected, "```"].join("\n");
+  const key = existsSync(at(name, ".touchmark/keys/server.json")) ? `export TOUCHMARK_AS=${name}` : "";
+  const page = ["```sh", passphrase, key, expand(name, script), "```", "```text", expected, "```"].join("\n");
   const output = await runMarkdown({ home: at(name, ".touchmark"), directory: at(name) }, page);
   transcript += output;
   for (const file of readdirSync(at(name))) if (file.endsWith(".json")) sendToAll(name, file);

@@ -1,14 +1,16 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { HOUR, Nanos, toJson } from "@touchmark/core";
+import { HOUR, must, Nanos, toJson } from "@touchmark/core";
 import { withCheckDigits } from "@touchmark/standards/bank";
 import { balances } from "@touchmark/state";
 import { callServer } from "@touchmark/tasks";
+import { proveSession } from "@touchmark/tasks/identity";
 import {
   BANK_PATHS,
   bankActivity,
   bankRequestDigest,
   bankServerOf,
+  payInDigest,
   payInReference,
   payInRequest,
   signedBankRequest,
@@ -104,6 +106,23 @@ test("a client rejects altered or borrowed pay-in details, and the server reject
     code: "BANK_DETAILS_INVALID",
   });
 
+  // BK-11: neither another participant's session nor one for another purpose can redirect deposits.
+  for (const [grantor, scope] of [
+    ["ben", "currency"],
+    ["bank", "file.register"],
+  ] as const) {
+    const name = `${grantor}-other`;
+    await devnet.run(
+      `participant session create ${name} --allow ${scope} --insecure-plain-keys --as ${grantor}`,
+    );
+    const key = await devnet.actors.signer(name);
+    const session = must(await proveSession(await devnet.actors.as(grantor), key.publicKey), "a session");
+    const forged = { ...altered, session, signature: key.sign(payInDigest(cy.chainId, altered.details)) };
+    await expect(verifyPayInDetails(cy, "EUR", forged)).rejects.toMatchObject({
+      code: "BANK_DETAILS_INVALID",
+    });
+  }
+
   const ask = async (signer: string, time = cy.now()) => {
     const request = { currency: "EUR", time, payout: undefined };
     const signature = (await devnet.actors.signer(signer)).sign(bankRequestDigest(cy.chainId, request));
@@ -130,7 +149,7 @@ function samples(): readonly string[] {
 test("importing every statement twice, with kill -9 and the loss of the database in between, mints each credit once", async () => {
   await devnet.servers.stop();
   const config = `bank: { currency: EUR, iban: ${ISSUER_IBAN}, holder: Issuer, inbox: in, outbox: out, poll-interval: 50ms }`;
-  const server = await TestServer.withoutInit(devnet, "bank", config);
+  const server = await TestServer.withoutInit(devnet, "bank-server", config);
   onTestFinished(() => server.close());
   const text = payInReference(devnet.actors.account("ben"));
   const credits = Array.from({ length: 12 }, (_, index) => ({ amount: "1.00", ref: `R${index}`, text }));

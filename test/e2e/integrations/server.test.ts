@@ -155,11 +155,14 @@ test("the server prunes old events, answers a pruned cursor with 410, and keeps 
   expect(await epcis.events()).toEqual(events);
 });
 
-test("the server refuses the company's own key, also beside the bank feature, which needs it", async () => {
+test("the server refuses the company's own key, also for bank transfers", async () => {
   await expect(devnet.failure("integrations serve --as sue")).resolves.toMatch(/own key.*integrations init/s);
-  const config = scratchFile("both.yaml", "bank:\n  currency: EUR\nwebhooks:\n  allowed-origins: []\n");
+  const config = scratchFile(
+    "bank.yaml",
+    "bank: { currency: EUR, iban: DE02120300000000202051, holder: Issuer, inbox: in, outbox: out }",
+  );
   expect(await devnet.failure(`integrations serve --config ${config} --as bank`)).toContain(
-    "runs nothing else",
+    "must not sign with a participant's own key",
   );
 });
 

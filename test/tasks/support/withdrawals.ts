@@ -22,7 +22,13 @@ export async function startBankServer(story: Story): Promise<void> {
     "",
   );
   const plan = planServer(INTEGRATIONS, config, { nodeUrl: story.url, dataDirectory: directory });
-  const [{ options }, log] = [await story.as("bank"), { info: () => undefined, warn: () => undefined }];
+  await story.run(
+    "participant session create issuer-server --allow currency --read --expires 30d --insecure-plain-keys --as bank",
+  );
+  const [{ options }, log] = [
+    await story.as("issuer-server"),
+    { info: () => undefined, warn: () => undefined },
+  ];
   // Outside the story's scope, the server's waits do not move the clock.
   const server = await storyScope.exit(() => startServer(plan, options, log));
   onTestFinished(() => server.stop());

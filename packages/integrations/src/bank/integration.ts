@@ -3,10 +3,11 @@ import { InputError, systemTimer } from "@touchmark/client";
 import { createDirectory } from "@touchmark/client/native";
 import { equalBytes, portableHasher } from "@touchmark/core";
 import { BANK_DECIMALS } from "@touchmark/standards/bank";
-import { chainDigest, currencies } from "@touchmark/state";
+import { BANK_OPERATIONS, chainDigest, currencies } from "@touchmark/state";
 import { memoryStore, type TaskClient } from "@touchmark/tasks";
 import type { EventLog } from "../server/event-log.ts";
 import type { Integration, ServerContext } from "../server/integration.ts";
+import { requireSessionFor } from "../server/signing-key.ts";
 import type { Bank } from "./bank.ts";
 import { issuerLedger } from "./ledger.ts";
 import { Outbox } from "./outbox.ts";
@@ -19,7 +20,7 @@ import { BankWorker } from "./worker.ts";
 
 const EVENTS_PER_TRANSACTION = 1_000;
 
-/** Ed25519 signatures are deterministic, so the key restores the secret. The database keeps it across a key rotation. */
+/** Ed25519 signatures are deterministic, so the key restores the secret. The database keeps it for later sessions. */
 async function deriveSecret(client: TaskClient): Promise<Uint8Array> {
   const chain = { chainId: client.chainId, hasher: portableHasher };
   const signer = await client.signer();
@@ -61,12 +62,11 @@ function applyEvents(bank: Bank, events: EventLog): void {
 export const bankTransfers: Integration = {
   name: "bank",
   scopes: {},
-  // The ledger accepts locks and refunds, and clients accept pay-in details, only from the issuer's own key.
-  needsOwnKey: true,
   configure(config) {
     if (config.keys().length === 0) return () => undefined;
     const settings = requireBankSettings(config);
     return async (server) => {
+      await requireSessionFor(server, ...BANK_OPERATIONS);
       const bank = await openBank(server, settings);
       const worker = new BankWorker(bank);
       server.events.addReader({ doneSeq: () => bank.store.eventSeq });

@@ -20,6 +20,8 @@ export interface IssuerLedger {
   /** Undefined if the hold has ended, or if the issuer may not read it. */
   hold(id: Id<"hold">): Promise<Hold | undefined>;
   now(): Nanos;
+  /** The public key of the server's session. */
+  sender(): Promise<Uint8Array>;
   /** Resolves when the transaction is final. Throws `TransactionError` if it is refused. */
   submit(ops: readonly Op[]): Promise<void>;
   /** A node could leave some out, which only sends their credits to the review queue. */
@@ -65,6 +67,7 @@ export function issuerLedger(client: TaskClient, store: BankStore): IssuerLedger
     get: (space, key) => client.get(space, key),
     hold: (id) => getIfReadable(client, holds, id),
     now: () => client.now(),
+    sender: () => client.publicKey(),
     async submit(ops) {
       await client.submit("bank", attempts++, async () => {
         await requireNotPaused(client, store);

@@ -7,13 +7,14 @@ import {
   type Id,
   type Json,
   MINUTE,
+  must,
   portableVerifier,
   toJson,
 } from "@touchmark/core";
 import { parseHolderName, parseIban } from "@touchmark/standards/bank";
 import { keys, participants } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { sessionOfKey } from "@touchmark/tasks/identity";
+import { proveSession, sessionOfKey } from "@touchmark/tasks/identity";
 import {
   ACTIVITY_ITEMS_MAX,
   BANK_PATHS,
@@ -92,7 +93,8 @@ async function payInDetails(client: TaskClient, bank: Bank, body: Uint8Array): P
     testBank,
   };
   const signature = await (await client.signer()).sign(payInDigest(client.chainId, details));
-  return toJson(signedPayInDetails, { details, signature });
+  const session = must(await proveSession(client, await client.publicKey()), "the server's session");
+  return toJson(signedPayInDetails, { details, signature, session });
 }
 
 async function activity(client: TaskClient, bank: Bank, body: Uint8Array): Promise<Json> {

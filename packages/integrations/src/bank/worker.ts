@@ -14,9 +14,14 @@ import { processWithdrawal } from "./withdrawals.ts";
 const SPARE_LEVEL_MAX = CLIENT_LEVEL_MAX / 2n;
 
 async function hasSpareBudget({ ledger, issuer }: Bank): Promise<boolean> {
-  const payer = { account: issuer, by: "key" } as const;
-  const usage = await ledger.get(budgetUsage, { payer, isReserve: false, key: undefined });
-  return usage === undefined || levelAt(usage, usage.rate, ledger.now()) <= SPARE_LEVEL_MAX;
+  const payer = { account: issuer, by: "session" } as const;
+  // L-55: a session uses both the budget of all sessions and its own part of it.
+  const usages = await Promise.all(
+    [undefined, await ledger.sender()].map((key) =>
+      ledger.get(budgetUsage, { payer, isReserve: false, key }),
+    ),
+  );
+  return usages.every((it) => it === undefined || levelAt(it, it.rate, ledger.now()) <= SPARE_LEVEL_MAX);
 }
 
 export class BankWorker {

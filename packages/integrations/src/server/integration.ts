@@ -90,8 +90,6 @@ export interface Integration {
   readonly scopes: Readonly<Record<string, string>>;
   /** The feature keeps all its data in `shared`, so secondary replicas run it too. */
   readonly isReplicated?: true;
-  /** If its section is present, the server signs with the participant's own key and runs no other feature. */
-  readonly needsOwnKey?: true;
   /** Reads the section, which may be empty, without side effects. Returns the function that starts the feature. */
   configure(config: ConfigSection, settings: ServerSettings): (server: ServerContext) => void | Promise<void>;
 }

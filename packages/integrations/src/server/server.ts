@@ -19,7 +19,6 @@ import { requireDelegatedKey, watchExpiry } from "./signing-key.ts";
 export interface ServerPlan {
   readonly settings: ServerSettings;
   readonly features: readonly ReturnType<Integration["configure"]>[];
-  readonly usesOwnKey: boolean;
 }
 
 interface RunningServer {
@@ -35,21 +34,12 @@ export function planServer(
   defaults: SettingDefaults,
 ): ServerPlan {
   const settings = readSettings(config, defaults);
-  const configured = integrations.filter((it) => config.section(it.name).keys().length > 0);
-  const alone = configured.find((it) => it.needsOwnKey);
-  const other = configured.find((it) => it !== alone)?.name ?? (settings.keyFile && "key-file");
-  if (alone !== undefined && other !== undefined)
-    config.fail(
-      other,
-      `a server with \`${alone.name}\` signs with your own key, and runs nothing else`,
-      "Use a second server.",
-    );
-  const features = (alone === undefined ? integrations : [alone]).flatMap((it) => {
+  const features = integrations.flatMap((it) => {
     const start = it.configure(config.section(it.name), settings);
     return settings.isSecondary && !it.isReplicated ? [] : [start];
   });
   config.rejectUnknownKeys();
-  return { settings, features, usesOwnKey: alone !== undefined };
+  return { settings, features };
 }
 
 /** Ties the database to one chain and one organisation. Returns the cursor at which its event log starts. */
@@ -64,7 +54,7 @@ function claimDatabase(db: Database, owner: string, start: string, directory: st
   );
 }
 
-async function clientsOf(options: TaskClientOptions, signal: AbortSignal, usesOwnKey: boolean) {
+async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
   const { apis, trusted, crypto } = options;
   const key = await new TaskClient(options).signer();
   // If signing in fails, reads must fail too. Anonymous reads would silently skip the organisation's events.
@@ -72,9 +62,9 @@ async function clientsOf(options: TaskClientOptions, signal: AbortSignal, usesOw
     ({ url, timeoutMs }) => new Api({ url, timeoutMs, credentials: { signer: key } }),
   );
   const base = { ...options, apis: signedIn, key, signal, preview: false };
-  const authority = usesOwnKey ? undefined : await requireDelegatedKey(new TaskClient(base));
+  const authority = await requireDelegatedKey(new TaskClient(base));
   const clientWith = (more: Partial<TaskClientOptions>) =>
-    new TaskClient({ ...base, for: authority?.company, ...more });
+    new TaskClient({ ...base, for: authority.company, ...more });
   const anonymous = new TaskClient({
     apis: apis.map(({ url, timeoutMs }) => new Api({ url, timeoutMs })),
     trusted,
@@ -84,12 +74,7 @@ async function clientsOf(options: TaskClientOptions, signal: AbortSignal, usesOw
   return { client: clientWith({}), clientWith, anonymous };
 }
 
-async function addCore(
-  context: ServerContext,
-  background: Background,
-  head: number,
-  usesOwnKey: boolean,
-): Promise<void> {
+async function addCore(context: ServerContext, background: Background, head: number): Promise<void> {
   const { shared, db, events, client, settings, organisation } = context;
   const owner = `${idToText("acct", organisation)} on ${client.chainId}`;
   const wanted = settings.history === "all" ? "0.0" : `${head + 1}.0`;
@@ -102,7 +87,7 @@ async function addCore(
       followEvents({ client, log: events, start, signal, onDisconnect }),
     );
   }
-  const isKeyExpiring = usesOwnKey ? () => false : watchExpiry(context);
+  const isKeyExpiring = watchExpiry(context);
   context.route({
     method: "GET",
     path: "/health",
@@ -117,7 +102,7 @@ async function addCore(
 
 /** `options` must have the server's key. The shared database replaces its `store`. */
 export async function startServer(
-  { settings, features, usesOwnKey }: ServerPlan,
+  { settings, features }: ServerPlan,
   options: TaskClientOptions,
   log: Logger,
 ): Promise<RunningServer> {
@@ -136,11 +121,7 @@ export async function startServer(
     );
     await shared.define(RUN_ENTRIES_TABLE);
     const [keys, store] = [await ApiKeys.open(shared), sharedRunStore(shared)];
-    const { client, clientWith, anonymous } = await clientsOf(
-      { ...options, store },
-      background.signal,
-      usesOwnKey,
-    );
+    const { client, clientWith, anonymous } = await clientsOf({ ...options, store }, background.signal);
     const organisation = await client.me();
     const { header } = await client.light.readHead();
     const http = new HttpServer({ settings, keys, log, anonymous, organisation: client });
@@ -154,7 +135,7 @@ export async function startServer(
       onStop: (release) => void cleanups.unshift(release),
       background: (name, task) => background.start(name, task),
     };
-    await addCore(context, background, header.height, usesOwnKey);
+    await addCore(context, background, header.height);
     for (const start of features) await start(context);
     // Pruning starts last, when every feature has registered as a reader of the log.
     const { eventRetentionMs } = settings;

@@ -23,7 +23,7 @@ async function findAuthority(client: TaskClient): Promise<Authority | undefined>
   if (use?.kind === "participant")
     throw new InputError(
       "the integration server must not sign with a participant's own key",
-      `${INIT}. It creates a key with limited rights for the server. A registrar or an NFC verifier uses a session key instead.`,
+      `${INIT}. It creates a key with limited rights for the server. A registrar, an issuer or an NFC verifier uses a session key instead.`,
       "NOT_PERMITTED",
     );
   if (use?.kind !== "device") {
@@ -51,14 +51,18 @@ export async function requireDelegatedKey(client: TaskClient): Promise<Authority
   );
 }
 
-/** For a feature whose operation no staff role includes. */
-export async function requireSessionFor({ client }: ServerContext, operation: string): Promise<void> {
+/** For a feature whose operations no staff role includes. */
+export async function requireSessionFor(
+  { client }: ServerContext,
+  ...operations: readonly string[]
+): Promise<void> {
   const session = await sessionOfKey(client, await client.publicKey());
-  const [only, other] = session?.record.ops ?? [];
-  if (only === operationNamed(operation) && other === undefined) return;
+  const allowed = session?.record.ops ?? [];
+  if (allowed.length === operations.length && operations.every((it) => allowed.includes(operationNamed(it))))
+    return;
   throw new InputError(
-    `this server needs a session key that can only send ${operation}`,
-    `Create one with \`touchmark participant session create server --allow ${operation} --read --expires 90d\`. Then pass --as server, and set no key-file.`,
+    `this server needs a session key that can only send ${operations.join(", ")}`,
+    `Create one with \`touchmark participant session create server --allow ${operations.join(",")} --read --expires 90d\`. Then pass --as server, and set no key-file.`,
     "NOT_PERMITTED",
   );
 }

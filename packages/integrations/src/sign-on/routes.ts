@@ -1,14 +1,14 @@
 /** Staff sign in through the company's provider. A device key works only while the provider keeps confirming them. */
 import { systemTimer } from "@touchmark/client";
 import { equalBytes, type Id, idToText, type ValueOf } from "@touchmark/core";
-import { keys, sessions, storeKey } from "@touchmark/state";
+import { keys } from "@touchmark/state";
 import {
   type SessionProof,
   SIGN_ON_ENDED,
   SIGN_ON_RETURN_PATH,
   SIGN_ON_ROUTES,
   type SignedOn,
-  sessionState,
+  verifySession,
 } from "@touchmark/tasks/identity";
 import { accountOfKey, addSignedRoute } from "../registrar/routes.ts";
 import { reasonOf } from "../server/background.ts";
@@ -101,17 +101,8 @@ async function readerOf(
   const { client } = server;
   const use = await client.get(keys, key);
   if (use?.kind === "participant") return await accountOfKey(server, key);
-  if (use?.kind !== "session" || proof?.entry.value === undefined) return undefined;
-  const { header } = await client.light.verifyHead(proof.head);
-  // An old proof could show a session that has since been revoked.
-  if (!client.light.isFresh(header.time) || proof.entry.height < header.height) return undefined;
-  await client.light.verify(storeKey(sessions, use.id), proof.entry);
-  const { record, status } = await sessionState(
-    client,
-    use.id,
-    client.light.decode(sessions, proof.entry.value),
-  );
-  return record.read && status !== "ended" ? record.grantor : undefined;
+  const session = proof && (await verifySession(client, proof));
+  return session?.read && equalBytes(session.key, key) ? session.grantor : undefined;
 }
 
 /** Approvers and the holder of the company's key also need the names, and they sign with their own keys. */

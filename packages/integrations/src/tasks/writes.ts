@@ -131,7 +131,7 @@ export function taskOperation(
         throw new HttpError(
           403,
           "DELEGATED_KEY_REQUIRED",
-          "This server has the company's own key, so it runs no tasks. Use a server with a delegated key.",
+          "This server has a session key, so it runs no tasks. Use a server that is appointed to the company's staff.",
         );
       const body = parseJson(call.body) ?? "";
       input.read(body, "");

@@ -77,10 +77,19 @@ const NON_DELEGABLE_OPERATIONS: ReadonlySet<string> = new Set([
   "machine.accept",
 ]);
 
+/** BK-11: the scope of the session with which an issuer's server signs. */
+export const BANK_OPERATIONS: readonly string[] = [
+  "currency.mint",
+  "currency.lock",
+  "currency.honour",
+  "currency.refund",
+];
+
 /** L-8: sessions and delegations cannot manage keys or take part in governance, whatever their scope. */
 export function isDelegable(operation: string): boolean {
   // I-16: the new account has no authority, and the ledger limits the rate.
   if (operation === "participant.admit") return true;
+  if (BANK_OPERATIONS.includes(operation)) return true;
   // I-31: their handlers accept only the company's key and its administrators.
   if (ADMINISTRATOR_OPERATIONS.includes(operation)) return true;
   return !NON_DELEGABLE_GROUPS.test(operation) && !NON_DELEGABLE_OPERATIONS.has(operation);

@@ -222,7 +222,7 @@ test("L-8 key, permission, governance and currency operations cannot be delegate
   expect(
     [
       ...never,
-      "currency.mint",
+      "currency.burn",
       "machine.register",
       "machine.rotate",
       "machine.offer",

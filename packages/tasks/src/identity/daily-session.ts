@@ -1,7 +1,8 @@
 /** The session that a browser uses for daily work, and the steps that it may sign. */
 import { equalBytes, type Id, idToText, MINUTE } from "@touchmark/core";
-import { keys, type Op, participants, type Session, sessions } from "@touchmark/state";
+import { keys, type Op, type Session, sessions } from "@touchmark/state";
 import { findRelated } from "../records/related.ts";
+import { hasSessionEnded } from "../records/session-proofs.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { operationNamed } from "./scopes.ts";
 
@@ -66,16 +67,9 @@ export interface SessionState {
   readonly status: SessionStatus;
 }
 
-/** I-8: a key rotation or a suspension revokes a session without changing its record. */
-export async function sessionState(
-  client: TaskClient,
-  id: Id<"sess">,
-  record: Session,
-): Promise<SessionState> {
-  const { sessionGeneration } = await client.require(participants, record.grantor);
+async function sessionState(client: TaskClient, id: Id<"sess">, record: Session): Promise<SessionState> {
+  if (await hasSessionEnded(client, record)) return { id, record, status: "ended" };
   const left = record.until - client.now();
-  if (record.revoked || record.generation !== sessionGeneration || left < 0n)
-    return { id, record, status: "ended" };
   return { id, record, status: left < SIGNING_MARGIN_MINUTES * MINUTE ? "ending" : "active" };
 }
 

@@ -1,3 +1,4 @@
+export { proveSession, type SessionProof, verifySession } from "../records/session-proofs.ts";
 export * from "../records/staff.ts";
 export * from "./applications.ts";
 export * from "./approvals.ts";

@@ -1,7 +1,5 @@
 /** The single sign-on routes of a company's server. The browser signs each request, so there are no cookies. */
 
-import { proofResponse } from "@touchmark/api";
-import { HEAD_KEY } from "@touchmark/client/light";
 import {
   binary,
   boolean,
@@ -16,8 +14,8 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keys, sessions, staffFields, storeKey } from "@touchmark/state";
-import type { TaskClient } from "../runtime/client.ts";
+import { staffFields } from "@touchmark/state";
+import { sessionProof } from "../records/session-proofs.ts";
 
 /** The page of the web app to which the provider sends the browser back. */
 export const SIGN_ON_RETURN_PATH = "/sign-in";
@@ -39,19 +37,6 @@ const name = text(1, STAFF_NAME_BYTES_MAX);
 const signedOnFields = { account: idSchema("acct"), name, roles: staffFields.roles, until: Nanos.schema };
 const signedOn = tuple(signedOnFields);
 export type SignedOn = ValueOf<typeof signedOn>;
-
-const sessionProof = tuple({ head: proofResponse, entry: proofResponse });
-export type SessionProof = ValueOf<typeof sessionProof>;
-
-/** Only its grantor may read a session, so it shows the record to the server. Undefined for any other key. */
-export async function proveSession(client: TaskClient, key: Uint8Array): Promise<SessionProof | undefined> {
-  const use = await client.get(keys, key);
-  if (use?.kind !== "session") return undefined;
-  return {
-    head: await client.api.proof(HEAD_KEY),
-    entry: await client.api.proof(storeKey(sessions, use.id)),
-  };
-}
 
 function route<Request, Response>(path: string, request: Schema<Request>, response: Schema<Response>) {
   return { path: `/sign-on/${path}`, request, response, timeoutMs: TIMEOUT_MS };

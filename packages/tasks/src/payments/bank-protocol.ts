@@ -27,6 +27,7 @@ import {
   withCheckDigits,
 } from "@touchmark/standards/bank-identifiers";
 import { chainDigest, choice, currencyCode, KEY_FINGERPRINT_BYTES, publicKey } from "@touchmark/state";
+import { sessionProof } from "../records/session-proofs.ts";
 
 /** Crockford's Base32, which has no letters that look like digits. */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -113,7 +114,7 @@ const payInDetails = tuple({
   testBank: optional(text(1, URL_MAX)),
 });
 export type PayInDetails = ValueOf<typeof payInDetails>;
-export const signedPayInDetails = tuple({ details: payInDetails, signature });
+export const signedPayInDetails = tuple({ details: payInDetails, signature, session: sessionProof });
 
 export function payInDigest(chainId: string, details: PayInDetails): Digest {
   return digestOf(chainId, "bank-pay-in", encode(payInDetails, details));

@@ -4,9 +4,10 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import { formatDecimal } from "@touchmark/client/text";
 import { equalBytes, portableVerifier, type Schema, toJson, type ValueOf } from "@touchmark/core";
 import { epcQrPayload, inGroups } from "@touchmark/standards/bank-identifiers";
-import { currencies, participants } from "@touchmark/state";
+import { BANK_OPERATIONS, currencies, registry } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import { callServer, serverOf } from "../records/servers.ts";
+import { verifySession } from "../records/session-proofs.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import {
   BANK_PATHS,
@@ -46,19 +47,23 @@ async function requireBankServer(client: TaskClient, currency: string): Promise<
   throw new InputError(`${currency} cannot be paid in or out by bank transfer`, advice, "NO_BANK_SERVER");
 }
 
-/** Throws unless the currency's issuer has signed these details for the caller, and they are still valid. */
+/** BK-11: throws unless the issuer's server has signed these details for the caller, and they are still valid. */
 export async function verifyPayInDetails(
   client: TaskClient,
   currency: string,
-  { details, signature }: ValueOf<typeof signedPayInDetails>,
+  { details, signature, session: proof }: ValueOf<typeof signedPayInDetails>,
 ): Promise<void> {
   const [me, { issuer }] = await Promise.all([client.me(), client.require(currencies, currency)]);
-  const { key: publicKey } = await client.require(participants, issuer);
+  const session = await verifySession(client, proof);
   const message = payInDigest(client.chainId, details);
   const isMine = equalBytes(details.account, me) && details.reference === payInReference(me);
   const isCurrent = details.currency === currency && client.now() <= details.until;
-  if (isMine && isCurrent && portableVerifier.verify({ algorithm: "ed25519", publicKey, message, signature }))
-    return;
+  const isSigned =
+    session !== undefined &&
+    equalBytes(session.grantor, issuer) &&
+    BANK_OPERATIONS.every((it) => session.ops.includes(registry.operation(it).number)) &&
+    portableVerifier.verify({ algorithm: "ed25519", publicKey: session.key, message, signature });
+  if (isMine && isCurrent && isSigned) return;
   throw new InputError(
     "the bank details could not be verified",
     `Do not send any money. Check this device's clock, or contact the issuer of ${currency}.`,

@@ -124,7 +124,7 @@ export const mint = operation({
   fields: { currency: currencyCode, to: acct, amount: Amount.schema, credit: trailing(bankCredit) },
   who: "The currency's issuer",
   description:
-    "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves. If `credit` names the bank credit that pays for the money, that credit can be minted only once, and above the daily limit only with the attestor's approval.",
+    "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves. If `credit` names the bank credit that pays for the money, that credit can be minted only once, and above the daily limit only with the attestor's approval. A session must name a credit.",
   codes: [
     "AMOUNT_ZERO",
     "CURRENCY_PAUSED",
@@ -135,12 +135,14 @@ export const mint = operation({
     "CREDIT_NOT_APPROVED",
   ],
   events: [minted],
-  by: ["key"],
+  by: ["key", "session"],
   run(ctx, { currency: code, to, amount, credit: source }) {
     check(ctx.require(currencies, code).bridged !== true, "BRIDGED_CURRENCY");
     const currency = requireIssuer(ctx, code);
     check(amount > 0, "AMOUNT_ZERO");
     if (source !== undefined) recordCredit(ctx, code, source.id, to, amount);
+    // BK-11: only a credit counts against the daily limit.
+    else check(ctx.via === "key", "NOT_PERMITTED", { reason: "a session can mint only a bank credit" });
     // BK-2: anyone can pay into any account, so a small payment must not decide whose account it is.
     const payee = { account: to, currency: code };
     if (source?.payer !== undefined && amount > (ctx.get(payerAccounts, payee)?.amount ?? 0))

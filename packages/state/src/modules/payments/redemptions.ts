@@ -111,7 +111,7 @@ export const lock = operation({
   codes: ["HOLD_OWNED", "REDEMPTION_LOCKED", "FROZEN"],
   events: [locked],
   alwaysAllowed: true,
-  by: ["key"],
+  by: ["key", "session"],
   run(ctx, { hold: id, lock: chosen, atBank }) {
     const hold = requireRedemption(ctx, id);
     const { owner, until } = hold;
@@ -138,7 +138,7 @@ export const honour = operation({
   codes: ["HOLD_OWNED", "REDEMPTION_NOT_LOCKED"],
   events: [honoured],
   alwaysAllowed: true,
-  by: ["key"],
+  by: ["key", "session"],
   run(ctx, { hold }) {
     const { payer, currency, owner } = requireRedemption(ctx, hold);
     requireActing(ctx, owner.issuer);
@@ -161,7 +161,7 @@ export const refund = operation({
   codes: ["HOLD_OWNED", "REDEMPTION_LOCKED", "REDEMPTION_NOT_LOCKED"],
   events: [redemptionRefunded],
   alwaysAllowed: true,
-  by: ["key"],
+  by: ["key", "session"],
   run(ctx, { hold, lock: expected }) {
     const { owner, until } = requireRedemption(ctx, hold);
     requireActing(ctx, owner.issuer);

@@ -46,6 +46,19 @@ test("BK-3 a session cannot withdraw, even if its scope lists the operation", ()
   );
 });
 
+test("BK-11 the issuer's session mints only bank credits, so the daily limit binds a stolen server", () => {
+  const ledger = fundedLedger({});
+  const server = session(ledger, "Iss", ledger.registry.operation("currency.mint").number);
+  const mint = { kind: "currency.mint", currency: "EUR", to: ledger.id("Cy"), amount: amount(100) } as const;
+  const credit = { id: digestOf("credit"), payer: undefined };
+  const ops = [mint, { ...mint, credit, amount: amount(1_000_001) }, { ...mint, credit }];
+  expect(ops.map((it) => codeOf(ledger.send(server, it)))).toEqual([
+    "NOT_PERMITTED",
+    "CREDIT_NOT_APPROVED",
+    "ok",
+  ]);
+});
+
 test("BK-3 an admitted customer can receive money from the bank and withdraw it", () => {
   const ledger = withoutMinimum(fundedLedger({}));
   change(ledger, "Cy", { status: "ADMITTED", memberSince: undefined });
