@@ -63,6 +63,7 @@ const TASK_REQUEST = objectOf(
     message: TEXT,
     result: { ...ANY_OBJECT, description: "The ids of new records, and other results." },
     summary: { ...arrayOf(TEXT), description: "What a person would have been asked to confirm." },
+    terms: { ...TEXT, description: "After a dry run, the digest of the other party's terms in `summary`." },
     warnings: arrayOf(TEXT),
     transactions: arrayOf(TEXT),
     approval: { ...TEXT, description: "The id of the approval for which the task waits." },
@@ -130,7 +131,7 @@ export function taskOperation(
         throw new HttpError(
           403,
           "DELEGATED_KEY_REQUIRED",
-          "This server has the company's own key, so it runs no tasks. Use a server with a delegated key.",
+          "This server has a session key, so it runs no tasks. Use a server that is appointed to the company's staff.",
         );
       const body = parseJson(call.body) ?? "";
       input.read(body, "");
