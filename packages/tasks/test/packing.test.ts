@@ -9,6 +9,7 @@ import {
   decodePackingList,
   encodePackingList,
   type Pallet,
+  subtractContents,
 } from "../src/purchasing/packing-list.ts";
 import { parseSscc } from "../src/purchasing/sscc.ts";
 
@@ -87,6 +88,15 @@ test("a packing list that differs from its shipment is refused", () => {
   expect(check({ cases: [...first.cases, { ...first, sscc: SSCC }] })).toThrow("cases");
   expect(check({ contents: [{ item: 0, quantity: 19, positions: [range(10, 28)] }] })).toThrow("add up");
   expect(check({ contents: [{ item: 0, quantity: 20, positions: [range(11, 30)] }] })).toThrow("add up");
+});
+
+test.each([
+  ["overlap", [[range(0, 1)], [range(1, 2)]]],
+  ["are out of order", [[range(2), range(0)]]],
+  ["are outside the whole", [[range(9, 10)]]],
+])("pieces that %s cannot be subtracted", (_, sets) => {
+  const parts = sets.map((positions) => ({ item: 0, quantity: 2, positions }));
+  expect(subtractContents([{ item: 0, quantity: 10, positions: [range(0, 9)] }], parts)).toBeUndefined();
 });
 
 test("a packing file must cover exactly the goods, and its errors name the row", async () => {

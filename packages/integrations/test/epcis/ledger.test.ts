@@ -199,3 +199,11 @@ test("an unreadable packing list delays no other, and is retried a limited numbe
   for (let round = 1; round < 100; round++) await readAt(round * 1e9);
   expect(client.require).toHaveBeenCalledTimes(40);
 });
+
+test("a packing list whose attempts never end is dropped after a limited number of them", () => {
+  const { packing } = new TestRepository();
+  const client = { require: vi.fn(() => new Promise(() => undefined)) };
+  packing.add(id("ship", 1), { origin: {}, identifiers: [] });
+  for (let round = 0; round < 100; round++) void packing.readNext({ client } as never, vi.fn(), round * 1e9);
+  expect(client.require).toHaveBeenCalledTimes(20);
+});

@@ -2,8 +2,8 @@
 import { InputError } from "@touchmark/client";
 import { Quantity } from "@touchmark/core";
 import { type ReceiptDifference, subtractPositions } from "@touchmark/state";
-import { contentsNamed, type Goods, mergeContents, serialFinder, takeQuantity } from "./packing.ts";
-import { type Content, contentsOf, type Pallet, subtractContents } from "./packing-list.ts";
+import { contentsNamed, type Goods, serialFinder, takeQuantity } from "./packing.ts";
+import { type Content, contentsOf, mergeContents, type Pallet, subtractContents } from "./packing-list.ts";
 import { ssccIn } from "./sscc.ts";
 
 export const SHORTFALLS = ["missing", "damaged", "rejected"] as const;
@@ -26,7 +26,9 @@ export function findPackage({ pallets }: Packing, sscc: string | undefined) {
   return undefined;
 }
 
-const BY_QUANTITY = /^(?!https?:)(?:(\d{18})\/?)?(.*)=(.+)$/;
+const BY_QUANTITY = /^(?!https?:)(?:(\d{18})\/?)?(.*)=(.+)$/s;
+/** Each entry is compared with all earlier ones. */
+const ENTRIES_MAX = 1_000;
 const WHOLE_SHIPMENT = "";
 
 /** With `only`, all reported goods must be on that pallet. */
@@ -54,6 +56,11 @@ export function differencesOf(packing: Packing, findings: Findings, only?: Palle
     return takeQuantity(goods, unreported, amount);
   };
   const entries = SHORTFALLS.flatMap((kind) => (findings[kind] ?? []).map((text) => ({ kind, text })));
+  if (entries.length > ENTRIES_MAX)
+    throw new InputError(
+      `got ${entries.length} differences, and the limit is ${ENTRIES_MAX}`,
+      "Report whole pallets, ranges of serial numbers or quantities.",
+    );
   // A quantity takes the lowest pieces that no other entry names, so the most specific entries go first.
   const rank = (text: string) => (BY_QUANTITY.test(text) ? (/^\d{18}/.test(text) ? 1 : 2) : 0);
   for (const { kind, text } of entries.sort((a, b) => rank(a.text) - rank(b.text))) {

@@ -30,6 +30,7 @@ import {
   SHIPMENT_ITEMS_MAX,
   type Shipment,
   subtractPositions,
+  unitePositions,
 } from "@touchmark/state";
 import { liveFile } from "../files/fetch-file.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -106,10 +107,20 @@ export function encodePackingList({ items, pallets }: PackingList): Uint8Array {
   throw new InputError("the packing list is too large", "Split the shipment.");
 }
 
+function entriesIn(bytes: Uint8Array): readonly unknown[] {
+  try {
+    const json: unknown = JSON.parse(new TextDecoder().decode(bytes));
+    if (Array.isArray(json)) return json;
+  } catch {
+    // Invalid JSON gets the same error as JSON of another type.
+  }
+  throw mismatch("is not a JSON array");
+}
+
 export function decodePackingList(bytes: Uint8Array): PackingList {
   const items: PackedItem[] = [];
   const pallets: (Package & { readonly cases: Package[] })[] = [];
-  for (const json of JSON.parse(new TextDecoder().decode(bytes))) {
+  for (const json of entriesIn(bytes)) {
     const entry = fromJson(entrySchema, json);
     if (isRejection(entry)) throw mismatch("has an invalid entry");
     const pallet = pallets.at(-1);
@@ -127,6 +138,19 @@ export function contentsOf(
   return items.map(({ quantity, positions }, item) => ({ item, quantity, positions }));
 }
 
+/** One entry for each item. */
+export function mergeContents(contents: readonly Content[]): Content[] {
+  return [...Map.groupBy(contents, (it) => it.item)].map(([item, parts]) => ({
+    item,
+    quantity: parts.reduce((sum, it) => sum + it.quantity, 0),
+    positions: parts[0]?.positions && unitePositions(parts.flatMap((it) => it.positions ?? [])),
+  }));
+}
+
+function isAscending(positions: Positions): boolean {
+  return positions.every(({ first, last }, at) => first <= last && first > (positions[at - 1]?.last ?? -1));
+}
+
 /** What is left of `whole` without `parts`. Undefined if they overlap, or are not all in it. */
 export function subtractContents(
   whole: readonly Content[],
@@ -134,12 +158,14 @@ export function subtractContents(
 ): Content[] | undefined {
   const left = new Map(whole.map((it) => [it.item, it]));
   if (left.size < whole.length) return undefined;
-  for (const { item, quantity, positions = [] } of parts) {
+  for (const { item, quantity, positions = [] } of parts)
+    if (!isAscending(positions) || countPositions(positions) !== (left.get(item)?.positions ? quantity : 0))
+      return undefined;
+  // Subtracting one part at a time would copy the remaining ranges for each part.
+  for (const { item, quantity, positions = [] } of mergeContents(parts)) {
     const held = left.get(item);
     if (held === undefined || quantity > held.quantity) return undefined;
     const rest = held.positions && subtractPositions(held.positions, positions);
-    if (countPositions(positions) !== (rest ? quantity : 0) || positions.some((it) => it.first > it.last))
-      return undefined;
     if (rest && countPositions(rest) !== held.quantity - quantity) return undefined;
     left.set(item, { item, quantity: held.quantity - quantity, positions: rest });
   }

@@ -6,22 +6,29 @@ import {
   hasPosition,
   listPositions,
   lowestPositions,
+  PIECES_MAX,
+  type PieceToken,
   parseToken,
   patternSerial,
   SHIPMENT_PALLETS_MAX,
   toPositions,
-  unitePositions,
 } from "@touchmark/state";
 import { expandSerials } from "../production/serials.ts";
 import {
   CASES_MAX,
   type Content,
   contentsOf,
+  mergeContents,
   type PackedItem,
   type Pallet,
   subtractContents,
 } from "./packing-list.ts";
 import { parseSscc } from "./sscc.ts";
+
+/** Each serial number is compared with every item. */
+const NAMED_SERIALS_MAX = 4 * PIECES_MAX;
+/** Each row with a quantity copies the ranges of the pieces that are left. */
+const RANGES_LEFT_MAX = 1_024;
 
 /** One item of a shipment. */
 export interface Goods extends PackedItem {
@@ -56,16 +63,16 @@ function pieceFinder({ serials, batchId, positions = toPositions([0]) }: Goods) 
   const listed = new Map(
     listPositions(lowestPositions(positions, values.length)).map((it, at) => [values[at], it]),
   );
-  const find = (text: string) => {
-    const label = /piece1\w+/i.exec(text)?.[0];
-    const token = label && parseToken(label.toLowerCase());
+  const find = (text: string, token: PieceToken | undefined) => {
     if (token) return batchId && equalBytes(token.batch, batchId) ? token.position : undefined;
     if (serials.kind === "list") return listed.get(text);
     const position = Number.parseInt(text.slice(serials.prefix.length), 10) - serials.start;
-    return patternSerial(serials, position) === text ? position : undefined;
+    return position >= 0 && position < PIECES_MAX && patternSerial(serials, position) === text
+      ? position
+      : undefined;
   };
-  return (text: string) => {
-    const position = find(text);
+  return (text: string, token: PieceToken | undefined) => {
+    const position = find(text, token);
     return position !== undefined && hasPosition(positions, position) ? position : undefined;
   };
 }
@@ -73,9 +80,17 @@ function pieceFinder({ serials, batchId, positions = toPositions([0]) }: Goods) 
 /** Returns a function that finds the pieces of a serial number, a range of them, or a scanned label. */
 export function serialFinder(goods: readonly Goods[]): (text: string) => Content[] {
   const finders = goods.map(pieceFinder);
+  let count = 0;
   const find = (serial: string): Content => {
+    if (++count > NAMED_SERIALS_MAX)
+      throw new InputError(
+        `got more than ${NAMED_SERIALS_MAX} serial numbers`,
+        "Use quantities for the rest.",
+      );
+    const label = /piece1\w+/i.exec(serial)?.[0];
+    const token = label === undefined ? undefined : parseToken(label.toLowerCase());
     const [found, ...others] = finders.flatMap((finder, item) => {
-      const position = finder(serial);
+      const position = finder(serial, token);
       return position === undefined
         ? []
         : [{ item, quantity: 1, positions: goods[item]?.positions && toPositions([position]) }];
@@ -94,15 +109,6 @@ export function serialFinder(goods: readonly Goods[]): (text: string) => Content
     );
   };
   return (text) => mergeContents(expandSerials([text]).map(find));
-}
-
-/** One entry for each item. */
-export function mergeContents(contents: readonly Content[]): Content[] {
-  return [...Map.groupBy(contents, (it) => it.item)].map(([item, parts]) => ({
-    item,
-    quantity: parts.reduce((sum, it) => sum + it.quantity, 0),
-    positions: parts[0]?.positions && unitePositions(parts.flatMap((it) => it.positions ?? [])),
-  }));
 }
 
 /** The first goods, up to a quantity. */
@@ -215,19 +221,55 @@ export async function parsePackingFile(text: string, name: string): Promise<read
   }
 }
 
+/** The goods that no row has taken yet. */
+class UnpackedGoods {
+  private readonly goods: readonly Goods[];
+  private left: readonly Content[];
+  /** Scattered pieces are subtracted together, because one at a time would take quadratic work. */
+  private readonly pending: Content[] = [];
+  private readonly takenPieces = new Set<number>();
+
+  constructor(goods: readonly Goods[]) {
+    this.goods = goods;
+    this.left = contentsOf(goods);
+  }
+
+  rest(): readonly Content[] {
+    this.left = must(subtractContents(this.left, this.pending.splice(0)), "the remaining goods");
+    return this.left;
+  }
+
+  takePieces(contents: readonly Content[]): readonly Content[] {
+    const pieces = contents.flatMap(({ item, positions = toPositions([0]) }) =>
+      listPositions(positions).map((it) => item * PIECES_MAX + it),
+    );
+    if (pieces.some((it) => this.takenPieces.has(it)) || subtractContents(this.left, contents) === undefined)
+      throw new Error("an earlier row already has these pieces");
+    for (const it of pieces) this.takenPieces.add(it);
+    this.pending.push(...contents);
+    return contents;
+  }
+
+  takePart(part: string, amount: string): readonly Content[] {
+    const contents = takeQuantity(this.goods, contentsNamed(this.goods, this.rest(), part), amount);
+    this.pending.push(...contents);
+    if (this.rest().every((it) => (it.positions?.length ?? 0) <= RANGES_LEFT_MAX)) return contents;
+    throw new Error(
+      `the remaining pieces form more than ${RANGES_LEFT_MAX} ranges, so list their serial numbers`,
+    );
+  }
+}
+
 /** The SSCC of a package with a short name, such as "P1", is left empty. */
 export function packByRows(goods: readonly Goods[], rows: readonly PackingRow[]): Pallet[] {
   const findSerials = serialFinder(goods);
-  let left = contentsOf(goods);
+  const unpacked = new UnpackedGoods(goods);
   const take = ({ pallet, case: box = "", part, quantity, serial }: PackingRow) => {
     if (!pallet || !(serial || (part && quantity))) throw new Error("a value is missing");
     for (const name of [pallet, box]) codeOf(name);
     const contents = serial
-      ? findSerials(serial)
-      : takeQuantity(goods, contentsNamed(goods, left, part ?? ""), quantity ?? "");
-    const rest = subtractContents(left, contents);
-    if (rest === undefined) throw new Error("an earlier row already has these pieces");
-    left = rest;
+      ? unpacked.takePieces(findSerials(serial))
+      : unpacked.takePart(part ?? "", quantity ?? "");
     return { pallet, box, contents };
   };
   const packed = rows.map((row, at) => {
@@ -237,6 +279,7 @@ export function packByRows(goods: readonly Goods[], rows: readonly PackingRow[])
       throw fileError(`row ${row.line ?? at + 2} of the packing file`, error);
     }
   });
+  const left = unpacked.rest();
   if (left[0] !== undefined)
     throw new InputError(
       `the packing file leaves out ${describeContent(goods, left[0])}`,
