@@ -25,3 +25,9 @@ test("PC-7 repeated, empty, long and unprintable serial numbers are rejected", (
   for (const serial of ["", "A\nB", "é".repeat(33)])
     expect(() => checkSerials([serial])).toThrow("invalid serial number");
 });
+
+test("all ranges together expand to at most one full batch", () => {
+  expect(expandSerials(["1..65535", "X"])).toHaveLength(65_536);
+  for (const more of ["X", "1..2"])
+    expect(() => expandSerials(["1..65536", more])).toThrow("more than 65536");
+});

@@ -28,6 +28,8 @@ export interface StoredRequest extends NewRequest {
   readonly attempt: number;
   /** How many attempts have ended with an error that may be permanent. */
   readonly failures: number;
+  /** How many attempts in a row, before this one, have lost their lease without a result. */
+  readonly crashes: number;
 }
 
 export interface AttemptResult extends Pick<StoredRequest, "status" | "response"> {
@@ -39,6 +41,9 @@ export interface AttemptResult extends Pick<StoredRequest, "status" | "response"
 /** Another replica takes over a request whose lease has not been renewed for this long. */
 export const LEASE_MS = 6_000;
 export const UNFINISHED_PER_KEY_MAX = 1_000;
+export const CRASHES_MAX = 5;
+/** A crash interrupts every running request. After this many, they run one at a time, so that only the cause fails. */
+const SHARED_CRASHES_MAX = 2;
 const ID_BYTES = 16;
 const ERASED_PER_STATEMENT = 500;
 const AUDIT_INPUT_CHARACTERS = 2_000;
@@ -48,7 +53,7 @@ const TABLE = `CREATE TABLE IF NOT EXISTS requests (
   seq BIGINT NOT NULL UNIQUE, id TEXT PRIMARY KEY, caller TEXT NOT NULL, idempotency_key TEXT NOT NULL,
   digest TEXT NOT NULL, task TEXT NOT NULL, created TEXT NOT NULL, status TEXT NOT NULL DEFAULT 'running',
   attempt BIGINT NOT NULL DEFAULT 0, failures BIGINT NOT NULL DEFAULT 0, due_ms BIGINT, finished_ms BIGINT,
-  body TEXT, response TEXT, UNIQUE (caller, idempotency_key));
+  unended_attempts BIGINT NOT NULL DEFAULT 0, body TEXT, response TEXT, UNIQUE (caller, idempotency_key));
   CREATE INDEX IF NOT EXISTS requests_due ON requests (due_ms) WHERE due_ms IS NOT NULL;
   CREATE INDEX IF NOT EXISTS requests_unfinished ON requests (caller, due_ms) WHERE due_ms IS NOT NULL;
   CREATE INDEX IF NOT EXISTS requests_retained ON requests (finished_ms) WHERE body IS NOT NULL;
@@ -121,13 +126,20 @@ export class RequestStore {
   }
 
   /** Starts a new attempt at the request that has been due the longest. */
-  async claim(exceptCallers: readonly string[], nowMs: number): Promise<StoredRequest | undefined> {
+  async claim(
+    exceptCallers: readonly string[],
+    nowMs: number,
+    running: readonly StoredRequest[] = [],
+  ): Promise<StoredRequest | undefined> {
     // The list must not be empty.
     const except = ["", ...exceptCallers];
+    const isIsolating = running.some((it) => it.crashes >= SHARED_CRASHES_MAX);
+    const isolation = isIsolating ? `AND unended_attempts < ${SHARED_CRASHES_MAX}` : "";
     const [row] = await this.shared.transaction((sql) =>
       sql.query(
-        `UPDATE requests SET attempt = attempt + 1, due_ms = ? WHERE id = (SELECT id FROM requests
-         WHERE due_ms <= ? AND caller NOT IN (${marks(except)}) ORDER BY due_ms LIMIT 1) RETURNING *`,
+        `UPDATE requests SET attempt = attempt + 1, unended_attempts = unended_attempts + 1, due_ms = ?
+         WHERE id = (SELECT id FROM requests WHERE due_ms <= ? AND caller NOT IN (${marks(except)}) ${isolation}
+         ORDER BY due_ms LIMIT 1) RETURNING *`,
         [nowMs + LEASE_MS, nowMs, ...except],
       ),
     );
@@ -151,7 +163,7 @@ export class RequestStore {
         throw new Error("a transaction has no proven outcome yet");
       await sql.query(
         `UPDATE requests SET attempt = attempt + 1, status = ?, response = ?, failures = ?, due_ms = ?,
-         finished_ms = ? WHERE id = ?`,
+         finished_ms = ?, unended_attempts = 0 WHERE id = ?`,
         [status, JSON.stringify(response), failures, dueMs, isFinal ? Date.now() : undefined, request.id],
       );
       if (isFinal) await sql.query("DELETE FROM run_entries WHERE request = ?", [request.id]);
@@ -200,6 +212,7 @@ export class RequestStore {
       response: row["response"] === null ? undefined : JSON.parse(textIn(row, "response")),
       attempt: numberIn(row, "attempt"),
       failures: numberIn(row, "failures"),
+      crashes: Math.max(0, numberIn(row, "unended_attempts") - 1),
     };
   }
 }

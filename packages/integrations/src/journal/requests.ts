@@ -5,10 +5,12 @@ import { assert, isRejection, type Json, must } from "@touchmark/core";
 import { isStepKey, type TaskClient } from "@touchmark/tasks";
 import { type ApiKey, activeKey } from "../server/api-keys.ts";
 import { reasonOf } from "../server/background.ts";
+import { HttpError } from "../server/http-error.ts";
 import type { ServerContext } from "../server/integration.ts";
 import { sharedRunStore } from "../server/run-store.ts";
 import {
   type AttemptResult,
+  CRASHES_MAX,
   LEASE_MS,
   type NewRequest,
   RequestStore,
@@ -16,7 +18,7 @@ import {
 } from "./request-store.ts";
 import { resultOfError } from "./retries.ts";
 import { sharedSpool } from "./shared-spool.ts";
-import { addTransaction, recordOutcome, transactionsOf } from "./transactions.ts";
+import { addTransaction, recordOutcome, requireActiveKey, transactionsOf } from "./transactions.ts";
 
 export interface TaskRequest extends StoredRequest {
   /** Whether an earlier call had the same idempotency key. */
@@ -96,11 +98,13 @@ export class Requests {
     try {
       while (!signal.aborted) {
         const changed = this.nextChange(WORK);
-        const callers = [...this.running.keys()].map((it) => it.caller);
+        const running = [...this.running.keys()];
+        const callers = running.map((it) => it.caller);
         const busy = callers.filter(
           (name) => callers.filter((it) => it === name).length >= RUNNING_PER_KEY_MAX,
         );
-        const request = callers.length < RUNNING_MAX ? await this.store.claim(busy, Date.now()) : undefined;
+        const request =
+          callers.length < RUNNING_MAX ? await this.store.claim(busy, Date.now(), running) : undefined;
         if (request === undefined) await changed;
         else this.running.set(request, this.runWithLease(request, signal));
       }
@@ -139,6 +143,11 @@ export class Requests {
       for (const transaction of (await transactionsOf(shared, request.id)).pending.map(readTransaction)) {
         assert(!isRejection(transaction), "a stored transaction must be valid");
         await recordOutcome(shared, await client.submitter.submit(transaction, { signal }));
+      }
+      await requireActiveKey(shared, request.caller);
+      if (request.crashes >= CRASHES_MAX) {
+        const detail = `The server stopped during ${CRASHES_MAX} attempts at this request. Check its transactions and the server's log before you send a new request.`;
+        throw new HttpError(409, "REQUEST_CRASHED", detail);
       }
       return await this.handler.perform(client, request);
     } catch (error) {

@@ -9,7 +9,7 @@ import {
   registry,
   type Transaction,
 } from "@touchmark/state";
-import { activeKey, type SpendingLimit } from "../server/api-keys.ts";
+import { type ApiKey, activeKey, type SpendingLimit } from "../server/api-keys.ts";
 import { HttpError } from "../server/http-error.ts";
 
 /** `outcome` is NULL until it is proven, and `bytes` is NULL afterwards. */
@@ -46,6 +46,12 @@ async function requireWithin(sql: Sql, caller: string, limit: SpendingLimit, cos
   );
 }
 
+export async function requireActiveKey(sql: Sql, caller: string): Promise<ApiKey> {
+  const key = await activeKey(sql, caller);
+  if (key === undefined) throw new HttpError(403, "API_KEY_REVOKED", `The API key ${caller} was revoked.`);
+  return key;
+}
+
 /** Runs in the database transaction that stores the step, so nothing is sent without being counted. */
 export async function addTransaction(
   sql: Sql,
@@ -55,8 +61,7 @@ export async function addTransaction(
 ): Promise<void> {
   const transaction = decodeTransaction(ENVELOPE, portableHasher, bytes);
   assert(!isRejection(transaction), "a step must hold a transaction");
-  const key = await activeKey(sql, caller);
-  if (key === undefined) throw new HttpError(403, "API_KEY_REVOKED", `The API key ${caller} was revoked.`);
+  const key = await requireActiveKey(sql, caller);
   const cost = key.limit && costOf(transaction);
   if (key.limit !== undefined && cost !== undefined) await requireWithin(sql, caller, key.limit, cost);
   const [txid, validUntilMs] = [bytesToHex(transaction.txid), Number(transaction.validUntil / MILLISECOND)];

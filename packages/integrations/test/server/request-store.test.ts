@@ -3,10 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClientError, InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import type { TaskClient } from "@touchmark/tasks";
 import { expect, onTestFinished, test } from "vitest";
 import { readAuditLog } from "../../src/journal/integration.ts";
 import { RequestStore, UNFINISHED_PER_KEY_MAX } from "../../src/journal/request-store.ts";
+import { Requests } from "../../src/journal/requests.ts";
 import { resultOfError } from "../../src/journal/retries.ts";
+import { ApiKeys } from "../../src/server/api-keys.ts";
+import { Background } from "../../src/server/background.ts";
 import { RUN_ENTRIES_TABLE } from "../../src/server/run-store.ts";
 import { openSharedDatabase } from "../../src/server/shared-database.ts";
 
@@ -20,7 +24,7 @@ async function setUp() {
     store.add(caller, { idempotencyKey: `${key}`, task: "pay", body: { key } });
   const claim = async () => must(await store.claim([], Date.now()), "a due request");
   const finishOne = async () => store.endAttempt(await claim(), { status: "succeeded", response: {} });
-  return { store, add, claim, finishOne };
+  return { shared, store, add, claim, finishOne };
 }
 
 test("a full queue refuses only the new requests of its own key", async () => {
@@ -54,6 +58,55 @@ test("the audit log is paged and filtered by caller", async () => {
   ]);
   expect(second.next).toBeUndefined();
   await expect(readAuditLog(store, { limit: "101" })).rejects.toThrow("invalid limit");
+});
+
+/** Starts a server with one stored request, after some attempts that never ended. */
+async function restartAfter(crashes: number, isRevoked: boolean) {
+  const { shared, add, claim } = await setUp();
+  const keys = await ApiKeys.open(shared);
+  await keys.create("erp", []);
+  const { id } = await add(1);
+  for (let crash = 0; crash < crashes; crash++) {
+    await claim();
+    await shared.query("UPDATE requests SET due_ms = 0");
+  }
+  if (isRevoked) await keys.revoke("erp");
+  const log = { info: () => undefined, warn: () => undefined };
+  const background = new Background(log);
+  const requests = await Requests.start(
+    {
+      shared,
+      log,
+      clientWith: ({ signal }) => ({ signal, spool: {} }) as TaskClient,
+      background: (name, task) => background.start(name, task),
+    },
+    {
+      perform: () => Promise.resolve({ status: "succeeded", response: "ran" }),
+      describe: (error) => Object(error).code,
+    },
+  );
+  return await requests.find({ name: "erp" }, id, 60_000).finally(() => background.stop());
+}
+
+test.each([
+  ["is resumed after four crashes", 4, false, "ran"],
+  ["fails without running after five crashes", 5, false, "REQUEST_CRASHED"],
+  ["is not resumed after its key is revoked", 1, true, "API_KEY_REVOKED"],
+])("a request %s", async (_, crashes, isRevoked, response) => {
+  expect(await restartAfter(crashes, isRevoked)).toMatchObject({ response });
+});
+
+test("requests that crashed together twice run one at a time, and a completed attempt clears the count", async () => {
+  const { shared, store, add, claim } = await setUp();
+  for (const key of [1, 2]) await add(key);
+  for (let crash = 0; crash < 2; crash++) {
+    await Promise.all([claim(), claim()]);
+    await shared.query("UPDATE requests SET due_ms = 1");
+  }
+  const first = await claim();
+  expect(await store.claim([], 1, [first])).toBeUndefined();
+  await store.endAttempt(first, { ...first, dueMs: 0 });
+  expect([await claim(), await claim()]).toMatchObject([{ id: first.id, crashes: 0 }, { crashes: 2 }]);
 });
 
 const [OUTAGE, INVALID] = [new ClientError("NODE_TIMEOUT", "node"), new InputError("no such part", "")];

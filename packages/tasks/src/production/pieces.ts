@@ -170,12 +170,12 @@ export async function piecesOfLot(
 async function findPieces(client: TaskClient, lot: Id<"lot">, texts: readonly string[]) {
   const pieces = await readPieces(client, lot);
   const bySerial = new Map(pieces.map((it) => [it.serial, it]));
+  const byPosition = new Map(pieces.map((it) => [it.position, it]));
   const byLabel = (text: string) => {
     const label = batchSubjectIn(text);
     if (label === undefined || !("piece" in label)) return undefined;
-    return pieces.find(
-      (it) => it.position === label.piece.position && equalBytes(it.secret, label.piece.secret),
-    );
+    const piece = byPosition.get(label.piece.position);
+    return piece && equalBytes(piece.secret, label.piece.secret) ? piece : undefined;
   };
   return expandSerials(texts).map((text) => {
     const piece = bySerial.get(text) ?? byLabel(text);

@@ -65,13 +65,19 @@ export function patternOf(serials: readonly string[]): SerialPattern | undefined
 
 /** Replaces each range, such as `SN-001..SN-500`, with its serial numbers. */
 export function expandSerials(texts: readonly string[]): readonly string[] {
+  let total = 0;
+  const add = (count: number, serialAt: (at: number) => string) => {
+    total += count;
+    if (total <= PIECES_MAX) return Array.from({ length: count }, (_, at) => serialAt(at));
+    throw new InputError(`got more than ${PIECES_MAX} serial numbers`, "Split them into several requests.");
+  };
   return texts.flatMap((text) => {
     const [first = "", last, ...more] = text.split("..");
-    if (last === undefined) return [text];
+    if (last === undefined) return add(1, () => text);
     const [from, to] = [patternFrom(first), patternFrom(last)];
     const count = from && to && more.length === 0 ? to.start - from.start + 1 : 0;
     if (from !== undefined && count >= 1 && count <= PIECES_MAX && patternSerial(from, count - 1) === last)
-      return Array.from({ length: count }, (_, at) => patternSerial(from, at));
+      return add(count, (at) => patternSerial(from, at));
     throw new InputError(
       `invalid range of serial numbers ${JSON.stringify(text)}`,
       `Write the first and the last in full, as in SN-001..SN-500. A range has at most ${PIECES_MAX} pieces.`,
