@@ -52,8 +52,12 @@ export class ConfigSection {
     this.file = file;
     this.prefix = prefix;
     this.node = node;
-    for (const { key, value } of isMap(node) ? node.items : [])
-      this.entries.set(textOf(key) ?? "", { name: key, value });
+    for (const { key, value } of isMap(node) ? node.items : []) {
+      const text = textOf(key) ?? "";
+      if (this.entries.has(text))
+        throw new InputError(`${placeOf(file, key)}: Map keys must be unique`, file.advice);
+      this.entries.set(text, { name: key, value });
+    }
   }
 
   /** `advice` is shown with errors that have no advice of their own, and should say where the format is described. */
@@ -64,6 +68,8 @@ export class ConfigSection {
       schema: "failsafe",
       lineCounter: lines,
       prettyErrors: false,
+      // The library's check takes quadratic work.
+      uniqueKeys: false,
     });
     const [error] = errors;
     if (error !== undefined)

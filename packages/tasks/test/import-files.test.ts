@@ -46,7 +46,7 @@ test("a mapping joins a file, falls back to another column and maps values", asy
   const text = `stock:
     joins: { item: { file: items.csv, from: item } }
     fields:
-      part: { from: item.code | item.name, extract: '^<(.+)>' }
+      part: { from: item.code | item.name, extract: '<*>' }
       unit: { values: { ST: pcs, none: "" }, default: kg }`;
   const options = {
     mapping: { name: "map.yaml", text },
@@ -89,4 +89,14 @@ test("a date is read only if it has one meaning", () => {
   expect(plainDate("01/02/2027", { dates: "month-first" })).toBe("2027-01-02");
   for (const text of ["2027-02-30", "31.01.27", "46000"])
     expect(() => plainDate(text, {})).toThrow("expected a date");
+});
+
+test.each([
+  ["lines", `part${"\nA".repeat(250_001)}`, {}],
+  ["cells", `part,unit\n${",".repeat(10_000_001)}`, {}],
+  ["columns", "part\nA", { columns: [`part=part${"|part".repeat(16)}`] }],
+])("an import with too many %s is rejected", async (noun, content, options) => {
+  await expect(read(content, options).then(() => "accepted")).rejects.toThrow(
+    new RegExp(`more than \\d+ ${noun}`),
+  );
 });

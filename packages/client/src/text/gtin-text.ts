@@ -54,7 +54,7 @@ export function parseGtinReference(
 /** The serial number that comes `offset` places after `first`, such as SN0100 for SN0099 and 1. */
 export function serialAfter(first: string, offset: number): string {
   if (offset === 0) return first;
-  const [, stem, digits] = /^(.*?)([0-9]+)$/.exec(first) ?? [];
+  const [, stem, digits] = /^(.*?)(?<![0-9])([0-9]+)$/.exec(first) ?? [];
   if (digits === undefined)
     throw new InputError(
       `the serial number ${JSON.stringify(first)} does not end in a number`,

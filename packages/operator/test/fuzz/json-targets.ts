@@ -38,10 +38,10 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
+import { randomEncoding } from "../../../../test/support/fuzz/inputs.ts";
+import type { Target } from "../../../../test/support/fuzz/target.ts";
 import { adminRequest } from "../../src/admin/admin-server.ts";
 import { dumpedChain } from "../../src/admin/debug.ts";
-import type { Target } from "./fuzz.ts";
-import { randomEncoding } from "./inputs.ts";
 
 function randomJson<T>(prng: Prng, schema: Schema<T>): Json {
   const value = decode(schema, randomEncoding(prng, schema));

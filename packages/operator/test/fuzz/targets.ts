@@ -54,9 +54,9 @@ import {
   snapshotChunk,
   transactionPrefix,
 } from "@touchmark/state";
+import { randomEncoding } from "../../../../test/support/fuzz/inputs.ts";
+import type { Target } from "../../../../test/support/fuzz/target.ts";
 import { signingPayloads } from "../../../node/test/signer/payloads.ts";
-import type { Target } from "./fuzz.ts";
-import { randomEncoding } from "./inputs.ts";
 import { JSON_TARGETS } from "./json-targets.ts";
 
 const CHAIN_ID = "fuzz-0011223344556677";
@@ -241,7 +241,7 @@ const chrony: Target = {
 };
 
 /** N-104: Every decoder of untrusted bytes. */
-export const TARGETS: readonly Target[] = [
+export const NODE_TARGETS: readonly Target[] = [
   messages,
   handshakes,
   frames,

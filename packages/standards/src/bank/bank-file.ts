@@ -1,7 +1,13 @@
 /** Reads a file from a bank: camt.053, camt.054 or pain.002. One malformed part rejects the whole file. */
 import { InputError } from "@touchmark/client";
 import { childAt, descendants, parseXml, type XmlElement } from "../xml/xml-document.ts";
-import { type BankStatement, childrenNamed, StatementReader, textAt } from "./statements.ts";
+import {
+  type BankStatement,
+  childrenNamed,
+  SHARED_CHARACTERS_MAX,
+  StatementReader,
+  textAt,
+} from "./statements.ts";
 
 export const BANK_FILE_BYTES_MAX = 32 * 1_024 * 1_024;
 /**
@@ -37,9 +43,11 @@ const STATUS_LEVELS = [
 ] as const;
 
 /** A reason can be at any level, so every rejection gets all the reasons of its report. */
-function rejectionsOf(report: XmlElement): readonly Rejection[] {
+function rejectionsOf(report: XmlElement, reader: StatementReader): readonly Rejection[] {
   const codes = descendants(report, "StsRsnInf").flatMap((it) => textAt(it, "Rsn", "Cd") ?? []);
   const reasons = [...new Set(codes)].toSorted((a, b) => (a < b ? -1 : 1));
+  if (reasons.join().length > SHARED_CHARACTERS_MAX)
+    reader.fail(report, `the reason codes have more than ${SHARED_CHARACTERS_MAX} characters`);
   const isConclusive = reasons.length > 0 && !reasons.some((it) => INCONCLUSIVE_REASON.test(it));
   const ids = STATUS_LEVELS.flatMap(([level, status, id]) =>
     descendants(report, level)
@@ -75,6 +83,6 @@ export function readBankFile(source: string, bytes: Uint8Array): BankFile {
     return { kind, statements };
   }
   const report = childAt(document, "CstmrPmtStsRpt");
-  if (report !== undefined) return { kind: "pain.002", rejections: rejectionsOf(report) };
+  if (report !== undefined) return { kind: "pain.002", rejections: rejectionsOf(report, reader) };
   return reader.fail(root, "expected camt.053, camt.054 or pain.002, in version 2 or later");
 }

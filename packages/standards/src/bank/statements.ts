@@ -14,6 +14,9 @@ const DIRECT_DEBIT_CODES: ReadonlySet<string> = new Set(["RDDT", "IDDT"]);
 /** The families for credit transfers: issued and received, ordinary and instant. */
 const TRANSFER_CODES: ReadonlySet<string> = new Set(["ICDT", "RCDT", "IRCT", "RRCT"]);
 
+/** For a string that each payment of a batch or a report repeats. */
+export const SHARED_CHARACTERS_MAX = 1_024;
+
 export interface BankAmount {
   /** In units of 10^-5. It is negative only in a balance. */
   readonly value: bigint;
@@ -177,13 +180,16 @@ export class StatementReader {
     if (status === "INFO") return [];
     const [details, batches] = [descendants(entry, "TxDtls"), descendants(entry, "Btch")];
     const entryReference = referenceAt(entry, "AcctSvcrRef");
+    if ((entryReference?.length ?? 0) > SHARED_CHARACTERS_MAX)
+      this.fail(entry, `<AcctSvcrRef> has more than ${SHARED_CHARACTERS_MAX} characters`);
+    const isCollected = isDirectDebit(entry);
     const isReversed = ["true", "1"].includes(textAt(entry, "RvslInd") ?? "") || isReturn(entry);
     const transaction = (amount: BankAmount, detail?: XmlElement, index = 0): BankTransaction => ({
       amount,
       isCredit,
       isBooked: status === "BOOK",
       isReversal: isReversed || isReturn(detail),
-      isDirectDebit: isDirectDebit(entry) || isDirectDebit(detail),
+      isDirectDebit: isCollected || isDirectDebit(detail),
       isTransfer: TRANSFER_CODES.has(familyOf(detail) ?? familyOf(entry) ?? ""),
       bookingDate: dateOf(childAt(entry, "BookgDt")),
       bankReference: entryReference ?? referenceAt(detail, "Refs", "AcctSvcrRef"),

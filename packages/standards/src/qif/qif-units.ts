@@ -37,6 +37,7 @@ export class QifUnits {
   readonly assumed = new Set<string>();
   private readonly source: string;
   private readonly declared: XmlElement | undefined;
+  private readonly named: Record<Dimension, ReadonlyMap<string | undefined, readonly XmlElement[]>>;
   private readonly fallbacks: readonly string[];
 
   /** `fallbacks` apply to a dimension for which the file declares no unit. */
@@ -49,6 +50,12 @@ export class QifUnits {
       );
     this.source = source;
     this.declared = childAt(root, "FileUnits");
+    const byName = (dimension: Dimension) =>
+      Map.groupBy(
+        descendants(this.declared, DIMENSIONS[dimension].element),
+        (it) => childAt(it, "UnitName")?.text,
+      );
+    this.named = { length: byName("length"), angle: byName("angle") };
     this.fallbacks = fallbacks;
   }
 
@@ -78,8 +85,7 @@ export class QifUnits {
   }
 
   private namedSize(value: XmlElement, dimension: Dimension, name: string): Fraction {
-    const units = descendants(this.declared, DIMENSIONS[dimension].element);
-    const unit = units.find((it) => childAt(it, "UnitName")?.text === name);
+    const unit = this.named[dimension].get(name)?.[0];
     if (unit !== undefined) return this.declaredSize(unit, dimension);
     return knownSize(dimension, name) ?? this.fail(value, `the unit ${JSON.stringify(name)} is not declared`);
   }

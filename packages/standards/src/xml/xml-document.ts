@@ -82,9 +82,21 @@ export function parseXml(source: string, bytes: Uint8Array): XmlElement {
   return roots[0] ?? fail("the document is empty");
 }
 
+const SCANNED_CHILDREN_MAX = 32;
+/** Many elements can refer to one element with many children, and must not each scan them. */
+const childIndexes = new WeakMap<XmlElement, ReadonlyMap<string, readonly XmlElement[]>>();
+
+function firstChild(parent: XmlElement, name: string): XmlElement | undefined {
+  const { children } = parent;
+  if (children.length <= SCANNED_CHILDREN_MAX) return children.find((it) => it.name === name);
+  const index = childIndexes.get(parent) ?? Map.groupBy(children, (it) => it.name);
+  childIndexes.set(parent, index);
+  return index.get(name)?.[0];
+}
+
 /** Follows a path of element names, and takes the first match at each level. */
 export function childAt(element: XmlElement | undefined, ...path: readonly string[]): XmlElement | undefined {
-  return path.reduce((parent, name) => parent?.children.find((it) => it.name === name), element);
+  return path.reduce((parent, name) => parent && firstChild(parent, name), element);
 }
 
 /** The elements with this name at any depth, in document order. Matches are not searched further. */

@@ -34,7 +34,7 @@ export function nameIn(row: Row, field = "part"): PartName {
 
 /** In order of preference: the exact revision, the newest one, and NUMBER@REVISION in one cell. */
 function candidatesOf([number, revision]: PartName) {
-  const [, before = "", after = ""] = /^(.*)@(.*)$/.exec(number) ?? [];
+  const [, before = "", after = ""] = /^(.*)@(.*)$/s.exec(number) ?? [];
   const others = [
     { number, revision: undefined },
     { number: before, revision: after },

@@ -15,6 +15,11 @@ const KINDS = [
   "purchase-orders",
 ] as const;
 
+/** Every row repeats the work for each join, fallback column and joined value. */
+const JOINS_MAX = 16;
+const ALTERNATIVES_MAX = 16;
+const JOINED_CHARACTERS_MAX = 2_048;
+
 export interface Layout {
   readonly kind: (typeof KINDS)[number];
   readonly required: readonly string[];
@@ -36,7 +41,7 @@ export interface Source extends Notation {
 interface Rule {
   /** The first of these columns that has a value is used. */
   readonly from?: readonly string[] | undefined;
-  readonly extract?: RegExp | undefined;
+  readonly extract?: ((value: string) => string) | undefined;
   readonly values?: ReadonlyMap<string, string>;
   readonly default?: string | undefined;
 }
@@ -48,8 +53,8 @@ function simplified(name: string): string {
 }
 
 function indexOf({ name, header }: Table, column: string): number {
-  const matches = (it: string) =>
-    header.includes(column) ? it === column : simplified(it) === simplified(column);
+  const [isExact, wanted] = [header.includes(column), simplified(column)];
+  const matches = (it: string) => (isExact ? it === column : simplified(it) === wanted);
   const count = header.filter(matches).length;
   if (count === 1) return header.findIndex(matches);
   throw new InputError(
@@ -100,7 +105,15 @@ class Columns {
     };
     this.joins.set(name, (column) => {
       const at = indexOf(related, column);
-      return (source, row) => find(source, row)?.cells[at] ?? "";
+      return (source, row) => {
+        const value = find(source, row)?.cells[at] ?? "";
+        if (value.length <= JOINED_CHARACTERS_MAX) return value;
+        row.reject(
+          from,
+          `its ${column} in ${related.name} has more than ${JOINED_CHARACTERS_MAX} characters`,
+        );
+        return "";
+      };
     });
   }
 }
@@ -110,31 +123,35 @@ async function addJoins(
   joins: ConfigSection,
   { file, related = [] }: Source,
 ): Promise<void> {
-  for (const name of joins.keys()) {
+  const tables = new Map<FileInput, Table>();
+  for (const [at, name] of joins.keys().entries()) {
+    if (at === JOINS_MAX) joins.fail(name, `an import has at most ${JOINS_MAX} joins`);
     const join = joins.section(name);
     const fileName = join.text("file") ?? join.missing("file");
     const found =
       [...related, file].find((it) => it.name.split(/[/\\]/).at(-1) === fileName) ??
       join.fail("file", `${fileName} was not given`, 'Add it with the option "related".');
-    columns.join(
-      name,
-      await readTable(found),
-      join.text("from") ?? join.missing("from"),
-      join.text("to") ?? "id",
-    );
+    const table = tables.get(found) ?? (await readTable(found));
+    tables.set(found, table);
+    columns.join(name, table, join.text("from") ?? join.missing("from"), join.text("to") ?? "id");
   }
 }
 
-function patternOf(text: string): RegExp | undefined {
-  try {
-    return new RegExp(text, "u");
-  } catch {
-    return undefined;
-  }
+/** A caller of the integration server writes the pattern, and a regular expression could backtrack for hours. */
+function extractorOf(pattern: string): Rule["extract"] {
+  const [before = "", after, extra] = pattern.split("*");
+  if (after === undefined || extra !== undefined) return undefined;
+  return (value) => {
+    const start = value.indexOf(before);
+    const end = after === "" ? value.length : value.indexOf(after, start + before.length);
+    return start < 0 || end < 0 ? value : value.slice(start + before.length, end);
+  };
 }
 
 function alternativesIn(text: string | undefined): readonly string[] | undefined {
-  return text?.split("|").map((it) => it.trim());
+  const columns = text?.split("|").map((it) => it.trim());
+  if (columns === undefined || columns.length <= ALTERNATIVES_MAX) return columns;
+  throw new InputError(`a field names more than ${ALTERNATIVES_MAX} columns`, "Use fewer fallback columns.");
 }
 
 function ruleOf(fields: ConfigSection, name: string): Rule {
@@ -143,7 +160,7 @@ function ruleOf(fields: ConfigSection, name: string): Rule {
   const values = rule.section("values");
   return {
     from: alternativesIn(rule.text("from")),
-    extract: rule.parsed("extract", "a regular expression", patternOf),
+    extract: rule.parsed("extract", "a pattern with one *, such as [*]", extractorOf),
     values: new Map(values.keys().map((it) => [it, (values.isValue(it) && values.text(it)) || ""])),
     default: rule.text("default"),
   };
@@ -168,7 +185,7 @@ function cellReader(columns: Columns, field: string, { from = [], ...rule }: Rul
     for (const { column, read } of readers) {
       // The ledger stores single lines.
       const written = read(source, row).replaceAll(/[\t\r\n]+/g, " ");
-      const extracted = rule.extract?.exec(written)?.[1] ?? written;
+      const extracted = rule.extract?.(written) ?? written;
       const text = (rule.values?.get(extracted) ?? extracted).trim();
       if (text !== "") return { column, text };
     }

@@ -4,7 +4,11 @@ import { type FileInput, readAllBytes } from "@touchmark/client/files";
 import { formatSize } from "@touchmark/client/text";
 
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
+/** An empty line or cell takes one byte of a file, but far more memory. */
+const LINES_MAX = 250_000;
+const CELLS_MAX = 10_000_000;
 const SEPARATORS = ["\t", ";", ",", "|"];
+const SPLIT = "Split it into several files.";
 const SAVE_AS_CSV = "Save the sheet as CSV in UTF-8.";
 
 export interface TableRow {
@@ -32,6 +36,12 @@ function decodeText(bytes: Uint8Array): string {
   }
 }
 
+function countOf(part: string, text: string): number {
+  let count = 0;
+  for (let at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) count++;
+  return count;
+}
+
 /** The most frequent separator in the header. A list with one column can contain commas. */
 function separatorOf(text: string, headerRow: number): string {
   const header =
@@ -39,7 +49,7 @@ function separatorOf(text: string, headerRow: number): string {
       .replaceAll(/"[^"]*"/g, "")
       .split(/\r\n|\n|\r/, headerRow)
       .at(-1) ?? "";
-  return SEPARATORS.reduce((best, it) => (header.split(it).length > header.split(best).length ? it : best));
+  return SEPARATORS.reduce((best, it) => (countOf(it, header) > countOf(best, header) ? it : best));
 }
 
 async function parseRecords(name: string, content: string, headerRow: number): Promise<string[][]> {
@@ -47,9 +57,14 @@ async function parseRecords(name: string, content: string, headerRow: number): P
   // Excel hides a first line that names the separator.
   const [directive = "", named] = /^sep=(.)\r?\n/.exec(content) ?? [];
   const text = content.slice(directive.length);
+  const delimiter = named ?? separatorOf(text, headerRow);
+  if (Math.max(countOf("\n", text), countOf("\r", text)) > LINES_MAX)
+    throw new InputError(`${name} has more than ${LINES_MAX} lines`, SPLIT);
+  if (countOf(delimiter, text) > CELLS_MAX)
+    throw new InputError(`${name} has more than ${CELLS_MAX} cells`, SPLIT);
   try {
     return parse(text, {
-      delimiter: named ?? separatorOf(text, headerRow),
+      delimiter,
       record_delimiter: ["\r\n", "\n", "\r"],
       relax_column_count: true,
       // Allows inches, as in 1/4" bolt.
@@ -64,10 +79,7 @@ async function parseRecords(name: string, content: string, headerRow: number): P
 
 export async function readTable({ name, source }: FileInput, headerRow = 1): Promise<Table> {
   if (source.size > FILE_BYTES_MAX)
-    throw new InputError(
-      `${name} is larger than ${formatSize(FILE_BYTES_MAX)}`,
-      "Split it into several files.",
-    );
+    throw new InputError(`${name} is larger than ${formatSize(FILE_BYTES_MAX)}`, SPLIT);
   const text = decodeText(await readAllBytes(source.stream(0)));
   if (text.includes("\0")) throw new InputError(`${name} is not a text file`, SAVE_AS_CSV);
   const [header, ...rows] = (await parseRecords(name, text, headerRow))

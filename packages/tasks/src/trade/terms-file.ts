@@ -106,7 +106,13 @@ function invalidFile(message: string, advice = "A template explains every key.")
 export function parseTermsFile(fileName: string, text: string): WrittenTerms {
   const lineCounter = new LineCounter();
   // The failsafe schema keeps every value as text, so that an amount never becomes a floating-point number.
-  const document = parseDocument(text, { schema: "failsafe", lineCounter, prettyErrors: false });
+  const document = parseDocument(text, {
+    schema: "failsafe",
+    lineCounter,
+    prettyErrors: false,
+    // The library's check takes quadratic work.
+    uniqueKeys: false,
+  });
   const place = (offset = 0) => `${fileName}:${lineCounter.linePos(offset).line}`;
   const [error] = document.errors;
   if (error !== undefined) throw invalidFile(`${place(error.pos[0])}: ${error.message}`);
@@ -116,12 +122,14 @@ export function parseTermsFile(fileName: string, text: string): WrittenTerms {
   const terms: Record<string, WrittenTerm> = {};
   for (const { key: keyNode, value } of contents.items) {
     const key = isScalar(keyNode) ? String(keyNode.value) : "";
-    const source = `${place(isNode(keyNode) ? keyNode.range[0] : 0)}: ${key}`;
+    const line = place(isNode(keyNode) ? keyNode.range[0] : 0);
+    const source = `${line}: ${key}`;
     const term = TERMS.find((it) => it.key === key);
     if (term === undefined) {
       const match = closestMatch(key, TERM_KEYS);
       throw invalidFile(`${source}: unknown key`, match && `Did you mean ${match}?`);
     }
+    if (key in terms) throw invalidFile(`${line}: Map keys must be unique`);
     const items = itemsOfNode(value, term.isList === true);
     if (items === undefined)
       throw new InputError(`${source}: expected a value`, `For example, "${key}: ${term.example}".`);

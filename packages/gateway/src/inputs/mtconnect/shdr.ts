@@ -11,14 +11,15 @@ const FIELD_COUNTS = { value: 1, message: 2, "time-series": 3 } as const;
 /** A pipe within a value is written as `\|`, and the value is then in double quotes. */
 function splitFields(line: string): readonly string[] {
   if (!line.includes("\\|")) return line.split("|").map((it) => it.trim());
-  const fields: string[] = [];
+  const fields: string[][] = [];
   for (const part of line.split("|")) {
     const last = fields.at(-1);
-    if (last?.startsWith('"') && last.endsWith("\\"))
-      fields[fields.length - 1] = `${last.slice(0, -1)}|${part}`;
-    else fields.push(part);
+    if (last?.[0]?.startsWith('"') && last.at(-1)?.endsWith("\\")) last.push(part);
+    else fields.push([part]);
   }
-  return fields.map((it) => (it.includes("|") ? it.replace(/^"|"$/g, "") : it).trim());
+  return fields
+    .map((it) => it.join("|").replaceAll("\\|", "|"))
+    .map((it) => (it.includes("|") ? it.replace(/^"|"$/g, "") : it).trim());
 }
 
 /** A timestamp may end in `@` and the duration that a statistic covers. */

@@ -113,3 +113,33 @@ export function mutate(prng: Prng, original: Uint8Array, other: Uint8Array): Uin
   }
   return bytes;
 }
+
+/** An XML element, a JSON item, a line, a word and a few bytes. A copy of one often leaves the input valid. */
+const REPEATED_PARTS = [
+  /<(\w+)[^<>]*(?:\/>|>.*?<\/\1>)/s,
+  /\{(?:[^{}]|\{[^{}]*\})*\},|"[^",]*",/,
+  /(?<=\n).*\n/,
+  /\w+\W/,
+  /.{1,3}/s,
+  /./s,
+];
+
+/** Adds about `bytes` bytes by repeating two parts, because quadratic work is often the product of two counts. */
+export function enlarge(prng: Prng, original: Uint8Array, bytes: number): Uint8Array {
+  const text = Buffer.from(original).toString("latin1");
+  const parts = [prng.below(text.length + 1), prng.below(text.length + 1)].flatMap((from) => {
+    const matches = REPEATED_PARTS.map((it) => it.exec(text.slice(from))).filter((it) => it !== null);
+    const match = matches.find(() => prng.chance(0.6));
+    return match === undefined ? [] : [{ at: from + match.index, part: match[0] }];
+  });
+  let enlarged = text;
+  for (const { at, part } of parts.sort((a, b) => b.at - a.at)) {
+    const length = Math.floor(bytes / 2 / part.length);
+    // Many formats refuse a repeated id or key.
+    const copies = prng.chance(0.5)
+      ? Array.from({ length }, (_, copy) => part.replace(/\d+|(?=: )/, `${copy + 10}`)).join("")
+      : part.repeat(length);
+    enlarged = enlarged.slice(0, at) + copies + enlarged.slice(at);
+  }
+  return new Uint8Array(Buffer.from(enlarged, "latin1"));
+}

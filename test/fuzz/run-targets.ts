@@ -1,0 +1,3 @@
+import { runPlan } from "./cases.ts";
+
+await runPlan(async () => (await import("./targets.ts")).TARGETS);
