@@ -169,12 +169,10 @@ export class DevnetChannel {
           arbiter: main.account("arbiter"),
           anchorTimeout: Duration.of(DAY),
           currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
-          members: people
-            .slice(0, members.length)
-            .map(({ name, secret }) => ({
-              key: nativeSignerOf(secret).publicKey,
-              account: main.account(name),
-            })),
+          members: people.slice(0, members.length).map(({ name, secret }) => ({
+            key: nativeSignerOf(secret).publicKey,
+            account: main.account(name),
+          })),
           modules: [],
         },
       },
