@@ -37,7 +37,7 @@ const scattered = pallets.map((it) => ({
   ...it,
   cases: Array.from({ length: 24 }, (_, box) => ({
     sscc: code(box + 1),
-    contents: Array.from({ length: 256 }, (_, at) => ({
+    contents: Array.from({ length: 256 }, (_entry, at) => ({
       item: 0,
       quantity: 1,
       positions: toPositions([512 * box + 2 * at]),

@@ -118,7 +118,7 @@ function pause() {
   return {
     held,
     async prepare(client: TaskClient) {
-      if (isPaused) await new Promise<void>((resolve) => held.push(resolve));
+      if (isPaused) await new Promise<void>((resume) => held.push(resume));
       return new TaskClient({ ...client.options, signal: undefined });
     },
     resume() {

@@ -6,13 +6,13 @@ import {
   jobPeriods,
   type Recall,
   recallBacklog,
+  recallConsents,
   recallCounts,
   recallMarks,
   recallSources,
   recalls,
   remedies,
   VERSION_MARKS_MAX,
-  recallConsents,
   waitingIndexes,
 } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";

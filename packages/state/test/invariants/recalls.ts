@@ -1,9 +1,11 @@
 /** State invariants of recalls (RC-2, RC-5, RC-8, RC-9). */
-import { bytesToHex, toId, type Id, must } from "@touchmark/core";
+import { bytesToHex, type Id, must, toId } from "@touchmark/core";
 import { isSameId } from "../../src/engine/checks.ts";
 import { hasReachedUnit } from "../../src/modules/unit-lifecycle/recalls.ts";
 import { holds } from "../../src/records/payments.ts";
 import {
+  ISSUER_MARKS_MAX,
+  type RecallSubject,
   recallCounts,
   recallFunds,
   recallMarkIndexes,
@@ -11,8 +13,6 @@ import {
   recalls,
   remedies,
   remedyOffers,
-  ISSUER_MARKS_MAX,
-  type RecallSubject,
   waitingIndexes,
 } from "../../src/records/recalls.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";

@@ -1,19 +1,16 @@
 /** Certificates, which record that a design version, kit, lot, unit or machine passed or failed a standard. */
 
-import { participantName } from "../records/names.ts";
-import { unlessUnreadable } from "../runtime/refusals.ts";
 import { type FieldsOf, op } from "@touchmark/client";
 import { measurementIn, shortId, storageUnitOf } from "@touchmark/client/text";
-import { idToText, toId, type Id } from "@touchmark/core";
+import { type Id, idToText, toId } from "@touchmark/core";
 import {
   type CertificateSubject,
   certificates,
+  designs,
+  designVersions,
   kits,
   machines,
   standards,
-  designs,
-  designVersions,
-  publicUnits,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField, measurementsField } from "../fields/production.ts";
@@ -22,10 +19,12 @@ import { versionField } from "../fields/version.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
+import { participantName } from "../records/names.ts";
 import { namedLots, namedUnits, resolveAnyLot } from "../records/production-names.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
+import { unlessUnreadable } from "../runtime/refusals.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { accreditedStandard, accreditedStandardField } from "./accreditations.ts";
@@ -137,7 +136,7 @@ async function producersOf(
   if (kind === "machine") return [(await client.require(machines, id)).owner];
   if (kind === "version")
     return [(await client.require(designs, (await client.require(designVersions, id)).design)).owner];
-  const { maker, version } = await client.require(publicUnits, id);
+  const { maker, version } = await client.require(namedUnits, id);
   return [maker, ...(await producersOf(client, { kind: "version", id: version }))];
 }
 

@@ -211,8 +211,17 @@ export const createContract = task({
     const { receipt } = await submitWithDocument(client, run, input.document, async (digest) => {
       const provider = await client.me();
       const arbiter = input.arbiter ?? (await chooseArbiter(client, [provider, customer]));
-      const termsDigest = input.document === undefined ? ZERO_DIGEST : digest;
-      const fields = { unit, customer, currency, period, periods, arbiter, termsDigest, ...pricesOf(input) };
+      const document = input.document === undefined ? ZERO_DIGEST : digest;
+      const fields = {
+        unit,
+        customer,
+        currency,
+        period,
+        periods,
+        arbiter,
+        termsDigest: document,
+        ...pricesOf(input),
+      };
       await client.confirm({
         title: `Offer ${await participantName(client, customer)} the use of ${await unitSerial(client, unit)}`,
         lines: [await moneyLine(client, "Held for the arbiter's fee", fields.arbiterFee, currency)],

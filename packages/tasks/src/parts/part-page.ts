@@ -1,5 +1,5 @@
-import { formatMeasurement } from "@touchmark/client/text";
 import { InputError, ignoreDenial } from "@touchmark/client";
+import { formatMeasurement } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import {
   designs,
@@ -7,8 +7,8 @@ import {
   type Part,
   type PartSource,
   partNumbers,
-  partSources,
   partOutputs,
+  partSources,
 } from "@touchmark/state";
 import { findConfidential } from "../files/confidential.ts";
 import { ownerOf, quotedTitle } from "../records/design-lookup.ts";

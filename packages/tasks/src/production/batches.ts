@@ -237,7 +237,7 @@ export const createBatch = task({
         version,
         number,
       });
-      if (previous && (await client.require(batches, previous)).origin !== "imported")
+      if (previous && (await client.get(batches, previous))?.origin !== "imported")
         throw new InputError(
           `you have already made batch ${number} of this part`,
           "Choose another number.",

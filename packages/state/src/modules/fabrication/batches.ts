@@ -74,8 +74,8 @@ import {
   PRODUCTION_CODES,
   recordOutput,
   recordProduction,
-  requireActiveJob,
   reportToOwner,
+  requireActiveJob,
 } from "./output.ts";
 import {
   holdRoyalties,

@@ -1,6 +1,5 @@
 /** J-4: the material, licence quota and royalties that units and batches use. */
-import { named } from "../../store/visibility.ts";
-import { acct } from "../../records/identity.ts";
+
 import { bytesToKey, type Id, Quantity } from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
@@ -9,11 +8,13 @@ import {
   designVersions,
   mayMakePart,
   ownerOfVersion,
-  versionId,
   PART_MAKERS_MAX,
   partOutputs,
+  versionId,
 } from "../../records/designs.ts";
 import { type Job, jobs, type LotQuantities } from "../../records/fabrication.ts";
+import { acct } from "../../records/identity.ts";
+import { named } from "../../store/visibility.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { recordJobOutput } from "../job-lifecycle/periods.ts";
 import { changeJob, emitJobEvent, payDues, produced } from "../job-lifecycle/transitions.ts";

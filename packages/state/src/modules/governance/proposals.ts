@@ -77,7 +77,7 @@ import {
 import { DEBIT_CODES, fundAccount, transfer } from "../payments/money.ts";
 import { redemptionRefunded, releaseRedemption } from "../payments/redemptions.ts";
 import { holdReleased } from "../payments/transfers.ts";
-import { WITHDRAWAL_EVENTS, withdrawRecall, withdrawAllRecalls } from "../recalls/module.ts";
+import { WITHDRAWAL_EVENTS, withdrawAllRecalls, withdrawRecall } from "../recalls/module.ts";
 import { addArbiter, arbiterAdded, arbiterRemoved, removeArbiter } from "./arbiters.ts";
 import { addMember, CHANNEL_MEMBER_EVENTS, removeMember } from "./channel-members.ts";
 import { executeOperatorAdd } from "./operators.ts";

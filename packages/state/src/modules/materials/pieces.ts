@@ -7,6 +7,8 @@ import { files } from "../../records/files.ts";
 import {
   lotsByHandle,
   PAGE_PIECES,
+  PAGE_SERIALS,
+  PATTERN_MAX,
   PIECES_MAX,
   type PiecePlace,
   type Pieces,
@@ -14,15 +16,13 @@ import {
   type Positions,
   piecePages,
   pieceSeeds,
+  type SerialPattern,
   serialLists,
   serialRanges,
-  PAGE_SERIALS,
-  PATTERN_MAX,
-  type SerialPattern,
   usedSerials,
 } from "../../records/materials.ts";
 import { SERIAL_BYTES_MAX } from "../../records/units.ts";
-import { lotHandle, piecePageKey, patternSerial } from "./piece-tokens.ts";
+import { lotHandle, patternSerial, piecePageKey } from "./piece-tokens.ts";
 import { countPositions, lowestPositions, subtractPositions, unitePositions } from "./positions.ts";
 
 /** The ranges of a lot in a shipment. The rest of POSITION_RANGES_MAX is left for the receiver's differences. */

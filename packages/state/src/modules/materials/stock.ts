@@ -7,6 +7,7 @@ import type { RefusalCode } from "../../records/all.ts";
 import { acct } from "../../records/identity.ts";
 import {
   batches,
+  initialPositions,
   type Lot,
   type LotQuantity,
   lotId,
@@ -14,7 +15,6 @@ import {
   lots,
   type Portion,
   portionFields,
-  initialPositions,
 } from "../../records/materials.ts";
 import { namingConsents } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";

@@ -1,17 +1,18 @@
 /** RC-1: who may recall what. */
-import { named } from "../../store/visibility.ts";
+
 import { equalBytes, type Id } from "@touchmark/core";
 import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { certificates } from "../../records/certificates.ts";
-import { programmes, certificateId } from "../../records/certification.ts";
+import { certificateId, programmes } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { machines, acct, hasRole, participants } from "../../records/identity.ts";
-import { lotProducers, lots, batches } from "../../records/materials.ts";
+import { acct, hasRole, machines, participants } from "../../records/identity.ts";
+import { batches, lotProducers, lots } from "../../records/materials.ts";
 import { type Recall, type RecallSubject, recallConsents } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
+import { named } from "../../store/visibility.ts";
 import { requireAccredited } from "../identity/guards.ts";
 
 interface Origin {

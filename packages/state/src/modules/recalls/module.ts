@@ -1,39 +1,40 @@
 /** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
-import { jobs } from "../../records/fabrication.ts";
-import { fundAccount } from "../payments/money.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { addTask, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "../unit-lifecycle/recall-queue.ts";
+
 import { bytesToKey, digestSchema, equalBytes, type Id, list, optional } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { certificateId } from "../../records/certification.ts";
 import { designVersions, isListed } from "../../records/designs.ts";
+import { jobs } from "../../records/fabrication.ts";
 import {
+  issuedRecalls,
   RECALL_UNITS_MAX,
+  recallBacklog,
   recallFunds,
   recallId,
   recallReason,
   recallSource,
   recallSources,
   recalls,
-  subjectsOfSource,
-  issuedRecalls,
-  recallBacklog,
   type SpreadTask,
   spreadTurns,
+  subjectsOfSource,
 } from "../../records/recalls.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { fundAccount } from "../payments/money.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import {
+  MARK_EVENTS,
   markAdded,
   recallOpened,
   recallWithdrawn,
   unitRecalled,
-  MARK_EVENTS,
 } from "../unit-lifecycle/recall-events.ts";
 import { applyRecall } from "../unit-lifecycle/recall-marks.ts";
+import { addTask, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "../unit-lifecycle/recall-queue.ts";
 import { advanceMarks, endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
-import { designOwnerOf, productOf, requireRecallAuthority, acceptCertificate } from "./authority.ts";
+import { acceptCertificate, designOwnerOf, productOf, requireRecallAuthority } from "./authority.ts";
 import { assignMarket, registerCode, useCode } from "./codes.ts";
 import { fund, fundEnds, fundReturned, requireOpenRecall, returnFund } from "./fund.ts";
 import { acceptRemedy, offerRemedy } from "./remedies.ts";

@@ -1,11 +1,12 @@
 /** RC-9: remedies. The issuer offers one and the owner accepts it. Most refunds need no offer. */
-import { hasPosition } from "../materials/positions.ts";
-import { initialPositions, lots, unitPositions } from "../../records/materials.ts";
+
 import { encode, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { includesId, requireActing, requireWithin, isSameId } from "../../engine/checks.ts";
+import { includesId, isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { initialPositions, lots, unitPositions } from "../../records/materials.ts";
 import {
+  ISSUER_MARKS_MAX,
   jobPeriods,
   type Recall,
   type RecallSource,
@@ -16,11 +17,11 @@ import {
   recallSources,
   remedies,
   remedyOffers,
-  subjectsOfSource,
-  ISSUER_MARKS_MAX,
   repairCounts,
+  subjectsOfSource,
 } from "../../records/recalls.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
+import { hasPosition } from "../materials/positions.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";

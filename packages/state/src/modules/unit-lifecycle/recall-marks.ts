@@ -1,6 +1,5 @@
 /** RC-2, RC-5: adds and removes marks, and reports each change to the holders. */
-import { followLater } from "./recall-queue.ts";
-import { releaseMark, reserveMark, stopWaiting } from "./recall-cap.ts";
+
 import { type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { jobs } from "../../records/fabrication.ts";
@@ -18,7 +17,9 @@ import {
 } from "../../records/recalls.ts";
 import { installedParts, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { releaseMark, reserveMark, stopWaiting } from "./recall-cap.ts";
 import { markAdded, markCleared } from "./recall-events.ts";
+import { followLater } from "./recall-queue.ts";
 import { holdersOf } from "./transitions.ts";
 
 export function countsOf(state: StateView, subject: RecallSubject): MarkCounts {

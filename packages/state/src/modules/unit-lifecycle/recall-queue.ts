@@ -3,17 +3,17 @@ import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
 import { chargeTimerBytes } from "../../engine/limits/budgets.ts";
 import type { Context, TimerName } from "../../engine/module.ts";
 import {
+  linkCounts,
+  type RecallSubject,
   recallBacklog,
   recallCounts,
+  recalls,
   type SpreadQueue,
   type SpreadTask,
+  spreadProgress,
   spreadQueues,
   spreadTasks,
   spreadTurns,
-  linkCounts,
-  type RecallSubject,
-  recalls,
-  spreadProgress,
 } from "../../records/recalls.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 

@@ -1,5 +1,5 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
-import { isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
+
 import { DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
 import { budgetLevel, budgetOf } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
@@ -7,30 +7,31 @@ import { check } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
 import {
   forwardLinks,
+  ISSUER_MARKS_MAX,
+  issuedRecalls,
   jobPeriods,
   type Recall,
   type RecallSource,
   type RecallSubject,
+  recallConsents,
   recallMarks,
   recallSources,
   recalls,
   type SpreadTask,
   spreadProgress,
   subjectsOfSource,
-  ISSUER_MARKS_MAX,
-  issuedRecalls,
-  recallConsents,
 } from "../../records/recalls.ts";
+import { isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
 import { advanceCopy, updatePending } from "./recall-copies.ts";
 import { recallOpened, recallWithdrawn } from "./recall-events.ts";
 import { applyRecall, isRepaired, updateUnitMark } from "./recall-marks.ts";
 import {
   changeQueue,
   chargeSteps,
-  queueOf,
-  TURN_STEPS_MAX,
   followLater,
+  queueOf,
   setSpreading,
+  TURN_STEPS_MAX,
 } from "./recall-queue.ts";
 
 const SPREADING_RECALLS_MAX = 64;

@@ -8,10 +8,10 @@ import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
 import {
   INHERITED_MARKS_MAX,
+  ISSUER_MARKS_MAX,
   lotBlocks,
   recallCounts,
   recalls,
-  ISSUER_MARKS_MAX,
 } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";

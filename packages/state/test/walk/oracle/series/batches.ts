@@ -1,5 +1,5 @@
 /** BA-1 to BA-7, PC-4: the oracle's model of batches. */
-import { type Pieces, type SerialPattern } from "../../../../src/records/materials.ts";
+import type { Pieces, SerialPattern } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 import type { LotQuantity, ModelJob, OracleContext } from "../model.ts";
 import {
@@ -22,7 +22,7 @@ import {
 import { checkDebit, createHold, type OpOf } from "../modules/payments.ts";
 import { checkCapacity } from "../modules/programmes.ts";
 import { checkMaterials } from "./mass-balance.ts";
-import { hasConsent, unitOf, useName, releaseName } from "./parts.ts";
+import { hasConsent, releaseName, unitOf, useName } from "./parts.ts";
 import { unitIdOf } from "./pieces.ts";
 
 const PIECES_MAX = 65_536;
