@@ -7,7 +7,7 @@ const importCommand = databaseCommand("integrations bank import <files...>", {
   summary: "Import camt.053, camt.054 and pain.002 files",
   details:
     "Importing a file again changes nothing. If one file is invalid, none is imported. `touchmark integrations serve` mints the credits.",
-  examples: ["integrations bank import statement.xml --as bank"],
+  examples: ["integrations bank import statement.xml --as server"],
 }).onOpen(async ({ cli, db, library, config }, paths: readonly string[]) => {
   const account = library.requireBankSettings(config.section("bank"));
   const format = await cli.client.currency(account.currency);
@@ -25,7 +25,7 @@ const importCommand = databaseCommand("integrations bank import <files...>", {
 
 const reviewCommand = databaseCommand("integrations bank review", {
   summary: "List the bank entries that need your decision",
-  examples: ["integrations bank review --as bank"],
+  examples: ["integrations bank review --as server"],
   csv: true,
 }).onOpen(({ cli, db, library }) => {
   const rows = library.BankStore.existing(db)
@@ -54,7 +54,7 @@ const reviewCommand = databaseCommand("integrations bank review", {
 
 const assignCommand = databaseCommand("integrations bank assign <entry> <participant>", {
   summary: "Have the server mint a reviewed credit for a participant",
-  examples: ["integrations bank assign 3f9a1c07b2e4 cy --as bank"],
+  examples: ["integrations bank assign 3f9a1c07b2e4 cy --as server"],
 }).onOpen(async ({ cli, db, library }, id: string, name: string) => {
   const account = await cli.participant(name);
   const { shownAmount } = library.BankStore.existing(db).assign(id, account);
@@ -63,7 +63,7 @@ const assignCommand = databaseCommand("integrations bank assign <entry> <partici
 
 const dismissCommand = databaseCommand("integrations bank dismiss <entry>", {
   summary: "Remove an entry from the review queue without changing the ledger",
-  examples: ["integrations bank dismiss 3f9a1c07b2e4 --as bank"],
+  examples: ["integrations bank dismiss 3f9a1c07b2e4 --as server"],
 }).onOpen(({ cli, db, library }, id: string) => {
   library.BankStore.existing(db).dismiss(id);
   cli.done({ message: "Dismissed the entry.", fields: { entry: id } });
@@ -71,7 +71,7 @@ const dismissCommand = databaseCommand("integrations bank dismiss <entry>", {
 
 const reportCommand = databaseCommand("integrations bank report", {
   summary: "Compare the bank balance with the currency's supply",
-  examples: ["integrations bank report --as bank"],
+  examples: ["integrations bank report --as server"],
 }).onOpen(async ({ cli, db, library }) => {
   const store = library.BankStore.existing(db);
   const { amounts, ...rest } = await library.reconcile(cli.client, store);
@@ -87,7 +87,7 @@ const resumeCommand = databaseCommand("integrations bank resume", {
   summary: "Resume bank payments after a quorum recovery of the chain",
   details:
     "The server first checks its recent mints and locks against the ledger, and repeats any that were lost.",
-  examples: ["integrations bank resume --as bank"],
+  examples: ["integrations bank resume --as server"],
 }).onOpen(async ({ cli, db, library }) => {
   const wasPaused = await library.resumePayments(cli.client, library.BankStore.existing(db));
   cli.done({ message: wasPaused ? "Resumed bank payments." : "Bank payments are not paused." });
