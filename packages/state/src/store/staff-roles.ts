@@ -270,9 +270,12 @@ const DEPARTMENTS = {
   },
 } satisfies Record<string, RoleRights>;
 
-/** I-21: these give away, destroy or promise goods. An integration sends them alone, but never under a cap. */
+/** I-21: these give away, destroy or promise goods or files. An integration sends them alone, but never under a cap. */
 export const DISPOSALS: readonly string[] = verbs({
   part: ["share"],
+  file: ["grant"],
+  order: ["accept"],
+  rfq: ["bid", "commit", "reveal"],
   purchase: ["confirm"],
   lot: ["offer", "lose", "withdraw"],
   unit: ["offer", "scrap", "retire", "recycle"],
@@ -303,7 +306,7 @@ const INTEGRATION_SENDS = new Set([
       "remanufacture",
       "refurbish",
     ],
-    file: ["grant", "revoke", "accept", "release"],
+    file: ["revoke", "accept", "release"],
     service: ["record"],
     meter: ["submit", "refresh"],
     code: ["use"],
