@@ -167,7 +167,7 @@ export { currentValidators, majorityOf, quorumOf, votersOf } from "./modules/gov
 export { dismissalOf } from "./modules/identity/arbiters.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
 export { recoveryCodeDigest } from "./modules/identity/customer-recovery.ts";
-export { accreditationOf, isIndependent } from "./modules/identity/guards.ts";
+export { accreditationOf, isImpartial, isIndependent } from "./modules/identity/guards.ts";
 export {
   type Applicant,
   firstKeyBinding,

@@ -13,6 +13,7 @@ import {
   Epoch,
   encode,
   Height,
+  ID_BYTES,
   idSchema,
   integer,
   type Kinds,
@@ -329,9 +330,19 @@ export const arbiterDraws = keyspace(
   "blinded",
 );
 
+/** AR-5: the total time that has been added to a dispute, by the id of the disputed record. */
+export const disputeExtensions = keyspace(
+  "disputeExtensions",
+  184,
+  binary(ID_BYTES),
+  Duration.schema,
+  "operator",
+  "blinded",
+);
+
 export const arbitrationManifest = {
   name: "arbitration",
-  keyspaces: [arbiterDraws],
+  keyspaces: [arbiterDraws, disputeExtensions],
   commands: { arbiter: "See or reject the arbiter that was drawn for a case" },
   refusals: {},
 } as const satisfies Manifest;

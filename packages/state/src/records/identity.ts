@@ -113,6 +113,8 @@ const participantSchema = tuple({
   recoveryCode: trailing(publicKey),
   /** I-19: incremented to end all appointments at once. Absent if the participant has never had staff. */
   staffGeneration: trailing(countSchema),
+  /** I-4: the affiliates that only one registrar has recorded. */
+  unconfirmedAffiliates: trailing(list(tuple({ affiliate: acct, registrar: acct }), 1, AFFILIATES_MAX)),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {

@@ -1,7 +1,7 @@
 /** Inbox rules for units and seals. */
 
 import type { Id } from "@touchmark/core";
-import { holdersOf, isIndependent, orders, type Seal, sealCases, type Unit, units } from "@touchmark/state";
+import { holdersOf, isImpartial, orders, type Seal, sealCases, type Unit, units } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe, OFFER_EXPIRES } from "../inbox-rule.ts";
 
 export function* unitEntries(ctx: InboxContext, { offer, order: id }: Unit): Iterable<InboxEntry> {
@@ -22,7 +22,7 @@ export function* sealEntries(
   if (status !== "SUSPECT" || unit === undefined) return;
   const report = ctx.get(sealCases, id);
   const { owner } = holdersOf(ctx, ctx.require(units, unit));
-  if (![owner, report?.by ?? owner].every((it) => isIndependent(ctx, ctx.acting, it, ctx.now))) return;
+  if (![owner, report?.by ?? owner].every((it) => isImpartial(ctx, ctx.acting, it, ctx.now))) return;
   const otherwise = report === undefined ? "The seal stays suspect." : "The seal counts as genuine.";
   yield entry("seal.rule", report?.until, otherwise);
 }

@@ -3,21 +3,28 @@
  * dispute's timer calls `extendDispute` before it applies a default outcome.
  */
 
-import { type Fields, type Id, must, type TupleOf } from "@touchmark/core";
+import { DAY, Duration, type Fields, type Id, must, type Nanos, type TupleOf } from "@touchmark/core";
 import { includesId, requireActing } from "../../engine/checks.ts";
 import type { Context, TimerDefinition } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { arbiterDraws } from "../../records/governance.ts";
+import { arbiterDraws, disputeExtensions } from "../../records/governance.ts";
 import { participants } from "../../records/identity.ts";
 import { dismissalOf } from "../identity/arbiters.ts";
 import { type DrawTerms, eligibleArbiters, type Selection, selectionOf, shareDocuments } from "./draws.ts";
 
+/** Longer than the highest `proposalTerm` plus `roleDelay`, so that governance has time to add an arbiter. */
+const EXTENSION_TOTAL_MAX = 180n * DAY;
+
 export interface Dispute extends Selection {
   /** Undefined during a draw, and if any eligible arbiter may rule. */
   readonly arbiter: Id<"acct"> | undefined;
+  /** Whether a named backup takes over from `arbiter`, which then needs no successor. */
+  readonly hasBackup?: boolean;
   readonly documents?: DrawTerms["documents"];
   /** Records the successor of `arbiter`. */
   appoint?(successor: Id<"acct">): void;
+  /** Replaces the timer's `postpone`, if that moves more than the dispute's deadline. */
+  postpone?(by: Duration): Nanos;
 }
 
 export function drawnDispute(
@@ -62,7 +69,10 @@ export function extendDispute<F extends Fields>(
 ): boolean {
   if (dispute === undefined) return false;
   const { arbiter, sides, documents = [] } = dispute;
+  const extended = ctx.get(disputeExtensions, dispute.id) ?? 0n;
+  if (extended >= EXTENSION_TOTAL_MAX) return false;
   if (arbiter !== undefined && (dismissalOf(ctx, arbiter) !== undefined || includesId(sides, arbiter))) {
+    if (dispute.hasBackup) return false;
     const [successor] = eligibleArbiters(ctx, dispute);
     if (successor !== undefined) {
       dispute.appoint?.(successor);
@@ -72,7 +82,14 @@ export function extendDispute<F extends Fields>(
     const arbiters = arbiter === undefined ? eligibleArbiters(ctx, dispute) : [arbiter];
     if (arbiters.some((it) => !wasSuspended(ctx, it))) return false;
   }
-  const until = timer.postpone?.(ctx, fields, ctx.parameter("rulingTerm"));
+  const period = ctx.parameter("rulingTerm");
+  ctx.put(disputeExtensions, dispute.id, Duration.of(extended + period));
+  const until = dispute.postpone?.(period) ?? timer.postpone?.(ctx, fields, period);
   ctx.setTimer<F>(timer, must(until, "the deadline of a dispute"), fields);
   return true;
+}
+
+/** For a record that can be disputed again. */
+export function resetExtensions(ctx: Context, id: Uint8Array): void {
+  if (ctx.get(disputeExtensions, id) !== undefined) ctx.remove(disputeExtensions, id);
 }

@@ -24,7 +24,7 @@ import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { addGrant, granted } from "../file-lifecycle/grants.ts";
 import { canArbitrate } from "../identity/arbiters.ts";
-import { isIndependent, verifiedLegalDigest } from "../identity/guards.ts";
+import { isImpartial, verifiedLegalDigest } from "../identity/guards.ts";
 
 export const drawFields = { case: arbitrationCase, filer: acct, respondent: acct } as const;
 export const bothSides = named("filer", "respondent");
@@ -94,7 +94,7 @@ export function eligibleArbiters(ctx: Context, selection: Selection): readonly I
     if (!isSameId(id, replaced) && canArbitrate(ctx, id, sides)) eligible.push(id);
     if (eligible.length === CANDIDATES_MAX) break;
   }
-  const impartial = eligible.filter((id) => interested.every((it) => isIndependent(ctx, id, it, ctx.now)));
+  const impartial = eligible.filter((id) => interested.every((it) => isImpartial(ctx, id, it, ctx.now)));
   // Without this limit, a side could name participants that rule out every arbiter except a friend.
   return 2 * impartial.length >= eligible.length ? impartial : eligible;
 }
@@ -104,10 +104,13 @@ export function hasEligibleArbiter(ctx: Context, terms: DrawTerms, replaced?: Id
 }
 
 /**
- * AR-1: for a filing with a deadline. It ignores affiliations, because one registrar could record them until the
+ * AR-1: for a filing with a deadline. It ignores affiliations, because they may end only after the
  * deadline has passed.
  */
-export function hasOutsideArbiter(ctx: Context, { filer, respondent }: DrawTerms): boolean {
+export function hasOutsideArbiter(
+  ctx: Context,
+  { filer, respondent }: Pick<DrawTerms, "filer" | "respondent">,
+): boolean {
   const sides = [filer, respondent].map((it) => verifiedLegalDigest(ctx, it));
   return (ctx.get(arbiterRoster, SINGLETON_KEY) ?? []).some(
     (id) => !sides.some((it) => isSameId(it, verifiedLegalDigest(ctx, id))),

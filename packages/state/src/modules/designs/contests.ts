@@ -37,7 +37,13 @@ import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
-import { type Dispute, drawnDispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import {
+  type Dispute,
+  drawnDispute,
+  extendDispute,
+  requireArbiter,
+  resetExtensions,
+} from "../arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -177,7 +183,7 @@ function leavePeriod(ctx: Context, id: Id<"vers">, { until }: Contest): void {
 
 function disputeOf(ctx: Context, id: Id<"vers">): Dispute | undefined {
   const record = ctx.require(contests, id);
-  // D-8: a first ruling is no default, so an appeal does not wait for an arbiter without end.
+  // D-8: a first ruling is no default, so an appeal gets no extension while it has no arbiter.
   if (record.ruling !== undefined && record.arbiter === undefined) return undefined;
   return drawnDispute(ctx, drawTermsOf(ctx, id, record), record.arbiter, (arbiter) =>
     ctx.put(contests, id, { ...record, arbiter }),
@@ -317,6 +323,7 @@ export const appeal = operation({
     // A contester with a share could otherwise take the defendants' only appeal.
     requireActing(ctx, ...(ruling.upheld ? withoutId(defendants, record.contester) : [record.contester]));
     leavePeriod(ctx, id, record);
+    resetExtensions(ctx, id);
     const appealed = { ...record, appeal: { by: ctx.acting, reason } };
     putContest(ctx, id, { ...appealed, until: startDraw(ctx, drawTermsOf(ctx, id, appealed)) });
     ctx.emit(contestAppealed, { version: id, ...appealed.appeal });
@@ -332,6 +339,7 @@ function applyRuling(ctx: Context, id: Id<"vers">, record: Contest, ruling: Ruli
 
 function endContest(ctx: Context, id: Id<"vers">, { contester }: Contest): void {
   ctx.remove(contests, id);
+  resetExtensions(ctx, id);
   closeObject(ctx, contester);
 }
 

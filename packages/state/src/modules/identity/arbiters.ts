@@ -5,13 +5,13 @@ import type { Context } from "../../engine/module.ts";
 import { channelLink } from "../../records/channels.ts";
 import { hasRole, participants } from "../../records/identity.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { isIndependent } from "./guards.ts";
+import { isImpartial } from "./guards.ts";
 
 /** Whether the arbiter can be given a new case between these sides. */
 export function canArbitrate(ctx: Context, id: Id<"acct">, sides: readonly Id<"acct">[]): boolean {
   const isArbiter =
     dismissalOf(ctx, id) === undefined && hasRole(ctx.require(participants, id), "arbiter", ctx.now);
-  return isArbiter && sides.every((side) => isIndependent(ctx, id, side, ctx.now));
+  return isArbiter && sides.every((side) => isImpartial(ctx, id, side, ctx.now));
 }
 
 /**

@@ -99,8 +99,17 @@ interface Group {
   readonly employer: Employer | undefined;
 }
 
-function groupOf(state: StateView, id: Id<"acct">, now: Nanos): Group {
-  const { affiliates = [], delegates = [], staffGeneration: generation } = state.get(participants, id) ?? {};
+function groupOf(state: StateView, id: Id<"acct">, now: Nanos, counted: "all" | "confirmed"): Group {
+  const participant = state.get(participants, id);
+  const {
+    affiliates: all = [],
+    unconfirmedAffiliates = [],
+    delegates = [],
+    staffGeneration: generation,
+  } = participant ?? {};
+  const isConfirmed = (other: Id<"acct">) =>
+    !unconfirmedAffiliates.some((it) => isSameId(it.affiliate, other));
+  const affiliates = counted === "all" ? all : all.filter(isConfirmed);
   const active = delegates.filter((to) => activeDelegation(state, id, to, now) !== undefined);
   const employer = generation === undefined ? undefined : { company: id, generation };
   return { members: [id, ...affiliates, ...active], employer };
@@ -115,13 +124,26 @@ function employsAny(state: StateView, { employer }: Group, { members }: Group, n
  * the same legal entity as the other participant.
  */
 export function isIndependent(state: StateView, a: Id<"acct">, b: Id<"acct">, now: Nanos): boolean {
-  const [groupA, groupB] = [groupOf(state, a, now), groupOf(state, b, now)];
+  const [groupA, groupB] = [groupOf(state, a, now, "all"), groupOf(state, b, now, "all")];
+  if (!areDisjoint(state, groupA, groupB, now)) return false;
+  return !sharesLegalEntity(state, groupA, b) && !sharesLegalEntity(state, groupB, a);
+}
+
+function areDisjoint(state: StateView, groupA: Group, groupB: Group, now: Nanos): boolean {
   const idsOfA = new Set(groupA.members.map(bytesToKey));
   if (groupB.members.some((id) => idsOfA.has(bytesToKey(id)))) return false;
   if (employsAny(state, groupA, groupB, now) || employsAny(state, groupB, groupA, now)) return false;
   const link = groupA.employer && groupB.employer && linkBetween(groupA.employer, groupB.employer);
-  if (link !== undefined && state.get(staffLinks, link) !== undefined) return false;
-  return !sharesLegalEntity(state, groupA, b) && !sharesLegalEntity(state, groupB, a);
+  return link === undefined || state.get(staffLinks, link) === undefined;
+}
+
+/**
+ * AR-1: independence without the links by which one registrar could exclude every honest arbiter. Those are an
+ * unconfirmed affiliation, and an account in the side's group that was verified under the arbiter's legal digest.
+ */
+export function isImpartial(state: StateView, arbiter: Id<"acct">, side: Id<"acct">, now: Nanos): boolean {
+  const [own, other] = [groupOf(state, arbiter, now, "confirmed"), groupOf(state, side, now, "confirmed")];
+  return areDisjoint(state, own, other, now) && !sharesLegalEntity(state, own, side);
 }
 
 /**

@@ -45,6 +45,7 @@ import { addCustomerStorage } from "./customer-limits.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import { linkVerifiedStaff } from "./employment.ts";
 import {
+  isIndependent,
   requireIndependent,
   requireNotClosed,
   requireRole,
@@ -279,6 +280,24 @@ function addAffiliate(ctx: Context, id: Id<"acct">, to: Id<"acct">): void {
 function removeAffiliate(ctx: Context, id: Id<"acct">, from: Id<"acct">): void {
   const { affiliates } = ctx.require(participants, id);
   updateParticipant(ctx, id, { affiliates: withoutId(affiliates, from) });
+  setSoleRegistrar(ctx, id, from, undefined);
+}
+
+/** `registrar` is undefined if the affiliation is confirmed or has ended. */
+function setSoleRegistrar(
+  ctx: Context,
+  id: Id<"acct">,
+  other: Id<"acct">,
+  registrar: Id<"acct"> | undefined,
+): void {
+  const { unconfirmedAffiliates: before = [], ...participant } = ctx.require(participants, id);
+  const after = before.filter((it) => !equalBytes(it.affiliate, other));
+  if (registrar !== undefined) after.push({ affiliate: other, registrar });
+  ctx.put(
+    participants,
+    id,
+    after.length === 0 ? participant : { ...participant, unconfirmedAffiliates: after },
+  );
 }
 
 export const affiliate = operation({
@@ -293,14 +312,21 @@ export const affiliate = operation({
   by: ["key"],
   run(ctx, { participant, other, consent }) {
     check(!equalBytes(participant, other), "SAME_PARTY");
-    const { affiliates } = ctx.require(participants, participant);
+    const { affiliates, unconfirmedAffiliates } = ctx.require(participants, participant);
     ctx.require(participants, other);
     if (equalBytes(ctx.acting, participant)) requireConsent(ctx, other, consent);
     else if (equalBytes(ctx.acting, other)) requireConsent(ctx, participant, consent);
     else requireRole(ctx, ctx.acting, "registrar");
-    check(!includesId(affiliates, other), "DUPLICATE");
-    addAffiliate(ctx, participant, other);
-    addAffiliate(ctx, other, participant);
+    const hasConsent = includesId([participant, other], ctx.acting);
+    const first = unconfirmedAffiliates?.find((it) => equalBytes(it.affiliate, other))?.registrar;
+    if (first === undefined) {
+      check(!includesId(affiliates, other), "DUPLICATE");
+      addAffiliate(ctx, participant, other);
+      addAffiliate(ctx, other, participant);
+    } else check(hasConsent || isIndependent(ctx, first, ctx.acting, ctx.now), "DUPLICATE");
+    const soleRegistrar = hasConsent || first !== undefined ? undefined : ctx.acting;
+    setSoleRegistrar(ctx, participant, other, soleRegistrar);
+    setSoleRegistrar(ctx, other, participant, soleRegistrar);
     ctx.emit(affiliated, { participant, other, by: ctx.acting });
   },
 });

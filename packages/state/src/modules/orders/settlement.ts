@@ -18,6 +18,7 @@ import { fromNow, includesId, isSameId, requireActing } from "../../engine/check
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { bpsOf } from "../../engine/split.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import { certificates } from "../../records/certificates.ts";
 import { unitCertificates } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
@@ -50,8 +51,10 @@ import type { StateView } from "../../store/keyspace.ts";
 import { type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { certificateStatus } from "../certification/standing.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
+import { shareVersion } from "../designs/versions.ts";
 import { granted } from "../file-lifecycle/grants.ts";
 import { awaitsRelease } from "../files/entitlement.ts";
+import { revealPart } from "../files/unlisted-parts.ts";
 import { addDependent, isIndependent, removeDependent } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
 import { isLicenceFree } from "../licences/module.ts";
@@ -88,6 +91,7 @@ import {
   statusChanged,
   TIMERS,
 } from "./lifecycle.ts";
+import { isPartOrder } from "./part-licences.ts";
 import { lacksParts, mayBeDeniedParts, stopProduction } from "./sub-orders.ts";
 import { type Division, dividePayment } from "./terms.ts";
 
@@ -249,20 +253,27 @@ export const dispute = operation({
   },
 });
 
-function disputeOf(ctx: Context, id: Id<"ordr">): Dispute | undefined {
+function disputeOf(ctx: Context, id: Id<"ordr">): Dispute {
   const order = ctx.require(orders, id);
-  if (order.dispute?.isBackup !== true) return undefined;
   const { buyer, maker, inspector, carrier, backupArbiter } = order.terms;
   return {
     id,
     sides: [buyer, maker, inspector, carrier].filter((it) => it !== undefined),
-    arbiter: backupArbiter,
+    arbiter: currentArbiter(order),
+    hasBackup: order.dispute?.isBackup !== true,
     documents: (ctx.get(orderDocuments, id) ?? []).map((it) => [it.by, it.digest] as const),
     appoint(successor) {
       removeDependent(ctx, backupArbiter);
       addDependent(ctx, successor);
-      ctx.put(orders, id, { ...order, terms: { ...order.terms, backupArbiter: successor } });
+      const terms = { ...order.terms, backupArbiter: successor };
+      ctx.put(orders, id, { ...order, terms });
+      shareVersion(ctx, terms, []);
+      // A timer must not refuse, which `revealPart` does for a part without a file.
+      const hasFile = ctx.get(attachments, { kind: "version", id: terms.version })?.[0] !== undefined;
+      if (isPartOrder(ctx, order) && hasFile) revealPart(ctx, terms);
     },
+    // Moving the due date as well would reduce the late penalty.
+    postpone: (by) => postponeUntil(ctx, orders, id, by),
   };
 }
 

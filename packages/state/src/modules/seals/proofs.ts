@@ -40,7 +40,8 @@ import { holds } from "../../records/payments.ts";
 import { attestations, type Seal, sealCases, sealId, seals } from "../../records/seals.ts";
 import { type Unit, units } from "../../records/units.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { type Dispute, extendDispute, requireArbiter, resetExtensions } from "../arbitration/disputes.ts";
+import { hasOutsideArbiter } from "../arbitration/draws.ts";
 import { canArbitrate } from "../identity/arbiters.ts";
 import {
   closeObject,
@@ -375,6 +376,7 @@ function endCase(ctx: Context, id: Id<"seal">, outcome: CaseOutcome): void {
   const { by, bond, until } = record;
   ctx.cancelTimer(caseEnds, until, { seal: id });
   ctx.remove(sealCases, id);
+  resetExtensions(ctx, id);
   closeObject(ctx, by);
   if (bond === undefined) return;
   const { currency, left: amount } = ctx.require(holds, bond);
@@ -395,7 +397,10 @@ function disputeOf(ctx: Context, id: Id<"seal">): Dispute | undefined {
   const { unit, status } = ctx.require(seals, id);
   if (status !== "SUSPECT" || unit === undefined) return undefined;
   const { owner } = holdersOf(ctx, ctx.require(units, unit));
-  return { id, sides: [owner, ctx.require(sealCases, id).by], arbiter: undefined };
+  const { by } = ctx.require(sealCases, id);
+  // A report needs no arbiter, so it could otherwise block a unit for months on a chain that has none.
+  if (!hasOutsideArbiter(ctx, { filer: by, respondent: owner })) return undefined;
+  return { id, sides: [owner, by], arbiter: undefined };
 }
 
 export const caseEnds = timer({
@@ -518,7 +523,9 @@ export const clear = operation({
     if (status !== "SUSPECT" || unit === undefined) return refuse("WRONG_STATUS", { status });
     const { owner } = holdersOf(ctx, ctx.require(units, unit));
     const reporter = ctx.get(sealCases, id)?.by;
-    for (const party of [owner, reporter ?? owner]) requireIndependent(ctx, ctx.acting, party);
+    check(canArbitrate(ctx, ctx.acting, [owner, reporter ?? owner]), "NOT_INDEPENDENT", {
+      reason: "the arbiter is not independent of the owner and the reporter",
+    });
     endCase(ctx, id, isGenuine ? "genuine" : "counterfeit");
     if (isGenuine) restore(ctx, id, seal, ctx.acting);
     else retireSeal(ctx, id);

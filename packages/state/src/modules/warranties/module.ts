@@ -65,10 +65,11 @@ function about(id: Id<"wclm">, { unit, claimant, warrantor }: WarrantyClaim) {
 function disputeOf(ctx: Context, id: Id<"wclm">): Dispute | undefined {
   const record = ctx.require(warrantyClaims, id);
   const [current, backup] = record.arbiters;
-  if (record.status !== "DISPUTED" || backup !== undefined) return undefined;
-  return drawnDispute(ctx, drawTermsOf(id, record), current, (arbiter) =>
+  if (record.status !== "DISPUTED") return undefined;
+  const drawn = drawnDispute(ctx, drawTermsOf(id, record), current, (arbiter) =>
     ctx.put(warrantyClaims, id, { ...record, arbiters: [arbiter] }),
   );
+  return { ...drawn, hasBackup: backup !== undefined };
 }
 
 const claimEnds = timer({

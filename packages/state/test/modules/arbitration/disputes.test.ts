@@ -2,10 +2,13 @@ import { DAY } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { PAY_IN_FULL } from "../../../src/modules/orders/settlement.ts";
+import { versionReaders } from "../../../src/records/designs.ts";
+import { arbiterRoster } from "../../../src/records/governance.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
-import { participantOf } from "../certification/world.ts";
+import { participantOf, plantRole, plantSameLegalEntity } from "../certification/world.ts";
 import { MainFixture } from "../channels/channel-fixture.ts";
 import { ContractFixture, ruleOp } from "../contracts/contract-fixture.ts";
 import { FileFixture } from "../files/file-fixture.ts";
@@ -96,6 +99,15 @@ describe.each(Object.entries(DISPUTES))("%s disputes", (_, open) => {
     if (ruling.kind !== "seal.clear") ledger.wait(RULING_TERM);
     expect(send(ledger, other, ruling)).toBe("ok");
   });
+
+  test("AR-5 a dispute that never gets an arbiter ends by default", () => {
+    const [ledger, arbiter, ruling] = open();
+    const { roles } = participantOf(ledger, arbiter);
+    for (const name of ARBITERS) plantAccount(ledger, ledger.id(name), { roles: [] });
+    for (let period = 0; period < 18; period++) ledger.wait(RULING_TERM + DAY);
+    plantAccount(ledger, ledger.id(arbiter), { roles });
+    expect(send(ledger, arbiter, ruling)).toMatch(/^(WRONG_STATUS|NOT_FOUND|NOT_YOURS)$/);
+  });
 });
 
 test("AR-5 attack: after a reinstatement just before the deadline, the arbiter still gets a whole period", () => {
@@ -110,17 +122,75 @@ test("AR-5 attack: after a reinstatement just before the deadline, the arbiter s
   expect(it.coreDeposit(deposit).status).toBe("REFUNDED");
 });
 
-test("AR-1, AR-5 attack: a registrar that affiliates every arbiter with a side neither blocks nor ends a dispute", () => {
-  const it = new LaterLifeFixture();
-  const [{ ledger }, deposit] = [it, it.returned()];
-  for (const name of ARBITERS)
-    sendOk(ledger, "Reg", {
-      kind: "participant.affiliate",
-      participant: ledger.id(name),
-      other: ledger.id("Cy"),
-      consent: undefined,
-    });
-  expect(send(ledger, "Mia", { kind: "core.dispute", deposit, digest })).toBe("ok");
-  ledger.wait(50n * DAY);
-  expect(it.coreDeposit(deposit).status).toBe("DISPUTED");
+test("AR-5 a seal's case is not extended on a chain without an outside arbiter", () => {
+  const it = new SealFixture();
+  const seal = it.suspect();
+  it.ledger.plant(arbiterRoster, SINGLETON_KEY, [it.ledger.id("Mia")]);
+  it.ledger.wait(50n * DAY);
+  expect(it.seal(seal).status).toBe("ACTIVE");
+});
+
+test("AR-5 attack: a suspension does not pass an order or a warranty to the backup", () => {
+  const [trade, service] = [new OrderFixture(), new LaterLifeFixture()];
+  for (const [ledger, ruling] of [
+    [trade.ledger, { kind: "order.rule", order: trade.disputed(), ruling: PAY_IN_FULL, digest }],
+    [service.ledger, { kind: "warranty.rule", claim: service.disputedClaim(), upheld: true, digest }],
+  ] as const) {
+    sendForArbiters(ledger, "participant.suspend");
+    ledger.wait(RULING_TERM + DAY);
+    expect(send(ledger, "Arb", ruling), ruling.kind).toBe("ok");
+  }
+});
+
+test("AR-5 an extension does not move the due date of a late order", () => {
+  const it = new OrderFixture();
+  const order = it.shipped({ carrier: it.ledger.id("Moe") });
+  const { dueAt } = it.terms(order);
+  for (const name of ARBITERS) plantAccount(it.ledger, it.ledger.id(name), { roles: [] });
+  for (let period = 0; period < 8; period++) it.ledger.wait(RULING_TERM);
+  expect(it.order(order)).toMatchObject({ status: "DISPUTED", tendered: [], terms: { dueAt } });
+});
+
+test("AR-5 a successor can read the private version of a disputed order", () => {
+  const it = new OrderFixture();
+  const { ledger, version } = it;
+  it.disputed();
+  it.plantVersion(version, "Cy", [{ version, amount: 1 }], { policy: "private" });
+  plantRole(ledger, "Max", "arbiter");
+  ledger.plant(arbiterRoster, SINGLETON_KEY, [ledger.id("Max")]);
+  plantAccount(ledger, ledger.id("Backup"), { roles: [] });
+  for (let period = 0; period < 2; period++) ledger.wait(RULING_TERM + DAY);
+  expect(ledger.view.get(versionReaders, { version, reader: ledger.id("Max") })).toBe(true);
+});
+
+test.each([
+  [["Reg", "Reg"], "DUPLICATE", true],
+  [["Reg", "Reg2"], "ok", false],
+])(
+  "AR-1 attack: only a second registrar's affiliation excludes an arbiter (%j)",
+  (registrars, second, isDrawn) => {
+    const it = new LaterLifeFixture();
+    const [{ ledger }, deposit] = [it, it.returned()];
+    for (const name of ARBITERS) {
+      const op = {
+        kind: "participant.affiliate",
+        participant: ledger.id(name),
+        other: ledger.id("Cy"),
+        consent: undefined,
+      };
+      expect(registrars.map((by) => send(ledger, by, op))).toEqual(["ok", second]);
+    }
+    expect(send(ledger, "Mia", { kind: "core.dispute", deposit, digest })).toBe("ok");
+    for (let period = 0; period < 2; period++) ledger.wait(8n * DAY);
+    const { status, dispute } = it.coreDeposit(deposit);
+    expect([status, dispute?.arbiter !== undefined]).toEqual(["DISPUTED", isDrawn]);
+  },
+);
+
+test("AR-1 attack: a side's affiliate with a copy of an arbiter's legal digest does not exclude that arbiter", () => {
+  const it = new SealFixture();
+  const [{ ledger }, seal] = [it, it.suspect()];
+  plantSameLegalEntity(ledger, "Max", "Arb");
+  for (const side of ["Cy", "Mia"]) plantAccount(ledger, ledger.id(side), { affiliates: [ledger.id("Max")] });
+  expect(send(ledger, "Arb", clearOp(seal, false))).toBe("ok");
 });

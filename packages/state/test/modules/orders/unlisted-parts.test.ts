@@ -4,10 +4,13 @@ import { claimDigest } from "../../../src/modules/designs/versions.ts";
 import { installedLine } from "../../../src/records/bills.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { attachments, fileCustody, files } from "../../../src/records/files.ts";
+import { arbiterRoster } from "../../../src/records/governance.ts";
 import { licences } from "../../../src/records/licences.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { plantAccount } from "../../support/accounts.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
-import { idIn } from "../certification/world.ts";
+import { idIn, plantRole } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
 import { PurchaseFixture } from "./purchase-fixture.ts";
 
@@ -176,4 +179,18 @@ test("D-12 staff can order a part that they uploaded from any maker", () => {
   const registered = staff.send("Ada", [{ kind: "design.registerPart", file, currency: "EUR" }]);
   const version = idIn(registered, "design.partRegistered", "vers", "version");
   expect(staff.code("Ada", it.buyOp({ version }))).toBe("ok");
+});
+
+test("AR-5 the successor of an arbiter can read the part's file record", () => {
+  const it = new PurchaseFixture();
+  const [{ ledger }, { version, file }] = [it, it.part()];
+  const order = it.ship(it.bought({ version }));
+  it.mustSend("Cy", { kind: "order.dispute", order, digest: ZERO_DIGEST });
+  plantRole(ledger, "Max", "arbiter");
+  ledger.plant(arbiterRoster, SINGLETON_KEY, [ledger.id("Max")]);
+  plantAccount(ledger, ledger.id("Backup"), { roles: [] });
+  ledger.wait(15n * DAY);
+  expect(it.canRead("Max", files, file)).toBe(false);
+  ledger.wait(15n * DAY);
+  expect(it.canRead("Max", files, file)).toBe(true);
 });
