@@ -11,7 +11,7 @@ first | Sue    | lot.register class=PA12 unit=mg quantity=10 programme=powder pr
                  ... digest=digest(report) -> cert wet | ok; certificate.issued verdict=FAIL
       | expect | lot drum certificates=[dry] findings=[wet]                       |
       | expect | certificate dry effectiveStatus=VALID                            |
-=     | Sue    | certificate.accept certificate=dry                               | ok; certificate.accepted certifier=Otto
++1 s  | Sue    | certificate.accept certificate=dry                               | ok; certificate.accepted certifier=Otto
 +1 d  | Std    | accreditation.suspend accreditation=ofOtto reason=digest(scales) | ok; accreditation.suspended
       | expect | certificate dry effectiveStatus=FLAGGED                          |
       | expect | certificate wet effectiveStatus=FLAGGED                          |
