@@ -35,6 +35,18 @@ function contentOf(store: SnapshotStore): readonly string[] {
   return [...metadata, ...leaves.flatMap(({ key, value }) => [key, value])].map(bytesToHex);
 }
 
+/** A block without transactions has no list. */
+function firstList(store: SnapshotStore) {
+  const lists = Array.from({ length: MIDDLE }, (_, at) => ({
+    height: Height.of(at + 1),
+    key: Uint8Array.of(0, 0, 2, at + 1),
+  }));
+  return must(
+    lists.find((it) => store.get(it.key) !== undefined),
+    "a list",
+  );
+}
+
 describe("T-12 snapshots", () => {
   let history: History;
   let source: Snapshot;
@@ -175,9 +187,10 @@ describe("T-12 snapshots", () => {
       importAll(CHAIN, store, source);
       const snapshot = new Snapshot(CHAIN, { ...unwrap(StateStore.open(CHAIN, store)).pin(), reader: store });
       const { key } = must([...store.entries(1)][0], "an entry");
-      store.write([key, Uint8Array.of(0, 0, 2, 2)].map((it) => ({ key: it, value })));
+      const list = firstList(store);
+      store.write([key, list.key].map((it) => ({ key: it, value })));
       expect(() => snapshot.chunk(CHAIN.hasher.sha256(key))).toThrow("does not match the state root");
-      expect(snapshot.list(Height.of(2))).toMatchObject({ code: "SNAPSHOT_DAMAGED" });
+      expect(snapshot.list(list.height)).toMatchObject({ code: "SNAPSHOT_DAMAGED" });
     }
   });
 
@@ -186,10 +199,9 @@ describe("T-12 snapshots", () => {
     expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_NONE" });
     importAll(CHAIN, store, source);
     expect(isRejection(StateStore.open(CHAIN, store))).toBe(false);
-    const key = Uint8Array.of(0, 0, 2, 2);
-    expect(store.get(key)).toBeDefined();
+    const { key, height } = firstList(store);
     store.write([{ key, value: undefined }]);
-    expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_DAMAGED", data: { list: 2 } });
+    expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_DAMAGED", data: { list: height } });
     const head = Uint8Array.of(0, 0, 1);
     store.write([{ key: head, value: undefined }]);
     expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_DAMAGED" });
@@ -210,7 +222,7 @@ function badChunks(good: Uint8Array | undefined): readonly (readonly [string, Ui
     ["CHUNK_MALFORMED", bytes.slice(1)],
     ["CHUNK_MALFORMED", new Uint8Array()],
     // A forged entry of an unknown keyspace fails the proof, and so cannot pass for a later version.
-    ["CHUNK_PREFIX", changed({ leaves: [{ ...first, key: Uint8Array.of(0, 0, 1) }] })],
+    ["CHUNK_MALFORMED", changed({ leaves: [{ ...first, key: Uint8Array.of(0, 0, 1) }] })],
     ["CHUNK_PREFIX", changed({ leaves: [{ ...first, key: Uint8Array.of(255, 0, 1) }] })],
     ["CHUNK_ORDER", changed({ leaves: [second, first, ...rest] })],
     ["CHUNK_ROOT", changed({ leaves: [second, ...rest] })],

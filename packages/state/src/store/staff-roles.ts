@@ -270,10 +270,9 @@ const DEPARTMENTS = {
   },
 } satisfies Record<string, RoleRights>;
 
-/** I-21: these give away, destroy or promise goods or files. An integration sends them alone, but never under a cap. */
+/** I-21: these give away, destroy or promise goods. An integration sends them alone, but never under a cap. */
 export const DISPOSALS: readonly string[] = verbs({
   part: ["share"],
-  file: ["grant"],
   order: ["accept"],
   rfq: ["bid", "commit", "reveal"],
   purchase: ["confirm"],
@@ -306,7 +305,7 @@ const INTEGRATION_SENDS = new Set([
       "remanufacture",
       "refurbish",
     ],
-    file: ["revoke", "accept", "release"],
+    file: ["grant", "revoke", "accept", "release"],
     service: ["record"],
     meter: ["submit", "refresh"],
     code: ["use"],

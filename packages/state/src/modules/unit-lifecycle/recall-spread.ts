@@ -44,9 +44,6 @@ function spreadFrom(ctx: Context, recall: Id<"rcll">, source: RecallSource): voi
     // A machine has no marks, but its recalls have the same limit.
     else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject);
     else releaseMark(ctx, recall, subject);
-    check(!isWaiting(ctx, recall, subject), "RECALL_LIMIT", {
-      reason: `${ISSUER_MARKS_MAX} of your recalls already apply to this ${subject.kind}`,
-    });
     followLater(ctx, recall, subject);
   }
 }
@@ -78,6 +75,10 @@ export function openRecall(
   ctx.put(recallSources, recall, source);
   ctx.emit(recallOpened, { recall, issuer, version: notice.version, reason: notice.reason });
   spreadFrom(ctx, recall, source);
+  for (const subject of subjectsOfSource(source))
+    check(!isWaiting(ctx, recall, subject), "RECALL_LIMIT", {
+      reason: `${ISSUER_MARKS_MAX} of your recalls already apply to this ${subject.kind}`,
+    });
   return recall;
 }
 

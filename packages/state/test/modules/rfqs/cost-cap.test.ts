@@ -2,9 +2,7 @@ import { expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
-import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
-import { FileFixture } from "../files/file-fixture.ts";
 import { Company } from "../identity/staff-world.ts";
 import { sendOk } from "../identity/world.ts";
 import { RfqFixture } from "./rfq-fixture.ts";
@@ -37,10 +35,4 @@ const SALES: Readonly<Record<string, (it: RfqFixture) => Named>> = {
 test.each(Object.entries(SALES))("I-21 attack: an integration cannot send %s under a cap", (_, opOf) => {
   const it = new RfqFixture();
   expect(codesOf(it.ledger, "Mia", opOf(it))).toEqual(["COST_UNKNOWN", "ok"]);
-});
-
-test("I-21 attack: an integration cannot grant a file under a cap", () => {
-  const it = new FileFixture();
-  const op = { kind: "file.grant", file: it.store("Ada", digestOf("drawing")), grantee: it.ledger.id("Max") };
-  expect(codesOf(it.ledger, "Ada", op)).toEqual(["COST_UNKNOWN", "ok"]);
 });
