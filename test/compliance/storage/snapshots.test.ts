@@ -36,15 +36,13 @@ function contentOf(store: SnapshotStore): readonly string[] {
 }
 
 /** A block without transactions has no list. */
-function firstList(store: SnapshotStore) {
-  const lists = Array.from({ length: MIDDLE }, (_, at) => ({
-    height: Height.of(at + 1),
-    key: Uint8Array.of(0, 0, 2, at + 1),
-  }));
-  return must(
-    lists.find((it) => store.get(it.key) !== undefined),
-    "a list",
+function firstList(snapshot: Snapshot) {
+  const heights = Array.from({ length: MIDDLE }, (_, at) => Height.of(at + 1));
+  const height = must(
+    heights.find((it) => snapshot.list(it) !== undefined),
+    "a height with a list",
   );
+  return { height, key: Uint8Array.of(0, 0, 2, height) };
 }
 
 describe("T-12 snapshots", () => {
@@ -130,7 +128,7 @@ describe("T-12 snapshots", () => {
     const [, second] = chunkStarts(snapshot);
     const later = must(snapshot.chunk(must(second, "a chunk start")), "a chunk");
     expect(running.acceptChunk(later)).toMatchObject({ code: "CHUNK_GAP" });
-    const height = Height.of(2);
+    const { height } = firstList(source);
     const list = listOf(snapshot, height);
     expect(running.acceptList(height, list)).toMatchObject({ code: "LIST_NOT_NEEDED" });
     while (running.nextChunk !== undefined) unwrap(importNext(running, snapshot));
@@ -187,7 +185,7 @@ describe("T-12 snapshots", () => {
       importAll(CHAIN, store, source);
       const snapshot = new Snapshot(CHAIN, { ...unwrap(StateStore.open(CHAIN, store)).pin(), reader: store });
       const { key } = must([...store.entries(1)][0], "an entry");
-      const list = firstList(store);
+      const list = firstList(source);
       store.write([key, list.key].map((it) => ({ key: it, value })));
       expect(() => snapshot.chunk(CHAIN.hasher.sha256(key))).toThrow("does not match the state root");
       expect(snapshot.list(list.height)).toMatchObject({ code: "SNAPSHOT_DAMAGED" });
@@ -199,7 +197,7 @@ describe("T-12 snapshots", () => {
     expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_NONE" });
     importAll(CHAIN, store, source);
     expect(isRejection(StateStore.open(CHAIN, store))).toBe(false);
-    const { key, height } = firstList(store);
+    const { key, height } = firstList(source);
     store.write([{ key, value: undefined }]);
     expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_DAMAGED", data: { list: height } });
     const head = Uint8Array.of(0, 0, 1);
