@@ -16,7 +16,7 @@ const DENIED = {
   approval: "approve",
   arbiter: "reject",
   audit: "record",
-  certificate: "issue revoke",
+  certificate: "accept issue revoke",
   channel:
     "acknowledge anchor claim confirmClosure deposit disclose payOut receive refund reportFork withdraw",
   contract: "accept acceptReturn cancel dispute offer reportOutage restore return rule terminate",
