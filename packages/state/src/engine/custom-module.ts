@@ -1,6 +1,5 @@
 /** N-471: the definition of a custom module, and the rules that only the build enforces for built-in ones. */
 import { assert } from "@touchmark/core";
-import { assertUnique } from "../records/all.ts";
 import {
   CUSTOM_EVENT_BYTES_MAX,
   CUSTOM_NUMBERS,
@@ -8,7 +7,7 @@ import {
   isCustomNumber,
   numberInCode,
 } from "../records/custom.ts";
-import { type Entity, hasColumns, isLinked, type Manifest } from "../records/manifest.ts";
+import { assertUnique, type Entity, hasColumns, isLinked, type Manifest } from "../records/manifest.ts";
 import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
 
 /** The default export of a custom module's package. */

@@ -2,6 +2,7 @@
  * L-5, L-6: indexes the operations, timers and events of a set of modules and builds their wire schemas.
  * Duplicate names and numbers fail at startup.
  */
+
 import {
   AssertionFailed,
   assert,
@@ -16,9 +17,9 @@ import {
   tuple,
   variant,
 } from "@touchmark/core";
-import { assertUnique } from "../records/all.ts";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { countSchema } from "../records/fields.ts";
+import { assertUnique } from "../records/manifest.ts";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
 import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
 import { LATER_VERSIONS, type VersionStart } from "./version-numbers.ts";

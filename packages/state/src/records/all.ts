@@ -1,6 +1,5 @@
 /** Lists every module's manifest and derives the ledger-wide tables. Conflicts fail at startup. */
 
-import { assert } from "@touchmark/core";
 import { billsManifest } from "./bills.ts";
 import { certificatesManifest } from "./certificates.ts";
 import { certificationManifest } from "./certification.ts";
@@ -17,7 +16,7 @@ import { gtinsManifest } from "./gtins.ts";
 import { identityManifest, messagesManifest, serversManifest } from "./identity.ts";
 import { kitsManifest } from "./kits.ts";
 import { licencesManifest } from "./licences.ts";
-import { type Entity, isLinked, type Manifest } from "./manifest.ts";
+import { assertUnique, type Entity, isLinked, type Manifest } from "./manifest.ts";
 import { materialsManifest } from "./materials.ts";
 import { metersManifest } from "./meters.ts";
 import { ordersManifest } from "./orders.ts";
@@ -170,9 +169,4 @@ export function derived<T>(compute: () => T): () => T {
 
 export function isRefusalCode(name: string): name is RefusalCode {
   return isCodeOf(MANIFESTS, name);
-}
-
-export function assertUnique(label: string, values: readonly (string | number)[]): void {
-  const duplicate = values.find((value, index) => values.indexOf(value) !== index);
-  assert(duplicate === undefined, `${label} ${duplicate} is declared twice`);
 }

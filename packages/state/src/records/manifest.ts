@@ -62,3 +62,8 @@ export function hasColumns(it: Entity): it is ListedEntity {
 export function isLinked(it: Entity): it is LinkedEntity {
   return it.linkIndex !== undefined;
 }
+
+export function assertUnique(label: string, values: readonly (string | number)[]): void {
+  const duplicate = values.find((value, index) => values.indexOf(value) !== index);
+  assert(duplicate === undefined, `${label} ${duplicate} is declared twice`);
+}

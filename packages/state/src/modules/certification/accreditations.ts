@@ -29,7 +29,7 @@ import {
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
-import { requireStandardsBody } from "./standing.ts";
+import { requireStandardsBody } from "./guards.ts";
 
 const versionFields = {
   version: standardVersion,

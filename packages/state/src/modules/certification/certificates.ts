@@ -32,7 +32,7 @@ import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
 import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
-import { requireStandardsBody } from "./standing.ts";
+import { requireStandardsBody } from "./guards.ts";
 
 const certificateIssued = event(
   "certificate.issued",

@@ -34,7 +34,8 @@ import {
   requireIndependent,
   requireVerified,
 } from "../identity/guards.ts";
-import { isInGoodStanding, programmeStatus, requireOverseer } from "./standing.ts";
+import { requireOverseer } from "./guards.ts";
+import { isInGoodStanding, programmeStatus } from "./standing.ts";
 
 const applicationFields = {
   standard: standardId,

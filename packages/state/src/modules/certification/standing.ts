@@ -1,10 +1,9 @@
 /**
- * Read-only checks of who may act under a standard and whether a certificate is valid. Other modules use them
- * too. They compare times directly, so they are correct even if an expiry timer has not run yet.
+ * The status of programmes and certificates. Passports load these functions, so they must not import the refusals.
+ * They compare times directly, so they are correct even if an expiry timer has not run yet.
  */
 
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { isSameId, requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { certificates } from "../../records/certificates.ts";
 import {
@@ -12,27 +11,9 @@ import {
   accreditations,
   type Certificate,
   type Programme,
-  type Standard,
-  standards,
 } from "../../records/certification.ts";
 import { machines, type Participant, participants } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { requireRole } from "../identity/guards.ts";
-
-/** Returns the standard if the acting participant published it and still has the `standards` role. */
-export function requireStandardsBody(ctx: Context, id: Id<"stnd">): Standard {
-  const standard = ctx.require(standards, id);
-  requireActing(ctx, standard.body);
-  requireRole(ctx, ctx.acting, "standards");
-  return standard;
-}
-
-/** Whether the acting participant is the programme's certifier or standards body. Refuses if neither. */
-export function requireOverseer(ctx: Context, { certifier, standard }: Programme): "certifier" | "body" {
-  if (isSameId(certifier, ctx.acting)) return "certifier";
-  requireStandardsBody(ctx, standard);
-  return "body";
-}
 
 /** Q-3: the programme's status at `now`, even if the timer that ends it has not run yet. */
 export function programmeStatus({ status, lapsesAt, to }: Programme, now: Nanos): Programme["status"] {

@@ -3,7 +3,6 @@
  * ledger therefore copies problems up to the assemblies, and publishes an assembly's state under one-way handles.
  */
 import { type Digest, equalBytes, type Id } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest } from "../../engine/module.ts";
 import { assemblyCounters, unitUsage } from "../../records/meters.ts";
 import { SEAL_PROBLEMS, sealSlots, seals } from "../../records/seals.ts";
@@ -36,7 +35,8 @@ export function challengeHandle(chain: ChainHasher, txid: Digest): Digest {
 /** U-25: whether the readers of the assembly's details may learn the part's id, and so its maker. */
 export function showsPart(ctx: Context, assembly: Unit, { passport, maker }: Unit): boolean {
   // The maker still reads the details after a sale, and must not learn its customer's other suppliers.
-  if (assembly.passport === "restricted" && isSameId(assembly.owner, assembly.maker)) return true;
+  if (assembly.passport === "restricted" && assembly.owner && equalBytes(assembly.owner, assembly.maker))
+    return true;
   return (
     passport === "open" && (equalBytes(maker, assembly.maker) || ctx.get(namingConsents, maker) === true)
   );
