@@ -8,6 +8,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     home: { type: "string" },
+    "unsafe-storage": { type: "boolean" },
     "web-devnet-service": { type: "string" },
     genesis: { type: "string" },
     "ledger-secret": { type: "string" },
