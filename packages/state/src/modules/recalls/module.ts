@@ -108,7 +108,7 @@ const withdraw = operation({
 /** RC-7: has the timer withdraw every recall that the issuer has opened so far. */
 export function withdrawAllRecalls(ctx: Context, issuer: Id<"acct">): void {
   const { issued } = queueOf(ctx, issuer);
-  check(issued > 0, "WRONG_STATUS", { reason: "the participant has opened no recall" });
+  if (issued === 0) return;
   // In the issuer's own queue, this task would wait for the recalls that it must stop.
   addTask(ctx, fundAccount(ctx), { kind: "withdraw", issuer, left: issued });
 }
