@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { createRegistry } from "../src/engine/registry.ts";
 import { MODULES } from "../src/modules/all.ts";
 import * as records from "../src/records/all.ts";
+import { assertUnique } from "../src/records/manifest.ts";
 import { keyOf, keyspace, storeKey } from "../src/store/keyspace.ts";
 
 /** Keyspace numbers that have been assigned. Each must stay in use or be listed as retired. */
@@ -51,8 +52,6 @@ test("L-6 every module has a manifest, and a duplicate name or number is reporte
   expect(records.MANIFESTS.map((it) => it.name)).toEqual(
     expect.arrayContaining(MODULES.map((it) => it.name)),
   );
-  expect(() => records.assertUnique("keyspace number", [1, 2, 1])).toThrow(
-    "keyspace number 1 is declared twice",
-  );
+  expect(() => assertUnique("keyspace number", [1, 2, 1])).toThrow("keyspace number 1 is declared twice");
   expect(() => createRegistry([...MODULES, ...MODULES])).toThrow("is declared twice");
 });
