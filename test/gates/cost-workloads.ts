@@ -128,9 +128,6 @@ export async function shipment(network: CountedNetwork): Promise<Workload> {
   });
   return async () => {
     const id = idIn(await network.submit(["Sue", despatch]), "shipment.despatched", "ship", "shipment");
-    await network.submit([
-      "Cy",
-      op("shipment.receive", { shipment: id, differences: [], isBreachAcknowledged: false }),
-    ]);
+    await network.submit(["Cy", op("shipment.receive", { shipment: id, differences: [] })]);
   };
 }

@@ -113,15 +113,15 @@ taskStories("purchasing", {
     const signature = bytesToHex(logger.sign(loggerReadingDigest(mia, { ...reading, shipment: id })));
     const file = scratchFile("reading.json", JSON.stringify({ ...reading, at: `${reading.at}`, signature }));
     await story.example(purchasing.reportBreach, { "reading.json": file });
-    expect(await story.failure("shipment receive DN-2 --as mia")).toContain("BREACH_UNACKNOWLEDGED");
+    expect(await story.failure("shipment receive DN-2 --as mia")).toContain("outside their transport limits");
     await story.run("service recall create --lot B200 --reason Brittle --as max");
     expect(await story.run("shipment show DN-2 --as mia")).toContain("Recalled: Brittle");
     expect(await story.json("shipment show DN-2 --as mia")).toMatchObject({
       warnings: expect.arrayContaining(["Recalled: Brittle"]),
     });
-    const receive = "shipment receive DN-2 --acknowledge-breach --as mia";
-    expect(await story.failure(receive)).toContain("is recalled (Brittle)");
-    await story.run(`${receive} --acknowledge-recall --dry-run`);
+    const receive = "shipment receive DN-2 --as mia";
+    expect(await story.failure(receive)).toContain("is recalled (Brittle;");
+    await story.run(`${receive} --acknowledge-warnings --dry-run`);
     await story.run(`${receive} --rejected PIN-8=all --dry-run`);
     story.advance("2h");
     await story.example(purchasing.takeBackShipment);

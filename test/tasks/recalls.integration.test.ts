@@ -67,8 +67,8 @@ taskStories("recalls", {
 
     await story.run("unit transfer HOSE-CLAMP-3 --to ben --as mia");
     const refusal = await story.attempt("unit accept HOSE-CLAMP-3 --yes --as ben");
-    expect(refusal.err).toMatch(/May crack in frost.*unit accept unit1\w+ --acknowledge-recall/s);
-    await story.interrupted("unit accept HOSE-CLAMP-3 --acknowledge-recall --as ben");
+    expect(refusal.err).toMatch(/May crack in frost.*unit accept unit1\w+ --acknowledge-warnings/s);
+    await story.interrupted("unit accept HOSE-CLAMP-3 --acknowledge-warnings --as ben");
 
     const changes = await story.watchBalances("sue", "cy");
     expect(await isOffered(story, recalls.acceptRemedy, "HOSE-CLAMP-1", "cy")).toBe(false);
@@ -130,7 +130,7 @@ taskStories("recalls", {
     const start = 'production job start "Hose clamp" --stock --machine mia-printer --as mia';
     expect(await story.failure(start)).toContain("the job needs at least");
     expect(await story.failure(`${start} --lot PVDF`)).toContain("is recalled (Brittle)");
-    await story.run(`${start} --lot PVDF --acknowledge-recall`);
+    await story.run(`${start} --lot PVDF --acknowledge-warnings`);
 
     // The lot fails after the split and the job. Only Mia can read the record that leads to it.
     await story.run(`certification certificate create lot ${lot} --verdict fail --as certifier`);

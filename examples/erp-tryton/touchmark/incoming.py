@@ -72,7 +72,8 @@ def recall_changed(event, me):
         if event["kind"] == "recall.marked":
             reason = " ".join(api.read("recalls", event["recall"])["record"]["reason"].split())
             lines.append(f"{event['recall']}: {reason}")
-            notify(lot, f"Lot {lot.number} is recalled", reason)
+            problem = "is recalled" if event["cause"] == "recall" else "has a warning"
+            notify(lot, f"Lot {lot.number} {problem}", reason)
         lot.touchmark_recalls = "\n".join(lines)
         lot.save()
 

@@ -90,7 +90,7 @@ def stock_out(move):
 def batch(production):
     lot, body = new_lot(production.outputs)
     # The material is already used. If a recall has arrived since, the ledger must extend it to this batch.
-    body.update(consumed=used_lots(production.inputs), acknowledgeRecall=True)
+    body.update(consumed=used_lots(production.inputs), acknowledgeWarnings=True)
     return "production/batch/create", body, lot
 
 

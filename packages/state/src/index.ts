@@ -220,7 +220,7 @@ export {
 } from "./modules/unit-lifecycle/events.ts";
 export { CHALLENGE_EVENTS, challengeHandle } from "./modules/unit-lifecycle/passports.ts";
 export { marksOf } from "./modules/unit-lifecycle/recall-marks.ts";
-export { isAffected, markCountOf } from "./modules/unit-lifecycle/recalls.ts";
+export { acknowledgementOfUnit } from "./modules/unit-lifecycle/recalls.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
 export { secondsUnmetered } from "./modules/unit-lifecycle/usage.ts";
 export { isClaimable } from "./modules/unit-lifecycle/warranties.ts";

@@ -24,7 +24,7 @@ const TRADE = [
   "+1 s | Sue | lot.offer lot=sold to=Mia until=+9 d | ok",
   "+1 s | Mia | lot.accept lot=sold quantity=400 | ok",
   "+1 s | Sue | shipment.despatch reference=DN-1 receiver=Mia ssccs=[] until=+9 d items=[{lot lot=batch quantity=10}] -> ship note | ok",
-  "+1 s | Mia | shipment.receive shipment=note differences=[] isBreachAcknowledged=no | ok",
+  "+1 s | Mia | shipment.receive shipment=note differences=[] | ok",
   "+1 s | Mia | delegation.invite to=Cy roles=[finance] limit={currency=EUR amount=1} period=1 d until=+9 d -> dlgt clerk | ok",
   "+1 s | Cy | delegation.accept from=Mia delegation=clerk | ok",
   "+1 s | Mia | lot.split lot=sold quantities=[10, 20] | ok",

@@ -110,13 +110,13 @@ when | who     | action | result
 +1 s | <Sue~Moe> | purchase.confirm purchase=supply
      | and     | shipment.despatch reference=S-1 receiver=Mia order=supply ssccs=[] until=@9 d
                  ... items=[{lot lot=reel line=0 quantity=<100~900>}] -> ship inbound, lot chips
-+1 s | Mia     | shipment.receive shipment=inbound differences=[] isBreachAcknowledged=no
++1 s | Mia     | shipment.receive shipment=inbound differences=[]
      | and     | batch.declare version=board quantity=<40~300> number=B-2 scrap=<1~0> consumed=[{lot=chips quantity=<82~900>}]
                  ... pieces={seed=digest(<one~two>) root=digest(root) serials={pattern prefix=S- start=1 digits=3 suffix=EUR}} -> lot boards
 +1 s | Mia     | purchase.confirm purchase=sale
      | and     | shipment.despatch reference=<B-2~B-3> receiver=<Cy~Ben> order=sale ssccs=[] until=@9 d
                  ... items=[{lot lot=boards line=0 quantity=<20~150>}] -> ship outbound
-+1 s | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=0 damaged=<0~9> rejected=0}] isBreachAcknowledged=no
++1 s | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=0 damaged=<0~9> rejected=0}]
 
 # The notices are the same, but the recalls reach different companies and quantities.
 +1 s | Sue     | recall.open source={lot id=faulty} reason="Damp powder" certificates=[] -> rcll damp

@@ -103,7 +103,7 @@ async function receivePellets(): Promise<void> {
   await devnet.run("service recall create --lot P2 --reason Damp --as sue");
   // The connector reads the recall after it has created the lot and its move, but before it commits them.
   await killTrytonAt("GET /v1/records/recalls/", () =>
-    devnet.run("shipment receive DN1 --acknowledge-recall --as mia"),
+    devnet.run("shipment receive DN1 --acknowledge-warnings --as mia"),
   );
   await lot("P2");
 }

@@ -48,6 +48,7 @@ export const INBOX_ACTIONS = [
   "unit.replace",
   "recall.read",
   "recall.readBlock",
+  "recall.readWarning",
   "unit.service",
   "unit.lifeLimit",
   "unit.inspectDamage",

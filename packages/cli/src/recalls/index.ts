@@ -41,7 +41,8 @@ async function showRecall(cli: Invocation, text: string): Promise<void> {
     status: record.status,
     spreading: record.isSpreading ? STILL_SPREADING : "finished",
     source: await describeRecalled(client, id, record),
-    issuer: `${await participantName(client, record.issuer)} (${record.as})`,
+    issuer:
+      record.as === "ledger" ? undefined : `${await participantName(client, record.issuer)} (${record.as})`,
     opened: `${record.openedAt}`,
     refund: fund && `${await client.money(fund.perUnit, fund.currency)} per unit`,
     "claim by": fund && `${fund.until}`,

@@ -33,6 +33,7 @@ const FAILING_RESULTS = [
   "stolen",
   "recalled",
   "blocked material",
+  "quality warning",
   "unverified",
 ] as const;
 export type AuthenticityResult = "genuine" | (typeof FAILING_RESULTS)[number];
@@ -48,6 +49,11 @@ const REASONS = {
   PART_RECALLED: ["recalled", "An installed part is recalled."],
   RECALLS_PENDING: ["recalled", "The ledger is still copying recalls from the unit's material or parts."],
   LOT_BLOCKED: ["blocked material", "A certifier blocked a lot that supplied material."],
+  BATCH_FAILED: [
+    "quality warning",
+    "The item, a part or a material is from a batch that failed its inspection.",
+  ],
+  TRANSPORT_BREACH: ["quality warning", "The item, a part or a material was outside its transport limits."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],
   SEAL_NOT_ACTIVATED: ["unverified", "Nobody has confirmed yet that the seal is on this unit."],
@@ -69,6 +75,8 @@ const REASONS = {
   NO_GENESIS: ["unverified", "There is no trusted genesis to verify the node's responses against."],
 } as const satisfies Record<string, readonly [Exclude<AuthenticityResult, "genuine">, string]>;
 export type AuthenticityCode = keyof typeof REASONS;
+
+const CAUSE_CODES = { block: "LOT_BLOCKED", failure: "BATCH_FAILED", breach: "TRANSPORT_BREACH" } as const;
 
 export interface AuthenticityReason {
   readonly code: AuthenticityCode;
@@ -284,7 +292,7 @@ class AuthenticityCheck {
       isPresent,
       challenge,
       reasons,
-      recalls: [...this.recalls.values()].filter((it) => !it.record.isBlock),
+      recalls: [...this.recalls.values()].filter((it) => it.record.cause === "recall"),
       backlogSince: this.backlogSince,
       ...scope,
       unit,
@@ -297,7 +305,7 @@ class AuthenticityCheck {
 
   private recallReasons(): readonly AuthenticityReason[] {
     return [...this.recalls.values()].filter(isUnrepaired).map(({ id, record, isInPart }) => {
-      if (record.isBlock) return reasonOf("LOT_BLOCKED", idToText("rcll", id));
+      if (record.cause !== "recall") return reasonOf(CAUSE_CODES[record.cause], idToText("rcll", id));
       return reasonOf(isInPart ? "PART_RECALLED" : "RECALLED", idToText("rcll", id), record.reason);
     });
   }

@@ -139,8 +139,8 @@ async function sellRecalled(actors: Actors, unit: Id<"unit">): Promise<void> {
   const refusal = await acceptUnit(bob, { unit }).catch((it: unknown) =>
     it instanceof InputError ? it.code : Promise.reject(it),
   );
-  expectEqual("a purchase without an acknowledgement", refusal, "RECALL_UNACKNOWLEDGED");
-  await acceptUnit(bob, { unit, acknowledgeRecall: true });
+  expectEqual("a purchase without an acknowledgement", refusal, "WARNING_UNACKNOWLEDGED");
+  await acceptUnit(bob, { unit, acknowledgeWarnings: true });
 }
 
 async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<void> {

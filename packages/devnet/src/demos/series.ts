@@ -2,10 +2,10 @@
 import { newKey } from "@touchmark/client/keys";
 import { nativeSignerOf } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { type Id, idToText, must, toId } from "@touchmark/core";
 import { LOGGER_DECIMALS, loggerReadingDigest, lots, purchaseOrders, shipments } from "@touchmark/state";
-import { releaseLot } from "@touchmark/tasks/production";
-import { handOverShipment, reportBreach } from "@touchmark/tasks/purchasing";
+import { acceptLot, releaseLot, transferLot } from "@touchmark/tasks/production";
+import { handOverShipment, receiveShipment, reportBreach } from "@touchmark/tasks/purchasing";
 import { CURRENCY } from "../devnet-home.ts";
 import { PREFIXES } from "../gtins.ts";
 import {
@@ -24,8 +24,7 @@ const [ORDERED, MADE, PER_PALLET] = [1_000, 600, 200];
 const DEGREE = 10 ** LOGGER_DECIMALS;
 const COLD_CHAIN = { measure: "temperature C", min: 2 * DEGREE, max: 8 * DEGREE };
 
-/** Returns Mia's lot. */
-async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): Promise<Id<"lot">> {
+async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): Promise<void> {
   const { actors, out } = demo;
   const [max, mia, carl] = await Promise.all([actors.as("max"), actors.as("mia"), actors.as("carl")]);
   const logger = nativeSignerOf(newKey());
@@ -39,13 +38,14 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
   const signature = logger.sign(loggerReadingDigest(carl, { ...reading, shipment }));
   await reportBreach(carl, { shipment, reading: { ...reading, signature } });
   out.note("Max makes the adhesive, which must stay at 2 to 8 °C. In Carl's lorry, the logger signs 14 °C.");
-  const attempt = receiveLot(mia, { shipment });
-  await expectRefusal(demo, "BREACH_UNACKNOWLEDGED", "Mia tries to receive it as usual", attempt);
-  const lot = await receiveLot(mia, { shipment, acknowledgeBreach: true });
-  expectEqual("the status of the adhesive", (await mia.require(lots, lot)).status, "QUARANTINED");
-  await releaseLot(mia, { lot });
-  out.note("She acknowledges the breach. The adhesive stays in quarantine until she releases it.");
-  return lot;
+  await receiveShipment(mia, { shipment, rejected: ["1=all"] });
+  const { goods } = must((await max.require(shipments, shipment)).items[0], "the shipped item");
+  const lot = toId("lot", goods.id);
+  await releaseLot(max, { lot });
+  await transferLot(max, { lot, to: actors.account("cy") });
+  out.note("Mia rejects it. Max releases it from quarantine, and offers it to Cy.");
+  const attempt = acceptLot(await actors.as("cy"), { lot });
+  await expectRefusal(demo, "WARNING_UNACKNOWLEDGED", "Cy tries to accept it as usual", attempt);
 }
 
 /** Returns Cy's lot. */
@@ -78,8 +78,16 @@ export async function runSeriesDemo(demo: Demo): Promise<void> {
 
   const resinBatch = await makeBatch(sue, resin, { pieces: ORDERED });
   const resinStock = await receiveLot(max, { shipment: (await despatchLot(sue, resin, resinBatch)).id });
-  const adhesiveBatch = await makeBatch(max, adhesive, { pieces: ORDERED, from: resinStock });
-  const adhesiveStock = await breakColdChain(demo, adhesive, adhesiveBatch);
+  await breakColdChain(
+    demo,
+    adhesive,
+    await makeBatch(max, adhesive, { pieces: ORDERED - MADE, from: resinStock }),
+  );
+  const replacement = await makeBatch(max, adhesive, { pieces: MADE, from: resinStock });
+  const adhesiveStock = await receiveLot(mia, {
+    shipment: (await despatchLot(max, adhesive, replacement)).id,
+  });
+  out.note("Max sends Mia another batch.");
   const lot = await deliverInPart(demo, sensors, adhesiveStock);
 
   const { serial, token, url } = await randomPiece(cy, lot);

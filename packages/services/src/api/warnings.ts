@@ -32,6 +32,13 @@ const MARKS_MAX = 256;
 /** The latest warnings of one issuer that a record shows, so that they hide no other warning. */
 const ISSUER_WARNINGS_MAX = 8;
 
+const KINDS = {
+  recall: "recalled",
+  block: "blocked",
+  failure: "batchFailed",
+  breach: "transportBreach",
+} as const;
+
 type Finding = Omit<Warning, "record">;
 
 function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"unit">): readonly Finding[] {
@@ -40,13 +47,13 @@ function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"uni
       ({ recall, isInPart }) => !unit || isInPart || state.get(remedies, { recall, unit })?.kind !== "repair",
     )
     .map(({ recall }) => ({ id: recall, ...must(state.get(recalls, recall), "the recall of a mark") }));
-  const byIssuer = [...Map.groupBy(notices, (it) => `${bytesToHex(it.issuer)} ${it.isBlock}`).values()];
+  const byIssuer = [...Map.groupBy(notices, (it) => `${bytesToHex(it.issuer)} ${it.cause}`).values()];
   // The issuers alternate, because the caller shortens the list.
   const rounds = Array.from({ length: ISSUER_WARNINGS_MAX }, (_, round) =>
     byIssuer.flatMap((it) => it.slice(-ISSUER_WARNINGS_MAX)[round] ?? []),
   );
-  return rounds.flat().map(({ id, isBlock, reason }) => {
-    const kind = isBlock ? "blocked" : subject.kind === "product" ? "unitsRecalled" : "recalled";
+  return rounds.flat().map(({ id, cause, reason }) => {
+    const kind = subject.kind === "product" ? "unitsRecalled" : KINDS[cause];
     return { kind, source: idToText("rcll", id), detail: reason };
   });
 }

@@ -1,6 +1,6 @@
 /** The EPCIS events for the life of a unit after it is made. */
 import { bytesToHex, type Id } from "@touchmark/core";
-import type { EventOf, Meter, MeterValues } from "@touchmark/state";
+import { type EventOf, isQualityCause, type Meter, type MeterValues } from "@touchmark/state";
 import { recordUri } from "../record-uri.ts";
 import {
   digestUri,
@@ -186,7 +186,8 @@ export const RECALL_MAPPINGS: Mappings = {
       ...(version && { "touchmark:version": recordUri("vers", version) }),
     }),
   "recall.withdrawn": (it) => noticeEvent({ ...step("other"), ...recallFields(it.recall) }),
-  "recall.marked": (it, facts) => markEvent(facts, it, step("holding", "recalled")),
+  "recall.marked": (it, facts) =>
+    markEvent(facts, it, step("holding", isQualityCause(it.cause) ? "non_conformant" : "recalled")),
   // The record can have other marks, so this sets no disposition.
   "recall.cleared": (it, facts) => markEvent(facts, it, step("other")),
   "unit.recalled": (it, facts) =>

@@ -16,7 +16,14 @@ import {
 import { ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { isCustomNumber } from "../records/custom.ts";
 import { type ParameterName, type ParameterValue, parameterOf, parameters } from "../records/parameters.ts";
-import { linkCounts, spreadQueues, spreadTurns } from "../records/recalls.ts";
+import {
+  issuerMarks,
+  linkCounts,
+  qualitySources,
+  spreadQueues,
+  spreadTurns,
+  waitingIndexes,
+} from "../records/recalls.ts";
 import { unitEvents } from "../records/units.ts";
 import { numberOfKey, SINGLETON_KEY } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
@@ -89,9 +96,16 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   const { registry, chain, sender, ops } = request;
   const newIds: string[] = [];
   // Their absence causes no refusal. Timer keys need the ledger secret, and only operators may read the others.
-  const unread = [registry.timerSpace, unitEvents, linkCounts, spreadQueues, spreadTurns].map(
-    (it) => it.number,
-  );
+  const unread = [
+    registry.timerSpace,
+    unitEvents,
+    linkCounts,
+    spreadQueues,
+    spreadTurns,
+    issuerMarks,
+    waitingIndexes,
+    qualitySources,
+  ].map((it) => it.number);
   // No entry has a new id in its key yet.
   const isAbsent = (key: Uint8Array) => {
     const hex = bytesToHex(key);

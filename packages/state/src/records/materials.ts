@@ -284,6 +284,8 @@ const batch = tuple({
   passport: choice(["open", "restricted"]),
   /** The Merkle root of the pieces, if the batch is serialised. */
   root: optional(digestSchema),
+  /** RC-19: the notice that spreads the verdict FAIL. */
+  failure: trailing(idSchema("rcll")),
 });
 export type Batch = ValueOf<typeof batch>;
 /** BA-1: keyed by the batch's first lot. Anyone with a label reads it, so it has no quantity or input. */

@@ -301,11 +301,6 @@ export const purchasingManifest = {
       "Deliveries would exceed the ordered quantity",
       "Deliver less, or agree on a larger quantity first.",
     ],
-    BREACH_UNACKNOWLEDGED: [
-      3244,
-      "The shipment's logger has reported a breach",
-      "Check the breach, then acknowledge it or reject the goods.",
-    ],
     SSCC_USED: [3255, "You have already used this SSCC", "Give each pallet and case a new code."],
     NOT_A_BREACH: [
       3245,

@@ -16,7 +16,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { type Entry, keyspace, type Parties, SINGLETON_SCHEMA } from "../store/keyspace.ts";
-import { canRead, isAmong, keyParties } from "../store/visibility.ts";
+import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
 import { jobId, jobs } from "./fabrication.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
@@ -32,7 +32,7 @@ export const RECALL_UNITS_MAX = 64;
 export const RECALL_REASON_BYTES_MAX = 200;
 /** RC-13: an operation reads at most this many marks of one record, and copies at most this many from each input. */
 export const INHERITED_MARKS_MAX = 16;
-/** RC-18: how many recalls of one issuer can mark one record. Its blocks count separately. */
+/** RC-18: how many recalls of one issuer can mark one record. Each cause counts separately. */
 export const ISSUER_MARKS_MAX = 16;
 /** RC-13: how many marks a new unit gets from its version. */
 export const VERSION_MARKS_MAX = 4;
@@ -49,13 +49,21 @@ export type RecallSource = ValueOf<typeof recallSource>;
 
 export const recallReason = text(1, RECALL_REASON_BYTES_MAX);
 
-/** RC-16: the public notice. It names no lot, job, machine or unit, and no company but the issuer. */
+/** RC-15, RC-19: blocks, failed batches and transport breaches spread like recalls. */
+export const markCause = choice(["recall", "block", "failure", "breach"]);
+export type MarkCause = ValueOf<typeof markCause>;
+
+/** RC-19: the ledger issues these notices in its own name, and does not list them. */
+export function isQualityCause(cause: MarkCause | undefined): cause is "failure" | "breach" {
+  return cause === "failure" || cause === "breach";
+}
+
+/** RC-16: the notice. It names no lot, job, machine or unit, and no company but the issuer. */
 const recall = tuple({
   issuer: acct,
-  /** Whether the issuer made the source or certified it. */
-  as: choice(["producer", "certifier"]),
-  /** RC-15: whether `lot.block` opened it. */
-  isBlock: boolean,
+  /** Whether the issuer made the source or certified it. RC-19: the ledger issues quality notices. */
+  as: choice(["producer", "certifier", "ledger"]),
+  cause: markCause,
   /** The product, if the source belongs to one version of a listed design. */
   version: optional(versionId),
   /** The defect and what holders should do, as the passport shows it. */
@@ -68,7 +76,14 @@ const recall = tuple({
   status: choice(["OPEN", "WITHDRAWN"]),
 });
 export type Recall = ValueOf<typeof recall>;
-export const recalls = entity(keyspace("recalls", 220, recallId, recall, "public"), {
+const noticeSpace = keyspace("recalls", 220, recallId, recall, {
+  ...recordParties<Id<"rcll">, Recall>("The issuer", (member, it) => isAmong(member, [it.issuer])),
+  shared: {
+    when: { public: "if it is a recall or a block", label: "" },
+    audience: (_, { value }) => (isQualityCause(value?.cause) ? "label" : "public"),
+  },
+});
+export const recalls = entity(noticeSpace, {
   noun: "recall",
   columns: ["status", "issuer", "reason"],
   linkIndex: 26,
@@ -92,6 +107,19 @@ export const recallSubject = variant({
   product: [6, { id: versionId }],
 });
 export type RecallSubject = ValueOf<typeof recallSubject>;
+
+/** As many as the items of a shipment. */
+const QUALITY_SUBJECTS_MAX = 256;
+
+/** RC-19: the goods that a failure or a breach marked first, and the participant that pays for its spreading. */
+export const qualitySources = keyspace(
+  "qualitySources",
+  719,
+  recallId,
+  tuple({ originator: acct, subjects: list(recallSubject, 1, QUALITY_SUBJECTS_MAX) }),
+  "operator",
+  "blinded",
+);
 
 // RC-2: each subject has a list of its open marks. A bounded list would let one issuer fill it and keep another
 // issuer's recall out.
@@ -133,7 +161,7 @@ export const recallMarkIndexes = keyspace(
   "label",
 );
 
-const issuerKey = { subject: recallSubject, issuer: acct, isBlock: boolean } as const;
+const issuerKey = { subject: recallSubject, issuer: acct, cause: markCause } as const;
 /** RC-18: how many of an issuer's recalls mark a subject, and how many more are waiting. Absent if both are 0. */
 export const issuerMarks = keyspace(
   "issuerMarks",
@@ -281,7 +309,7 @@ export type JobPeriod = ValueOf<typeof jobPeriod>;
 /** Absent for a job that has not started. */
 export const jobPeriods = keyspace("jobPeriods", 225, jobId, jobPeriod, JOB_READERS);
 
-/** RC-6: the number of marks that the recipient of a unit has seen. */
+/** RC-6: the number of marks that the recipient of a lot or a unit has seen. */
 export const recallAcknowledgement = trailing(countSchema);
 
 const recallFund = tuple({
@@ -351,6 +379,11 @@ export function subjectsOfUnit(
   ];
 }
 
+/** RC-6: the number that acknowledges a lot with these counts, if its recipient must give one. */
+export function acknowledgementOfLot(counts: MarkCounts | undefined): number | undefined {
+  return counts !== undefined && (counts.open > 0 || counts.isPending) ? counts.added : undefined;
+}
+
 /** RC-14: why a job cannot use a lot with these counts, if it cannot. */
 export function refusalOfMarks(counts: MarkCounts | undefined, acknowledged: number | undefined) {
   if (counts === undefined) return undefined;
@@ -374,6 +407,7 @@ export const recallsManifest = {
     issuedRecalls,
     recallConsents,
     recallSources,
+    qualitySources,
     lotBlocks,
     recallBacklog,
     linkCounts,
@@ -395,10 +429,10 @@ export const recallsManifest = {
     code: "Authenticate low-value units with scratch-off codes",
   },
   refusals: {
-    RECALL_UNACKNOWLEDGED: [
+    WARNING_UNACKNOWLEDGED: [
       1300,
-      "Unit is recalled or contains a recalled part",
-      "Read the recall in the unit's passport, then repeat the request and acknowledge the recall.",
+      "The goods have a recall, a failed inspection or a transport breach",
+      "Read the warnings. Then reject the goods, or repeat the request and acknowledge the warnings.",
     ],
     NOT_RECALLED: [
       1302,
@@ -415,7 +449,11 @@ export const recallsManifest = {
     REPLACEMENT_RECALLED: [1306, "Replacement is recalled too", "Offer a unit that no recall affects."],
     CODE_INVALID: [1310, "Code does not belong to this unit", "Check the code for typing errors."],
     CODE_USED: [1311, "Code has already been used", "Check the code to see when it was first used."],
-    LOT_RECALLED: [3000, "Lot is recalled", "Use another lot, or read the recall and acknowledge it."],
+    LOT_RECALLED: [
+      3000,
+      "Lot is recalled or has a quality warning",
+      "Use another lot, or read its warnings and acknowledge them.",
+    ],
     LOT_BLOCKED: [
       3001,
       "Lot contains blocked material",
@@ -423,7 +461,7 @@ export const recallsManifest = {
     ],
     RECALLS_PENDING: [
       3002,
-      "The ledger is still copying recalls to this lot",
+      "The ledger is still copying warnings to this lot",
       "Use another lot, or try again shortly.",
     ],
     RECALL_LIMIT: [

@@ -63,7 +63,7 @@ const GOODS: Area = {
     ...["unitDetails", "unitUsage", "unitConditions", "unitWarranties", "recycledContent", "services"],
     ...["unitSerials", "gtinUnits", "sealUids", "hiddenParts", "publicJobs"],
     ...["warrantyClaims", "openWarrantyClaims", "remedyOffers", "coreDeposits"],
-    ...["recallSources", "jobPeriods", "jobAcknowledgements"],
+    ...["recallSources", "recallConsents", "jobPeriods", "jobAcknowledgements"],
     ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],
     ...[
       "designs",

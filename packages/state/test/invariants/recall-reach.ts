@@ -4,6 +4,7 @@ import { jobs } from "../../src/records/fabrication.ts";
 import { batchDetails, batches, lots } from "../../src/records/materials.ts";
 import {
   jobPeriods,
+  qualitySources,
   type Recall,
   recallBacklog,
   recallConsents,
@@ -49,8 +50,10 @@ function search(edges: Edges, starts: Iterable<string>, excluded: readonly strin
 
 function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: ReadonlyMap<string, boolean>) {
   const view = viewOf(reader);
-  const source = must(view.get(recallSources, id), "a source");
   if (recall.status === "WITHDRAWN") return [];
+  const source = view.get(recallSources, id);
+  if (source === undefined)
+    return must(view.get(qualitySources, id), "a source").subjects.map((it) => hex(it.id));
   if (source.kind !== "machine")
     return (source.kind === "units" ? source.ids : [source.id]).map((it) => hex(it));
   const covered = [...readAll(reader, jobs)].filter(([job, { machine, maker }]) => {

@@ -5,6 +5,7 @@ import { hasReachedUnit } from "../../src/modules/unit-lifecycle/recalls.ts";
 import { holds } from "../../src/records/payments.ts";
 import {
   ISSUER_MARKS_MAX,
+  qualitySources,
   type RecallSubject,
   recallCounts,
   recallFunds,
@@ -46,8 +47,8 @@ function* markFaults(reader: Reader): Iterable<string> {
 function* limitFaults(reader: Reader): Iterable<string> {
   const view = viewOf(reader);
   const nameOf = ({ kind, id }: RecallSubject, recall: Id<"rcll">) => {
-    const { issuer, isBlock } = must(view.get(recalls, recall), "a recall");
-    return `${kind} ${bytesToHex(id)}, ${isBlock ? "blocks" : "recalls"} of ${bytesToHex(issuer)}`;
+    const { issuer, cause } = must(view.get(recalls, recall), "a recall");
+    return `${kind} ${bytesToHex(id)}, ${cause} of ${bytesToHex(view.get(qualitySources, recall)?.originator ?? issuer)}`;
   };
   const own = [...readAll(reader, recallMarks)].filter(([, it]) => !it.isInPart);
   const groups = Map.groupBy(own, ([key, it]) => nameOf(key.subject, it.recall));

@@ -144,7 +144,7 @@ const SERVICING = casesOf(setUp, {
       }));
       installDuringService(it, it.make(), changed(it, { children }));
     },
-    RECALL_UNACKNOWLEDGED: (it) => {
+    WARNING_UNACKNOWLEDGED: (it) => {
       const part = it.make();
       const source = { kind: "units", ids: [part] };
       it.mustSend("Mia", {

@@ -1,4 +1,5 @@
 import { DAY, must } from "@touchmark/core";
+import { idIn } from "certification/world.ts";
 import { SHIPPED_RANGES_MAX } from "../../src/modules/materials/pieces.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { POSITION_RANGES_MAX } from "../../src/records/materials.ts";
@@ -53,6 +54,18 @@ function oddPositions(length: number) {
 
 function receive(it: World, ...args: Parameters<typeof difference>) {
   return it.send("Cy", it.receiveOp(it.despatched(1_000), difference(...args)));
+}
+
+/** Offers Cy ten pieces, and returns the operation that accepts them. */
+function offeredPieces(it: PurchasingFixture) {
+  const lot = idIn(
+    it.send("Mia", { kind: "lot.split", lot: it.pieces, quantities: [10] }),
+    "lot.split",
+    "lot",
+    "part",
+  );
+  it.mustSend("Mia", { kind: "lot.offer", lot, to: it.ledger.id("Cy"), until: it.after(DAY) });
+  return { kind: "lot.accept", lot, quantity: 10 };
 }
 
 export const PURCHASING: readonly Case[] = casesOf((options) => new PurchasingFixture(options), {
@@ -147,13 +160,20 @@ export const PURCHASING: readonly Case[] = casesOf((options) => new PurchasingFi
       it.send("Mia", { kind: "shipment.takeBack", shipment });
     },
   },
+  "lot.accept": {
+    RECALLS_PENDING: (it) => it.sendDuringFailure(offeredPieces(it)),
+    WARNING_UNACKNOWLEDGED: (it) => {
+      it.mustSend("Mia", it.failOp(), { kind: "lot.release", lot: it.pieces });
+      it.send("Cy", offeredPieces(it));
+    },
+  },
   "shipment.receive": {
     ok: (it) => receive(it, {}),
     QUANTITY_EXCEEDED: (it) => receive(it, { missing: 1_000, damaged: 1 }),
     PIECES_MISMATCH: (it) => receive(it, { missing: 2 }, oddPositions(1)),
     LIST_FULL: (it) => receive(it, { missing: POSITION_RANGES_MAX }, oddPositions(POSITION_RANGES_MAX)),
-    BREACH_UNACKNOWLEDGED: (it) => it.send("Cy", it.receiveOp(it.breached())),
-    RECALL_UNACKNOWLEDGED: (it) => {
+    RECALLS_PENDING: (it) => it.sendDuringFailure(it.receiveOp(it.despatched(10))),
+    WARNING_UNACKNOWLEDGED: (it) => {
       const shipment = it.despatched(it.liveUnit());
       const source = { kind: "version", id: it.version };
       it.mustSend("Ada", { kind: "recall.open", source, reason: "Cracks", certificates: [] });

@@ -138,14 +138,14 @@ const RECALLS = casesOf(setUp, {
   },
   "recall.fundEnds": { ok: (it) => [funded(it), it.ledger.wait(11n * DAY)] },
   "unit.accept": {
-    RECALL_UNACKNOWLEDGED: (it) => {
+    WARNING_UNACKNOWLEDGED: (it) => {
       const { unit } = it.recalled();
       it.mustSend("Mia", it.offerOp(unit));
       it.trySend("Cy", it.acceptOp(unit));
     },
   },
   "unit.install": {
-    RECALL_UNACKNOWLEDGED: (it) => it.trySend("Mia", it.installOp(it.recalled().unit, it.liveUnit())),
+    WARNING_UNACKNOWLEDGED: (it) => it.trySend("Mia", it.installOp(it.recalled().unit, it.liveUnit())),
   },
 });
 

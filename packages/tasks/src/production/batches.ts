@@ -141,7 +141,7 @@ const BATCH_FIELDS = {
     .structured(LOT_QUANTITY)
     .flag("consumed")
     .under("Material"),
-  acknowledgeRecall: acknowledgeLotField.under("Material"),
+  acknowledgeWarnings: acknowledgeLotField.under("Material"),
   programme: field
     .record(programmes, { hint: "A programme of yours whose capacity the batch uses" })
     .optional()
@@ -175,7 +175,7 @@ async function produceOps(
       `the job makes ${await versionTitle(client, job.version)}`,
       "Choose a job for this part.",
     );
-  if ((input.lots ?? input.consumed ?? input.passport) !== undefined || input.acknowledgeRecall)
+  if ((input.lots ?? input.consumed ?? input.passport) !== undefined || input.acknowledgeWarnings)
     throw new InputError(
       "the job already has its lots, passport and acknowledged recalls",
       "Leave them out.",
@@ -212,7 +212,7 @@ async function declaredConsumption(client: TaskClient, input: BatchInput, total:
 async function declareOp(client: TaskClient, run: Run, input: BatchInput, output: BatchOutput) {
   const { version, passport } = input;
   const consumed = await declaredConsumption(client, input, output.quantity + output.scrap);
-  const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeRecall);
+  const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeWarnings);
   const terms = await agreeTerms(client, run, version, output.quantity);
   return op("batch.declare", { ...terms, ...output, consumed, passport, acknowledged });
 }

@@ -88,7 +88,7 @@ export const JOB_OPTIONS = {
     .optional()
     .flag("lot")
     .under("Machine and material"),
-  acknowledgeRecall: acknowledgeLotField.under("Machine and material"),
+  acknowledgeWarnings: acknowledgeLotField.under("Machine and material"),
   settings: digestField(
     "Machine settings",
     "Only the digest is recorded. Leave it out for those of the order's kit",
@@ -205,7 +205,7 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
     purpose: { kind: "order", order: id },
     machine: await chooseMachine(client, input.machine ?? licence?.machine, terms.version, kit?.machineModel),
     lots: reserved,
-    acknowledged: await acknowledgeLots(client, reserved, input.acknowledgeRecall),
+    acknowledged: await acknowledgeLots(client, reserved, input.acknowledgeWarnings),
     qty,
     settingsDigest: input.settings ?? kit?.settingsDigest ?? unpublishedSettings(),
     dueBy: input.due === undefined ? defaultDue : client.after(input.due),
@@ -274,7 +274,7 @@ async function planWithoutOrder(
   const machine = await chooseMachine(client, input.machine, id, kit?.machineModel);
   const { licence, takesLicence } = await chooseLicence(client, id, { kind, qty, machine }, input.licence);
   const reserved = await reserveMaterial(client, input, id, qty);
-  const acknowledged = await acknowledgeLots(client, reserved, input.acknowledgeRecall);
+  const acknowledged = await acknowledgeLots(client, reserved, input.acknowledgeWarnings);
   const lines =
     kind === "test" ? [] : await dueLines(client, { ...version, fee: kit?.fee ?? Amount.of(0) }, qty);
   const notes = ["The money is held now and paid as units are made. The rest is returned when the job ends."];

@@ -3,7 +3,14 @@ import { InputError } from "@touchmark/client";
 import { openRecallsOn } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { type Job, jobAcknowledgements, type Recall, recallCounts, refusalOfMarks } from "@touchmark/state";
+import {
+  acknowledgementOfLot,
+  type Job,
+  jobAcknowledgements,
+  type Recall,
+  recallCounts,
+  refusalOfMarks,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
@@ -22,7 +29,7 @@ const ISSUER_REASONS_MAX = 8;
 const ADVICE = {
   LOT_BLOCKED: "Use another lot. A block cannot be acknowledged.",
   RECALLS_PENDING: "Use another lot, or try again shortly.",
-  LOT_RECALLED: "Use another lot, or repeat the request and acknowledge the recall.",
+  LOT_RECALLED: "Use another lot, or repeat the request and acknowledge the warnings.",
 } as const;
 
 /** The lots that the job, or else a new job, cannot use. `marks` is the number that acknowledges their recalls. */
@@ -53,8 +60,8 @@ export async function unacknowledgedRecalls(
 }
 
 export const acknowledgeLotField = field.flag(
-  "Acknowledge a recall",
-  "Use a lot that you name even if it is recalled. The units are then recalled too",
+  "Acknowledge warnings",
+  "Use a lot that you name even if it has a recall or a quality warning. The products then have it too",
 );
 
 async function describe(client: Reader, { lot, code }: MarkedLot): Promise<string> {
@@ -69,7 +76,8 @@ async function describe(client: Reader, { lot, code }: MarkedLot): Promise<strin
     const shown = all.slice(0, ISSUER_REASONS_MAX).map((it) => it.reason);
     return all.length > shown.length ? [...shown, `${all.length - shown.length} more by that issuer`] : shown;
   });
-  return `${name} is recalled (${reasons.join("; ")})`;
+  const isRecalled = notices.some((it) => it.cause === "recall");
+  return `${name} ${isRecalled ? "is recalled" : "has a quality warning"} (${reasons.join("; ")})`;
 }
 
 /** RC-14: the acknowledgement that a job with these lots needs. Throws unless the maker gives it. */
@@ -87,30 +95,32 @@ export async function acknowledgeLots(
   for (const it of found) descriptions.push(await describe(client, it));
   const reasons = descriptions.join(", and ");
   if (!isAcknowledged) throw new InputError(reasons, ADVICE.LOT_RECALLED, "LOT_RECALLED");
-  const notes = [`Each unit's passport will show the recall, because ${reasons}.`];
-  await client.confirm({ title: "Use recalled material", lines: [], notes });
+  const notes = [`Each unit's passport will show the warning, because ${reasons}.`];
+  await client.confirm({ title: "Use material despite a warning", lines: [], notes });
   return marks;
 }
 
-/** The ledger lets a receiver accept a recalled lot, so the client asks for the acknowledgement. */
-export async function requireNoRecalledLots(
+/** RC-6: the `acknowledged` field for each lot that the caller accepts. Throws unless the caller acknowledges. */
+export async function acknowledgeReceivedLots(
   client: Pick<TaskClient, "get" | "getMany">,
   accepted: readonly Id<"lot">[],
-): Promise<void> {
+  isAcknowledged: boolean,
+): Promise<readonly (number | undefined)[]> {
   const counts = await client.getMany(
     recallCounts,
     accepted.map((id) => ({ kind: "lot", id }) as const),
   );
   for (const [at, lot] of accepted.entries()) {
     const code = refusalOfMarks(counts[at], undefined);
-    // The ledger itself refuses a blocked lot.
-    if (code === undefined || code === "LOT_BLOCKED") continue;
+    // The ledger refuses a blocked lot with or without an acknowledgement.
+    if (isAcknowledged || code === undefined || code === "LOT_BLOCKED") continue;
     throw new InputError(
       await describe(client, { lot, code }),
-      "Reject these goods, or repeat the request and acknowledge the recall.",
-      "RECALL_UNACKNOWLEDGED",
+      "Reject these goods, or repeat the request and acknowledge the warnings.",
+      "WARNING_UNACKNOWLEDGED",
     );
   }
+  return counts.map(acknowledgementOfLot);
 }
 
 /** The ledger refuses only the job's output, by which time the machine has used the material. */

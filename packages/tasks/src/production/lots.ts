@@ -19,6 +19,7 @@ import { TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { confirmPurchase } from "../payments/sales.ts";
+import { acknowledgeWarningsField } from "../recalls/recall-remedies.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
@@ -28,6 +29,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { acknowledgeReceivedLots } from "./lot-recalls.ts";
 import { positionsOf, serialsField } from "./pieces.ts";
 
 export const LOT_DATE_FIELDS = {
@@ -320,13 +322,14 @@ export const acceptLot = task({
   title: "Accept the lot",
   summary: "Accept a lot that is offered to you, and pay its price",
   examples: ["ABS --as max"],
-  input: { lot: offeredLotField },
+  input: { lot: offeredLotField, acknowledgeWarnings: acknowledgeWarningsField },
   inbox: ["lot.accept"],
-  execute: (client, { lot }, run) =>
+  execute: (client, { lot, acknowledgeWarnings }, run) =>
     run.submitOnly(async () => {
       const { offer, owner, left } = await client.require(lots, lot);
+      const [acknowledged] = await acknowledgeReceivedLots(client, [lot], acknowledgeWarnings);
       for (const it of await checkedWarningLines(client, [idToText("lot", lot)])) client.warn(it);
-      const acceptance = op("lot.accept", { lot, quantity: left, price: offer?.price });
+      const acceptance = op("lot.accept", { lot, quantity: left, price: offer?.price, acknowledged });
       return await confirmPurchase(client, await describeLot(client, lot), owner, acceptance);
     }),
   report: async ({ client, input }) => `You now own ${await describeLot(client, input.lot)}.`,

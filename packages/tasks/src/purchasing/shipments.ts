@@ -1,4 +1,5 @@
 /** The tasks for a shipment after its despatch. */
+
 import { InputError, op } from "@touchmark/client";
 import {
   binary,
@@ -22,13 +23,14 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
-import { requireNoRecalledLots } from "../production/lot-recalls.ts";
-import { acknowledgementFor } from "../recalls/recall-remedies.ts";
+import { acknowledgeReceivedLots } from "../production/lot-recalls.ts";
+import { acknowledgementFor, acknowledgeWarningsField } from "../recalls/recall-remedies.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { differencesOf } from "./differences.ts";
 import { describeContent } from "./packing.ts";
 import {
@@ -132,12 +134,7 @@ const RECEIPT_FIELDS = {
     )
     .optional()
     .under("Advanced"),
-  acknowledgeBreach: field
-    .flag("Accept despite a breach", "Accept goods after a logger's breach. Lots arrive in quarantine")
-    .under("Advanced"),
-  acknowledgeRecall: field
-    .flag("Acknowledge a recall", "Accept lots and units even if they are recalled")
-    .under("Advanced"),
+  acknowledgeWarnings: acknowledgeWarningsField.under("Advanced"),
 };
 
 const ZERO = Quantity.of(0);
@@ -175,24 +172,38 @@ async function paymentLines(
   ];
 }
 
+/** RC-6: the `acknowledged` field of each item. */
+async function acknowledgeItems(
+  client: TaskClient,
+  { shipment, acknowledgeWarnings }: Values<typeof RECEIPT_FIELDS>,
+  { items }: Shipment,
+  accepted: readonly number[],
+): Promise<readonly (number | undefined)[]> {
+  const retry = suggest("shipment.receive", idToText("ship", shipment));
+  const lots = items.flatMap(({ goods }, at) =>
+    goods.kind === "lot" && accepted[at] !== 0 ? [goods.id] : [],
+  );
+  const ofLots = await acknowledgeReceivedLots(client, lots, acknowledgeWarnings);
+  const marks: (number | undefined)[] = [];
+  for (const [at, { goods }] of items.entries()) {
+    if (accepted[at] === 0) marks.push(undefined);
+    else if (goods.kind === "lot") marks.push(ofLots[lots.indexOf(goods.id)]);
+    else marks.push(await acknowledgementFor(client, goods.id, acknowledgeWarnings, retry));
+  }
+  return marks;
+}
+
 async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIELDS>) {
   const shipment = await client.require(shipments, input.shipment);
   const packing = await readPacking(client, shipment);
   if (packing.problem !== undefined) client.warn(packing.problem);
   const missing = [...(input.missing ?? []), ...unscannedPallets(shipment, input.scans)];
   const found = differencesOf(packing, { ...input, missing });
-  const retry = suggest("shipment.receive", idToText("ship", input.shipment));
-  const differences: ReceiptDifference[] = [...found];
   const lines: SummaryLine[] = [];
   const accepted: number[] = [];
-  for (const [item, { goods, quantity: sent, unit }] of shipment.items.entries()) {
+  for (const [item, { quantity: sent, unit }] of shipment.items.entries()) {
     const difference = found.find((it) => it.item === item) ?? NO_DIFFERENCE;
     const quantity = sent - difference.missing - difference.damaged - difference.rejected;
-    const acknowledged =
-      goods.kind === "unit" && quantity > 0
-        ? await acknowledgementFor(client, goods.id, input.acknowledgeRecall, retry)
-        : undefined;
-    if (acknowledged !== undefined) differences.push({ ...NO_DIFFERENCE, item, acknowledged });
     const content = describeContent(packing.goods, { item, quantity, positions: undefined });
     lines.push({
       label: `Item ${item + 1}`,
@@ -200,22 +211,22 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
     });
     accepted.push(quantity);
   }
-  const acceptedLots = shipment.items.flatMap(({ goods }, at) =>
-    goods.kind === "lot" && accepted[at] !== 0 ? [goods.id] : [],
-  );
-  if (!input.acknowledgeRecall) await requireNoRecalledLots(client, acceptedLots);
+  const marks = await acknowledgeItems(client, input, shipment, accepted);
+  const differences = marks.flatMap((acknowledged, item): ReceiptDifference[] => {
+    const difference = found.find((it) => it.item === item);
+    if (difference === undefined && acknowledged === undefined) return [];
+    return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged }];
+  });
   if (shipment.order !== undefined)
     lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
   await client.confirm({
     title: `Receive ${shipment.reference} from ${await participantName(client, shipment.sender)}`,
     lines,
     notes: [...(await shipmentWarnings(client, shipment)), "A shipment is received only once."],
+    // An acknowledgement must not cover a warning that arrived after the caller looked.
+    ...(marks.some((it) => it !== undefined) && { terms: termsDigest(input.shipment, marks.join()) }),
   });
-  return op("shipment.receive", {
-    shipment: input.shipment,
-    differences,
-    isBreachAcknowledged: input.acknowledgeBreach,
-  });
+  return op("shipment.receive", { shipment: input.shipment, differences });
 }
 
 /** Returns the receiver's new lots. */

@@ -239,7 +239,9 @@ async function duplicateNotes(
   const recalled = counts.filter((it) => it !== undefined && it.open > it.blocks).length;
   if (recalled === 0) return [];
   const share = recalled === counts.length ? "All" : "Some";
-  return [`${share} of these goods are already recalled. Their holders will get another recall.`];
+  return [
+    `${share} of these goods are already recalled, or have a quality warning. Their holders will get another recall.`,
+  ];
 }
 
 export const recallAffected = task({

@@ -5,8 +5,7 @@ import { isUnrepaired, type UnitRecall, verifyAuthenticity } from "@touchmark/cl
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
-  isAffected,
-  markCountOf,
+  acknowledgementOfUnit,
   publicUnits,
   type Remedy,
   recallFunds,
@@ -27,37 +26,36 @@ import { suggest, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { OWN_RECALL } from "./recalls.ts";
 
-export const acknowledgeRecallField = field.flag(
-  "Acknowledge a recall",
-  "Proceed even if the unit is recalled or contains a recalled part",
+export const acknowledgeWarningsField = field.flag(
+  "Acknowledge warnings",
+  "Proceed even if the goods have a recall, a failed inspection or a transport breach",
 );
 
-/** RC-6: the `acknowledged` field for buying or installing a unit. Throws if the caller must acknowledge a recall. */
+/** RC-6: the `acknowledged` field for buying or installing a unit. Throws if the caller must acknowledge a warning. */
 export async function acknowledgementFor(
   client: TaskClient,
   unit: Id<"unit">,
-  acknowledgeRecall: boolean,
+  acknowledgeWarnings: boolean,
   retry: Suggestion,
 ): Promise<number | undefined> {
   // The number is read first, so that it covers no recall that the user is not shown.
-  const marks = await withProvenState(client, (state) =>
-    isAffected(state, unit) ? markCountOf(state, unit) : undefined,
-  );
+  const marks = await withProvenState(client, (state) => acknowledgementOfUnit(state, unit));
   const { recalls: found, reasons, checked, unitRecord } = await verifyAuthenticity(client.light, { unit });
   const serial = unitRecord?.serial ?? shortId("unit", unit);
-  if (reasons.some((it) => it.code === "LOT_BLOCKED"))
-    client.warn(`${serial} contains material from a lot that its certifier has blocked.`);
-  const notes = found.filter(isUnrepaired).map((it) => `${it.serial}: ${it.record.reason}`);
+  const recalled = found.filter(isUnrepaired).map((it) => `${it.serial}: ${it.record.reason}`);
+  const others = reasons.filter((it) => it.result === "blocked material" || it.result === "quality warning");
+  const notes = [...recalled, ...new Set(others.map((it) => it.message))];
+  if (unitRecord?.quality === "FAIL") notes.push(`${serial} failed its inspection.`);
   // The ledger can still ask for an acknowledgement after every recall was withdrawn.
   if (notes.length === 0 && (marks === undefined || checked.length > 0)) return marks;
-  if (!acknowledgeRecall)
+  if (!acknowledgeWarnings)
     throw new InputError(
-      `${serial} is recalled or contains a recalled part`,
-      [...notes, "To take it anyway, repeat the request and acknowledge the recall."].join("\n"),
-      "RECALL_UNACKNOWLEDGED",
-      { fix: { ...retry, values: { ...retry.values, acknowledgeRecall: "true" } } },
+      `${serial} ${recalled.length > 0 ? "is recalled or contains a recalled part" : "has a warning"}`,
+      [...notes, "To take it anyway, repeat the request and acknowledge the warnings."].join("\n"),
+      "WARNING_UNACKNOWLEDGED",
+      { fix: { ...retry, values: { ...retry.values, acknowledgeWarnings: "true" } } },
     );
-  await client.confirm({ title: `Acknowledge the recall of ${serial}`, lines: [], notes });
+  await client.confirm({ title: `Acknowledge the warnings of ${serial}`, lines: [], notes });
   return marks;
 }
 

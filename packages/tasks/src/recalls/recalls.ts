@@ -263,7 +263,9 @@ export async function readAverageProgress({ api, signal }: TaskClient, ids: read
 }
 
 export const OWN_RECALL = field
-  .record(recalls, { where: (it, { isMe }) => it.status === "OPEN" && !it.isBlock && isMe(it.issuer) })
+  .record(recalls, {
+    where: (it, { isMe }) => it.status === "OPEN" && it.cause === "recall" && isMe(it.issuer),
+  })
   .positional();
 
 export const fundRecall = task({

@@ -9,6 +9,8 @@ import type { TaskClient } from "../runtime/client.ts";
 export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   recalled: "Recalled",
   blocked: "Blocked material",
+  batchFailed: "Failed inspection",
+  transportBreach: "Transport breach",
   unitsRecalled: "Some units recalled",
   certificateFailed: "Failed certification",
   certificateRevoked: "Certificate revoked",
@@ -44,9 +46,15 @@ export async function warningLines(api: Api, ids: readonly string[]): Promise<re
   return warningsOf(await readWarnings(api, ids), ids).map(describeWarning);
 }
 
-const MARK_KINDS: readonly Warning["kind"][] = ["recalled", "blocked", "recallsPending"];
+const MARK_KINDS: readonly Warning["kind"][] = [
+  "recalled",
+  "blocked",
+  "batchFailed",
+  "transportBreach",
+  "recallsPending",
+];
 
-/** For goods that the caller is about to accept. The ledger transfers a recalled lot, so its marks are proven here. */
+/** For goods that the caller is about to accept or release. The marks of lots are proven, so a node cannot hide them. */
 export async function checkedWarningLines(
   client: Pick<TaskClient, "api" | "getMany">,
   ids: readonly string[],
@@ -62,8 +70,7 @@ export async function checkedWarningLines(
   return [
     ...warningsOf(warnings, ids).map(describeWarning),
     ...hidden.map(
-      (it) =>
-        `The ledger marks ${shortId("lot", it.id)} as recalled or blocked, but the node reports no reason.`,
+      (it) => `The ledger has a warning for ${shortId("lot", it.id)}, but the node reports no reason.`,
     ),
   ];
 }

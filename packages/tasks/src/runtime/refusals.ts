@@ -46,7 +46,7 @@ const FIXES: ReadonlyMap<string, string> = new Map([
   ["EXPIRED", "chain.status"],
   ["IN_DEFAULT", "finance.invoice.pay"],
   ["MACHINE_STORAGE_QUOTA", "file.list"],
-  ["RECALL_UNACKNOWLEDGED", "unit.verify"],
+  ["WARNING_UNACKNOWLEDGED", "unit.verify"],
   ["CODE_USED", "unit.code.check"],
 ]);
 

@@ -23,7 +23,7 @@ export const MATERIAL_FIELDS = {
   }).optional(),
   used: measurementField("Material used", "The total, such as 150g. Leave it out for an estimate").optional(),
   withoutLot: field.flag("Without a lot", "Record no lot. A recall of the material then misses the units"),
-  acknowledgeRecall: acknowledgeLotField,
+  acknowledgeWarnings: acknowledgeLotField,
 };
 
 type Material = Values<typeof MATERIAL_FIELDS>;

@@ -272,7 +272,7 @@ export const markPurchaseMade = task({
         (await client.get(unitSerials, { maker, serial })) !== undefined;
       const serials = await nextSerials(serialPrefixOf(await versionTitle(client, version)), count, isUsed);
       const { consumed, text } = await declaredMaterial(client, { id, record }, material, count);
-      const acknowledged = await acknowledgeLots(client, consumed, material.acknowledgeRecall);
+      const acknowledged = await acknowledgeLots(client, consumed, material.acknowledgeWarnings);
       await client.confirm({
         title: `Mark ${await describeGoods(client, { version, qty: count })} as made`,
         lines: [{ label: "Material", value: text }],

@@ -6,7 +6,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
-import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-remedies.ts";
+import { acknowledgementFor, acknowledgeWarningsField } from "../recalls/recall-remedies.ts";
 import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -24,13 +24,13 @@ export const installUnit = task({
     ...unitFields({ where: liveAndOwned }),
     into: unitField({ label: "Assembly", hint: "The assembly's serial number or id" }),
     slot: field.text("Slot", "The position in the assembly"),
-    acknowledgeRecall: acknowledgeRecallField,
+    acknowledgeWarnings: acknowledgeWarningsField,
   },
-  execute: (client, { unit, into, slot, acknowledgeRecall }, run) =>
+  execute: (client, { unit, into, slot, acknowledgeWarnings }, run) =>
     run.submitOnly(async () => {
       await requireLive(client, unit);
       const retry = suggest("unit.install", idToText("unit", unit), { into: idToText("unit", into), slot });
-      const acknowledged = await acknowledgementFor(client, unit, acknowledgeRecall, retry);
+      const acknowledged = await acknowledgementFor(client, unit, acknowledgeWarnings, retry);
       return op("unit.install", { unit, into, slot, acknowledged });
     }),
   report: ({ input, shown }) => ({

@@ -7,7 +7,7 @@ import { field } from "../fields/field.ts";
 import { priceField, TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { confirmPurchase, dueLines } from "../payments/sales.ts";
-import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-remedies.ts";
+import { acknowledgementFor, acknowledgeWarningsField } from "../recalls/recall-remedies.ts";
 import { requireLive } from "../records/live-units.ts";
 import { suggest, task } from "../runtime/task.ts";
 
@@ -71,9 +71,9 @@ export const acceptUnit = task({
   title: "Accept",
   summary: "Accept a unit that is offered to you, and pay its price",
   examples: ["WHEEL-HUB-1 --as ben"],
-  input: { ...OFFERED_UNIT, acknowledgeRecall: acknowledgeRecallField },
+  input: { ...OFFERED_UNIT, acknowledgeWarnings: acknowledgeWarningsField },
   inbox: ["unit.accept"],
-  execute: (client, { unit, acknowledgeRecall }, run) =>
+  execute: (client, { unit, acknowledgeWarnings }, run) =>
     run.submitOnly(async () => {
       const { serial, offer, owner, custodian } = await client.require(units, unit);
       const seller = offer?.what === "custody" ? custodian : owner;
@@ -86,7 +86,7 @@ export const acceptUnit = task({
       const { what, price, coreCharge } = offer;
       const retry = suggest("unit.accept", idToText("unit", unit));
       const acknowledged =
-        what === "custody" ? undefined : await acknowledgementFor(client, unit, acknowledgeRecall, retry);
+        what === "custody" ? undefined : await acknowledgementFor(client, unit, acknowledgeWarnings, retry);
       const goods = what === "both" ? serial : `the ${what} of ${serial}`;
       const acceptance = op("unit.accept", { unit, acknowledged, what, price, coreCharge });
       return await confirmPurchase(client, goods, seller, acceptance);

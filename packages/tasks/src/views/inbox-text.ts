@@ -51,6 +51,7 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
   "unit.accept": ["Accept a unit"],
   "unit.replace": ["Scrap a unit that failed inspection, to make another"],
   "recall.read": ["Stop using recalled lots or units that you hold", "service.recall.show"],
+  "recall.readWarning": ["Check a quality warning on lots or units that you hold", "service.recall.show"],
   "recall.readBlock": ["Stop using blocked material in lots or units that you hold", "service.recall.show"],
   "unit.service": ["Have a unit serviced", "service.due"],
   "unit.lifeLimit": [

@@ -31,17 +31,27 @@ import { Time } from "../ui/time.tsx";
 import { PassportLink } from "../units/labels.tsx";
 import type { Describe } from "./record-view.ts";
 
+const TITLES = {
+  recall: "Recall",
+  block: "Blocked material",
+  failure: "Failed inspection",
+  breach: "Transport breach",
+} as const;
+
 export const describe: Describe<"rcll"> = async (client, id, me) => {
   const [record, fund] = await Promise.all([client.require(recalls, id), client.get(recallFunds, id)]);
   const source = await recallTasks.describeRecalled(client, id, record);
   return {
-    name: record.isBlock ? "Blocked material" : `Recall${source ? ` of ${source}` : ""}`,
+    name: record.cause === "recall" && source ? `Recall of ${source}` : TITLES[record.cause],
     status: <RecallStatus {...record} />,
     primaryTasks: [recallTasks.fundRecall],
     facts: [
       ["Reason", <bdi>{record.reason}</bdi>],
       ["Recalls", source && <bdi>{source}</bdi>],
-      [record.as === "certifier" ? "Certifier" : "Issuer", <ParticipantLink id={record.issuer} />],
+      [
+        record.as === "certifier" ? "Certifier" : "Issuer",
+        record.as !== "ledger" && <ParticipantLink id={record.issuer} />,
+      ],
       ["Opened", <Time value={record.openedAt} />],
       ["Refund per unit", fund && <Money amount={fund.perUnit} currency={fund.currency} />],
       ["Claim by", fund && <Time value={fund.until} />],
@@ -94,13 +104,13 @@ function readReach(client: TaskClient, id: Id<"rcll">) {
 }
 
 /** These queries are costly for a large recall, so they run again with each block only while it spreads. */
-function Reach({ id, record: { isSpreading, isBlock } }: Found<"rcll", Recall>) {
+function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
   const [me, recall] = [useMe(), idToText("rcll", id)];
   const load = useRead((client) => readReach(client, id), [recall], isSpreading);
   const remedyCell = ({ id: unit, remedy, isInPart, owner }: RecalledUnit) => {
     if (remedy !== undefined) return <Badge tone="success">{humanize(remedy)}</Badge>;
     if (isInPart) return <span class="muted">See its part</span>;
-    if (isBlock || !isMe(me, owner)) return <Badge>None yet</Badge>;
+    if (cause !== "recall" || !isMe(me, owner)) return <Badge>None yet</Badge>;
     const fixed = { recall, unit: idToText("unit", unit) };
     const accept = <TaskButton small task={recallTasks.acceptRemedy} fixed={fixed} onDone={load.reload} />;
     return (

@@ -36,6 +36,7 @@ export const WARNINGS = {
   stolen: ["Reported stolen or lost", "Do not buy this item. Contact the police or its maker."],
   recalled: ["Recalled", "Stop using this item, and follow the instructions of the recall."],
   "blocked material": ["Made from blocked material", "Do not use this item until you have asked its maker."],
+  "quality warning": ["Quality warning", "Ask the seller or the maker whether this item is fit for use."],
 } as const;
 
 const NOT_VERIFIED = [

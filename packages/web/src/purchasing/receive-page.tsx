@@ -160,8 +160,7 @@ function Receiving({
       shipment: idToText("ship", id),
       missing: findings.flatMap((it) => it.missing),
       damaged: findings.flatMap((it) => it.damaged),
-      acknowledgeBreach: `${isAcknowledged}`,
-      acknowledgeRecall: `${isAcknowledged}`,
+      acknowledgeWarnings: `${isAcknowledged}`,
     };
     return start(receiveShipment, entries, { onDone: () => localStorage.removeItem(storageKey) });
   };

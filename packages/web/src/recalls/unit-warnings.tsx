@@ -1,4 +1,4 @@
-/** The recalls and blocked material of a unit in the workspace, and the remedies that its owner can accept. */
+/** The warnings of a unit in the workspace, and the remedies that its owner can accept. */
 
 import {
   type Authenticity,
@@ -23,6 +23,14 @@ export function useAuthenticity(unit: Id<"unit">, seq: number) {
   return useLoad(() => verifyAuthenticity(light, { unit }), [light, idToText("unit", unit), seq]);
 }
 
+/** RC-6: whether a new owner must acknowledge something. */
+export function hasWarnings({ reasons, unitRecord }: Authenticity): boolean {
+  const isMarked = reasons.some((it) =>
+    ["recalled", "blocked material", "quality warning"].includes(it.result),
+  );
+  return isMarked || unitRecord?.quality === "FAIL";
+}
+
 interface WarningProps {
   readonly isOwner: boolean;
   readonly onRemedied: () => void;
@@ -33,11 +41,19 @@ export function UnitWarnings({
   ...props
 }: WarningProps & { readonly authenticity: Authenticity | undefined }) {
   const isBlocked = authenticity?.reasons.some((it) => it.code === "LOT_BLOCKED");
+  const quality = new Set(
+    authenticity?.reasons.flatMap((it) => (it.result === "quality warning" ? it.message : [])),
+  );
   return (
     <>
       <ShowMore items={authenticity?.recalls.filter(isUnrepaired) ?? []} step={RECALLS_SHOWN}>
         {(it) => <RecallNotice recall={it} {...props} />}
       </ShowMore>
+      {quality.size > 0 && (
+        <Notice tone="danger" title="Quality warning">
+          {[...quality].join(" ")}
+        </Notice>
+      )}
       {isBlocked && (
         <Notice tone="danger" title="Made from blocked material">
           Do not use this unit until you have asked its maker.

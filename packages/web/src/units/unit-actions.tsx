@@ -25,7 +25,7 @@ interface UnitActionsProps {
   readonly seals: readonly UnitSeal[];
   readonly me: Me;
   /** Whether the page shows a recall. Accepting the unit then acknowledges it. */
-  readonly isRecalled: boolean;
+  readonly hasWarnings: boolean;
 }
 
 const MAIN_TASKS: readonly AnyTask[] = [
@@ -43,7 +43,7 @@ const DESIGNED_TASKS: readonly AnyTask[] = [
 ];
 const OTHER_TASKS = tasksIn(tasks).filter((it) => !MAIN_TASKS.includes(it) && !DESIGNED_TASKS.includes(it));
 
-export function UnitActions({ unit, seals, me, isRecalled }: UnitActionsProps) {
+export function UnitActions({ unit, seals, me, hasWarnings }: UnitActionsProps) {
   const { status, order, offer, owner, custodian, flag } = unit.record;
   const isInOrder = status === "MADE" && order !== undefined;
   const isHandledByOrder = useRead(
@@ -75,9 +75,9 @@ export function UnitActions({ unit, seals, me, isRecalled }: UnitActionsProps) {
                   small
                   variant="primary"
                   task={tasks.acceptUnit}
-                  fixed={{ ...fixed, acknowledgeRecall: `${isRecalled}` }}
+                  fixed={{ ...fixed, acknowledgeWarnings: `${hasWarnings}` }}
                 >
-                  {isRecalled ? "Accept despite the recall" : "Accept"}
+                  {hasWarnings ? "Accept despite the warning" : "Accept"}
                 </TaskButton>
               )}
               {offer === undefined && flag === "none" && (

@@ -7,7 +7,7 @@ import { Nfc } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
-import { UnitWarnings, useAuthenticity } from "../recalls/unit-warnings.tsx";
+import { hasWarnings, UnitWarnings, useAuthenticity } from "../recalls/unit-warnings.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -111,7 +111,7 @@ export function HeldUnit({ unit, seals, me }: UnitProps & { readonly seals: read
         seals={seals}
         unit={unit}
         me={me}
-        isRecalled={authenticity?.reasons.some((it) => it.result === "recalled") ?? false}
+        hasWarnings={authenticity !== undefined && hasWarnings(authenticity)}
       />
       <LaterLifeActions unit={unit} me={me} />
     </>

@@ -180,7 +180,7 @@ class ContentsReader {
       findings: [...pending, ...lotFindings(lot.record, recalls)],
       producer: lot.supplier,
       certificates: await this.certificates([], [lot]),
-      recalls: recalls.filter((it) => !it.record.isBlock),
+      recalls: recalls.filter((it) => it.record.cause === "recall"),
       isSpreading: await this.isSpreading(),
     };
   }

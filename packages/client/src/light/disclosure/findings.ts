@@ -1,5 +1,5 @@
 /** N-483: what the disclosed records say about their subject. */
-import type { Certificate, CertificateStatus, PublicLot } from "@touchmark/state";
+import { type Certificate, type CertificateStatus, isQualityCause, type PublicLot } from "@touchmark/state";
 import type { Authenticity, AuthenticityResult } from "../authenticity.ts";
 import type { OpenRecall } from "../recalls.ts";
 
@@ -27,11 +27,14 @@ export function lotFindings(lot: PublicLot, marks: readonly OpenRecall[]): reado
   };
   return [
     ...marks
-      .filter((it) => !it.record.isBlock)
+      .filter((it) => it.record.cause === "recall")
       .map(
         ({ record }): Finding => ({ result: "recalled", message: `The lot is recalled. (${record.reason})` }),
       ),
-    ...(lot.isBlocked || marks.some((it) => it.record.isBlock) ? [blocked] : []),
+    ...(lot.isBlocked || marks.some((it) => it.record.cause === "block") ? [blocked] : []),
+    ...marks
+      .filter((it) => isQualityCause(it.record.cause))
+      .map(({ record }): Finding => ({ result: "quality warning", message: `${record.reason}.` })),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** The inbox rule for the holders of recalled and blocked lots and units. */
+/** The inbox rule for the holders of marked lots and units. */
 import { recalls } from "@touchmark/state";
 import { type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
@@ -20,6 +20,12 @@ const BLOCKED = entry(
   undefined,
   "Passports show the block, and no job can use the lots.",
 );
+const WARNED = entry(
+  "recall.readWarning",
+  undefined,
+  "Passports show the warning, and a buyer must acknowledge it.",
+);
+const ENTRIES = { recall: RECALLED, block: BLOCKED, failure: WARNED, breach: WARNED } as const;
 
 /** One entry for each recall. Each costs one row, however many records the recall has marked. */
 export async function recallEntries(
@@ -32,7 +38,7 @@ export async function recallEntries(
     if (row === undefined || count === RECALLS_MAX) return { entries, isComplete: row === undefined };
     after = textIn(row, "recall");
     const id = storedId("rcll", after);
-    const { status, isBlock } = ctx.require(recalls, id);
-    if (status === "OPEN") entries.push(about("rcll", id, isBlock ? BLOCKED : RECALLED));
+    const { status, cause } = ctx.require(recalls, id);
+    if (status === "OPEN") entries.push(about("rcll", id, ENTRIES[cause]));
   }
 }

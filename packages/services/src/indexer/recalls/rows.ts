@@ -34,8 +34,9 @@ export function locationOf(event: LocatingEvent, state: StateView) {
 }
 
 export const RECALL_ROWS: readonly RowRule[] = [
-  rowRule("rcll", recalls, ({ reason }, { state, id }) => ({
+  rowRule("rcll", recalls, ({ reason, as }, { state, id }) => ({
     name: reason,
+    listing: { isHidden: as === "ledger" },
     held: { recallFund: state.get(recallFunds, id)?.hold },
   })),
 ];

@@ -1,4 +1,5 @@
 /** Inspections of units (J-5) and of batches (BA-6). */
+
 import {
   digestSchema,
   equalBytes,
@@ -31,6 +32,8 @@ import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
 import { recordVerdict } from "../reputation/counters.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { inspected } from "../unit-lifecycle/events.ts";
+import { markAdded } from "../unit-lifecycle/recall-events.ts";
+import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { requireNotInTransit } from "../unit-lifecycle/transitions.ts";
 
 // J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
@@ -180,9 +183,9 @@ export const inspectBatch = operation({
   },
   who: "The batch's maker, or an independent accredited laboratory that owns a sample lot",
   description:
-    "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. A failure is final, and puts the first lot in quarantine.",
+    "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. A failure is final. It puts the first lot in quarantine, and marks everything that came from the batch.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "SAMPLE_INVALID"],
-  events: [batchInspected, lotQuarantined],
+  events: [batchInspected, markAdded, lotQuarantined],
   objects: (fields) => [fields.batch],
   run(ctx, { batch: id, result, instrument, standard, digest, sampleLot }) {
     const batch = ctx.require(batches, id);
@@ -198,7 +201,9 @@ export const inspectBatch = operation({
     // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
     if (verdict === "PASS")
       check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
-    ctx.put(batches, id, { ...batch, verdict });
+    const failure =
+      verdict === "FAIL" ? openQualityNotice(ctx, "failure", ctx.acting, [{ kind: "lot", id }]) : undefined;
+    ctx.put(batches, id, { ...batch, verdict, failure });
     const counted = result.kind === "counted" ? result.sample : undefined;
     ctx.emit(batchInspected, {
       lot: id,

@@ -37,7 +37,7 @@ import {
   priceSchema,
 } from "../../records/materials.ts";
 import { currencies } from "../../records/payments.ts";
-import { lotBlocks } from "../../records/recalls.ts";
+import { lotBlocks, recallAcknowledgement } from "../../records/recalls.ts";
 import type { MaterialQuantity } from "../../records/remanufacture.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { requireOverseer } from "../certification/guards.ts";
@@ -52,6 +52,7 @@ import { movePieces, requireFewRanges } from "./pieces.ts";
 import { unitePositions } from "./positions.ts";
 import { recycledBpsOf } from "./shares.ts";
 import {
+  ACCEPTANCE_CODES,
   addLot,
   addQuantities,
   changeOwner,
@@ -64,9 +65,9 @@ import {
   quarantineEnded,
   quarantineLot,
   removeFromLot,
+  requireAcceptable,
   requireLot,
   requireLotDates,
-  requireNoBlock,
   requireOpenLot,
   requireOwnLot,
   requirePositiveQuantity,
@@ -320,7 +321,7 @@ const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct }, BLOCK
 /** RC-15: a block spreads as a recall with this notice. */
 const BLOCK_NOTICE = {
   as: "certifier",
-  isBlock: true,
+  cause: "block",
   version: undefined,
   reason: "Material blocked by its certifier",
 } as const;
@@ -444,15 +445,15 @@ export function isSamePrice(a: Price, b: Price): boolean {
 export const accept = operation({
   name: "lot.accept",
   number: 304,
-  fields: { lot: lotId, quantity: Quantity.schema, price: priceSchema },
+  fields: { lot: lotId, quantity: Quantity.schema, price: priceSchema, acknowledged: recallAcknowledgement },
   who: "The recipient of the offer",
   description:
-    "Accept a lot offered to you, paying its price in the same step. The quantity and price must match the offer.",
+    "Accept a lot offered to you, paying its price in the same step. The quantity and price must match the offer. A lot with a recall or a quality warning needs `acknowledged`.",
   // AMOUNT_ZERO cannot occur, because `lot.offer` refuses a zero price.
-  codes: ["TERMS_CHANGED", ...HOLDING_CODES],
+  codes: ["TERMS_CHANGED", ...ACCEPTANCE_CODES, ...HOLDING_CODES],
   events: [lotAccepted, markAdded, transferred, offerLapsed],
   objects: (fields) => [fields.lot],
-  run(ctx, { lot: id, quantity, price }) {
+  run(ctx, { lot: id, quantity, price, acknowledged }) {
     const lot = requireLot(ctx, id);
     const { offer: terms, owner: from } = lot;
     requireActing(ctx, from, terms?.to);
@@ -460,7 +461,7 @@ export const accept = operation({
     const to = ctx.acting;
     requireActing(ctx, terms.to);
     check(quantity === lot.left && isSamePrice(price, terms.price), "TERMS_CHANGED");
-    requireNoBlock(ctx, id, lot);
+    requireAcceptable(ctx, id, lot, acknowledged);
     payPrice(ctx, from, price);
     ctx.cancelTimer(offerExpires, terms.until, { lot: id });
     changeOwner(ctx, id, to);

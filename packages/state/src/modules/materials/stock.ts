@@ -1,4 +1,5 @@
 /** The changes to lots that several modules make: creation, splitting, change of owner and reservations. */
+
 import { equalBytes, type Id, idSchema, Quantity } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, timer } from "../../engine/module.ts";
@@ -16,12 +17,13 @@ import {
   type Portion,
   portionFields,
 } from "../../records/materials.ts";
+import { acknowledgementOfLot, recalls } from "../../records/recalls.ts";
 import { namingConsents } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { reportMarks } from "../unit-lifecycle/recall-copies.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
-import { countsOf } from "../unit-lifecycle/recall-marks.ts";
+import { countsOf, isMarked } from "../unit-lifecycle/recall-marks.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
 import { movePieces, takePositions } from "./pieces.ts";
 
@@ -222,10 +224,33 @@ function requireUsable(ctx: Context, id: Id<"lot">, lot: Lot): void {
   check(!hasFailed(ctx, lot), "WRONG_STATUS", { lot: id, reason: "the lot's batch failed its inspection" });
 }
 
-/** B-3, SH-3: nobody can accept a lot that is blocked or has inherited a block. */
-export function requireNoBlock(ctx: Context, id: Id<"lot">, lot: Lot): void {
-  const isBlocked = lot.isBlocked || countsOf(ctx, { kind: "lot", id }).blocks > 0;
-  check(!isBlocked, "WRONG_STATUS", { lot: id, reason: "a blocked lot must be rejected" });
+/** RC-19: whether the failure of the lot's batch has yet to mark the lot. */
+function isFailurePending(ctx: Context, id: Id<"lot">, { batch }: Lot): boolean {
+  const failure = batch && ctx.require(batches, batch).failure;
+  return (
+    failure !== undefined &&
+    ctx.require(recalls, failure).isSpreading &&
+    !isMarked(ctx, failure, { kind: "lot", id })
+  );
+}
+
+export const ACCEPTANCE_CODES = ["WARNING_UNACKNOWLEDGED", "RECALLS_PENDING"] as const;
+
+/** B-3, SH-3, RC-6: nobody can accept a blocked lot. Any other mark needs the recipient's acknowledgement. */
+export function requireAcceptable(
+  ctx: Context,
+  id: Id<"lot">,
+  lot: Lot,
+  acknowledged: number | undefined,
+): void {
+  const counts = countsOf(ctx, { kind: "lot", id });
+  check(!lot.isBlocked && counts.blocks === 0, "WRONG_STATUS", {
+    lot: id,
+    reason: "a blocked lot must be rejected",
+  });
+  check(!isFailurePending(ctx, id, lot), "RECALLS_PENDING", { lot: id });
+  const marks = acknowledgementOfLot(counts);
+  if (marks !== undefined) check(acknowledged === marks, "WARNING_UNACKNOWLEDGED", { lot: id, marks });
 }
 
 const ownerFields = { lot: lotId, owner: acct } as const;

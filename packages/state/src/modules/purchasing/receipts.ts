@@ -1,15 +1,5 @@
 /** SH-3, PO-6: receiving goods. Ownership and payment change in one step, once for each shipment. */
-import {
-  Amount,
-  boolean,
-  type Id,
-  list,
-  Nanos,
-  optional,
-  Quantity,
-  tuple,
-  type ValueOf,
-} from "@touchmark/core";
+import { Amount, type Id, list, Nanos, optional, Quantity, tuple, type ValueOf } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -40,7 +30,14 @@ import { IMPORT_EVENTS, importLot } from "../fabrication/batches.ts";
 import { closeObject } from "../identity/guards.ts";
 import { invoiceIssued } from "../invoice-lifecycle/events.ts";
 import { takePositions } from "../materials/pieces.ts";
-import { changeOwner, PIECE_CODES, requireNoBlock, SPLIT_EVENTS, splitOff } from "../materials/stock.ts";
+import {
+  ACCEPTANCE_CODES,
+  changeOwner,
+  PIECE_CODES,
+  requireAcceptable,
+  SPLIT_EVENTS,
+  splitOff,
+} from "../materials/stock.ts";
 import { transferred } from "../payments/transfers.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
@@ -78,7 +75,7 @@ const difference = tuple({
   ...shortfallFields,
   /** The pieces that are not accepted. */
   positions: optional(positionsSchema),
-  /** For a recalled unit that is accepted. */
+  /** RC-6: for accepted goods that have a warning. */
   acknowledged: recallAcknowledgement,
 });
 export type ReceiptDifference = ValueOf<typeof difference>;
@@ -107,10 +104,10 @@ function acceptLot(
   { receiver, breach }: Shipment,
   shipped: Id<"lot">,
   quantity: Quantity,
-  { positions }: Difference,
+  { positions, acknowledged }: Difference,
 ): Id<"lot"> {
   const lot = ctx.require(lots, shipped);
-  requireNoBlock(ctx, shipped, lot);
+  requireAcceptable(ctx, shipped, lot, acknowledged);
   const { left } = takePositions(lot.positions, Quantity.of(lot.left - quantity), positions);
   // The new lot is the receiver's from the start, so that the sender's limit of open objects cannot stop it.
   const id =
@@ -160,18 +157,11 @@ export const receive = operation({
   fields: {
     shipment: shipmentId,
     differences: list(difference, 0, SHIPMENT_ITEMS_MAX),
-    isBreachAcknowledged: boolean,
   },
   who: "The receiver",
   description:
-    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. Accepting goods after a breach needs `isBreachAcknowledged`, and lots then arrive in quarantine.",
-  codes: [
-    "QUANTITY_EXCEEDED",
-    ...PIECE_CODES,
-    "BREACH_UNACKNOWLEDGED",
-    "RECALL_UNACKNOWLEDGED",
-    "UNIT_FLAGGED",
-  ],
+    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine.",
+  codes: ["QUANTITY_EXCEEDED", ...PIECE_CODES, ...ACCEPTANCE_CODES, "UNIT_FLAGGED"],
   events: [
     received,
     itemReceived,
@@ -184,9 +174,9 @@ export const receive = operation({
     purchaseEnded,
   ],
   objects: (fields) => [fields.shipment],
-  run(ctx, { shipment: id, differences, isBreachAcknowledged }) {
+  run(ctx, { shipment: id, differences }) {
     const shipment = requireShipment(ctx, id);
-    const { sender, receiver, order, breach } = shipment;
+    const { sender, receiver, order } = shipment;
     requireActing(ctx, receiver);
     requireDistinct(differences.map((it) => it.item));
     for (const { item } of differences) check(item < shipment.items.length, "NOT_FOUND", { item });
@@ -196,8 +186,6 @@ export const receive = operation({
       ...it,
       receipt: receiveItem(ctx, shipment, it, byItem.get(item) ?? NO_DIFFERENCE),
     }));
-    if (breach !== undefined && items.some((it) => it.receipt.accepted > 0))
-      check(isBreachAcknowledged, "BREACH_UNACKNOWLEDGED");
     ctx.put(shipments, id, { ...shipment, items, endedAt: ctx.now, status: "RECEIVED" });
     for (const [item, { receipt, ...sent }] of items.entries())
       ctx.emit(itemReceived, { ...eventOf(id, shipment), item, ...sent, ...receipt });

@@ -1,4 +1,5 @@
 /** SH-1, SH-2, SH-4, SH-5: a shipment until its receipt. The goods stay the sender's, but cannot be used. */
+
 import {
   binary,
   type Digest,
@@ -62,6 +63,8 @@ import {
 } from "../materials/stock.ts";
 import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import { offerLapsed } from "../unit-lifecycle/events.ts";
+import { markAdded } from "../unit-lifecycle/recall-events.ts";
+import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
 
@@ -279,9 +282,9 @@ export const reportBreach = operation({
   fields: { ...readingFields, signature: binary(SIGNATURE_BYTES) },
   who: "The sender, the receiver or a carrier",
   description:
-    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The shipment goes into quarantine, and the receiver decides whether to accept it.",
+    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them.",
   codes: ["READING_UNSIGNED", "NOT_A_BREACH"],
-  events: [breached],
+  events: [breached, markAdded],
   alwaysAllowed: true,
   objects,
   run(ctx, reading) {
@@ -301,6 +304,12 @@ export const reportBreach = operation({
     const breach = { measure, value, at };
     ctx.put(shipments, id, { ...shipment, breach, status: "QUARANTINED" });
     ctx.emit(breached, { ...eventOf(id, shipment), ...breach });
+    openQualityNotice(
+      ctx,
+      "breach",
+      shipment.sender,
+      shipment.items.map((it) => it.goods),
+    );
   },
 });
 

@@ -38,7 +38,7 @@ export const fundReturned = event(
 export function requireOpenRecall(ctx: Context, id: Id<"rcll">): Recall {
   const recall = ctx.require(recalls, id);
   check(recall.status === "OPEN", "WRONG_STATUS", { reason: "the recall is withdrawn" });
-  check(!recall.isBlock, "WRONG_STATUS", { reason: "this is the block of a lot, not a recall" });
+  check(recall.cause === "recall", "WRONG_STATUS", { reason: `this is a ${recall.cause}, not a recall` });
   return recall;
 }
 

@@ -8,6 +8,7 @@ import { certificateId } from "../../records/certification.ts";
 import { designVersions, isListed } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import {
+  isQualityCause,
   issuedRecalls,
   RECALL_UNITS_MAX,
   recallBacklog,
@@ -67,7 +68,7 @@ const open = operation({
     const isEmpty = source.kind === "job" && ctx.require(jobs, source.id).made === 0;
     const product = isEmpty ? undefined : productOf(ctx, subjects);
     const version = product && isListed(ctx.require(designVersions, product)) ? product : undefined;
-    const recall = openRecall(ctx, source, { as, isBlock: false, version, reason, notice });
+    const recall = openRecall(ctx, source, { as, cause: "recall", version, reason, notice });
     // RC-16: on the page of a private design, a maker's recall would reveal who supplies the design's owner.
     if (product && (version || as === "certifier" || equalBytes(designOwnerOf(ctx, product), ctx.acting)))
       applyRecall(ctx, recall, { kind: "product", id: product });
@@ -79,6 +80,8 @@ const open = operation({
 export const WITHDRAWAL_EVENTS = [recallWithdrawn, ...MARK_EVENTS, fundReturned] as const;
 
 export function withdrawRecall(ctx: Context, id: Id<"rcll">, by: Id<"acct"> | undefined): void {
+  const { status, cause } = ctx.require(recalls, id);
+  if (status === "OPEN" && isQualityCause(cause)) return endRecall(ctx, id, by);
   requireOpenRecall(ctx, id);
   returnFund(ctx, id);
   endRecall(ctx, id, by);
@@ -118,8 +121,9 @@ function advance(ctx: Context, task: SpreadTask, account: Id<"acct">): number {
   if (task.kind !== "withdraw") return advanceMarks(ctx, task, account);
   const index = task.left - 1;
   const id = ctx.require(issuedRecalls, { issuer: task.issuer, index });
-  const { status, isBlock } = ctx.require(recalls, id);
-  if (status === "OPEN" && !isBlock) withdrawRecall(ctx, id, undefined);
+  const { status, cause } = ctx.require(recalls, id);
+  // A breach marks only goods that its originator owned, so it cannot be an attack on other holders.
+  if (status === "OPEN" && (cause === "recall" || cause === "failure")) withdrawRecall(ctx, id, undefined);
   return index;
 }
 

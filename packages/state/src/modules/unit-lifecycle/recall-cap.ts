@@ -2,6 +2,7 @@
  * RC-18: limits the marks of one issuer on one record. A recall above the limit waits there and spreads no further.
  * Dropping it instead would let the issuer clear the record by withdrawing its other recalls.
  */
+
 import type { Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import {
@@ -12,10 +13,10 @@ import {
   waitingIndexes,
   waitingRecalls,
 } from "../../records/recalls.ts";
+import { originatorOf } from "./recall-queue.ts";
 
 function usageOf(ctx: Context, recall: Id<"rcll">, subject: RecallSubject) {
-  const { issuer, isBlock } = ctx.require(recalls, recall);
-  const key = { subject, issuer, isBlock };
+  const key = { subject, issuer: originatorOf(ctx, recall), cause: ctx.require(recalls, recall).cause };
   const { marks = 0, waiting = 0 } = ctx.get(issuerMarks, key) ?? {};
   return { key, marks, waiting };
 }

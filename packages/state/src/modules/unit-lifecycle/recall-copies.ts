@@ -14,7 +14,7 @@ import {
 import { installedParts, units } from "../../records/units.ts";
 import { markAdded } from "./recall-events.ts";
 import { applyRecall, countsOf, marksOf, updateUnitMark } from "./recall-marks.ts";
-import { addTask, changeQueue, chargeSteps, queueOf, TURN_STEPS_MAX } from "./recall-queue.ts";
+import { addTask, changeQueue, chargeSteps, originatorOf, queueOf, TURN_STEPS_MAX } from "./recall-queue.ts";
 
 /** After this many quota units, a transaction copies only one mark of each input. */
 const COPY_COST_MAX = 500;
@@ -73,11 +73,11 @@ export function copyMarks(ctx: Context, from: RecallSubject, to: RecallSubject):
 function copyStep(ctx: Context, copy: Copy, index: number, sender: Id<"acct">): void {
   const mark = ctx.get(recallMarks, { subject: copy.from, index });
   if (mark === undefined) return;
-  const { status, issuer } = ctx.require(recalls, mark.recall);
+  const { status } = ctx.require(recalls, mark.recall);
   // Removing a mark here would stop its withdrawal from following the record's links.
   if (status === "OPEN") copyMark(ctx, copy, mark);
   // If the sender paid for every step, junk recalls could exhaust its budget.
-  const payer = index < INHERITED_MARKS_MAX ? sender : issuer;
+  const payer = index < INHERITED_MARKS_MAX ? sender : originatorOf(ctx, mark.recall);
   const { copySteps } = queueOf(ctx, payer);
   changeQueue(ctx, payer, { copySteps: copySteps + 1 });
   chargeSteps(ctx, payer, copySteps, copySteps + 1);
@@ -96,5 +96,11 @@ export function advanceCopy(ctx: Context, copy: Copy, sender: Id<"acct">): void 
 /** RC-2: a new owner could not read the earlier events of these marks. */
 export function reportMarks(ctx: Context, subject: RecallSubject, owner: Id<"acct">): void {
   for (const mark of marksOf(ctx, subject, ctx.cost < COPY_COST_MAX ? INHERITED_MARKS_MAX : 1))
-    ctx.emit(markAdded, { ...mark, subject, owner, custodian: undefined });
+    ctx.emit(markAdded, {
+      ...mark,
+      cause: ctx.require(recalls, mark.recall).cause,
+      subject,
+      owner,
+      custodian: undefined,
+    });
 }

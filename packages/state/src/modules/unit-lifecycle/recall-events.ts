@@ -4,7 +4,7 @@ import { event } from "../../engine/module.ts";
 import { versionId } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { recallId, recallReason, recallSubject, remedyKind } from "../../records/recalls.ts";
+import { markCause, recallId, recallReason, recallSubject, remedyKind } from "../../records/recalls.ts";
 import { unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { passportEvent } from "./passport-event.ts";
@@ -32,7 +32,12 @@ const markFields = {
 } as const;
 const HOLDERS = named("owner", "custodian");
 /** Emitted again if `isInPart` changes, or if a lot changes owner. */
-export const markAdded = event("recall.marked", 710, { ...markFields, isInPart: boolean }, HOLDERS);
+export const markAdded = event(
+  "recall.marked",
+  710,
+  { ...markFields, isInPart: boolean, cause: markCause },
+  HOLDERS,
+);
 export const markCleared = event("recall.cleared", 711, markFields, HOLDERS);
 export const MARK_EVENTS = [markAdded, markCleared] as const;
 

@@ -63,7 +63,7 @@ function changeCounts(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, 
   const { open, blocks, added, isPending } = countsOf(ctx, subject);
   ctx.put(recallCounts, subject, {
     open: open + by,
-    blocks: ctx.require(recalls, recall).isBlock ? blocks + by : blocks,
+    blocks: ctx.require(recalls, recall).cause === "block" ? blocks + by : blocks,
     added: by > 0 ? added + 1 : added,
     isPending,
   });
@@ -81,7 +81,8 @@ function addMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isInP
   const index = existing ?? changeCounts(ctx, recall, subject, 1);
   putMark(ctx, subject, index, { recall, isInPart });
   const holders = holdersOfSubject(ctx, subject);
-  if (holders !== undefined) ctx.emit(markAdded, { recall, subject, ...holders, isInPart });
+  const { cause } = ctx.require(recalls, recall);
+  if (holders !== undefined) ctx.emit(markAdded, { recall, subject, ...holders, isInPart, cause });
   return true;
 }
 

@@ -3,7 +3,9 @@ import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
 import { chargeTimerBytes } from "../../engine/limits/budgets.ts";
 import type { Context, TimerName } from "../../engine/module.ts";
 import {
+  isQualityCause,
   linkCounts,
+  qualitySources,
   type RecallSubject,
   recallBacklog,
   recallCounts,
@@ -44,6 +46,13 @@ const EMPTY_QUEUE: SpreadQueue = {
   copySteps: 0,
   issued: 0,
 };
+
+/** The participant whose queue, budget and limits a notice uses. RC-19: a quality notice does not name it. */
+export function originatorOf(ctx: Context, id: Id<"rcll">): Id<"acct"> {
+  const { issuer, cause } = ctx.require(recalls, id);
+  // A preview cannot read the source.
+  return isQualityCause(cause) ? (ctx.get(qualitySources, id)?.originator ?? issuer) : issuer;
+}
 
 export function queueOf(ctx: Context, account: Id<"acct">): SpreadQueue {
   return ctx.get(spreadQueues, account) ?? EMPTY_QUEUE;
@@ -97,10 +106,10 @@ export function recheckAssemblyLater(ctx: Context, unit: Id<"unit">, owner: Id<"
 }
 
 export function setSpreading(ctx: Context, id: Id<"rcll">, isSpreading: boolean): void {
-  const recall = ctx.require(recalls, id);
-  ctx.put(recalls, id, { ...recall, isSpreading });
-  const { spreading } = queueOf(ctx, recall.issuer);
-  changeQueue(ctx, recall.issuer, { spreading: spreading + (isSpreading ? 1 : -1) });
+  ctx.put(recalls, id, { ...ctx.require(recalls, id), isSpreading });
+  const originator = originatorOf(ctx, id);
+  const { spreading } = queueOf(ctx, originator);
+  changeQueue(ctx, originator, { spreading: spreading + (isSpreading ? 1 : -1) });
 }
 
 /** Later links need no step, because their targets inherit (RC-13). */
@@ -110,5 +119,5 @@ export function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubjec
   const { tasks = 0, steps = 0 } = ctx.get(spreadProgress, recall) ?? {};
   ctx.put(spreadProgress, recall, { tasks: tasks + 1, steps });
   if (tasks === 0) setSpreading(ctx, recall, true);
-  addTask(ctx, ctx.require(recalls, recall).issuer, { kind: "follow", recall, from, left });
+  addTask(ctx, originatorOf(ctx, recall), { kind: "follow", recall, from, left });
 }

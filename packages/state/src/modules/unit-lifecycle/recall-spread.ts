@@ -10,6 +10,7 @@ import {
   ISSUER_MARKS_MAX,
   issuedRecalls,
   jobPeriods,
+  qualitySources,
   type Recall,
   type RecallSource,
   type RecallSubject,
@@ -21,6 +22,7 @@ import {
   spreadProgress,
   subjectsOfSource,
 } from "../../records/recalls.ts";
+import { fundAccount } from "../payments/money.ts";
 import { isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
 import { advanceCopy, updatePending } from "./recall-copies.ts";
 import { recallOpened, recallWithdrawn } from "./recall-events.ts";
@@ -29,6 +31,7 @@ import {
   changeQueue,
   chargeSteps,
   followLater,
+  originatorOf,
   queueOf,
   setSpreading,
   TURN_STEPS_MAX,
@@ -38,8 +41,8 @@ const SPREADING_RECALLS_MAX = 64;
 /** Opening is essential (L-57), so without this limit an issuer could add debt without end. */
 const DEBT_LIMIT = { level: DAY, interval: HOUR } as const;
 
-function spreadFrom(ctx: Context, recall: Id<"rcll">, source: RecallSource): void {
-  for (const subject of subjectsOfSource(source)) {
+function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallSubject[]): void {
+  for (const subject of subjects) {
     if (subject.kind !== "machine") applyRecall(ctx, recall, subject);
     // A machine has no marks, but its recalls have the same limit.
     else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject);
@@ -60,21 +63,60 @@ function requireWithinLimits(ctx: Context, issuer: Id<"acct">): void {
   });
 }
 
+function addNotice(
+  ctx: Context,
+  originator: Id<"acct">,
+  notice: Omit<Recall, "openedAt" | "isSpreading" | "status">,
+): Id<"rcll"> {
+  const recall = ctx.newId("rcll");
+  const { issued } = queueOf(ctx, originator);
+  changeQueue(ctx, originator, { issued: issued + 1 });
+  ctx.put(issuedRecalls, { issuer: originator, index: issued }, recall);
+  ctx.put(recalls, recall, { ...notice, openedAt: ctx.now, isSpreading: false, status: "OPEN" });
+  return recall;
+}
+
+const QUALITY_REASONS = {
+  failure: "These goods, or their material, are from a batch that failed its inspection",
+  breach: "These goods, or their material, were outside their transport limits",
+} as const;
+
+/**
+ * RC-19: emits `markAdded`. No limit refuses it, because a party could then prevent the warning by reaching that limit.
+ * The notice names the network's account, because a customer must not learn who ships to its supplier.
+ */
+export function openQualityNotice(
+  ctx: Context,
+  cause: keyof typeof QUALITY_REASONS,
+  originator: Id<"acct">,
+  subjects: readonly RecallSubject[],
+): Id<"rcll"> {
+  const recall = addNotice(ctx, originator, {
+    issuer: fundAccount(ctx),
+    as: "ledger",
+    cause,
+    version: undefined,
+    reason: QUALITY_REASONS[cause],
+    notice: undefined,
+  });
+  ctx.put(qualitySources, recall, { originator, subjects });
+  spreadFrom(ctx, recall, subjects);
+  return recall;
+}
+
 /** The acting participant is the issuer. Emits `recallOpened` and `markAdded`. */
 export function openRecall(
   ctx: Context,
   source: RecallSource,
-  notice: Pick<Recall, "as" | "isBlock" | "version" | "reason" | "notice">,
+  notice: Pick<Recall, "as" | "cause" | "version" | "reason" | "notice">,
 ): Id<"rcll"> {
-  const [recall, issuer, openedAt] = [ctx.newId("rcll"), ctx.acting, ctx.now];
+  const issuer = ctx.acting;
   requireWithinLimits(ctx, issuer);
-  const { issued } = queueOf(ctx, issuer);
-  changeQueue(ctx, issuer, { openedAt, issued: issued + 1 });
-  ctx.put(issuedRecalls, { issuer, index: issued }, recall);
-  ctx.put(recalls, recall, { ...notice, issuer, openedAt, isSpreading: false, status: "OPEN" });
+  changeQueue(ctx, issuer, { openedAt: ctx.now });
+  const recall = addNotice(ctx, issuer, { ...notice, issuer });
   ctx.put(recallSources, recall, source);
   ctx.emit(recallOpened, { recall, issuer, version: notice.version, reason: notice.reason });
-  spreadFrom(ctx, recall, source);
+  spreadFrom(ctx, recall, subjectsOfSource(source));
   for (const subject of subjectsOfSource(source))
     check(!isWaiting(ctx, recall, subject), "RECALL_LIMIT", {
       reason: `${ISSUER_MARKS_MAX} of your recalls already apply to this ${subject.kind}`,
@@ -86,7 +128,8 @@ export function openRecall(
 export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | undefined): void {
   ctx.put(recalls, recall, { ...ctx.require(recalls, recall), status: "WITHDRAWN" });
   ctx.emit(recallWithdrawn, { recall, by });
-  spreadFrom(ctx, recall, ctx.require(recallSources, recall));
+  const source = ctx.get(recallSources, recall);
+  spreadFrom(ctx, recall, source ? subjectsOfSource(source) : ctx.require(qualitySources, recall).subjects);
 }
 
 function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): boolean {
@@ -118,7 +161,7 @@ function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index
 function recordSteps(ctx: Context, recall: Id<"rcll">, count: number, isTaskDone: boolean): void {
   const before = ctx.require(spreadProgress, recall);
   const [tasks, steps] = [before.tasks - Number(isTaskDone), before.steps + count];
-  chargeSteps(ctx, ctx.require(recalls, recall).issuer, before.steps, steps);
+  chargeSteps(ctx, originatorOf(ctx, recall), before.steps, steps);
   if (tasks > 0) return ctx.put(spreadProgress, recall, { tasks, steps });
   ctx.remove(spreadProgress, recall);
   setSpreading(ctx, recall, false);

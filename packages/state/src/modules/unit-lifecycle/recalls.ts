@@ -42,9 +42,14 @@ export function isAffected(state: StateView, id: Id<"unit">): boolean {
   });
 }
 
-/** RC-6: the number of marks that the unit and its version have ever had. */
-export function markCountOf(state: StateView, id: Id<"unit">): number {
-  return subjectsOf(state, id).reduce((sum, it) => sum + (state.get(recallCounts, it)?.added ?? 0), 0);
+/**
+ * RC-6: the number that acknowledges a unit's warnings, if it has any. It counts the marks that the unit and its
+ * version have ever had, and the unit's own failed inspection.
+ */
+export function acknowledgementOfUnit(state: StateView, id: Id<"unit">): number | undefined {
+  const hasFailed = state.get(units, id)?.quality === "FAIL";
+  if (!hasFailed && !isAffected(state, id)) return undefined;
+  return subjectsOf(state, id).reduce((sum, it) => sum + countsOf(state, it).added, Number(hasFailed));
 }
 
 /**
@@ -52,9 +57,9 @@ export function markCountOf(state: StateView, id: Id<"unit">): number {
  * their number, so an acknowledgement does not cover a recall that arrives after it was signed.
  */
 export function requireAcknowledged(ctx: Context, id: Id<"unit">, acknowledged: number | undefined): void {
-  if (!isAffected(ctx, id)) return;
-  const marks = markCountOf(ctx, id);
-  check(acknowledged === marks, "RECALL_UNACKNOWLEDGED", { marks });
+  const marks = acknowledgementOfUnit(ctx, id);
+  if (marks === undefined) return;
+  check(acknowledged === marks, "WARNING_UNACKNOWLEDGED", { marks });
   emitUnitEvent(ctx, recallAcknowledged, { unit: id, by: ctx.acting });
 }
 

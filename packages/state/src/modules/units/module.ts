@@ -166,7 +166,7 @@ export const accept = operation({
   description:
     "Accept an offered unit, and pay its price if the offer has one. `what`, `price` and `coreCharge` must match the offer. Taking ownership of a recalled unit needs `acknowledged`. When a buyer accepts an order's last unit, the order is delivered.",
   // AMOUNT_ZERO is not listed, because `unit.offer` refuses a price of zero.
-  codes: ["TERMS_CHANGED", "RECALL_UNACKNOWLEDGED", ...SELLABLE_CODES, ...HOLDING_CODES],
+  codes: ["TERMS_CHANGED", "WARNING_UNACKNOWLEDGED", ...SELLABLE_CODES, ...HOLDING_CODES],
   events: [
     accepted,
     recallAcknowledged,
@@ -275,7 +275,7 @@ export const install = operation({
     "SLOT_TAKEN",
     "LIST_FULL",
     "ASSEMBLY_TOO_DEEP",
-    "RECALL_UNACKNOWLEDGED",
+    "WARNING_UNACKNOWLEDGED",
     "SUBASSEMBLY_INCOMPLETE",
     ...SERVICEABLE_CODES,
   ],

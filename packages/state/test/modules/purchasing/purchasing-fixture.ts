@@ -1,4 +1,5 @@
 import { DAY, type Id, must } from "@touchmark/core";
+import { type Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
 import { type DespatchItem, loggerReadingDigest } from "../../../src/modules/purchasing/shipments.ts";
@@ -135,7 +136,7 @@ export class PurchasingFixture extends FabricationFixture {
   }
 
   receiveOp(shipment: Id<"ship">, ...differences: readonly ReceiptDifference[]) {
-    return { kind: "shipment.receive", shipment, differences, isBreachAcknowledged: false } as const;
+    return { kind: "shipment.receive", shipment, differences } as const;
   }
 
   deliveryOp(purchase: Id<"pord">, count: number, line = 0): Op {
@@ -160,6 +161,21 @@ export class PurchasingFixture extends FabricationFixture {
     const shipment = this.despatched(10, LOGGED);
     this.mustSend("Cy", this.breachOp(shipment));
     return shipment;
+  }
+
+  failOp() {
+    return {
+      kind: "batch.inspect",
+      batch: this.pieces,
+      result: { kind: "stated", verdict: "FAIL" },
+      digest: digestOf("report"),
+    };
+  }
+
+  /** Cy sends the operation just after the batch has failed, before the failure can spread. */
+  sendDuringFailure(op: Named) {
+    this.mustSend("Mia", this.failOp());
+    return this.ledger.sendAny({ by: "Cy", ops: [op], time: this.after(1n) });
   }
 
   markBuyerOverdue(): void {

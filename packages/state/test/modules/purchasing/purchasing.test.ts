@@ -311,7 +311,7 @@ test("SH-5 a reading from another shipment, from before the despatch or with ano
 
 test("SH-5 after a breach, the goods are in quarantine whether they are accepted or taken back", () => {
   const [accepted, returned] = [it.breached(), it.breached()];
-  it.mustSend("Cy", { ...it.receiveOp(accepted), isBreachAcknowledged: true });
+  it.mustSend("Cy", it.receiveOp(accepted, { ...difference({}), acknowledged: 1 }));
   it.ledger.wait(DAY);
   it.mustSend("Mia", { kind: "shipment.takeBack", shipment: returned });
   expect(it.lotsOf(accepted).received?.status).toBe("QUARANTINED");

@@ -133,7 +133,7 @@ describe("assemblies", () => {
     it.mustSend("Mia", { kind: "unit.remove", unit: part });
     expect(affected()).toEqual([true, false, false]);
     it.mustSend("Mia", it.installOp(part, middle, 1));
-    expect(it.trySend("Mia", it.installOp(middle, top))).toBe("RECALL_UNACKNOWLEDGED");
+    expect(it.trySend("Mia", it.installOp(middle, top))).toBe("WARNING_UNACKNOWLEDGED");
     it.mustSend("Mia", it.installOp(middle, top, 2));
     expect(affected()).toEqual([true, true, true]);
     it.mustSend("Mia", { kind: "unit.scrap", unit: top, how: "destroyed" });
@@ -181,10 +181,10 @@ describe("acknowledgement", () => {
     const it = new RecallFixture();
     const { unit, recall } = it.recalled();
     it.mustSend("Mia", it.offerOp(unit));
-    expect(it.trySend("Cy", it.acceptOp(unit))).toBe("RECALL_UNACKNOWLEDGED");
+    expect(it.trySend("Cy", it.acceptOp(unit))).toBe("WARNING_UNACKNOWLEDGED");
     it.mustSend("Mia", { kind: "recall.withdraw", recall });
     it.recalled(unit);
-    expect(it.trySend("Cy", it.acceptOp(unit, { acknowledged: 1 }))).toBe("RECALL_UNACKNOWLEDGED");
+    expect(it.trySend("Cy", it.acceptOp(unit, { acknowledged: 1 }))).toBe("WARNING_UNACKNOWLEDGED");
     const receipt = it.mustSend("Cy", it.acceptOp(unit, { acknowledged: 2 }));
     expect(eventsOf(receipt)).toEqual(["unit.recallAcknowledged", "unit.accepted"]);
   });

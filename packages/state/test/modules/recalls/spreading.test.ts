@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { budgetLevel, budgetOf, budgetUsage, levelOfBytes } from "../../../src/engine/limits/budgets.ts";
 import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
-import { markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
+import { acknowledgementOfUnit } from "../../../src/modules/unit-lifecycle/recalls.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
 import {
@@ -84,7 +84,7 @@ describe("attacks", () => {
     expect(it.ledger.lastCost).toBeLessThan(50);
     it.spread();
     expect(it.view.get(recallCounts, { kind: "unit", id: assembly })?.open).toBe(0);
-    it.mustSend("Mia", it.installOp(unit, assembly, markCountOf(it.view, unit)));
+    it.mustSend("Mia", it.installOp(unit, assembly, acknowledgementOfUnit(it.view, unit)));
     expect(it.ledger.lastCost).toBeLessThan(50);
     it.spread();
     expect(it.isMarked(recall, { kind: "unit", id: assembly })).toBe(true);
@@ -313,7 +313,8 @@ function randomActions(it: RecallFixture, prng: Prng): readonly (() => unknown)[
     const job = idIn(receipt, "job.opened", "job", "job");
     send("printer", it.startOp(job), it.stepOp(job), it.produceOp(job, 1));
   };
-  const install = (part = unit()) => send("Mia", it.installOp(part, unit(), markCountOf(it.view, part)));
+  const install = (part = unit()) =>
+    send("Mia", it.installOp(part, unit(), acknowledgementOfUnit(it.view, part)));
   const recall = () => {
     const sources = [
       ofLot(pick(lots)),

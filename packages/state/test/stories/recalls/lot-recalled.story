@@ -15,7 +15,7 @@ when | who    | action                                                          
                 ... settingsDigest=digest(settings) dueBy=due acknowledged=1 -> job second | ok; recall.marked
 +1 s | Mia    | job.acknowledgeRecalls job=second marks=1                                    | ok
 =    | Mia    | unit.offer unit=b1 what=both to=Cy until=end                                 | ok
-+1 s | Cy     | unit.accept unit=b1 what=both                                                | RECALL_UNACKNOWLEDGED marks=1
++1 s | Cy     | unit.accept unit=b1 what=both                                                | WARNING_UNACKNOWLEDGED marks=1
 +1 s | Cy     | unit.accept unit=b1 what=both acknowledged=1                                 | ok
 =    | Sue    | recall.fund recall=damp currency=EUR perUnit=120 units=2 until=end           | ok
 +1 s | Sue    | recall.offerRemedy recall=damp unit=b2 remedy={repair report=digest(r)} until=end | ok

@@ -4,6 +4,7 @@ import { listPositions, toPositions } from "../../../src/modules/materials/posit
 import { programmes, standards, usedCapacity } from "../../../src/records/certification.ts";
 import { type Lot, lots, type Positions, type Price } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
+import { recallCounts } from "../../../src/records/recalls.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
 type LotEntry = Entry<Id<"lot">, Lot>;
@@ -162,7 +163,8 @@ export const materialActions: ActionTable<keyof (typeof materialsModule)["operat
       const quantity = world.chance(0.9) ? left : world.quantityNear(left);
       // B-3: sometimes a participant other than the recipient tries to accept.
       const to = world.chance(0.8) ? offer.to : world.anyParticipant();
-      return world.by(to, { kind: "lot.accept", lot, quantity, price: offer.price });
+      const acknowledged = world.view.get(recallCounts, { kind: "lot", id: lot })?.added;
+      return world.by(to, { kind: "lot.accept", lot, quantity, price: offer.price, acknowledged });
     },
   ],
   "lot.rescind": [

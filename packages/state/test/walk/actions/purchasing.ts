@@ -13,6 +13,7 @@ import {
   type ShipmentItem,
   shipments,
 } from "../../../src/records/purchasing.ts";
+import { recallCounts } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
@@ -183,9 +184,12 @@ function difference(world: World, { goods, quantity }: ShipmentItem, item: numbe
 }
 
 function receive(world: World, shipment: Id<"ship">, { receiver, items }: Shipment): WalkAction {
-  const differences = items.flatMap((it, at) => (world.chance(0.5) ? [difference(world, it, at)] : []));
-  const isBreachAcknowledged = world.chance(0.7);
-  return world.by(receiver, { kind: "shipment.receive", shipment, differences, isBreachAcknowledged });
+  const differences = items.flatMap((it, at) =>
+    world.chance(0.7)
+      ? [{ ...difference(world, it, at), acknowledged: world.view.get(recallCounts, it.goods)?.added }]
+      : [],
+  );
+  return world.by(receiver, { kind: "shipment.receive", shipment, differences });
 }
 
 export const purchasingActions: ActionTable<keyof (typeof purchasingModule)["operations"]> = {

@@ -2,7 +2,11 @@ import { bytesToHex, DAY, type Id, Nanos } from "@touchmark/core";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import type { recallsModule } from "../../../src/modules/recalls/module.ts";
 import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
-import { hasReachedUnit, isAffected, markCountOf } from "../../../src/modules/unit-lifecycle/recalls.ts";
+import {
+  acknowledgementOfUnit,
+  hasReachedUnit,
+  isAffected,
+} from "../../../src/modules/unit-lifecycle/recalls.ts";
 import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { certificates } from "../../../src/records/certificates.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
@@ -30,7 +34,9 @@ function viewOf(world: World): StateView {
 /** The acknowledgement for a sale or installation. It is sometimes missing. */
 export function acknowledgementOf(world: World, unit: Id<"unit">): { readonly acknowledged?: number } {
   const view = viewOf(world);
-  return isAffected(view, unit) && world.chance(0.6) ? { acknowledged: markCountOf(view, unit) } : {};
+  return isAffected(view, unit) && world.chance(0.6)
+    ? { acknowledged: acknowledgementOfUnit(view, unit) }
+    : {};
 }
 
 /** The acknowledgement for a job's lots, if they have marks. It is sometimes missing. */

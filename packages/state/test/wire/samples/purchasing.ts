@@ -64,7 +64,6 @@ export const purchasingSamples: Samples = {
       kind: "shipment.receive",
       shipment,
       differences: [{ item: 1, ...shortfall, positions, acknowledged: 4 }],
-      isBreachAcknowledged: true,
     },
   ],
   timers: [],

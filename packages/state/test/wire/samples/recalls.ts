@@ -29,7 +29,7 @@ export const recallSamples: Samples = {
   timers: [{ kind: "recall.fundEnds", recall }, { kind: "recall.spread" }],
   events: [
     { kind: "recall.opened", recall, issuer, version: sampleId("vers", 7), reason },
-    { kind: "recall.marked", ...mark, isInPart: true },
+    { kind: "recall.marked", ...mark, isInPart: true, cause: "breach" },
     { kind: "recall.cleared", ...mark },
     { kind: "job.recallsAcknowledged", ...acknowledgement },
     { kind: "recall.withdrawn", recall, by },

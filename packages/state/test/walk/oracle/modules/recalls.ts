@@ -198,7 +198,7 @@ function checkAcknowledged(ctx: OracleContext, op: OpOf<"unit.accept" | "unit.in
   const isAffected = [...ctx.model.recalls.values()].some(
     (it) => !it.isWithdrawn && reaches(ctx.model, it, unit) && it.remedies.get(unit) !== "repair",
   );
-  ctx.check(!isAffected || op.acknowledged !== undefined, "RECALL_UNACKNOWLEDGED");
+  ctx.check(!isAffected || op.acknowledged !== undefined, "WARNING_UNACKNOWLEDGED");
 }
 
 /** A refused transaction restores the model, so this needs no checks. */

@@ -197,6 +197,7 @@ export function inspect(ctx: OracleContext, op: OpOf<"batch.inspect">): void {
   if (batch === undefined || lot === undefined) return;
   ctx.check((lot.left > 0n || verdict === "FAIL") && batch.verdict !== "FAIL", "WRONG_STATUS");
   series.batches.set(id, { ...batch, verdict });
+  if (verdict === "FAIL") ctx.newId("rcll");
   if (verdict === "FAIL" && lot.left > 0n && lot.status !== "QUARANTINED") putInQuarantine(ctx, id);
 }
 

@@ -89,6 +89,7 @@ export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach
   ctx.check(limit !== undefined && (op.value < limit.min || op.value > limit.max), "NOT_A_BREACH");
   ctx.check(op.at >= shipment.despatchedAt, "NOT_A_BREACH");
   ctx.check(op.at <= ctx.now + ctx.parameter("skew"), "DEADLINE_OUT_OF_BOUNDS");
+  ctx.newId("rcll");
   ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "QUARANTINED" });
 }
 
@@ -137,15 +138,13 @@ function receiveItem(
 export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void {
   const shipment = readShipment(ctx, op.shipment);
   if (shipment === undefined) return;
-  const { receiver, items, order, status } = shipment;
+  const { receiver, items, order } = shipment;
   const differences = new Map(op.differences.map((it) => [it.item, it]));
   ctx.check(ctx.acting === receiver, "NOT_YOURS");
   ctx.check(differences.size === op.differences.length, "DUPLICATE");
   let amount = 0n;
   for (const [at, item] of items.entries()) {
     const received = receiveItem(ctx, shipment, item, differences.get(at));
-    if (received > 0n && status === "QUARANTINED")
-      ctx.check(op.isBreachAcknowledged, "BREACH_UNACKNOWLEDGED");
     if (order !== undefined) amount += deliver(ctx, order, item, { inTransit: -item.quantity, received });
   }
   if (order !== undefined) pay(ctx, order, amount);
