@@ -1,7 +1,7 @@
 /** Tests of the recall routes and of the inbox. They run on both databases. */
 import { diversionReport, recalledUnits, recallProgress } from "@touchmark/api";
 import { bytesToHex, fromJson, type Id, idToText, isRejection, must, type Schema } from "@touchmark/core";
-import { designVersions, markCountOf, participants } from "@touchmark/state";
+import { designVersions, acknowledgementOfUnit, participants } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import type { IndexedNode, RouteCall } from "../../../packages/services/test/indexer/indexed-node.ts";
@@ -118,7 +118,7 @@ function reportTests(database: NewDatabase): void {
     ]);
     expect(await node.units(recall, node.as("Ada"))).toEqual([]);
     it.mustSend("Cy", { ...it.offerOp(assembly), to: it.ledger.id("Ada") });
-    it.mustSend("Ada", it.acceptOp(assembly, { acknowledged: markCountOf(it.view, assembly) }));
+    it.mustSend("Ada", it.acceptOp(assembly, { acknowledged: acknowledgementOfUnit(it.view, assembly) }));
     expect([await node.inbox("Cy"), await node.inbox("Ada")]).toEqual([[], ["recall.read"]]);
     expect(await node.units(recall, node.as("Cy"))).toEqual([]);
     expect((await node.units(recall, node.as("Ada"))).filter(({ isInPart }) => !isInPart)).toMatchObject([

@@ -3,21 +3,12 @@ import { newKey } from "@touchmark/client/keys";
 import { nativeSignerOf } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
 import { type Id, idToText, must, toId } from "@touchmark/core";
-import { LOGGER_DECIMALS, loggerReadingDigest, lots, purchaseOrders, shipments } from "@touchmark/state";
+import { LOGGER_DECIMALS, loggerReadingDigest, purchaseOrders, shipments } from "@touchmark/state";
 import { acceptLot, releaseLot, transferLot } from "@touchmark/tasks/production";
 import { handOverShipment, receiveShipment, reportBreach } from "@touchmark/tasks/purchasing";
 import { CURRENCY } from "../devnet-home.ts";
 import { PREFIXES } from "../gtins.ts";
-import {
-  agreeSupply,
-  despatchLot,
-  makeBatch,
-  passportResult,
-  randomPiece,
-  recallAndWatch,
-  receiveLot,
-  type Supply,
-} from "../series.ts";
+import { agreeSupply, despatchLot, makeBatch, passportResult, randomPiece, recallAndWatch, receiveLot, type Supply } from "../series.ts";
 import { type Demo, expectEqual, expectRefusal } from "./demo.ts";
 
 const [ORDERED, MADE, PER_PALLET] = [1_000, 600, 200];

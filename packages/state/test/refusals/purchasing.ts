@@ -1,5 +1,5 @@
 import { DAY, must } from "@touchmark/core";
-import { idIn } from "certification/world.ts";
+import { idIn } from "../modules/certification/world.ts";
 import { SHIPPED_RANGES_MAX } from "../../src/modules/materials/pieces.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { POSITION_RANGES_MAX } from "../../src/records/materials.ts";

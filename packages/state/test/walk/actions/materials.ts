@@ -163,7 +163,7 @@ export const materialActions: ActionTable<keyof (typeof materialsModule)["operat
       const quantity = world.chance(0.9) ? left : world.quantityNear(left);
       // B-3: sometimes a participant other than the recipient tries to accept.
       const to = world.chance(0.8) ? offer.to : world.anyParticipant();
-      const acknowledged = world.view.get(recallCounts, { kind: "lot", id: lot })?.added;
+      const acknowledged = world.find(recallCounts, { kind: "lot", id: lot })?.added;
       return world.by(to, { kind: "lot.accept", lot, quantity, price: offer.price, acknowledged });
     },
   ],

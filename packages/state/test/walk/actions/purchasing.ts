@@ -186,7 +186,7 @@ function difference(world: World, { goods, quantity }: ShipmentItem, item: numbe
 function receive(world: World, shipment: Id<"ship">, { receiver, items }: Shipment): WalkAction {
   const differences = items.flatMap((it, at) =>
     world.chance(0.7)
-      ? [{ ...difference(world, it, at), acknowledged: world.view.get(recallCounts, it.goods)?.added }]
+      ? [{ ...difference(world, it, at), acknowledged: world.find(recallCounts, it.goods)?.added }]
       : [],
   );
   return world.by(receiver, { kind: "shipment.receive", shipment, differences });

@@ -13,15 +13,7 @@ import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lotProducers, lots } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
-import {
-  type RecallSource,
-  type Remedy,
-  recallFunds,
-  recalls,
-  remedies,
-  remedyOffers,
-  scratchCodes,
-} from "../../../src/records/recalls.ts";
+import { type RecallSource, type Remedy, recallFunds, recalls, remedies, remedyOffers, scratchCodes, type Recall } from "../../../src/records/recalls.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
 import { signerOf } from "../keys.ts";
@@ -32,7 +24,7 @@ function viewOf(world: World): StateView {
 }
 
 /** The acknowledgement for a sale or installation. It is sometimes missing. */
-export function acknowledgementOf(world: World, unit: Id<"unit">): { readonly acknowledged?: number } {
+export function acknowledgementOf(world: World, unit: Id<"unit">): { readonly acknowledged?: number | undefined } {
   const view = viewOf(world);
   return isAffected(view, unit) && world.chance(0.6)
     ? { acknowledged: acknowledgementOfUnit(view, unit) }
@@ -106,8 +98,12 @@ function passOnAffected(world: World): WalkAction | undefined {
   return world.by(owner, { kind: "unit.offer", unit, what: "ownership", ...terms });
 }
 
+function isOpenRecall({ status, cause }: Recall): boolean {
+  return status === "OPEN" && cause === "recall";
+}
+
 function fund(world: World): WalkAction | undefined {
-  const [recall, record] = world.pickLikely(recalls, (it) => it.status === "OPEN") ?? [];
+  const [recall, record] = world.pickLikely(recalls, isOpenRecall) ?? [];
   if (recall === undefined || record === undefined) return undefined;
   const own = world.pickLikely(balances, (it, key) => it.free > 0 && isSame(key.account, record.issuer));
   const before = world.chance(0.8) ? world.find(recallFunds, recall) : undefined;
@@ -122,7 +118,7 @@ function target(world: World) {
   const funded = world.chance(0.6)
     ? world.pickMatching(recalls, (_, id) => !!world.find(recallFunds, id))
     : undefined;
-  const [recall, record] = funded ?? world.pickLikely(recalls, (it) => it.status === "OPEN") ?? [];
+  const [recall, record] = funded ?? world.pickLikely(recalls, isOpenRecall) ?? [];
   if (recall === undefined || record === undefined) return undefined;
   const isWanted = (_: Unit, id: Id<"unit">) =>
     hasReachedUnit(viewOf(world), recall, id) &&
@@ -184,7 +180,7 @@ export const recallActions: ActionTable<keyof (typeof recallsModule)["operations
   "recall.withdraw": [
     1,
     (world) => {
-      const found = world.pickLikely(recalls, (it) => it.status === "OPEN");
+      const found = world.pickLikely(recalls, isOpenRecall);
       return found && world.by(found[1].issuer, { kind: "recall.withdraw", recall: found[0] });
     },
   ],

@@ -56,7 +56,7 @@ export function followRecall(ctx: OracleContext, event: Named): void {
   const id = show(event["recall"]);
   const recall = model.recalls.get(id);
   if (recall === undefined) {
-    // RC-15: the operations on recalls treat a block like a withdrawn recall.
+    // RC-15: the operations on recalls treat a block or a quality notice like a withdrawn recall.
     const block = { period: undefined, products: undefined, marked: new Set<string>(), isWithdrawn: true };
     model.recalls.set(id, { ...NEW_RECALL, ...block, issuer: show(event["issuer"]), openedAt: now });
   } else if (event.kind === "recall.withdrawn" && ctx.acting === undefined && !recall.isWithdrawn) {
