@@ -84,13 +84,7 @@ test("L-38 a record or event that is always shared holds no id that opens an ite
   );
   // A disclosure is published on purpose.
   // The key of a seal in `keys` is on its chip. The others name only listed versions.
-  expect(found.map((it) => it.name).sort()).toEqual([
-    "disclosures",
-    "gtinProducts",
-    "keys",
-    "recall.opened",
-    "recalls",
-  ]);
+  expect(found.map((it) => it.name).sort()).toEqual(["disclosures", "gtinProducts", "keys", "recall.opened"]);
 });
 
 test("L-38 no shared event attributes an operation that also has hidden events about orders or production", () => {

@@ -193,7 +193,11 @@ describe("shipping", () => {
     expect(ship(it, order)).toBe("RELEASE_UNMET");
     const failed = it.stock(it.hub);
     it.fail(failed);
-    it.send("Mia", { kind: "unit.remove", unit: must(newer, "a part") }, it.installOp(failed, wheel));
+    it.send(
+      "Mia",
+      { kind: "unit.remove", unit: must(newer, "a part") },
+      { ...it.installOp(failed, wheel), acknowledged: 1 },
+    );
     expect(ship(it, order)).toBe("RELEASE_UNMET");
     it.send("Mia", { kind: "unit.remove", unit: failed });
     it.fit(wheel, it.hub);

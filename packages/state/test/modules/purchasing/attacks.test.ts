@@ -108,15 +108,6 @@ test("BA-6 a lot that was split off before its batch failed reaches its buyer in
   expect(it.lot(it.pass(pallet, "Mia", "Max")).status).toBe("QUARANTINED");
 });
 
-test("BA-6 goods whose batch fails in transit arrive in quarantine", () => {
-  const it = new PurchasingFixture();
-  const shipment = it.despatched(10);
-  const result = { kind: "stated", verdict: "FAIL" };
-  it.mustSend("Mia", { kind: "batch.inspect", batch: it.pieces, result, digest: REASON });
-  it.mustSend("Cy", it.receiveOp(shipment));
-  expect(it.lotsOf(shipment).received?.status).toBe("QUARANTINED");
-});
-
 test("SH-1 the verdict of a unit in transit can be neither cleared nor given", () => {
   const it = new PurchasingFixture();
   const [failed, untested] = [it.liveUnit(), it.liveUnit()];

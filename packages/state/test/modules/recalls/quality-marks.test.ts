@@ -51,6 +51,7 @@ test("RC-19 a batch that fails in transit is not paid for without an acknowledge
   it.mustSend("Mia", it.failOp());
   expect([receive(shipment), receive(shipment, 1)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
   expect(causesOn(ofLot(it.lotsOf(shipment).id))).toEqual(["failure"]);
+  expect(it.lotsOf(shipment).received?.status).toBe("QUARANTINED");
 });
 
 test("RC-6 the acknowledgement of a lot does not cover a later mark", () => {

@@ -15,6 +15,7 @@ import {
   type RecallSubject,
   type Remedy,
   recallBacklog,
+  recallCounts,
 } from "../../../src/records/recalls.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
@@ -147,7 +148,8 @@ export class RecallFixture extends FabricationFixture {
       price: undefined,
       until: this.after(DAY),
     });
-    this.mustSend(to, { kind: "lot.accept", lot, quantity: left, price: undefined });
+    const acknowledged = this.view.get(recallCounts, { kind: "lot", id: lot })?.added;
+    this.mustSend(to, { kind: "lot.accept", lot, quantity: left, price: undefined, acknowledged });
     return lot;
   }
 

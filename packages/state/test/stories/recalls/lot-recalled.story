@@ -4,7 +4,7 @@ after: made-for-stock.story
 times: end = @20 d
 
 when | who    | action                                                                       | result
-+1 s | Mia    | unit.install unit=b2 into=b1 slot=left                                       | ok
++1 s | Mia    | unit.install unit=b2 into=b1 slot=left acknowledged=1                        | ok
 =    | Mia    | pay.transfer to=Sue currency=EUR amount=300                                  | ok
 +1 s | Sue    | recall.open source={lot id=powder} reason="Damp powder" certificates=[] -> rcll damp | ok
 # The ledger carries the recall from the lot to the job, its units and their assemblies.

@@ -7,7 +7,7 @@ when  | who    | action                                                         
 +1 s  | Mia    | unit.offer unit=b1 what=both to=Cy until=last coreCharge={currency=EUR amount=60 term=2 d} | ok
 =     | Mia    | unit.offer unit=b2 what=both to=Cy until=last coreCharge={currency=EUR amount=50 term=2 d} | ok
 @1 d  | Cy     | unit.accept unit=b1 what=both coreCharge={currency=EUR amount=60 term=2 d} -> core first   | ok
-=     | Cy     | unit.accept unit=b2 what=both coreCharge={currency=EUR amount=50 term=2 d} -> core second  | ok
+=     | Cy     | unit.accept unit=b2 what=both coreCharge={currency=EUR amount=50 term=2 d} acknowledged=1 -> core second | ok
 +1 s  | Cy     | core.return deposit=first unit=b1                                                          | ok
 # Backup is now the only arbiter that is independent of Mia.
 +1 s  | Mia    | participant.affiliate participant=Mia other=Arb consent={until=@2 d signature=consent(Mia, Arb, @2 d)} | ok

@@ -3,7 +3,7 @@ rules: MT-1, MT-2, MT-3, MT-4, MT-6, MT-8, MT-9, MT-10, MT-11
 after: made-for-stock.story
 
 when  | who    | action                                                                  | result
-+1 s  | Mia    | unit.install unit=b2 into=b1 slot=left                                  | ok
++1 s  | Mia    | unit.install unit=b2 into=b1 slot=left acknowledged=1                   | ok
 +1 s  | Ada    | service.plan version=bracket meters=[{meter=hours maxRate={amount=1 per=1 h} lifeLimit=100}]
                  ... unmeteredMax=5 min conditions=[] | ok; service.planned
 =     | Cy     | meter.refresh unit=b2                                                   | ok
@@ -18,8 +18,8 @@ when  | who    | action                                                         
                  ... | ok; service.recorded totals=[{meter=hours value=60}]
 # The part is removed two days after the last reading.
 @5 d  | Max    | service.record unit=b1 work=repair summary="" removed=[b2] installed=[] report=digest(r) certificates=[] | ok; unit.removed owner=Mia
-+1 s  | Mia    | unit.install unit=b2 into=b1 slot=left                                  | LIFE_UNKNOWN
++1 s  | Mia    | unit.install unit=b2 into=b1 slot=left acknowledged=1                   | LIFE_UNKNOWN
 +1 s  | Mia    | service.authorise unit=b2 organisation=Cert until=@100 d                | ok
       | and    | service.revoke unit=b1 organisation=Max                                 |
 +1 s  | Cert   | meter.certify unit=b2 totals=[{meter=hours value=100}] evidence=digest(logbook) | ok; meter.certified before=[{meter=hours value=60}]
-+1 s  | Mia    | unit.install unit=b2 into=b1 slot=left                                  | LIFE_EXPIRED
++1 s  | Mia    | unit.install unit=b2 into=b1 slot=left acknowledged=1                   | LIFE_EXPIRED

@@ -1,3 +1,4 @@
+import { pickRecall } from "./recalls.ts";
 import { Amount, DAY, Duration, equalBytes, Height, type Id } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
 import { type Member, readMembers } from "../../../src/engine/validators.ts";
@@ -8,7 +9,6 @@ import { type Action, type ActionKind, arbiterRoster } from "../../../src/record
 import { hasRole, type Participant, participants, ROLES, type Role } from "../../../src/records/identity.ts";
 import { PARAMETER_NAMES, parameterOf, type StoredParameter } from "../../../src/records/parameters.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
-import { recalls } from "../../../src/records/recalls.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { signerOfKey } from "../keys.ts";
 import type { World } from "../world.ts";
@@ -235,14 +235,14 @@ const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawA
   "recall.withdraw": [
     2,
     (world) => {
-      const recall = world.pickLikely(recalls, (it) => it.status === "OPEN")?.[0];
+      const recall = pickRecall(world)?.[0];
       return recall && { kind: "recall.withdraw", recall };
     },
   ],
   "recall.withdrawAll": [
     1,
     (world) => {
-      const participant = world.pickLikely(recalls, (it) => it.status === "OPEN")?.[1].issuer;
+      const participant = pickRecall(world)?.[1].issuer;
       return participant && { kind: "recall.withdrawAll", participant };
     },
   ],

@@ -13,7 +13,15 @@ import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lotProducers, lots } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
-import { type RecallSource, type Remedy, recallFunds, recalls, remedies, remedyOffers, scratchCodes, type Recall } from "../../../src/records/recalls.ts";
+import {
+  type RecallSource,
+  type Remedy,
+  recallFunds,
+  recalls,
+  remedies,
+  remedyOffers,
+  scratchCodes,
+} from "../../../src/records/recalls.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
 import { signerOf } from "../keys.ts";
@@ -24,7 +32,10 @@ function viewOf(world: World): StateView {
 }
 
 /** The acknowledgement for a sale or installation. It is sometimes missing. */
-export function acknowledgementOf(world: World, unit: Id<"unit">): { readonly acknowledged?: number | undefined } {
+export function acknowledgementOf(
+  world: World,
+  unit: Id<"unit">,
+): { readonly acknowledged?: number | undefined } {
   const view = viewOf(world);
   return isAffected(view, unit) && world.chance(0.6)
     ? { acknowledged: acknowledgementOfUnit(view, unit) }
@@ -98,12 +109,14 @@ function passOnAffected(world: World): WalkAction | undefined {
   return world.by(owner, { kind: "unit.offer", unit, what: "ownership", ...terms });
 }
 
-function isOpenRecall({ status, cause }: Recall): boolean {
-  return status === "OPEN" && cause === "recall";
+/** Usually an open one. Nobody has the key of a quality notice's issuer. */
+export function pickRecall(world: World) {
+  const found = world.pickLikely(recalls, (it) => it.status === "OPEN" && it.as !== "ledger");
+  return found?.[1].as === "ledger" ? undefined : found;
 }
 
 function fund(world: World): WalkAction | undefined {
-  const [recall, record] = world.pickLikely(recalls, isOpenRecall) ?? [];
+  const [recall, record] = pickRecall(world) ?? [];
   if (recall === undefined || record === undefined) return undefined;
   const own = world.pickLikely(balances, (it, key) => it.free > 0 && isSame(key.account, record.issuer));
   const before = world.chance(0.8) ? world.find(recallFunds, recall) : undefined;
@@ -118,7 +131,7 @@ function target(world: World) {
   const funded = world.chance(0.6)
     ? world.pickMatching(recalls, (_, id) => !!world.find(recallFunds, id))
     : undefined;
-  const [recall, record] = funded ?? world.pickLikely(recalls, isOpenRecall) ?? [];
+  const [recall, record] = funded ?? pickRecall(world) ?? [];
   if (recall === undefined || record === undefined) return undefined;
   const isWanted = (_: Unit, id: Id<"unit">) =>
     hasReachedUnit(viewOf(world), recall, id) &&
@@ -180,7 +193,7 @@ export const recallActions: ActionTable<keyof (typeof recallsModule)["operations
   "recall.withdraw": [
     1,
     (world) => {
-      const found = world.pickLikely(recalls, isOpenRecall);
+      const found = pickRecall(world);
       return found && world.by(found[1].issuer, { kind: "recall.withdraw", recall: found[0] });
     },
   ],
