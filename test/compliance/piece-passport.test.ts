@@ -2,9 +2,10 @@
 import type { PieceProof } from "@touchmark/api";
 import { ClientError } from "@touchmark/client";
 import { findBatchByGtin, type PassportSource, readPassport } from "@touchmark/client/light";
-import { idToText } from "@touchmark/core";
+import { idToText, must } from "@touchmark/core";
 import { type Keyspace, piecePages, publicUnits, recallCounts, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { idIn, REASON } from "../../packages/state/test/modules/certification/world.ts";
 import { GTIN, PREFIX } from "../../packages/state/test/modules/gtins/gtin-fixture.ts";
 import { TestBatch } from "../../packages/state/test/modules/materials/piece-fixture.ts";
 import { finishSpreading, PassportFixture } from "../support/passport-fixture.ts";
@@ -50,16 +51,12 @@ test.each(["open", "restricted"] as const)(
   },
 );
 
-test("PC-6 a passport shows a later recall of the raw material, and a consumed or lost piece", async () => {
+test("PC-6 a passport shows a later recall of the raw material, and a named write-off, but not use", async () => {
   const batch = new TestBatch(world);
   batch.split([1]);
   batch.consume(2);
   batch.lose([3]);
-  expect(await Promise.all([1, 2, 3].map((it) => reasonsOf(batch, it)))).toEqual([
-    [],
-    ["PIECE_CONSUMED"],
-    ["PIECE_LOST"],
-  ]);
+  expect(await Promise.all([1, 2, 3].map((it) => reasonsOf(batch, it)))).toEqual([[], [], ["PIECE_LOST"]]);
   batch.recall("Sue", batch.material);
   finishSpreading(world);
   expect(await reasonsOf(batch, 1)).toEqual(["RECALLED"]);
@@ -70,10 +67,70 @@ test("PC-6 attack: a node cannot hide a lot's recall with another lot, page or b
   const [batch, other] = [new TestBatch(world, { count: 600 }), new TestBatch(world, { count: 600 })];
   batch.recall("Mia", batch.split([300]));
   expect([await reasonsOf(batch, 300), await reasonsOf(batch, 301)]).toEqual([["RECALLED"], []]);
-  for (const { page, lot } of [batch.proof(301), batch.proof(0), batch.proof(599), other.proof(300)])
-    expect(await reasonsOf(batch, 300, nodeOf(batch, { page, lot }))).toEqual(UNPROVEN);
+  for (const { page, label } of [batch.proof(301), batch.proof(0), batch.proof(599), other.proof(300)])
+    expect(await reasonsOf(batch, 300, nodeOf(batch, { page, label }))).toEqual(UNPROVEN);
   for (const space of [piecePages, recallCounts])
     expect(await reasonsOf(batch, 300, nodeOf(batch, {}, space))).toEqual(UNPROVEN);
+});
+
+test("PC-9 attack: a node cannot change or omit the state of a label", async () => {
+  const batch = new TestBatch(world);
+  batch.lose([1], batch.split([1]));
+  batch.recall("Mia", batch.split([2]));
+  for (const position of [1, 2]) {
+    const clean = { ...must(batch.proof(position).label, "a label"), lot: batch.id, isVoid: false };
+    for (const label of [clean, undefined])
+      expect(await reasonsOf(batch, position, nodeOf(batch, { label }))).toEqual(UNPROVEN);
+  }
+});
+
+test("PC-9 attack: two proofs of a label do not show which neighbours were written off", () => {
+  const batch = new TestBatch(world);
+  const siblings = [1, 9].flatMap((position) => {
+    batch.lose([position]);
+    return must(batch.proof(0).label, "a label").siblings;
+  });
+  expect(new Set(siblings.map(String)).size).toBe(16);
+});
+
+test("PC-9 attack: recalling a delivery does not show how it was divided", () => {
+  const batch = new TestBatch(world);
+  const delivery = batch.split([1, 2, 3]);
+  batch.split([2], delivery);
+  world.mustSend("Mia", { kind: "lot.lose", lot: delivery, quantity: 1 });
+  batch.recall("Mia", delivery);
+  finishSpreading(world);
+  for (const position of [1, 2, 3])
+    expect(batch.proof(position).label).toMatchObject({ lot: delivery, isVoid: false });
+});
+
+test("PC-9 a label has the recalls of all lots that have held its piece, in any order", async () => {
+  const batch = new TestBatch(world);
+  const pallet = batch.split([1, 2]);
+  const box = batch.split([1], pallet);
+  const merge = { kind: "lot.merge", lots: [batch.split([3]), box], digest: REASON };
+  const merged = idIn(world.mustSend("Mia", merge), "lot.merged", "lot", "lot");
+  for (const lot of [box, merged, pallet, batch.id]) batch.recall("Mia", lot);
+  finishSpreading(world);
+  const reasons = await Promise.all([0, 1, 2].map((it) => reasonsOf(batch, it)));
+  expect(reasons.map((it) => it.length)).toEqual([1, 4, 2]);
+});
+
+test("PC-9 a lot's failed certificate shows on the labels of its pieces only", async () => {
+  const batch = new TestBatch(world);
+  const certificate = world.issue(batch.split([1]), "FAIL");
+  const findingsOf = async (position: number) =>
+    (await readPassport(nodeOf(batch), { piece: batch.token(position) })).product?.unit.findings;
+  expect([await findingsOf(1), await findingsOf(2)]).toEqual([[certificate], []]);
+});
+
+test("PC-9 the timer completes the labels of a large lot", async () => {
+  const batch = new TestBatch(world, { count: 5_000 });
+  const positions = Array.from({ length: 20 }, (_, at) => at * 256);
+  batch.recall("Mia", batch.split(positions));
+  expect(batch.proof(0).label).toBeUndefined();
+  finishSpreading(world);
+  for (const it of positions) expect(await reasonsOf(batch, it)).toEqual(["RECALLED"]);
 });
 
 test("PC-6 attack: a node cannot vouch for a forged token or another serial number", async () => {

@@ -219,6 +219,7 @@ export {
   threadEventSchema,
 } from "./modules/unit-lifecycle/events.ts";
 export { CHALLENGE_EVENTS, challengeHandle } from "./modules/unit-lifecycle/passports.ts";
+export { pageStart, piecePageKey, proveLabel, verifyLabel } from "./modules/unit-lifecycle/piece-pages.ts";
 export { marksOf } from "./modules/unit-lifecycle/recall-marks.ts";
 export { isAffected, markCountOf } from "./modules/unit-lifecycle/recalls.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";

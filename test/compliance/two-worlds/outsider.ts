@@ -24,6 +24,8 @@ import {
   ENTITIES,
   KEYSPACE_DEFINITIONS,
   PIECE_SECRET_BYTES,
+  pieceSecret,
+  pieceSeeds,
   storeKey,
   tokenToText,
 } from "@touchmark/state";
@@ -34,10 +36,13 @@ import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { leafOf } from "../../support/mined-neighbour.ts";
 import { ID_PATTERN, kindOf, type World } from "./world.ts";
 
+/** A reader has the labels of the first `pieces` pieces of the batch "boards". */
 const READERS = {
-  stranger: { name: undefined, labels: [] },
-  customer: { name: "Nova", labels: ["open", "restricted", "boards"] },
-  rival: { name: "Max", labels: ["open", "restricted", "boards"] },
+  stranger: { name: undefined, labels: [], pieces: 0 },
+  customer: { name: "Nova", labels: ["open", "restricted", "boards"], pieces: 0 },
+  rival: { name: "Max", labels: ["open", "restricted", "boards"], pieces: 0 },
+  formerSupplier: { name: "Sue", labels: ["boards", "box", "powder"], pieces: 24 },
+  formerCustomer: { name: "Cy", labels: ["boards", "returned"], pieces: 4 },
 } as const;
 export type Reader = keyof typeof READERS;
 
@@ -87,9 +92,13 @@ export class Outsider {
   private readonly world: World;
   private readonly client: ReturnType<typeof clientOf>;
   private readonly accounts: readonly string[];
+  private readonly pieces: number;
+  /** The keys that the pieces' labels have led to. */
+  private readonly pages = new Set<string>();
 
   constructor(world: World, reader: Reader) {
-    const { name, labels } = READERS[reader];
+    const { name, labels, pieces } = READERS[reader];
+    this.pieces = pieces;
     this.world = world;
     this.client = clientOf(name ? world.caller(name) : ANONYMOUS);
     this.accounts = [...SUSPECTS, ...(name ? [name] : [])].map((it) => world.id(it));
@@ -102,8 +111,8 @@ export class Outsider {
 
   /** Repeats the requests that match `only` until they reveal no new id. */
   async explore(only: RegExp): Promise<this> {
-    for (let known = 0; known < this.ids.size; ) {
-      known = this.ids.size;
+    for (let known = 0; known < this.ids.size + this.pages.size; ) {
+      known = this.ids.size + this.pages.size;
       for (const route of ROUTES)
         if (only.test(`${route.method} ${route.path}`)) await this.exploreRoute(route);
     }
@@ -112,6 +121,7 @@ export class Outsider {
   }
 
   private learn(text: string): void {
+    for (const page of text.match(/(?<="page":")\w{64}/g) ?? []) this.pages.add(page);
     for (const id of text.match(ID_PATTERN) ?? [])
       if (kindOf(id) !== "acct" && this.world.aliases.has(id)) this.ids.add(id);
   }
@@ -149,8 +159,6 @@ export class Outsider {
   private guessValues(name: string, parameter: Parameter<unknown>): readonly string[] {
     const { node, transactions } = this.world;
     const heights = Array.from({ length: node.chain.height }, (_, at) => `${at + 1}`);
-    const batch = toId("lot", bytesOf(this.world.hexOf(this.world.id("boards"))));
-    const secret = new Uint8Array(PIECE_SECRET_BYTES);
     const guesses: Readonly<Record<string, readonly string[]>> = {
       height: parameter.isRequired ? heights : heights.filter((_, at) => at % 6 === 5),
       txid: transactions.map((it) => bytesToHex(txidOf(it.bytes))),
@@ -164,7 +172,7 @@ export class Outsider {
       party: this.accounts.slice(0, 1),
       status: ["LIVE", "RUNNING", "SETTLED"],
       policy: ["private"],
-      token: PIECE_GUESSES.map((position) => tokenToText({ batch, position, secret })),
+      token: this.tokens(),
       key: ["01".repeat(32)],
       signature: ["01".repeat(64)],
       // Every page then ends with a cursor.
@@ -180,6 +188,20 @@ export class Outsider {
     );
     if (valid.length > 0 || !parameter.isRequired) return valid;
     return ID_KINDS.map((it) => toBech32m(it, new Uint8Array(ID_BYTES))).filter(isValid);
+  }
+
+  private tokens(): readonly string[] {
+    const batch = toId("lot", bytesOf(this.world.hexOf(this.world.id("boards"))));
+    const { seed } = must(this.world.node.chain.view.get(pieceSeeds, batch), "the seed");
+    const guessed = PIECE_GUESSES.map((position) => ({
+      position,
+      secret: new Uint8Array(PIECE_SECRET_BYTES),
+    }));
+    const known = Array.from({ length: this.pieces }, (_, position) => ({
+      position,
+      secret: pieceSecret(nativeHasher, seed, position),
+    }));
+    return [...guessed, ...known].map((it) => tokenToText({ batch, ...it }));
   }
 
   private bodyOf({ path, body }: Route): unknown {
@@ -224,7 +246,8 @@ export class Outsider {
     if (shape.kind === "optional") return [undefined, ...this.guessJson(shape.of)];
     if (shape.kind === "choice") return shape.names;
     if (shape.kind === "text") return WORDS;
-    if (shape.kind === "binary") return [...DIGESTS, ...[...this.ids].map((it) => this.world.hexOf(it))];
+    if (shape.kind === "binary")
+      return [...DIGESTS, ...this.pages, ...[...this.ids].map((it) => this.world.hexOf(it))];
     return [0, 1, 2];
   }
 

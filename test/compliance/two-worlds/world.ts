@@ -1,4 +1,4 @@
-/** Runs one of the two variants of production.story on a node in members mode. */
+/** Runs one of the two variants of a story on a node in members mode. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, fromBech32m, idToText, isRejection, must, toJson, tuple } from "@touchmark/core";
@@ -20,7 +20,6 @@ import { parseStory, type Row } from "../../../packages/state/test/stories/parse
 import { genesisBodyOf, genesisBytesOf, SECRET } from "../../../packages/state/test/support/genesis.ts";
 import { Ledger } from "../../../packages/state/test/support/ledger.ts";
 
-const FILE = join(import.meta.dirname, "production.story");
 const GENESIS = { secretDigest: ledgerSecretDigest(nativeHasher, genesisBodyOf().name, SECRET) };
 
 export const ID_PATTERN = /\b[a-z]{3,5}1[02-9ac-hj-np-z]{38}\b/g;
@@ -29,41 +28,39 @@ export function kindOf(id: string): string {
   return id.slice(0, id.indexOf("1"));
 }
 
-function failAt(line: number): Fail {
-  return (message) => {
-    throw new StoryError(FILE, line, message);
-  };
-}
-
 export class World {
   readonly node: TestNode;
   readonly names: Names;
   /** Ids and txids differ between the worlds. This gives each one a name that is the same in both. */
   readonly aliases = new Map<string, string>();
   readonly transactions: { readonly by: string; readonly bytes: Uint8Array }[] = [];
+  private readonly file: string;
 
-  private constructor(node: TestNode) {
+  private constructor(node: TestNode, file: string) {
     // This ledger executes nothing. It only resolves the story's words.
     const ledger = new Ledger({ genesis: GENESIS });
     this.node = node;
+    this.file = file;
     this.names = new Names(ledger);
     for (const { name = "" } of genesisBodyOf().participants)
       this.define(name, idToText("acct", ledger.id(name)));
   }
 
-  static async build(variant: 1 | 2, onFinished: OnFinished): Promise<World> {
+  static async build(variant: 1 | 2, onFinished: OnFinished, story = "production.story"): Promise<World> {
+    const file = join(import.meta.dirname, story);
     const genesis = genesisBytesOf(GENESIS);
     const world = new World(
       await startNode({ genesis, secret: SECRET, access: "members", keepsHistory: true, onFinished }),
+      file,
     );
-    const text = readFileSync(FILE, "utf8").replaceAll(/<([^~]*)~([^>]*)>/g, `$${variant}`);
-    for (const step of parseStory(FILE, text, { needsRules: false }).steps)
+    const text = readFileSync(file, "utf8").replaceAll(/<([^~]*)~([^>]*)>/g, `$${variant}`);
+    for (const step of parseStory(file, text, { needsRules: false }).steps)
       if (step.is === "block") await world.runBlock(step.rows);
     return world;
   }
 
   caller(name: string): Caller {
-    return member(this.names.participant(name, failAt(0)));
+    return member(this.names.participant(name, this.failAt(0)));
   }
 
   id(name: string): string {
@@ -77,6 +74,12 @@ export class World {
   hexOf(id: string): string {
     const bytes = this.names.ids.get(this.aliases.get(id) ?? "");
     return bytes === undefined ? id : bytesToHex(bytes);
+  }
+
+  private failAt(line: number): Fail {
+    return (message) => {
+      throw new StoryError(this.file, line, message);
+    };
   }
 
   private define(name: string, id: string): void {
@@ -99,7 +102,7 @@ export class World {
     const ops = operations.map(({ kind, fields }) => {
       const schema = tuple(registry.operation(kind).fields);
       const literal = { is: "fields", kind: undefined, fields } as const;
-      return { ...readAs(schema, literal, this.names.readings, failAt(line)), kind } as Op;
+      return { ...readAs(schema, literal, this.names.readings, this.failAt(line)), kind } as Op;
     });
     const bytes = builder.transaction(who, ops, builder.nextTime);
     this.transactions.push({ by: who, bytes });
@@ -109,7 +112,9 @@ export class World {
 
   private readReceipt({ line, operations, outcomes }: Row, { refusal, events }: Receipt): void {
     if (outcomes.length > 0 !== (refusal !== undefined))
-      failAt(line)(refusal === undefined ? "expected a refusal" : `${refusal.code} at ${refusal.opIndex}`);
+      this.failAt(line)(
+        refusal === undefined ? "expected a refusal" : `${refusal.code} at ${refusal.opIndex}`,
+      );
     const text = JSON.stringify(events.map((it) => toJson(registry.eventSchema, it)));
     const created = [...new Set(text.match(ID_PATTERN))].filter((it) => !this.aliases.has(it));
     for (const [kind, ids] of Map.groupBy(created, kindOf)) {

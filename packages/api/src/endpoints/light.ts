@@ -16,6 +16,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import {
+  labelProof,
   pieceSiblings,
   serialText,
   stateProof,
@@ -101,16 +102,19 @@ export const getThread = get("/v1/units/{id}/thread", {
 export const pieceProof = tuple({
   serial: serialText,
   siblings: pieceSiblings,
-  /** The key of the piece's entry in `piecePages`, and the lot that it names. */
+  /** The key of the piece's entry in `piecePages`. */
   page: digestSchema,
-  lot: idSchema("lot"),
+  /** Absent if the page has no root. */
+  label: optional(labelProof),
+  /** The lot that holds the piece, or held it last. Only that lot's readers get it. */
+  lot: optional(idSchema("lot")),
 });
 export type PieceProof = ValueOf<typeof pieceProof>;
 
 export const getPiece = get("/v1/pieces/{token}", {
-  visibility: "public",
+  visibility: "filtered",
   description:
-    "Returns the serial number of a piece with its proof against the batch's root, and the key of the state entry that proves its current lot. The token is the only credential.",
+    "Returns the serial number of a piece with its proof against the batch's root, and the state of its label with its proof against the entry `page`. These need only the token. The readers of the piece's lot also get `lot`.",
   parameters: { token: requiredText("The token on the piece's label.", /^piece1[0-9a-z]{67}$/) },
   response: jsonResponse("The proof.", pieceProof),
   problems: ["PIECE_NOT_FOUND", "FILE_UNAVAILABLE"],

@@ -55,10 +55,6 @@ const REASONS = {
   SEAL_RETIRED: ["unverified", "The seal is retired and no longer identifies a unit."],
   SEAL_REMOVED: ["unverified", "A seal was retired, and no new seal has been activated in its slot."],
   END_OF_LIFE: ["unverified", "The unit was scrapped or retired, so it should not be in use."],
-  PIECE_CONSUMED: [
-    "unverified",
-    "The piece was used in another product, so it should not be sold on its own.",
-  ],
   PIECE_LOST: ["unverified", "The piece was written off, so it should not be in use."],
   TEST_UNIT: ["unverified", "The unit was made as a test, so it should not be in use."],
   NOT_FOUND: ["unverified", "The ledger has no such record."],
@@ -308,8 +304,8 @@ class AuthenticityCheck {
       return ["Recalls and blocks of the whole batch, and of what it was made from"];
     if ("piece" in this.subject)
       return [
-        "That the label belongs to this batch, and whether the piece was used up or written off",
-        "Recalls and blocks of the piece's current lot, and of what it was made from",
+        "That the label belongs to this batch, and whether the piece was written off by its serial number",
+        "Recalls and blocks of the lots that have held the piece, and of what it was made from",
       ];
     const presence = isTap(this.challenge)
       ? "Presence: the seal's tag produced this link, and nobody used it or a later one before"
@@ -334,6 +330,7 @@ class AuthenticityCheck {
         ? []
         : ["Recalls that are still spreading and have not reached this unit"]),
       ...("batch" in this.subject ? ["Recalls of only a part of the batch"] : []),
+      ...("piece" in this.subject ? ["Whether the piece is still in stock: only its holder sees that"] : []),
       ...(this.hasUnsealedParts ? ["Identity of the parts without a seal"] : []),
       ...(sealsWithoutCounter > 0
         ? [`Cloning and tampering of seals without a counter: ${sealsWithoutCounter}`]
@@ -343,8 +340,8 @@ class AuthenticityCheck {
   }
 
   private async checkBatchItem(item: BatchItem | undefined): Promise<void> {
-    const { id, unit, lot, status } = item ?? this.stop("NOT_FOUND", this.subjectId);
-    if (status === "CONSUMED" || status === "LOST") this.add(`PIECE_${status}`, this.subjectId);
+    const { id, unit, lot } = item ?? this.stop("NOT_FOUND", this.subjectId);
+    if (unit.status === "SCRAPPED") this.add("PIECE_LOST", this.subjectId);
     this.add("NO_SEAL", this.subjectId);
     await this.checkRecalls(id, unit, [
       { kind: "lot", id: lot },

@@ -120,7 +120,7 @@ export type {
 } from "./passport-product.ts";
 export { exportPassport, PassportProof } from "./passport-proof.ts";
 export { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
-export { type BatchSubject, batchSubjectIn, ORIGIN_TEXT, provePiecePlace, tokenInGs1Data } from "./pieces.ts";
+export { type BatchSubject, batchSubjectIn, ORIGIN_TEXT, tokenInGs1Data } from "./pieces.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";

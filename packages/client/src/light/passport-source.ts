@@ -81,8 +81,9 @@ export class NodePassportSource implements PassportSource {
     return bytes;
   }
 
-  piece(token: PieceToken): Promise<PieceProof> {
-    return this.retry(() => this.api.piece(token));
+  /** Omits the holder's lot, because a proof file is for other readers. */
+  async piece(token: PieceToken): Promise<PieceProof> {
+    return { ...(await this.retry(() => this.api.piece(token))), lot: undefined };
   }
 
   private prove(key: Uint8Array): Promise<Proven<Uint8Array>> {

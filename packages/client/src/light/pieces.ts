@@ -4,16 +4,15 @@ import { equalBytes, type Id, idFromText, isRejection, toId } from "@touchmark/c
 import {
   type Batch,
   batches,
-  lotHandle,
-  PAGE_PIECES,
-  type PiecePlace,
   type PieceToken,
   type PublicUnit,
+  pageStart,
   parseToken,
   piecePages,
   publicLots,
   publicUnits,
   unitOfPiece,
+  verifyLabel,
   verifyPieces,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
@@ -30,9 +29,8 @@ export interface PieceSource extends Pick<LightClient, "read" | "chain"> {
 export interface BatchItem {
   readonly subject: BatchSubject;
   readonly batch: Batch;
-  /** The piece's current lot, or the batch's first lot. */
+  /** PC-9: the lot whose warnings the label shows. */
   readonly lot: Id<"lot">;
-  readonly status: PiecePlace["status"];
   /** The item in the form of a unit, so that one passport shows both. The ledger has no unit with this id. */
   readonly id: Id<"unit">;
   readonly unit: PublicUnit;
@@ -55,11 +53,10 @@ export function batchOf(subject: BatchSubject): Id<"lot"> {
   return "piece" in subject ? subject.piece.batch : subject.batch;
 }
 
-/** The lot that holds the piece, or held it last. */
-export async function provePiecePlace(source: PieceSource, token: PieceToken, { root }: Batch) {
+async function provePiece(source: PieceSource, token: PieceToken, { root }: Batch) {
   const { hasher } = source.chain;
   const { position, secret } = token;
-  const { serial, siblings, page: key, lot } = await source.piece(token);
+  const { serial, siblings, page: key, label } = await source.piece(token);
   if (
     root === undefined ||
     !verifyPieces(hasher, root, { first: position, pieces: [{ secret, serial }], siblings })
@@ -67,18 +64,12 @@ export async function provePiecePlace(source: PieceSource, token: PieceToken, { 
     throw new ClientError("UNPROVEN", batches.name, "the piece does not belong to the batch");
   // The node chose the key, so the page itself must show that it is this piece's.
   const { value: page } = await source.read(piecePages, key);
-  const place = page?.places.findLast((it) => it.first <= position);
-  const pageStart = position - (position % PAGE_PIECES);
-  if (
-    page === undefined ||
-    place === undefined ||
-    place.first < pageStart ||
-    !equalBytes(page.batch, token.batch)
-  )
+  if (page === undefined || page.first !== pageStart(position) || !equalBytes(page.batch, token.batch))
     throw new ClientError("UNPROVEN", piecePages.name, "the page does not have the piece");
-  if (!equalBytes(place.lot, lotHandle(hasher, lot)))
-    throw new ClientError("STALE", piecePages.name, "the piece is not in the lot that the node named");
-  return { serial, lot, status: place.status };
+  if (page.root === undefined) return { serial, lot: token.batch, isVoid: false };
+  if (label === undefined || !verifyLabel(hasher, page.root, position, label))
+    throw new ClientError("STALE", piecePages.name, "the state of the label does not match its page");
+  return { serial, lot: label.lot, isVoid: label.isVoid };
 }
 
 /** Returns the unit if the piece has become one, and undefined if there is no such batch. */
@@ -92,11 +83,10 @@ export async function proveBatchItem(
   if (converted !== undefined) return { id, unit: converted };
   const { value: batch } = await source.read(batches, batchOf(subject));
   if (batch === undefined) return undefined;
-  const { serial, lot, status } =
+  const { serial, lot, isVoid } =
     "piece" in subject
-      ? await provePiecePlace(source, subject.piece, batch)
-      : { serial: batch.number, lot: subject.batch, status: "IN_LOT" as const };
-  if (status === "UNIT") throw new ClientError("STALE", piecePages.name, "the piece has become a unit");
+      ? await provePiece(source, subject.piece, batch)
+      : { serial: batch.number, lot: subject.batch, isVoid: false };
   const { findings = [], bestBefore } = (await source.read(publicLots, lot)).value ?? {};
   const { passport, version, maker, madeOn, verdict } = batch;
   const unit: PublicUnit = {
@@ -104,7 +94,7 @@ export async function proveBatchItem(
     batch: batchOf(subject),
     quality: verdict,
     isVerdictStated: verdict !== "NONE",
-    status: STATUSES[status],
+    status: isVoid ? "SCRAPPED" : "LIVE",
     isTest: false,
     flag: "none",
     flagHandle: undefined,
@@ -113,10 +103,8 @@ export async function proveBatchItem(
     partProblems: [],
     lastChallenge: undefined,
   };
-  return { subject, batch, lot, status, id, unit };
+  return { subject, batch, lot, id, unit };
 }
-
-const STATUSES = { IN_LOT: "LIVE", CONSUMED: "INSTALLED", LOST: "SCRAPPED" } as const;
 
 /** Who vouches for the facts of a batch. */
 export const ORIGIN_TEXT: Readonly<Record<Batch["origin"], string>> = {

@@ -34,6 +34,10 @@ import { nameKey } from "./terms.ts";
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
 const COUNTED_ONLY: EventName = "pay.transferred";
 
+const PUBLIC_EVENTS = new Set<string>(
+  registry.events.filter((it) => it.visibility === "public").map((it) => it.name),
+);
+
 /** A record found by a scan has height 0, until an event names it. */
 const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
   status = excluded.status, name = excluded.name, name_key = excluded.name_key, version = excluded.version,
@@ -75,12 +79,12 @@ export class Changes {
     return this.mentions.size + Math.max(this.events.length, this.history.length) + this.flows.length;
   }
 
-  /** Marks a record as changed, and returns its id as text. The first mention determines its age. */
+  /** Marks a record as changed, and returns its id as text. The first mention with a height determines its age. */
   mention({ kind, id }: Reference, height = 0, position = 0): string {
     // An event can carry an unchecked id, which must not hide a record of another kind with the same bytes.
     const key = `${kind} ${bytesToKey(id)}`;
     const known = this.mentions.get(key);
-    if (known !== undefined) return known.text;
+    if (known !== undefined && (known.height > 0 || height === 0)) return known.text;
     const text = idToText(kind, toId(kind, id));
     if (indexedEntities().has(kind)) this.mentions.set(key, { kind, id, text, height, position });
     return text;
@@ -194,7 +198,9 @@ export class Changes {
     const txid = receipt.kind === "timer" ? undefined : receipt.txid;
     const ids: NamedId[] = [];
     const textOf = (id: Reference) => {
-      const text = this.mention(id, height, position);
+      // N-870: no event creates an account of the genesis, so its age would be the time of its first trade.
+      const hidesAge = id.kind === "acct" && !PUBLIC_EVENTS.has(event.kind);
+      const text = hidesAge ? this.mention(id) : this.mention(id, height, position);
       ids.push({ kind: id.kind, text });
       return text;
     };

@@ -15,6 +15,7 @@ import {
 } from "@touchmark/core";
 import { ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { isCustomNumber } from "../records/custom.ts";
+import { lotDepths } from "../records/materials.ts";
 import { type ParameterName, type ParameterValue, parameterOf, parameters } from "../records/parameters.ts";
 import { linkCounts, spreadQueues, spreadTurns } from "../records/recalls.ts";
 import { unitEvents } from "../records/units.ts";
@@ -89,7 +90,7 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   const { registry, chain, sender, ops } = request;
   const newIds: string[] = [];
   // Their absence causes no refusal. Timer keys need the ledger secret, and only operators may read the others.
-  const unread = [registry.timerSpace, unitEvents, linkCounts, spreadQueues, spreadTurns].map(
+  const unread = [registry.timerSpace, unitEvents, lotDepths, linkCounts, spreadQueues, spreadTurns].map(
     (it) => it.number,
   );
   // No entry has a new id in its key yet.

@@ -32,7 +32,8 @@ export const PRODUCERS_MAX = 16;
 export const PIECE_TREE_DEPTH = 16;
 export const PIECES_MAX = 1 << PIECE_TREE_DEPTH;
 export const PIECE_SECRET_BYTES = 16;
-export const PAGE_PIECES = 256;
+const PAGE_TREE_DEPTH = 8;
+export const PAGE_PIECES = 1 << PAGE_TREE_DEPTH;
 export const POSITION_RANGES_MAX = 256;
 /** With these limits, a pattern's serial numbers have at most 64 bytes. */
 export const PATTERN_MAX = { prefix: 32, start: 1e15, digits: 15, suffix: 16 } as const;
@@ -132,21 +133,60 @@ export const pieceSeeds = keyspace(
 /** Applies from `first` until the next place, or to the end of the page. */
 const piecePlace = tuple({
   first: piecePosition,
-  /** The handle of the lot that holds the pieces, or held them last. */
-  lot: digestSchema,
+  /** The lot that holds the pieces, or held them last. */
+  lot: lotId,
   status: choice(["IN_LOT", "CONSUMED", "LOST", "UNIT"]),
 });
 export type PiecePlace = ValueOf<typeof piecePlace>;
 
-/** PC-3: the key derives from the seed, and a node reveals it only for a valid token. */
+const pageFields = { batch: lotId, first: piecePosition } as const;
+/** PC-3: by page. */
+export const piecePlaces = keyspace(
+  "piecePlaces",
+  842,
+  tuple(pageFields),
+  list(piecePlace, 1, PAGE_PIECES),
+  "operator",
+  "blinded",
+);
+
+/** PC-9: for a serialised lot that has parents, one more than their greatest depth. A first lot counts as 0. */
+export const lotDepths = keyspace("lotDepths", 848, lotId, countSchema, "operator", "blinded");
+
+const labelFields = {
+  /** The lot whose warnings the label shows. The piece may have left it. */
+  lot: lotId,
+  /** The piece was written off by its serial number. */
+  isVoid: boolean,
+} as const;
+/** Applies from `first` until the next run, or to the end of the page. `depth` is that of the lot. */
+const labelRun = tuple({ first: piecePosition, ...labelFields, depth: countSchema });
+export type LabelRun = ValueOf<typeof labelRun>;
+/** PC-9: by page. Absent until one of its labels changes. */
+export const pieceLabels = keyspace(
+  "pieceLabels",
+  849,
+  tuple(pageFields),
+  list(labelRun, 1, PAGE_PIECES),
+  "operator",
+  "blinded",
+);
+
+/** PC-9: the root of a page's `pieceLabels`, if any. A node reveals the key only for a valid token. */
 export const piecePages = keyspace(
   "piecePages",
   841,
   digestSchema,
-  tuple({ batch: lotId, places: list(piecePlace, 1, PAGE_PIECES) }),
+  tuple({ ...pageFields, root: optional(digestSchema) }),
   "label",
 );
-export const lotsByHandle = keyspace("lotsByHandle", 842, digestSchema, lotId, "operator", "blinded");
+
+export const labelProof = tuple({
+  ...labelFields,
+  salt: digestSchema,
+  siblings: list(digestSchema, PAGE_TREE_DEPTH, PAGE_TREE_DEPTH),
+});
+export type LabelProof = ValueOf<typeof labelProof>;
 
 export const priceSchema = optional(tuple({ currency: currencyCode, amount: Amount.schema }));
 export type Price = ValueOf<typeof priceSchema>;
@@ -337,7 +377,9 @@ export const materialsManifest = {
     lotReferences,
     pieceSeeds,
     piecePages,
-    lotsByHandle,
+    piecePlaces,
+    pieceLabels,
+    lotDepths,
     serialRanges,
     usedSerials,
     serialLists,

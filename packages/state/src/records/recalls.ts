@@ -235,6 +235,8 @@ const spreadTask = variant({
   copy: [3, { from: recallSubject, to: recallSubject, left: optional(countSchema) }],
   /** RC-7: withdraws the issuer's first `left` recalls. */
   withdraw: [4, { issuer: acct, left: countSchema }],
+  /** PC-9: shows the lot on the labels of its first `left` pages. */
+  labels: [5, { lot: lotId, left: countSchema }],
 });
 export type SpreadTask = ValueOf<typeof spreadTask>;
 const taskKey = tuple({ account: acct, index: countSchema });

@@ -1,16 +1,15 @@
 /** PC-1, PC-3, PC-4: each piece is in exactly one place, on which its page, the lots and the units agree. */
-import { bytesToHex as hex, type Id, must } from "@touchmark/core";
+import { bytesToHex as hex, type Id } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { isSameId } from "../../src/engine/checks.ts";
-import { piecePageKey, pieceSecret, unitOfPiece } from "../../src/modules/materials/piece-tokens.ts";
+import { pieceSecret, unitOfPiece } from "../../src/modules/materials/piece-tokens.ts";
 import { listPositions } from "../../src/modules/materials/positions.ts";
 import {
   type Lot,
   lots,
-  lotsByHandle,
   PAGE_PIECES,
   type PiecePlace,
-  piecePages,
+  piecePlaces,
   pieceSeeds,
   type SerialisedBatch,
 } from "../../src/records/materials.ts";
@@ -25,13 +24,13 @@ interface Run {
 }
 
 /** The places of a batch's pieces according to its pages, in order of position. */
-function* runsOf(reader: Reader, batch: Id<"lot">, { seed, count }: SerialisedBatch): Iterable<Run> {
+function* runsOf(reader: Reader, batch: Id<"lot">, { count }: SerialisedBatch): Iterable<Run> {
   const view = viewOf(reader);
   for (let start = 0; start < count; start += PAGE_PIECES) {
-    const places = view.get(piecePages, piecePageKey(hasher, seed, batch, start))?.places ?? [];
+    const places = view.get(piecePlaces, { batch, first: start }) ?? [];
     for (const [at, { first, lot, status }] of places.entries()) {
       const end = places[at + 1]?.first ?? Math.min(count, start + PAGE_PIECES);
-      yield { lot: must(view.get(lotsByHandle, lot), "the lot of a handle"), status, first, last: end - 1 };
+      yield { lot, status, first, last: end - 1 };
     }
   }
 }

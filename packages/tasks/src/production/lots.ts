@@ -251,6 +251,8 @@ export const writeOffLot = task({
   name: "production.lot.write-off",
   title: "Write off material",
   summary: "Write off material that was lost, spoiled or destroyed",
+  details:
+    "If you name serial numbers, their labels warn against use, and your supplier can read that too. A quantity alone changes no label.",
   examples: ["ABS 250g --as sue"],
   input: {
     lot: ownLotField(["OPEN", "BLOCKED", "QUARANTINED"]).positional(),

@@ -9,11 +9,11 @@ import {
   type Warning,
 } from "@touchmark/api";
 import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
-import { NodePassportSource, provePiecePlace } from "@touchmark/client/light";
 import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
 import {
   batchDetails,
   batches,
+  hasPosition,
   jobs,
   lots,
   type PieceToken,
@@ -95,15 +95,26 @@ export async function findLots(client: TaskClient, text: string): Promise<readon
   return roots;
 }
 
+/**
+ * A recall can start here, so the node must not be able to choose other goods. A lot does not list the pieces that
+ * were used or lost, so the proof for those shows only that the lot has used or lost some of the batch.
+ */
+async function ownLotOf(client: TaskClient, piece: PieceToken): Promise<Id<"lot"> | undefined> {
+  const { lot } = await withinRateLimit(() => client.api.piece(piece));
+  if (lot === undefined) return undefined;
+  const { batch, positions = [], consumed, lost } = await client.require(lots, lot);
+  const fits = hasPosition(positions, piece.position) || consumed + lost > 0;
+  if (fits && batch !== undefined && equalBytes(batch, piece.batch)) return lot;
+  throw client.light.unproven("the piece is not in the lot that the node named");
+}
+
 async function startOfPiece(
   client: TaskClient,
   piece: PieceToken,
   direction: TraceDirection,
 ): Promise<Start> {
-  // A recall can start here, so the node must not be able to choose other goods.
-  const batch = await client.get(batches, piece.batch);
-  if (batch === undefined) return { roots: [] };
-  const { lot } = await provePiecePlace(new NodePassportSource(client.api, client.light), piece, batch);
+  if ((await client.get(batches, piece.batch)) === undefined) return { roots: [] };
+  const lot = (await ownLotOf(client, piece)) ?? piece.batch;
   const places = [
     idToText("lot", piece.batch),
     idToText("lot", lot),

@@ -6,15 +6,17 @@ import { bytesToKey, type Id, must, utf8Length } from "@touchmark/core";
 import {
   files,
   lots,
-  lotsByHandle,
   PIECES_MAX,
   PieceTree,
+  pageStart,
   parseToken,
   patternSerial,
+  pieceLabels,
   piecePageKey,
-  piecePages,
+  piecePlaces,
   pieceSecret,
   pieceSeeds,
+  proveLabel,
   SERIAL_BYTES_MAX,
   type SerialisedBatch,
 } from "@touchmark/state";
@@ -66,7 +68,7 @@ function treeOf(service: Service, id: Id<"lot">, batch: SerialisedBatch): Promis
 }
 
 export const PIECE_ROUTES: readonly Route[] = [
-  route(getPiece, async (service, { path }) => {
+  route(getPiece, async (service, { path, viewer }) => {
     const { hasher, chain } = service;
     const token = parseToken(path.token);
     const batch = token && chain.view.get(pieceSeeds, token.batch);
@@ -77,10 +79,13 @@ export const PIECE_ROUTES: readonly Route[] = [
       throw new Problem("PIECE_NOT_FOUND");
     const { pieces, siblings } = (await treeOf(service, token.batch, batch)).slice(position, position);
     const page = piecePageKey(hasher, batch.seed, token.batch, position);
-    const place = chain.view.get(piecePages, page)?.places.findLast((it) => it.first <= position);
-    const lot = place && chain.view.get(lotsByHandle, place.lot);
-    if (lot === undefined) throw new Problem("DATA_DAMAGED");
-    return { serial: must(pieces[0], "the piece").serial, siblings, page, lot };
+    const key = { batch: token.batch, first: pageStart(position) };
+    const runs = chain.view.get(pieceLabels, key);
+    const label = runs && proveLabel(hasher, batch.seed, runs, position);
+    const id = chain.view.get(piecePlaces, key)?.findLast((it) => it.first <= position)?.lot;
+    if (id === undefined) throw new Problem("DATA_DAMAGED");
+    const lot = viewer.canSeeEntry(lots, id, chain.view.get(lots, id)) ? id : undefined;
+    return { serial: must(pieces[0], "the piece").serial, siblings, page, label, lot };
   }),
   route(getLotPieces, async (service, { path: { id }, query: { from }, viewer }) => {
     const { view } = service.chain;

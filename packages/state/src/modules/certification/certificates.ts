@@ -30,6 +30,7 @@ import { readersOf } from "../../store/visibility.ts";
 import { requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
+import { showLotOnLabels } from "../unit-lifecycle/piece-labels.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
 import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
 import { requireStandardsBody } from "./guards.ts";
@@ -155,6 +156,7 @@ function attachCertificate(
   const lot = ctx.require(lots, subject.id);
   check(lot.status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the lot is withdrawn" });
   ctx.put(lots, subject.id, { ...lot, [list]: withCertificate(ctx, lot[list], id) });
+  if (result === "FAIL") showLotOnLabels(ctx, subject.id);
 }
 
 /** Appends `id`. A full list first drops revoked certificates, so that they cannot block new ones. */

@@ -45,6 +45,7 @@ import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/p
 import { closeObject, requireNotClosed, requireRole } from "../identity/guards.ts";
 import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
+import { voidLabels } from "../unit-lifecycle/piece-labels.ts";
 import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../unit-lifecycle/recall-events.ts";
 import { endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
@@ -154,7 +155,7 @@ const lose = operation({
   fields: { lot: lotId, ...portionFields },
   who: "The owner",
   description:
-    "Write off some of the unreserved quantity of a lot whose status is OPEN, BLOCKED or QUARANTINED. The programme's capacity is not restored.",
+    "Write off some of the unreserved quantity of a lot whose status is OPEN, BLOCKED or QUARANTINED. The programme's capacity is not restored. The labels of the pieces show the write-off only if `positions` names them.",
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
   events: [lotLost, offerLapsed],
   objects: (fields) => [fields.lot],
@@ -166,6 +167,8 @@ const lose = operation({
     });
     const positions = removeFromLot(ctx, id, lot, portion, "lost");
     movePieces(ctx, lot.batch, positions, id, "LOST");
+    // PC-9: a quantity alone does not identify the unfit pieces, and their labels would give it to the supplier.
+    if (lot.batch && positions && portion.positions) voidLabels(ctx, lot.batch, positions);
     ctx.emit(lotLost, { lot: id, owner: lot.owner, quantity: portion.quantity, positions });
   },
 });

@@ -9,7 +9,6 @@ import {
   ID_BYTES,
   type Id,
   isRejection,
-  lengthPrefixed,
   toBech32m,
   toDigest,
   toId,
@@ -18,12 +17,12 @@ import {
 } from "@touchmark/core";
 import { sliceRoot } from "../../merkle/list-tree.ts";
 import {
-  PAGE_PIECES,
   PIECE_SECRET_BYTES,
   PIECE_TREE_DEPTH,
   PIECES_MAX,
   type SerialPattern,
 } from "../../records/materials.ts";
+import { derive, deriveSeries, PAIR_BYTES } from "../unit-lifecycle/piece-pages.ts";
 
 /** What a piece's label carries. */
 export interface PieceToken {
@@ -34,7 +33,6 @@ export interface PieceToken {
 
 const TOKEN_PREFIX = "piece";
 const SECRET_OFFSET = ID_BYTES + 2;
-const PAIR_BYTES = 2 * DIGEST_BYTES;
 
 function tokenBytes({ batch, position, secret }: PieceToken): Uint8Array {
   return concatBytes(batch, Uint8Array.of(position >> 8, position & 255), secret);
@@ -56,24 +54,9 @@ export function parseToken(text: string): PieceToken | undefined {
   };
 }
 
-/** Every input has a random seed or an id, so the chain id would add nothing. */
-function derive(hasher: Hasher, purpose: string, ...parts: readonly Uint8Array[]): Digest {
-  return hasher.sha256(concatBytes(lengthPrefixed(`touchmark/v1-piece/${purpose}`), ...parts));
-}
-
 /** PC-4: the id that the piece has once it is a unit. */
 export function unitOfPiece(hasher: Hasher, token: PieceToken): Id<"unit"> {
   return toId("unit", derive(hasher, "unit", tokenBytes(token)).slice(0, ID_BYTES));
-}
-
-/** PC-3: the key of the page that has this position. */
-export function piecePageKey(hasher: Hasher, seed: Digest, batch: Id<"lot">, position: number): Digest {
-  return derive(hasher, "page", seed, batch, u32ToBytes(Math.floor(position / PAGE_PIECES)));
-}
-
-/** PC-3: stands for a lot in a page, because the lot's id would open its recalls to the holders of other lots. */
-export function lotHandle(hasher: Hasher, lot: Id<"lot">): Digest {
-  return derive(hasher, "lot", lot);
 }
 
 export function serialListKey(hasher: Hasher, seed: Digest): Digest {
@@ -84,16 +67,8 @@ export function patternSerial({ prefix, start, digits, suffix }: SerialPattern, 
   return prefix + `${start + position}`.padStart(digits, "0") + suffix;
 }
 
-/** Derives `count` consecutive secrets in one call, which is several times faster than one call for each. */
 function deriveSecrets(hasher: Hasher, seed: Digest, first: number, count: number): Uint8Array {
-  const key = derive(hasher, "secret", seed);
-  const pairs = new Uint8Array(count * PAIR_BYTES);
-  const view = new DataView(pairs.buffer);
-  for (let at = 0; at < count; at++) {
-    pairs.set(key, at * PAIR_BYTES);
-    view.setUint32(at * PAIR_BYTES + DIGEST_BYTES, first + at);
-  }
-  return hasher.sha256Pairs(pairs);
+  return deriveSeries(hasher, derive(hasher, "secret", seed), first, count);
 }
 
 export function pieceSecret(hasher: Hasher, seed: Digest, position: number): Uint8Array {

@@ -5,7 +5,6 @@ import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { files } from "../../records/files.ts";
 import {
-  lotsByHandle,
   PAGE_PIECES,
   PAGE_SERIALS,
   PATTERN_MAX,
@@ -15,6 +14,7 @@ import {
   POSITION_RANGES_MAX,
   type Positions,
   piecePages,
+  piecePlaces,
   pieceSeeds,
   type SerialPattern,
   serialLists,
@@ -22,7 +22,8 @@ import {
   usedSerials,
 } from "../../records/materials.ts";
 import { SERIAL_BYTES_MAX } from "../../records/units.ts";
-import { lotHandle, patternSerial, piecePageKey } from "./piece-tokens.ts";
+import { pageStart, piecePageKey } from "../unit-lifecycle/piece-pages.ts";
+import { patternSerial } from "./piece-tokens.ts";
 import { countPositions, lowestPositions, subtractPositions, unitePositions } from "./positions.ts";
 
 /** The ranges of a lot in a shipment. The rest of POSITION_RANGES_MAX is left for the receiver's differences. */
@@ -73,6 +74,13 @@ export function serialiseBatch(
   recordSerials(ctx, pieces, count);
   const positions = [{ first: 0, last: count - 1 }];
   movePieces(ctx, batch, positions, batch);
+  // PC-9: a client cannot derive a page's key, so an absent page would prove nothing.
+  for (let first = 0; first < count; first += PAGE_PIECES)
+    ctx.put(piecePages, piecePageKey(ctx.chain.hasher, pieces.seed, batch, first), {
+      batch,
+      first,
+      root: undefined,
+    });
   return positions;
 }
 
@@ -134,18 +142,14 @@ export function movePieces(
   status: PiecePlace["status"] = "IN_LOT",
 ): void {
   if (batch === undefined || positions === undefined) return;
-  const { hasher } = ctx.chain;
-  const { seed, count } = ctx.require(pieceSeeds, batch);
-  const handle = lotHandle(hasher, lot);
-  if (status === "IN_LOT") ctx.put(lotsByHandle, handle, lot);
+  const { count } = ctx.require(pieceSeeds, batch);
   for (const range of positions)
     for (let first = range.first; first <= range.last; ) {
-      const pageEnd = Math.min(count, first - (first % PAGE_PIECES) + PAGE_PIECES);
+      const pageEnd = Math.min(count, pageStart(first) + PAGE_PIECES);
       const end = Math.min(pageEnd, range.last + 1);
-      const key = piecePageKey(hasher, seed, batch, first);
-      const before = ctx.get(piecePages, key)?.places ?? [];
-      const places = overwrite(before, { first, lot: handle, status }, end, pageEnd);
-      ctx.put(piecePages, key, { batch, places });
+      const key = { batch, first: pageStart(first) };
+      const before = ctx.get(piecePlaces, key) ?? [];
+      ctx.put(piecePlaces, key, overwrite(before, { first, lot, status }, end, pageEnd));
       first = end;
     }
 }

@@ -10,6 +10,7 @@ import {
   initialPositions,
   type Lot,
   type LotQuantity,
+  lotDepths,
   lotId,
   lotProducers,
   lots,
@@ -124,7 +125,11 @@ export function addLot(
 ): Id<"lot"> {
   openObject(ctx, attributes.owner);
   ctx.put(lotProducers, lot, producers);
-  if (attributes.positions !== undefined) ctx.put(initialPositions, lot, attributes.positions);
+  if (attributes.positions !== undefined) {
+    ctx.put(initialPositions, lot, attributes.positions);
+    const depths = attributes.parents.map((it) => ctx.get(lotDepths, it) ?? 0);
+    if (depths.length > 0) ctx.put(lotDepths, lot, Math.max(...depths) + 1);
+  }
   ctx.put(lots, lot, {
     ...attributes,
     registered: quantity,

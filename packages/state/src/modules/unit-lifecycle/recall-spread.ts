@@ -21,6 +21,7 @@ import {
   spreadProgress,
   subjectsOfSource,
 } from "../../records/recalls.ts";
+import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
 import { isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
 import { advanceCopy, updatePending } from "./recall-copies.ts";
 import { recallOpened, recallWithdrawn } from "./recall-events.ts";
@@ -45,6 +46,8 @@ function spreadFrom(ctx: Context, recall: Id<"rcll">, source: RecallSource): voi
     else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject);
     else releaseMark(ctx, recall, subject);
     followLater(ctx, recall, subject);
+    if (subject.kind === "lot" && ctx.require(recalls, recall).status === "OPEN")
+      showLotOnLabels(ctx, subject.id);
   }
 }
 
@@ -135,6 +138,7 @@ export function advanceMarks(
   task: Exclude<SpreadTask, { kind: "withdraw" }>,
   account: Id<"acct">,
 ): number {
+  if (task.kind === "labels") return advanceLabels(ctx, task.lot, task.left, account);
   if (task.kind === "copy") {
     advanceCopy(ctx, task, account);
     return 0;

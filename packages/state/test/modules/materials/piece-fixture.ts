@@ -3,12 +3,12 @@ import { bills, designVersions, partLine } from "../../../src/index.ts";
 import {
   PieceTree,
   patternSerial,
-  piecePageKey,
   pieceSecret,
   unitOfPiece,
 } from "../../../src/modules/materials/piece-tokens.ts";
 import { toPositions } from "../../../src/modules/materials/positions.ts";
-import { lotsByHandle, type Pieces, piecePages, pieceSeeds } from "../../../src/records/materials.ts";
+import { pageStart, piecePageKey, proveLabel } from "../../../src/modules/unit-lifecycle/piece-pages.ts";
+import { type Pieces, pieceLabels, piecePlaces, pieceSeeds } from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import type { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
@@ -63,17 +63,21 @@ export class TestBatch {
     return { batch: this.id, position, secret: pieceSecret(this.hasher, SEED, position) };
   }
 
-  /** What an honest node answers, and the piece's status. */
+  /** An honest node's answer without sign-in. */
   proof(position: number) {
-    const { view } = this.world;
     const page = piecePageKey(this.hasher, SEED, this.id, position);
-    const place = must(
-      view.get(piecePages, page)?.places.findLast((it) => it.first <= position),
+    const runs = this.world.view.get(pieceLabels, { batch: this.id, first: pageStart(position) });
+    const label = runs && proveLabel(this.hasher, SEED, runs, position);
+    const { siblings } = this.tree.slice(position, position);
+    return { serial: patternSerial(PATTERN, position), siblings, page, label, lot: undefined };
+  }
+
+  place(position: number) {
+    const places = this.world.view.get(piecePlaces, { batch: this.id, first: pageStart(position) });
+    return must(
+      places?.findLast((it) => it.first <= position),
       "a place",
     );
-    const { siblings } = this.tree.slice(position, position);
-    const lot = must(view.get(lotsByHandle, place.lot), "a lot");
-    return { serial: patternSerial(PATTERN, position), siblings, page, lot, status: place.status };
   }
 
   splitOp(positions: readonly number[], lot = this.id) {
@@ -115,8 +119,8 @@ export class TestBatch {
   }
 
   convertOp(position: number) {
-    const { lot, serial, siblings } = this.proof(position);
-    return { kind: "piece.convert", lot, position, serial, siblings };
+    const { serial, siblings } = this.proof(position);
+    return { kind: "piece.convert", lot: this.place(position).lot, position, serial, siblings };
   }
 
   convert(position: number, by = "Mia"): Id<"unit"> {

@@ -122,7 +122,7 @@ test("PC-3 the pages follow each piece through splits, a merge, loss, use and co
   batch.lose([255, 256], merged);
   batch.convert(511);
   batch.consume(7);
-  const places = range(600).map((position) => ({ position, ...batch.proof(position) }));
+  const places = range(600).map((position) => ({ position, ...batch.place(position) }));
   for (const lot of [batch.id, merged, ...parts]) {
     const held = places.filter((it) => it.status === "IN_LOT" && `${it.lot}` === `${lot}`);
     expect(toPositions(held.map((it) => it.position))).toEqual(world.view.get(lots, lot)?.positions);

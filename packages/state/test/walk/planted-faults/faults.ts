@@ -48,7 +48,7 @@ import { contentDigests, designVersions } from "../../../src/records/designs.ts"
 import { advances, receivables } from "../../../src/records/finance.ts";
 import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
 import { accountUsage, keys, NO_USAGE, participants } from "../../../src/records/identity.ts";
-import { lots, piecePages } from "../../../src/records/materials.ts";
+import { lots, piecePlaces } from "../../../src/records/materials.ts";
 import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
@@ -532,7 +532,7 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
     "pieces-place",
     withOperation(convertPiece, (ctx, fields) => {
       const put = <K, V>(space: Keyspace<K, V>, key: K, value: V) => {
-        if (space.number !== piecePages.number) ctx.put(space, key, value);
+        if (space.number !== piecePlaces.number) ctx.put(space, key, value);
       };
       convertPiece.run(withOverrides(ctx, { put }), fields);
     }),

@@ -1,0 +1,38 @@
+What Mia does with goods that Sue and Cy once held. The first world has a where the text has <a~b>, and the second has b
+
+when | who | action | result
+# The same in both worlds. Sue supplies Mia. Cy buys some of the goods from Mia, and returns them.
++1 s | Sue | part.register currency=EUR parts=[{number=Board revision="" name="" unit=pcs}] -> vers board
+     | and | lot.register class=PA12 unit=mg quantity=500 producedAt=@0 s digest=digest(sheet) -> lot powder
+=    | Mia | part.register currency=EUR parts=[{number=Timer revision="" name="" unit=pcs}] -> vers timer
++1 s | Sue | part.share versions=[board] with=Mia mayMake=no
+     | and | batch.declare version=board quantity=24 number=B-2 scrap=0 consumed=[]
+             ... pieces={seed=digest(one) root=digest(root) serials={pattern prefix=S- start=1 digits=3 suffix=""}} -> lot boards
+     | and | lot.offer lot=powder to=Mia until=@9 d
++1 s | Sue | shipment.despatch reference=S-1 receiver=Mia ssccs=[] until=@9 d items=[{lot lot=boards quantity=20}] -> ship inbound, lot box
++1 s | Mia | shipment.receive shipment=inbound differences=[] isBreachAcknowledged=no
+     | and | lot.accept lot=powder quantity=500
+     | and | lot.split lot=box quantities=[4] -> lot returned
++1 s | Mia | lot.offer lot=returned to=Cy until=@9 d
+=    | Cy  | lot.accept lot=returned quantity=4
+     | and | lot.offer lot=returned to=Mia until=@9 d
+=    | Mia | lot.accept lot=returned quantity=4
+
+# Use, scrap, resale and quarantine. Only the second world uses up the lots.
++1 s | Mia | batch.declare version=timer quantity=<2~9> number=T-1 scrap=0
+             ... consumed=[{lot=box quantity=<2~7>}, {lot=returned quantity=<1~2>}, {lot=powder quantity=<50~500>}] -> lot timers
+=    | Mia | lot.lose lot=box quantity=<1~3>
+=    | Mia | lot.split lot=box quantities=[<3~6>] -> lot resold
++1 s | Mia | lot.offer lot=resold to=<Ben~Moe> until=@9 d
+=    | <Ben~Moe> | lot.accept lot=resold quantity=<3~6>
+=    | Mia | <lot.quarantine lot=returned~lot.lose lot=returned quantity=2>
+
+# The former holders probe with transactions.
++1 s | Sue | lot.split lot=box quantities=[5] | REFUSED
+=    | Sue | lot.withdraw lot=powder | REFUSED
+=    | Sue | batch.declare version=board quantity=1 number=B-3 scrap=0 consumed=[{lot=powder quantity=100}] | REFUSED
+=    | Sue | shipment.despatch reference=S-2 receiver=Cy ssccs=[] until=@9 d items=[{lot lot=box quantity=5}] | REFUSED
+=    | Cy  | lot.release lot=returned | REFUSED
+=    | Cy  | lot.accept lot=returned quantity=3 | REFUSED
+=    | Max | lot.lose lot=box quantity=5 | REFUSED
++1 s | Ada | pay.transfer to=Max currency=EUR amount=1
