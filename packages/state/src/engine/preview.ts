@@ -15,6 +15,7 @@ import {
 } from "@touchmark/core";
 import { ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { isCustomNumber } from "../records/custom.ts";
+import { lotDepths } from "../records/materials.ts";
 import { type ParameterName, type ParameterValue, parameterOf, parameters } from "../records/parameters.ts";
 import {
   issuerMarks,
@@ -99,6 +100,7 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   const unread = [
     registry.timerSpace,
     unitEvents,
+    lotDepths,
     linkCounts,
     spreadQueues,
     spreadTurns,

@@ -23,6 +23,7 @@ import {
   subjectsOfSource,
 } from "../../records/recalls.ts";
 import { fundAccount } from "../payments/money.ts";
+import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
 import { isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
 import { advanceCopy, updatePending } from "./recall-copies.ts";
 import { recallOpened, recallWithdrawn } from "./recall-events.ts";
@@ -48,6 +49,8 @@ function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallS
     else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject);
     else releaseMark(ctx, recall, subject);
     followLater(ctx, recall, subject);
+    if (subject.kind === "lot" && ctx.require(recalls, recall).status === "OPEN")
+      showLotOnLabels(ctx, subject.id);
   }
 }
 
@@ -178,6 +181,7 @@ export function advanceMarks(
   task: Exclude<SpreadTask, { kind: "withdraw" }>,
   account: Id<"acct">,
 ): number {
+  if (task.kind === "labels") return advanceLabels(ctx, task.lot, task.left, account);
   if (task.kind === "copy") {
     advanceCopy(ctx, task, account);
     return 0;
