@@ -26,15 +26,14 @@ test("RC-13 a lot has a warning until the ledger has copied all recalls to it", 
   expect(kinds()).not.toContain("recallsPending");
 });
 
-test("RC-16 one issuer's recalls do not hide another issuer's from a product's page", () => {
+test("RC-16 one issuer's recalls do not hide another issuer's from a unit's warnings", () => {
   const fixture = new RecallFixture();
-  const source = { kind: "job", id: fixture.unit(fixture.liveUnit()).job } as const;
+  const unit = fixture.liveUnit();
+  const source = { kind: "units", ids: [unit] } as const;
   fixture.flood("Mia", source);
   const real = idToText("rcll", fixture.recall("Ada", source));
   const { view, now } = fixture.ledger;
-  const warnings = findWarnings(view, memberViewer(view, undefined, now), [
-    idToText("vers", fixture.version),
-  ]);
+  const warnings = findWarnings(view, memberViewer(view, undefined, now), [idToText("unit", unit)]);
   expect(warnings.map((it) => it.source)).toContain(real);
 });
 

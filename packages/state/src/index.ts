@@ -221,7 +221,7 @@ export {
 export { CHALLENGE_EVENTS, challengeHandle } from "./modules/unit-lifecycle/passports.ts";
 export { pageStart, piecePageKey, proveLabel, verifyLabel } from "./modules/unit-lifecycle/piece-pages.ts";
 export { marksOf } from "./modules/unit-lifecycle/recall-marks.ts";
-export { acknowledgementOfUnit } from "./modules/unit-lifecycle/recalls.ts";
+export { acknowledgementOfUnit, hasFailedInspection } from "./modules/unit-lifecycle/recalls.ts";
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
 export { secondsUnmetered } from "./modules/unit-lifecycle/usage.ts";
 export { isClaimable } from "./modules/unit-lifecycle/warranties.ts";

@@ -50,10 +50,10 @@ const warning = tuple({
     "certificateFailed",
     "certificateRevoked",
     "recallsPending",
-    "batchFailed",
+    "inspectionFailed",
     "transportBreach",
   ]),
-  /** The id of the recall or the certificate, or of the record whose recalls are pending. */
+  /** The id of the recall or the certificate, or else of the record itself. */
   source: idText(),
   /** The reason of the recall, or the code of the certificate's standard. */
   detail: recallReason,

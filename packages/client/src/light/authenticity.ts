@@ -366,7 +366,7 @@ class AuthenticityCheck {
     // Small parts rarely have seals of their own. The seals of the assembly vouch for them.
     this.hasUnsealedParts = unit.partProblems.includes("NO_SEAL");
     for (const code of unit.partProblems)
-      if (code !== "NO_SEAL") this.add(code, name, "In an installed part");
+      if (code !== "NO_SEAL" && code !== "INSPECTION_FAILED") this.add(code, name, "In an installed part");
     if (unit.isTest) this.add("TEST_UNIT", name);
     if (compromisedSeal !== undefined) {
       const code = compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED";

@@ -20,6 +20,8 @@ import {
   unitCertificates,
   unitDetails,
   versionCertificates,
+  hasFailedInspection,
+  type PublicUnit,
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 
@@ -35,7 +37,7 @@ const ISSUER_WARNINGS_MAX = 8;
 const KINDS = {
   recall: "recalled",
   block: "blocked",
-  failure: "batchFailed",
+  failure: "inspectionFailed",
   breach: "transportBreach",
 } as const;
 
@@ -112,6 +114,17 @@ function sourceFindings(state: StateView, viewer: Viewer, nearest: readonly Id<"
   return certificateFindings(state, [...distinct.values()].slice(0, SOURCE_FAILURES_MAX));
 }
 
+function inspectionFindings(state: StateView, unit: PublicUnit, source: string): readonly Finding[] {
+  if (!hasFailedInspection(state, unit)) return [];
+  return [
+    {
+      kind: "inspectionFailed",
+      source,
+      detail: "The unit, its batch or one of its parts failed an inspection",
+    },
+  ];
+}
+
 function findingsOf(state: StateView, viewer: Viewer, text: string): readonly Finding[] {
   const [version, lot, unit] = [idFromText("vers", text), idFromText("lot", text), idFromText("unit", text)];
   if (!isRejection(version))
@@ -137,6 +150,7 @@ function findingsOf(state: StateView, viewer: Viewer, text: string): readonly Fi
   return [
     ...pendingFindings(state, { kind: "unit", id: unit }, text),
     ...subjectsOfUnit(unit, record).flatMap((it) => recallFindings(state, it, unit)),
+    ...inspectionFindings(state, record, text),
     ...certificateFindings(state, [...record.findings, ...(state.get(unitCertificates, unit) ?? [])]),
     ...versionFindings(state, record.version),
     ...sourceFindings(state, viewer, job?.lots ?? []),

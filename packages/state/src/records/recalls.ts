@@ -54,7 +54,7 @@ export const markCause = choice(["recall", "block", "failure", "breach"]);
 export type MarkCause = ValueOf<typeof markCause>;
 
 /** RC-19: the ledger issues these notices in its own name, and does not list them. */
-export function isQualityCause(cause: MarkCause | undefined): cause is "failure" | "breach" {
+export function isQualityCause(cause: MarkCause): cause is "failure" | "breach" {
   return cause === "failure" || cause === "breach";
 }
 
@@ -80,7 +80,7 @@ const noticeSpace = keyspace("recalls", 220, recallId, recall, {
   ...recordParties<Id<"rcll">, Recall>("The issuer", (member, it) => isAmong(member, [it.issuer])),
   shared: {
     when: { public: "if it is a recall or a block", label: "" },
-    audience: (_, { value }) => (isQualityCause(value?.cause) ? "label" : "public"),
+    audience: (_, { value }) => (value === undefined || isQualityCause(value.cause) ? "label" : "public"),
   },
 });
 export const recalls = entity(noticeSpace, {
@@ -280,6 +280,24 @@ export const pendingCopies = keyspace(
   "blinded",
 );
 
+/** RC-13: the copies that wait for a pending input. In a queue, they would use a turn in every round. */
+export const waitingCopies = keyspace(
+  "waitingCopies",
+  728,
+  linkKey,
+  tuple({ sender: acct, task: spreadTask }),
+  "operator",
+  "blinded",
+);
+export const waitingCopyCounts = keyspace(
+  "waitingCopyCounts",
+  729,
+  recallSubject,
+  countSchema,
+  "operator",
+  "blinded",
+);
+
 /** The waiting tasks and the finished steps of a recall that is spreading. */
 const progress = tuple({ tasks: countSchema, steps: countSchema });
 export const spreadProgress = keyspace("spreadProgress", 708, recallId, progress, "operator", "blinded");
@@ -314,12 +332,16 @@ export const jobPeriods = keyspace("jobPeriods", 225, jobId, jobPeriod, JOB_READ
 /** RC-6: the number of marks that the recipient of a lot or a unit has seen. */
 export const recallAcknowledgement = trailing(countSchema);
 
+/** RC-9: whether the fund of a lot's recall also refunds products made from the lot, without an offer. */
+export const productCoverage = trailing(boolean);
+
 const recallFund = tuple({
   currency: currencyCode,
   perUnit: Amount.schema,
   /** Always holds a positive multiple of `perUnit`. */
   hold: idSchema("hold"),
   until: Nanos.schema,
+  includesProducts: productCoverage,
 });
 export type RecallFund = ValueOf<typeof recallFund>;
 export const recallFunds = keyspace("recallFunds", 226, recallId, recallFund, "public");
@@ -383,7 +405,7 @@ export function subjectsOfUnit(
 
 /** RC-6: the number that acknowledges a lot with these counts, if its recipient must give one. */
 export function acknowledgementOfLot(counts: MarkCounts | undefined): number | undefined {
-  return counts !== undefined && (counts.open > 0 || counts.isPending) ? counts.added : undefined;
+  return counts !== undefined && counts.open > 0 ? counts.added : undefined;
 }
 
 /** RC-14: why a job cannot use a lot with these counts, if it cannot. */
@@ -419,6 +441,8 @@ export const recallsManifest = {
     spreadTasks,
     spreadProgress,
     pendingCopies,
+    waitingCopies,
+    waitingCopyCounts,
     jobAcknowledgements,
     jobPeriods,
     recallFunds,

@@ -56,7 +56,7 @@ const unitFlag = choice(["none", "stolen", "lost"]);
 /** U-24: what an assembly records about its parts, named like the reasons of an authenticity result. */
 export const PART_PROBLEMS = [
   ...["SEAL_SUSPECT", "SEAL_RETIRED_SUSPECT", "SEAL_TAMPERED", "FLAGGED_STOLEN", "FLAGGED_LOST"],
-  ...["SEAL_NOT_ACTIVATED", "SEAL_SUSPENDED", "SEAL_REMOVED", "NO_SEAL"],
+  ...["SEAL_NOT_ACTIVATED", "SEAL_SUSPENDED", "SEAL_REMOVED", "NO_SEAL", "INSPECTION_FAILED"],
 ] as const;
 export type PartProblem = (typeof PART_PROBLEMS)[number];
 const partProblems = list(choice(PART_PROBLEMS), 0, PART_PROBLEMS.length);
@@ -92,8 +92,11 @@ const publicFields = {
   status: choice(["MADE", "LIVE", "INSTALLED", "RETIRED", "SCRAPPED"]),
 } as const;
 
+/** U-4: set from a rework until the unit passes or gets a concession. */
+const reworkField = { isReworked: trailing(boolean) } as const;
+
 /** U-21: the restricted passport, which anyone with the unit's id may read. */
-const publicUnit = tuple(publicFields);
+const publicUnit = tuple({ ...publicFields, ...reworkField });
 export type PublicUnit = ValueOf<typeof publicUnit>;
 export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "label");
 
@@ -156,6 +159,7 @@ const unit = tuple({
   contract: trailing(idSchema("ctrt")),
   /** SH-1: set while the unit is in a shipment. */
   isInTransit: trailing(boolean),
+  ...reworkField,
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

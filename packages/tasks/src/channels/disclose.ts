@@ -98,7 +98,9 @@ export function disclosureSummary({ evidence, verified }: PreparedDisclosure, au
       ...resultNotes(report),
       "This is revealed:",
       ...sections.map(({ title, rows }) => `- ${title}. ${rows.map(rowText).join(". ")}.`),
-      ...otherRecalls.map((it) => `- A block, or a recall that is being withdrawn. Reason: ${it.reason}.`),
+      ...otherRecalls.map(
+        (it) => `- A block, a quality warning, or a recall that is being withdrawn. Reason: ${it.reason}.`,
+      ),
       ...(kinds.length === 0 ? [] : [`- The kind and time of each event: ${kinds.join(", ")}.`]),
       "- The ids that these records refer to, such as a job, a machine, a design, lots and parts.",
       "- The channel's member list, and the participant records of certifiers and of named non-members.",

@@ -79,6 +79,9 @@ export async function unitWarnings(client: TaskClient, id: Id<"unit">): Promise<
     ...(usage
       ? []
       : [`The passport of ${unit.serial} is restricted. Ask its owner whether it is serviceable.`]),
+    ...reasons
+      .filter((it) => it.result === "blocked material" || it.result === "quality warning")
+      .map((it) => it.message),
     ...(usage?.faults ?? []).map(
       (it) => `${unit.serial} is not serviceable: ${FAULT_TEXT[it].toLowerCase()}.`,
     ),

@@ -112,8 +112,8 @@ export async function acknowledgeReceivedLots(
   );
   for (const [at, lot] of accepted.entries()) {
     const code = refusalOfMarks(counts[at], undefined);
-    // The ledger refuses a blocked lot with or without an acknowledgement.
-    if (isAcknowledged || code === undefined || code === "LOT_BLOCKED") continue;
+    // The ledger refuses a blocked or pending lot with or without an acknowledgement.
+    if (isAcknowledged || code !== "LOT_RECALLED") continue;
     throw new InputError(
       await describe(client, { lot, code }),
       "Reject these goods, or repeat the request and acknowledge the warnings.",

@@ -20,6 +20,7 @@ import {
   type Shipment,
   shipmentParties,
   shipments,
+  BREACH_REPORT_PERIOD,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
@@ -42,11 +43,14 @@ import {
 } from "./shipment-page.ts";
 import { parseSscc, ssccIn } from "./sscc.ts";
 
-function shipmentField(where: (shipment: Shipment, viewer: Viewer) => boolean) {
+function shipmentField(
+  where: (shipment: Shipment, viewer: Viewer) => boolean,
+  { mayHaveEnded = false } = {},
+) {
   return field
     .record(shipments, {
       hint: "The shipment's reference or id, or the SSCC of one of its pallets",
-      where: (it, viewer) => isUnderway(it) && where(it, viewer),
+      where: (it, viewer) => (mayHaveEnded || isUnderway(it)) && where(it, viewer),
       find: (text, { client }, fits) =>
         isSscc(ssccIn(text) ?? "")
           ? findShipmentByScan(client, text)
@@ -100,13 +104,19 @@ export const reportBreach = task({
   examples: ["DN-2 reading.json --as mia"],
   input: {
     shipment: shipmentField(
-      (it, { isMe }) => it.logger !== undefined && it.breach === undefined && shipmentParties(it).some(isMe),
+      (it, { isMe, now }) =>
+        it.logger !== undefined &&
+        it.breach === undefined &&
+        now - (it.endedAt ?? now) <= BREACH_REPORT_PERIOD &&
+        shipmentParties(it).some(isMe),
+      { mayHaveEnded: true },
     ),
     reading: field.textFile("Reading", "The JSON file from the logger", parseReading).positional(),
   },
   execute: (_, { shipment, reading }, run) =>
     run.submitOnly(() => op("shipment.reportBreach", { ...reading, shipment })),
-  report: ({ shown }) => `${shown.shipment} is in quarantine. The receiver decides whether to accept it.`,
+  report: ({ shown }) =>
+    `The goods of ${shown.shipment} now have a warning, which each receiver must acknowledge.`,
 });
 
 const RECEIPT_FIELDS = {

@@ -1,5 +1,6 @@
 /** What a recall means for the holder of a unit: acknowledging it, and getting a remedy. */
 
+import { namedUnits } from "../records/production-names.ts";
 import { InputError, op, type Suggestion } from "@touchmark/client";
 import { isUnrepaired, type UnitRecall, verifyAuthenticity } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
@@ -12,6 +13,7 @@ import {
   recalls,
   remedyOffers,
   units,
+  hasFailedInspection,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
@@ -39,13 +41,17 @@ export async function acknowledgementFor(
   retry: Suggestion,
 ): Promise<number | undefined> {
   // The number is read first, so that it covers no recall that the user is not shown.
-  const marks = await withProvenState(client, (state) => acknowledgementOfUnit(state, unit));
-  const { recalls: found, reasons, checked, unitRecord } = await verifyAuthenticity(client.light, { unit });
-  const serial = unitRecord?.serial ?? shortId("unit", unit);
+  const record = await client.require(namedUnits, unit);
+  const { marks, hasFailed } = await withProvenState(client, (state) => ({
+    marks: acknowledgementOfUnit(state, unit, record),
+    hasFailed: hasFailedInspection(state, record),
+  }));
+  const { recalls: found, reasons, checked } = await verifyAuthenticity(client.light, { unit });
+  const { serial } = record;
   const recalled = found.filter(isUnrepaired).map((it) => `${it.serial}: ${it.record.reason}`);
   const others = reasons.filter((it) => it.result === "blocked material" || it.result === "quality warning");
   const notes = [...recalled, ...new Set(others.map((it) => it.message))];
-  if (unitRecord?.quality === "FAIL") notes.push(`${serial} failed its inspection.`);
+  if (hasFailed) notes.push(`${serial}, its batch or one of its parts failed an inspection.`);
   // The ledger can still ask for an acknowledgement after every recall was withdrawn.
   if (notes.length === 0 && (marks === undefined || checked.length > 0)) return marks;
   if (!acknowledgeWarnings)
@@ -86,7 +92,7 @@ export const offerRemedy = task({
     }).optional(),
     refund: field.flag(
       "Refund",
-      "Offers a refund, and adds its amount to the fund. Only a unit made after the recall or from a recycled unit needs an offer",
+      "Offers a refund, and adds its amount to the fund. Use it for a unit that the fund does not cover",
     ),
     expires: field.deadline("Expires", "How long the owner has to accept").default("90d"),
   },

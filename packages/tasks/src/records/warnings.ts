@@ -9,7 +9,7 @@ import type { TaskClient } from "../runtime/client.ts";
 export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   recalled: "Recalled",
   blocked: "Blocked material",
-  batchFailed: "Failed inspection",
+  inspectionFailed: "Failed inspection",
   transportBreach: "Transport breach",
   unitsRecalled: "Some units recalled",
   certificateFailed: "Failed certification",
@@ -49,7 +49,7 @@ export async function warningLines(api: Api, ids: readonly string[]): Promise<re
 const MARK_KINDS: readonly Warning["kind"][] = [
   "recalled",
   "blocked",
-  "batchFailed",
+  "inspectionFailed",
   "transportBreach",
   "recallsPending",
 ];

@@ -86,7 +86,7 @@ const EVENT_TITLES: Readonly<Record<string, string>> = {
   "purchase.created": "Purchase order placed",
   "purchase.proposed": "Change proposed",
   "purchase.received": "Goods received",
-  "recall.marked": "Affected by a recall",
+  "recall.marked": "Affected by a recall or a warning",
   "rfq.committed": "Sealed bid placed",
   "rfq.quoted": "Bid placed",
   "seal.bound": "Seal attached",

@@ -168,7 +168,7 @@ function LotChoice({ material: { class: name, unit, min, max }, lots, isChosen, 
         .filter((it) => it.record.class === name)
         .map((lot) => (
           <Checkbox
-            label={`${quantityText(freeIn(lot), unit)} ${lot.isRecalled ? "recalled or blocked" : "in stock"}`}
+            label={`${quantityText(freeIn(lot), unit)} ${lot.isRecalled ? "with a warning" : "in stock"}`}
             hint={shortId("lot", lot.id)}
             value={isChosen(lot)}
             onChange={(value) => onChange(lot.id, value)}

@@ -18,7 +18,7 @@ export function MarkMade({ view: { id, order } }: { readonly view: PurchaseView 
       {(stock) => {
         const lots = stock.map(({ id: lot, record, isRecalled }) => ({
           value: idToText("lot", lot),
-          label: `${shortId("lot", lot)}: ${quantityText(record.left, record.unit)} of ${record.class}${isRecalled ? ", recalled or blocked" : ""}`,
+          label: `${shortId("lot", lot)}: ${quantityText(record.left, record.unit)} of ${record.class}${isRecalled ? ", with a warning" : ""}`,
           isRecalled,
         }));
         const value = choice ?? lots.find((it) => !it.isRecalled)?.value ?? "";

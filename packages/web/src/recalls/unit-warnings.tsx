@@ -1,5 +1,6 @@
 /** The warnings of a unit in the workspace, and the remedies that its owner can accept. */
 
+import { type Unit } from "@touchmark/state";
 import {
   type Authenticity,
   isUnrepaired,
@@ -24,11 +25,16 @@ export function useAuthenticity(unit: Id<"unit">, seq: number) {
 }
 
 /** RC-6: whether a new owner must acknowledge something. */
-export function hasWarnings({ reasons, unitRecord }: Authenticity): boolean {
+export function hasWarnings({ reasons }: Authenticity, unit: Unit): boolean {
   const isMarked = reasons.some((it) =>
     ["recalled", "blocked material", "quality warning"].includes(it.result),
   );
-  return isMarked || unitRecord?.quality === "FAIL";
+  return (
+    isMarked ||
+    unit.quality === "FAIL" ||
+    unit.isReworked === true ||
+    unit.partProblems.includes("INSPECTION_FAILED")
+  );
 }
 
 interface WarningProps {

@@ -64,7 +64,11 @@ export function WarningNotices({ of }: WarningProps) {
       {valueOfLoad(useWarnings(of))?.map(({ kind, detail, source }) => (
         <Notice key={source} tone={toneOf(kind)} title={WARNING_LABELS[kind]}>
           <bdi>{detail}</bdi>{" "}
-          {source.startsWith("rcll1") && <a href={`/recalls/${source}`}>See the recall</a>}
+          {source.startsWith("rcll1") && (
+            <a href={`/recalls/${source}`}>
+              {kind === "recalled" || kind === "unitsRecalled" ? "See the recall" : "See the notice"}
+            </a>
+          )}
           {source.startsWith("cert1") && <a href={`/records/${source}`}>See the certificate</a>}
         </Notice>
       ))}

@@ -99,7 +99,7 @@ function scopeText({ root }: SupplyChain, sources: readonly ChainNode[]): string
 }
 
 function recallsOf({ record }: ChainNode) {
-  return record?.warnings.filter((it) => it.source.startsWith("rcll1")) ?? [];
+  return record?.warnings.filter((it) => it.kind === "recalled" || it.kind === "blocked") ?? [];
 }
 
 export function Recall({ chain, impact: { affected, sources, products, resold }, fixed, onDone }: StepProps) {

@@ -111,7 +111,7 @@ export function HeldUnit({ unit, seals, me }: UnitProps & { readonly seals: read
         seals={seals}
         unit={unit}
         me={me}
-        hasWarnings={authenticity !== undefined && hasWarnings(authenticity)}
+        hasWarnings={authenticity !== undefined && hasWarnings(authenticity, record)}
       />
       <LaterLifeActions unit={unit} me={me} />
     </>

@@ -3,6 +3,7 @@
  * and transfers.
  */
 
+import { countsOf } from "../unit-lifecycle/recall-marks.ts";
 import {
   bytesToKey,
   compareBytes,
@@ -180,15 +181,16 @@ export const withdraw = operation({
   fields: { lot: lotId },
   who: "The participant that registered the lot",
   description:
-    "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no failed certificate. A batch cannot be withdrawn. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
+    "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no recall or failed certificate. A batch cannot be withdrawn. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
   codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
   events: [lotWithdrawn, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id }) {
     const lot = requireOpenLot(ctx, id);
     check(lot.reserved === 0, "LOT_RESERVED");
-    // A lot that failed a test cannot be withdrawn, or the owner could register it again with a clean record.
+    // A lot that is recalled or failed a test cannot be withdrawn, or the owner could register it again with a clean record.
     const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
+    check(countsOf(ctx, { kind: "lot", id }).open === 0, "LOT_ALREADY_USED");
     check(isOriginal && lot.batch === undefined && lot.left === lot.registered, "LOT_ALREADY_USED");
     const age = durationBetween(lot.registeredAt, ctx.now);
     check(age <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");

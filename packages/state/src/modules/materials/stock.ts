@@ -253,7 +253,8 @@ export function requireAcceptable(
     lot: id,
     reason: "a blocked lot must be rejected",
   });
-  check(!isFailurePending(ctx, id, lot), "RECALLS_PENDING", { lot: id });
+  // A mark that has yet to arrive could be a block.
+  check(!counts.isPending && !isFailurePending(ctx, id, lot), "RECALLS_PENDING", { lot: id });
   const marks = acknowledgementOfLot(counts);
   if (marks !== undefined) check(acknowledged === marks, "WARNING_UNACKNOWLEDGED", { lot: id, marks });
 }

@@ -46,6 +46,7 @@ import {
   toSsccBlocks,
   tradeReference,
   usedSsccs,
+  BREACH_REPORT_PERIOD,
 } from "../../records/purchasing.ts";
 import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
@@ -282,14 +283,17 @@ export const reportBreach = operation({
   fields: { ...readingFields, signature: binary(SIGNATURE_BYTES) },
   who: "The sender, the receiver or a carrier",
   description:
-    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them.",
+    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them. Allowed until 7 days after the shipment ends.",
   codes: ["READING_UNSIGNED", "NOT_A_BREACH"],
   events: [breached, markAdded],
   alwaysAllowed: true,
   objects,
   run(ctx, reading) {
     const { shipment: id, measure, value, at, signature } = reading;
-    const shipment = requireShipment(ctx, id);
+    const shipment = ctx.require(shipments, id);
+    const { despatchedAt, endedAt, status } = shipment;
+    requireActing(ctx, ...shipmentParties(shipment));
+    check(endedAt === undefined || ctx.now - endedAt <= BREACH_REPORT_PERIOD, "DEADLINE_PASSED");
     check(shipment.breach === undefined, "WRONG_STATUS", { reason: "a breach is already on record" });
     const { key, limits } =
       shipment.logger ?? refuse("NOT_A_BREACH", { reason: "the shipment has no logger" });
@@ -299,10 +303,10 @@ export const reportBreach = operation({
       "READING_UNSIGNED",
     );
     const isOutside = limits.some((it) => it.measure === measure && (value < it.min || value > it.max));
-    check(isOutside && at >= shipment.despatchedAt, "NOT_A_BREACH");
+    check(isOutside && at >= despatchedAt && at <= (endedAt ?? at), "NOT_A_BREACH");
     requireWithin(ctx, at, "skew");
     const breach = { measure, value, at };
-    ctx.put(shipments, id, { ...shipment, breach, status: "QUARANTINED" });
+    ctx.put(shipments, id, { ...shipment, breach, status: endedAt === undefined ? "QUARANTINED" : status });
     ctx.emit(breached, { ...eventOf(id, shipment), ...breach });
     openQualityNotice(
       ctx,

@@ -21,7 +21,7 @@ interface Origin {
   readonly version?: Id<"vers">;
 }
 
-export function designOwnerOf(ctx: Context, version: Id<"vers">): Id<"acct"> {
+function designOwnerOf(ctx: Context, version: Id<"vers">): Id<"acct"> {
   return ctx.require(designs, ctx.require(designVersions, version).design).owner;
 }
 
@@ -127,4 +127,11 @@ export function requireRecallAuthority(
 export function productOf(ctx: Context, subjects: readonly RecallSubject[]): Id<"vers"> | undefined {
   const versions = subjects.map((it) => (it.kind === "version" ? it.id : originOf(ctx, it).version));
   return versions.every((it) => isSameId(it, versions[0])) ? versions[0] : undefined;
+}
+
+/** RC-16: anyone can make one unit of an open design, and that must not let it write on the product's page. */
+export function speaksForProduct(ctx: Context, id: Id<"vers">): boolean {
+  const producer = designOwnerOf(ctx, id);
+  const consent = { subject: { kind: "version", id }, producer, certifier: ctx.acting } as const;
+  return equalBytes(producer, ctx.acting) || ctx.get(recallConsents, consent) !== undefined;
 }

@@ -1,6 +1,6 @@
 /** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
 
-import { bytesToKey, digestSchema, equalBytes, type Id, list, optional } from "@touchmark/core";
+import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -35,7 +35,7 @@ import {
 import { applyRecall } from "../unit-lifecycle/recall-marks.ts";
 import { addTask, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "../unit-lifecycle/recall-queue.ts";
 import { advanceMarks, endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
-import { acceptCertificate, designOwnerOf, productOf, requireRecallAuthority } from "./authority.ts";
+import { acceptCertificate, productOf, requireRecallAuthority, speaksForProduct } from "./authority.ts";
 import { assignMarket, registerCode, useCode } from "./codes.ts";
 import { fund, fundEnds, fundReturned, requireOpenRecall, returnFund } from "./fund.ts";
 import { acceptRemedy, offerRemedy } from "./remedies.ts";
@@ -69,9 +69,7 @@ const open = operation({
     const product = isEmpty ? undefined : productOf(ctx, subjects);
     const version = product && isListed(ctx.require(designVersions, product)) ? product : undefined;
     const recall = openRecall(ctx, source, { as, cause: "recall", version, reason, notice });
-    // RC-16: on the page of a private design, a maker's recall would reveal who supplies the design's owner.
-    if (product && (version || as === "certifier" || equalBytes(designOwnerOf(ctx, product), ctx.acting)))
-      applyRecall(ctx, recall, { kind: "product", id: product });
+    if (product && speaksForProduct(ctx, product)) applyRecall(ctx, recall, { kind: "product", id: product });
     if (source.kind === "units")
       for (const unit of source.ids) emitUnitEvent(ctx, unitRecalled, { unit, recall });
   },
@@ -122,8 +120,7 @@ function advance(ctx: Context, task: SpreadTask, account: Id<"acct">): number {
   const index = task.left - 1;
   const id = ctx.require(issuedRecalls, { issuer: task.issuer, index });
   const { status, cause } = ctx.require(recalls, id);
-  // A breach marks only goods that its originator owned, so it cannot be an attack on other holders.
-  if (status === "OPEN" && (cause === "recall" || cause === "failure")) withdrawRecall(ctx, id, undefined);
+  if (status === "OPEN" && cause !== "block") withdrawRecall(ctx, id, undefined);
   return index;
 }
 

@@ -28,7 +28,7 @@ import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { MARK_EVENTS, refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
 import { updateUnitMark } from "../unit-lifecycle/recall-marks.ts";
-import { hasReachedUnit, isAffected } from "../unit-lifecycle/recalls.ts";
+import { acknowledgementOfUnit, hasReachedUnit } from "../unit-lifecycle/recalls.ts";
 import {
   holdersOf,
   isEndOfLife,
@@ -62,7 +62,7 @@ function requireReplacement(ctx: Context, id: Id<"unit">, { issuer }: Recall): U
   check(equalBytes(holdersOf(ctx, unit).owner, issuer), "NOT_YOURS");
   requireSellable(unit);
   check(unit.offer === undefined, "WRONG_STATUS", { reason: "the replacement is on offer" });
-  check(!isAffected(ctx, id), "REPLACEMENT_RECALLED");
+  check(acknowledgementOfUnit(ctx, id) === undefined, "REPLACEMENT_RECALLED");
   return unit;
 }
 
@@ -104,9 +104,11 @@ export const offerRemedy = operation({
 });
 
 /** A merge with one recalled piece marks every other piece in the new lot. */
-function isOfLot(ctx: Context, id: Id<"unit">, unit: Unit, lot: Id<"lot">): boolean {
+function isOfLot(ctx: Context, { recall, unit: id }: RemedyKey, unit: Unit, lot: Id<"lot">): boolean {
   const { version, batch } = ctx.require(lots, lot);
-  if (unit.batch === undefined || !isSameId(version, unit.version)) return true;
+  // A buyer decides how many products it makes from one gram, so only the issuer can accept that risk.
+  if (unit.batch === undefined || !isSameId(version, unit.version))
+    return ctx.get(recallFunds, recall)?.includesProducts === true;
   return (
     isSameId(batch, unit.batch) &&
     hasPosition(ctx.require(initialPositions, lot), ctx.require(unitPositions, id))
@@ -116,15 +118,15 @@ function isOfLot(ctx: Context, id: Id<"unit">, unit: Unit, lot: Id<"lot">): bool
 /** Anyone who recycles one recalled unit can make many others from it, and the recall reaches those too. */
 function isOfSource(
   ctx: Context,
-  id: Id<"unit">,
+  key: RemedyKey,
   unit: Unit,
   { as, issuer }: Recall,
   source: RecallSource,
 ): boolean {
-  if (source.kind === "lot") return isOfLot(ctx, id, unit, source.id);
+  if (source.kind === "lot") return isOfLot(ctx, key, unit, source.id);
   if (source.kind === "machine") return as === "certifier" || equalBytes(unit.maker, issuer);
   const recalled = subjectsOfSource(source).map((it) => it.id);
-  return [id, unit.job, unit.version].some((it) => includesId(recalled, it));
+  return [key.unit, unit.job, unit.version].some((it) => includesId(recalled, it));
 }
 
 /**
@@ -135,7 +137,7 @@ function isRefundable(ctx: Context, key: RemedyKey, unit: Unit, recall: Recall):
   const period = ctx.get(jobPeriods, unit.job);
   const source = ctx.require(recallSources, key.recall);
   const isOlder = period === undefined || period.to < recall.openedAt;
-  return unit.royalty === "PAID" && isOlder && isOfSource(ctx, key.unit, unit, recall, source);
+  return unit.royalty === "PAID" && isOlder && isOfSource(ctx, key, unit, recall, source);
 }
 
 function isOffered(ctx: Context, key: RemedyKey, remedy: Remedy): boolean {

@@ -64,6 +64,7 @@ type Change = Partial<Omit<Unit, "head" | "seq">>;
 export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   const before = ctx.require(units, id);
   const after = { ...before, ...change };
+  if (after.isReworked && after.quality !== "NONE") after.isReworked = undefined;
   if ("children" in change)
     after.partProblems = PART_PROBLEMS.filter((it) =>
       after.children.some(({ problems }) => problems.includes(it)),
@@ -75,7 +76,7 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   if ("quality" in change && after.parent !== undefined) compareWithBill(ctx, after.parent);
   if (hasOtherParts || (after.children.length > 0 && ("flag" in change || "parent" in change)))
     publishAssembly(ctx, id);
-  if ("flag" in change || "children" in change) reportProblems(ctx, id);
+  if ("flag" in change || "children" in change || "quality" in change) reportProblems(ctx, id);
 }
 
 /** Replaces the unit's parts. U-25: its record gets only the ids of those that are shown. */

@@ -10,6 +10,8 @@ import {
   recallMarks,
   recalls,
   type SpreadTask,
+  waitingCopies,
+  waitingCopyCounts,
 } from "../../records/recalls.ts";
 import { installedParts, units } from "../../records/units.ts";
 import { markAdded } from "./recall-events.ts";
@@ -21,6 +23,24 @@ const COPY_COST_MAX = 500;
 
 type Copy = Extract<SpreadTask, { kind: "copy" }>;
 
+function waitForInput(ctx: Context, task: Copy, sender: Id<"acct">): void {
+  const index = ctx.get(waitingCopyCounts, task.from) ?? 0;
+  ctx.put(waitingCopies, { from: task.from, index }, { sender, task });
+  ctx.put(waitingCopyCounts, task.from, index + 1);
+}
+
+/** Queues one of the copies that wait for this input. That copy's turn queues the next. */
+function resumeCopy(ctx: Context, from: RecallSubject): void {
+  const count = ctx.get(waitingCopyCounts, from);
+  if (count === undefined) return;
+  const key = { from, index: count - 1 };
+  const { sender, task } = ctx.require(waitingCopies, key);
+  ctx.remove(waitingCopies, key);
+  if (count > 1) ctx.put(waitingCopyCounts, from, count - 1);
+  else ctx.remove(waitingCopyCounts, from);
+  addTask(ctx, sender, task);
+}
+
 /** Recomputes `isPending` of the subject and of the assemblies above it. */
 export function updatePending(ctx: Context, subject: RecallSubject): void {
   const unit = subject.kind === "unit" ? ctx.require(units, subject.id) : undefined;
@@ -31,6 +51,7 @@ export function updatePending(ctx: Context, subject: RecallSubject): void {
   const counts = countsOf(ctx, subject);
   if (counts.isPending === isPending) return;
   ctx.put(recallCounts, subject, { ...counts, isPending });
+  if (!isPending) resumeCopy(ctx, subject);
   if (unit?.parent !== undefined) updatePending(ctx, { kind: "unit", id: unit.parent });
 }
 
@@ -85,7 +106,8 @@ function copyStep(ctx: Context, copy: Copy, index: number, sender: Id<"acct">): 
 
 /** Takes one turn. An unfinished copy moves to the end of the queue, so that the sender's own recalls can pass it. */
 export function advanceCopy(ctx: Context, copy: Copy, sender: Id<"acct">): void {
-  if (mustWait(ctx, copy)) return addTask(ctx, sender, copy);
+  if (mustWait(ctx, copy)) return waitForInput(ctx, copy, sender);
+  resumeCopy(ctx, copy.from);
   const end = copy.left ?? countsOf(ctx, copy.from).open;
   const left = Math.max(0, end - TURN_STEPS_MAX);
   for (let index = end - 1; index >= left; index--) copyStep(ctx, copy, index, sender);

@@ -4,7 +4,14 @@ import { event } from "../../engine/module.ts";
 import { versionId } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { markCause, recallId, recallReason, recallSubject, remedyKind } from "../../records/recalls.ts";
+import {
+  markCause,
+  recallId,
+  recallReason,
+  recallSubject,
+  remedyKind,
+  recalls,
+} from "../../records/recalls.ts";
 import { unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { passportEvent } from "./passport-event.ts";
@@ -20,7 +27,7 @@ export const recallWithdrawn = event(
   "recall.withdrawn",
   1302,
   { recall: recallId, by: optional(acct) },
-  "public",
+  readersOf(recalls, "recall"),
 );
 
 /** The subject is a lot, a job or a unit. A job's owner is its maker, and only a unit has a custodian. */

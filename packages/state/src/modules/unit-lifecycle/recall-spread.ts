@@ -1,5 +1,6 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
+import { batches } from "../../records/materials.ts";
 import { DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
 import { budgetLevel, budgetOf } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
@@ -21,6 +22,7 @@ import {
   type SpreadTask,
   spreadProgress,
   subjectsOfSource,
+  isQualityCause,
 } from "../../records/recalls.ts";
 import { fundAccount } from "../payments/money.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
@@ -131,8 +133,19 @@ export function openRecall(
 export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | undefined): void {
   ctx.put(recalls, recall, { ...ctx.require(recalls, recall), status: "WITHDRAWN" });
   ctx.emit(recallWithdrawn, { recall, by });
-  const source = ctx.get(recallSources, recall);
-  spreadFrom(ctx, recall, source ? subjectsOfSource(source) : ctx.require(qualitySources, recall).subjects);
+  if (!isQualityCause(ctx.require(recalls, recall).cause))
+    return spreadFrom(ctx, recall, subjectsOfSource(ctx.require(recallSources, recall)));
+  // A preview cannot read the source.
+  const subjects = ctx.get(qualitySources, recall)?.subjects ?? [];
+  spreadFrom(ctx, recall, subjects);
+  if (subjects[0]?.kind === "lot") clearVerdict(ctx, recall, subjects[0].id);
+}
+
+/** RC-19: without its marks, a failed batch could be sold with no warning although no job can use it. */
+function clearVerdict(ctx: Context, failure: Id<"rcll">, id: Id<"lot">): void {
+  const batch = ctx.get(batches, id);
+  if (batch?.failure !== undefined && equalBytes(batch.failure, failure))
+    ctx.put(batches, id, { ...batch, verdict: "NONE", failure: undefined });
 }
 
 function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): boolean {

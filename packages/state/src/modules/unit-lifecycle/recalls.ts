@@ -1,4 +1,5 @@
 /** What marks mean when a record is created, used, sold or installed. See docs/spec/modules/recalls.md. */
+import { batches } from "../../records/materials.ts";
 import type { Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -14,7 +15,7 @@ import {
   subjectsOfUnit,
   VERSION_MARKS_MAX,
 } from "../../records/recalls.ts";
-import { units } from "../../records/units.ts";
+import { units, type PublicUnit } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
 import { copyMarks, updatePending } from "./recall-copies.ts";
@@ -22,19 +23,25 @@ import { recallAcknowledged } from "./recall-events.ts";
 import { applyRecall, countsOf, isRepaired, markOf, marksOf, updateUnitMark } from "./recall-marks.ts";
 import { recheckAssemblyLater } from "./recall-queue.ts";
 
-function subjectsOf(state: StateView, id: Id<"unit">): readonly RecallSubject[] {
-  const unit = state.get(units, id);
+/** A client passes the unit's passport, because the receiver of a shipment cannot read its full record. */
+type KnownUnit = PublicUnit | undefined;
+
+function subjectsOf(id: Id<"unit">, unit: KnownUnit): readonly RecallSubject[] {
   return unit === undefined ? [] : subjectsOfUnit(id, unit);
 }
 
 /** Whether the recall has marked the unit itself or its version. */
 export function hasReachedUnit(state: StateView, recall: Id<"rcll">, unit: Id<"unit">): boolean {
-  return subjectsOf(state, unit).some((it) => markOf(state, recall, it)?.isInPart === false);
+  return subjectsOf(unit, state.get(units, unit)).some((it) => markOf(state, recall, it)?.isInPart === false);
 }
 
 /** RC-4: whether an open recall applies to the unit or to one of its parts. */
-export function isAffected(state: StateView, id: Id<"unit">): boolean {
-  return subjectsOf(state, id).some((subject) => {
+export function isAffected(
+  state: StateView,
+  id: Id<"unit">,
+  unit: KnownUnit = state.get(units, id),
+): boolean {
+  return subjectsOf(id, unit).some((subject) => {
     const { open, isPending } = countsOf(state, subject);
     // Assuming the worst costs only an acknowledgement, and keeps a flood of marks from hiding an open recall.
     if (isPending || open > INHERITED_MARKS_MAX) return true;
@@ -42,14 +49,27 @@ export function isAffected(state: StateView, id: Id<"unit">): boolean {
   });
 }
 
+/** U-4: whether the unit, its batch or one of its parts has failed an inspection, and has not passed one since. */
+export function hasFailedInspection(state: StateView, unit: KnownUnit): boolean {
+  if (unit === undefined) return false;
+  if (unit.quality === "FAIL" || unit.isReworked || unit.partProblems.includes("INSPECTION_FAILED"))
+    return true;
+  // The mark of the batch's failure may not have arrived yet.
+  return unit.batch !== undefined && state.get(batches, unit.batch)?.verdict === "FAIL";
+}
+
 /**
  * RC-6: the number that acknowledges a unit's warnings, if it has any. It counts the marks that the unit and its
- * version have ever had, and the unit's own failed inspection.
+ * version have ever had, and one for a failed inspection.
  */
-export function acknowledgementOfUnit(state: StateView, id: Id<"unit">): number | undefined {
-  const hasFailed = state.get(units, id)?.quality === "FAIL";
-  if (!hasFailed && !isAffected(state, id)) return undefined;
-  return subjectsOf(state, id).reduce((sum, it) => sum + countsOf(state, it).added, Number(hasFailed));
+export function acknowledgementOfUnit(
+  state: StateView,
+  id: Id<"unit">,
+  unit: KnownUnit = state.get(units, id),
+): number | undefined {
+  const hasFailed = hasFailedInspection(state, unit);
+  if (!hasFailed && !isAffected(state, id, unit)) return undefined;
+  return subjectsOf(id, unit).reduce((sum, it) => sum + countsOf(state, it).added, Number(hasFailed));
 }
 
 /**

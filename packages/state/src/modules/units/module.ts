@@ -385,7 +385,7 @@ const rework = operation({
     // Otherwise a maker could clear the FAIL of a unit that is with the buyer and get paid for it.
     check(!isInDelivery(ctx, unit.order), "WRONG_STATUS", { reason: "the unit is being delivered" });
     requireNotInTransit(unit);
-    changeUnit(ctx, id, { quality: "NONE", concession: undefined });
+    changeUnit(ctx, id, { quality: "NONE", concession: undefined, isReworked: true });
     emitUnitEvent(ctx, reworked, { unit: id, by, digest });
   },
 });

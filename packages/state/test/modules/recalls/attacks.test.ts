@@ -2,7 +2,7 @@
 import { DAY, type Id, Nanos } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
-import { recalls } from "../../../src/records/recalls.ts";
+import { recalls, spreadQueues } from "../../../src/records/recalls.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, REASON } from "../certification/world.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";
@@ -199,9 +199,8 @@ test("RC-18 repairs do not clear a unit while a recall waits at its job", () => 
   expect(it.isAffected(unit)).toBe(true);
 });
 
-test("RC-16 the recall of a job without output is not on the product's page", () => {
-  const recall = it.recall("Mia", { kind: "job", id: it.running() });
-  expect(it.isMarked(recall, { kind: "product", id: it.version })).toBe(false);
+test("RC-16 a maker's recall of one unit of an open design is not on the product's page", () => {
+  expect(it.isMarked(it.recalled().recall, { kind: "product", id: it.version })).toBe(false);
 });
 
 test("RC-17 a certifier cannot recall a job that started after the machine's certificate expired", () => {
@@ -222,4 +221,40 @@ test("RC-17 a certifier cannot recall a job that started after the machine's cer
   );
   it.spread();
   expect([early, late].map(({ unit }) => it.isAffected(unit))).toEqual([true, false]);
+});
+
+test("RC-9 a product made from a recalled lot gets no refund until the issuer includes products", () => {
+  const lot = it.giveLot("Mia", 100);
+  const key = { unit: it.madeFrom(lot).unit, recall: it.recall("Sue", ofLot(lot)) };
+  it.mustSend("Mia", {
+    kind: "pay.transfer",
+    to: it.ledger.id("Sue"),
+    currency: "EUR",
+    amount: 2 * REFUND.amount,
+  });
+  const codes = [false, true].map((includesProducts) => {
+    it.mustSend("Sue", it.fundOp(key.recall, { units: 1, includesProducts }));
+    return it.trySend("Mia", it.acceptRemedyOp(key, REFUND));
+  });
+  expect(codes).toEqual(["REMEDY_NOT_OFFERED", "ok"]);
+});
+
+test("B-1 a recalled lot cannot be withdrawn and registered again", () => {
+  const lot = it.register(10);
+  it.recall("Sue", ofLot(lot));
+  expect(it.trySend("Sue", { kind: "lot.withdraw", lot })).toBe("LOT_ALREADY_USED");
+});
+
+test("RC-13 a chain of pending lots takes a fixed number of turns for each lot", () => {
+  const length = 20;
+  let { lot } = it.certifiedLot();
+  it.flood("Sue", ofLot(lot), 16);
+  it.recall("Cert", ofLot(lot));
+  for (let quantity = length; quantity > 0; quantity--) {
+    const ops = [{ kind: "lot.split", lot, quantities: [quantity] }];
+    lot = idIn(it.ledger.sendAny({ by: "Mia", ops, time: it.after(1n) }), "lot.split", "lot", "part");
+  }
+  it.spread();
+  expect(openMarks(lot)).toBe(17);
+  expect(it.view.get(spreadQueues, it.ledger.id("Mia"))?.end).toBeLessThanOrEqual(3 * length);
 });

@@ -1,4 +1,6 @@
 /** Attempts to pass on goods after a failed inspection or a transport breach without a warning. */
+import { digestOf } from "../../support/parties.ts";
+import { batches } from "../../../src/records/materials.ts";
 import { DAY, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
@@ -78,7 +80,7 @@ test("RC-19 the notices are unlisted and name no company, and only a vote withdr
     expect(it.trySend("Mia", withdrawal)).toBe("NOT_YOURS");
     expect(enact(it.ledger, withdrawal)).toBe("EXECUTED");
   }
-  expect(causesOn(lot)).toEqual([]);
+  expect([causesOn(lot), it.ledger.view.get(batches, it.pieces)?.verdict]).toEqual([[], "NONE"]);
 });
 
 test("RC-6 a unit that fails its inspection while it is on offer needs an acknowledgement", () => {
@@ -86,4 +88,24 @@ test("RC-6 a unit that fails its inspection while it is on offer needs an acknow
   it.mustSend("Mia", it.offerOp(unit), it.inspectOp(unit, 0));
   const accept = (acknowledged?: number) => it.trySend("Cy", it.acceptOp(unit, { acknowledged }));
   expect([accept(), accept(1)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
+});
+
+test("SH-5 ending a shipment does not prevent the report of a breach for 7 days", () => {
+  const [shipment, other] = [it.despatched(10, LOGGED), it.despatched(10, LOGGED)];
+  const [report, lateReport] = [it.breachOp(shipment), it.breachOp(other)];
+  it.mustSend("Cy", it.receiveOp(shipment, difference({ rejected: 10 })), it.receiveOp(other));
+  const resale = it.despatched(it.portion(4, it.lotsOf(shipment).id));
+  expect([it.trySend("Cy", it.breachOp(shipment)), it.trySend("Cy", report)]).toEqual(["NOT_A_BREACH", "ok"]);
+  expect(receive(resale)).toBe("WARNING_UNACKNOWLEDGED");
+  it.ledger.wait(7n * DAY);
+  expect(it.trySend("Cy", lateReport)).toBe("DEADLINE_PASSED");
+});
+
+test("U-4 neither a rework nor an assembly hides a failure, until the unit passes", () => {
+  const [unit, into] = [it.liveUnit(), it.liveUnit()];
+  it.mustSend("Mia", it.inspectOp(unit, 0), { kind: "unit.rework", unit, digest: digestOf("rework") });
+  it.mustSend("Mia", { kind: "unit.install", unit, into, slot: "left", acknowledged: 1 }, it.offerOp(into));
+  expect(it.trySend("Cy", it.acceptOp(into))).toBe("WARNING_UNACKNOWLEDGED");
+  it.mustSend("Mia", { kind: "unit.rescind", unit: into }, { kind: "unit.remove", unit }, it.inspectOp(unit));
+  for (const id of [unit, into]) expect(receive(it.despatched(id))).toBe("ok");
 });

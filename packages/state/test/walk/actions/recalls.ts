@@ -123,7 +123,15 @@ function fund(world: World): WalkAction | undefined {
   const { currency = own?.[0].currency ?? world.currency(), perUnit = world.amountNear(9) } = before ?? {};
   const until = world.deadline(world.parameter("holdMax"));
   const count = world.pick([1, 2, 3]);
-  return world.by(record.issuer, { kind: "recall.fund", recall, currency, perUnit, units: count, until });
+  return world.by(record.issuer, {
+    kind: "recall.fund",
+    recall,
+    currency,
+    perUnit,
+    units: count,
+    until,
+    includesProducts: world.chance(0.7),
+  });
 }
 
 /** An open recall and a unit that it has usually reached. Funded recalls are preferred. */

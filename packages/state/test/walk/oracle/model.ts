@@ -160,6 +160,10 @@ export interface ModelRecall {
   readonly period: { readonly from: bigint; readonly to: bigint; readonly isCertified: boolean } | undefined;
   /** The source, if that is a lot. */
   readonly lot?: string;
+  /** RC-9: applies to the current fund. */
+  readonly includesProducts?: boolean;
+  /** RC-19: the batch whose failure this notice spreads. */
+  readonly failedBatch?: string;
   /** The ids of the source, if that is a version, a job or units. */
   readonly products: ReadonlySet<string> | undefined;
   /** The ids of the version and the units that it has reached. */

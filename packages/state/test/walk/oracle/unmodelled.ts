@@ -94,6 +94,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "lot.import": BATCH,
   // The model does not spread blocks to other lots.
   "lot.accept": ["WRONG_STATUS"],
+  "lot.withdraw": ["LOT_ALREADY_USED"],
   "batch.inspect": ["NOT_YOURS", "NOT_ACCREDITED", "NOT_CALIBRATED"],
   // The oracle does not verify the proof of the serial number.
   "piece.convert": ["PIECES_MISMATCH"],

@@ -58,7 +58,17 @@ export function followRecall(ctx: OracleContext, event: Named): void {
   if (recall === undefined) {
     // RC-15: the operations on recalls treat a block or a quality notice like a withdrawn recall.
     const block = { period: undefined, products: undefined, marked: new Set<string>(), isWithdrawn: true };
-    model.recalls.set(id, { ...NEW_RECALL, ...block, issuer: show(event["issuer"]), openedAt: now });
+    const failure = event["cause"] === "failure" && { failedBatch: show((event["subject"] as Named)["id"]) };
+    model.recalls.set(id, {
+      ...NEW_RECALL,
+      ...block,
+      ...failure,
+      issuer: show(event["issuer"]),
+      openedAt: now,
+    });
+  } else if (event.kind === "recall.withdrawn" && recall.failedBatch !== undefined) {
+    const batch = model.series.batches.get(recall.failedBatch);
+    if (batch !== undefined) model.series.batches.set(recall.failedBatch, { ...batch, verdict: "NONE" });
   } else if (event.kind === "recall.withdrawn" && ctx.acting === undefined && !recall.isWithdrawn) {
     // RC-7: the timer withdraws an issuer's recalls after a vote.
     withdrawRecall(ctx, id)?.();
@@ -92,7 +102,9 @@ function fund(ctx: OracleContext, op: OpOf<"recall.fund">): Effect {
     }
     const owner = { kind: "object", id } as const;
     const hold = before?.hold ?? createHold(ctx, { payer, currency, left: amount, owner, until: undefined });
-    change(model, id, { fund: { currency, perUnit, until, hold } });
+    const includesProducts =
+      op.includesProducts === true || (before !== undefined && recall.includesProducts === true);
+    change(model, id, { fund: { currency, perUnit, until, hold }, includesProducts });
     model.setTimer("recall.fundEnds", until, id);
   };
 }
@@ -154,10 +166,15 @@ function offerRemedy(ctx: OracleContext, op: OpOf<"recall.offerRemedy">): Effect
   };
 }
 
-/** RC-9: whether the unit was a piece of the recalled lot's version, but never of that lot. */
-function isOtherPiece({ lots, series }: Model, { lot = "" }: ModelRecall, unit: string): boolean {
+/** RC-9: whether the unit was never in the recalled lot, and is not a product that the fund includes. */
+function isOutsideLot(
+  { lots, series }: Model,
+  { lot, includesProducts }: ModelRecall,
+  unit: string,
+): boolean {
+  if (lot === undefined) return false;
   const [piece, source] = [series.unitPieces.get(unit), lots.get(lot)];
-  if (piece === undefined || source?.version !== lots.get(piece.batch)?.version) return false;
+  if (piece === undefined || source?.version !== lots.get(piece.batch)?.version) return !includesProducts;
   const held = source?.batch === piece.batch ? series.initialPieces.get(lot) : [];
   return !held?.some((it) => it.first <= piece.position && piece.position <= it.last);
 }
@@ -177,7 +194,7 @@ function acceptRemedy(ctx: OracleContext, op: OpOf<"recall.acceptRemedy">): Effe
   const isClaim =
     isRefund &&
     isOfSource &&
-    !isOtherPiece(model, recall, unit) &&
+    !isOutsideLot(model, recall, unit) &&
     model.paidUnits.has(unit) &&
     (job?.lastOutputAt ?? 0n) < recall.openedAt;
   ctx.check(isClaim || (offer?.remedy === show(op.remedy) && now <= offer.until), "REMEDY_NOT_OFFERED");

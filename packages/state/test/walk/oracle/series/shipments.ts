@@ -1,4 +1,5 @@
 /** SH-1 to SH-5: the oracle's model of shipments. The invariant checks cover units in transit. */
+import { DAY } from "@touchmark/core";
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
 import {
@@ -57,15 +58,15 @@ export function despatch(ctx: OracleContext, op: OpOf<"shipment.despatch">): voi
   ctx.model.series.shipments.set(id, { ...terms, carriers: [], despatchedAt: now, status: "IN_TRANSIT" });
 }
 
-function readShipment(ctx: OracleContext, id: Uint8Array): ModelShipment | undefined {
+function readShipment(ctx: OracleContext, id: Uint8Array, mayHaveEnded = false): ModelShipment | undefined {
   const shipment = ctx.model.series.shipments.get(show(id));
   ctx.check(shipment !== undefined, "NOT_FOUND");
   if (shipment === undefined) return undefined;
   const { sender, receiver, carriers, status } = shipment;
-  const isUnderWay = status === "IN_TRANSIT" || status === "QUARANTINED";
+  const isAllowed = mayHaveEnded || status === "IN_TRANSIT" || status === "QUARANTINED";
   ctx.check([sender, receiver, ...carriers].includes(ctx.acting ?? ""), "NOT_YOURS");
-  ctx.check(isUnderWay, "WRONG_STATUS");
-  return isUnderWay ? shipment : undefined;
+  ctx.check(isAllowed, "WRONG_STATUS");
+  return isAllowed ? shipment : undefined;
 }
 
 export function handOver(ctx: OracleContext, op: OpOf<"shipment.handOver">): void {
@@ -82,15 +83,21 @@ export function handOver(ctx: OracleContext, op: OpOf<"shipment.handOver">): voi
 }
 
 export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach">): void {
-  const shipment = readShipment(ctx, op.shipment);
+  const shipment = readShipment(ctx, op.shipment, true);
   if (shipment === undefined) return;
   const limit = shipment.logger?.limits.find((it) => it.measure === op.measure);
-  ctx.check(shipment.status === "IN_TRANSIT", "WRONG_STATUS");
+  const { endedAt, isBreached } = shipment;
+  ctx.check(!isBreached, "WRONG_STATUS");
+  ctx.check(ctx.now - (endedAt ?? ctx.now) <= 7n * DAY, "DEADLINE_PASSED");
   ctx.check(limit !== undefined && (op.value < limit.min || op.value > limit.max), "NOT_A_BREACH");
-  ctx.check(op.at >= shipment.despatchedAt, "NOT_A_BREACH");
+  ctx.check(op.at >= shipment.despatchedAt && op.at <= (endedAt ?? op.at), "NOT_A_BREACH");
   ctx.check(op.at <= ctx.now + ctx.parameter("skew"), "DEADLINE_OUT_OF_BOUNDS");
   ctx.newId("rcll");
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "QUARANTINED" });
+  ctx.model.series.shipments.set(show(op.shipment), {
+    ...shipment,
+    isBreached: true,
+    status: endedAt === undefined ? "QUARANTINED" : shipment.status,
+  });
 }
 
 function statusOnArrival({ status }: ModelShipment) {
@@ -106,7 +113,7 @@ export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): voi
     if (item.lot !== undefined) setStatus(ctx.model, item.lot, statusOnArrival(shipment));
     if (shipment.order !== undefined) deliver(ctx, shipment.order, item, { inTransit: -item.quantity });
   }
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK" });
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, endedAt: ctx.now, status: "TAKEN_BACK" });
 }
 
 type Difference = OpOf<"shipment.receive">["differences"][number];
@@ -148,5 +155,5 @@ export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void 
     if (order !== undefined) amount += deliver(ctx, order, item, { inTransit: -item.quantity, received });
   }
   if (order !== undefined) pay(ctx, order, amount);
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "RECEIVED" });
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, endedAt: ctx.now, status: "RECEIVED" });
 }
