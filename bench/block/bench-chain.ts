@@ -82,8 +82,9 @@ const BATCH = 1_024;
 const LIMIT = 1_000_000_000;
 /**
  * Warm-up pays this many accounts, in blocks of this size, so that the caches resemble a long-running node's.
+ * A block of full transactions must stay within the limit of L-99.
  */
-const [WARMED_MAX, WARMING_BLOCK] = [400_000, 1_000];
+const [WARMED_MAX, WARMING_BLOCK] = [400_000, 150];
 /** Accounts are created in batches, because a large ledger does not fit in memory at once. */
 const ACCOUNTS_AT_ONCE = 50_000;
 const envelope = envelopeSchema(registry);

@@ -2,15 +2,21 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { genesisParameter } from "@touchmark/client";
-import { Actors, createDevnet, NodeProcesses, nodeInitialiser, setUp } from "@touchmark/devnet";
+import {
+  Actors,
+  createDevnet,
+  FACTORY_ALLOWANCE,
+  grantFactoryAllowance,
+  listedParticipants,
+  NodeProcesses,
+  nodeInitialiser,
+  setUp,
+} from "@touchmark/devnet";
 import { claimPorts } from "../../test/support/ports.ts";
 import { NODES } from "../net/load.ts";
 import { makeDirectory } from "../temporary.ts";
 import { FactoryRun, FULL_SIZE, SMALL_SIZE } from "./phases.ts";
 
-/** The factory allowance of docs/guide/series-production.md. All other limits have their defaults. */
-const ALLOWANCE = { dailyBudgetMiB: 16_384, quotaOps: 200_000, openObjectsMax: 100_000 };
 const NODE_BINARY = join(import.meta.dirname, "../../scripts/touchmark-node.ts");
 const FLAGS = { tiny: { type: "boolean" }, keep: { type: "string" } } as const;
 
@@ -33,17 +39,18 @@ export async function runFactory({ tiny, keep }: FactoryOptions): Promise<boolea
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => stop.abort());
   const host = { env: process.env, nodeBinary: NODE_BINARY, interrupted: stop.signal };
-  const allowance = Object.entries(ALLOWANCE);
+  const allowance = Object.entries(FACTORY_ALLOWANCE);
   const devnet = await createDevnet(
     { directory, validators, portBase: await claimPorts(), access: "members" },
     nodeInitialiser(host),
-    allowance.map(([name, value]) => genesisParameter(name, `${value}`, true)),
   );
   const nodes = new NodeProcesses(host, devnet);
   try {
     await nodes.waitUntilHealthy(stop.signal);
     const actors = new Actors(devnet, AbortSignal.any([stop.signal, nodes.failed]));
     await setUp(actors);
+    // Besides the three companies, the senders of the baseline's transfers need the storage budget.
+    await Promise.all(listedParticipants(0).map(({ name }) => grantFactoryAllowance(actors, name)));
     console.log(
       `${validators === 1 ? "One validator" : `${validators} validators`} in members mode, with ${allowance.map((it) => it.join("=")).join(", ")}`,
     );

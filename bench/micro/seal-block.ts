@@ -48,9 +48,10 @@ import { drawSigner } from "./signed.ts";
 /**
  * A block of chip proofs as the executor runs it: decoding, verifying each chip response, updating the seal
  * and the digital thread, receipts and the state root. It excludes the disk and the senders' signatures,
- * which the mempool verifies. Both the benchmark and its baseline use two threads.
+ * which the mempool verifies. Both the benchmark and its baseline use two threads. The block is small
+ * enough that no proof is refused (L-99).
  */
-const [PROOFS, PROOFS_TINY] = [10_000, 600];
+const [PROOFS, PROOFS_TINY] = [1_000, 600];
 /** Fewer inputs mean a smoke run. */
 const FULL_INPUTS = 1_000;
 const START = 1_790_000_000_000_000_000n;

@@ -88,6 +88,8 @@ export class Load {
   readonly network: TestNetwork;
   readonly apis: readonly Api[];
   private readonly senders: Sender[];
+  /** L-99: only transactions with several transfers can exceed the limits of a block. */
+  private readonly rebuilders = new WeakMap<SignedTransaction, () => SignedTransaction>();
   /** One machine per party, after `addMachines`. */
   private machines: readonly Id<"mach">[] = [];
   private stopping: Promise<unknown> | undefined;
@@ -206,7 +208,9 @@ export class Load {
 
   transfersTo(number: number, payees: readonly Id<"acct">[]): SignedTransaction {
     const transfers = payees.map((to) => op("pay.transfer", { to, currency: "EUR", amount: Amount.of(1) }));
-    return atTurn(this.senders, number).builder.build(...transfers);
+    const signed = atTurn(this.senders, number).builder.build(...transfers);
+    if (payees.length > 1) this.rebuilders.set(signed, () => this.transfersTo(number, payees));
+    return signed;
   }
 
   /** A transaction with `ops` holds, each of which adds state entries. */
@@ -315,18 +319,26 @@ export class Load {
 
   /** Submits transactions and waits until all are final. */
   submitAll(transactions: readonly SignedTransaction[], turn: number): Promise<void> {
-    return sendAll(this.apiOf(turn), transactions);
+    return sendAll(this.apiOf(turn), transactions, (it) => this.rebuilders.get(it)?.());
   }
 }
 
 /** Resends the transactions that the node rejected as busy. */
-export async function sendAll(api: Api, all: readonly SignedTransaction[]): Promise<void> {
+export async function sendAll(
+  api: Api,
+  all: readonly SignedTransaction[],
+  signAgain?: (refused: SignedTransaction) => SignedTransaction | undefined,
+): Promise<void> {
   let pending = all;
   for (;;) {
     const transactions = await submitBatch(api, pending);
-    const codes = transactions.flatMap((it) => it.failure?.code ?? []);
-    if (codes.length > 0) throw new Error(`a transaction failed: ${codes[0]}`);
-    pending = pending.filter((_, i) => transactions[i]?.status !== "ok");
+    pending = pending.flatMap((it, i) => {
+      const code = transactions[i]?.failure?.code;
+      if (code === undefined) return transactions[i]?.status === "ok" ? [] : [it];
+      const next = code === "BLOCK_FULL" ? signAgain?.(it) : undefined;
+      if (next === undefined) throw new Error(`a transaction failed: ${code}`);
+      return [next];
+    });
     if (pending.length === 0) return;
     await new Promise((resolve) => setTimeout(resolve, BUSY_MS));
   }

@@ -35,8 +35,9 @@ export interface Offer {
   readonly retries: boolean;
 }
 
-/** Returns 0 if the whole batch was rejected. */
-function countOfFinal({ transactions }: BatchResponse = { transactions: [] }): number {
+/** Returns 0 if the whole batch was rejected. A transaction that a full block refused counts as rejected. */
+function countOfFinal(response: BatchResponse = { transactions: [] }): number {
+  const transactions = response.transactions.filter((it) => it.failure?.code !== "BLOCK_FULL");
   const code = transactions.find((it) => it.failure !== undefined)?.failure?.code;
   if (code !== undefined) throw new Error(`a transaction failed: ${code}`);
   // An accepted transaction that is still pending after the wait must not count as a rejection.

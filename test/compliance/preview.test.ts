@@ -30,7 +30,7 @@ const OPS = sampleSize({ quick: 600, full: 1_200 });
 const VALID_FOR = Duration.of(30n * SECOND);
 /** A preview does not check the envelope, quotas or budgets. */
 const UNCHECKED_CODES =
-  /^(?:WRONG_CHAIN|REPLAYED|NOT_YET_VALID|VALID_TOO_LONG|EXPIRED|RESUMING|QUOTA|DAILY_BUDGET|STATE_QUOTA)$/;
+  /^(?:WRONG_CHAIN|REPLAYED|NOT_YET_VALID|VALID_TOO_LONG|EXPIRED|RESUMING|QUOTA|BLOCK_FULL|DAILY_BUDGET|STATE_QUOTA)$/;
 
 interface Case {
   readonly chainId: string;

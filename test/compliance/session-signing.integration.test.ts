@@ -112,26 +112,29 @@ test("the daily scope covers no step that needs the participant's key, and nothi
   expect(sessionCovers(await state(), [node.transfer(1)])).toBe(false);
 });
 
-test("L-54 a step that is refused while deadlines move is reviewed and signed again, and executes once", async () => {
-  const { node, newSession, pay } = await start();
-  const { signer } = await newSession();
-  const before = node.balance;
-  const refuse: Submitter["submit"] = ({ txid }) =>
-    Promise.resolve({
-      kind: "failed",
-      txid,
-      code: "RESUMING",
-      title: undefined,
-      height: undefined,
-      isVerified: true,
-    });
-  // The client checks the outcome of the stored transaction a second time before it replaces it.
-  const submit = vi
-    .spyOn(Submitter.prototype, "submit")
-    .mockImplementationOnce(refuse)
-    .mockImplementationOnce(refuse);
-  onTestFinished(() => submit.mockRestore());
-  const seen: StepToSign[] = [];
-  await pay(7, preferring(signer, seen));
-  expect([seen.length, node.balance]).toEqual([2, before + 7]);
-});
+test.each(["RESUMING", "BLOCK_FULL"])(
+  "L-54 L-99 a step that is refused with %s is reviewed and signed again, and executes once",
+  async (code) => {
+    const { node, newSession, pay } = await start();
+    const { signer } = await newSession();
+    const before = node.balance;
+    const refuse: Submitter["submit"] = ({ txid }) =>
+      Promise.resolve({
+        kind: "failed",
+        txid,
+        code,
+        title: undefined,
+        height: undefined,
+        isVerified: true,
+      });
+    // The client checks the outcome of the stored transaction a second time before it replaces it.
+    const submit = vi
+      .spyOn(Submitter.prototype, "submit")
+      .mockImplementationOnce(refuse)
+      .mockImplementationOnce(refuse);
+    onTestFinished(() => submit.mockRestore());
+    const seen: StepToSign[] = [];
+    await pay(7, preferring(signer, seen));
+    expect([seen.length, node.balance]).toEqual([2, before + 7]);
+  },
+);

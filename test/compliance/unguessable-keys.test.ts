@@ -61,7 +61,7 @@ const REVIEWED: Readonly<Record<string, readonly string[]>> = {
   ],
   "it concerns the whole chain or its governance": [
     ...["recent", "timerQueues", "timerPages", "parkedTimers", "spreadTurns"],
-    ...["openProposals", "memberVotes", "evidence", "storageLimits"],
+    ...["openProposals", "memberVotes", "evidence", "raisedLimits"],
   ],
   "prices depend on proven absence, and the key is the id of a version": ["bills"],
   "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters", "piecePages"],

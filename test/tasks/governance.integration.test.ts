@@ -28,8 +28,8 @@ taskStories("governance", {
     });
     await enact(
       story,
-      governance.proposeStorageLimits,
-      "a daily budget of 2048 MiB and a state quota of 8192 MiB",
+      governance.proposeLimits,
+      "a daily budget of 2048 MiB, a state quota of 8192 MiB, a rate quota of 200000 units",
     );
     await enact(story, governance.proposeCurrencyPause, "Pause the currency EUR");
     await enact(story, governance.proposeCurrencyResumption, "Resume the currency EUR");

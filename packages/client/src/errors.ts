@@ -22,7 +22,7 @@ const MESSAGES = {
   ],
   BUDGET_EXCEEDED: [
     "the nodes report that the sender's storage budget is used up",
-    "The transaction may still execute, so do not sign it again. Submit the same bytes after the wait. The validators can raise the budget with a storage.set proposal.",
+    "The transaction may still execute, so do not sign it again. Submit the same bytes after the wait. The validators can raise the budget with a limits.set proposal.",
   ],
   IDEMPOTENCY_KEY_REUSED: [
     "the idempotency key belongs to a different request",

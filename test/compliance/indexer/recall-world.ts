@@ -1,6 +1,6 @@
 /** A random supply chain on the real ledger, and a brute-force account of what each unit contains. */
 import { Amount, bytesToHex, type Id, must, Prng } from "@touchmark/core";
-import { lots, type Named, OPS_MAX, STORAGE_LIMIT_MIB_MAX, storageLimits } from "@touchmark/state";
+import { lots, type Named, OPS_MAX, raisedLimits, STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
 import { idIn, quantity } from "../../../packages/state/test/modules/certification/world.ts";
 import { RecallFixture } from "../../../packages/state/test/modules/recalls/recall-fixture.ts";
 
@@ -34,8 +34,13 @@ export class RecallWorld {
   constructor(unitCount: number) {
     const { fixture, prng } = this;
     // L-55: the largest world is made in less than a day.
-    const limits = { dailyBudgetMiB: STORAGE_LIMIT_MIB_MAX, stateQuotaMiB: STORAGE_LIMIT_MIB_MAX };
-    fixture.ledger.plant(storageLimits, fixture.ledger.id("Mia"), limits);
+    const limits = {
+      dailyBudgetMiB: STORAGE_LIMIT_MIB_MAX,
+      stateQuotaMiB: STORAGE_LIMIT_MIB_MAX,
+      quotaOps: 0,
+      openObjectsMax: 0,
+    };
+    fixture.ledger.plant(raisedLimits, fixture.ledger.id("Mia"), limits);
     fixture.plantVersion({
       price: Amount.of(0),
       table: [{ version: fixture.version, amount: Amount.of(0) }],

@@ -6,8 +6,8 @@ import {
   budgetLevel,
   envelopeSchema,
   type Named,
+  raisedLimits,
   registry,
-  storageLimits,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { Company } from "../../../packages/state/test/modules/identity/staff-world.ts";
@@ -132,7 +132,12 @@ test("N-650 a raised budget applies at once, and still counts the bytes that wer
   // Six hours' share of the default budget.
   ledger.sendAny({ by: "Cy", ops: [ORDINARY], bytes: 48 * MIB });
   expect(flood(validator, body())).toBe(0);
-  ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB: 8 * 192, stateQuotaMiB: 0 });
+  ledger.plant(raisedLimits, ledger.id("Cy"), {
+    dailyBudgetMiB: 8 * 192,
+    stateQuotaMiB: 0,
+    quotaOps: 0,
+    openObjectsMax: 0,
+  });
   expect((flood(validator, body()) * LARGE) / MIB).toBeCloseTo(15, 0);
 });
 

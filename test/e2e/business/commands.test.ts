@@ -188,7 +188,7 @@ test("a participant that has used up its budget is warned, still pays, and conti
   // The last batch starts below the limit, and ends far above it.
   for (const length of [OPS_MAX, 48, OPS_MAX])
     await ivo.submit("hold", length, () => Array.from({ length }, () => hold));
-  const [{ budgets }] = await rowsOf("participant storage --as ivo");
+  const [{ budgets }] = await rowsOf("participant limits --as ivo");
   expect(budgets.key.waitSeconds).toBeGreaterThan(300);
 
   const { apis, trusted } = ivo.options;
@@ -207,6 +207,6 @@ test("a participant that has used up its budget is warned, still pays, and conti
   const blocked = "pay hold create bob 1 EUR --releaser bob --expires 1d --as ivo";
   const error = await devnet.failure(blocked);
   expect(error).toMatch(/DAILY_BUDGET.*Try again in \d+ minutes.*was not signed/s);
-  await devnet.run(`${/`touchmark (.*set-storage.*)`/.exec(error)?.[1]} --wait --as operator-0`);
+  await devnet.run(`${/`touchmark (.*set-limits.*)`/.exec(error)?.[1]} --wait --as operator-0`);
   expect(await devnet.run(blocked)).not.toContain("Warning");
 });

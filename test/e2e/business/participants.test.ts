@@ -121,9 +121,12 @@ test("a credential's document is readable by its subject only, and the issuer ca
 
 test("a raised quota takes effect, and an invalid proposal is refused", async () => {
   expect(
-    await ok("governance proposal create set-storage dave --state-mib 2048 --wait --as operator-0"),
+    await ok(
+      "governance proposal create set-limits dave --state-mib 2048 --work 50000 --wait --as operator-0",
+    ),
   ).toMatchObject({
-    action: "Give dave the standard daily budget and a state quota of 2048 MiB",
+    action:
+      "Give dave the standard daily budget, a state quota of 2048 MiB, a rate quota of 50000 units and the standard record limit",
   });
   expect(await ok("governance proposal create set fundBps 200 --as operator-0")).toMatchObject({
     action: "Set fundBps to 200",
@@ -133,8 +136,10 @@ test("a raised quota takes effect, and an invalid proposal is refused", async ()
   ).toMatchObject({
     action: "Activate ledger version 99 at height 9000000",
   });
-  expect(await ok("participant storage --as dave")).toMatchObject({
+  expect(await ok("participant limits --as dave")).toMatchObject({
     stateQuotaBytes: 2 * 2 ** 30,
+    quotaOps: 50_000,
+    openObjectsMax: 10_000,
   });
   expect(await errorOf("governance proposal create set holdMax 1s --as operator-0")).toBe("USAGE");
   expect(await errorOf("governance proposal create set fastPeriods 0 --as operator-0")).toBe(

@@ -10,7 +10,7 @@ test("1,000 repeated writes take effect once each, while two replicas are killed
   const devnet = await privateDevnet();
   onTestFinished(() => devnet.stop());
   // The default storage budget would spread these transactions over most of an hour.
-  await devnet.run("governance proposal create set-storage mia --daily-mib 2048 --wait --as operator-0");
+  await devnet.run("governance proposal create set-limits mia --daily-mib 2048 --wait --as operator-0");
   const { primary, secondary } = await startReplicas(devnet, postgres.createDatabase());
   await expectEachWriteOnce(devnet, [primary, secondary], { writes: 1_000, kills: 20 });
 });

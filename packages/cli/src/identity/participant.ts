@@ -1,11 +1,11 @@
-/** N-233: joining a network, and reading a participant's storage limits. */
+/** N-233: joining a network, and reading a participant's limits. */
 
 import { type Digest, idToText, portableHasher } from "@touchmark/core";
 import { participantName, performTask, suggest } from "@touchmark/tasks";
 import {
   approveRegistration,
-  describeLedgerStorage,
-  readLedgerStorage,
+  describeLedgerLimits,
+  readLedgerLimits,
   requestRegistration,
 } from "@touchmark/tasks/identity";
 import { Option } from "commander";
@@ -89,17 +89,17 @@ const approveRegistrationCommand = taskCommand(approveRegistration, {
   },
 });
 
-const storageCommand = command("participant storage", {
-  summary: "Show your state quota and your daily storage budgets",
+const limitsCommand = command("participant limits", {
+  summary: "Show your limits for storage, work and open records",
   details:
     "Each budget allows a burst of one hour's share. Above 100%, validators accept only payments and essential transactions until it has refilled.",
-  examples: ["participant storage --as mia"],
+  examples: ["participant limits --as mia"],
 }).onRead(async (cli) => {
-  const storage = await readLedgerStorage(cli.client, await cli.client.me());
-  const { warnings, ...described } = describeLedgerStorage(storage);
-  cli.out.record(cli.session.isJson ? { ...storage, isProven: true } : described);
+  const limits = await readLedgerLimits(cli.client, await cli.client.me());
+  const { warnings, ...described } = describeLedgerLimits(limits);
+  cli.out.record(cli.session.isJson ? { ...limits, isProven: true } : described);
   for (const it of warnings) cli.warn(it);
   cli.out.verification(true);
 });
 
-export const addParticipantCommands = commands(requestCommand, approveRegistrationCommand, storageCommand);
+export const addParticipantCommands = commands(requestCommand, approveRegistrationCommand, limitsCommand);

@@ -29,7 +29,7 @@ const BLOCK_AGE_MAX_MS = 15_000;
 /** How long the preflight and the completion of open orders repeat requests that a node did not serve. */
 const RETRY_MS_MAX = 60_000;
 /** After these results the transaction can never execute, but a new one with the same operations can. */
-const SIGN_AGAIN: ReadonlySet<RequestResult> = new Set(["EXPIRED", "QUOTA", "RESUMING"]);
+const SIGN_AGAIN: ReadonlySet<RequestResult> = new Set(["EXPIRED", "QUOTA", "BLOCK_FULL", "RESUMING"]);
 /** The pause before a step is repeated outside the test, if the node named none. */
 const RETRY_MS = 200;
 

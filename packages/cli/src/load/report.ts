@@ -55,7 +55,7 @@ export function warningsOf(
       : []),
     ...(results.has("BUDGET_EXCEEDED") || results.has("DAILY_BUDGET")
       ? [
-          "A storage budget limited the test. Raise it with `touchmark governance proposal create set-storage`.",
+          "A storage budget limited the test. Raise it with `touchmark governance proposal create set-limits`.",
         ]
       : []),
     ...(openOrders > 0 ? [`Orders not completed: ${openOrders}. Any escrow is held until they expire.`] : []),

@@ -14,13 +14,13 @@ import {
   parameters,
   participants,
   payerOf,
+  raisedLimits,
   registry,
   reserveShareOf,
   SINGLETON_KEY,
   type StateView,
   stateUsage,
   storageLimitOf,
-  storageLimits,
   storeKey,
   validatorSet,
   viewOf,
@@ -90,7 +90,7 @@ export async function readSenderStorage(
 function usualKeys(account: Id<"acct">): readonly Uint8Array[] {
   return [
     storeKey(participants, account),
-    storeKey(storageLimits, account),
+    storeKey(raisedLimits, account),
     storeKey(stateUsage, { account }),
     storeKey(validatorSet, SINGLETON_KEY),
     ...[PARAMETERS.dailyBudgetMiB, PARAMETERS.stateQuotaMiB].map((it) => storeKey(parameters, it.number)),

@@ -18,6 +18,7 @@ const TEMPORARY_CODES: ReadonlySet<string> = new Set([
   "EXPIRED",
   "NOT_YET_VALID",
   "QUOTA",
+  "BLOCK_FULL",
   "DAILY_BUDGET",
   "STATE_QUOTA",
   "RESUMING",

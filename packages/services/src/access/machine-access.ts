@@ -28,10 +28,10 @@ import {
   type Named,
   openJobCounts,
   partMappings,
+  raisedLimits,
   routeOf,
   type StateView,
   stateUsage,
-  storageLimits,
   storageUsage,
   unitSerials,
 } from "@touchmark/state";
@@ -111,7 +111,7 @@ const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
   rule(firstRequests, ({ owner }, key) => isSame(key.requester, owner)),
   rule(storageUsage, ({ owner }, key) => isSame(key, owner)),
   rule(stateUsage, ({ owner }, key) => isSame(key.account, owner)),
-  rule(storageLimits, ({ owner }, key) => isSame(key, owner)),
+  rule(raisedLimits, ({ owner }, key) => isSame(key, owner)),
   rule(budgetUsage, ({ owner }, { payer }) => payer?.by === "machine" && isSame(payer.account, owner)),
   rule(machineStorageUsage, (it, key) => isOwn(it, key.machine, key.owner)),
 ]);

@@ -17,7 +17,8 @@ import { printUnit } from "./print-unit.ts";
 
 const TRANSACTIONS = 2;
 const NOTES = 32;
-const JOBS = 8;
+/** L-99: both transactions must fit in one block. */
+const JOBS = 5;
 /** Each transaction has more events than this. */
 const EVENTS = JOBS * JOB_UNITS_MAX;
 

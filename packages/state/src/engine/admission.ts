@@ -14,7 +14,7 @@ import {
   allowanceOf,
   allowanceStageOf,
   allowanceUsage,
-  storageLimits,
+  raisedLimits,
 } from "./limits/budgets.ts";
 import { validatorSet, validators } from "./validators.ts";
 
@@ -53,7 +53,7 @@ function fingerprintOf<V>(
 const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map([
   [keys.number, bytesToKey],
   [parameters.number, bytesToKey],
-  [storageLimits.number, bytesToKey],
+  [raisedLimits.number, bytesToKey],
   fingerprintOf(allowanceUsage, (used) => [allowanceStageOf(used)]),
   fingerprintOf(validatorSet, ({ current }) => [current.length]),
   fingerprintOf(

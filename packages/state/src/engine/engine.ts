@@ -351,12 +351,16 @@ class Execution {
     const lastTime = block.transactions.at(-1)?.time ?? block.timersUntil;
     this.context.blockClock = lastTime > block.timersUntil ? lastTime : block.timersUntil;
     let clock = Nanos.of(0n);
+    let done = 0;
+    const sendersLeft = () =>
+      block.transactions.slice(done).map(({ txid, body }) => this.decodeBody(txid, body).sender);
     for (const { transaction, time } of this.withLookahead(block.transactions)) {
       assert(time >= clock, "transactions must be in timestamp order");
       clock = time;
       // L-10: a timer due exactly at a transaction's timestamp runs after the transaction.
       this.runTimers((due) => due < time);
-      this.receipts.push(this.runner.runTransaction(transaction, time));
+      this.receipts.push(this.runner.runTransaction(transaction, time, sendersLeft));
+      done++;
     }
     this.runTimers((due) => due <= block.timersUntil);
     return this.endBlock(block, this.context.blockClock);

@@ -12,10 +12,12 @@ import {
   subtractNanos,
 } from "@touchmark/core";
 import type { RefusalCode } from "../records/all.ts";
-import { keys } from "../records/identity.ts";
+import { keys, participants } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
+import { BlockWork, COMPANY_COST_MAX, companyOf } from "./limits/block-work.ts";
+import { withRaise } from "./limits/budgets.ts";
 import { isSingleEssential } from "./limits/essential-operations.ts";
 import {
   type Charged,
@@ -57,12 +59,18 @@ export interface TimedTransaction {
 interface Admission {
   readonly actor: Actor;
   readonly group: Group | undefined;
+  readonly company: string;
   /** L-9: the cost at which the transaction is stopped. */
   readonly allowance: number;
+  /** L-99: it is stopped earlier if this is lower. */
+  readonly blockAllowance: number;
 }
 
 /** L-24: the dry run and the verification happen ahead of execution, even if the operation is never reached. */
 const CHIP_OPERATION_COST_MIN = 10;
+
+/** L-9: a transaction that cannot start for these reasons uses no quota, because its sender must try again. */
+const FREE_REFUSALS: ReadonlySet<string> = new Set(["QUOTA", "BLOCK_FULL", "RESUMING"]);
 
 const NO_SIGNATURES: readonly SignedItem[] = [];
 
@@ -103,6 +111,9 @@ class SignatureCollector {
 export class Runner {
   private readonly deps: RunnerDependencies;
   private readonly collector: SignatureCollector;
+  private work = new BlockWork();
+  /** L-24: dry runs must not affect results, so they are counted separately. */
+  private dryRunWork = new BlockWork();
 
   constructor(deps: RunnerDependencies) {
     this.deps = deps;
@@ -111,6 +122,8 @@ export class Runner {
 
   beginBlock(height: Height, epoch: Epoch, blockHash: Digest): void {
     const { context, overlay } = this.deps;
+    this.work = new BlockWork();
+    this.dryRunWork = new BlockWork();
     for (const it of [context, this.collector.context]) {
       it.height = height;
       it.epoch = epoch;
@@ -121,8 +134,13 @@ export class Runner {
     }
   }
 
-  runTransaction(transaction: Transaction, time: Nanos): Receipt {
+  /** `sendersLeft` returns the senders of this transaction and of all later ones in the block. */
+  runTransaction(transaction: Transaction, time: Nanos, sendersLeft: () => readonly Uint8Array[]): Receipt {
     const { context, overlay, recent } = this.deps;
+    if (this.work.needsShares)
+      this.work.divideAmong(
+        new Set(sendersLeft().map((it) => companyOf(this.participantOf(payerOf(overlay, it))))),
+      );
     const { txid, sender, at, validUntil } = transaction;
     // L-3: a transaction signed for another chain is not charged to its sender.
     if (transaction.chainId !== context.chain.chainId)
@@ -130,7 +148,7 @@ export class Runner {
     recent.quotas.advance(time);
     const charged = payerOf(overlay, sender);
     const meter = new StorageMeter(this.deps, transaction, charged, time);
-    const admitted = this.admit(transaction, time, charged);
+    const admitted = this.admit(transaction, time, charged, this.work);
     const admission = admitted instanceof Refusal ? admitted : (meter.checkBudget() ?? admitted);
     const isRefused = admission instanceof Refusal;
     const receipt = isRefused
@@ -138,12 +156,12 @@ export class Runner {
       : this.runOperations(transaction, time, admission, meter);
     // L-9: work is charged even if it was rolled back.
     const cost = Math.max(this.minCostOf(transaction), isRefused ? 0 : Math.min(COST_MAX, context.work.cost));
+    if (!isRefused) this.work.add(admission.company, charged, cost);
     // No quota limits expired transactions, so one account could otherwise use up its group's total with them.
     const group = isRefused ? undefined : admission.group;
     // A revoked key runs nothing. Charging it would let its thief use up the quota of unregistered keys.
     const isInactive = isRefused && charged === undefined && overlay.get(keys, sender) !== undefined;
-    const spent =
-      isInactive || (isRefused && (admission.code === "QUOTA" || admission.code === "RESUMING")) ? 0 : cost;
+    const spent = isInactive || (isRefused && FREE_REFUSALS.has(admission.code)) ? 0 : cost;
     if (!isInactive) meter.finish();
     // L-4: refused transactions also leave a replay marker.
     recent.add({ txid, sender, at, validUntil, charged, group, cost: spent, time });
@@ -167,14 +185,15 @@ export class Runner {
     if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
     // A sender that is over its quota must not be able to cause signature verifications.
     const charged = payerOf(overlay, sender);
-    const admission = this.admit(transaction, time, charged);
+    const admission = this.admit(transaction, time, charged, this.dryRunWork);
     if (admission instanceof Refusal) return NO_SIGNATURES;
-    const { actor, group, allowance } = admission;
+    const { actor, group, company, allowance } = admission;
     const payer = group === undefined ? charged : group.payer;
     const name = payer === undefined ? "" : bytesToKey(payer.account);
     const cost = (pending.get(name) ?? 0) + this.minCostOf(transaction);
     if (cost > allowance) return NO_SIGNATURES;
     pending.set(name, cost);
+    this.dryRunWork.add(company, charged, this.minCostOf(transaction));
     this.collector.context.beginTransaction(transaction, time, actor);
     return ops.flatMap((op, opIndex) => {
       const operation = registry.operation(op.kind);
@@ -186,7 +205,12 @@ export class Runner {
   }
 
   /** L-3: the checks that precede all operations. Their order decides which code the receipt gets. */
-  private admit(transaction: Transaction, now: Nanos, charged: Charged): Admission | Refusal {
+  private admit(
+    transaction: Transaction,
+    now: Nanos,
+    charged: Charged,
+    work: BlockWork,
+  ): Admission | Refusal {
     const { context, overlay, recent, registry } = this.deps;
     const { sender, at, validUntil, ops } = transaction;
     if (recent.isReplay(sender, at)) return new Refusal("REPLAYED", { at });
@@ -199,32 +223,41 @@ export class Runner {
     if (movesLeft > 0) return new Refusal("RESUMING", { deadlinesLeft: movesLeft });
     const actor = resolveActor(overlay, now, sender, transaction.for);
     if (isRejection(actor)) return new Refusal(actor.code, {});
-    const group = groupOf(overlay, charged);
+    const participant = this.participantOf(charged);
+    const group = groupOf(participant);
     const usage = this.usageOf(charged, group, sender);
     // L-9: an essential operation must complete at any size, however small the quota is.
     const isEssential = isSingleEssential(registry, ops);
-    const needed = isEssential ? 1 : this.minCostOf(transaction);
-    if (usage.used + needed > usage.max) return new Refusal("QUOTA", usage);
-    return {
-      actor,
-      group,
-      allowance: isEssential ? Number.POSITIVE_INFINITY : Math.min(COST_MAX, workAllowance(usage)),
-    };
+    const minCost = this.minCostOf(transaction);
+    if (usage.used + (isEssential ? 1 : minCost) > usage.max) return new Refusal("QUOTA", usage);
+    const company = companyOf(participant);
+    const blockAllowance = work.allowance(company, charged, isEssential);
+    if (minCost > blockAllowance) return new Refusal("BLOCK_FULL", {});
+    const allowance = isEssential
+      ? Number.POSITIVE_INFINITY
+      : Math.min(COMPANY_COST_MAX, workAllowance(usage));
+    return { actor, group, company, allowance, blockAllowance };
+  }
+
+  private participantOf(charged: Charged) {
+    return charged && this.deps.overlay.get(participants, charged.account);
   }
 
   /** L-9: the quota that limits the sender most. */
   private usageOf(charged: Charged, group: Group | undefined, sender: Uint8Array): Usage {
-    const { context, recent } = this.deps;
-    const usageOf = (payer: Charged, parameter: "quotaOps" | "customerOps") =>
-      recent.quotas.usageOf(
-        payer,
-        sender,
-        context.parameter(payer === undefined ? "unregisteredOps" : parameter),
-      );
-    const own = usageOf(charged, "quotaOps");
+    const { context, overlay, recent } = this.deps;
+    const usageOf = (payer: Charged, max: number) =>
+      recent.quotas.usageOf(payer, sender, payer === undefined ? context.parameter("unregisteredOps") : max);
+    const own = usageOf(
+      charged,
+      withRaise(overlay, charged?.account, "quotaOps", context.parameter("quotaOps")),
+    );
     if (group === undefined) return own;
     const used = recent.quotas.usedBy(charged, sender);
-    return tighterOf(own, { used, max: customerQuota(usageOf(group.payer, "customerOps")) });
+    return tighterOf(own, {
+      used,
+      max: customerQuota(usageOf(group.payer, context.parameter("customerOps"))),
+    });
   }
 
   /** L-9: the cost that is known before the operations run. */
@@ -239,18 +272,20 @@ export class Runner {
   private runOperations(
     transaction: Transaction,
     time: Nanos,
-    { actor, allowance }: Admission,
+    { actor, allowance, blockAllowance }: Admission,
     meter: StorageMeter,
   ): Receipt {
     const { context, overlay } = this.deps;
     const { txid, ops } = transaction;
     const mark = overlay.mark();
     context.beginTransaction(transaction, time, actor);
-    context.work.start(allowance, transaction.bytes);
+    context.work.start(Math.min(allowance, blockAllowance), transaction.bytes);
     const failed = runAll(this.deps, ops);
     if (failed !== undefined) {
       overlay.revert(mark);
-      return refusedReceipt(transaction, time, failed.refusal, failed.opIndex);
+      const isBlockFull = failed.refusal.code === "QUOTA" && blockAllowance < allowance;
+      const refusal = isBlockFull ? new Refusal("BLOCK_FULL", {}) : failed.refusal;
+      return refusedReceipt(transaction, time, refusal, failed.opIndex);
     }
     const overQuota = this.deps.encodeOutput(() =>
       meter.addResults(mark, context.events, context.timersSet, actor.staffRoles && actor.participant),

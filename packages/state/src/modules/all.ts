@@ -3,7 +3,7 @@ import { type CustomModule, checkCustomModules } from "../engine/custom-module.t
 import { chainSpace } from "../engine/genesis.ts";
 import { ledgerHead } from "../engine/ledger-header.ts";
 import { blocks } from "../engine/limits/block-ring.ts";
-import { allowanceUsage, budgetUsage, stateUsage, storageLimits } from "../engine/limits/budgets.ts";
+import { allowanceUsage, budgetUsage, raisedLimits, stateUsage } from "../engine/limits/budgets.ts";
 import type { Module, Operation } from "../engine/module.ts";
 import { recent } from "../engine/recent-transactions.ts";
 import { createRegistry, type Registry, updateRegistry } from "../engine/registry.ts";
@@ -111,7 +111,7 @@ function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
     allowanceUsage,
     budgetUsage,
     stateUsage,
-    storageLimits,
+    raisedLimits,
     pauses,
     parkedTimers,
     parking,

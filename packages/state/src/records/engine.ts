@@ -17,7 +17,7 @@ export const ENGINE_KEYSPACES = {
   ledgerHead: 10,
   budgetUsage: 15,
   stateUsage: 16,
-  storageLimits: 17,
+  raisedLimits: 17,
   pauses: 690,
   parkedTimers: 691,
   parking: 692,
@@ -54,7 +54,7 @@ export const engineManifest = {
     QUOTA: [
       6,
       "Sender's quota is used up",
-      "Wait 20 seconds and sign a new transaction. If that one fails too, send fewer operations at once. The validators can raise the parameters quotaOps and customerOps.",
+      "Wait 20 seconds and sign a new transaction. If that one fails too, send fewer operations at once. The validators can raise a company's quota with a proposal.",
     ],
     UNKNOWN_SENDER: [
       7,
@@ -76,6 +76,11 @@ export const engineManifest = {
       19,
       "Participant's quota of ledger state is full",
       "Ask the validators to raise it with a proposal.",
+    ],
+    BLOCK_FULL: [
+      97,
+      "Sender's company has used up its share of the block",
+      "Nothing changed. Sign a new transaction. If that keeps failing, send fewer operations at once.",
     ],
     RESUMING: [
       98,

@@ -35,7 +35,7 @@ import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
 import { acct, publicKey, roleSchema } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { type ParameterName, parameterValueSchema, STORAGE_LIMIT_FIELDS } from "./parameters.ts";
+import { type ParameterName, parameterValueSchema, RAISED_LIMIT_FIELDS } from "./parameters.ts";
 
 // G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
 // are part of the wire format: never change or reuse one.
@@ -90,7 +90,7 @@ export const ACTION_KINDS = {
     22,
     { operator: newOperator, proof: binary(SIGNATURE_BYTES), validatorProof: binary(SIGNATURE_BYTES) },
   ],
-  "storage.set": [32, { ...participant, ...STORAGE_LIMIT_FIELDS }],
+  "limits.set": [32, { ...participant, ...RAISED_LIMIT_FIELDS }],
   /** L-52: runs every parked timer again. */
   "timer.retry": [30, {}],
   /** L-53: `parked` is the number of a parked timer. */
@@ -126,7 +126,7 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "member.add": QUORUM_RULE,
   "member.remove": QUORUM_RULE,
   "params.set": { threshold: "quorum", delay: "parametersDelay", veto: false },
-  "storage.set": { threshold: "quorum", delay: "roleDelay", veto: false },
+  "limits.set": { threshold: "quorum", delay: "roleDelay", veto: false },
   "role.grant": RIGHTS_RULE,
   "role.withdraw": RIGHTS_RULE,
   "currency.license": RIGHTS_RULE,

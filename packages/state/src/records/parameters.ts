@@ -52,8 +52,17 @@ export const QUOTA_PERIOD: Duration = Duration.of(20n * SECOND);
 /** L-55, L-56: the highest daily budget and state quota, 16 TiB. */
 export const STORAGE_LIMIT_MIB_MAX = 16_777_216;
 const storageLimit = integer(0, STORAGE_LIMIT_MIB_MAX);
+/** The highest `quotaOps` and `openObjectsMax`. */
+const COUNT_LIMIT_MAX = 1_000_000;
+const countLimit = integer(0, COUNT_LIMIT_MAX);
 /** The parameters that governance can raise for one participant. */
-export const STORAGE_LIMIT_FIELDS = { dailyBudgetMiB: storageLimit, stateQuotaMiB: storageLimit } as const;
+export const RAISED_LIMIT_FIELDS = {
+  dailyBudgetMiB: storageLimit,
+  stateQuotaMiB: storageLimit,
+  quotaOps: countLimit,
+  openObjectsMax: countLimit,
+} as const;
+export type LimitName = keyof typeof RAISED_LIMIT_FIELDS;
 
 export const PARAMETERS = {
   // Transactions: 1 to 19.
@@ -62,14 +71,14 @@ export const PARAMETERS = {
   /** How far a sender's clock may be ahead of consensus time. */
   skew: duration(2, 30n * SECOND, [SECOND, 30n * SECOND]),
   /** L-9: the quota units per QUOTA_PERIOD for each kind of key. One session or machine gets half. */
-  quotaOps: count(4, 20_000, [100, 1_000_000]),
+  quotaOps: count(4, 20_000, [100, COUNT_LIMIT_MAX]),
   /** L-9: the quota units per QUOTA_PERIOD for all unregistered keys together. */
   unregisteredOps: count(5, 1_000, [0, 100_000]),
   /** L-9: the quota units per QUOTA_PERIOD that the customers of one registrar share. */
   customerOps: count(9, 10_000, [100, 1_000_000]),
   /** 1 if any key may register itself as an unverified participant. */
   selfRegistration: count(6, 0, [0, 1]),
-  openObjectsMax: count(7, 10_000, [100, 1_000_000]),
+  openObjectsMax: count(7, 10_000, [100, COUNT_LIMIT_MAX]),
   /** L-39: 1 on a test chain, where a waiting period may be as short as FAST_PERIOD_MIN. */
   fastPeriods: count(8, 0, [0, 1], "genesis"),
   /** N-157: how long a light client trusts a validator set that it has not seen sign a new block. */

@@ -46,7 +46,7 @@ function reading(...areas: readonly Area[]): Area {
 
 const ORDERS: Area = {
   reads: [
-    ...["accountUsage", "allowanceUsage", "budgetUsage", "stateUsage", "storageLimits"],
+    ...["accountUsage", "allowanceUsage", "budgetUsage", "stateUsage", "raisedLimits"],
     ...["staffActions", "orders", "orderDocuments", "orderProposals", "orderOutcomes"],
     ...["orderBonuses", "subOrders", "arbiterDraws", "orderReviews"],
     ...["purchaseOrders", "purchaseReferences", "shipments", "shipmentReferences", "usedSsccs"],

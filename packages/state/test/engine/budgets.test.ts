@@ -1,6 +1,6 @@
 import { DAY, HOUR, MILLISECOND, MINUTE, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { budgetUsage, stateUsage, storageLimits } from "../../src/engine/limits/budgets.ts";
+import { budgetUsage, raisedLimits, stateUsage } from "../../src/engine/limits/budgets.ts";
 import { BASIC_OPERATIONS, ESSENTIAL_OPERATIONS } from "../../src/engine/limits/essential-operations.ts";
 import { type Op, registry } from "../../src/modules/all.ts";
 import { accountUsage } from "../../src/records/identity.ts";
@@ -108,7 +108,12 @@ describe("daily budgets", () => {
     "L-55 a %s account has only a small budget, even a raised one",
     (status) => {
       const ledger = new Ledger();
-      ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB: 10_000, stateQuotaMiB: 0 });
+      ledger.plant(raisedLimits, ledger.id("Cy"), {
+        dailyBudgetMiB: 10_000,
+        stateQuotaMiB: 0,
+        quotaOps: 0,
+        openObjectsMax: 0,
+      });
       change(ledger, "Cy", { status });
       for (let i = 0; i < 12; i++) send(ledger, "Cy", ["lot.merge"], LARGE);
       const id = {
@@ -134,7 +139,12 @@ describe("daily budgets", () => {
   test("L-55 a raise applies to the next transaction, and ending it blocks nobody for earlier use", () => {
     const ledger = new Ledger();
     const set = (dailyBudgetMiB: number) =>
-      ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB, stateQuotaMiB: 0 });
+      ledger.plant(raisedLimits, ledger.id("Cy"), {
+        dailyBudgetMiB,
+        stateQuotaMiB: 0,
+        quotaOps: 0,
+        openObjectsMax: 0,
+      });
     send(ledger, "Cy", ["lot.merge"], 48 * MIB);
     expect(send(ledger, "Cy", ["lot.merge"])).toBe("DAILY_BUDGET");
     set(2_048);
@@ -146,15 +156,44 @@ describe("daily budgets", () => {
   test("L-55 governance raises one participant's budget, and cannot lower it below the parameter", () => {
     const ledger = new Ledger();
     const set = (name: string, dailyBudgetMiB: number) =>
-      enact(ledger, { kind: "storage.set", participant: ledger.id(name), dailyBudgetMiB, stateQuotaMiB: 0 });
+      enact(ledger, {
+        kind: "limits.set",
+        participant: ledger.id(name),
+        dailyBudgetMiB,
+        stateQuotaMiB: 0,
+        quotaOps: 0,
+        openObjectsMax: 0,
+      });
     expect([set("Cy", 384), set("Mia", 1)]).toEqual(["EXECUTED", "EXECUTED"]);
     expect([flood(ledger, "Cy") / MIB, flood(ledger, "Mia") / MIB]).toEqual([
       expect.closeTo(29.6, -0.3),
       expect.closeTo(15, 0),
     ]);
     set("Cy", 0);
-    expect(ledger.view.get(storageLimits, ledger.id("Cy"))).toBeUndefined();
+    expect(ledger.view.get(raisedLimits, ledger.id("Cy"))).toBeUndefined();
   });
+});
+
+test("L-9 a vote raises the quota and the open records of one participant only, also after a restart", () => {
+  const ledger = fundedLedger({ Cy: 1_000, Mia: 1_000 });
+  const names = ["Cy", "Mia"];
+  const limits = { dailyBudgetMiB: 0, stateQuotaMiB: 0, quotaOps: 400, openObjectsMax: 10_001 };
+  enact(ledger, { kind: "limits.set", participant: ledger.id("Cy"), ...limits });
+  ledger.plant(parameters, PARAMETERS.quotaOps.number, { kind: "number", value: 100 });
+  for (const name of names)
+    for (const i of [1, 2, 3]) sendOk(ledger, name, sessionGrant(ledger, ledger.id(name), `${name} ${i}`));
+  const fiftyUnits = Array.from({ length: 50 }, () => "lot.merge");
+  const admitted = (key: string) =>
+    Array.from({ length: 5 }, () => send(ledger, key, fiftyUnits)).indexOf("QUOTA");
+  expect(["Cy 1", "Mia 1"].map(admitted)).toEqual([4, 1]);
+  ledger.restart();
+  expect(["Cy 2", "Mia 2", "Cy 3", "Mia 3"].map(admitted)).toEqual([4, 1, 0, 0]);
+  for (const name of names) change(ledger, name, { openObjects: PARAMETERS.openObjectsMax.defaultValue });
+  expect(["Cy", ...names].map((it) => code(ledger, it, hold(ledger)))).toEqual([
+    "ok",
+    "TOO_MANY_OPEN",
+    "TOO_MANY_OPEN",
+  ]);
 });
 
 describe("the state quota", () => {
@@ -168,7 +207,7 @@ describe("the state quota", () => {
   test("L-56 a transaction is charged the size of the entries that it adds, and 64 bytes for each", () => {
     const ledger = new Ledger();
     sendOk(ledger, "Cy", machineRegistration(ledger, "Cy", "printer"));
-    const engineKeyspaceMax = storageLimits.number;
+    const engineKeyspaceMax = raisedLimits.number;
     const added = must(ledger.blocks.at(-1), "a block").writes.filter(
       ({ key }) => numberOfKey(key) > engineKeyspaceMax && numberOfKey(key) !== accountUsage.number,
     );
@@ -189,7 +228,14 @@ describe("the state quota", () => {
       "STATE_QUOTA",
     ]);
     expect([code(ledger, "Cy", payment(ledger)), usageOf(ledger)]).toEqual(["ok", MIB]);
-    enact(ledger, { kind: "storage.set", participant: ledger.id("Cy"), dailyBudgetMiB: 0, stateQuotaMiB: 2 });
+    enact(ledger, {
+      kind: "limits.set",
+      participant: ledger.id("Cy"),
+      dailyBudgetMiB: 0,
+      stateQuotaMiB: 2,
+      quotaOps: 0,
+      openObjectsMax: 0,
+    });
     sendOk(ledger, "Cy", hold(ledger));
   });
 

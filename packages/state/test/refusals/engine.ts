@@ -49,6 +49,11 @@ const TRANSACTIONS: Readonly<Record<string, (ledger: Ledger) => Partial<Sent>>> 
     it.sendAny({ by: "Mia", ops });
     return { ops };
   },
+  BLOCK_FULL: (it) => {
+    const ops = Array.from({ length: 64 }, () => ANY);
+    it.block(Array.from({ length: 160 }, (_, i) => ({ by: "Max", ops, time: later(it, BigInt(i + 1)) })));
+    return {};
+  },
   DAILY_BUDGET: (it) => {
     const payer = { account: it.id("Mia"), by: "key" } as const;
     for (const isReserve of [false, true])

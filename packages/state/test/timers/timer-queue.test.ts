@@ -12,7 +12,7 @@ import {
   tuple,
 } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
-import { storageLimits } from "../../src/engine/limits/budgets.ts";
+import { raisedLimits } from "../../src/engine/limits/budgets.ts";
 import { operation, timer } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import { check } from "../../src/engine/refusal.ts";
@@ -130,7 +130,12 @@ function slotLedger(options: LedgerOptions): Ledger {
     { number: outageGap.number, value: { kind: "duration", value: outageGap.defaultValue } },
   ] as const;
   const ledger = new Ledger({ registry, genesis: { parameters }, ...options });
-  ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB: 10_000, stateQuotaMiB: 0 });
+  ledger.plant(raisedLimits, ledger.id("Cy"), {
+    dailyBudgetMiB: 10_000,
+    stateQuotaMiB: 0,
+    quotaOps: 0,
+    openObjectsMax: 0,
+  });
   ledger.wait(SECOND);
   return ledger;
 }

@@ -2,7 +2,7 @@ import { must, Nanos } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BLOCK_TIMERS_MAX } from "../../src/engine/engine.ts";
-import { storageLimits } from "../../src/engine/limits/budgets.ts";
+import { raisedLimits } from "../../src/engine/limits/budgets.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { type LedgerSecret, ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
@@ -167,7 +167,12 @@ test("L-10 timers survive a restart", () => {
 
 test("L-11 a block runs at most 10,000 timers and the next block runs the rest", () => {
   const ledger = new Ledger({ registry: toyRegistry });
-  ledger.plant(storageLimits, ledger.id("Cy"), { dailyBudgetMiB: 10_000, stateQuotaMiB: 0 });
+  ledger.plant(raisedLimits, ledger.id("Cy"), {
+    dailyBudgetMiB: 10_000,
+    stateQuotaMiB: 0,
+    quotaOps: 0,
+    openObjectsMax: 0,
+  });
   const due = Nanos.of(ledger.now + 60_000_000_000n);
   const extra = 5;
   const timers = Array.from({ length: BLOCK_TIMERS_MAX + extra }, (_, i) => ({

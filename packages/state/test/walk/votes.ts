@@ -11,7 +11,7 @@ const BY_QUORUM: ReadonlySet<string> = new Set([
   "operator.add",
   "member.add",
   "member.remove",
-  "storage.set",
+  "limits.set",
   "params.set",
   "version.activate",
   "kind.withdraw",

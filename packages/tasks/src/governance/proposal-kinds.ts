@@ -6,11 +6,12 @@ import type { Id } from "@touchmark/core";
 import { Height, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
   currencies,
+  type LimitName,
   PARAMETER_NAMES,
+  PARAMETERS,
   parameterOf,
   ROLES,
   recalls,
-  STORAGE_LIMIT_MIB_MAX,
   TRADING_ROLES,
   VERSION_MAX,
 } from "@touchmark/state";
@@ -81,27 +82,31 @@ export const proposeParameter = proposalTask({
   action: ({ parameter, value }, client) => parameterAction(client, { name: parameter, value }),
 });
 
-function storageLimit(label: string) {
+function limitField(name: LimitName, label: string) {
   return field
-    .integer(label, `${label}, or 0 for the limit that applies to everyone`, 0, STORAGE_LIMIT_MIB_MAX)
+    .integer(label, `${label}, or 0 for the limit that applies to everyone`, 0, PARAMETERS[name].max)
     .default("0");
 }
 
-export const proposeStorageLimits = proposalTask({
-  verb: "set-storage",
-  title: "Raise a participant's storage limits",
-  summary: "Replace one participant's daily storage budget and state quota",
-  example: "mia --daily-mib 2048 --state-mib 8192",
+export const proposeLimits = proposalTask({
+  verb: "set-limits",
+  title: "Raise a participant's limits",
+  summary: "Replace one participant's limits for storage, work and open records",
+  example: "mia --daily-mib 2048 --state-mib 8192 --work 200000",
   input: {
     participant: participantField,
-    dailyBudgetMiB: storageLimit("Daily budget in MiB").flag("daily-mib"),
-    stateQuotaMiB: storageLimit("State quota in MiB").flag("state-mib"),
+    dailyBudgetMiB: limitField("dailyBudgetMiB", "Daily budget in MiB").flag("daily-mib"),
+    stateQuotaMiB: limitField("stateQuotaMiB", "State quota in MiB").flag("state-mib"),
+    quotaOps: limitField("quotaOps", "Quota units in 20 seconds").flag("work"),
+    openObjectsMax: limitField("openObjectsMax", "Open records").flag("open-records"),
   },
-  action: ({ participant, dailyBudgetMiB, stateQuotaMiB }) => ({
-    kind: "storage.set",
+  action: ({ participant, dailyBudgetMiB, stateQuotaMiB, quotaOps, openObjectsMax }) => ({
+    kind: "limits.set",
     participant,
     dailyBudgetMiB,
     stateQuotaMiB,
+    quotaOps,
+    openObjectsMax,
   }),
 });
 

@@ -57,8 +57,8 @@ export async function subjectOf(client: TaskClient, action: Action): Promise<str
   }
 }
 
-function limitText(name: string, mebibytes: number): string {
-  return mebibytes === 0 ? `the standard ${name}` : `a ${name} of ${mebibytes} MiB`;
+function limitText(name: string, value: number, unit: string): string {
+  return value === 0 ? `the standard ${name}` : `a ${name} of ${value} ${unit}`;
 }
 
 /** Includes every field that changes the effect, because voters decide on this text. */
@@ -85,8 +85,8 @@ export async function describeAction(client: TaskClient, action: Action): Promis
       return `Set ${subject} to ${formatParameter(action.value.value)}`;
     case "fundBps":
       return `Set ${subject} to ${action.bps}`;
-    case "storage.set":
-      return `Give ${subject} ${limitText("daily budget", action.dailyBudgetMiB)} and ${limitText("state quota", action.stateQuotaMiB)}`;
+    case "limits.set":
+      return `Give ${subject} ${limitText("daily budget", action.dailyBudgetMiB, "MiB")}, ${limitText("state quota", action.stateQuotaMiB, "MiB")}, ${limitText("rate quota", action.quotaOps, "units")} and ${limitText("record limit", action.openObjectsMax, "open records")}`;
     case "role.grant":
       return `Grant ${subject} the role ${action.role}${action.until === undefined ? "" : ` until ${timeToText(action.until)}`}`;
     case "role.withdraw":

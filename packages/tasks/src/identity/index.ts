@@ -7,7 +7,7 @@ export * from "./credentials.ts";
 export * from "./daily-session.ts";
 export * from "./delegations.ts";
 export * from "./key-requests.ts";
-export * from "./ledger-storage.ts";
+export * from "./ledger-limits.ts";
 export * from "./notifications.ts";
 export * from "./participant-keys.ts";
 export * from "./participants.ts";

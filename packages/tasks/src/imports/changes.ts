@@ -82,7 +82,7 @@ function merged(ops: readonly Op[]): Op | readonly Op[] {
 function waitSecondsAfter(error: unknown): number | undefined {
   if (error instanceof ClientError && error.code === "BUDGET_EXCEEDED") return BUDGET_WAIT_SECONDS;
   if (!(error instanceof TransactionError)) return undefined;
-  if (error.code === "QUOTA") return QUOTA_WAIT_SECONDS;
+  if (error.code === "QUOTA" || error.code === "BLOCK_FULL") return QUOTA_WAIT_SECONDS;
   return error.code === "DAILY_BUDGET"
     ? Number(error.details?.["waitSeconds"] ?? 0) + BUDGET_WAIT_SECONDS
     : undefined;

@@ -6,6 +6,7 @@ import {
   allowanceOf,
   budgetLevel,
   CLIENT_LEVEL_MAX,
+  limitOf,
   payerOf,
   QUOTA_PERIOD,
   stateUsage,
@@ -44,10 +45,6 @@ export function needsOf(packed: readonly (readonly Change[])[]): Needs {
 /** `budgetBytes` is negative while the budget is overdrawn. */
 export async function readAvailable(client: TaskClient): Promise<Available> {
   const [company, sender] = [await client.me(), await client.publicKey()];
-  const [quotaUnits, objectsMax] = [
-    await client.parameter("quotaOps"),
-    await client.parameter("openObjectsMax"),
-  ];
   return await withProvenState(
     client,
     (state) => {
@@ -63,8 +60,11 @@ export async function readAvailable(client: TaskClient): Promise<Available> {
           0,
           storageLimitOf(state, account, "stateQuotaMiB") - (state.get(stateUsage, { account }) ?? 0),
         ),
-        quotaUnits,
-        openObjects: Math.max(0, objectsMax - usageOf(state, company).openObjects),
+        quotaUnits: limitOf(state, account, "quotaOps"),
+        openObjects: Math.max(
+          0,
+          limitOf(state, company, "openObjectsMax") - usageOf(state, company).openObjects,
+        ),
       };
     },
     { isDenialAbsent: true },

@@ -195,9 +195,14 @@ const RESUMED = "This request was started earlier. The steps that were signed th
 /** The node that serves reads can be a moment behind the node that executed the last step. */
 const STALE_RETRIES_MAX = 20;
 const STALE_RETRY_MS = 100;
-/** L-54: the delay doubles with each retry, to about a minute in total. */
-const RESUMING_RETRIES_MAX = 7;
-const RESUMING_RETRY_MS = 500;
+/** L-54, L-99: the refusals that end by themselves, each with its progress message. */
+const WAIT_MESSAGES: ReadonlyMap<string | undefined, string> = new Map([
+  ["RESUMING", "Waiting for the chain to extend its deadlines"],
+  ["BLOCK_FULL", "Waiting for your share of a block to refill"],
+]);
+/** The delay doubles with each retry, to about a minute in total. */
+const WAIT_RETRIES_MAX = 7;
+const WAIT_RETRY_MS = 500;
 /** A cost can rise between two transactions, for example by interest. */
 const CAP_RETRIES_MAX = 3;
 const BUSY_WAIT_MS_MAX = 2_000;
@@ -591,9 +596,10 @@ export class TaskClient {
       limits,
     );
     if (outcome.isResent) this.reportResumed();
-    if (outcome.code === "RESUMING" && retries < RESUMING_RETRIES_MAX && isSafeToSignAgain(outcome)) {
-      this.progress({ message: "Waiting for the chain to extend its deadlines" });
-      await this.sleep(RESUMING_RETRY_MS * 2 ** retries);
+    const message = WAIT_MESSAGES.get(outcome.code);
+    if (message !== undefined && retries < WAIT_RETRIES_MAX && isSafeToSignAgain(outcome)) {
+      this.progress({ message });
+      await this.sleep(WAIT_RETRY_MS * 2 ** retries);
       return await this.submitStep(step, refusal, retries + 1);
     }
     // Only the ledger can measure the cost, because a preview may not read the other party's records.

@@ -14,11 +14,11 @@ import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, Na
 import {
   channelLink,
   currencies,
+  raisedLimits,
   registry,
   SINGLETON_KEY,
   STORAGE_LIMIT_MIB_MAX,
   servers,
-  storageLimits,
   TRADING_ROLES,
 } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
@@ -141,18 +141,18 @@ function usedUpBudget(waitSeconds = ""): Explanation {
   return { reason: "your storage budget is used up", advice };
 }
 
-/** The proposal replaces both limits, so it repeats the other one. Under a delegation, the sender's limits apply. */
+/** The proposal replaces all limits, so it repeats the others. Under a delegation, the sender's limits apply. */
 async function storageRaise(
   client: TaskClient,
   name: "dailyBudgetMiB" | "stateQuotaMiB",
 ): Promise<Suggestion> {
   const account = (await client.holderOf(await client.publicKey())) ?? (await client.me());
-  const raised = await client.get(storageLimits, account);
+  const raised = await client.get(raisedLimits, account);
   const current = Math.max(await client.parameter(name), raised?.[name] ?? 0);
   const limits = { ...raised, [name]: Math.min(RAISE_FACTOR * current, STORAGE_LIMIT_MIB_MAX) };
   const values = Object.fromEntries(Object.entries(limits).map(([field, value]) => [field, `${value}`]));
   return {
-    task: "governance.proposal.create.set-storage",
+    task: "governance.proposal.create.set-limits",
     values: { participant: idToText("acct", account), ...values },
     by: "A validator's operator",
   };

@@ -17,6 +17,7 @@ import { Page } from "../ui/page.tsx";
 import { BackupButton } from "./backup-button.tsx";
 import { countryName } from "./countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
+import { LimitsCard } from "./limits-card.tsx";
 import { NewKeyButton } from "./new-key-button.tsx";
 import { NotificationCard } from "./notification-card.tsx";
 import { OwnAccount } from "./own-account.tsx";
@@ -27,7 +28,6 @@ import { RoleBadges } from "./roles.tsx";
 import { RotateKeyButton } from "./rotate-key.tsx";
 import { SessionForm } from "./session-form.tsx";
 import { SessionList } from "./session-list.tsx";
-import { StorageCard } from "./storage-card.tsx";
 import { TestMoneyButton } from "./test-money.tsx";
 
 function KeyCards({ stored, connection }: { readonly stored: StoredKey; readonly connection: Connection }) {
@@ -115,10 +115,10 @@ function Account({ me }: { readonly me: Me }) {
       </Card>
       {record.status === "ADMITTED" ? (
         <Disclosure summary="Storage details">
-          <StorageCard me={me} />
+          <LimitsCard me={me} />
         </Disclosure>
       ) : (
-        <StorageCard me={me} />
+        <LimitsCard me={me} />
       )}
     </>
   );

@@ -16,14 +16,16 @@ import {
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { countSchema, levelAt, rateUsage, withCharge } from "../../records/fields.ts";
 import { acct, keys, limitFor, type Participant, participants } from "../../records/identity.ts";
-import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../../records/parameters.ts";
+import { type LimitName, PARAMETERS, parameters, RAISED_LIMIT_FIELDS } from "../../records/parameters.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties, membersAnd } from "../../store/visibility.ts";
 import { TRANSACTION_BYTES_MAX } from "../transaction.ts";
 import { readValidatorSet, type StateWriter } from "../validators.ts";
 import {
   type Charged,
+  CUSTOMER_QUOTA,
   chargedSchema,
+  groupOf,
   isManaged,
   isShared,
   KEYS_PER_SHARED_QUOTA,
@@ -106,14 +108,12 @@ export function allowanceStageOf(used: number): "any" | "essential" | "none" {
   return used < anyBytes + essentialBytes ? "essential" : "none";
 }
 
-type LimitName = keyof typeof STORAGE_LIMIT_FIELDS;
-
 /** The limits that governance has raised for one participant. A value below the parameter has no effect. */
-export const storageLimits = keyspace(
-  "storageLimits",
-  ENGINE_KEYSPACES.storageLimits,
+export const raisedLimits = keyspace(
+  "raisedLimits",
+  ENGINE_KEYSPACES.raisedLimits,
   acct,
-  tuple(STORAGE_LIMIT_FIELDS),
+  tuple(RAISED_LIMIT_FIELDS),
   membersAnd({
     who: "The participant and, for a registrar, the customers that share its budget",
     includes: (member, { key }) =>
@@ -123,13 +123,38 @@ export const storageLimits = keyspace(
   }),
 );
 
-/** A participant's daily budget or state quota, in bytes. */
-export function storageLimitOf(state: StateView, account: Id<"acct"> | undefined, name: LimitName): number {
+/** The limit that applies to a participant, in the parameter's unit. */
+export function limitOf(
+  state: StateView,
+  account: Id<"acct"> | undefined,
+  name: LimitName,
+  participant: Participant | undefined = account && state.get(participants, account),
+): number {
   const { number, defaultValue } = PARAMETERS[name];
   const value = Number(state.get(parameters, number)?.value ?? defaultValue);
-  const general = limitFor(account && state.get(participants, account), name, value);
-  const raised = account === undefined ? undefined : state.get(storageLimits, account);
-  return Math.max(general, raised?.[name] ?? 0) * MIB;
+  if (name !== "quotaOps") return withRaise(state, account, name, limitFor(participant, name, value));
+  const quota = withRaise(state, account, name, value);
+  return groupOf(participant) === undefined ? quota : Math.min(quota, CUSTOMER_QUOTA.full);
+}
+
+/** The `general` limit, unless governance has given the participant a higher one. */
+export function withRaise(
+  state: Pick<StateView, "get">,
+  account: Id<"acct"> | undefined,
+  name: LimitName,
+  general: number,
+): number {
+  const raised = account === undefined ? undefined : state.get(raisedLimits, account);
+  return Math.max(general, raised?.[name] ?? 0);
+}
+
+/** A participant's daily budget or state quota, in bytes. */
+export function storageLimitOf(
+  state: StateView,
+  account: Id<"acct"> | undefined,
+  name: "dailyBudgetMiB" | "stateQuotaMiB",
+): number {
+  return limitOf(state, account, name) * MIB;
 }
 
 export interface Budget {
@@ -162,8 +187,11 @@ function dailyBudgetOf(status: Participant["status"] | undefined, limit: number)
 
 function bytesPerDayOf(state: StateView, payer: Charged): number {
   if (payer !== undefined && !BUSINESS_KEYS.has(payer.by)) return SMALL_BUDGET_BYTES;
-  const status = payer && state.get(participants, payer.account)?.status;
-  return dailyBudgetOf(status, storageLimitOf(state, payer?.account, "dailyBudgetMiB"));
+  const participant = payer && state.get(participants, payer.account);
+  return dailyBudgetOf(
+    participant?.status,
+    limitOf(state, payer?.account, "dailyBudgetMiB", participant) * MIB,
+  );
 }
 
 /** The budget that all keys of one kind share. */

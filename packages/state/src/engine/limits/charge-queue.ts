@@ -43,13 +43,6 @@ export class ChargeQueue<Total> {
     }
   }
 
-  forEach(visit: (total: Total, cost: number) => void): void {
-    for (let i = 0; i < this.length; i++) {
-      const slot = this.slotOf(i);
-      visit(this.totalAt(slot), this.costs[slot] ?? 0);
-    }
-  }
-
   private totalAt(slot: number): Total {
     return must(this.totals[slot], "the total of a charge");
   }

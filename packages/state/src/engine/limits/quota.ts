@@ -1,10 +1,9 @@
 /** L-9: what each payer has spent within a window that slides with consensus time (ADR 39). */
 import { binary, must, Nanos, optional, subtractNanos, tuple, type ValueOf } from "@touchmark/core";
 import { choice } from "../../records/fields.ts";
-import { acct, participants } from "../../records/identity.ts";
+import { acct, type Participant } from "../../records/identity.ts";
 import { QUOTA_PERIOD } from "../../records/parameters.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_KEYSPACE } from "../../store/key-table.ts";
-import type { StateView } from "../../store/keyspace.ts";
 import { UndoLog } from "../../store/undo-log.ts";
 import { ChargeQueue } from "./charge-queue.ts";
 
@@ -54,8 +53,7 @@ export const groupSchema = tuple({ payer: chargedSchema });
 export type Group = ValueOf<typeof groupSchema>;
 
 /** A registrar's customers form a group. Accounts that registered themselves share with unregistered keys. */
-export function groupOf(state: StateView, charged: Charged): Group | undefined {
-  const participant = charged && state.get(participants, charged.account);
+export function groupOf(participant: Participant | undefined): Group | undefined {
   if (participant === undefined || participant.memberSince !== undefined) return undefined;
   return { payer: participant.registrar && { account: participant.registrar, by: "customers" } };
 }
@@ -69,7 +67,7 @@ export function tighterOf(a: Usage, b: Usage): Usage {
 }
 
 /** `reduced` covers a purchase. `minimal` covers a sign-in and a payment. */
-const CUSTOMER_QUOTA = { full: 2_000, reduced: 100, minimal: 10 } as const;
+export const CUSTOMER_QUOTA = { full: 2_000, reduced: 100, minimal: 10 } as const;
 
 /** A customer's quota shrinks as its group's total fills, but never to zero, so others cannot lock it out. */
 export function customerQuota({ used, max }: Usage): number {
@@ -92,6 +90,36 @@ interface Total {
   sum: number;
   /** For a key's total, the total of the quota that the key shares. */
   readonly shared: Total | undefined;
+  /**
+   * The limit of one key in a shared quota. The quota's total counts each key only up to this limit, so a key
+   * that overdraws cannot take the other keys' part.
+   */
+  keyMax: number;
+  /** The keys of a shared quota that have charges in the window. */
+  keys: Set<Total> | undefined;
+}
+
+function newTotal(shared: Total | undefined): Total {
+  return { sum: 0, shared, keyMax: 0, keys: undefined };
+}
+
+/** Counts again, so that the total does not depend on when the limit changed or the node started. */
+function setKeyMax(shared: Total, keyMax: number): void {
+  if (keyMax === shared.keyMax) return;
+  shared.keyMax = keyMax;
+  shared.sum = 0;
+  for (const { sum } of shared.keys ?? []) shared.sum += Math.min(sum, keyMax);
+}
+
+/** A negative cost is a refund. */
+function charge(total: Total, cost: number): void {
+  const { shared, sum } = total;
+  total.sum += cost;
+  if (shared === undefined) return;
+  shared.sum += Math.min(total.sum, shared.keyMax) - Math.min(sum, shared.keyMax);
+  shared.keys ??= new Set();
+  if (total.sum === 0) shared.keys.delete(total);
+  else shared.keys.add(total);
 }
 
 const sharingKey = tuple({ payer: payerSchema, sender: binary(32) });
@@ -100,16 +128,11 @@ export class QuotaUsage {
   private readonly lookupKey: KeyBytes;
   private readonly undo: UndoLog;
   private readonly totals = new KeyCache<Total>();
-  private readonly unregistered: Total = { sum: 0, shared: undefined };
+  private readonly unregistered = newTotal(undefined);
   private readonly charges = new ChargeQueue<Total>();
   private rotatedAt = Nanos.of(0n);
   private lastPayer: Payer | undefined;
   private lastTotal = this.unregistered;
-  /**
-   * The limit of one key in a shared quota. The quota's total counts each key only up to this limit, so a key
-   * that overdraws cannot take the other keys' part.
-   */
-  private keyMax = 0;
 
   constructor(secret: HashSecret, undo: UndoLog = new UndoLog()) {
     this.undo = undo;
@@ -120,8 +143,8 @@ export class QuotaUsage {
   usageOf(charged: Charged, sender: Uint8Array, max: number): Usage {
     const total = this.totalOf(charged, sender);
     if (total.shared === undefined) return { used: total.sum, max };
-    this.setKeyMax(Math.floor(max / KEYS_PER_SHARED_QUOTA));
-    return tighterOf({ used: total.sum, max: this.keyMax }, { used: total.shared.sum, max });
+    setKeyMax(total.shared, Math.floor(max / KEYS_PER_SHARED_QUOTA));
+    return tighterOf({ used: total.sum, max: total.shared.keyMax }, { used: total.shared.sum, max });
   }
 
   /** The cost charged to all keys of the payer's kind. Call `usageOf` first, which sets each key's limit. */
@@ -133,11 +156,11 @@ export class QuotaUsage {
   add(charged: Charged, sender: Uint8Array, cost: number, time: Nanos): void {
     if (cost === 0) return;
     const total = this.totalOf(charged, sender);
-    this.charge(total, cost);
+    charge(total, cost);
     this.charges.push(total, cost, time);
     this.undo.recorder?.push(() => {
       this.charges.pop();
-      this.refund(total, cost);
+      charge(total, -cost);
     });
   }
 
@@ -162,28 +185,12 @@ export class QuotaUsage {
   }
 
   private readonly expire = (total: Total, cost: number, time: bigint): void => {
-    this.refund(total, cost);
+    charge(total, -cost);
     this.undo.recorder?.push(() => {
       this.charges.unshift(total, cost, time);
-      this.charge(total, cost);
+      charge(total, cost);
     });
   };
-
-  private readonly charge = (total: Total, cost: number): void => {
-    if (total.shared !== undefined)
-      total.shared.sum += Math.min(total.sum + cost, this.keyMax) - Math.min(total.sum, this.keyMax);
-    total.sum += cost;
-  };
-
-  private readonly refund = (total: Total, cost: number): void => this.charge(total, -cost);
-
-  /** Recounts the window, so that the totals do not depend on when the limit changed or the node started. */
-  private setKeyMax(keyMax: number): void {
-    if (keyMax === this.keyMax) return;
-    this.charges.forEach(this.refund);
-    this.keyMax = keyMax;
-    this.charges.forEach(this.charge);
-  }
 
   /**
    * Remembers the last result, because a transaction is charged right after its quota is checked. Each
@@ -206,7 +213,7 @@ export class QuotaUsage {
 
   private findOrAdd(shared: Total | undefined): Total {
     let index = this.totals.find(this.lookupKey);
-    if (index < 0) index = this.totals.add(this.lookupKey, { sum: 0, shared });
+    if (index < 0) index = this.totals.add(this.lookupKey, newTotal(shared));
     return must(this.totals.values[index], "a payer's total");
   }
 }

@@ -22,7 +22,7 @@ import {
   text,
 } from "@touchmark/core";
 import { requireWithin } from "../../engine/checks.ts";
-import { storageLimits } from "../../engine/limits/budgets.ts";
+import { raisedLimits } from "../../engine/limits/budgets.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { recordPause } from "../../engine/timers/outages.ts";
@@ -50,7 +50,7 @@ import {
   parameterOf,
   parameters,
   parameterValueSchema,
-  STORAGE_LIMIT_FIELDS,
+  RAISED_LIMIT_FIELDS,
   type StoredParameter,
 } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
@@ -112,7 +112,7 @@ const fundSpent = event(
   { currency: currencyCode, amount: Amount.schema, to: acct, digest: digestSchema },
   "members",
 );
-const storageSet = event("storage.set", 1039, { participant: acct, ...STORAGE_LIMIT_FIELDS }, "members");
+const limitsSet = event("limits.set", 1039, { participant: acct, ...RAISED_LIMIT_FIELDS }, "members");
 
 function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
   check(isParameterValue(name, value, hasFastPeriods(ctx)), "PARAMETER_OUT_OF_BOUNDS");
@@ -176,15 +176,22 @@ function spendFund(
   ctx.emit(fundSpent, { to, currency, amount, digest });
 }
 
-/** L-55, L-56: replaces a participant's raised limits. */
-function setStorageLimits(
+/** L-9, L-55, L-56: replaces a participant's raised limits. */
+function setLimits(
   ctx: Context,
-  { participant, dailyBudgetMiB, stateQuotaMiB }: Extract<Action, { kind: "storage.set" }>,
+  {
+    participant,
+    dailyBudgetMiB,
+    stateQuotaMiB,
+    quotaOps,
+    openObjectsMax,
+  }: Extract<Action, { kind: "limits.set" }>,
 ): void {
   ctx.require(participants, participant);
-  if (dailyBudgetMiB === 0 && stateQuotaMiB === 0) ctx.remove(storageLimits, participant);
-  else ctx.put(storageLimits, participant, { dailyBudgetMiB, stateQuotaMiB });
-  ctx.emit(storageSet, { participant, dailyBudgetMiB, stateQuotaMiB });
+  const limits = { dailyBudgetMiB, stateQuotaMiB, quotaOps, openObjectsMax };
+  if (Object.values(limits).every((it) => it === 0)) ctx.remove(raisedLimits, participant);
+  else ctx.put(raisedLimits, participant, limits);
+  ctx.emit(limitsSet, { participant, ...limits });
 }
 
 /** A pause cannot be ended early, so one mistaken vote must not hold everyone's money for long. */
@@ -204,7 +211,7 @@ const EXECUTION_EVENTS = [
   validatorLeaving,
   validatorDropped,
   parameterSet,
-  storageSet,
+  limitsSet,
   versionActivated,
   kindWithdrawn,
   kindRestored,
@@ -260,8 +267,8 @@ function execute(ctx: Context, action: Action): void {
       return removeMember(ctx, action.participant);
     case "params.set":
       return setParameter(ctx, action.parameter, action.value);
-    case "storage.set":
-      return setStorageLimits(ctx, action);
+    case "limits.set":
+      return setLimits(ctx, action);
     case "role.grant":
       return executeRoleGrant(ctx, action);
     case "role.withdraw":

@@ -2,6 +2,7 @@
 
 import { bytesToKey, type Digest, type Id, type Nanos } from "@touchmark/core";
 import { isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
+import { withRaise } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
@@ -68,8 +69,11 @@ export const ESSENTIAL_OBJECTS = 10;
 
 /** Counts one more unfinished record, such as a lot or a hold, against the `openObjectsMax` limit. */
 export function openObject(ctx: Context, id: Id<"acct">, headroom = 0): void {
-  const max = limitFor(requireNotClosed(ctx, id), "openObjectsMax", ctx.parameter("openObjectsMax"));
-  check(usageOf(ctx, id).openObjects < max + headroom, "TOO_MANY_OPEN", { parameter: "openObjectsMax", max });
+  const general = limitFor(requireNotClosed(ctx, id), "openObjectsMax", ctx.parameter("openObjectsMax"));
+  const { openObjects } = usageOf(ctx, id);
+  // Most participants never reach the general limit, and need not pay for another read.
+  const max = openObjects < general ? general : withRaise(ctx, id, "openObjectsMax", general);
+  check(openObjects < max + headroom, "TOO_MANY_OPEN", { parameter: "openObjectsMax", max });
   changeUsage(ctx, id, "openObjects", 1);
 }
 

@@ -105,7 +105,7 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "operator.add",
     "member.add",
     "member.remove",
-    "storage.set",
+    "limits.set",
     "params.set",
     "version.activate",
     "kind.withdraw",
@@ -134,6 +134,6 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     fundBps: "fundDelay",
     "arbiter.add": "fundDelay",
     "arbiter.remove": "fundDelay",
-    "storage.set": "roleDelay",
+    "limits.set": "roleDelay",
   });
 });

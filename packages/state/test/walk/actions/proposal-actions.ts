@@ -246,11 +246,18 @@ const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawA
       return participant && { kind: "recall.withdrawAll", participant };
     },
   ],
-  "storage.set": [
+  "limits.set": [
     1,
     (world) => {
       const [dailyBudgetMiB, stateQuotaMiB] = [world.pick([0, 1, 4_096]), world.pick([0, 4_096])];
-      return { kind: "storage.set", participant: arbiter(world, true), dailyBudgetMiB, stateQuotaMiB };
+      return {
+        kind: "limits.set",
+        participant: arbiter(world, true),
+        dailyBudgetMiB,
+        stateQuotaMiB,
+        quotaOps: 0,
+        openObjectsMax: 0,
+      };
     },
   ],
   "fund.spend": [2, spending],

@@ -79,7 +79,14 @@ export const ACTION_SAMPLES: readonly Named[] = [
     proof: signature,
     validatorProof: new Uint8Array(64).fill(10),
   },
-  { kind: "storage.set", participant, dailyBudgetMiB: 2_048, stateQuotaMiB: 8_192 },
+  {
+    kind: "limits.set",
+    participant,
+    dailyBudgetMiB: 2_048,
+    stateQuotaMiB: 8_192,
+    quotaOps: 200_000,
+    openObjectsMax: 100_000,
+  },
 ];
 
 export const PROOF_SAMPLES: readonly Named[] = [
@@ -131,7 +138,14 @@ export const governanceSamples: Samples = {
     { kind: "fund.spent", currency: "EUR", amount: SAMPLE_AMOUNT, to: participant, digest },
     { kind: "arbiter.added", participant },
     { kind: "arbiter.removed", participant },
-    { kind: "storage.set", participant, dailyBudgetMiB: 2_048, stateQuotaMiB: 8_192 },
+    {
+      kind: "limits.set",
+      participant,
+      dailyBudgetMiB: 2_048,
+      stateQuotaMiB: 8_192,
+      quotaOps: 200_000,
+      openObjectsMax: 100_000,
+    },
     { kind: "evidence.deposited", lane: key, by: participant, epoch: Epoch.of(3), until },
     { kind: "member.added", account: other, participant },
     { kind: "member.removed", account: other, participant },
