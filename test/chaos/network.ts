@@ -124,14 +124,10 @@ export class Network {
   /** Creates a new home with the host's current key, and starts its node. */
   async install(host: Host): Promise<void> {
     const { chain, home, address } = host;
-    const { followers, spares, rounds } = this.plan;
+    const { followers } = this.plan;
     const [bridge = ""] = followers;
     const usesGossip = followers.includes(host.name) && host.name !== bridge;
     const peers = usesGossip ? [this.host(bridge)] : this.validators(chain).filter((it) => it !== host);
-    const newKeys = rounds
-      .flatMap((round) => round.faults)
-      .flatMap((it) => ("newKey" in it ? it.newKey : []));
-    const allowed = chain === "main" ? [...followers, ...spares, ...newKeys] : [];
     const validatorKeyFile = join("/run", `${host.keyName}.key.json`);
     await writeKeyFile(validatorKeyFile, keyNamed(host.keyName), undefined);
     rmSync(home, { recursive: true, force: true });
@@ -143,7 +139,7 @@ export class Network {
         ...SETTINGS,
         "p2p.host": address,
         "p2p.dial-validators": `${!usesGossip}`,
-        "p2p.allowed-followers": allowed.map(hexKeyOf).join(),
+        "p2p.max-followers": `${chain === "main" ? this.hosts.length : 0}`,
         "api.host": address,
         "api.access": chain === "main" ? "public" : "members",
         // An index on every node would nearly double the load.

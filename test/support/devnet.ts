@@ -183,28 +183,24 @@ function replaceIn(path: string, pattern: RegExp, replacement: string): void {
 }
 
 /** Copies a stopped devnet, and moves the copy to free ports. */
-async function copyDevnet(source: string, home: string, access: Access): Promise<void> {
+async function copyDevnet(source: string, home: string): Promise<void> {
   cpSync(source, home, { recursive: true });
   const portBase = await claimPorts();
   const settings = join(home, "devnet.json");
-  writeFileSync(
-    settings,
-    JSON.stringify({ ...JSON.parse(readFileSync(settings, "utf8")), portBase, access }),
-  );
+  writeFileSync(settings, JSON.stringify({ ...JSON.parse(readFileSync(settings, "utf8")), portBase }));
   const networks = join(home, "networks.json");
   if (existsSync(networks)) replaceIn(networks, /127\.0\.0\.1:\d+/, `127.0.0.1:${portBase + 2}`);
   for (const index of existingDevnet(home).keys.keys()) {
     const config = join(home, `node-${index}/config/config.toml`);
     replaceIn(config, /^port-base = .*/m, `port-base = ${portBase + PORTS_PER_NODE * index}`);
-    replaceIn(config, /^access = .*/m, `access = "${access}"`);
   }
 }
 
-async function buildChain(name: ChainName, home: string): Promise<void> {
-  if (name !== "setup") await copyDevnet(await preparedChain("setup"), home, "members");
+async function buildChain(name: ChainName, access: Access, home: string): Promise<void> {
+  if (name !== "setup") await copyDevnet(await preparedChain("setup", access), home);
   const flags =
     name === "setup"
-      ? ["--validators", "1", "--access", "members", "--port-base", `${await claimPorts()}`]
+      ? ["--validators", "1", "--access", access, "--port-base", `${await claimPorts()}`]
       : ["--demo", ...(name === "manufacturing" ? [] : [name])];
   const user = new TestUser(inject("runDirectory"));
   const { code, out, err } = await runDevnetCommand(user, ["--home", home, "--exit", ...flags]);
@@ -216,9 +212,11 @@ async function buildChain(name: ChainName, home: string): Promise<void> {
  * TEST_CHAINS names a directory that keeps the chains between runs.
  */
 async function preparedChain(
-  name: ChainName,
-  build = (home: string) => buildChain(name, home),
+  chain: ChainName,
+  access: Access,
+  build = (home: string) => buildChain(chain, access, home),
 ): Promise<string> {
+  const name = access === "public" ? `${chain}-public` : chain;
   const chains = process.env["TEST_CHAINS"] ?? inject("runDirectory");
   const directory = join(chains, `chain-${name}`);
   const lock = join(inject("runDirectory"), `building-${name}`);
@@ -250,7 +248,7 @@ export async function stoppedDevnet(
   nodeEnv: NodeEnv = {},
 ): Promise<TestDevnet> {
   const home = join(scratchDirectory(), "net");
-  await copyDevnet(await preparedChain(chain), home, access);
+  await copyDevnet(await preparedChain(chain, access), home);
   return new TestDevnet(home, nodeEnv);
 }
 
@@ -280,7 +278,7 @@ export async function browserDevnet(chain?: ChainName): Promise<TestDevnet> {
 
 /** The home of a stopped devnet for a story. It is like the `setup` chain, but it runs only in the test's process. */
 export async function storyHome(validators: number): Promise<string> {
-  const prepared = await preparedChain(`story-${validators}`, async (directory) => {
+  const prepared = await preparedChain(`story-${validators}`, "members", async (directory) => {
     const plan = { directory, validators, portBase: await claimPorts(), access: "members" } as const;
     // L-54: a story skips days with one block. With this parameter, the gap does not extend deadlines.
     await createDevnet(plan, nodeInitialiser(realNodeHost()), [genesisParameter("outageGap", "36500d")]);
@@ -289,6 +287,6 @@ export async function storyHome(validators: number): Promise<string> {
     await setUp(devnet.actors).finally(() => devnet.stop());
   });
   const home = join(scratchDirectory(), "net");
-  await copyDevnet(prepared, home, "members");
+  await copyDevnet(prepared, home);
   return home;
 }

@@ -189,6 +189,7 @@ export class TestNetwork {
       currencies: [{ code: "EUR", decimals: 2, issuer, attestor }],
       fund,
       parameters: Object.entries({
+        publicReads: "1",
         ...(hasFastPeriods && { fastPeriods: "1" }),
         ...parameters,
       }).map(([name, value]) => genesisParameter(name, value, hasFastPeriods)),
@@ -497,6 +498,11 @@ export class TestNetwork {
     const proposal = toId("prop", must(id instanceof Uint8Array ? id : undefined, "the proposal id"));
     const vote = op("proposal.vote", { proposal, approves: true });
     for (const voter of voters) deepStrictEqual(await this.send(registrar(voter), vote, 0), "ok");
+  }
+
+  /** Passes the vote for a follower of the first operator. */
+  admitFollower(key: Uint8Array, voters: readonly number[]): Promise<void> {
+    return this.enact({ kind: "follower.add", participant: this.operatorOf(0), key }, voters);
   }
 
   /** The account that operates the validator with this index. */

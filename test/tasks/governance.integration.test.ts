@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { must } from "@touchmark/core";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { bytesToHex, must } from "@touchmark/core";
 import { registry } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
 import * as governance from "@touchmark/tasks/governance";
@@ -61,6 +62,14 @@ taskStories("governance", {
       "hold1…": hold,
     });
     expect(await changes()).toEqual({ mia: 0 });
+  },
+
+  async "an operator admits and removes a follower"(story) {
+    const key = bytesToHex(signerOf(newKey()).publicKey);
+    await enact(story, governance.proposeFollower, `by mia, with the key ${key}`, { NODE_KEY: key });
+    expect(await story.run("governance follower list --as mia")).toContain(key);
+    await enact(story, governance.proposeFollowerRemoval, key, { NODE_KEY: key });
+    expect(await story.run("governance follower list --as mia")).not.toContain(key);
   },
 
   async "an operator changes roles, arbiters and validators, and overrules a registrar and a designer"(

@@ -269,7 +269,11 @@ export async function createDevnet(
     {
       name: "devnet",
       currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
-      parameters: [...devnetParameters(), ...parameters],
+      parameters: [
+        ...devnetParameters(),
+        ...(access === "public" ? [genesisParameter("publicReads", "1")] : []),
+        ...parameters,
+      ],
     },
   );
 }
@@ -336,11 +340,10 @@ export async function createChain(
   const genesis = draft.inspect();
   writeFileSync(join(directory, "genesis.json"), `${JSON.stringify(draft.json)}\n`);
   const keys = requests.filter(hasValidator).map((it) => bytesToHex(it.validatorKey));
-  // The validators list this key from the start, so that a follower can also join in members mode.
   const follower = newKey();
   await writePlain(join(directory, "validators", FOLLOWER), follower);
   const followerKey = bytesToHex(nativeSignerOf(follower).publicKey);
-  const network = { directory, portBase, access, keys, followerKey };
+  const network = { directory, portBase, access, keys };
   for (const index of keys.keys()) initialise(network, index);
 
   const accounts = Object.fromEntries(
@@ -382,7 +385,7 @@ export function openFollower(host: NodeHost, devnet: Devnet, portBase: number | 
   return home;
 }
 
-type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys" | "followerKey">;
+type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys">;
 
 /** Creates the home directory of the validator at this position. */
 type NodeInitialiser = (network: NodeNetwork, index: number) => void;
@@ -423,7 +426,7 @@ function initNode(
   ownPortBase: number,
   { addresses = [], flags = [] }: Placement = {},
 ): void {
-  const { directory, portBase, access, keys, followerKey } = network;
+  const { directory, portBase, access, keys } = network;
   const peers = keys.flatMap((key, i) => {
     const address = addresses[i] ?? loopbackAddress(portBase, i);
     return i === index ? [] : ["--peer", `${key}@${address}`];
@@ -441,7 +444,6 @@ function initNode(
     ...["--validator-key", join(directory, "validators", `${index}.json`)],
     ...["--port-base", `${ownPortBase}`],
     ...["--api-access", access],
-    ...(index === FOLLOWER ? [] : ["--p2p-allowed-followers", followerKey]),
     ...(access === "public" ? ["--p2p-max-followers", `${FOLLOWERS_MAX}`] : []),
     ...peers,
     ...flags,

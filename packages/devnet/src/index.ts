@@ -40,3 +40,4 @@ export { publishRateCards } from "./rate-cards.ts";
 export { DevnetServers, type MakerServer } from "./servers.ts";
 export { DevnetService } from "./service.ts";
 export { setUp } from "./setup.ts";
+export { admitFollower } from "./votes.ts";

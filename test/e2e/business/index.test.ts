@@ -19,13 +19,7 @@ test("a follower on PostgreSQL serves the reads of a validator without an index,
   onTestFinished(async () => void (await network.stop()));
   const url = server.createDatabase().replace("@", `:${PASSWORD}@`);
   const follower = await network.addNode([0]);
-  await network.startNodes(
-    [0],
-    "--index-enabled",
-    "false",
-    "--p2p-allowed-followers",
-    network.keyOf(follower),
-  );
+  await network.startNodes([0], "--index-enabled", "false", "--p2p-max-followers", "1");
   network.startWith(follower, { env: { TOUCHMARK_INDEX_URL: url } });
   await network.healthy(follower);
   const api = network.api(follower);

@@ -1,7 +1,7 @@
 /** What outsiders and a removed member get from the real nodes of a channel. The tests run in order. */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Api, op } from "@touchmark/client";
@@ -95,7 +95,7 @@ test("every route denies an anonymous caller and a main-chain participant that i
   }
 });
 
-test("a node with the genesis and the secret gets nothing until a member lists its key", async () => {
+test("a node with the genesis and the secret gets nothing until a vote, even if a member names it as a peer", async () => {
   await startOutsider();
   await expect.poll(() => outsider.log, EVENTUALLY).toContain("UNKNOWN_KEY");
   await expect.poll(() => metricOf(outsider.portBase, "peers"), EVENTUALLY).toBe(0);
@@ -103,9 +103,16 @@ test("a node with the genesis and the secret gets nothing until a member lists i
 
   await nodes.stop();
   const config = join(nodeHome(channel.devnet, 1), "config", "config.toml");
-  const listed = `allowed-followers = "${bytesToHex(signerOf(outsider.key).publicKey)}"`;
-  writeFileSync(config, readFileSync(config, "utf8").replace(/^allowed-followers = .*$/m, listed));
+  const { publicKey: key } = signerOf(outsider.key);
+  const address = `/ip4/127.0.0.1/tcp/${outsider.portBase + P2P_OFFSET}`;
+  appendFileSync(config, `\n[[peer]]\nkey = "${bytesToHex(key)}"\naddresses = ["${address}"]\n`);
   channel = await nodes.start();
+  await expect.poll(() => metricOf(outsider.portBase, "peers"), EVENTUALLY).toBe(1);
+  const action = { kind: "follower.add", participant: channel.account("max"), key } as const;
+  const { proposal } = await openProposal(await channel.as("max"), { action });
+  expect(await finalHeightOf(outsider.portBase)).toBe(0);
+
+  await voteOnProposal(await channel.as("mia"), { proposal, approves: true });
   await expect.poll(() => finalHeightOf(outsider.portBase), EVENTUALLY).toBeGreaterThan(0);
 });
 

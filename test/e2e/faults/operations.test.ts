@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { Submitter } from "@touchmark/client";
 import { recipientToText } from "@touchmark/client/files";
 import { addEncryptionKey, writeKeyFile } from "@touchmark/client/native";
-import { bytesToHex, must } from "@touchmark/core";
+import { must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { launchNetwork } from "./support/fault-network.ts";
@@ -104,19 +104,23 @@ test("the ledger secret is in no log, metric, status or diagnostic dump", async 
   expect(forms.filter((form) => outputs.some((it) => it.includes(form)))).toEqual([]);
 });
 
-test("in members mode a listed follower receives the chain, also after it lost its WAL, and an unlisted one receives nothing", async () => {
+test("N-421 a follower receives the chain only while a vote admits it, also after it lost its WAL", async () => {
   const unlisted = await network.addNode([VALIDATOR]);
-  const listedKey = bytesToHex((await network.currentSignerOf(follower)).publicKey);
+  const { publicKey: key } = await network.currentSignerOf(follower);
+  await network.admitFollower(key, []);
   const height = await network.heightOf(VALIDATOR);
   await network.kill(follower);
   rmSync(join(network.homeOf(follower), "data", "wal"), { recursive: true });
   await network.kill(VALIDATOR, "SIGTERM");
-  await network.startNodes([VALIDATOR], "--api-access", "members", "--p2p-allowed-followers", listedKey);
+  await network.startNodes([VALIDATOR]);
   await Promise.all([startFollower(), network.startNodes([unlisted])]);
   await network.pay(follower);
   await network.until("the follower", async () => (await network.heightOf(follower)) > height);
   await network.untilLogged(unlisted, "UNKNOWN_KEY");
   expect(await network.api(unlisted).status()).toMatchObject({ finalHeight: 0, peers: 0 });
+  await network.enact({ kind: "follower.remove", key }, []);
+  await network.until("the disconnection", async () => (await network.api(VALIDATOR).status()).peers === 0);
+  await network.untilLogged(follower, "UNKNOWN_KEY");
   for (const node of [follower, unlisted]) await network.kill(node);
 });
 

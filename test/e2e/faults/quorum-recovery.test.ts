@@ -132,7 +132,7 @@ test("K-5 K-8 one of two validators loses its disk under load, and the chain con
   const { validators } = network;
   const operators = new Operators(network);
   const follower = await network.addNode([0]);
-  const allowed = ["--p2p-allowed-followers", network.keyOf(follower)];
+  const allowed = ["--p2p-max-followers", "2"];
   for (const node of validators) {
     const { key } = await operators.run(
       node,
@@ -180,11 +180,7 @@ test("K-5 K-8 one of two validators loses its disk under load, and the chain con
     { status: "complete" },
   );
 
-  await network.startNodes(
-    validators,
-    "--p2p-allowed-followers",
-    `${network.keyOf(follower)},${restored.key}`,
-  );
+  await network.startNodes(validators, ...allowed);
   await network.startNodes([follower, restored.node]);
   // Node 0 then has a block of the new epoch, and `expectAtHead` waits for its height.
   await network.pay(0);

@@ -44,7 +44,7 @@ test("Y-1 state sync bans a peer that sends corrupt chunks, and the synced follo
   const last = await network.addNode([node]);
   // The validator waits, so that the corrupt peer is connected when the download starts.
   network.signal(0, "SIGSTOP");
-  await network.startNodes([node], ...NOT_ARCHIVE, "--p2p-allowed-followers", network.keyOf(last));
+  await network.startNodes([node], ...NOT_ARCHIVE, ...SERVES_FOLLOWERS);
   await network.untilLogged(node, "peer up");
   network.signal(0, "SIGCONT");
   await network.untilLogged(node, "state sync complete");

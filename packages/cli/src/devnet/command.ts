@@ -7,6 +7,7 @@ import {
   ACCESS_MODES,
   type Access,
   Actors,
+  admitFollower,
   CURRENCY,
   connectToDevnet,
   DEMOS,
@@ -94,6 +95,7 @@ export function addDevnetCommand(
       const { portBase, protocol } = command.optsWithGlobals<DevnetOptions>();
       const running = existingDevnet(devnetDirectory(session, command));
       const home = openFollower(session.io, running, parsePortBase(portBase));
+      await admitFollower(new Actors(running, session.io.interrupted));
       setExit(
         await runNodeBinary(withProtocol(session.io, protocol), [
           "start",

@@ -1,8 +1,9 @@
-/** The commands that read proposals, parameters and parked timers. */
+/** The commands that read proposals, parameters, followers and parked timers. */
 
 import { timeToText } from "@touchmark/client/text";
-import { idToText, toJson } from "@touchmark/core";
-import { proposals } from "@touchmark/state";
+import { bytesToHex, idToText, toJson } from "@touchmark/core";
+import { followerRoster, proposals, SINGLETON_KEY } from "@touchmark/state";
+import { participantName } from "@touchmark/tasks";
 import {
   describeAction,
   findProposal,
@@ -84,9 +85,21 @@ const parameterListCommand = command("governance parameter list", {
   cli.hint("governance proposal create set NAME VALUE");
 });
 
+const followerListCommand = command("governance follower list", {
+  summary: "List the followers that may receive the ledger",
+  examples: ["governance follower list"],
+  csv: true,
+}).onRead(async ({ client, out }) => {
+  const rows: Row[] = [];
+  for (const { key, participant } of (await client.get(followerRoster, SINGLETON_KEY)) ?? [])
+    rows.push({ operator: await participantName(client, participant), key: bytesToHex(key) });
+  out.list(["operator", "key"], rows, "No follower is admitted.");
+});
+
 export const addProposalCommands = commands(
   showCommand,
   proposalListCommand,
   timerListCommand,
   parameterListCommand,
+  followerListCommand,
 );

@@ -247,7 +247,7 @@ const showCommand = command("node genesis show [file]", {
   session.out.note(
     `The chain starts at ledger version ${ledgerVersion}.`,
     ...(channel ? [`It is the channel ${idToText("chan", channel.id)} of ${channel.mainChainId}.`] : []),
-    draft.isPublic ? PUBLIC_NOTE : SECRET_NOTE,
+    draft.hasSecret ? SECRET_NOTE : PUBLIC_NOTE,
     isRejection(chainId)
       ? `Incomplete (${chainId.code}): ${explainGenesisError(chainId.code)}.`
       : `Complete. Chain id: ${chainId}. Check that every organisation sees this id.`,

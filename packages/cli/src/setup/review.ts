@@ -2,7 +2,7 @@
 import { GenesisDraft } from "@touchmark/client";
 import { formatParameter, timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, portableHasher } from "@touchmark/core";
-import { genesisDigest, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
+import { genesisDigest, isPrivateChain, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
 import { type NetworkFile, parseNetworkFile } from "@touchmark/tasks/governance";
 import { foundingGaps, printGaps } from "../node/trade-gaps.ts";
 import { command } from "../session/command.ts";
@@ -61,7 +61,7 @@ export function printNetwork(
     members: isJson ? members : undefined,
     gaps: isJson ? gaps : undefined,
     validators: body.validators.length,
-    ledger: body.secretDigest === undefined ? "PUBLIC: anyone can read every record" : "private",
+    ledger: isPrivateChain(body) ? "private" : "PUBLIC: anyone can read every record",
     currencies: currencies.length > 0 || isJson ? currencies : "none",
     parameters: parameters.length > 0 || isJson ? parameters : "the defaults",
     ledgerVersion: body.ledgerVersion,

@@ -64,6 +64,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   "channel module": "Inspect and install the custom modules of a channel",
   "design contest": "Contest the authorship of a design",
   "design sale": "Sell a design with all its versions",
+  "governance follower": "Show the followers that the validators have admitted",
   "governance parameter": "Show the network's governance parameters",
   "governance proposal create": "Open a proposal and vote for it, as a validator's operator",
   "governance timer": "Show the timers that a bug in the ledger has parked",

@@ -16,7 +16,6 @@ const { values, positionals } = parseArgs({
     peer: { type: "string", multiple: true },
     "port-base": { type: "string" },
     "api-access": { type: "string" },
-    "p2p-allowed-followers": { type: "string" },
     "p2p-max-followers": { type: "string" },
     "log-level": { type: "string" },
     from: { type: "string" },

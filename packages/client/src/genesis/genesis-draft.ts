@@ -50,6 +50,7 @@ import {
   genesisValidator,
   type InitialState,
   initialStateOf,
+  isPrivateChain,
   type LedgerSecret,
   ledgerSecretDigest,
   MemoryStore,
@@ -208,9 +209,14 @@ export class GenesisDraft {
     return toJson(draftSchema, { format: CHAIN_FORMAT, body: this.body, proofs });
   }
 
-  /** L-30: whether the chain has no ledger secret. */
+  /** N-148: whether nodes may serve every record to anyone. */
   get isPublic(): boolean {
-    return this.body.secretDigest === undefined;
+    return !isPrivateChain(this.body);
+  }
+
+  /** L-30: whether nodes need a ledger secret. */
+  get hasSecret(): boolean {
+    return this.body.secretDigest !== undefined;
   }
 
   get ledgerVersion(): number {

@@ -2,12 +2,12 @@
 
 import { formatMoney } from "@touchmark/client/text";
 import { Amount } from "@touchmark/core";
-import { currencies, proposals } from "@touchmark/state";
-import { proposeCurrency, voteOnProposal, waitForProposal } from "@touchmark/tasks/governance";
+import { currencies } from "@touchmark/state";
+import { proposeCurrency } from "@touchmark/tasks/governance";
 import { mintMoney } from "@touchmark/tasks/payments";
 import type { Actors } from "../actors.ts";
 import { coverWithReserves } from "../faucet.ts";
-import { mismatchError } from "./demo.ts";
+import { passProposal } from "../votes.ts";
 
 export const COMMUNITY_CURRENCY = { code: "ISAR", decimals: 2 } as const;
 
@@ -21,12 +21,7 @@ async function licenseCurrency(actors: Actors): Promise<void> {
   if ((await proposer.get(currencies, currency)) !== undefined) return;
   const offices = { issuer: actors.account("bank"), attestor: actors.account("attestor") };
   const { proposal } = await proposeCurrency(proposer, { code: currency, decimals, ...offices });
-  for (let voter = 1; (await proposer.require(proposals, proposal)).status === "OPEN"; voter++) {
-    const operator = await actors.as(`operator-${voter}`);
-    await voteOnProposal(operator, { proposal, approves: true });
-  }
-  const { status } = await waitForProposal(proposer, proposal);
-  if (status !== "EXECUTED") throw mismatchError(`the proposal to license ${currency} is ${status}`);
+  await passProposal(actors, proposal);
 }
 
 /** Licenses the currency if the devnet lacks it, and mints these amounts for the named participants. */

@@ -323,7 +323,7 @@ export class TouchmarkNode {
       else follower.peerDown(key);
       this.services?.statusChanged();
     });
-    await transport.start(withApiRequests(membership.handlers(handlers), transport, () => this.services));
+    await transport.start(membership.handlers(withApiRequests(handlers, transport, () => this.services)));
     membership.announce();
     if (!membership.isMember) await follower.startGossip(this.finalHeights.latest);
   }

@@ -130,7 +130,7 @@ function checkHistory(settings: Settings, path: string): void {
 /** N-148: A follower receives every block, so an unlisted one would bypass members mode. */
 function checkFollowers(settings: Settings, path: string): void {
   if (settings["api.access"] === "members" && settings["p2p.max-followers"] > 0) {
-    const fix = "list the followers' keys in p2p.allowed-followers instead";
+    const fix = "admit each follower with `touchmark governance proposal create add-follower`";
     throw invalid(path, `p2p.max-followers must be 0 when api.access is members; ${fix}`);
   }
 }

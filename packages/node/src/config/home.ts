@@ -276,6 +276,7 @@ export function readJsonFile(path: string, code: NodeErrorCode, detail?: string)
 
 interface GenesisFile extends Pick<GenesisBody, "name" | "secretDigest" | "channel"> {
   readonly chainId: string;
+  readonly isPrivate: boolean;
   readonly bytes: Uint8Array;
   /** The validators' public keys in ascending order. */
   readonly validators: readonly Uint8Array[];
@@ -297,14 +298,13 @@ export function readGenesis(path: string): GenesisFile {
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const initial = initialStateOf(ports, bytes);
   if (isRejection(initial)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${initial}` });
-  const { chainId, name, secretDigest, channel, validators } = initial;
-  return { chainId, name, secretDigest, channel, bytes, validators };
+  const { chainId, name, secretDigest, channel, isPrivate, validators } = initial;
+  return { chainId, name, secretDigest, channel, isPrivate, bytes, validators };
 }
 
-/** N-490: public mode would serve the whole channel to anyone. */
-export function requireMembersMode(config: Settings, { channel }: GenesisFile, at: string): void {
-  if (channel !== undefined && config["api.access"] !== "members")
-    throw new NodeError("CHANNEL_NEEDS_MEMBERS", { at });
+/** N-148, N-490: public mode would serve the whole ledger to anyone. */
+export function requireMembersMode(config: Settings, { isPrivate }: GenesisFile, at: string): void {
+  if (isPrivate && config["api.access"] !== "members") throw new NodeError("PRIVATE_NEEDS_MEMBERS", { at });
 }
 
 export interface OpenedHome {

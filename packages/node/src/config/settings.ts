@@ -24,7 +24,6 @@ const file = { kind: "text", pattern: /^.{0,4096}$/, expected: "a file path", de
 
 const PORT_BASE = 7_700;
 const PORT_MAX = 65_535;
-export const ALLOWED_FOLLOWERS_MAX = 256;
 
 export const SETTINGS = {
   "port-base": {
@@ -56,15 +55,7 @@ export const SETTINGS = {
     min: 0,
     max: 64,
     description:
-      "Maximum number of followers to serve whose keys are not listed. Must be 0 if api.access is members",
-  },
-  "p2p.allowed-followers": {
-    kind: "text",
-    pattern: new RegExp(`^(?:[0-9a-f]{64}(?:,[0-9a-f]{64}){0,${ALLOWED_FOLLOWERS_MAX - 1}})?$`),
-    expected: `up to ${ALLOWED_FOLLOWERS_MAX} comma-separated keys, each of 64 lowercase hex digits`,
-    defaultValue: "",
-    description:
-      "Comma-separated keys of the followers to serve. All followers also serve the keys that a validator lists. A follower receives the whole ledger",
+      "Maximum number of followers to serve that no vote has admitted. Must be 0 if api.access is members",
   },
   "p2p.dial-validators": {
     kind: "switch",

@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import type { PeerKey } from "@touchmark/consensus";
-import { equalBytes, isRejection } from "@touchmark/core";
+import { isRejection } from "@touchmark/core";
 import type { PeerAddress, Transport } from "../p2p/transport.ts";
 import { Discovery } from "./discovery.ts";
 import { DIRECTORY_REQUEST, PeerDirectory, type PeerDirectoryOptions } from "./peer-directory.ts";
@@ -9,7 +9,7 @@ import { DIRECTORY_REQUEST, PeerDirectory, type PeerDirectoryOptions } from "./p
 const ROUND_MS = 2_000;
 const EXCHANGE_TIMEOUT_MS = 5_000;
 
-export interface FollowerSetOptions extends Omit<PeerDirectoryOptions, "now" | "onPermissionsChange"> {
+export interface FollowerSetOptions extends Omit<PeerDirectoryOptions, "now"> {
   readonly transport: Pick<Transport, "request" | "peers">;
   /** `p2p.gossip-peers`. */
   readonly target: number;
@@ -36,7 +36,7 @@ export class FollowerSet {
   constructor(options: FollowerSetOptions) {
     const { target, transport, isBanned, isCutOff } = options;
     this.options = options;
-    this.directory = new PeerDirectory({ ...options, now: Date.now, onPermissionsChange: () => this.dial() });
+    this.directory = new PeerDirectory({ ...options, now: Date.now });
     this.discovery = new Discovery({
       target,
       candidates: () => this.directory.followers.filter(({ key }) => !isBanned(key)),
@@ -46,11 +46,11 @@ export class FollowerSet {
     });
   }
 
-  start(addresses: readonly string[], isMember: boolean): void {
+  /** Call only on a follower. */
+  start(addresses: readonly string[]): void {
     this.directory.announce(addresses);
     // Peers that connected before this call have not received the record.
     for (const { key } of this.options.transport.peers) void this.exchange(key);
-    if (isMember) return;
     this.directory.load();
     this.timer = setInterval(() => this.runRound(), ROUND_MS);
   }
@@ -59,17 +59,9 @@ export class FollowerSet {
     clearInterval(this.timer);
   }
 
-  /** Whether this node's own configuration lists the key. */
-  isAllowedHere(key: PeerKey): boolean {
-    return this.options.allowed.some((it) => equalBytes(it, key));
-  }
-
-  isPermitted(key: PeerKey): boolean {
-    return this.directory.isPermitted(key);
-  }
-
-  updateMembers(): void {
-    this.directory.updateMembers();
+  /** Forgets and disconnects the followers that are no longer permitted. */
+  prune(): void {
+    this.directory.prune();
     this.dial();
   }
 
@@ -100,6 +92,6 @@ export class FollowerSet {
   }
 
   private dial(): void {
-    this.options.dial(this.chosen.filter(({ key }) => this.isPermitted(key)));
+    this.options.dial(this.chosen.filter(({ key }) => this.options.isPermitted(key)));
   }
 }

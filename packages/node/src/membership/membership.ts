@@ -9,7 +9,6 @@ import { assert, bytesToHex, equalBytes, type Hasher, hexToBytes, must, type Sig
 import { nativeVerifier } from "@touchmark/core/native";
 import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
-import { splitList } from "../config/config.ts";
 import { type OpenedHome, readForks } from "../config/home.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
@@ -90,11 +89,8 @@ export class Membership {
       ...options,
       ...keys,
       path: join(home.paths.data, "followers"),
-      allowed: toValidatorKeys(
-        splitList(home.config["p2p.allowed-followers"]).flatMap((it) => hexToBytes(it) ?? []),
-      ),
       target: home.config["p2p.gossip-peers"],
-      members: () => membersIn(view),
+      isPermitted: (peer) => this.members.isFollower(peer),
       dial: (peers) => this.members.setDiscovered(peers),
     });
     this.addresses = new AddressBook({
@@ -107,6 +103,7 @@ export class Membership {
       ownKey: key,
       view,
       configured: () => this.configured.all,
+      isPrivate: home.genesis.isPrivate,
       dialsValidators: home.config["p2p.dial-validators"],
       transport: {
         admit: (peers) => options.admit(peers),
@@ -116,7 +113,7 @@ export class Membership {
         },
       },
       addresses: this.addresses,
-      onMembersChange: () => this.followers.updateMembers(),
+      onFollowersChange: () => this.followers.prune(),
       onMembershipChange: (isMember) => {
         if (isMember) options.onBecameMember();
       },
@@ -181,18 +178,17 @@ export class Membership {
     const configured = home.config["p2p.announce"];
     const addresses = configured === "" ? publicAddresses(transport.addresses) : [configured];
     this.addresses.announce(addresses);
-    this.followers.start(addresses, this.isMember);
+    if (!this.isMember) this.followers.start(addresses);
   }
 
   get isMember(): boolean {
     return this.members.isMember;
   }
 
-  /** N-421: whether the key may connect as a follower. A member accepts only the followers that it lists. */
+  /** N-421: whether the key may connect as a follower. */
   isPermitted(key: PeerKey): boolean {
     if (this.members.isExcluded(key)) return false;
-    const isListed = this.isMember ? this.followers.isAllowedHere(key) : this.followers.isPermitted(key);
-    return isListed || this.replacements.isAllowed(key);
+    return this.members.isFollower(key) || this.replacements.isAllowed(key);
   }
 
   /** N-63: the members whose addresses this node knows, including itself. */
@@ -222,7 +218,7 @@ export class Membership {
     this.duties?.reportEvidence(against, evidence);
   }
 
-  /** Extends the given handlers with the membership requests. */
+  /** Extends the given handlers with the membership requests. N-148: a source may make no other request. */
   handlers(handlers: TransportHandlers): TransportHandlers {
     return {
       ...handlers,
@@ -231,8 +227,11 @@ export class Membership {
         if (name === DIAL_BACK_REQUEST) return this.dialBack.serve(from);
         if (name === DIRECTORY_REQUEST) return this.followers.serve(from, body);
         if (name === VERSION_REQUEST) return Promise.resolve(encodeVersionResponse());
-        if (name !== LANE_REQUEST) return handlers.request(from, name, body);
-        return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));
+        if (name === LANE_REQUEST)
+          return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));
+        if (this.options.transport.isSource(from))
+          return Promise.reject(new Error("no vote has admitted the peer"));
+        return handlers.request(from, name, body);
       },
       peerUp: (key) => {
         if (this.members.isAdmitted(key)) this.check?.peerUp(key);

@@ -1,7 +1,6 @@
 /**
- * N-421: which followers belong to the network, and where they are. Each node signs one record. A member's
- * record lists the followers that it allows, and a follower's record lists its addresses. Any node can relay
- * a record, but none can alter it.
+ * N-421: where the followers are. Each follower signs one record of its addresses. Any node can relay a record,
+ * but none can alter it.
  */
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { isValidatorKey, type PeerKey, validatorKey } from "@touchmark/consensus";
@@ -28,19 +27,16 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
+import { FOLLOWERS_MAX } from "@touchmark/state";
 import { ADDRESS_CHARS_MAX, ADDRESSES_MAX, isAddress } from "../config/config.ts";
-import { ALLOWED_FOLLOWERS_MAX } from "../config/settings.ts";
 import type { PeerAddress } from "../p2p/transport.ts";
 import { trySign } from "../signer/key-holder.ts";
 
 /** The request in which a node sends its own record and fetches the records that it lacks. */
 export const DIRECTORY_REQUEST = "directory";
 
-/** Beyond this many records, those of further followers are not stored. */
-const FOLLOWER_RECORDS_MAX = 2_048;
-/** L-19: allows for every member as well. */
-const RECORDS_MAX = FOLLOWER_RECORDS_MAX + 128;
-const RESPONSE_RECORDS_MAX = 256;
+/** Allows for the node's own record, even if its state does not name it yet. */
+const RECORDS_MAX = FOLLOWERS_MAX + 1;
 const NO_EPOCH = Epoch.of(0);
 
 const versionFields = {
@@ -51,12 +47,10 @@ const versionFields = {
 const recordFields = {
   ...versionFields,
   addresses: list(text(1, ADDRESS_CHARS_MAX), 0, ADDRESSES_MAX),
-  followers: list(validatorKey, 0, ALLOWED_FOLLOWERS_MAX),
 } as const;
-const unsignedRecord = tuple(recordFields);
+const unsignedRecord = tuple({ ...recordFields, request: text(1, DIRECTORY_REQUEST.length) });
 const recordSchema = tuple({ ...recordFields, signature: binary(SIGNATURE_BYTES) });
 type DirectoryRecord = ValueOf<typeof recordSchema>;
-type RecordContent = Pick<DirectoryRecord, "addresses" | "followers">;
 
 export const directoryRecords = list(recordSchema, 0, RECORDS_MAX);
 export const directoryRequest = tuple({
@@ -72,35 +66,27 @@ export interface PeerDirectoryOptions {
   readonly signer: Signer;
   /** The file in which records survive a restart. */
   readonly path: string;
-  /** The keys in this node's `p2p.allowed-followers`. */
-  readonly allowed: readonly PeerKey[];
-  /** The members in the latest executed state. */
-  members(): readonly PeerKey[];
+  /** Whether the latest executed state names the key as a follower. */
+  isPermitted(key: PeerKey): boolean;
   /** Milliseconds since the Unix epoch. */
   now(): number;
-  /** Called when the set of permitted followers may have changed. */
-  onPermissionsChange(): void;
 }
 
 export class PeerDirectory {
   private readonly options: PeerDirectoryOptions;
   private readonly ownKey: PeerKey;
   private readonly records = new Map<string, DirectoryRecord>();
-  private members: ReadonlySet<string> = new Set();
-  private permitted: ReadonlySet<string> = new Set();
-  private content: RecordContent | undefined;
+  private addresses: readonly string[] | undefined;
   private own: DirectoryRecord | undefined;
   /** The highest number of this node's key that it has seen, including those of earlier runs. */
   private ownNumber = 0;
   private isSaved = true;
-  private turn = 0;
 
   constructor(options: PeerDirectoryOptions) {
     const { publicKey } = options.signer;
     assert(isValidatorKey(publicKey), "a validator key must be an Ed25519 key");
     this.options = options;
     this.ownKey = publicKey;
-    this.updateMembers();
   }
 
   /** Loads the saved records, so that a restart does not depend on the configured peers. */
@@ -124,32 +110,22 @@ export class PeerDirectory {
     }
   }
 
-  /** Sets this node's record. A member publishes its allowed followers, and a follower its addresses. */
+  /** Sets this node's record. */
   announce(addresses: readonly string[]): void {
-    this.content = this.members.has(bytesToKey(this.ownKey))
-      ? { addresses: [], followers: this.options.allowed }
-      : { addresses: addresses.slice(0, ADDRESSES_MAX), followers: [] };
+    this.addresses = addresses.slice(0, ADDRESSES_MAX);
     this.own = undefined;
-  }
-
-  /** Whether this node or a current member lists the key as an allowed follower. */
-  isPermitted(key: PeerKey): boolean {
-    return this.permitted.has(bytesToKey(key));
   }
 
   /** The permitted followers whose addresses are known. */
   get followers(): readonly PeerAddress[] {
-    return [...this.records].flatMap(([name, { key, addresses }]) =>
-      this.members.has(name) || addresses.length === 0 ? [] : [{ key, addresses }],
+    return [...this.records.values()].flatMap(({ key, addresses }) =>
+      addresses.length === 0 ? [] : [{ key, addresses }],
     );
   }
 
-  /** Call when the members change. The list of a former member no longer counts. */
-  updateMembers(): void {
-    this.members = new Set(this.options.members().map(bytesToKey));
-    const listed = [...this.members].flatMap((name) => this.records.get(name)?.followers ?? []);
-    this.permitted = new Set([...this.options.allowed, ...listed].map(bytesToKey));
-    for (const name of this.records.keys()) if (!this.isRelevant(name)) this.records.delete(name);
+  /** Deletes the records of the followers that are no longer permitted. */
+  prune(): void {
+    for (const [name, { key }] of this.records) if (!this.options.isPermitted(key)) this.records.delete(name);
   }
 
   createRequest(): Uint8Array {
@@ -158,21 +134,16 @@ export class PeerDirectory {
     return encode(directoryRequest, { own, known: known.map(({ key, number }) => ({ key, number })) });
   }
 
-  /** Stores the requester's record, and returns the records that the requester lacks, members first. */
+  /** Stores the requester's record, and returns the records that the requester lacks. */
   serve(body: Uint8Array): Uint8Array | Rejection<"DIRECTORY"> {
     const request = decode(directoryRequest, body);
-    if (isRejection(request) || (request.own !== undefined && !this.storeAll([request.own])))
+    if (isRejection(request) || (request.own !== undefined && !this.store(request.own)))
       return reject("DIRECTORY");
     const known = new Map(request.known.map(({ key, number }) => [bytesToKey(key), number]));
     const own = this.ownRecord();
     const all = [...(own === undefined ? [] : [own]), ...this.records.values()];
     const newer = all.filter(({ key, number }) => number > (known.get(bytesToKey(key)) ?? 0));
-    const followers = newer.filter((it) => !this.isFromMember(it));
-    // The requester may discard some records every time. Rotating the start keeps those from hiding others.
-    this.turn += RESPONSE_RECORDS_MAX / 2;
-    const rotated = [...followers.splice(this.turn % Math.max(1, followers.length)), ...followers];
-    const records = [...newer.filter((it) => this.isFromMember(it)), ...rotated];
-    return encode(directoryRecords, records.slice(0, RESPONSE_RECORDS_MAX));
+    return encode(directoryRecords, newer);
   }
 
   /** Stores the records of a response. Returns false if it is invalid, which an honest peer's never is. */
@@ -181,22 +152,14 @@ export class PeerDirectory {
     if (isRejection(records)) return false;
     // Each further version of one record would cost the consensus thread a signature check and an update.
     const isDistinct = new Set(records.map((it) => bytesToKey(it.key))).size === records.length;
-    return isDistinct && this.storeAll(records);
-  }
-
-  private storeAll(records: readonly DirectoryRecord[]): boolean {
-    // Members first, because their lists decide which other records are stored.
-    const ofMembers = records.filter((it) => this.isFromMember(it));
-    return [...ofMembers, ...records].every((it) => this.store(it));
+    return isDistinct && records.every((it) => this.store(it));
   }
 
   private store(record: DirectoryRecord): boolean {
     const name = bytesToKey(record.key);
     const isOwn = name === bytesToKey(this.ownKey);
     const known = isOwn ? this.ownNumber : this.records.get(name)?.number;
-    if (record.number <= (known ?? 0) || !(isOwn || this.isRelevant(name))) return true;
-    const isMember = this.members.has(name);
-    if (known === undefined && !isMember && this.records.size >= FOLLOWER_RECORDS_MAX) return true;
+    if (record.number <= (known ?? 0) || !(isOwn || this.options.isPermitted(record.key))) return true;
     if (!this.isValid(record)) return false;
     if (isOwn) {
       // The clock was ahead in an earlier run. The next record supersedes that run's record.
@@ -206,32 +169,24 @@ export class PeerDirectory {
     }
     this.records.set(name, record);
     this.isSaved = false;
-    if (isMember) {
-      this.updateMembers();
-      this.options.onPermissionsChange();
-    }
     return true;
   }
 
   /** Numbered by the clock, so that each run's record supersedes the previous one without stored state. */
   private ownRecord(): DirectoryRecord | undefined {
-    if (this.own !== undefined || this.content === undefined) return this.own;
+    if (this.own !== undefined || this.addresses === undefined) return this.own;
     const { signer, now } = this.options;
-    const record = { key: this.ownKey, number: Math.max(now(), this.ownNumber + 1), ...this.content };
+    const record = {
+      key: this.ownKey,
+      number: Math.max(now(), this.ownNumber + 1),
+      addresses: this.addresses,
+    };
     const signature = trySign(() => signer.sign(this.digestOf(record)));
     // N-102: the signer is unavailable. The next exchange tries again.
     if (signature === undefined) return undefined;
     this.ownNumber = record.number;
     this.own = { ...record, signature };
     return this.own;
-  }
-
-  private isFromMember({ key }: DirectoryRecord): boolean {
-    return this.members.has(bytesToKey(key));
-  }
-
-  private isRelevant(name: string): boolean {
-    return this.members.has(name) || this.permitted.has(name);
   }
 
   private isValid(record: DirectoryRecord): boolean {
@@ -242,9 +197,9 @@ export class PeerDirectory {
   }
 
   /** Shares its type with N-63, which remote signers already allow. The field counts tell the two apart. */
-  private digestOf({ key, number, addresses, followers }: Omit<DirectoryRecord, "signature">): Digest {
+  private digestOf({ key, number, addresses }: Omit<DirectoryRecord, "signature">): Digest {
     const { hasher, chainId } = this.options;
-    const fields = encode(unsignedRecord, { key, number, addresses, followers });
+    const fields = encode(unsignedRecord, { key, number, addresses, request: DIRECTORY_REQUEST });
     return domainDigest(hasher, { type: "address", chainId, epoch: NO_EPOCH }, fields);
   }
 }

@@ -1,6 +1,13 @@
 import type { PeerKey } from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
-import { channelLink, keys, SINGLETON_KEY, type StateView, validatorSet } from "@touchmark/state";
+import {
+  channelLink,
+  followerRoster,
+  keys,
+  SINGLETON_KEY,
+  type StateView,
+  validatorSet,
+} from "@touchmark/state";
 import type { ConfiguredPeer } from "../config/config.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { PeerAddress, Transport } from "../p2p/transport.ts";
@@ -21,6 +28,8 @@ export interface PeerSetOptions {
   readonly ownKey: PeerKey;
   /** The latest executed state. */
   readonly view: StateView;
+  /** N-148: from the genesis. */
+  readonly isPrivate: boolean;
   configured(): readonly ConfiguredPeer[];
   /** N-422: whether a follower dials the members that are not configured. A member always does. */
   readonly dialsValidators: boolean;
@@ -28,8 +37,8 @@ export interface PeerSetOptions {
   readonly addresses: Pick<AddressBook, "addressesOf" | "merge" | "toBytes">;
   /** Called when this node's key becomes a member or stops being one. */
   onMembershipChange(isMember: boolean): void;
-  /** Called when the members have changed, before the new set is admitted. */
-  onMembersChange(): void;
+  /** Called when the followers on the ledger may have changed. */
+  onFollowersChange(): void;
 }
 
 /** L-19: the keys of the active, joining and leaving validators. */
@@ -37,11 +46,18 @@ export function membersIn(view: StateView): readonly PeerKey[] {
   return toValidatorKeys(view.get(validatorSet, SINGLETON_KEY)?.members ?? []);
 }
 
+type KeySet = ReadonlySet<string> | ReadonlyMap<string, PeerKey>;
+
+function hasSameKeys(a: KeySet, b: KeySet): boolean {
+  return a.size === b.size && [...a.keys()].every((name) => b.has(name));
+}
+
 /** N-55: decides which peers may connect: members, and configured peers other than former validators. */
 export class PeerSet {
   private readonly options: PeerSetOptions;
   /** As of the latest executed block. */
   members: ReadonlyMap<string, PeerKey> = new Map();
+  private followers: ReadonlySet<string>;
   private admitted: ReadonlySet<string> = new Set();
   private discovered: readonly PeerAddress[] = [];
   private readonly leaving = new Map<string, { readonly key: PeerKey; readonly timer: NodeJS.Timeout }>();
@@ -55,6 +71,7 @@ export class PeerSet {
   constructor(options: PeerSetOptions) {
     this.options = options;
     this.members = this.readMembers();
+    this.followers = this.readFollowers();
     this.exchangeTimer = setInterval(() => this.exchangeInTurn(), EXCHANGE_EVERY_MS);
     this.admit();
   }
@@ -75,6 +92,11 @@ export class PeerSet {
     return this.admitted.has(bytesToKey(key));
   }
 
+  /** N-421: whether a vote has admitted the key as a follower. */
+  isFollower(key: PeerKey): boolean {
+    return this.followers.has(bytesToKey(key));
+  }
+
   /** N-494: whether the key must not connect even as a listed follower. */
   isExcluded(key: PeerKey): boolean {
     return this.isChannel && this.hasLeft(key);
@@ -86,13 +108,15 @@ export class PeerSet {
     if (this.isClosed) return;
     const before = this.members;
     const current = this.readMembers();
-    if (current.size === before.size && [...current.keys()].every((name) => before.has(name))) return;
+    const followers = this.readFollowers();
+    if (hasSameKeys(current, before) && hasSameKeys(followers, this.followers)) return;
     const wasMember = this.isMember;
     this.members = current;
-    this.options.onMembersChange();
+    this.followers = followers;
     // N-494: during a grace period, a removed member could fetch the channel's later blocks and files.
     if (!this.isChannel)
       for (const [name, key] of before) if (!current.has(name)) this.startGracePeriod(name, key);
+    this.options.onFollowersChange();
     this.admit();
     if (this.isMember !== wasMember) this.options.onMembershipChange(this.isMember);
     // Address records of the new members may have arrived too early and been ignored.
@@ -123,6 +147,10 @@ export class PeerSet {
     return new Map(membersIn(this.options.view).map((key) => [bytesToKey(key), key]));
   }
 
+  private readFollowers(): ReadonlySet<string> {
+    return new Set(this.options.view.get(followerRoster, SINGLETON_KEY)?.map((it) => bytesToKey(it.key)));
+  }
+
   private startGracePeriod(name: string, key: PeerKey): void {
     const timer = setTimeout(() => {
       this.leaving.delete(name);
@@ -145,7 +173,9 @@ export class PeerSet {
     const peers = [...wanted].map(([name, key]): PeerAddress => {
       if (!dialsAll && !configuredAddresses.has(name)) return { key, addresses: [] };
       const all = new Set([...addresses.addressesOf(key), ...(configuredAddresses.get(name) ?? [])]);
-      return { key, addresses: [...all] };
+      // N-148: a node that is behind needs peers that its state does not name yet.
+      const isOnLedger = this.members.has(name) || this.leaving.has(name) || this.followers.has(name);
+      return { key, addresses: [...all], isSource: this.options.isPrivate && !isOnLedger };
     });
     this.admitted = new Set(wanted.keys());
     transport.admit([...peers, ...this.discovered.filter(({ key }) => !wanted.has(bytesToKey(key)))]);

@@ -106,7 +106,7 @@ const SETTINGS: Partial<GossipsubOpts> = {
 };
 
 export interface GossipRouterOptions {
-  readonly transport: Pick<Libp2pTransport, "components" | "connections">;
+  readonly transport: Pick<Libp2pTransport, "components" | "connections" | "isSource">;
   /** Members do not gossip. */
   isMember(key: PeerKey): boolean;
   readonly validators: Readonly<Record<Topic, GossipValidator>>;
@@ -192,7 +192,7 @@ export class GossipRouter implements GossipNetwork {
   }
 
   private add(key: PeerKey, connection: Connection): GossipPeer | undefined {
-    if (this.options.isMember(key)) return undefined;
+    if (this.options.isMember(key) || this.options.transport.isSource(key)) return undefined;
     const id = connection.remotePeer.toString();
     const known = this.byId.get(id);
     // Two peers can share a node key. Only the first gossips, so that each message has one sender.

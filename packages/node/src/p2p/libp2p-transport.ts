@@ -6,12 +6,14 @@
 import { randomBytes } from "node:crypto";
 import type { Connection, Libp2p, PeerId } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
-import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
+import { isValidatorKey, type Message, message, type PeerKey } from "@touchmark/consensus";
 import {
   assert,
   bytesToHex,
   bytesToKey,
+  decode,
   type Hasher,
+  isRejection,
   must,
   type SignatureVerifier,
   type Signer,
@@ -68,10 +70,26 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly limits?: Partial<TransportLimits>;
 }
 
-/** N-65: the lists can be longer than the connection limit, and members must still be able to connect. */
+/** N-65: the list can be longer than the connection limit, and members must still be able to connect. */
 const LISTED_FOLLOWERS_MAX = 64;
 /** The text of a dial error can come from the remote side. */
 const FAILURE_CHARS_MAX = 200;
+
+/** N-148: the messages with which a node catches up. They carry no ledger data. */
+const SYNC_REQUESTS: ReadonlySet<Message["kind"]> = new Set([
+  "ping",
+  "getBlock",
+  "getBatches",
+  "getCut",
+  "getSnapshot",
+  "getChunks",
+]);
+
+function isSyncRequest(streamName: StreamName, bytes: Uint8Array): boolean {
+  if (streamName !== "consensus") return false;
+  const decoded = decode(message, bytes);
+  return !isRejection(decoded) && SYNC_REQUESTS.has(decoded.kind);
+}
 
 export class Libp2pTransport implements Transport {
   private readonly options: Libp2pTransportOptions;
@@ -123,6 +141,11 @@ export class Libp2pTransport implements Transport {
     return this.byKey.get(bytesToKey(key))?.addresses ?? [];
   }
 
+  /** N-148: whether the peer must get no ledger data. */
+  isSource(key: PeerKey): boolean {
+    return this.byKey.get(bytesToKey(key))?.isSource === true;
+  }
+
   /** N-532: resolves if a new connection to the address reaches the same node as the peer's connection. */
   async probe(key: PeerKey, address: string): Promise<void> {
     const expected = this.byKey.get(bytesToKey(key))?.link?.session.connection.remotePeer;
@@ -165,12 +188,18 @@ export class Libp2pTransport implements Transport {
     const wanted = new Map(peers.map((it) => [bytesToKey(it.key), it]));
     wanted.delete(bytesToKey(this.ownKey));
     for (const [name, peer] of this.byKey) {
-      if (wanted.has(name) || (peer.isFollower && this.mayFollow(peer.key))) continue;
+      const next = wanted.get(name);
+      // N-148: a change of access needs a new connection, which ends or starts gossip and requests.
+      const stays =
+        next === undefined
+          ? peer.isFollower && this.mayFollow(peer.key)
+          : peer.isSource === (next.isSource ?? false);
+      if (stays) continue;
       this.byKey.delete(name);
       this.dialler.forget(peer);
       this.disconnect(peer);
     }
-    for (const [name, { key, addresses }] of wanted) {
+    for (const [name, { key, addresses, isSource = false }] of wanted) {
       const known = this.byKey.get(name);
       if (known !== undefined) {
         known.addresses = addresses;
@@ -179,6 +208,7 @@ export class Libp2pTransport implements Transport {
         continue;
       }
       const peer = new Peer(key, addresses, this.limits.queueBytesMax);
+      peer.isSource = isSource;
       this.byKey.set(name, peer);
       if (this.handshaker !== undefined) this.dialler.add(peer);
     }
@@ -190,6 +220,7 @@ export class Libp2pTransport implements Transport {
       `N-53: a frame of ${bytes.length} bytes is too long for the ${streamName} stream`,
     );
     const peer = this.byKey.get(bytesToKey(to));
+    if (peer?.isSource === true && !isSyncRequest(streamName, bytes)) return false;
     if (peer?.link === undefined || !peer.queue.push(streamName, bytes)) return false;
     // N-52: one flush for all frames of this event loop iteration.
     if (this.unflushed.size === 0) setImmediate(() => this.flush());

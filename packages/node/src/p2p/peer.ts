@@ -58,6 +58,8 @@ export class Peer {
   readonly key: PeerKey;
   /** N-65: neither a member nor a configured peer. Never dialled, and forgotten when it disconnects. */
   isFollower = false;
+  /** N-148: the peer must get no ledger data. */
+  isSource = false;
   readonly queue: SendQueue;
   readonly paused = new Set<StreamName>();
   /** Whether a failed dial was reported since the last connection. */

@@ -40,6 +40,8 @@ export interface PeerAddress {
   readonly key: PeerKey;
   /** Multiaddrs to dial, if any. With a `/p2p/` suffix, the remote node must have that node key. */
   readonly addresses: readonly string[];
+  /** N-148: this node may fetch the ledger from the peer, but must send it none. */
+  readonly isSource?: boolean;
 }
 
 export interface TransportHandlers {
@@ -89,7 +91,7 @@ export type RejectionCode =
 /** Log fields for the rejections that a configuration mistake causes. */
 export const REJECTION_FIXES: Readonly<Partial<Record<RejectionCode, { readonly fix: string }>>> = {
   UNKNOWN_KEY: {
-    fix: "To allow a follower, add its key to p2p.allowed-followers on a validator and restart that validator.",
+    fix: "To admit a follower, the validators vote with `touchmark governance proposal create add-follower`.",
   },
   WRONG_KEY: {
     fix: "The node at this address has another key. This is normal while a validator replaces its key. Otherwise, correct the key or the address in its [[peer]] table.",

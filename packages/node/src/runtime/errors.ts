@@ -34,8 +34,8 @@ const SETUP_ERRORS = {
     "A ledger secret was given, but the genesis is for a public chain. Check that the genesis file is the right one. If it is, leave out the secret.",
   MEMBERS_NEEDS_SECRET:
     "Members mode needs a chain with a ledger secret, and this genesis has none. Proofs would reveal private records. Pass --api-access public, or create a genesis without --public.",
-  CHANNEL_NEEDS_MEMBERS:
-    "This genesis belongs to a private channel, so api.access cannot be public. Set api.access to members.",
+  PRIVATE_NEEDS_MEMBERS:
+    "This genesis belongs to a private chain, so api.access cannot be public. Set api.access to members.",
   CHAIN_NOT_ARCHIVED:
     "The requested heights are not archived. Request fewer heights, or audit a node that has always run with storage.archive.",
   WAL_LOST:

@@ -2,6 +2,7 @@ import type { PeerKey } from "@touchmark/consensus";
 import { bytesToKey, compareBytes, Epoch, encode, toId } from "@touchmark/core";
 import {
   channelLink,
+  followerRoster,
   keys,
   SINGLETON_KEY,
   type StateView,
@@ -30,6 +31,14 @@ class Chain {
     const members = [{ account: ACCOUNT, participant: ACCOUNT, isRemoved: false }];
     const link = { id: toId("chan", ACCOUNT), currencies: [], members, isClosed: false };
     this.entries.set(bytesToKey(storeKey(channelLink, SINGLETON_KEY)), encode(channelLink.value, link));
+  }
+
+  setFollowers(...numbers: readonly number[]): void {
+    const roster = numbers.map((n) => ({ key: keyOf(n), participant: ACCOUNT }));
+    this.entries.set(
+      bytesToKey(storeKey(followerRoster, SINGLETON_KEY)),
+      encode(followerRoster.value, roster),
+    );
   }
 
   setMembers(...numbers: readonly number[]): void {
@@ -77,7 +86,8 @@ function start(dialsValidators = true, connected: readonly number[] = []): void 
     },
     addresses,
     dialsValidators,
-    onMembersChange: () => undefined,
+    isPrivate: true,
+    onFollowersChange: () => undefined,
     onMembershipChange: (isMember) => membershipChanges.push(isMember),
   });
 }
@@ -177,4 +187,17 @@ test("N-63 attack: a member that keeps signing new addresses causes one exchange
   expect(toHonestPeer()).toBe(1);
   vi.advanceTimersByTime(5_000);
   expect(toHonestPeer()).toBe(2);
+});
+
+test("N-148 attack: a configured peer is only a source, except while a vote admits it", () => {
+  const sources = () => numbersOf(admitted.filter((it) => it.isSource).map((it) => it.key));
+  chain.setMembers(1, 2, 3);
+  start();
+  expect(sources()).toEqual([6]);
+  chain.setFollowers(6);
+  members.update();
+  expect([sources(), members.isFollower(keyOf(6))]).toEqual([[], true]);
+  chain.setFollowers(5);
+  members.update();
+  expect([sources(), members.isFollower(keyOf(6))]).toEqual([[6], false]);
 });

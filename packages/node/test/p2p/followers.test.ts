@@ -1,5 +1,7 @@
-import { equalBytes } from "@touchmark/core";
+import { message } from "@touchmark/consensus";
+import { encode, equalBytes, Height } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
+import { batch } from "../../../consensus/test/wire/signed-world.ts";
 import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
 import { keyOf, until } from "./nodes.ts";
 
@@ -101,4 +103,24 @@ test("N-148 a listed follower does not take the slot of an unlisted one", async 
     await until(() => validator.node.sees(follower.node));
   }
   expect(validator.transport.peers).toHaveLength(2);
+});
+
+test("N-148 attack: a peer that becomes a source is disconnected, and then gets only requests for sync", async () => {
+  const [{ node, transport }, peer] = [await started(1, 0), await started(2, 1)];
+  const { key } = peer.node;
+  const addresses = [`/ip4/127.0.0.1/tcp/${portOf(peer.transport)}`];
+  const data = encode(message, { kind: "batch", batch: batch() });
+  const request = encode(message, { kind: "getBlock", height: Height.of(1) });
+  const sends = () => [
+    transport.send(key, "consensus", request),
+    transport.send(key, "consensus", data),
+    transport.send(key, "content", request),
+  ];
+  transport.admit([{ key, addresses }]);
+  await until(() => node.sees(peer.node));
+  expect(sends()).toEqual([true, true, true]);
+  transport.admit([{ key, addresses, isSource: true }]);
+  expect(node.sees(peer.node)).toBe(false);
+  await until(() => node.sees(peer.node));
+  expect(sends()).toEqual([true, false, false]);
 });

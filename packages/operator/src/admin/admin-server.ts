@@ -325,11 +325,14 @@ function failure(message: string): AdminResult {
 }
 
 /** The requests with which `touchmark channel add` invites a node. */
-function executeMemberRequest({ membership, log }: TouchmarkNode, request: MemberRequest): unknown {
+function executeMemberRequest({ home, membership, log }: TouchmarkNode, request: MemberRequest): unknown {
   if (request.kind === "addresses") {
     const items = membership.memberAddresses.map((it) => ({ ...it, key: bytesToHex(it.key) }));
     return { ok: true, items };
   }
+  // N-148: the exception exists because a channel's member may reach no API but that of its own node.
+  if (home.genesis.channel === undefined)
+    return failure("This is not a channel. Run `touchmark node validator replace` against another node.");
   const [key, replaces] = [bytesToHex(request.key), bytesToHex(request.replaces)];
   if (!membership.replacements.allow(request.key, request.replaces))
     return failure(`${replaces} is not a validator.`);

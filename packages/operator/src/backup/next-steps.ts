@@ -30,7 +30,13 @@ function stepsOf({ home, kind, key, channel }: RestoredHome, flags: string): rea
     `touchmark node start --home ${quoted(home)}${flags}`,
   ];
   if (kind === "follower")
-    return [[`Ask a validator's operator to add ${key} to p2p.allowed-followers.`], start];
+    return [
+      [
+        "Ask the validators to vote for the new key. OPERATOR is your organisation:",
+        `touchmark governance proposal create add-follower OPERATOR ${key}`,
+      ],
+      start,
+    ];
   return [
     [
       "Replace the old key on the ledger. OPERATOR is your organisation's key, and URL is the API of a running node:",

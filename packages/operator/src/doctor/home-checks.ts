@@ -35,7 +35,7 @@ async function startupProblems({ paths, shell }: Subject, check: () => unknown):
         ),
       ];
     if (!(error instanceof NodeError)) throw error;
-    const isSetting = ["CONFIG_INVALID", "API_INSECURE", "CHANNEL_NEEDS_MEMBERS"].includes(error.code);
+    const isSetting = ["CONFIG_INVALID", "API_INSECURE", "PRIVATE_NEEDS_MEMBERS"].includes(error.code);
     const commands = isSetting && !error.at.startsWith("TOUCHMARK_") ? [shell.edit(paths.config)] : [];
     return [critical(error.code, `The node cannot start. ${error.problem}`, fix(error.advice, ...commands))];
   }

@@ -89,7 +89,7 @@ function whyAbsent(
       shell.andRestart(`Add a [[peer]] table with the key ${key} and its address.`, shell.edit(paths.config)),
     ];
   if (failure === "UNKNOWN_KEY") {
-    const advice = `Ask its operator to add ${bytesToHex(status.key)} to p2p.allowed-followers, or to lift its ban.`;
+    const advice = `Ask the validators to vote for the follower ${bytesToHex(status.key)}, or ask the operator of that node to lift its ban.`;
     const restored = "If this node is a restored validator, run `touchmark node validator replace` instead.";
     return ["it does not accept this node's key", fix(`${advice} ${restored}`)];
   }

@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildGenesis } from "@touchmark/client";
+import { buildGenesis, genesisParameter } from "@touchmark/client";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { bytesToHex, Nanos, secretKeyFromSeed, toJson } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
@@ -92,14 +92,24 @@ test("init and start reject members mode on a chain without a secret", async () 
   expect(await start("--api-access", "members")).toEqual(rejected);
 });
 
-test("N-490 init and start reject public mode on a channel", async () => {
+test("N-148 attack: init and start reject public mode on a private chain", async () => {
+  const { secretFile, paths, init, start } = prepare({ secret: SECRET });
+  const rejected = failure(/^PRIVATE_NEEDS_MEMBERS: /);
+  expect(await init("--ledger-secret", secretFile, "--api-access", "public")).toEqual(rejected);
+  expect(existsSync(paths.home)).toBe(false);
+  expect(await init("--ledger-secret", secretFile)).toMatchObject({ code: 0 });
+  expect(await start("--api-access", "public")).toEqual(rejected);
+});
+
+test("N-490 init and start reject public mode on a channel, even if its genesis sets publicReads", async () => {
   const { genesisFile, secretFile, paths, init, start } = prepare({});
+  const genesis = channelGenesis({ parameters: [genesisParameter("publicReads", "1")] });
   writeFileSync(
     genesisFile,
-    JSON.stringify(toJson(genesisSchema, decodeStored(genesisSchema, channelGenesis(), "genesis"))),
+    JSON.stringify(toJson(genesisSchema, decodeStored(genesisSchema, genesis, "genesis"))),
   );
   writeFileSync(secretFile, ledgerSecretToText(CHANNEL_SECRET));
-  const rejected = failure(/^CHANNEL_NEEDS_MEMBERS: /);
+  const rejected = failure(/^PRIVATE_NEEDS_MEMBERS: /);
   expect(await init("--ledger-secret", secretFile, "--api-access", "public")).toEqual(rejected);
   expect(existsSync(paths.home)).toBe(false);
   expect(await init("--ledger-secret", secretFile)).toMatchObject({ code: 0 });
@@ -109,9 +119,7 @@ test("N-490 init and start reject public mode on a channel", async () => {
 test("N-148 members mode rejects a setting that admits unlisted followers", async () => {
   const { secretFile, init, start } = prepare({ secret: SECRET });
   await init("--ledger-secret", secretFile, "--api-access", "members");
-  expect(await start("--p2p-max-followers", "1")).toEqual(
-    failure(/^CONFIG_INVALID: .*p2p.allowed-followers/),
-  );
+  expect(await start("--p2p-max-followers", "1")).toEqual(failure(/^CONFIG_INVALID: .*add-follower/));
 });
 
 test("N-598 rotate and install only append secrets, and refuse ones that a former operator knows", async () => {

@@ -190,6 +190,12 @@ export function isSecretOf(
   return equalBytes(ledgerSecretDigest(hasher, name, secret), secretDigest);
 }
 
+/** N-148: whether every node of the chain must restrict who reads the ledger. */
+export function isPrivateChain({ secretDigest, channel, parameters: overrides }: GenesisBody): boolean {
+  const isOpen = overrides.some((it) => it.number === PARAMETERS.publicReads.number && it.value.value === 1);
+  return channel !== undefined || (secretDigest !== undefined && !isOpen);
+}
+
 /** L-20: the chain name followed by the first eight bytes of the genesis digest. */
 export function chainIdOf(name: string, digest: Digest): string {
   return `${name}-${bytesToHex(copyBytes(digest, 0, 8))}`;
@@ -201,6 +207,7 @@ export interface InitialState extends Pick<GenesisBody, "name" | "secretDigest" 
   readonly digest: Digest;
   readonly time: Nanos;
   readonly trustPeriod: Duration;
+  readonly isPrivate: boolean;
   /** In ascending key order. */
   readonly validators: readonly Uint8Array[];
   readonly writes: readonly Write[];
@@ -227,6 +234,7 @@ export function initialStateOf(ports: GenesisPorts, bytes: Uint8Array): Result<I
     digest,
     time: body.time,
     trustPeriod: trustPeriodOf(body),
+    isPrivate: isPrivateChain(body),
     validators: body.validators.map((it) => it.key).sort(compareBytes),
     writes: overlay.takeChanges(),
   };

@@ -90,6 +90,9 @@ export const ACTION_KINDS = {
     22,
     { operator: newOperator, proof: binary(SIGNATURE_BYTES), validatorProof: binary(SIGNATURE_BYTES) },
   ],
+  /** G-8: `participant` operates the node that has this key. */
+  "follower.add": [23, { ...participant, key: publicKey }],
+  "follower.remove": [24, { key: publicKey }],
   "storage.set": [32, { ...participant, ...STORAGE_LIMIT_FIELDS }],
   /** L-52: runs every parked timer again. */
   "timer.retry": [30, {}],
@@ -125,6 +128,8 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "operator.add": QUORUM_RULE,
   "member.add": QUORUM_RULE,
   "member.remove": QUORUM_RULE,
+  "follower.add": QUORUM_RULE,
+  "follower.remove": URGENT_RULE,
   "params.set": { threshold: "quorum", delay: "parametersDelay", veto: false },
   "storage.set": { threshold: "quorum", delay: "roleDelay", veto: false },
   "role.grant": RIGHTS_RULE,
@@ -177,6 +182,9 @@ function targetOf(action: Action): Uint8Array {
       return action.operator.legalDigest;
     case "member.add":
       return action.request.account;
+    case "follower.add":
+    case "follower.remove":
+      return action.key;
     case "timer.refund":
       return encode(parkedNumber, action.parked);
     case "timer.pause":
@@ -202,6 +210,17 @@ export const arbiterRoster = keyspace(
   62,
   SINGLETON_SCHEMA,
   list(acct, 1, ARBITERS_MAX),
+  "public",
+);
+
+export const FOLLOWERS_MAX = 256;
+
+/** G-8: the nodes besides the validators that may receive the ledger, oldest first. Absent if there are none. */
+export const followerRoster = keyspace(
+  "followers",
+  65,
+  SINGLETON_SCHEMA,
+  list(tuple({ ...participant, key: publicKey }), 1, FOLLOWERS_MAX),
   "public",
 );
 
@@ -263,7 +282,7 @@ export const deposits = keyspace(
 
 export const governanceManifest = {
   name: "governance",
-  keyspaces: [arbiterRoster, proposals, openProposals, memberVotes, deposits],
+  keyspaces: [arbiterRoster, proposals, openProposals, memberVotes, deposits, followerRoster],
   commands: {
     proposal: "Propose and vote on governance changes",
     validator: "Manage your validator",

@@ -72,6 +72,8 @@ export const PARAMETERS = {
   openObjectsMax: count(7, 10_000, [100, 1_000_000]),
   /** L-39: 1 on a test chain, where a waiting period may be as short as FAST_PERIOD_MIN. */
   fastPeriods: count(8, 0, [0, 1], "genesis"),
+  /** N-148: 1 on a test chain that has a ledger secret, but whose nodes may serve everything to anyone. */
+  publicReads: count(15, 0, [0, 1], "genesis"),
   /** N-157: how long a light client trusts a validator set that it has not seen sign a new block. */
   trustPeriod: duration(16, 30n * DAY, [HOUR, 3_650n * DAY], "genesis"),
   /** L-55: the bytes per day that a participant's key may add to a node. So may its sessions, and its machines. */

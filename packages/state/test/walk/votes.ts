@@ -11,6 +11,7 @@ const BY_QUORUM: ReadonlySet<string> = new Set([
   "operator.add",
   "member.add",
   "member.remove",
+  "follower.add",
   "storage.set",
   "params.set",
   "version.activate",

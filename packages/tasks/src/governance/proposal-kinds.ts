@@ -3,7 +3,7 @@
 import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
-import { Height, idFromText, idToText, isRejection } from "@touchmark/core";
+import { Height, hexToBytes, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
   currencies,
   PARAMETER_NAMES,
@@ -278,6 +278,40 @@ export const proposeValidatorRemoval = proposalTask({
   example: "operator-3",
   input: { participant: participantField },
   action: ({ participant }) => ({ kind: "validator.remove", participant }),
+});
+
+const NODE_KEY_BYTES = 32;
+
+const nodeKeyField = field
+  .parsed<Uint8Array>("Node key", "The follower's public key, in hexadecimal", {
+    argument: "key",
+    parse(text) {
+      const key = hexToBytes(text.toLowerCase());
+      if (key?.length === NODE_KEY_BYTES) return key;
+      throw new InputError(
+        `a node's key has ${2 * NODE_KEY_BYTES} hex digits`,
+        "Use the key that the node printed when its home was created.",
+      );
+    },
+  })
+  .positional();
+
+export const proposeFollower = proposalTask({
+  verb: "add-follower",
+  title: "Add a follower",
+  summary: "Let a node that a participant operates receive the whole ledger",
+  example: "mia NODE_KEY",
+  input: { participant: participantField, key: nodeKeyField },
+  action: ({ participant, key }) => ({ kind: "follower.add", participant, key }),
+});
+
+export const proposeFollowerRemoval = proposalTask({
+  verb: "remove-follower",
+  title: "Remove a follower",
+  summary: "Make every node disconnect a follower",
+  example: "NODE_KEY",
+  input: { key: nodeKeyField },
+  action: ({ key }) => ({ kind: "follower.remove", key }),
 });
 
 export const proposeCurrency = proposalTask({

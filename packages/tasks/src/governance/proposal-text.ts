@@ -36,6 +36,8 @@ export async function subjectOf(client: TaskClient, action: Action): Promise<str
       return action.operator.name;
     case "member.add":
       return action.request.name ?? idToText("acct", action.request.account);
+    case "follower.remove":
+      return bytesToHex(action.key);
     case "fundBps":
       return "fundBps";
     case "fund.spend":
@@ -79,6 +81,10 @@ export async function describeAction(client: TaskClient, action: Action): Promis
       const keys = `the key ${bytesToHex(key)} and the validator key ${bytesToHex(validatorKey)}`;
       return `Add ${subject} (main-chain account ${idToText("acct", account)}) to the channel, with the roles ${roles.join(", ") || "none"}, ${keys}`;
     }
+    case "follower.add":
+      return `Send the whole ledger to a follower operated by ${subject}, with the key ${bytesToHex(action.key)}`;
+    case "follower.remove":
+      return `Remove the follower with the key ${subject}`;
     case "member.remove":
       return `Remove ${subject} from the channel, and withdraw its balances to the main chain`;
     case "params.set":

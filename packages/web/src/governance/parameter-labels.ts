@@ -112,6 +112,7 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
     group: "transactions",
     label: "Time for which a client trusts the validators without contact",
   },
+  publicReads: { group: "transactions", label: "Nodes may show every record to anyone", unit: "switch" },
   fastPeriods: { group: "transactions", label: "Short waiting periods for testing", unit: "switch" },
   outageGap: { group: "transactions", label: "Gap between blocks that counts as an outage" },
   anchorTimeoutMin: { group: "channels", label: "Shortest anchor timeout of a channel" },

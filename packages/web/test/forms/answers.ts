@@ -33,6 +33,7 @@ const BY_ARGUMENT: Samples = {
 const BY_LABEL: Samples = {
   "Design file": MODEL,
   "Device key": bytesToHex(signerOf(newKey()).publicKey),
+  "Node key": bytesToHex(signerOf(newKey()).publicKey),
   "Encryption key": "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
   "Company prefix": "9521234",
   Country: "DE",

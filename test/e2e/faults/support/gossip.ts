@@ -18,7 +18,7 @@ const BRIDGES = [FIRST_BRIDGE, SECOND_BRIDGE];
 
 /**
  * Validators, two bridges, and inner followers that never dial a validator. Each inner follower is configured with
- * only one earlier follower, and must discover the rest. Only the validators list the followers' keys.
+ * only one earlier follower, and must discover the rest.
  */
 class Followers {
   readonly network: TestNetwork;
@@ -38,9 +38,10 @@ class Followers {
     for (let i = 0; i < innerCount; i++)
       inner.push(await network.addNode([SECOND_BRIDGE + Math.floor(i / 2)]));
     const net = new Followers(network, inner);
-    const allowed = [...net.followers.map((it) => network.keyOf(it)), bytesToHex(ATTACKER_KEY)].join();
-    await network.startNodes(network.validators, "--p2p-allowed-followers", allowed);
+    await network.startNodes(network.validators);
     await network.mint();
+    for (const key of [...net.followers.map((it) => network.signerOf(it).publicKey), ATTACKER_KEY])
+      await network.admitFollower(key, [1]);
     await net.start(net.followers);
     return net;
   }

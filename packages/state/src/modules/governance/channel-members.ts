@@ -23,6 +23,7 @@ import { requireNotClosed } from "../identity/guards.ts";
 import { addKey } from "../identity/key-registry.ts";
 import { confirmSuspension, endSuspension, participantRegistered } from "../identity/participants.ts";
 import { addArbiter } from "./arbiters.ts";
+import { dropFollowers } from "./followers.ts";
 import { admitKey, executeValidatorRemove } from "./validators.ts";
 
 const memberFields = { account: acct, participant: acct } as const;
@@ -114,6 +115,7 @@ export function removeMember(ctx: Context, participant: Id<"acct">): void {
   // Separate proposals may have removed the validator or suspended the participant already.
   const keys = readMembers(ctx).filter((it) => equalBytes(it.participant, participant));
   if (keys.some((it) => it.status !== "LEAVING")) executeValidatorRemove(ctx, participant);
+  dropFollowers(ctx, "participant", participant);
   const { status, suspendedUntil } = ctx.require(participants, participant);
   const isBlocked = status === "CLOSED" || (status === "SUSPENDED" && suspendedUntil === undefined);
   if (!isBlocked) confirmSuspension(ctx, participant);

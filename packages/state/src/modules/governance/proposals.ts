@@ -80,6 +80,7 @@ import { holdReleased } from "../payments/transfers.ts";
 import { WITHDRAWAL_EVENTS, withdrawAllRecalls, withdrawRecall } from "../recalls/module.ts";
 import { addArbiter, arbiterAdded, arbiterRemoved, removeArbiter } from "./arbiters.ts";
 import { addMember, CHANNEL_MEMBER_EVENTS, removeMember } from "./channel-members.ts";
+import { addFollower, followerAdded, followerRemoved, removeFollower } from "./followers.ts";
 import { executeOperatorAdd } from "./operators.ts";
 import { refundTimer, retryTimers } from "./parked-timers.ts";
 import {
@@ -203,6 +204,8 @@ const EXECUTION_EVENTS = [
   validatorAdmitted,
   validatorLeaving,
   validatorDropped,
+  followerAdded,
+  followerRemoved,
   parameterSet,
   storageSet,
   versionActivated,
@@ -258,6 +261,10 @@ function execute(ctx: Context, action: Action): void {
       return addMember(ctx, action);
     case "member.remove":
       return removeMember(ctx, action.participant);
+    case "follower.add":
+      return addFollower(ctx, action);
+    case "follower.remove":
+      return removeFollower(ctx, action.key);
     case "params.set":
       return setParameter(ctx, action.parameter, action.value);
     case "storage.set":

@@ -59,6 +59,7 @@ import {
   signedBatch,
   voteDigest,
 } from "./consensus-messages.ts";
+import { dropFollowers, followerRemoved } from "./followers.ts";
 
 const validatorFields = { key: publicKey, participant: acct } as const;
 
@@ -101,6 +102,8 @@ function admit(ctx: Context, { participant, key, proof, replaces }: NewValidator
 export function admitKey(ctx: Context, { participant, key, replaces }: Omit<NewValidator, "proof">): void {
   const { now } = ctx;
   admitValidator(ctx, { key, participant, now, replaces });
+  // G-8: otherwise a promoted follower would keep its access after it has left the set.
+  dropFollowers(ctx, "key", key);
   ctx.setTimer(joiningEnds, addNanos(now, JOINING_TERM), { key });
   ctx.emit(validatorAdmitted, { key, participant, replaces });
 }
@@ -127,6 +130,7 @@ export function executeValidatorAdd(ctx: Context, candidate: Omit<NewValidator, 
 export function executeValidatorRemove(ctx: Context, participant: Id<"acct">): void {
   const entries = validatorKeysOf(ctx, participant);
   check(entries.length > 0, "NOT_FOUND");
+  dropFollowers(ctx, "participant", participant);
   const current = entries.find((it) => isCurrent(ctx, it));
   if (current === undefined) {
     for (const entry of entries) dropJoiner(ctx, entry);
@@ -197,7 +201,7 @@ export const rotateValidatorKey = operation({
   description:
     "Replace an active validator's key without a vote. The new key joins like any new validator and takes over in the epoch after it is ready. A validator can rotate 32 times in a row, and regains one rotation per week.",
   codes: ["ALREADY_VALIDATOR", "STILL_WAITING"],
-  events: [validatorAdmitted],
+  events: [validatorAdmitted, followerRemoved],
   alwaysAllowed: true,
   by: ["key"],
   run(ctx, { key, newKey, proof }) {

@@ -105,6 +105,7 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "operator.add",
     "member.add",
     "member.remove",
+    "follower.add",
     "storage.set",
     "params.set",
     "version.activate",

@@ -4,7 +4,12 @@ import { type Member, readMembers } from "../../../src/engine/validators.ts";
 import { versions, withdrawn } from "../../../src/engine/versions.ts";
 import { registry } from "../../../src/modules/all.ts";
 import { newOperatorDigest } from "../../../src/modules/governance/operators.ts";
-import { type Action, type ActionKind, arbiterRoster } from "../../../src/records/governance.ts";
+import {
+  type Action,
+  type ActionKind,
+  arbiterRoster,
+  followerRoster,
+} from "../../../src/records/governance.ts";
 import { hasRole, type Participant, participants, ROLES, type Role } from "../../../src/records/identity.ts";
 import { PARAMETER_NAMES, parameterOf, type StoredParameter } from "../../../src/records/parameters.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
@@ -244,6 +249,17 @@ const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawA
     (world) => {
       const participant = world.pickLikely(recalls, (it) => it.status === "OPEN")?.[1].issuer;
       return participant && { kind: "recall.withdrawAll", participant };
+    },
+  ],
+  "follower.add": [
+    1,
+    (world) => ({ kind: "follower.add", participant: world.anyParticipant(), key: world.newKey().publicKey }),
+  ],
+  "follower.remove": [
+    1,
+    (world) => {
+      const roster = world.find(followerRoster, SINGLETON_KEY);
+      return roster && { kind: "follower.remove", key: world.pick(roster).key };
     },
   ],
   "storage.set": [

@@ -79,6 +79,8 @@ export const ACTION_SAMPLES: readonly Named[] = [
     proof: signature,
     validatorProof: new Uint8Array(64).fill(10),
   },
+  { kind: "follower.add", participant, key },
+  { kind: "follower.remove", key },
   { kind: "storage.set", participant, dailyBudgetMiB: 2_048, stateQuotaMiB: 8_192 },
 ];
 
@@ -131,6 +133,8 @@ export const governanceSamples: Samples = {
     { kind: "fund.spent", currency: "EUR", amount: SAMPLE_AMOUNT, to: participant, digest },
     { kind: "arbiter.added", participant },
     { kind: "arbiter.removed", participant },
+    { kind: "follower.added", key, participant },
+    { kind: "follower.removed", key, participant },
     { kind: "storage.set", participant, dailyBudgetMiB: 2_048, stateQuotaMiB: 8_192 },
     { kind: "evidence.deposited", lane: key, by: participant, epoch: Epoch.of(3), until },
     { kind: "member.added", account: other, participant },
