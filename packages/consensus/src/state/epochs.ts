@@ -90,6 +90,6 @@ export class Epochs {
   }
 }
 
-function isSameSet(a: readonly ValidatorKey[], b: readonly ValidatorKey[]): boolean {
+export function isSameSet(a: readonly ValidatorKey[], b: readonly ValidatorKey[]): boolean {
   return a.length === b.length && a.every((key, i) => equalBytes(key, b[i] ?? key));
 }

@@ -9,6 +9,7 @@ import {
 import { PackedChunk } from "../protocol/packed-chunk.ts";
 import { chunkDigests, type FinalSnapshot, snapshotOf } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
+import { isSameSet } from "../state/epochs.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
 
@@ -186,6 +187,8 @@ export class SnapshotFetch {
     // Only a full page counts, because each page makes the other peers' responses obsolete.
     const last = changes[SET_CHANGES_PER_MESSAGE - 1];
     if (last === undefined) return;
+    // Every epoch's end verifies. Such filler could evict real changes, or lead past the epoch of every snapshot.
+    if (changes.some((it, i) => isSameSet(changes[i - 1]?.validators ?? [], it.validators))) return;
     this.changes = [...this.changes, ...changes].slice(-SET_CHANGES_MAX);
     this.offers = undefined;
     this.peersLeft = this.others.length;

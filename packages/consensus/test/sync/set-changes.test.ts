@@ -25,12 +25,7 @@ function createContext(index: number): ReplicaContext {
   return { state, lanes, clocks: new PeerClocks(params) };
 }
 
-/** The last validator rotates its key in every epoch, and the other three sign. */
-const changes = Array.from({ length: 260 }, (_, epoch) => {
-  const key = core.concatBytes(new Uint8Array(28).fill(255), core.u32ToBytes(epoch));
-  const validators = [...KEYS.slice(0, 3), key].filter(consensus.isValidatorKey);
-  return world.changeTo(validators, core.Epoch.of(epoch), [0, 1, 2]);
-});
+const changes = world.rotations(260);
 
 function createServer(context: ReplicaContext): SyncServer {
   const [epochs, checkpoints] = [new Epochs(context), new Checkpoints(context)];
@@ -77,4 +72,22 @@ test("Y-1 attack: a new replica verifies a snapshot after one validator has rota
     source.state.out.take().forEach(performResponse);
   }
   expect(done.map((it) => it.changes)).toEqual([changes]);
+});
+
+test("Y-1 attack: a page that is filled with the ends of epochs without a change is ignored", () => {
+  const context = createContext(0);
+  const { state } = context;
+  const fetch = new SnapshotFetch(context, () => undefined);
+  fetch.onPeerHeight(10);
+  while (state.out.take().length === 0) {
+    state.now = core.addNanos(state.now, core.SECOND);
+    fetch.tick();
+  }
+  const effectsOf = (page: readonly consensus.SetChange[]) => {
+    fetch.onSetChanges({ kind: "setChanges", knownEpoch: core.Epoch.of(0), changes: page });
+    return state.out.take().map((it) => it.kind);
+  };
+  const honest = changes.slice(0, consensus.SET_CHANGES_PER_MESSAGE);
+  expect(effectsOf(honest.map((it) => world.changeTo(KEYS, it.finality.epoch)))).toEqual([]);
+  expect(effectsOf(honest)).toEqual(["trust"]);
 });

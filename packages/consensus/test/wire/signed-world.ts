@@ -223,6 +223,15 @@ export function changeTo(
   return { finality: { ...body, signers }, validators };
 }
 
+/** From epoch 0, the last validator rotates its key in every epoch, and the other three sign. */
+export function rotations(count: number): readonly consensus.SetChange[] {
+  return Array.from({ length: count }, (_, epoch) => {
+    const key = core.concatBytes(new Uint8Array(28).fill(255), core.u32ToBytes(epoch));
+    const validators = [...KEYS.slice(0, 3), key].filter(consensus.isValidatorKey);
+    return changeTo(validators, core.Epoch.of(epoch), [0, 1, 2]);
+  });
+}
+
 /** A snapshot after the fourth validator has left, when two of three are a quorum. */
 export function snapshotOverChange(): consensus.MessageOf<"snapshot"> {
   const changes = [changeTo(KEYS.slice(0, 3))];
