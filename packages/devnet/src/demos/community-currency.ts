@@ -8,7 +8,6 @@ import { mintMoney } from "@touchmark/tasks/payments";
 import type { Actors } from "../actors.ts";
 import { coverWithReserves } from "../faucet.ts";
 import { passProposal } from "../votes.ts";
-import { mismatchError } from "./demo.ts";
 
 export const COMMUNITY_CURRENCY = { code: "ISAR", decimals: 2 } as const;
 
@@ -22,8 +21,7 @@ async function licenseCurrency(actors: Actors): Promise<void> {
   if ((await proposer.get(currencies, currency)) !== undefined) return;
   const offices = { issuer: actors.account("bank"), attestor: actors.account("attestor") };
   const { proposal } = await proposeCurrency(proposer, { code: currency, decimals, ...offices });
-  const status = await passProposal(actors, proposal);
-  if (status !== "EXECUTED") throw mismatchError(`the proposal to license ${currency} is ${status}`);
+  await passProposal(actors, proposal);
 }
 
 /** Licenses the currency if the devnet lacks it, and mints these amounts for the named participants. */

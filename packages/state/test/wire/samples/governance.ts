@@ -79,6 +79,8 @@ export const ACTION_SAMPLES: readonly Named[] = [
     proof: signature,
     validatorProof: new Uint8Array(64).fill(10),
   },
+  { kind: "follower.add", participant, key },
+  { kind: "follower.remove", key },
   {
     kind: "limits.set",
     participant,
@@ -138,6 +140,8 @@ export const governanceSamples: Samples = {
     { kind: "fund.spent", currency: "EUR", amount: SAMPLE_AMOUNT, to: participant, digest },
     { kind: "arbiter.added", participant },
     { kind: "arbiter.removed", participant },
+    { kind: "follower.added", key, participant },
+    { kind: "follower.removed", key, participant },
     {
       kind: "limits.set",
       participant,
