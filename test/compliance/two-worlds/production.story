@@ -117,6 +117,8 @@ when | who     | action | result
      | and     | shipment.despatch reference=<B-2~B-3> receiver=<Cy~Ben> order=sale ssccs=[] until=@9 d
                  ... items=[{lot lot=boards line=0 quantity=<20~150>}] -> ship outbound
 +1 s | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=0 damaged=<0~9> rejected=0}]
++1 s | <Sue~Moe> | lot.import rows=[{version=secretChip quantity=<50~600> number=S-1 isQuarantined=no}] -> lot rejects
++1 s | <Sue~Moe> | batch.inspect batch=rejects result={stated verdict=FAIL} digest=digest(report)
 
 # The notices are the same, but the recalls reach different companies and quantities.
 +1 s | Sue     | recall.open source={lot id=faulty} reason="Damp powder" certificates=[] -> rcll damp
