@@ -26,6 +26,7 @@ import {
   participants,
   STORAGE_LIMIT_MIB_MAX,
   storeKey,
+  supplies,
   type Transaction,
   type Unit,
   validatorSet,
@@ -122,7 +123,6 @@ export function chainEntries(first: Account, accounts: number): readonly Write[]
   const euro = {
     issuer: first.id,
     decimals: 2,
-    supply: Amount.of(FUNDS * accounts),
     attested: Amount.of(FUNDS * accounts),
     minWithdrawal: Amount.of(0),
     dailyLimit: Amount.of(0),
@@ -132,6 +132,7 @@ export function chainEntries(first: Account, accounts: number): readonly Write[]
   };
   return [
     entry(currencies, "EUR", euro),
+    entry(supplies, "EUR", { supply: euro.attested }),
     entry(parameters, PARAMETERS.dailyBudgetMiB.number, { kind: "number", value: STORAGE_LIMIT_MIB_MAX }),
     entry(validatorSet, 0, { epoch: Epoch.of(0), current: [first.key], members: [first.key] }),
     entry(validators, first.key, {

@@ -3,7 +3,7 @@ import { type BlockSummary, listBlocks, type TransactionResponse } from "@touchm
 import { Api } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
 import { bytesToHex, equalBytes, Height, MILLISECOND, must } from "@touchmark/core";
-import { balances, channelPools, currencies, decodeStored, type Keyspace, storeKey } from "@touchmark/state";
+import { balances, channelPools, decodeStored, type Keyspace, storeKey, supplies } from "@touchmark/state";
 import { CURRENCY } from "./genesis.ts";
 import type { Block, ChainName, LedgerTransaction, NodeState, TransferEvent } from "./history.ts";
 import type { Host } from "./host.ts";
@@ -50,7 +50,7 @@ async function blocksOf(api: Api): Promise<readonly (Block & { readonly isEmpty:
 async function stateOf({ genesis }: Network, chain: ChainName, api: Api): Promise<NodeState> {
   const { accounts, idOf } = genesis[chain];
   const [supply, pool, ...entries] = await api.proofs([
-    storeKey(currencies, CURRENCY),
+    storeKey(supplies, CURRENCY),
     storeKey(channelPools, { channel: genesis.channel.id, currency: CURRENCY }),
     ...accounts.map((it) => storeKey(balances, { account: idOf(it), currency: CURRENCY })),
   ]);
@@ -64,7 +64,7 @@ async function stateOf({ genesis }: Network, chain: ChainName, api: Api): Promis
     height: must(supply, "a proof").height,
     balances: Object.fromEntries(named),
     pool: decode(channelPools, pool)?.amount ?? 0,
-    supply: decode(currencies, supply)?.supply ?? 0,
+    supply: decode(supplies, supply)?.supply ?? 0,
   };
 }
 

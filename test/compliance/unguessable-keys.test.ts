@@ -4,6 +4,8 @@ import {
   concatBytes,
   type Digest,
   deriveId,
+  encode,
+  ID_BYTES,
   idSeed,
   isRejection,
   must,
@@ -11,10 +13,13 @@ import {
   type Shape,
   SIGNATURE_BYTES,
   toDigest,
+  toId,
+  validate,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import {
+  accountCurrencies,
   allows,
   balances,
   gtinLots,
@@ -24,18 +29,22 @@ import {
   keyHashOf,
   orders,
   participants,
+  proveEntry,
   reputationPairs,
   type StateProof,
   seals,
   sealUids,
+  stateProof,
   storeKey,
+  storeKeyPrefix,
   TreeCommitment,
   toStateRoot,
   unitSerials,
   units,
-  verifyProof,
+  verifyEntryProof,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { blindedKeyHashOf } from "../../packages/state/src/merkle/digest.ts";
 import { GTIN, GtinFixture } from "../../packages/state/test/modules/gtins/gtin-fixture.ts";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
 import { load } from "../../packages/state/test/stories/files.ts";
@@ -55,7 +64,7 @@ const LABEL_IDS = ["unit", "seal", "job", "srvc"];
 /** The plain keyspaces whose class does not follow from their declaration, by the reason. */
 const REVIEWED: Readonly<Record<string, readonly string[]>> = {
   "money depends on proven absence": [
-    ...["balances", "freezes", "bankCredits", "creditRecords", "reputation", "ordersLeft"],
+    ...["freezes", "bankCredits", "creditRecords", "reputation", "ordersLeft"],
     ...["channelPools", "channelInflows", "channelOutboxes", "payoutProposals"],
     ...["sentTransfers", "receivedTransfers"],
   ],
@@ -105,7 +114,7 @@ function afterPurchase() {
   };
   const prove = (key: Uint8Array) => tree.prove(key, ledger.store.get(key));
   const verify = (key: Uint8Array, claimed: Uint8Array | undefined, proof: StateProof) => {
-    const result = verifyProof(hasher, toStateRoot(tree.root), { key, value: claimed }, proof);
+    const result = verifyEntryProof(hasher, toStateRoot(tree.root), { key, value: claimed }, proof);
     return isRejection(result) ? result.code : "ok";
   };
   const value = must(ledger.store.get(pairKey("Cy")), "the pair of Mia and Cy");
@@ -143,8 +152,41 @@ test("T-19 a node cannot prove that a blinded entry is absent, nor leave a plain
   expect(verify(key, undefined, tree.tree.prove(keyHashOf(hasher, key), ZERO_DIGEST))).toBe("PROOF_BLINDED");
   // A proof file for the key without its marker verifies, so it must not be described as this entry.
   expect(describeEntry(pairKey("Cy", PLAIN_PAIRS), undefined).space).toBe(`${reputationPairs.number}`);
-  const balance = storeKey(balances, { account: ledger.id("Cy"), currency: "EUR" });
-  expect(verify(balance, undefined, { kind: "unproven" })).toBe("PROOF_OTHER_KIND");
+  const account = storeKey(participants, ledger.id("Cy"));
+  expect(verify(account, undefined, { kind: "unproven" })).toBe("PROOF_OTHER_KIND");
+});
+
+test("T-21 a node can prove that a balance is absent, but cannot deny one that exists", () => {
+  const { ledger, tree, prove, verify } = afterPurchase();
+  const [cy, unknown] = [ledger.id("Cy"), toId("acct", new Uint8Array(ID_BYTES))];
+  const owned = storeKey(balances, { account: cy, currency: "EUR" });
+  for (const [account, currency, code] of [
+    [cy, "USD", "PROOF_OTHER_KIND"],
+    [ledger.id("Reg"), "EUR", "PROOF_ROOT"],
+    [unknown, "EUR", expect.stringMatching(/ROOT|OTHER_LEAF/)],
+  ] as const) {
+    const key = storeKey(balances, { account, currency });
+    const { proof } = proveEntry(tree, ledger.store, key);
+    expect([verify(key, undefined, proof), verify(owned, undefined, proof)]).toEqual(["ok", code]);
+  }
+  expect(verify(owned, undefined, { kind: "unproven" })).toBe("PROOF_OTHER_KIND");
+  const path = prove(storeKey(accountCurrencies, cy));
+  if (path.kind !== "blinded") throw new Error("expected the proof of a blinded entry");
+  const longest = new Uint8Array(accountCurrencies.value.maxBytes);
+  expect(isRejection(validate(stateProof, { ...path, kind: "unlisted", list: longest }))).toBe(false);
+  const list = encode(accountCurrencies.value, []);
+  expect(verify(owned, undefined, { ...path, kind: "unlisted", list })).toBe("PROOF_ROOT");
+});
+
+test("T-20 only balances are in their region, and no entry with a wider audience is in the private region", () => {
+  for (const space of KEYSPACE_DEFINITIONS.filter((it) => it.position === "blinded")) {
+    const { name, visibility } = space;
+    const isShared =
+      typeof visibility === "string" ? visibility !== "operator" : visibility.shared !== undefined;
+    const [first = 0] = blindedKeyHashOf(hasher, ZERO_DIGEST, storeKeyPrefix(space));
+    const region = ["shared", "shared", "private", "balances"][first >> 6];
+    expect(region, name).toBe(name === balances.name ? name : isShared ? "shared" : "private");
+  }
 });
 
 test("T-19 no blinding leads to the leaf of a plain key that ends with the blinded key", () => {

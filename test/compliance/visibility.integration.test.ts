@@ -11,6 +11,7 @@ import {
   listAudienceOf,
   MANIFESTS,
   numberOfKey,
+  openRedemptions,
   orders,
   participants,
   publicUnits,
@@ -367,7 +368,8 @@ describe("records and lists", () => {
     }
     // A proof needs a block with a certificate.
     await node.loop.commit([]);
-    const ownAbsent = storeKey(balances, { account: ledger.id("Max"), currency: "USD" });
+    // The story's entries are not in the tree, and an absent balance would need the proof of one (T-21).
+    const ownAbsent = storeKey(openRedemptions, { account: ledger.id("Max"), currency: "USD" });
     expect(await prove(as("Max"), ownAbsent)).toHaveProperty("proof");
     expect(await prove(ANONYMOUS, storeKey(publicUnits, toId("unit", new Uint8Array(20))))).toHaveProperty(
       "proof",

@@ -166,5 +166,6 @@ test("L-94 only reviewed code reads a balance without the check in `money.ts`", 
     "modules/identity/customer-recovery.ts", // I-28.
     "modules/payments/money.ts",
     "modules/payments/transfers.ts", // A freeze.
+    "records/payments.ts", // I-12: the sender closes its own account.
   ]);
 });

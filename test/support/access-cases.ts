@@ -156,11 +156,11 @@ async function lotOf(world: World, unit: string): Promise<string> {
   return must(lots[0], "a lot").lot;
 }
 
-export function balanceKeyOf(account: string): Uint8Array {
+function balanceKeyOf(account: string): Uint8Array {
   return storeKey(balances, { account: idOf("acct", account), currency: "EUR" });
 }
 
-export function proofPath(key: Uint8Array): string {
+function proofPath(key: Uint8Array): string {
   return `/v1/proofs/${bytesToHex(key)}`;
 }
 

@@ -5,6 +5,7 @@ import { Amount, addNanos, DAY, encode, equalBytes, MILLISECOND, must, type Nano
 import { nativeHasher } from "@touchmark/core/native";
 import {
   type Keyspace,
+  proveEntry,
   type StoredEntry,
   sentTransfers,
   storeKey,
@@ -59,9 +60,9 @@ export class ForgedState implements ProvableState {
   }
 
   prove(key: Uint8Array): ProofResponse {
-    const value = this.entries.find((it) => equalBytes(it.key, key))?.value;
+    const get = (wanted: Uint8Array) => this.entries.find((it) => equalBytes(it.key, wanted))?.value;
     const { height, stateRoot } = this.certificate;
-    const proof = this.commitment.prove(key, value);
+    const { value, proof } = proveEntry(this.commitment, { get }, key);
     return { height, stateRoot, key, value, proof, finality: this.certificate };
   }
 }

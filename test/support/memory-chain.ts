@@ -52,6 +52,7 @@ import {
   participants,
   possessionDigest,
   proposals,
+  proveEntry,
   type Receipt,
   type Registry,
   readAll,
@@ -226,9 +227,8 @@ export class MemoryChain extends MerkleLedger implements LightSource, ProvableSt
   }
 
   prove(key: Uint8Array): ProofResponse {
-    const value = this.store.get(key);
     const { height, stateRoot } = this.last;
-    const proof = this.state.commitment.prove(key, value);
+    const { value, proof } = proveEntry(this.state.commitment, this.store, key);
     return { height, stateRoot, key, value, proof, finality: this.certificate };
   }
 

@@ -96,7 +96,6 @@ export {
   type KeyHash,
   keyHashOf,
   type Leaf,
-  leafDigest,
   type StateRoot,
   stateRootSchema,
   toKeyHash,
@@ -193,6 +192,7 @@ export {
   priceCoversDues,
   royaltiesAndKitFee,
 } from "./modules/orders/terms.ts";
+export { proveEntry, verifyEntryProof } from "./modules/payments/balance-proofs.ts";
 export type { ReceiptDifference } from "./modules/purchasing/receipts.ts";
 export { type DespatchItem, despatchItem, loggerReadingDigest } from "./modules/purchasing/shipments.ts";
 export { findTradeGaps, TRADE_GAP_CODES, type TradeGap, tradeGap } from "./modules/readiness.ts";

@@ -1,6 +1,6 @@
 import { DAY, HOUR, must, toId } from "@touchmark/core";
 import { resumePayments } from "@touchmark/integrations";
-import { currencies, holds, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
+import { holds, recoveryCount, SINGLETON_KEY, supplies } from "@touchmark/state";
 import { holdOfPayment, paymentIdOf } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { PAYER_IBAN, PAYER_NAME, statementXml, statusReportXml } from "../../support/bank-files.ts";
@@ -22,7 +22,7 @@ function requested(sender?: string) {
     /** Mia's free money, the supply and the withdrawal's status. */
     outcome: () => [
       issuer.free("Mia"),
-      issuer.ledger.view.get(currencies, "EUR")?.supply,
+      issuer.ledger.view.get(supplies, "EUR")?.supply,
       issuer.bank.withdrawals.get(hold)?.status,
     ],
   };

@@ -1,6 +1,6 @@
 import { op } from "@touchmark/client";
 import { Amount, DAY, HOUR } from "@touchmark/core";
-import { channelPools, currencies, memberAccounts, sentTransfers } from "@touchmark/state";
+import { channelPools, currencies, memberAccounts, sentTransfers, supplies } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { confirmClosureOp, refundOp } from "../../support/cross-chain-ops.ts";
 import { START_BALANCE, startMainChain, TestChannel } from "../../support/linked-chains.ts";
@@ -30,7 +30,7 @@ test("H-5 H-7 H-10 money crosses in both directions while both validator sets ch
   expect(memberAccounts(supply.record)).not.toContainEqual(main.id("cast"));
   expect(["acme", "bolt", "cast"].map((it) => main.balance(it) - START_BALANCE)).toEqual([-500, 0, 200]);
   const pool = await main.lightClient().read(channelPools, { channel: supply.id, currency: "EUR" });
-  const minted = await chain.lightClient().read(currencies, "EUR");
+  const minted = await chain.lightClient().read(supplies, "EUR");
   expect([pool.value?.amount, minted.value?.supply]).toEqual([300, 300]);
 });
 

@@ -3,9 +3,9 @@ import { Amount, addNanos, DAY, HOUR, Nanos, ZERO_DIGEST } from "@touchmark/core
 import {
   CHANNEL_ACCOUNTS_MAX,
   channelOutboxes,
-  currencies,
   PENDING_TRANSFERS_MAX,
   sentTransfers,
+  supplies,
 } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
 import {
@@ -105,7 +105,7 @@ test("H-1 H-7 a channel's members cannot mint EUR by genesis, by licence or as i
   expect(() => chain.pass({ kind: "currency.license", currency: "EUR", decimals: 2, ...parties })).toThrow(
     "DUPLICATE",
   );
-  expect(chain.require(currencies, "EUR").supply).toBe(0);
+  expect(chain.require(supplies, "EUR").supply).toBe(0);
 
   // The channel's own USD shares only its code with the main chain's.
   const dollars = { currency: "USD", amount: Amount.of(100) };

@@ -17,7 +17,7 @@ const WALL_CLOCK = /^\w+ GET \/v1\/(?:activity|auth\/challenge) |\/overview .*\.
 const EXCEPTIONS = {
   "Anyone can count events and timers":
     /\.(?:eventCount|receiptCount|included|cursor|receipt\.events)$|\/proofs\/receipts.*\.index$/,
-  "Anyone can see when a balance or a reputation changes": /neighbours (?:balances|reputation) /,
+  "Anyone can see when a reputation changes": /neighbours reputation /,
   "Businesses see the current reputation": /^rival (?!.*height).*reputation /,
   "Businesses see published offers":
     /^rival .*\/(?:offers|events|transactions|proofs\S* offers)\b.*\.unitPrice$/,

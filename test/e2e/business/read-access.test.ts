@@ -1,27 +1,19 @@
 import { describeEntry } from "@touchmark/client/text";
-import { Amount, bytesToHex, type Digest, encode, hexToBytes, must, toDigest, toId } from "@touchmark/core";
+import { Amount, bytesToHex, type Digest, encode, hexToBytes, must, toDigest } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { ROUTES } from "@touchmark/services";
 import {
-  balances,
-  entrySalt,
   eventDigest,
   eventSalt,
-  keyHashOf,
   type LedgerSecret,
-  leafDigest,
   ledgerSecretsFromText,
-  publicUnits,
   registry,
-  storeKey,
-  toValueHash,
-  valueHashOf,
   ZERO_SECRET,
 } from "@touchmark/state";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/services/test/api/handlers.ts";
-import { balanceKeyOf, type Case, casesOf, proofPath } from "../../support/access-cases.ts";
+import { type Case, casesOf } from "../../support/access-cases.ts";
 import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "../../support/access-world.ts";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";
 import { candidatesOf } from "../../support/flood-requests.ts";
@@ -137,33 +129,17 @@ test("a crawl of every route after the demo finds no price, bid or balance of ot
   });
 });
 
-/** Searches for an absent public entry whose proof ends at the leaf of `target`, and returns that proof. */
-async function proofBeside(target: Uint8Array): Promise<readonly string[]> {
-  const [targetHash, id] = [keyHashOf(hasher, target), Buffer.alloc(20)];
-  for (let attempt = 0; ; attempt++) {
-    id.writeUInt32BE(attempt);
-    const key = storeKey(publicUnits, toId("unit", Uint8Array.from(id)));
-    const [first, second] = keyHashOf(hasher, key);
-    if (first !== targetHash[0] || second !== targetHash[1]) continue;
-    const proof = leavesOf((await world.get(ANONYMOUS, proofPath(key))).json);
-    if (proof.includes(bytesToHex(targetHash))) return proof;
-  }
-}
-
 test("L-32 guessing amounts against every digest from the crawl succeeds only with the ledger secret", async () => {
-  const key = balanceKeyOf(world.account("cy"));
-  const beside = await proofBeside(key);
-  const texts = [...(await crawl(ANONYMOUS)), ...(await crawl(UNRELATED)), ...beside];
+  const texts = [...(await crawl(ANONYMOUS)), ...(await crawl(UNRELATED))];
   const digests = new Set(
     texts.flatMap((it) => (/^(?:[0-9a-f]{64})+$/.test(it) ? (it.match(/.{64}/g) ?? []) : [])),
   );
   const cause = toDigest(must(world.payment, "a payment").txid);
   const [from, to] = ["alice", "bob"].map((it) => idOf("acct", world.account(it)));
 
-  /** The digests that the chain would show if the amount were Cy's balance or Alice's payment. */
+  /** The digests that the chain would show if the amount were Alice's payment. */
   const digestsOf = (amount: Amount, secret: LedgerSecret): readonly Digest[] => {
     const chain = { chainId: world.chainId, hasher, secret };
-    const balance = encode(balances.value, { free: amount, held: Amount.of(0), frozen: undefined });
     const event = encode(registry.eventSchema, {
       kind: "pay.transferred",
       currency: "EUR",
@@ -171,24 +147,15 @@ test("L-32 guessing amounts against every digest from the crawl succeeds only wi
       from,
       to,
     });
-    const valueHashes = [
-      valueHashOf(hasher, entrySalt(chain, key, balance), balance),
-      toValueHash(hasher.sha256(balance)),
-    ];
-    return [
-      ...valueHashes,
-      ...valueHashes.map((valueHash) => leafDigest(hasher, { keyHash: keyHashOf(hasher, key), valueHash })),
-      eventDigest(chain, eventSalt(chain, cause, event), event),
-      hasher.sha256(event),
-    ];
+    return [eventDigest(chain, eventSalt(chain, cause, event), event), hasher.sha256(event)];
   };
   const around = (amount: number) => Array.from({ length: 2_000 }, (_, at) => Amount.of(amount - 1_000 + at));
-  const amounts = [PAYMENT, CYS_BALANCE].flatMap(around);
+  const amounts = around(PAYMENT);
   const guess = (secret: LedgerSecret) =>
     amounts.filter((amount) => digestsOf(amount, secret).some((it) => digests.has(bytesToHex(it))));
 
   const secretText = world.file("genesis.secret").trim();
-  expect(guess(must(ledgerSecretsFromText(secretText)[0], "the secret"))).toEqual([PAYMENT, CYS_BALANCE]);
+  expect(guess(must(ledgerSecretsFromText(secretText)[0], "the secret"))).toEqual([PAYMENT]);
   expect(guess(ZERO_SECRET)).toEqual([]);
   expect([...(await crawl(OPERATOR))].filter((it) => it.includes(secretText))).toEqual([]);
 });

@@ -69,7 +69,7 @@ test("a node cannot hide a hold, list it twice, list another payer's or alter th
   const key = storeKey(balances, { account: actors.account("sue"), currency: "EUR" });
   // The encoded balance starts with an array header and the marker of the available amount.
   const inflate = (text: string) =>
-    text.replace(/("value":"93..)(.)/, (_, start, digit) => `${start}${digit === "7" ? 6 : 7}`);
+    text.replace(/("value":"94..)(.)/, (_, start, digit) => `${start}${digit === "7" ? 6 : 7}`);
   await alterResponses(page, `**/v1/proofs/${bytesToHex(key)}`, inflate);
   await goTo(page, "/balances", "sue");
   await page.getByRole("alert").waitFor();

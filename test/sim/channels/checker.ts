@@ -12,6 +12,7 @@ import {
   currencies,
   participants,
   sentTransfers,
+  supplies,
 } from "@touchmark/state";
 import { ORGANISATIONS, START_BALANCE, type TestChannel } from "../../support/linked-chains.ts";
 import { type MemoryChain, nameOfKey, type Sent } from "../../support/memory-chain.ts";
@@ -194,7 +195,7 @@ export class Checker {
     }
     const pools = this.main.all(channelPools).map(([, it]) => it.amount);
     const existing = total([...pools, ...entries.map(([, it]) => it.free + it.held)]);
-    const issued = total(this.main.all(currencies).map(([, it]) => it.supply));
+    const issued = total(this.main.all(supplies).map(([, it]) => it.supply));
     ensure(existing === issued, `the main chain holds ${existing}, but ${issued} was issued`);
   }
 
@@ -237,7 +238,7 @@ export class Checker {
       const name = nameOfKey(chain.require(participants, account).key);
       ensure(free === accounts.get(name), `${name} has ${free} in the channel, not ${accounts.get(name)}`);
     }
-    const sums = [total(entries.map(([, it]) => it.free)), chain.require(currencies, "EUR").supply];
+    const sums = [total(entries.map(([, it]) => it.free)), chain.require(supplies, "EUR").supply];
     ensure(
       sums.every((it) => it === accounts.total),
       `the channel's balances and supply are ${sums}, not ${accounts.total}`,

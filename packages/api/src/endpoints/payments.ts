@@ -60,7 +60,7 @@ export type BalancesResponse = ValueOf<typeof balancesResponse>;
 export const listBalances = get("/v1/balances/{id}", {
   visibility: visibilityOf(balances),
   description:
-    "Lists the balances of a participant by currency. The list is empty for an unknown participant. With `height`, a page can be short or empty and still have a `next` cursor.",
+    "Lists the balances of a participant by currency. The list is empty for an unknown participant. A page can be short or empty and still have a `next` cursor.",
   parameters: { id: idParameter("acct") },
   query: { ...PAGE_QUERY, ...AS_OF_QUERY },
   response: pageResponse(balancesResponse),

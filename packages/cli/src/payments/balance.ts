@@ -49,11 +49,10 @@ export const addBalanceCommand = command("pay balance [account]", {
   if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
   session.readAccess.prefer(name);
   const account = await resolveAccount(session, name);
-  const listed = await allItems((after) =>
-    session.api.balances(account, { ...asOf(height), ...(after && { after }) }),
-  );
+  const list = () =>
+    allItems((after) => session.api.balances(account, { ...asOf(height), ...(after && { after }) }));
   const light = await lightAsOf(session, height);
-  const items = light === undefined ? listed : await proveBalances(light, account, listed);
+  const items = light === undefined ? await list() : await proveBalances(light, account);
   const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));
   const owned = rows.map((it) => ({
     account: idToText("acct", account),
@@ -67,8 +66,5 @@ export const addBalanceCommand = command("pay balance [account]", {
     ...(session.isCsv || items.some((it) => it.balance.frozen) ? ["frozen"] : []),
   ];
   session.out.list(columns, owned, "No balances.", { csvColumns: ["account"] });
-  // T-19: the count of balances is blinded, so a node could hide it together with all of them.
-  if (light !== undefined && items.length === 0)
-    session.out.unproven("An empty list of balances has no proof.");
-  else printVerification(session, light, height);
+  printVerification(session, light, height);
 });

@@ -3,7 +3,7 @@
 import type { BalancesResponse } from "@touchmark/api";
 import type { LightClient } from "@touchmark/client/light";
 import { bytesToHex, type Id } from "@touchmark/core";
-import { accountUsage, balances, keys } from "@touchmark/state";
+import { accountCurrencies, balances, isEmptyBalance, keys, participants } from "@touchmark/state";
 import { notFoundError } from "../terminal/errors.ts";
 import type { Session } from "./session.ts";
 
@@ -19,19 +19,15 @@ export async function accountOfKey(session: Session, key: Uint8Array): Promise<I
   throw notFoundError(`no participant has the key ${bytesToHex(key)}`, advice);
 }
 
-/** Takes only the currency codes from the node's list. The proven number of balances shows that none is missing. */
-export async function proveBalances(
-  light: LightClient,
-  account: Id<"acct">,
-  listed: Balances,
-): Promise<Balances> {
+/** T-21: every participant has a list of its currencies, so a node cannot omit a balance. */
+export async function proveBalances(light: LightClient, account: Id<"acct">): Promise<Balances> {
+  const { value: codes } = await light.read(accountCurrencies, account);
+  if (codes === undefined && (await light.read(participants, account)).value !== undefined)
+    throw light.unproven("got no list of the account's currencies");
   const proven: Balances[number][] = [];
-  for (const currency of new Set(listed.map((it) => it.currency))) {
+  for (const currency of codes ?? []) {
     const { value: balance } = await light.read(balances, { account, currency });
-    if (balance !== undefined) proven.push({ currency, balance });
+    if (balance !== undefined && !isEmptyBalance(balance)) proven.push({ currency, balance });
   }
-  const count = (await light.read(accountUsage, account)).value?.balances ?? 0;
-  if (count !== proven.length)
-    throw light.unproven(`got ${proven.length} balances, but the account has ${count}`);
   return proven;
 }

@@ -166,7 +166,6 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
     }
     case "currencies": {
       const reserves = {
-        supply: 0,
         attested: 0,
         attestedUntil: HORIZON,
         attestor: ACCOUNT,

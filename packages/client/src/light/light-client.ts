@@ -34,7 +34,7 @@ import { type LightCrypto, TrustedSet } from "./trusted-set.ts";
 
 /** A verified entry of a final state. */
 export interface Proven<V> {
-  /** Undefined if the entry does not exist. That is proven too, unless the keyspace is blinded (T-19). */
+  /** Undefined if the entry does not exist. That is proven too, except for blinded keys other than balances (T-19). */
   readonly value: V | undefined;
   readonly height: number;
   /** A proven consensus time that the chain had reached at `height`. The state is no older than this. */

@@ -39,7 +39,7 @@ import {
   reject,
   type SignatureVerifier,
 } from "@touchmark/core";
-import { type ProofCode, type StateProof, toStateRoot, verifyProof } from "@touchmark/state";
+import { type ProofCode, type StateProof, toStateRoot, verifyEntryProof } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import { timeToText } from "../text/time-text.ts";
 import {
@@ -214,8 +214,7 @@ export class TrustedSet {
       return reject("FINALITY_MISMATCH", { height });
     const verified = this.verifyFinality(finality);
     if (isRejection<LightCode>(verified)) return verified;
-    const proven = verifyProof(this.crypto.hasher, toStateRoot(finality.stateRoot), { key, value }, proof);
-    return isRejection<ProofCode>(proven) ? proven : true;
+    return verifyEntryProof(this.crypto.hasher, toStateRoot(finality.stateRoot), { key, value }, proof);
   }
 
   /** Renews the trust, because the set has certified a block with this time. An expired set cannot do that. */

@@ -19,6 +19,7 @@ import {
   currencies,
   dailyCredits,
   participants,
+  supplies,
 } from "@touchmark/state";
 import { findKeyFingerprint, payInReference } from "@touchmark/tasks/payments";
 import type { Bank } from "./bank.ts";
@@ -45,7 +46,8 @@ export class EntryProcessor {
 
   /** How much the attested reserves still cover. */
   async available(): Promise<number> {
-    const { paused, attestedUntil, attested, supply } = await this.currency();
+    const { paused, attestedUntil, attested } = await this.currency();
+    const { supply } = must(await this.bank.ledger.get(supplies, this.bank.account.code), "the supply");
     return paused || this.bank.ledger.now() > attestedUntil ? 0 : attested - supply;
   }
 

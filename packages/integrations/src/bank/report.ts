@@ -1,6 +1,6 @@
 /** Compares the bank's closing balance with the currency's supply. */
 import { must } from "@touchmark/core";
-import { currencies } from "@touchmark/state";
+import { currencies, supplies } from "@touchmark/state";
 import type { Entry } from "./entry.ts";
 import { type IssuerLedger, isPaused } from "./ledger.ts";
 import type { BankStore } from "./store.ts";
@@ -12,7 +12,8 @@ function total(entries: readonly Entry[], includes: (entry: Entry) => boolean): 
 
 /** The amounts are in minor units. */
 export async function reconcile(ledger: Pick<IssuerLedger, "get">, store: BankStore) {
-  const { supply, attested } = must(await ledger.get(currencies, store.currency), "the currency");
+  const { supply } = must(await ledger.get(supplies, store.currency), "the supply");
+  const { attested } = must(await ledger.get(currencies, store.currency), "the currency");
   const [queued, inReview, { balance }] = [store.entries("new"), store.entries("review"), store];
   const creditsNotMinted = total(
     [...queued, ...inReview],

@@ -8,6 +8,7 @@ import {
   admissionChanges,
   type BlockInput,
   Engine,
+  proveEntry,
   registry,
   type SaltSource,
   viewOf,
@@ -174,8 +175,7 @@ export class BlockExecutor {
   prove(key: Uint8Array) {
     this.engine.hideSpeculation();
     const { commitment, head, reader } = this.store.state;
-    const value = reader.get(key);
-    return { height: head.height, stateRoot: head.root, value, proof: commitment.prove(key, value) };
+    return { height: head.height, stateRoot: head.root, ...proveEntry(commitment, reader, key) };
   }
 
   /** T-18: does one step towards the next ledger secret, if there is one. Returns the share that is done. */

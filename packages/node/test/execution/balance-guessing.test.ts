@@ -1,13 +1,11 @@
 import { join } from "node:path";
-import { Amount, type Digest, encode, equalBytes, must, Prng, toId } from "@touchmark/core";
+import { Amount, type Digest, encode, equalBytes, must, Prng } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import {
   balances,
   entrySalt,
-  keyHashOf,
   type LedgerSecret,
   ledgerSecretDigest,
-  participants,
   storeKey,
   toLedgerSecret,
   valueHashOf,
@@ -21,9 +19,8 @@ import { temporaryDirectory } from "./threads.ts";
 const SECRET = toLedgerSecret(new Prng(1).bytes(32));
 const RIVAL_BALANCE = 731;
 const AMOUNTS = Array.from({ length: 1_000 }, (_, amount) => amount);
-const ATTEMPTS_MAX = 10_000;
 
-/** Runs a chain on which the attacker Ada has paid her rival Reg. Returns what Ada can obtain from proofs. */
+/** Runs a chain on which the attacker Ada has paid her rival Reg. Returns what Ada sees if their leaves are neighbours. */
 async function observe(secret: LedgerSecret) {
   const secretDigest = secret === ZERO_SECRET ? undefined : ledgerSecretDigest(hasher, "payments", secret);
   const genesis = genesisOf({ secretDigest });
@@ -39,32 +36,33 @@ async function observe(secret: LedgerSecret) {
   executor.execute(block, bodies);
   const balanceKey = (name: string) => storeKey(balances, { account: builder.idOf(name), currency: "EUR" });
   const [rivalKey, own] = [balanceKey("Reg"), executor.prove(balanceKey("Ada")).proof];
-  const ownSalt = must(own.kind === "present" ? own.salt : undefined, "the salt of Ada's balance");
-  // Participants are public, so anyone can ask for proof that a made-up one is absent.
-  const prng = new Prng(2);
-  for (let i = 0; i < ATTEMPTS_MAX; i++) {
-    const { proof } = executor.prove(storeKey(participants, toId("acct", prng.bytes(20))));
-    if (proof.kind === "occupied" && equalBytes(proof.keyHash, keyHashOf(hasher, rivalKey)))
-      return { rivalKey, ownSalt, valueHash: proof.valueHash };
-  }
-  throw new Error("no absence proof ended at the rival's balance");
+  const ownSalt = must(own.kind === "blinded" ? own.salt : undefined, "the salt of Ada's balance");
+  const { value, proof } = executor.prove(rivalKey);
+  if (proof.kind !== "blinded") throw new Error("expected the proof of a blinded entry");
+  // A real path shows less: only a digest of this hash and the blinded position.
+  return { rivalKey, ownSalt, valueHash: valueHashOf(hasher, proof.salt, must(value, "Reg's balance")) };
 }
 
 /** The amounts that give the observed value hash under any of the salts. */
 function guess(valueHash: Digest, saltsOf: (value: Uint8Array) => readonly Digest[]): readonly number[] {
   return AMOUNTS.filter((amount) => {
-    const value = encode(balances.value, { free: Amount.of(amount), held: Amount.of(0), frozen: undefined });
+    const value = encode(balances.value, {
+      free: Amount.of(amount),
+      held: Amount.of(0),
+      frozen: undefined,
+      revision: 1,
+    });
     return saltsOf(value).some((salt) => equalBytes(valueHashOf(hasher, salt, value), valueHash));
   });
 }
 
-test("T-14 on a chain without a secret, trying all amounts against a neighbour's proof finds a rival's balance", async () => {
+test("T-14 on a chain without a secret, trying all amounts against a leaf finds a rival's balance", async () => {
   const { rivalKey, valueHash } = await observe(ZERO_SECRET);
   const found = guess(valueHash, (value) => [entrySalt({ hasher, secret: ZERO_SECRET }, rivalKey, value)]);
   expect(found).toEqual([RIVAL_BALANCE]);
 });
 
-test("L-30 T-14 on a chain with a secret, trying all amounts against a neighbour's proof finds nothing", async () => {
+test("L-30 T-14 on a chain with a secret, trying all amounts against a leaf finds nothing", async () => {
   const { rivalKey, valueHash, ownSalt } = await observe(SECRET);
   const saltWith = (secret: LedgerSecret, value: Uint8Array) =>
     entrySalt({ hasher, secret }, rivalKey, value);

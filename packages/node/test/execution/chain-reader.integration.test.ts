@@ -13,7 +13,7 @@ import {
   Seq,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { balances, currencies, participants, storeKey } from "@touchmark/state";
+import { balances, currencies, participants, storeKey, supplies } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
@@ -106,7 +106,7 @@ test("N-43 a snapshot read during execution sees the state of exactly one block"
       seen.add(head.height);
       const money = people.map((account) => view.get(balances, { account, currency: "EUR" }));
       const sum = money.reduce((all, it) => all + (it?.free ?? 0) + (it?.held ?? 0), 0);
-      expect(sum).toBe(view.get(currencies, "EUR")?.supply);
+      expect(sum).toBe(view.get(supplies, "EUR")?.supply);
       expect(entry(storeKey(currencies, "EUR"))).not.toBe(undefined);
       const root = reader.outcome(head.height)?.stateRoot;
       if (head.height > 0) expect(root && equalBytes(root, head.root)).toBe(true);

@@ -55,7 +55,7 @@ test("L-59 after a rotation, the old secret gives the salt of no entry, whether 
     const key = storeKey(balances, { account: builder.idOf(name), currency: "EUR" });
     const { proof, value } = executor.prove(key);
     return [
-      proof.kind === "present" && proof.salt,
+      proof.kind === "blinded" && proof.salt,
       entrySalt({ hasher, secret: known }, key, must(value, name)),
     ];
   };

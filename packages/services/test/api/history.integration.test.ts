@@ -49,7 +49,9 @@ test("N-115 ?height= returns past records and rejects a future height", async ()
   await loop.commit([payment(loop, 100)]);
   await loop.commit([payment(loop, 7)]);
   const freeAt = async (query: string) => (await call(url, `${path}${query}`)).body["items"];
-  const balancesOf = (free: number) => [{ currency: EUR, balance: { free, held: 0 } }];
+  const balancesOf = (free: number) => [
+    { currency: EUR, balance: { free, held: 0, revision: expect.any(Number) } },
+  ];
   expect(await freeAt("")).toEqual(balancesOf(999_893));
   expect(await freeAt(`?height=${height + 2}`)).toEqual(balancesOf(999_893));
   expect(await freeAt(`?height=${height + 1}`)).toEqual(balancesOf(999_900));
@@ -57,7 +59,7 @@ test("N-115 ?height= returns past records and rejects a future height", async ()
   // There are no balances at genesis.
   expect(await freeAt("?height=0")).toEqual([]);
   const currency = await call(url, "/v1/currencies/EUR?height=0");
-  expect(currency.body).toMatchObject({ record: { supply: 0 } });
+  expect(currency.body).toMatchObject({ record: { attested: 0 } });
   expect(await problem(call(url, `${path}?height=${height + 3}`))).toBe("404 HEIGHT_NOT_FOUND");
   expect((await call(url, "/v1/status")).body).toMatchObject({ earliestStateHeight: 0 });
 });

@@ -12,7 +12,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { laneHeaderOf } from "@touchmark/node/execution/lane-history";
-import { balances, participants, storeKey, toStateRoot, verifyProof } from "@touchmark/state";
+import { balances, participants, storeKey, toStateRoot, verifyEntryProof } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
 import { archivedOf, batchOf, keyOf, START, validatorName } from "../../../node/test/execution/test-chain.ts";
 import { call, EUR, hexTxid, payment, problem, startNode, type TestResponse, txidOf } from "./node.ts";
@@ -113,8 +113,12 @@ test("N-70 balances belong to one participant and reflect payments", async () =>
   await loop.commit([payment(loop, 100)]);
   const balanceOf = async (name: string) =>
     (await call(url, `/v1/balances/${idToText("acct", loop.builder.idOf(name))}`)).body["items"];
-  expect(await balanceOf("Ada")).toEqual([{ currency: EUR, balance: { free: 999_900, held: 0 } }]);
-  expect(await balanceOf("Ben")).toEqual([{ currency: EUR, balance: { free: 1_000_100, held: 0 } }]);
+  expect(await balanceOf("Ada")).toEqual([
+    { currency: EUR, balance: { free: 999_900, held: 0, revision: 2 } },
+  ]);
+  expect(await balanceOf("Ben")).toEqual([
+    { currency: EUR, balance: { free: 1_000_100, held: 0, revision: 2 } },
+  ]);
   expect(await balanceOf("Reg")).toEqual([]);
 });
 
@@ -164,8 +168,13 @@ test("N-70 proofs of present and absent keys verify against the certified root",
     expect(response.finality.stateRoot).toEqual(response.stateRoot);
     expect(response.finality.height).toBe(response.height);
     const claim = { key, value: response.value };
-    const proven = verifyProof(nativeHasher, toStateRoot(response.finality.stateRoot), claim, response.proof);
-    expect(proven).toEqual(claim);
+    const proven = verifyEntryProof(
+      nativeHasher,
+      toStateRoot(response.finality.stateRoot),
+      claim,
+      response.proof,
+    );
+    expect(proven).toBe(true);
   }
 });
 

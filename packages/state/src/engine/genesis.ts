@@ -49,7 +49,6 @@ import {
   NO_USAGE,
   newParticipant,
   type Participant,
-  participants,
   publicKey,
   roleSchema,
 } from "../records/identity.ts";
@@ -63,7 +62,7 @@ import {
   parameters,
   parameterValueSchema,
 } from "../records/parameters.ts";
-import { currencies, newCurrency } from "../records/payments.ts";
+import { createAccount, createCurrency, newCurrency } from "../records/payments.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
 import { MemoryStore, type Write } from "../store/store.ts";
@@ -366,14 +365,14 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
     // I-12: the fund, currency issuers, attestors and arbiters cannot close their accounts.
     const dependents = officeHolders.filter((key) => equalBytes(key, entry.key)).length;
     const status = equalBytes(entry.key, body.fund) ? "FUND" : "VERIFIED";
-    overlay.put(participants, id, { ...participantOf(entry, body.time), status });
+    createAccount(overlay, id, { ...participantOf(entry, body.time), status });
     indexName(overlay, { hasher }, id, entry.name);
     if (dependents > 0) overlay.put(accountUsage, id, { ...NO_USAGE, dependents });
     overlay.put(keys, entry.key, { kind: "participant", id });
     if (entry.recoveryKey !== undefined) overlay.put(keys, entry.recoveryKey, { kind: "participant", id });
   }
   for (const { code, issuer, attestor, decimals } of body.currencies) {
-    overlay.put(currencies, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
+    createCurrency(overlay, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
   }
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
   if (body.ledgerVersion > 1)
@@ -402,7 +401,7 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
   const chainId = chainIdOf(main.name, main.genesis);
   const id = channelIdOf({ hasher, chainId }, registrationOf(body, body.channel, digest));
   for (const { code, decimals } of bridged)
-    overlay.put(currencies, code, { ...newCurrency(idOf(fund), idOf(fund), decimals), bridged: true });
+    createCurrency(overlay, code, { ...newCurrency(idOf(fund), idOf(fund), decimals), bridged: true });
   overlay.put(channelAnchors, id, firstAnchor({ ...main, chainId }, time));
   overlay.put(channelLink, SINGLETON_KEY, {
     id,

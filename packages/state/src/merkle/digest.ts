@@ -18,7 +18,7 @@ import {
  * One bit of the digest tells them apart (T-2).
  */
 
-/** The SHA-256 of a key. It determines the leaf's position in the tree. */
+/** The SHA-256 of a key, with the prefix of its region. It determines the leaf's position in the tree. */
 export type KeyHash = Brand<Digest, "KeyHash">;
 export type ValueHash = Brand<Digest, "ValueHash">;
 /** The digest that commits to the whole state. */
@@ -60,9 +60,33 @@ export function toStateRoot(bytes: Uint8Array): StateRoot {
   return bytes;
 }
 
+/** T-20: the first bits of a key hash. A path shows only one digest for each region that it does not enter. */
+const REGIONS = {
+  shared: { mask: 0x80, prefix: 0x00 },
+  private: { mask: 0xc0, prefix: 0x80 },
+  balances: { mask: 0xc0, prefix: 0xc0 },
+} as const;
+type Region = (typeof REGIONS)[keyof typeof REGIONS];
+
+/** The numbers of the blinded keyspaces outside the private region. A test compares them with the declarations. */
+const BALANCES = 51;
+const MACHINE_SERIALS = 26;
+const CONTENT_DIGESTS = 83;
+
+function regionOfBlinded(key: Uint8Array): Region {
+  const number = byteAt(key, 0) * 256 + byteAt(key, 1);
+  if (number === BALANCES) return REGIONS.balances;
+  return number === MACHINE_SERIALS || number === CONTENT_DIGESTS ? REGIONS.shared : REGIONS.private;
+}
+
+function placeIn({ mask, prefix }: Region, digest: Digest): KeyHash {
+  digest[0] = (byteAt(digest, 0) & ~mask) | prefix;
+  return toKeyHash(digest);
+}
+
 /** T-1: hashes the whole store key, including its keyspace number. */
 export function keyHashOf(hasher: Hasher, key: Uint8Array): KeyHash {
-  return toKeyHash(hasher.sha256(key));
+  return placeIn(REGIONS.shared, hasher.sha256(key));
 }
 
 /** T-19: follows the keyspace number in the store key of a blinded entry. No encoded value starts with it. */
@@ -78,7 +102,7 @@ const BLINDED_DOMAIN = new Uint8Array(KEYSPACE_NUMBER_BYTES);
 
 /** T-19: needs no secret, so a client that receives the blinding can verify a presence proof. */
 export function blindedKeyHashOf(hasher: Hasher, blinding: Digest, key: Uint8Array): KeyHash {
-  return keyHashOf(hasher, concatBytes(BLINDED_DOMAIN, blinding, key));
+  return placeIn(regionOfBlinded(key), hasher.sha256(concatBytes(BLINDED_DOMAIN, blinding, key)));
 }
 
 /** T-13: needs no secret, so a client that receives the salt can verify a proof. */

@@ -110,6 +110,9 @@ export function computeRoot(
   return digest;
 }
 
+/** T-21: holds the longest list of an account's currencies. */
+const LIST_BYTES_MAX = 4_608;
+
 export const stateProof = variant({
   /** The path ends at the key's leaf. T-14: the salt is that entry's own, never a neighbour's. */
   present: [0, { ...pathFields, salt: digestSchema }],
@@ -121,10 +124,15 @@ export const stateProof = variant({
   blinded: [3, { ...pathFields, salt: digestSchema, blinding: digestSchema }],
   /** T-19: the server states that a blinded key is absent. */
   unproven: [4, {}],
+  /** T-21: the path ends at the leaf of a blinded list that lacks the key. Only `verifyEntryProof` accepts it. */
+  unlisted: [
+    5,
+    { ...pathFields, salt: digestSchema, blinding: digestSchema, list: binary(1, LIST_BYTES_MAX) },
+  ],
 });
 
 export type StateProof = ValueOf<typeof stateProof>;
-export type PathProof = Extract<StateProof, Path>;
+export type PathProof = Exclude<StateProof, { readonly kind: "unproven" | "unlisted" }>;
 
 export type ProofCode =
   /** The path is not canonically encoded. */
@@ -190,7 +198,8 @@ export function verifyProof(
 ): Result<ProvenClaim, ProofCode> {
   const { key, value } = claim;
   if (isBlindedKey(key) && value === undefined) return reject("PROOF_BLINDED");
-  if (proof.kind === "unproven") return reject("PROOF_OTHER_KIND", { kind: proof.kind });
+  if (proof.kind === "unproven" || proof.kind === "unlisted")
+    return reject("PROOF_OTHER_KIND", { kind: proof.kind });
   const depth = validatePath(proof);
   if (isRejection(depth)) return depth;
   const keyHash =

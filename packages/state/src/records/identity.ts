@@ -202,8 +202,6 @@ export const customerStorageUsage = keyspace(
 const accountUsageSchema = tuple({
   /** The number of unfinished records (lots, holds, orders and so on), limited by `openObjectsMax`. */
   openObjects: countSchema,
-  /** The number of currencies in which the participant has a balance. */
-  balances: countSchema,
   /** How many records need this account, such as holds payable to it. */
   dependents: countSchema,
 });
@@ -222,7 +220,7 @@ export const accountUsage = keyspace(
   "blinded",
 );
 
-export const NO_USAGE: AccountUsage = { openObjects: 0, balances: 0, dependents: 0 };
+export const NO_USAGE: AccountUsage = { openObjects: 0, dependents: 0 };
 
 export function usageOf(state: StateView, id: Id<"acct">): AccountUsage {
   return state.get(accountUsage, id) ?? NO_USAGE;

@@ -8,6 +8,7 @@ import {
   type Id,
   idSchema,
   integer,
+  list,
   Nanos,
   optional,
   trailing,
@@ -15,16 +16,16 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, type Parties } from "../store/keyspace.ts";
+import { type Keyspace, keyspace, type Parties, SINGLETON_KEY, type StateView } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
+import { channelLink } from "./channels.ts";
 import { countSchema, currencyCode } from "./fields.ts";
-import { acct } from "./identity.ts";
+import { acct, type Participant, participants } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
 const currency = tuple({
   issuer: acct,
   decimals: integer(0, 9),
-  supply: Amount.schema,
   /**
    * The issuer's reserves, as last confirmed by the attestor. The confirmation lasts until `attestedUntil`.
    */
@@ -43,7 +44,7 @@ export type Currency = ValueOf<typeof currency>;
 /** Keyed by currency code, such as `EUR`. */
 export const currencies = entity(keyspace("currencies", 50, currencyCode, currency, "public"), {
   noun: "currency",
-  columns: ["supply", "decimals", "issuer"],
+  columns: ["attested", "decimals", "issuer"],
 });
 
 /** The issuer of the currency that an event names. */
@@ -57,6 +58,26 @@ const issuerInKey: Parties<{ readonly key: { readonly currency: string } }> = {
   includes: (member, { key }) => currencyIssuer.includes(member, key),
 };
 
+/** L-22: counts an entry's changes. Without it, an amount that returns would bring back its earlier digest (T-13). */
+const revision = trailing(countSchema);
+
+/** L-38: the changes of a supply are the amounts of deposits and withdrawals. Every currency has an entry. */
+export const supplies = keyspace(
+  "supplies",
+  748,
+  currencyCode,
+  tuple({ supply: Amount.schema, revision }),
+  {
+    who: "The currency's issuer and attestor. For a bridged currency, the channel's members",
+    includes(member, { key }) {
+      const record = member.state.get(currencies, key);
+      const link = record?.bridged === true ? member.state.get(channelLink, SINGLETON_KEY) : undefined;
+      return isAmong(member, link?.members.map((it) => it.participant) ?? [record?.issuer, record?.attestor]);
+    },
+  },
+  "blinded",
+);
+
 const balanceKey = tuple({ account: acct, currency: currencyCode });
 const balance = tuple({
   free: Amount.schema,
@@ -64,16 +85,55 @@ const balance = tuple({
   held: Amount.schema,
   /** The digest of the legal order that froze the account, if any. */
   frozen: optional(digestSchema),
+  revision,
 });
 export type Balance = ValueOf<typeof balance>;
-/** Empty, unfrozen balances are not stored. */
+/** A balance is never deleted, because the proofs of its neighbours would show that it is empty. */
 export const balances = keyspace(
   "balances",
   51,
   balanceKey,
   balance,
   keyParties("The account's holder", ({ account }) => [account]),
+  "blinded",
 );
+
+export function isEmptyBalance({ free, held, frozen }: Balance): boolean {
+  return free === 0 && held === 0 && frozen === undefined;
+}
+
+export const ACCOUNT_CURRENCIES_MAX = 256;
+
+/** T-21: the currencies in which an account has a balance entry. Every participant has such a list. */
+export const accountCurrencies = keyspace(
+  "accountCurrencies",
+  749,
+  acct,
+  list(currencyCode, 0, ACCOUNT_CURRENCIES_MAX),
+  keyParties("The participant", (id) => [id]),
+  "blinded",
+);
+
+/** I-12: the number of an account's balances that are not empty. */
+export function countBalances(state: StateView, account: Id<"acct">): number {
+  const codes = state.get(accountCurrencies, account) ?? [];
+  const owned = codes.flatMap((code) => state.get(balances, { account, currency: code }) ?? []);
+  return owned.filter((it) => !isEmptyBalance(it)).length;
+}
+
+interface StateWriter {
+  put<K, V>(space: Keyspace<K, V>, key: K, value: V): void;
+}
+
+export function createAccount(state: StateWriter, id: Id<"acct">, participant: Participant): void {
+  state.put(participants, id, participant);
+  state.put(accountCurrencies, id, []);
+}
+
+export function createCurrency(state: StateWriter, code: string, record: Currency): void {
+  state.put(currencies, code, record);
+  state.put(supplies, code, { supply: Amount.of(0) });
+}
 
 /** BK-8: the balances that are frozen. The issuer needs a proof of this, but must not read the balances. */
 export const freezes = keyspace("freezes", 744, balanceKey, boolean, issuerInKey);
@@ -207,12 +267,11 @@ export const holds = entity(
 const DEFAULT_LIMITS = { minWithdrawal: 1, dailyLimit: 10_000 } as const;
 
 export function newCurrency(issuer: Id<"acct">, attestor: Id<"acct">, decimals: number): Currency {
-  const [supply, attested] = [Amount.of(0), Amount.of(0)];
   const unit = Number(`1e${decimals}`);
   const minWithdrawal = Amount.of(DEFAULT_LIMITS.minWithdrawal * unit);
   const dailyLimit = Amount.of(DEFAULT_LIMITS.dailyLimit * unit);
-  const reserves = { attested, attestedUntil: Nanos.of(0n), attestor };
-  return { issuer, decimals, supply, ...reserves, paused: false, minWithdrawal, dailyLimit };
+  const reserves = { attested: Amount.of(0), attestedUntil: Nanos.of(0n), attestor };
+  return { issuer, decimals, ...reserves, paused: false, minWithdrawal, dailyLimit };
 }
 
 export const paymentsManifest = {
@@ -228,6 +287,8 @@ export const paymentsManifest = {
     openRedemptions,
     creditApprovals,
     dailyCredits,
+    supplies,
+    accountCurrencies,
   ],
   commands: {
     currency: "Issue currencies and attest their reserves",

@@ -115,7 +115,7 @@ const WORKSHOP: Area = {
 };
 
 /** A buyer must know whether the company can pay, but needs no list of its payments. */
-const FUNDS: Area = { reads: ["balances", "holds"], events: [] };
+const FUNDS: Area = { reads: ["balances", "accountCurrencies", "holds"], events: [] };
 
 const ACCOUNTS: Area = {
   reads: ["invoices", "receivables", "advances", "contracts", "contractStatements", "staffLog"],
@@ -130,7 +130,15 @@ const ORDER_CHANGES = verbs({ order: ["propose", "approve"], purchase: ["propose
 /** What a company reads beyond the other areas, except for its keys, its auditors and the secrets of its bank. */
 const COMPANY: Area = {
   reads: [
-    ...["credentials", "failedAudits", "reputation", "creditRecords", "freezes", "openRedemptions"],
+    ...[
+      "credentials",
+      "failedAudits",
+      "reputation",
+      "creditRecords",
+      "freezes",
+      "openRedemptions",
+      "supplies",
+    ],
     ...["designOffers", "versionReaders", "contests", "remixApprovals", "fileGrantees", "partReaders"],
     ...["pieceSeeds", "serviceAuthorisations", "rightsOfUse", "disputedOrderCounts", "ordersLeft"],
     ...["rewards", "rewardClaims", "claimedWork", "rewardTotals", "firstKits", "machineStorageUsage"],

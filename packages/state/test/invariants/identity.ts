@@ -15,7 +15,7 @@ import {
   sessions,
   usageOf,
 } from "../../src/records/identity.ts";
-import { balances } from "../../src/records/payments.ts";
+import { accountCurrencies, balances, countBalances } from "../../src/records/payments.ts";
 import { employers, managedAccounts } from "../../src/records/staff.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
@@ -163,10 +163,11 @@ function participantViolations(scan: Scan, id: Id<"acct">, participant: Particip
       "pending recovery key has no timer",
     !hasTimer(scan, "participant.recoveryDue", participant.recovery?.due, id) && "recovery has no timer",
     usage.openObjects < open && `has ${open} open objects, but openObjects is ${usage.openObjects}`,
-    usage.balances !== (counts.balances.get(name) ?? 0) && "balance count does not match its balances",
+    view.get(accountCurrencies, id)?.length !== (counts.balances.get(name) ?? 0) &&
+      "list of currencies does not match its balances",
     usage.dependents < 0 && "dependent count is negative",
     isClosed &&
-      (usage.openObjects > 0 || usage.balances > 0 || usage.dependents > 0) &&
+      (usage.openObjects > 0 || countBalances(view, id) > 0 || usage.dependents > 0) &&
       "is closed but has open objects, balances or dependents",
     isClosed &&
       (participant.delegates.length > 0 || participant.recovery !== undefined) &&

@@ -1,7 +1,7 @@
 /** Money invariants, for tests and random walks. They scan the whole store. */
 import { bytesToKey } from "@touchmark/core";
 import { channelPools } from "../../src/records/channels.ts";
-import { balances, currencies, holds } from "../../src/records/payments.ts";
+import { balances, holds, supplies } from "../../src/records/payments.ts";
 import { type Reader, readAll } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
@@ -25,12 +25,10 @@ export function moneyViolations(reader: Reader): readonly Violation[] {
     byCurrency.set(code, sums);
     return sums;
   };
-  for (const [{ account, currency }, { free, held, frozen }] of readAll(reader, balances)) {
+  for (const [{ account, currency }, { free, held }] of readAll(reader, balances)) {
     const sums = sumsOf(currency);
     sums.money += BigInt(free) + BigInt(held);
     addTo(sums.held, bytesToKey(account), held);
-    if (free === 0 && held === 0 && frozen === undefined)
-      violations.push(`${currency}: an empty balance is stored`);
   }
   for (const [, { payer, currency, left }] of readAll(reader, holds)) {
     if (left === 0) violations.push(`${currency}: an empty hold is stored`);
@@ -38,7 +36,7 @@ export function moneyViolations(reader: Reader): readonly Violation[] {
   }
   for (const [{ currency }, { amount }] of readAll(reader, channelPools))
     sumsOf(currency).money += BigInt(amount);
-  for (const [code, { supply }] of readAll(reader, currencies)) {
+  for (const [code, { supply }] of readAll(reader, supplies)) {
     const { money } = sumsOf(code);
     if (money !== BigInt(supply))
       violations.push(`${code}: balances total ${money} but the supply is ${supply}`);

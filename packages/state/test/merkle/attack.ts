@@ -17,6 +17,7 @@ import {
   drawKey,
   keyOf,
   keyWithHash,
+  plainHash,
   SALT,
   saltedHashOf,
   toHex,
@@ -45,14 +46,14 @@ function drawWorld(prng: Prng): World {
   const keys: string[] = [];
   const isDeep = prng.chance(0.5);
   for (let i = prng.pick([1, 2, 3, 8, 40, 200]); i > 0; i--)
-    keys.push(isDeep ? drawKey(prng, keys) : drawHash(prng));
+    keys.push(plainHash(isDeep ? drawKey(prng, keys) : drawHash(prng)));
   const values = new Map(keys.map((key) => [key, prng.bytes(prng.below(70))]));
   const leaves = [...values].map(([key, value]): Change => [key, toHex(saltedHashOf(value))]);
   return { tree: treeOf(leaves), values, keys: [...values.keys()] };
 }
 
 function drawValid(prng: Prng, { tree, values, keys }: World): Forgery {
-  const key = prng.chance(0.5) ? prng.pick(keys) : drawKey(prng, keys);
+  const key = prng.chance(0.5) ? prng.pick(keys) : plainHash(drawKey(prng, keys));
   return { key, value: values.get(key), proof: tree.prove(keyOf(key), SALT) };
 }
 
@@ -211,7 +212,9 @@ function damageBytes(prng: Prng, valid: Forgery): Forgery | undefined {
   if (prng.chance(0.1)) bytes = bytes.slice(0, prng.below(bytes.length));
   if (prng.chance(0.1)) bytes = concatBytes(bytes, prng.bytes(prng.between(1, 40)));
   const proof = decode(stateProof, bytes);
-  return isRejection(proof) || proof.kind === "unproven" ? undefined : { ...valid, proof };
+  return isRejection(proof) || proof.kind === "unproven" || proof.kind === "unlisted"
+    ? undefined
+    : { ...valid, proof };
 }
 
 /** The parts of a claim and its proof, as strings. */
@@ -279,7 +282,7 @@ export function attack(seed: number, forgeries: number, verify: Verify = verifyP
     if (isRejection(result)) {
       addTo(tally.rejected, result.code);
       for (const change of changesOf(valid, forgery)) addTo(tally.changed, change);
-    } else if (isGenuine(world, forgery)) tally.harmless += 1;
+    } else if (isGenuine(world, { ...forgery, key: plainHash(forgery.key) })) tally.harmless += 1;
     else throw new Error(`seed ${seed}, forgery ${i} passed: key ${forgery.key}, kind ${forgery.proof.kind}`);
   }
   return tally;

@@ -25,6 +25,7 @@ import {
   drawKey,
   keyOf,
   keyWithHash,
+  plainHash,
   SALT,
   saltedHashOf,
   toHex,
@@ -53,10 +54,10 @@ describe("proofs", () => {
       fc.property(fc.nat(0xffff_ffff), (seed) => {
         const prng = new Prng(seed);
         const keys: string[] = [];
-        for (let i = prng.below(40); i > 0; i--) keys.push(drawKey(prng, keys));
+        for (let i = prng.below(40); i > 0; i--) keys.push(plainHash(drawKey(prng, keys)));
         const tree = chosenTree([...new Set(keys)]);
         const leaves = new Map(keys.map((key) => [key, valueHash(key)]));
-        const absent = Array.from({ length: 20 }, () => drawKey(prng, keys)).filter(
+        const absent = Array.from({ length: 20 }, () => plainHash(drawKey(prng, keys))).filter(
           (key) => !leaves.has(key),
         );
         for (const key of [...leaves.keys(), ...absent]) {
@@ -89,17 +90,17 @@ describe("proofs", () => {
   });
 
   test("T-7 a proof does not verify a different or empty value", () => {
-    const tree = chosenTree(["ab".repeat(32), "cd".repeat(32)]);
-    const proof = tree.prove(keyOf("ab".repeat(32)), SALT);
-    const key = keyWithHash("ab".repeat(32));
-    for (const other of [value("bb".repeat(32)), value(""), value(`${"ab".repeat(32)}0`)]) {
+    const tree = chosenTree(["2b".repeat(32), "cd".repeat(32)]);
+    const proof = tree.prove(keyOf("2b".repeat(32)), SALT);
+    const key = keyWithHash("2b".repeat(32));
+    for (const other of [value("bb".repeat(32)), value(""), value(`${"2b".repeat(32)}0`)]) {
       expect(verify(tree, { key, value: other }, proof)).toBe("PROOF_ROOT");
     }
   });
 
   test("T-8 an empty tree proves every key absent and none present", () => {
     const tree = new StateTree(nativeHasher);
-    const proof = tree.prove(keyOf("ab".repeat(32)), SALT);
+    const proof = tree.prove(keyOf("2b".repeat(32)), SALT);
     expect(toHex(encode(stateProof, proof))).toBe("9301c400c400");
     expect(verify(tree, absence("12".repeat(32)), proof)).toBe("proven");
     expect(verify(tree, presence("12".repeat(32)), { ...proof, kind: "present", salt: SALT })).toBe(
@@ -119,7 +120,7 @@ describe("proofs", () => {
 
 describe("non-canonical proofs", () => {
   const key = "5a".repeat(32);
-  const tree = chosenTree([key, `5${"b".repeat(63)}`, "f0".repeat(32), "a0".repeat(32)]);
+  const tree = chosenTree([key, `5${"b".repeat(63)}`, "10".repeat(32), "a0".repeat(32)]);
   const proof = tree.prove(keyOf(key), SALT);
   const forms: readonly (readonly [string, Uint8Array, Uint8Array])[] = [
     ["a trailing zero byte in the bitmap", concatBytes(proof.filled, Uint8Array.of(0)), proof.siblings],
@@ -151,22 +152,22 @@ describe("non-canonical proofs", () => {
   });
 
   test("T-8 a leaf that is not on the key's path does not prove its absence", () => {
-    const elsewhere = tree.prove(keyOf("f0".repeat(32)), SALT);
+    const elsewhere = tree.prove(keyOf("10".repeat(32)), SALT);
     const hashes = {
-      keyHash: keyOf("f0".repeat(32)),
-      valueHash: toValueHash(bytesOf(valueHash("f0".repeat(32)))),
+      keyHash: keyOf("10".repeat(32)),
+      valueHash: toValueHash(bytesOf(valueHash("10".repeat(32)))),
     };
     expect(elsewhere.kind).toBe("present");
     const other = { ...elsewhere, ...hashes, kind: "occupied" } as const;
     expect(verify(tree, absence(key), other)).toBe("PROOF_OTHER_LEAF");
     // The same leaf does prove the absence of a key whose path leads to it.
-    expect(verify(tree, absence("ff".repeat(32)), other)).toBe("proven");
+    expect(verify(tree, absence("1f".repeat(32)), other)).toBe("proven");
   });
 
   test("T-8 an empty subtree next to a single leaf is rejected", () => {
     const lone = treeOf([[key, valueHash(key)]]);
     const beside = { kind: "vacant", filled: Uint8Array.of(0x80), siblings: lone.root } as const;
-    expect(verify(lone, absence("f0".repeat(32)), beside)).toBe("PROOF_COLLAPSED");
+    expect(verify(lone, absence("10".repeat(32)), beside)).toBe("PROOF_COLLAPSED");
   });
 });
 

@@ -17,11 +17,17 @@ const BATCH = 10_000;
 const SAMPLES = sampleSize({ quick: 200, full: 2_000 });
 const VALUE = new Uint8Array(100).fill(7);
 
+/** T-20: the hash of a plain key starts with the bit 0. */
+function asPlain(hashes: Uint8Array): Uint8Array {
+  for (let at = 0; at < hashes.length; at += 32) hashes[at] = (hashes[at] ?? 0) & 0x7f;
+  return hashes;
+}
+
 /** Uniform key hashes, derived from consecutive numbers. */
 function keyHashes(first: number): Uint8Array {
   const rows = new DataView(new ArrayBuffer(BATCH * 64));
   for (let i = 0; i < BATCH; i++) rows.setUint32(i * 64, first + i);
-  return nativeHasher.sha256Pairs(new Uint8Array(rows.buffer));
+  return asPlain(nativeHasher.sha256Pairs(new Uint8Array(rows.buffer)));
 }
 
 function treeOfKeys(count: number): StateTree {
@@ -45,7 +51,7 @@ function sampleProofs(prng: Prng, tree: StateTree, isPresent: boolean): readonly
   const presentHashes = keyHashes(prng.below(tree.size / BATCH) * BATCH);
   return Array.from({ length: SAMPLES }, () => {
     const at = 32 * prng.below(BATCH);
-    const keyHash = toKeyHash(isPresent ? presentHashes.slice(at, at + 32) : prng.bytes(32));
+    const keyHash = toKeyHash(isPresent ? presentHashes.slice(at, at + 32) : asPlain(prng.bytes(32)));
     const claim = { key: keyWithHash(toHex(keyHash)), value: isPresent ? VALUE : undefined };
     return { claim, proof: tree.prove(keyHash, SALT) };
   });

@@ -65,7 +65,12 @@ export function drawKey(prng: Prng, known: readonly string[]): string {
 /** Fills the first three bytes, so that no hash puts the marker of a blinded key there. */
 const KEY_MARK = 0xee;
 
-/** A key that `chosenHasher` hashes to `hash`. */
+/** T-20: the hash of a plain key starts with the bit 0. */
+export function plainHash(hash: string): string {
+  return (Number.parseInt(hash.charAt(0), 16) & 7).toString(16) + hash.slice(1);
+}
+
+/** With `chosenHasher`, the key hash of this key is `plainHash(hash)`. */
 export function keyWithHash(hash: string): Uint8Array {
   return Uint8Array.of(KEY_MARK, KEY_MARK, KEY_MARK, ...bytesOf(hash));
 }

@@ -18,7 +18,7 @@ const roles = (["designer", "maker", "supplier", "financier"] as const).map((rol
 }));
 
 /** Many operations update these for other participants. L-94 covers them. */
-const COUNTERS = ["balances", "accountUsage"];
+const COUNTERS = ["balances", "accountCurrencies", "accountUsage"];
 const PRIVATE = new Map(
   KEYSPACE_DEFINITIONS.filter((it) => typeof it.visibility !== "string" && !COUNTERS.includes(it.name)).map(
     (it) => [it.number, it],

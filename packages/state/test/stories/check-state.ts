@@ -97,7 +97,10 @@ function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup
     bid: byKey(rfqs.bids),
     seal: byKey(seals),
     unit: byKey(units),
-    currency: byKey(payments.currencies),
+    currency(key) {
+      const record = view.get(payments.currencies, key);
+      return record && { ...record, ...view.get(payments.supplies, key) };
+    },
     hold: byKey(payments.holds),
     /** The key is a participant and a currency, such as `Mia EUR`. A missing entry is a zero balance. */
     balance(key, fail) {

@@ -7,17 +7,27 @@ import {
   participants,
   usageOf,
 } from "../../src/records/identity.ts";
+import { countBalances } from "../../src/records/payments.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import type { Ledger } from "./ledger.ts";
 
-export type Account = Participant & AccountUsage;
+export type Account = Participant & AccountUsage & { readonly balances: number };
 
 export function accountOf(state: StateView, id: Id<"acct">): Account {
-  return { ...must(state.get(participants, id), "a participant"), ...usageOf(state, id) };
+  return {
+    ...must(state.get(participants, id), "a participant"),
+    ...usageOf(state, id),
+    balances: countBalances(state, id),
+  };
 }
 
 export function plantAccount(ledger: Ledger, id: Id<"acct">, changes: Partial<Account>): void {
-  const { openObjects, balances, dependents, ...participant } = { ...accountOf(ledger.view, id), ...changes };
+  const {
+    openObjects,
+    balances: _,
+    dependents,
+    ...participant
+  } = { ...accountOf(ledger.view, id), ...changes };
   ledger.plant(participants, id, participant);
-  ledger.plant(accountUsage, id, { openObjects, balances, dependents });
+  ledger.plant(accountUsage, id, { openObjects, dependents });
 }

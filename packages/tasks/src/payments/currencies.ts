@@ -10,7 +10,7 @@ import {
   idToText,
   toDigest,
 } from "@touchmark/core";
-import { currencies } from "@touchmark/state";
+import { currencies, supplies } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { hashFile, storeDocuments } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
@@ -69,7 +69,7 @@ export const approveCredit = task({
   },
   execute: (client, { to, amount, currency, credit }, run) =>
     run.submitOnly(async () => {
-      const { supply } = await client.require(currencies, currency);
+      const { supply } = await client.require(supplies, currency);
       await client.confirm({
         title: "Approve a bank credit",
         lines: [
@@ -102,7 +102,8 @@ export const mintMoney = task({
   input: { to: field.participant("Recipient", "The participant's name or id").positional(), ...MONEY_FIELDS },
   execute: (client, { to, amount, currency }, run) =>
     run.submitOnly(async () => {
-      const { supply, attested, attestedUntil, attestor } = await client.require(currencies, currency);
+      const { attested, attestedUntil, attestor } = await client.require(currencies, currency);
+      const { supply } = await client.require(supplies, currency);
       const available = client.now() > attestedUntil ? 0 : Math.max(0, attested - supply);
       if (amount > available)
         throw new InputError(

@@ -9,7 +9,7 @@ import {
 } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
-import { balances, currencies } from "@touchmark/state";
+import { balances, currencies, isEmptyBalance } from "@touchmark/state";
 import type { RoleTest, Viewer } from "../../access/viewer.ts";
 import type { Sql } from "../../indexer/database.ts";
 import { findEarnings, findHolds, findMovements } from "../../indexer/payments/statement.ts";
@@ -27,7 +27,8 @@ type BalanceQuery = AsOf & PageQuery;
 async function latestBalances(chain: ChainReader, account: Id<"acct">, query: BalanceQuery) {
   const keyPrefix = pairPrefix(account);
   const { items, next } = await entryPage(chain, balances, { ...query, keyPrefix });
-  return { items: items.map(({ id: { currency }, record }) => ({ currency, balance: record })), next };
+  const owned = items.filter((it) => !isEmptyBalance(it.record));
+  return { items: owned.map(({ id: { currency }, record }) => ({ currency, balance: record })), next };
 }
 
 /** N-115: Past balances have no index. Currencies are never deleted, so look up the balance in each one. */
@@ -39,7 +40,7 @@ async function historicalBalances(chain: ChainReader, account: Id<"acct">, query
   const found = await Promise.all(
     currencyPage.items.map(async ({ id: currency }) => {
       const balance = await recordAt(chain, balances, { account, currency }, query);
-      return balance === undefined ? [] : [{ currency, balance }];
+      return balance === undefined || isEmptyBalance(balance) ? [] : [{ currency, balance }];
     }),
   );
   return { items: found.flat(), next: currencyPage.next };

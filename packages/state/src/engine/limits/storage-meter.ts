@@ -1,7 +1,7 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
 import { encodeTo, type Id, type Nanos, SECOND, Writer } from "@touchmark/core";
 import { accountUsage } from "../../records/identity.ts";
-import { balances } from "../../records/payments.ts";
+import { accountCurrencies, balances, supplies } from "../../records/payments.ts";
 import { unitEvents } from "../../records/units.ts";
 import type { Overlay } from "../../store/overlay.ts";
 import { Refusal } from "../refusal.ts";
@@ -36,7 +36,9 @@ const INDEXED_BYTES_FACTOR = 8;
  * L-94: a number's encoding grows with its value, so a sender could measure another participant's balance or
  * counts from its own usage. The numbers of accounts and currencies bound these entries.
  */
-const UNCOUNTED: ReadonlySet<number> = new Set([balances.number, accountUsage.number]);
+const UNCOUNTED: ReadonlySet<number> = new Set(
+  [balances, accountCurrencies, supplies, accountUsage].map((it) => it.number),
+);
 
 const writer = new Writer();
 

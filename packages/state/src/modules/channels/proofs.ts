@@ -5,10 +5,11 @@ import { ledgerHead } from "../../engine/ledger-header.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { toStateRoot } from "../../merkle/digest.ts";
-import { type Claim, type StateProof, stateProof, verifyProof } from "../../merkle/proof.ts";
+import { type Claim, type StateProof, stateProof } from "../../merkle/proof.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { type ChannelAnchor, channelAnchors } from "../../records/channels.ts";
 import { type Keyspace, SINGLETON_KEY, storeKey } from "../../store/keyspace.ts";
+import { verifyEntryProof } from "../payments/balance-proofs.ts";
 
 export const PROOF_CODES: readonly RefusalCode[] = ["CERTIFICATE_INVALID", "STATE_PROOF_INVALID"];
 
@@ -49,7 +50,12 @@ export class CertifiedState {
   }
 
   requireClaim(claim: Claim, proof: StateProof): void {
-    const result = verifyProof(this.ctx.chain.hasher, toStateRoot(this.certificate.stateRoot), claim, proof);
+    const result = verifyEntryProof(
+      this.ctx.chain.hasher,
+      toStateRoot(this.certificate.stateRoot),
+      claim,
+      proof,
+    );
     check(!isRejection(result), "STATE_PROOF_INVALID");
   }
 

@@ -26,7 +26,7 @@ import {
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
-import { addAmounts, balanceOf, credit, DEBIT_CODES, debit, moneyFields } from "../payments/money.ts";
+import { balanceOf, changeSupply, credit, DEBIT_CODES, debit, moneyFields } from "../payments/money.ts";
 import { requireChannel, requireLink, requireMember, requireSide, type Side } from "./guards.ts";
 import { changePool } from "./pool.ts";
 import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
@@ -71,8 +71,7 @@ function recordInflow(
     changePool(ctx, channelPools, { channel, currency }, account, -change);
     return;
   }
-  const record = ctx.require(currencies, currency);
-  ctx.put(currencies, currency, { ...record, supply: addAmounts(record.supply, change) });
+  changeSupply(ctx, currency, change);
   changePool(ctx, channelInflows, { channel, currency }, account, change);
 }
 

@@ -16,6 +16,7 @@ import { isUsableEncryptionKey } from "../../records/fields.ts";
 import { encryptionKeys } from "../../records/files.ts";
 import type { Action } from "../../records/governance.ts";
 import { acct, newParticipant, participants } from "../../records/identity.ts";
+import { createAccount } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { requireLink } from "../channels/guards.ts";
 import { transferSent, withdrawAll } from "../channels/transfers.ts";
@@ -58,8 +59,8 @@ function registerMember(ctx: Context, { key, legalDigest, name, country, roles }
   addKey(ctx, { algorithm: "ed25519", key, record: { kind: "participant", id } });
   const granted = roles.map((role) => ({ role, by: undefined, until: undefined }));
   const profile = { key, legalDigest, name, country };
-  ctx.put(
-    participants,
+  createAccount(
+    ctx,
     id,
     newParticipant({ ...profile, roles: granted, status: "VERIFIED", memberSince: ctx.now }),
   );

@@ -7,6 +7,7 @@ import { readMembers } from "../../engine/validators.ts";
 import { channelLink } from "../../records/channels.ts";
 import { type Action, type NewOperator, newOperator } from "../../records/governance.ts";
 import { keys, newParticipant, participantNames, participants } from "../../records/identity.ts";
+import { createAccount } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { requireVerified } from "../identity/guards.ts";
 import { addKey } from "../identity/key-registry.ts";
@@ -26,7 +27,7 @@ function register(ctx: Context, profile: Profile): Id<"acct"> {
   check(ctx.get(participantNames, nameKey(ctx.chain, name)) === undefined, "DUPLICATE");
   const id = ctx.newId("acct");
   addKey(ctx, { algorithm: "ed25519", key, record: { kind: "participant", id } });
-  ctx.put(participants, id, newParticipant({ ...profile, status: "VERIFIED", memberSince: ctx.now }));
+  createAccount(ctx, id, newParticipant({ ...profile, status: "VERIFIED", memberSince: ctx.now }));
   indexName(ctx, ctx.chain, id, name);
   ctx.emit(participantRegistered, { participant: id, ...profile, by: undefined });
   return id;

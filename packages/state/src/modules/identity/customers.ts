@@ -4,7 +4,8 @@ import { digestSchema, HOUR, trailing } from "@touchmark/core";
 import { type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { countryCode, withCharge } from "../../records/fields.ts";
-import { admissionUsage, newParticipant, participants, publicKey } from "../../records/identity.ts";
+import { admissionUsage, newParticipant, publicKey } from "../../records/identity.ts";
+import { createAccount } from "../../records/payments.ts";
 import { requireRole } from "./guards.ts";
 import { claimKey, firstKeyBinding, proofSchema } from "./key-registry.ts";
 import { participantRegistered } from "./participants.ts";
@@ -49,7 +50,7 @@ export const admitCustomer = operation({
       country,
     };
     const participant = newParticipant({ ...profile, status: "ADMITTED", registrar: by });
-    ctx.put(participants, id, { ...participant, recoveryCode });
+    createAccount(ctx, id, { ...participant, recoveryCode });
     ctx.emit(participantRegistered, { participant: id, ...profile, by });
   },
 });

@@ -41,6 +41,7 @@ import {
   roleSchema,
   usageOf,
 } from "../../records/identity.ts";
+import { countBalances, createAccount } from "../../records/payments.ts";
 import { addCustomerStorage } from "./customer-limits.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import { linkVerifiedStaff } from "./employment.ts";
@@ -102,7 +103,7 @@ export const registerParticipant = operation({
     const status = isSelfRegistration ? "UNVERIFIED" : "VERIFIED";
     const memberSince = isSelfRegistration ? undefined : ctx.now;
     const fields = { key, legalDigest, name, country, status, registrar: by, memberSince } as const;
-    ctx.put(participants, id, newParticipant(fields));
+    createAccount(ctx, id, newParticipant(fields));
     if (!isSelfRegistration) indexName(ctx, ctx.chain, id, name);
     ctx.emit(participantRegistered, { participant: id, key, legalDigest, name, country, by });
   },
@@ -508,7 +509,8 @@ export const closeParticipant = operation({
   run(ctx) {
     const id = ctx.acting;
     const { recovery } = requireNotClosed(ctx, id);
-    const { openObjects, balances, dependents } = usageOf(ctx, id);
+    const { openObjects, dependents } = usageOf(ctx, id);
+    const balances = countBalances(ctx, id);
     const isUnused = openObjects === 0 && balances === 0 && dependents === 0 && recovery === undefined;
     const isValidator = readMembers(ctx).some((it) => equalBytes(it.participant, id));
     check(isUnused && !isValidator, "STILL_OPEN", { openObjects, balances, dependents });

@@ -13,6 +13,7 @@ import {
   bankCredit,
   bankCredits,
   type Currency,
+  createCurrency,
   creditApprovals,
   creditedToday,
   currencies,
@@ -25,7 +26,7 @@ import { either, named } from "../../store/visibility.ts";
 import { recordPayingCustomer } from "../identity/customer-limits.ts";
 import { recordPayer } from "../identity/customer-recovery.ts";
 import { addDependent, requireIndependent, requireRole } from "../identity/guards.ts";
-import { addAmounts, credit, DEBIT_CODES, debit, moneyFields, subtractCovered } from "./money.ts";
+import { changeSupply, credit, DEBIT_CODES, debit, moneyFields } from "./money.ts";
 
 const attestation = {
   ...moneyFields,
@@ -149,9 +150,8 @@ export const mint = operation({
       ctx.put(payerAccounts, payee, { payer: source.payer, amount });
     check(!currency.paused, "CURRENCY_PAUSED");
     check(ctx.now <= currency.attestedUntil, "ATTESTATION_EXPIRED");
-    const supply = addAmounts(currency.supply, amount);
+    const supply = changeSupply(ctx, code, amount);
     if (supply > currency.attested) refuse("RESERVES_EXCEEDED", { supply, attested: currency.attested });
-    ctx.put(currencies, code, { ...currency, supply });
     credit(ctx, to, code, amount);
     recordPayingCustomer(ctx, to);
     if (source !== undefined) recordPayer(ctx, payee, amount, source);
@@ -171,7 +171,7 @@ export const burn = operation({
   run(ctx, { currency: code, amount }) {
     requireIssuer(ctx, code);
     debit(ctx, ctx.acting, code, amount);
-    lowerSupply(ctx, code, amount);
+    changeSupply(ctx, code, -amount);
     ctx.emit(burned, { currency: code, amount });
   },
 });
@@ -190,11 +190,6 @@ export const setMinimum = operation({
   },
 });
 
-export function lowerSupply(ctx: Context, code: string, amount: Amount): void {
-  const currency = ctx.require(currencies, code);
-  ctx.put(currencies, code, { ...currency, supply: subtractCovered(currency.supply, amount, "the supply") });
-}
-
 interface CurrencyLicence {
   readonly code: string;
   readonly issuer: Id<"acct">;
@@ -209,7 +204,7 @@ export function licenseCurrency(ctx: Context, { code, issuer, attestor, decimals
   requireRole(ctx, attestor, "attestor");
   requireIndependent(ctx, issuer, attestor);
   for (const id of [issuer, attestor]) addDependent(ctx, id);
-  ctx.put(currencies, code, newCurrency(issuer, attestor, decimals));
+  createCurrency(ctx, code, newCurrency(issuer, attestor, decimals));
   ctx.emit(currencyLicensed, { currency: code, issuer, attestor });
 }
 

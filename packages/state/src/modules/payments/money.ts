@@ -17,15 +17,19 @@ import { channelLink } from "../../records/channels.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { participants } from "../../records/identity.ts";
 import {
+  ACCOUNT_CURRENCIES_MAX,
+  accountCurrencies,
   type Balance,
   balances,
   currencies,
   type Hold,
   type HoldOwner,
   holds,
+  isEmptyBalance,
+  supplies,
 } from "../../records/payments.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
-import { changeUsage, requireNotClosed } from "../identity/guards.ts";
+import { requireNotClosed } from "../identity/guards.ts";
 
 export const moneyFields = { currency: currencyCode, amount: Amount.schema } as const;
 
@@ -66,16 +70,23 @@ function balanceAt(state: StateView, key: BalanceKey): Balance {
   return state.get(balances, key) ?? EMPTY_BALANCE;
 }
 
-/**
- * Writes a balance, or deletes it if empty, and updates the participant's balance count (I-12). `before` must
- * be the object returned by `balanceOf`, because it is compared by identity.
- */
+/** `before` must be the object returned by `balanceOf`, because it is compared by identity. */
 export function putBalance(ctx: Context, key: BalanceKey, before: Balance, after: Balance): void {
-  const isEmpty = after.free === 0 && after.held === 0 && after.frozen === undefined;
-  if (isEmpty) ctx.remove(balances, key);
-  else ctx.put(balances, key, after);
-  const change = Number(!isEmpty) - Number(before !== EMPTY_BALANCE);
-  if (change !== 0) changeUsage(ctx, key.account, "balances", change);
+  const { free, held, frozen } = after;
+  ctx.put(balances, key, { free, held, frozen, revision: (before.revision ?? 0) + 1 });
+  if (before !== EMPTY_BALANCE) return;
+  const codes = ctx.get(accountCurrencies, key.account) ?? [];
+  if (codes.length === ACCOUNT_CURRENCIES_MAX) refuse("OVERFLOW");
+  ctx.put(accountCurrencies, key.account, [...codes, key.currency]);
+}
+
+/** Returns the new supply. The caller moves the same amount into or out of the balances. */
+export function changeSupply(ctx: Context, currency: string, change: number): Amount {
+  const { supply: before, revision = 0 } = ctx.require(supplies, currency);
+  const supply =
+    change < 0 ? subtractCovered(before, Amount.of(-change), "the supply") : addAmounts(before, change);
+  ctx.put(supplies, currency, { supply, revision: revision + 1 });
+  return supply;
 }
 
 /** Adds two amounts. Refuses with OVERFLOW rather than lose precision. */
@@ -91,7 +102,7 @@ export function multiplyAmount(unitAmount: Amount, count: number): Amount {
 }
 
 /** L-51: `total` includes `part` unless money has been created or lost, and the node must then stop. */
-export function subtractCovered(total: Amount, part: Amount, name: string): Amount {
+function subtractCovered(total: Amount, part: Amount, name: string): Amount {
   if (part > total)
     throw new FatalError(`money invariant broken: ${name} is ${total}, but must include ${part}`);
   return Amount.of(total - part);
@@ -143,8 +154,8 @@ export function credit(ctx: Context, account: Id<"acct">, currency: string, amou
   if (amount === 0) return;
   const key = { account, currency };
   const balance = balanceAt(ctx, key);
-  // I-12: a closed account has no balances, so an existing balance proves that the account is open.
-  if (balance === EMPTY_BALANCE) requireNotClosed(ctx, account);
+  // I-12: a closed account has only empty balances, so any other balance proves that the account is open.
+  if (isEmptyBalance(balance)) requireNotClosed(ctx, account);
   putBalance(ctx, key, balance, { ...balance, free: addAmounts(balance.free, amount) });
 }
 

@@ -28,8 +28,7 @@ import {
 } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
 import { closeObject, ESSENTIAL_OBJECTS, openObject } from "../identity/guards.ts";
-import { lowerSupply } from "./currency.ts";
-import { burnHold, DEBIT_CODES, moneyFields, releaseHold, takeHold } from "./money.ts";
+import { burnHold, changeSupply, DEBIT_CODES, moneyFields, releaseHold, takeHold } from "./money.ts";
 
 /** BK-3: for each account and currency. */
 const OPEN_REDEMPTIONS_MAX = 10;
@@ -144,7 +143,7 @@ export const honour = operation({
     requireActing(ctx, owner.issuer);
     check(owner.lock !== undefined, "REDEMPTION_NOT_LOCKED");
     const amount = burnHold(ctx, hold);
-    lowerSupply(ctx, currency, amount);
+    changeSupply(ctx, currency, -amount);
     closeObject(ctx, payer);
     addToCounter(ctx, openRedemptions, { account: payer, currency }, -1);
     ctx.emit(honoured, { currency, amount, hold, holder: payer });

@@ -16,7 +16,7 @@ import {
   type SentTransfer,
   sentTransfers,
 } from "../../../src/records/channels.ts";
-import { currencies } from "../../../src/records/payments.ts";
+import { currencies, supplies } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { channelViolations } from "../../invariants/channels.ts";
 import { channelGenesisOf, mainAccountOf } from "../../support/channel-genesis.ts";
@@ -249,7 +249,7 @@ export class ChannelFixture extends LinkFixture {
   }
 
   get supply(): number | undefined {
-    return this.ledger.view.get(currencies, "USD")?.supply;
+    return this.ledger.view.get(supplies, "USD")?.supply;
   }
 
   account(name: string): Id<"acct"> {

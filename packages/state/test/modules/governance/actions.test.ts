@@ -176,7 +176,7 @@ describe("currencies", () => {
     expect(openingCode(ledger, { ...license, issuer: ledger.id("Ada") } as Action)).toBe("ROLE_MISSING");
     expect(openingCode(ledger, { ...license, currency: "EUR" } as Action)).toBe("DUPLICATE");
     expect(enact(ledger, license)).toBe("EXECUTED");
-    expect(ledger.view.get(currencies, "USD")).toMatchObject({ supply: 0, paused: false });
+    expect(ledger.view.get(currencies, "USD")).toMatchObject({ attested: 0, paused: false });
     expect(enact(ledger, { kind: "currency.pause", currency: "EUR" })).toBe("EXECUTED");
     const pay = { kind: "pay.transfer", to: ledger.id("Ada"), currency: "EUR", amount: amount(5) } as const;
     expect(codeOf(ledger.send("Cy", pay))).toBe("CURRENCY_PAUSED");

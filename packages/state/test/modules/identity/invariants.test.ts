@@ -9,6 +9,7 @@ import {
   openJobCounts,
   sessions,
 } from "../../../src/records/identity.ts";
+import { accountCurrencies } from "../../../src/records/payments.ts";
 import { identityViolations } from "../../invariants/identity.ts";
 import { type Account, plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";
@@ -98,7 +99,10 @@ const PLANTED_FAULTS: readonly (readonly [expected: string, plant: (world: World
     },
   ],
   ["has 2 open objects, but openObjects is 1", (world) => change(world, { openObjects: 1 })],
-  ["balance count does not match its balances", (world) => change(world, { balances: 1 })],
+  [
+    "list of currencies does not match its balances",
+    ({ ledger }) => ledger.plant(accountCurrencies, ledger.id("Mia"), ["USD", "CHF"]),
+  ],
   ["is closed but has open objects, balances or dependents", (world) => change(world, { status: "CLOSED" })],
   ["is closed but has delegations or a recovery", (world) => change(world, { status: "CLOSED" })],
   ["owner is closed", (world) => change(world, { status: "CLOSED" })],

@@ -2,7 +2,7 @@ import { addNanos, DAY, Duration, must, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { participants } from "../../../src/records/identity.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
-import { currencies, payerAccounts } from "../../../src/records/payments.ts";
+import { currencies, payerAccounts, supplies } from "../../../src/records/payments.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -25,7 +25,7 @@ function mint(ledger: Ledger, value: number, to = "Cy", currency = "EUR") {
 }
 
 function supplyOf(ledger: Ledger): number {
-  return must(ledger.view.get(currencies, "EUR"), "EUR").supply;
+  return must(ledger.view.get(supplies, "EUR"), "EUR").supply;
 }
 
 test("L-22 minting needs an unexpired attestation and cannot exceed the attested reserves", () => {

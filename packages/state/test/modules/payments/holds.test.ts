@@ -92,7 +92,7 @@ test("L-22 a currency is licensed once, to an issuer and an attestor, and can be
   expect(license({ attestor: issuer })).toBe("ROLE_MISSING");
   expect(license({})).toBe("ok");
   expect(ledger.view.get(currencies, "USD")).toMatchObject({
-    supply: 0,
+    attested: 0,
     minWithdrawal: 100,
     dailyLimit: 1_000_000,
     attestedUntil: Nanos.of(0n),

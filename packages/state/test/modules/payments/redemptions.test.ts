@@ -2,7 +2,7 @@ import { DAY, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { readValidatorSet, recoveryCount } from "../../../src/engine/validators.ts";
 import { usageOf } from "../../../src/records/identity.ts";
-import { currencies, holds } from "../../../src/records/payments.ts";
+import { currencies, holds, supplies } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { change, session } from "../../refusals/cases.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
@@ -36,7 +36,7 @@ function lock(ledger: Ledger, hold: Id<"hold">, id = LOCK): string {
 function totals(ledger: Ledger): readonly (number | undefined)[] {
   expectMoneyConserved(ledger);
   const { openObjects } = usageOf(ledger.view, ledger.id("Cy"));
-  return [ledger.view.get(currencies, "EUR")?.supply, free(ledger, "Cy"), held(ledger, "Cy"), openObjects];
+  return [ledger.view.get(supplies, "EUR")?.supply, free(ledger, "Cy"), held(ledger, "Cy"), openObjects];
 }
 
 test("BK-3 a session cannot withdraw, even if its scope lists the operation", () => {

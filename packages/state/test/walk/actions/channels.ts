@@ -138,7 +138,7 @@ function payOut(world: World): WalkAction | undefined {
   const { account, participant: to } = world.pick(members);
   const payer = world.pickMatching(balances, (it, { currency }) => it.free > 0 && currency === "USD")?.[0];
   // A removed member has nothing to pay out until it receives more money.
-  return payer !== undefined && world.find(balances, { account: to, currency: "USD" }) === undefined
+  return payer !== undefined && (world.find(balances, { account: to, currency: "USD" })?.free ?? 0) === 0
     ? world.by(payer.account, { kind: "pay.transfer", to, currency: "USD", amount: Amount.of(1) })
     : world.by(world.anyParticipant(), { kind: "channel.payOut", account });
 }

@@ -14,7 +14,7 @@ import {
   type Scope,
   sessions,
 } from "../../../src/records/identity.ts";
-import { balances, currencies } from "../../../src/records/payments.ts";
+import { balances, countBalances, currencies } from "../../../src/records/payments.ts";
 import { auditorGrants, managedAccounts } from "../../../src/records/staff.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
@@ -184,6 +184,7 @@ function closeParticipant(world: World): WalkAction {
   const isFree = (it: Participant, key: Id<"acct">) =>
     it.status === "VERIFIED" &&
     Object.values(world.find(accountUsage, key) ?? {}).every((count) => count === 0) &&
+    countBalances({ get: (space, at) => world.find(space, at) }, key) === 0 &&
     it.roles.length === 0;
   const id = pickParticipant(world, isFree) ?? world.anyParticipant();
   return world.by(id, { kind: "participant.close" });

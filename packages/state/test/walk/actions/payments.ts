@@ -9,6 +9,7 @@ import {
   currencies,
   type Hold,
   holds,
+  supplies,
 } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
@@ -68,8 +69,13 @@ function someCurrency(world: World): Entry<string, Currency> {
   return world.pickLikely(currencies, () => true) ?? world.pick(world.all(currencies));
 }
 
+function supplyOf(world: World, currency: string): number {
+  return world.find(supplies, currency)?.supply ?? 0;
+}
+
 function attest(world: World): WalkAction {
-  const [currency, { attestor, supply }] = someCurrency(world);
+  const [currency, { attestor }] = someCurrency(world);
+  const supply = supplyOf(world, currency);
   const drawn = world.pick([supply + 1_000, supply + 1_000, supply + 50, supply, supply - 1]);
   const amount = world.chance(0.03) ? Amount.max : Math.min(Math.max(drawn, 0), Amount.max);
   const maxTerm = world.parameter("attestationMax");
@@ -85,10 +91,12 @@ function attest(world: World): WalkAction {
 }
 
 function mint(world: World): WalkAction | undefined {
-  const isBacked = (it: Currency) => it.attestedUntil >= world.now && it.supply < it.attested;
+  const isBacked = (it: Currency, code: string) =>
+    it.attestedUntil >= world.now && supplyOf(world, code) < it.attested;
   const found = world.pickLikely(currencies, isBacked);
   if (found === undefined) return undefined;
-  const [currency, { issuer, supply, attested: reserves }] = found;
+  const [currency, { issuer, attested: reserves }] = found;
+  const supply = supplyOf(world, currency);
   const amount = world.chance(0.6) ? world.amountUpTo(300) : world.amountNear(Math.max(0, reserves - supply));
   // Makers need money for bonds.
   const to = world.chance(0.4) ? world.withRole("maker") : world.anyParticipant();

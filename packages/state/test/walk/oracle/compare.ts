@@ -5,7 +5,7 @@ import { advances, invoices, receivables } from "../../../src/records/finance.ts
 import { delegations, type Scope, sessions } from "../../../src/records/identity.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
 import { batches, lotProducers, lots } from "../../../src/records/materials.ts";
-import { balances, currencies, holds } from "../../../src/records/payments.ts";
+import { balances, currencies, holds, supplies } from "../../../src/records/payments.ts";
 import { purchaseOrders, shipments } from "../../../src/records/purchasing.ts";
 import { coreDeposits, recycledContent, unitMaterials } from "../../../src/records/remanufacture.ts";
 import { warrantyClaims } from "../../../src/records/warranties.ts";
@@ -112,8 +112,28 @@ export function differences(
   ranUntil: bigint | undefined,
 ): readonly string[] {
   return [
-    ...differencesOf(balances, model.balances, state, (it) => `${show(it.account)} ${it.currency}`),
-    ...differencesOf(currencies, model.currencies, state, (it) => it),
+    ...differencesOf(
+      balances,
+      model.balances,
+      state,
+      (it) => `${show(it.account)} ${it.currency}`,
+      ({ revision: _, ...it }) => show(it),
+    ),
+    ...differencesOf(
+      currencies,
+      model.currencies,
+      state,
+      (it) => it,
+      show,
+      ({ supply: _, ...it }) => show(it),
+    ),
+    ...differencesOf(
+      supplies,
+      new Map([...model.currencies].map(([code, { supply }]) => [code, { supply }])),
+      state,
+      (it) => it,
+      ({ supply }) => show({ supply }),
+    ),
     ...differencesOf(holds, model.holds, state, show),
     ...differencesOf(invoices, model.invoices, state, show, showInvoice, showModelInvoice),
     ...differencesOf(receivables, model.receivables, state, show, showReceivable, showReceivable),

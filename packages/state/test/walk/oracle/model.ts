@@ -401,9 +401,12 @@ export class Model {
   }
 
   putBalance(account: string, currency: string, balance: ModelBalance): void {
-    const isEmpty = balance.free === 0n && balance.held === 0n && balance.frozen === undefined;
-    if (isEmpty) this.balances.delete(`${account} ${currency}`);
-    else this.balances.set(`${account} ${currency}`, balance);
+    if (
+      balance.free + balance.held > 0n ||
+      balance.frozen !== undefined ||
+      this.balances.has(`${account} ${currency}`)
+    )
+      this.balances.set(`${account} ${currency}`, balance);
   }
 
   setTimer(kind: TimerKind, due: bigint, entity: string): void {
