@@ -60,6 +60,7 @@ export class TestBank {
       currency: CURRENCY,
       inbox: this.path("inbox"),
       outbox: this.path("outbox"),
+      "secret-file": this.path("payer-secret"),
       "own-accounts": FAUCET.iban,
       "poll-interval": `${POLL_MS}ms`,
       "test-bank": testBankUrl(this.actors.devnet),

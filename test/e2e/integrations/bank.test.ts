@@ -148,7 +148,7 @@ function samples(): readonly string[] {
 
 test("importing every statement twice, with kill -9 and the loss of the database in between, mints each credit once", async () => {
   await devnet.servers.stop();
-  const config = `bank: { currency: EUR, iban: ${ISSUER_IBAN}, holder: Issuer, inbox: in, outbox: out, poll-interval: 50ms }`;
+  const config = `bank: { currency: EUR, iban: ${ISSUER_IBAN}, holder: Issuer, inbox: in, outbox: out, secret-file: secret, poll-interval: 50ms }`;
   const server = await TestServer.withoutInit(devnet, "bank-server", config);
   onTestFinished(() => server.close());
   const text = payInReference(devnet.actors.account("ben"));

@@ -15,7 +15,15 @@ import { storyScope } from "./story.ts";
 export async function startBankServer(story: Story): Promise<void> {
   const directory = join(story.home, "issuer");
   const [inbox, outbox] = [join(directory, "in"), join(directory, "out")];
-  const bank = { currency: "EUR", iban: ISSUER_IBAN, holder: "Issuer", inbox, outbox, "poll-interval": "1h" };
+  const bank = {
+    currency: "EUR",
+    iban: ISSUER_IBAN,
+    holder: "Issuer",
+    inbox,
+    outbox,
+    "secret-file": join(directory, "secret"),
+    "poll-interval": "1h",
+  };
   const config = ConfigSection.parse(
     "bank.yaml",
     JSON.stringify({ port: (await claimPorts()) + 1, history: "none", bank }),

@@ -1,16 +1,17 @@
 /** Connects a currency to its issuer's bank account, through ISO 20022 files. */
 import { InputError, systemTimer } from "@touchmark/client";
 import { createDirectory } from "@touchmark/client/native";
-import { equalBytes, portableHasher } from "@touchmark/core";
+import { equalBytes } from "@touchmark/core";
 import { BANK_DECIMALS } from "@touchmark/standards/bank";
-import { BANK_OPERATIONS, chainDigest, currencies } from "@touchmark/state";
-import { memoryStore, type TaskClient } from "@touchmark/tasks";
+import { BANK_OPERATIONS, currencies } from "@touchmark/state";
+import { memoryStore } from "@touchmark/tasks";
 import type { EventLog } from "../server/event-log.ts";
 import type { Integration, ServerContext } from "../server/integration.ts";
 import { requireSessionFor } from "../server/signing-key.ts";
 import type { Bank } from "./bank.ts";
 import { issuerLedger } from "./ledger.ts";
 import { Outbox } from "./outbox.ts";
+import { loadPayerSecret } from "./payer-secret.ts";
 import { addBankRoutes } from "./routes.ts";
 import { type BankSettings, requireBankSettings } from "./settings.ts";
 import { BankStore } from "./store.ts";
@@ -19,13 +20,6 @@ import { applyEvent } from "./withdrawals.ts";
 import { BankWorker } from "./worker.ts";
 
 const EVENTS_PER_TRANSACTION = 1_000;
-
-/** Ed25519 signatures are deterministic, so the key restores the secret. The database keeps it for later sessions. */
-async function deriveSecret(client: TaskClient): Promise<Uint8Array> {
-  const chain = { chainId: client.chainId, hasher: portableHasher };
-  const signer = await client.signer();
-  return portableHasher.sha256(await signer.sign(chainDigest(chain, "bank-secret", new Uint8Array())));
-}
 
 async function openBank(server: ServerContext, settings: BankSettings): Promise<Bank> {
   const { client, db, log, organisation } = server;
@@ -44,7 +38,7 @@ async function openBank(server: ServerContext, settings: BankSettings): Promise<
     store,
     withdrawals: new WithdrawalStore(db),
     outbox: new Outbox(settings.outbox),
-    secret: store.keepSecret(await deriveSecret(client)),
+    secret: loadPayerSecret(settings.secretFile, store),
     log,
   };
 }

@@ -22,7 +22,8 @@ const SHORT_ID = new RegExp(`^[0-9a-f]{${SHORT_ID_DIGITS}}$`);
 
 const TABLES = `
   CREATE TABLE IF NOT EXISTS bank_state (
-    currency TEXT NOT NULL, recoveries INTEGER NOT NULL DEFAULT 0, event_seq INTEGER NOT NULL DEFAULT 0, secret BLOB,
+    currency TEXT NOT NULL, recoveries INTEGER NOT NULL DEFAULT 0, event_seq INTEGER NOT NULL DEFAULT 0,
+    secret_digest BLOB,
     balance INTEGER, balance_date TEXT NOT NULL DEFAULT '', balance_sequence INTEGER NOT NULL DEFAULT 0);
   CREATE TABLE IF NOT EXISTS bank_entries (
     id BLOB PRIMARY KEY, credit_id BLOB NOT NULL, kind TEXT NOT NULL, amount INTEGER, shown_amount TEXT NOT NULL,
@@ -119,10 +120,14 @@ export class BankStore {
     );
   }
 
-  /** Returns the stored secret, or stores this one. */
-  keepSecret(secret: Uint8Array): Uint8Array {
-    this.db.run("UPDATE bank_state SET secret = ? WHERE secret IS NULL", [secret]);
-    return bytesOf(this.state()["secret"]);
+  /** Identifies the payer secret. Undefined before the server's first start. */
+  get secretDigest(): Uint8Array | undefined {
+    const digest = this.state()["secret_digest"];
+    return digest === null ? undefined : bytesOf(digest);
+  }
+
+  recordSecretDigest(digest: Digest): void {
+    this.db.run("UPDATE bank_state SET secret_digest = ?", [digest]);
   }
 
   /** Returns false if the entry is known. */

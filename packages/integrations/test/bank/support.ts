@@ -33,6 +33,7 @@ export function openBank(
         decimals: 2,
         holder: "Issuer",
         iban: ISSUER_IBAN,
+        secretFile: join(directory, "secret"),
       },
       ...{ ownAccounts: [OWN_IBAN], inbox, outbox, archive: undefined, pollMs: 0, testBank: undefined },
     },
