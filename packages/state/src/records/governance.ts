@@ -297,14 +297,25 @@ export const governanceManifest = {
 
 // Records of the draws that choose an arbiter for a case in which the parties have not agreed on one.
 
-/** A contest, a challenge of a file, a dispute about a core, or a disputed warranty claim. */
-export const arbitrationCase = variant({
+const DRAWN_CASES = {
   contest: [1, { id: idSchema("vers") }],
   challenge: [2, { id: idSchema("freq") }],
   core: [3, { id: idSchema("core") }],
   warranty: [4, { id: idSchema("wclm") }],
-});
+} as const;
+
+/** A contest, a challenge of a file, a dispute about a core, or a disputed warranty claim. */
+export const arbitrationCase = variant(DRAWN_CASES);
 export type ArbitrationCase = ValueOf<typeof arbitrationCase>;
+
+/** AR-5: any disputed record. */
+export const disputeCase = variant({
+  ...DRAWN_CASES,
+  order: [5, { id: idSchema("ordr") }],
+  contract: [6, { id: idSchema("ctrt") }],
+  seal: [7, { id: idSchema("seal") }],
+  channel: [8, { id: idSchema("chan") }],
+});
 
 const arbiterDraw = tuple({
   filer: acct,

@@ -78,6 +78,8 @@ export type Recovery = ValueOf<typeof recovery>;
 const PARTICIPANT_STATUSES = ["UNVERIFIED", "VERIFIED", "SUSPENDED", "CLOSED", "FUND", "ADMITTED"] as const;
 export const AFFILIATES_MAX = 16;
 
+const registrarSteps = list(tuple({ affiliate: acct, registrar: acct }), 1, AFFILIATES_MAX);
+
 const participantSchema = tuple({
   legalDigest: digestSchema,
   name: optional(text(1, 64)),
@@ -114,7 +116,11 @@ const participantSchema = tuple({
   /** I-19: incremented to end all appointments at once. Absent if the participant has never had staff. */
   staffGeneration: trailing(countSchema),
   /** I-4: the affiliates that only one registrar has recorded. */
-  unconfirmedAffiliates: trailing(list(tuple({ affiliate: acct, registrar: acct }), 1, AFFILIATES_MAX)),
+  unconfirmedAffiliates: trailing(registrarSteps),
+  /** I-4: the affiliations that only one registrar has asked to end. */
+  endingAffiliates: trailing(registrarSteps),
+  /** when a registrar last suspended the participant or withdrew its role as a maker. */
+  restrictedAt: trailing(Nanos.schema),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {

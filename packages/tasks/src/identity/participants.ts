@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { timeToText } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   hasRole,
   isCustomer,
@@ -200,10 +200,16 @@ export const separateParticipants = task({
   examples: ["alice bob --as registrar"],
   input: { participant: managedParticipant((it) => it.affiliates.length > 0), other: otherField },
   execute: (_, input, run) => run.submitOnly(() => op("participant.separate", input)),
-  report: async ({ client, input, shown }) => ({
-    message: `${await participantName(client, input.participant)} and ${shown.other} are no longer affiliates.`,
-    fields: { other: idToText("acct", input.other) },
-  }),
+  async report({ client, input, shown }) {
+    const { affiliates } = await client.require(participants, input.participant);
+    const outcome = affiliates.some((it) => equalBytes(it, input.other))
+      ? "stay affiliates until an independent registrar also ends the affiliation"
+      : "are no longer affiliates";
+    return {
+      message: `${await participantName(client, input.participant)} and ${shown.other} ${outcome}.`,
+      fields: { other: idToText("acct", input.other) },
+    };
+  },
 });
 
 export const closeAccount = task({

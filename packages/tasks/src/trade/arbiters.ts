@@ -6,6 +6,7 @@ import {
   arbiterRoster,
   channelLink,
   hasRole,
+  isImpartial,
   isIndependent,
   participants,
   SINGLETON_KEY,
@@ -39,7 +40,7 @@ async function readRoster(client: TaskClient): Promise<readonly Id<"acct">[]> {
 function canArbitrate(state: StateView, id: Id<"acct">, others: readonly Id<"acct">[], now: Nanos): boolean {
   const record = state.get(participants, id);
   const isActive = record?.status === "VERIFIED" && hasRole(record, "arbiter", now);
-  return isActive && others.every((other) => isIndependent(state, id, other, now));
+  return isActive && others.every((other) => isImpartial(state, id, other, now));
 }
 
 /** The first arbiter on the ledger's list that is independent of both sides. */
@@ -113,12 +114,24 @@ async function checkParties(client: TaskClient, parties: Parties): Promise<void>
     );
   }
   const named = ORDER_PARTIES.flatMap((name) =>
-    parties[name] ? [{ id: parties[name], label: partyText([name]) }] : [],
+    parties[name]
+      ? [
+          {
+            id: parties[name],
+            label: partyText([name]),
+            isArbiter: name === "arbiter" || name === "backupArbiter",
+          },
+        ]
+      : [],
   );
   const pairs = named.flatMap((a, at) => named.slice(at + 1).map((b) => [a, b] as const));
   const linked = await withProvenState(
     client,
-    (state) => pairs.find(([a, b]) => !isIndependent(state, a.id, b.id, now)),
+    (state) =>
+      pairs.find(([a, b]) => {
+        if (a.isArbiter) return !isImpartial(state, a.id, b.id, now);
+        return !(b.isArbiter ? isImpartial : isIndependent)(state, b.id, a.id, now);
+      }),
     AS_FAR_AS_READABLE,
   );
   if (linked === undefined) return;

@@ -3,19 +3,39 @@
  * dispute's timer calls `extendDispute` before it applies a default outcome.
  */
 
-import { DAY, Duration, type Fields, type Id, must, type Nanos, type TupleOf } from "@touchmark/core";
+import {
+  DAY,
+  Duration,
+  type Fields,
+  type Id,
+  must,
+  Nanos,
+  optional,
+  type TupleOf,
+  type ValueOf,
+} from "@touchmark/core";
 import { includesId, requireActing } from "../../engine/checks.ts";
-import type { Context, TimerDefinition } from "../../engine/module.ts";
+import { type Context, event, type TimerDefinition } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { arbiterDraws, disputeExtensions } from "../../records/governance.ts";
-import { participants } from "../../records/identity.ts";
+import { arbiterDraws, disputeCase, disputeExtensions } from "../../records/governance.ts";
+import { acct } from "../../records/identity.ts";
+import { named } from "../../store/visibility.ts";
 import { dismissalOf } from "../identity/arbiters.ts";
 import { type DrawTerms, eligibleArbiters, type Selection, selectionOf, shareDocuments } from "./draws.ts";
 
 /** Longer than the highest `proposalTerm` plus `roleDelay`, so that governance has time to add an arbiter. */
 const EXTENSION_TOTAL_MAX = 180n * DAY;
 
-export interface Dispute extends Selection {
+/** Each party gets its own event, because the sides of a seal's case may not know each other. */
+export const deadlineExtended = event(
+  "arbiter.deadlineExtended",
+  1184,
+  { case: disputeCase, party: acct, successor: optional(acct), until: Nanos.schema },
+  named("party"),
+);
+
+export interface Dispute extends Omit<Selection, "id"> {
+  readonly case: ValueOf<typeof disputeCase>;
   /** Undefined during a draw, and if any eligible arbiter may rule. */
   readonly arbiter: Id<"acct"> | undefined;
   /** Whether a named backup takes over from `arbiter`, which then needs no successor. */
@@ -34,7 +54,7 @@ export function drawnDispute(
   appoint: (successor: Id<"acct">) => void,
 ): Dispute {
   const selection = selectionOf(terms, ctx.get(arbiterDraws, terms.case)?.replaced);
-  return { ...selection, documents: terms.documents, arbiter, appoint };
+  return { ...selection, case: terms.case, documents: terms.documents, arbiter, appoint };
 }
 
 export function requireArbiter(ctx: Context, arbiter: Id<"acct"> | undefined): void {
@@ -42,19 +62,6 @@ export function requireArbiter(ctx: Context, arbiter: Id<"acct"> | undefined): v
   const code = dismissalOf(ctx);
   check(code !== "NOT_VERIFIED", "NOT_VERIFIED");
   check(code !== "ROLE_MISSING", "ROLE_MISSING", { role: "arbiter" });
-}
-
-/**
- * A suspended arbiter may rule, but cannot request a file or store its reasons. The suspension's scheduled end
- * counts, because the registrar could lift it just before the deadline.
- */
-function wasSuspended(ctx: Context, id: Id<"acct">): boolean {
-  const { status, suspensionBarredUntil } = ctx.require(participants, id);
-  const scheduledEnd = suspensionBarredUntil && suspensionBarredUntil - ctx.parameter("suspensionTerm");
-  return (
-    status === "SUSPENDED" ||
-    (scheduledEnd !== undefined && scheduledEnd + ctx.parameter("rulingTerm") > ctx.now)
-  );
 }
 
 /**
@@ -69,23 +76,29 @@ export function extendDispute<F extends Fields>(
 ): boolean {
   if (dispute === undefined) return false;
   const { arbiter, sides, documents = [] } = dispute;
-  const extended = ctx.get(disputeExtensions, dispute.id) ?? 0n;
+  const { id } = dispute.case;
+  const extended = ctx.get(disputeExtensions, id) ?? 0n;
   if (extended >= EXTENSION_TOTAL_MAX) return false;
-  if (arbiter !== undefined && (dismissalOf(ctx, arbiter) !== undefined || includesId(sides, arbiter))) {
-    if (dispute.hasBackup) return false;
-    const [successor] = eligibleArbiters(ctx, dispute);
-    if (successor !== undefined) {
-      dispute.appoint?.(successor);
-      shareDocuments(ctx, documents, successor);
-    }
-  } else {
-    const arbiters = arbiter === undefined ? eligibleArbiters(ctx, dispute) : [arbiter];
-    if (arbiters.some((it) => !wasSuspended(ctx, it))) return false;
+  if (arbiter !== undefined) {
+    const canRule = dismissalOf(ctx, arbiter) === undefined && !includesId(sides, arbiter);
+    if (canRule || dispute.hasBackup) return false;
+  }
+  const [successor] = eligibleArbiters(ctx, { ...dispute, id });
+  if (successor !== undefined) {
+    if (arbiter === undefined) return false;
+    dispute.appoint?.(successor);
+    shareDocuments(ctx, documents, successor);
   }
   const period = ctx.parameter("rulingTerm");
-  ctx.put(disputeExtensions, dispute.id, Duration.of(extended + period));
-  const until = dispute.postpone?.(period) ?? timer.postpone?.(ctx, fields, period);
-  ctx.setTimer<F>(timer, must(until, "the deadline of a dispute"), fields);
+  ctx.put(disputeExtensions, id, Duration.of(extended + period));
+  const until = must(
+    dispute.postpone?.(period) ?? timer.postpone?.(ctx, fields, period),
+    "the deadline of a dispute",
+  );
+  ctx.setTimer<F>(timer, until, fields);
+  for (const [at, party] of [...sides, successor].entries())
+    if (party !== undefined && !includesId(sides.slice(0, at), party))
+      ctx.emit(deadlineExtended, { case: dispute.case, party, successor, until });
   return true;
 }
 

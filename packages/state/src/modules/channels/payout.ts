@@ -26,7 +26,7 @@ import {
 } from "../../records/channels.ts";
 import { choice } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { deadlineExtended, type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { removeDependent } from "../identity/guards.ts";
 import { credit, moneyFields, payeeOrFund } from "../payments/money.ts";
 import { isUnanimous, requireChannel, requireMember } from "./guards.ts";
@@ -90,7 +90,7 @@ function payPool(ctx: Context, id: Id<"chan">, payouts: ChannelPayouts, basis: (
 function disputeOf(ctx: Context, id: Id<"chan">): Dispute {
   const channel = ctx.require(channels, id);
   const appoint = (arbiter: Id<"acct">) => ctx.put(channels, id, { ...channel, arbiter });
-  return { id, sides: channel.accounts, arbiter: channel.arbiter, appoint };
+  return { case: { kind: "channel", id }, sides: channel.accounts, arbiter: channel.arbiter, appoint };
 }
 
 export const payoutDue = timer({
@@ -99,7 +99,7 @@ export const payoutDue = timer({
   fields: { channel: channelId },
   description:
     "Pay out a closed channel's pool by the proven balances, or else by net deposits, because nobody has divided it.",
-  events: PAYOUT_EVENTS,
+  events: [...PAYOUT_EVENTS, deadlineExtended],
   run(ctx, { channel }): void {
     if (extendDispute(ctx, payoutDue, { channel }, disputeOf(ctx, channel))) return;
     payPool(ctx, channel, defaultPayouts(ctx, channel), "default");

@@ -29,7 +29,7 @@ import { arbiterRoster } from "../../records/governance.ts";
 import { acct, participants, publicKey } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { addDependent, removeDependent, requireIndependent, requireVerified } from "../identity/guards.ts";
+import { addDependent, removeDependent, requireImpartial, requireVerified } from "../identity/guards.ts";
 import { requireChannel, requireLive, requireMainChain } from "./guards.ts";
 
 /** Limits how long a member's money can be locked in a channel that has stopped. */
@@ -106,7 +106,7 @@ export const join = operation({
   run(ctx, { channel: id, validator, proof }) {
     const { status, arbiter } = requireChannel(ctx, id);
     requireVerified(ctx, ctx.acting);
-    if (status === "PROPOSED") requireIndependent(ctx, ctx.acting, arbiter);
+    if (status === "PROPOSED") requireImpartial(ctx, arbiter, ctx.acting);
     else requireLive(ctx, id);
     const key = { channel: id, validator };
     check(ctx.get(channelValidators, key) === undefined, "DUPLICATE");

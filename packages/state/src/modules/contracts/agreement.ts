@@ -17,7 +17,7 @@ import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import {
   addDependent,
   openObject,
-  requireIndependent,
+  requireImpartial,
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
@@ -86,7 +86,7 @@ function checkParties(ctx: Context, { provider, customer, arbiter }: ContractTer
   check(includesId(ctx.get(arbiterRoster, SINGLETON_KEY) ?? [], arbiter), "ROLE_MISSING", {
     role: "arbiter",
   });
-  for (const party of [provider, customer]) requireIndependent(ctx, arbiter, party);
+  for (const party of [provider, customer]) requireImpartial(ctx, arbiter, party);
 }
 
 /** A third party must not lose custody without its consent. */

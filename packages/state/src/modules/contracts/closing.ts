@@ -7,7 +7,7 @@ import { postponeUntil } from "../../engine/timers/outages.ts";
 import { type Contract, type ContractOutcome, contracts, rightsOfUse } from "../../records/contracts.ts";
 import { choice } from "../../records/fields.ts";
 import { units } from "../../records/units.ts";
-import { type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { deadlineExtended, type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { granted } from "../file-lifecycle/grants.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
 import { postHold, releaseHold } from "../payments/money.ts";
@@ -219,7 +219,7 @@ function disputeOf(ctx: Context, id: ContractId): Dispute {
   const contract = ctx.require(contracts, id);
   const { terms, dispute: opened } = contract;
   return {
-    id,
+    case: { kind: "contract", id },
     sides: [terms.provider, terms.customer],
     arbiter: terms.arbiter,
     documents: opened?.by && opened.digest ? [[opened.by, opened.digest]] : [],
@@ -236,7 +236,7 @@ export const rulingTermEnds = timer({
   number: 1504,
   description:
     "Close a dispute that the arbiter did not decide. A customer that returned the unit with a final reading gets the deposit back. Otherwise the provider receives it, and the cap for every period without readings.",
-  events: [...CLOSING_EVENTS, granted],
+  events: [...CLOSING_EVENTS, granted, deadlineExtended],
   run(ctx, { contract: id }): void {
     if (extendDispute(ctx, rulingTermEnds, { contract: id }, disputeOf(ctx, id))) return;
     const contract = ctx.require(contracts, id);

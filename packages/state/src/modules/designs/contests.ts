@@ -38,6 +38,7 @@ import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
 import {
+  deadlineExtended,
   type Dispute,
   drawnDispute,
   extendDispute,
@@ -61,7 +62,7 @@ import {
   ESSENTIAL_OBJECTS,
   openObject,
   removeDependent,
-  requireIndependent,
+  requireImpartial,
   requireVerified,
 } from "../identity/guards.ts";
 import {
@@ -196,7 +197,15 @@ export const contestLapses = timer({
   fields: { version: versionId },
   description:
     "End the current period of a contest. Draw its arbiter, or apply a ruling that was not appealed. Replace an arbiter that did not decide in time (the `contestTerm` parameter), once. If no arbiter decides an appeal, the first ruling stands. If none decides the contest, the authors receive the withheld royalties and the contester gets the bond back.",
-  events: [drawStarted, ...DRAW_EVENTS, contestUpheld, contestDismissed, contestLapsed, royaltiesPaid],
+  events: [
+    drawStarted,
+    ...DRAW_EVENTS,
+    contestUpheld,
+    contestDismissed,
+    contestLapsed,
+    royaltiesPaid,
+    deadlineExtended,
+  ],
   run(ctx, { version: id }): void {
     if (extendDispute(ctx, contestLapses, { version: id }, disputeOf(ctx, id))) return;
     const record = ctx.require(contests, id);
@@ -248,7 +257,7 @@ export const contest = operation({
     check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "the version is an unlisted part" });
     requireNotPart(version);
     const { owner } = ctx.require(designs, version.design);
-    requireIndependent(ctx, contester, owner);
+    requireImpartial(ctx, contester, owner);
     const lapses = ctx.get(lapsedContests, { version: id, contester }) ?? 0;
     const min = minContestBond(ctx.parameter("contestBond"), version.dismissals + lapses);
     check(amount >= min, "BOND_TOO_LOW", { min, currency: version.currency });

@@ -36,7 +36,13 @@ import {
 import { acct } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
 import { readersOf } from "../../store/visibility.ts";
-import { type Dispute, drawnDispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import {
+  deadlineExtended,
+  type Dispute,
+  drawnDispute,
+  extendDispute,
+  requireArbiter,
+} from "../arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -93,7 +99,7 @@ export const requestEnds = timer({
   fields: { request: fileRequestId },
   description:
     "Draw the arbiter of a challenge, or end a request. If it was not challenged in time, or no arbiter ruled in time, the file's owner receives the access fee. If the owner had to release the key and did not, the fee is refunded.",
-  events: [expired, confirmed, refunded, ...DRAW_EVENTS],
+  events: [expired, confirmed, refunded, ...DRAW_EVENTS, deadlineExtended],
   run(ctx, { request: id }): void {
     if (extendDispute(ctx, requestEnds, { request: id }, disputeOf(ctx, id))) return;
     const record = ctx.require(fileRequests, id);

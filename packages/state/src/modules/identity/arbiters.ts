@@ -14,16 +14,13 @@ export function canArbitrate(ctx: Context, id: Id<"acct">, sides: readonly Id<"a
   return isArbiter && sides.every((side) => isImpartial(ctx, id, side, ctx.now));
 }
 
-/**
- * AR-4: the code that refuses an arbiter once a proposal has suspended it or withdrawn its role. A registrar's
- * suspension does not count, because one registrar could then change who decides a case.
- */
+/** AR-4: the code that refuses an arbiter once a proposal has suspended it or withdrawn its role. */
 export function dismissalOf(
   ctx: Pick<Context, "require" | "acting">,
   id: Id<"acct"> = ctx.acting,
 ): "NOT_VERIFIED" | "ROLE_MISSING" | undefined {
-  const { status, suspendedUntil, roles } = ctx.require(participants, id);
-  if (status !== "VERIFIED" && suspendedUntil === undefined) return "NOT_VERIFIED";
+  const { status, roles } = ctx.require(participants, id);
+  if (status !== "VERIFIED") return "NOT_VERIFIED";
   // An expired role stays in the list, so the arbiter can finish the cases that name it.
   return roles.some((it) => it.role === "arbiter") ? undefined : "ROLE_MISSING";
 }

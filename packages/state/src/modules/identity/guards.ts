@@ -140,6 +140,7 @@ function areDisjoint(state: StateView, groupA: Group, groupB: Group, now: Nanos)
 /**
  * AR-1: independence without the links by which one registrar could exclude every honest arbiter. Those are an
  * unconfirmed affiliation, and an account in the side's group that was verified under the arbiter's legal digest.
+ * I-4: a party that would lose money by such a link takes the place of `arbiter`.
  */
 export function isImpartial(state: StateView, arbiter: Id<"acct">, side: Id<"acct">, now: Nanos): boolean {
   const [own, other] = [groupOf(state, arbiter, now, "confirmed"), groupOf(state, side, now, "confirmed")];
@@ -163,10 +164,20 @@ export function verifiedLegalDigest(state: StateView, id: Id<"acct">): Digest | 
   return participant?.memberSince === undefined ? undefined : participant.legalDigest;
 }
 
+const LINKED = { reason: "two parties are the same, affiliated or delegates" };
+
 export function requireIndependent(ctx: Context, a: Id<"acct">, b: Id<"acct">): void {
-  check(isIndependent(ctx, a, b, ctx.now), "NOT_INDEPENDENT", {
-    reason: "two parties are the same, affiliated or delegates",
-  });
+  check(isIndependent(ctx, a, b, ctx.now), "NOT_INDEPENDENT", LINKED);
+}
+
+export function requireImpartial(ctx: Context, arbiter: Id<"acct">, side: Id<"acct">): void {
+  check(isImpartial(ctx, arbiter, side, ctx.now), "NOT_INDEPENDENT", LINKED);
+}
+
+/** A registrar's earlier step counts only while it is verified and has the role. */
+export function isRegistrar(ctx: Context, id: Id<"acct">): boolean {
+  const participant = ctx.require(participants, id);
+  return participant.status === "VERIFIED" && hasRole(participant, "registrar", ctx.now);
 }
 
 /** Returns the machine if the acting participant owns it and it is not retired. */

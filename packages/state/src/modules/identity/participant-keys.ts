@@ -11,17 +11,11 @@ import { fromNow } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { choice } from "../../records/fields.ts";
-import {
-  acct,
-  hasRole,
-  type Participant,
-  participants,
-  publicKey,
-  type Recovery,
-} from "../../records/identity.ts";
+import { acct, type Participant, participants, publicKey, type Recovery } from "../../records/identity.ts";
 import { mayRecover } from "./customer-recovery.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
+  isRegistrar,
   requireIndependent,
   requireNotClosed,
   requireRole,
@@ -216,12 +210,6 @@ export const recoveryDue = timer({
     return due;
   },
 });
-
-/** A registrar that was suspended or lost its role during the delay cannot complete a recovery. */
-function isRegistrar(ctx: Context, id: Id<"acct">): boolean {
-  const participant = ctx.require(participants, id);
-  return participant.status === "VERIFIED" && hasRole(participant, "registrar", ctx.now);
-}
 
 /** Moves the recovery to its next stage and reschedules the timer. */
 function advanceRecovery(ctx: Context, id: Id<"acct">, next: Recovery): void {

@@ -46,6 +46,7 @@ import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import { linkVerifiedStaff } from "./employment.ts";
 import {
   isIndependent,
+  isRegistrar,
   requireIndependent,
   requireNotClosed,
   requireRole,
@@ -238,10 +239,11 @@ export const withdrawRole = operation({
     // Otherwise one dishonest registrar could strip every participant of its roles.
     requireActing(ctx, by, registrar);
     removeRole(ctx, id, role, ctx.acting);
+    if (role === "maker") updateParticipant(ctx, id, { restrictedAt: ctx.now });
   },
 });
 
-// I-4: affiliates are never independent of each other. Only a registrar can separate them, so two parties
+// I-4: affiliates are never independent of each other. Only registrars can separate them, so two parties
 // cannot become independent just for the day of an audit. The other party's consent is a signature in the
 // operation, so no pending request is stored.
 
@@ -280,24 +282,39 @@ function addAffiliate(ctx: Context, id: Id<"acct">, to: Id<"acct">): void {
 function removeAffiliate(ctx: Context, id: Id<"acct">, from: Id<"acct">): void {
   const { affiliates } = ctx.require(participants, id);
   updateParticipant(ctx, id, { affiliates: withoutId(affiliates, from) });
-  setSoleRegistrar(ctx, id, from, undefined);
 }
 
-/** `registrar` is undefined if the affiliation is confirmed or has ended. */
+/** The lists of steps that wait for a second registrar. */
+type PendingList = "unconfirmedAffiliates" | "endingAffiliates";
+
+function soleRegistrar(
+  ctx: Context,
+  list: PendingList,
+  a: Id<"acct">,
+  b: Id<"acct">,
+): Id<"acct"> | undefined {
+  return ctx.require(participants, a)[list]?.find((it) => equalBytes(it.affiliate, b))?.registrar;
+}
+
+/** Without `registrar`, it removes the pair from the list. */
 function setSoleRegistrar(
   ctx: Context,
-  id: Id<"acct">,
-  other: Id<"acct">,
-  registrar: Id<"acct"> | undefined,
+  list: PendingList,
+  a: Id<"acct">,
+  b: Id<"acct">,
+  registrar?: Id<"acct">,
 ): void {
-  const { unconfirmedAffiliates: before = [], ...participant } = ctx.require(participants, id);
-  const after = before.filter((it) => !equalBytes(it.affiliate, other));
-  if (registrar !== undefined) after.push({ affiliate: other, registrar });
-  ctx.put(
-    participants,
-    id,
-    after.length === 0 ? participant : { ...participant, unconfirmedAffiliates: after },
-  );
+  for (const [id, other] of [
+    [a, b],
+    [b, a],
+  ] as const) {
+    const participant = ctx.require(participants, id);
+    const steps = (participant[list] ?? []).filter((it) => !equalBytes(it.affiliate, other));
+    if (registrar !== undefined) steps.push({ affiliate: other, registrar });
+    const updated = { ...participant, [list]: steps };
+    if (steps.length === 0) Reflect.deleteProperty(updated, list);
+    ctx.put(participants, id, updated);
+  }
 }
 
 export const affiliate = operation({
@@ -312,21 +329,20 @@ export const affiliate = operation({
   by: ["key"],
   run(ctx, { participant, other, consent }) {
     check(!equalBytes(participant, other), "SAME_PARTY");
-    const { affiliates, unconfirmedAffiliates } = ctx.require(participants, participant);
+    const { affiliates } = ctx.require(participants, participant);
     ctx.require(participants, other);
     if (equalBytes(ctx.acting, participant)) requireConsent(ctx, other, consent);
     else if (equalBytes(ctx.acting, other)) requireConsent(ctx, participant, consent);
     else requireRole(ctx, ctx.acting, "registrar");
     const hasConsent = includesId([participant, other], ctx.acting);
-    const first = unconfirmedAffiliates?.find((it) => equalBytes(it.affiliate, other))?.registrar;
+    const first = soleRegistrar(ctx, "unconfirmedAffiliates", participant, other);
     if (first === undefined) {
       check(!includesId(affiliates, other), "DUPLICATE");
       addAffiliate(ctx, participant, other);
       addAffiliate(ctx, other, participant);
     } else check(hasConsent || isIndependent(ctx, first, ctx.acting, ctx.now), "DUPLICATE");
-    const soleRegistrar = hasConsent || first !== undefined ? undefined : ctx.acting;
-    setSoleRegistrar(ctx, participant, other, soleRegistrar);
-    setSoleRegistrar(ctx, other, participant, soleRegistrar);
+    const isConfirmed = hasConsent || first !== undefined;
+    setSoleRegistrar(ctx, "unconfirmedAffiliates", participant, other, isConfirmed ? undefined : ctx.acting);
     ctx.emit(affiliated, { participant, other, by: ctx.acting });
   },
 });
@@ -347,12 +363,25 @@ function requireConsent(ctx: Context, consenter: Id<"acct">, consent: Consent | 
   check(isSigned, "CONSENT_UNPROVEN");
 }
 
+/** I-4: one registrar could otherwise make a side's affiliate eligible as its arbiter. */
+function completesSeparation(ctx: Context, a: Id<"acct">, b: Id<"acct">): boolean {
+  const recorder = soleRegistrar(ctx, "unconfirmedAffiliates", a, b);
+  if (
+    recorder !== undefined &&
+    (equalBytes(recorder, ctx.acting) || !hasRole(ctx.require(participants, recorder), "registrar", ctx.now))
+  )
+    return true;
+  const first = soleRegistrar(ctx, "endingAffiliates", a, b);
+  return first !== undefined && isRegistrar(ctx, first) && isIndependent(ctx, first, ctx.acting, ctx.now);
+}
+
 export const separate = operation({
   name: "participant.separate",
   number: 105,
   fields: { participant: acct, other: acct },
   who: "A registrar other than the two participants",
-  description: "End the affiliation between two participants.",
+  description:
+    "End the affiliation between two participants. Unless you alone recorded it, it ends only when an independent registrar has sent this too.",
   events: [separated],
   by: ["key"],
   run(ctx, { participant, other }) {
@@ -360,6 +389,12 @@ export const separate = operation({
     check(!includesId([participant, other], ctx.acting), "NOT_INDEPENDENT");
     ctx.require(participants, other);
     check(includesId(ctx.require(participants, participant).affiliates, other), "NOT_FOUND");
+    if (!completesSeparation(ctx, participant, other)) {
+      setSoleRegistrar(ctx, "endingAffiliates", participant, other, ctx.acting);
+      return;
+    }
+    setSoleRegistrar(ctx, "endingAffiliates", participant, other);
+    setSoleRegistrar(ctx, "unconfirmedAffiliates", participant, other);
     removeAffiliate(ctx, participant, other);
     removeAffiliate(ctx, other, participant);
     ctx.emit(separated, { participant, other, by: ctx.acting });
@@ -431,20 +466,24 @@ export const suspendParticipant = operation({
   fields: { participant: acct },
   who: "The participant's registrar",
   description:
-    "Suspend a verified or admitted participant for the period in the `suspensionTerm` parameter and revoke its sessions. You cannot suspend it again until the same period has passed after the scheduled end.",
+    "Suspend a verified or admitted participant, except an arbiter, for the period in the `suspensionTerm` parameter and revoke its sessions. You cannot suspend it again until the same period has passed after the scheduled end.",
   codes: ["COOLDOWN"],
   events: [participantSuspended],
   by: ["key"],
   run(ctx, { participant: id }) {
-    const { status, suspensionBarredUntil } = requireActingRegistrarOf(ctx, id);
+    const { status, roles, suspensionBarredUntil } = requireActingRegistrarOf(ctx, id);
     check(isCustomer({ status }), "WRONG_STATUS", { expected: "VERIFIED or ADMITTED" });
+    // AR-4: one registrar could otherwise choose who decides a case, or let it end by default.
+    check(!roles.some((it) => it.role === "arbiter"), "WRONG_STATUS", {
+      reason: "only a proposal can suspend an arbiter",
+    });
     // Otherwise back-to-back suspensions would amount to an indefinite one without a proposal.
     const isCooledDown = suspensionBarredUntil === undefined || ctx.now > suspensionBarredUntil;
     check(isCooledDown, "COOLDOWN");
     const term = ctx.parameter("suspensionTerm");
     const until = addNanos(ctx.now, term);
     imposeSuspension(ctx, id, until, ctx.acting);
-    updateParticipant(ctx, id, { suspensionBarredUntil: addNanos(until, term) });
+    updateParticipant(ctx, id, { suspensionBarredUntil: addNanos(until, term), restrictedAt: ctx.now });
     ctx.setTimer(suspensionEnds, until, { participant: id });
   },
 });

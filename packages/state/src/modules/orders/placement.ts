@@ -47,6 +47,7 @@ import {
   closeObject,
   openObject,
   requireCustomer,
+  requireImpartial,
   requireIndependent,
   requireRole,
   requireVerified,
@@ -212,16 +213,13 @@ export function requireRosterArbiters(
   }
 }
 
-function thirdParties({ inspector, carrier, arbiter, backupArbiter }: Parties): readonly Id<"acct">[] {
-  return [arbiter, backupArbiter, inspector, carrier].filter((it) => it !== undefined);
-}
-
 /** Checked only when a party enters the order. Parties that become affiliated later do not block it. */
 export function checkIndependence(ctx: Context, parties: Parties): void {
   const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = parties;
-  const backup = isOwnBackup(ctx, arbiter, backupArbiter) ? undefined : backupArbiter;
-  const all = [buyer, maker, arbiter, backup, inspector, carrier].filter((it) => it !== undefined);
+  if (!isOwnBackup(ctx, arbiter, backupArbiter)) requireImpartial(ctx, arbiter, backupArbiter);
+  const all = [buyer, maker, inspector, carrier].filter((it) => it !== undefined);
   for (const [i, a] of all.entries()) for (const b of all.slice(i + 1)) requireIndependent(ctx, a, b);
+  for (const it of [arbiter, backupArbiter]) for (const side of all) requireImpartial(ctx, it, side);
 }
 
 /**
@@ -231,8 +229,11 @@ export function checkIndependence(ctx: Context, parties: Parties): void {
  */
 export function checkIndependenceOnAccept(ctx: Context, maker: Id<"acct">, parties: Parties): void {
   requireIndependent(ctx, maker, parties.buyer);
-  for (const side of [maker, parties.buyer])
-    for (const party of thirdParties(parties)) requireIndependent(ctx, side, party);
+  for (const side of [maker, parties.buyer]) {
+    for (const it of [parties.arbiter, parties.backupArbiter]) requireImpartial(ctx, it, side);
+    for (const it of [parties.inspector, parties.carrier])
+      if (it !== undefined) requireIndependent(ctx, side, it);
+  }
 }
 
 const NEW_ORDER = {

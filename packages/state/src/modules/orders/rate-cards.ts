@@ -18,7 +18,7 @@ import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { type RateCard, rateCardFields, rateCardId, rateCards } from "../../records/rate-cards.ts";
 import { isOwnBackup } from "../identity/arbiters.ts";
-import { closeObject, openObject, requireIndependent, requireRole } from "../identity/guards.ts";
+import { closeObject, openObject, requireImpartial, requireRole } from "../identity/guards.ts";
 import { checkConditions, requireRosterArbiters } from "./placement.ts";
 
 /** The buyer does not negotiate the terms, and gets no refund from an idle maker until this period ends. */
@@ -80,8 +80,8 @@ function checkCard(ctx: Context, card: RateCard): void {
   for (const { transitTime } of zones) checkConditions(ctx, standardTermsOf(card, transitTime, ctx.now));
   requireRosterArbiters(ctx, terms);
   const { arbiter, backupArbiter } = terms;
-  for (const it of [arbiter, backupArbiter]) requireIndependent(ctx, maker, it);
-  if (!isOwnBackup(ctx, arbiter, backupArbiter)) requireIndependent(ctx, arbiter, backupArbiter);
+  for (const it of [arbiter, backupArbiter]) requireImpartial(ctx, it, maker);
+  if (!isOwnBackup(ctx, arbiter, backupArbiter)) requireImpartial(ctx, arbiter, backupArbiter);
 }
 
 function requireOwnCard(ctx: Context, id: Id<"card">): RateCard {

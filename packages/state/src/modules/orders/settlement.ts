@@ -32,6 +32,7 @@ import {
   files,
   firstRequests,
 } from "../../records/files.ts";
+import { participants } from "../../records/identity.ts";
 import { lots } from "../../records/materials.ts";
 import {
   currentArbiter,
@@ -48,14 +49,14 @@ import type { Side } from "../../records/reputation.ts";
 import type { Seal } from "../../records/seals.ts";
 import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { deadlineExtended, type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { certificateStatus } from "../certification/standing.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
 import { shareVersion } from "../designs/versions.ts";
 import { granted } from "../file-lifecycle/grants.ts";
 import { awaitsRelease } from "../files/entitlement.ts";
 import { revealPart } from "../files/unlisted-parts.ts";
-import { addDependent, isIndependent, removeDependent } from "../identity/guards.ts";
+import { addDependent, isImpartial, removeDependent } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
 import { isLicenceFree } from "../licences/module.ts";
 import { fundAccount } from "../payments/money.ts";
@@ -257,7 +258,7 @@ function disputeOf(ctx: Context, id: Id<"ordr">): Dispute {
   const order = ctx.require(orders, id);
   const { buyer, maker, inspector, carrier, backupArbiter } = order.terms;
   return {
-    id,
+    case: { kind: "order", id },
     sides: [buyer, maker, inspector, carrier].filter((it) => it !== undefined),
     arbiter: currentArbiter(order),
     hasBackup: order.dispute?.isBackup !== true,
@@ -282,7 +283,7 @@ export const rulingTermEnds = timer({
   number: 613,
   description:
     "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays for the units it received, except those that failed inspection or still need one.",
-  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, granted],
+  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, granted, deadlineExtended],
   run(ctx, { order: id }): void {
     if (extendDispute(ctx, rulingTermEnds, { order: id }, disputeOf(ctx, id))) return;
     const order = ctx.require(orders, id);
@@ -352,14 +353,14 @@ export const productionEnds = timer({
   ...TIMERS.productionEnds,
   number: 611,
   description:
-    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, or a design's owner may have withheld the licence, the file or a part, open a dispute instead. Settle a shipped rate-card order whose buyer has reported no problem.",
+    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, a registrar restricted the maker, or a design's owner may have withheld the licence, the file or a part, open a dispute instead. Settle a shipped rate-card order whose buyer has reported no problem.",
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
     if (isPresumedDelivered(ctx, order)) settle(ctx, id, PAY_IN_FULL);
     else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
-    else if (mayBeDeniedParts(ctx, order) || mayBeDeniedKey(ctx, order)) {
+    else if (mayBeDeniedParts(ctx, order) || mayBeDeniedKey(ctx, order) || wasRestricted(ctx, order)) {
       stopProduction(ctx, id, order);
       openDispute(ctx, id);
     } else cancelForDefault(ctx, id);
@@ -367,6 +368,12 @@ export const productionEnds = timer({
   postpone: postponeOrder,
   refund: refundOrder,
 });
+
+/** A-10: the maker's registrar could otherwise stop the work, and so give the bond to the buyer. */
+function wasRestricted(ctx: Context, order: Order): boolean {
+  const { restrictedAt } = ctx.require(participants, order.terms.maker);
+  return restrictedAt !== undefined && restrictedAt >= commitTime(order);
+}
 
 /** A-20: a buyer that has refused or returned a unit is not silent, so its order goes to the arbiter. */
 function isPresumedDelivered(
@@ -388,14 +395,14 @@ function mayLackLicence(ctx: Context, order: Order): boolean {
   if (status !== "ACCEPTED") return false;
   const version = ctx.require(designVersions, terms.version);
   if (isLicenceFree(version) || (licence !== undefined && hadFileBeforeCommitting(ctx, order))) return false;
-  return isIndependent(ctx, ctx.require(designs, version.design).owner, terms.maker, ctx.now);
+  return isImpartial(ctx, terms.maker, ctx.require(designs, version.design).owner, ctx.now);
 }
 
 /** F-14: each machine needs its own release, so the owner of a direct file can also stop a job that is open. */
 function mayBeDeniedKey(ctx: Context, { status, terms }: Order): boolean {
   const id = status === "ACCEPTED" || status === "MAKING" ? designFileOf(ctx, terms.version) : undefined;
   const file = id && ctx.require(files, id);
-  return file?.isDirect === true && isIndependent(ctx, fileOwner(ctx, file), terms.maker, ctx.now);
+  return file?.isDirect === true && isImpartial(ctx, terms.maker, fileOwner(ctx, file), ctx.now);
 }
 
 function designFileOf(ctx: Context, id: Id<"vers">): Id<"file"> | undefined {
@@ -422,7 +429,7 @@ export function releasesMaker(state: StateView, order: Order, request: FileReque
   const { requester, status, statusAt, challenge } = request;
   const file = must(state.get(files, request.file), "the file of a request");
   // F-14: a maker could otherwise leave any order for its own design by not answering itself.
-  if (challenge === undefined && !isIndependent(state, fileOwner(state, file), maker, statusAt)) return false;
+  if (challenge === undefined && !isImpartial(state, maker, fileOwner(state, file), statusAt)) return false;
   // Nor may it end its own licence, which removes the request from the owner's inbox.
   if (challenge === undefined && !awaitsRelease(state, { ...request, status: "WAITING" }, statusAt))
     return false;
@@ -523,9 +530,7 @@ function sealObstacle(ctx: Reader, unit: Id<"unit">, terms: Terms): Obstacle | u
  * the maker its bond.
  */
 function isSuspectOrRecalled(ctx: Reader, { status, suspendedBy }: Seal, maker: Id<"acct">): boolean {
-  return (
-    status === "SUSPECT" || (suspendedBy !== undefined && isIndependent(ctx, suspendedBy, maker, ctx.now))
-  );
+  return status === "SUSPECT" || (suspendedBy !== undefined && isImpartial(ctx, maker, suspendedBy, ctx.now));
 }
 
 /** A-10: whether shipping is blocked only for reasons outside the maker's control. */

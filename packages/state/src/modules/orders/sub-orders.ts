@@ -9,7 +9,7 @@ import { designs, designVersions } from "../../records/designs.ts";
 import { type Order, orderId, orders } from "../../records/orders.ts";
 import { rfqs } from "../../records/rfqs.ts";
 import { suppliedBy } from "../bills/matching.ts";
-import { isIndependent } from "../identity/guards.ts";
+import { isImpartial } from "../identity/guards.ts";
 import { endJob } from "../job-lifecycle/transitions.ts";
 import { isLicenceFree } from "../licences/module.ts";
 import { isComplete } from "../unit-lifecycle/bills.ts";
@@ -74,7 +74,7 @@ export function mayBeDeniedParts(ctx: Context, order: Order): boolean {
   return bill.watched.some(({ version, priceSeq }) => {
     const part = ctx.require(designVersions, version);
     if (part.status === "LIVE" && part.priceSeq === priceSeq && isLicenceFree(part)) return false;
-    return isIndependent(ctx, ctx.require(designs, part.design).owner, terms.maker, ctx.now);
+    return isImpartial(ctx, terms.maker, ctx.require(designs, part.design).owner, ctx.now);
   });
 }
 

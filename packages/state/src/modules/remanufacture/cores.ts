@@ -27,7 +27,13 @@ import { designVersions } from "../../records/designs.ts";
 import { choice } from "../../records/fields.ts";
 import { type CoreDeposit, coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
-import { type Dispute, drawnDispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import {
+  deadlineExtended,
+  type Dispute,
+  drawnDispute,
+  extendDispute,
+  requireArbiter,
+} from "../arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -93,7 +99,7 @@ export const depositEnds = timer({
   number: 1410,
   description:
     "Draw the arbiter of a disputed core, or end a core deposit. It goes to the seller if no core was returned. It is refunded if the seller did not dispute the core in time, or no arbiter ruled in time.",
-  events: [ended, ...DRAW_EVENTS],
+  events: [ended, ...DRAW_EVENTS, deadlineExtended],
   run(ctx, { deposit: id }): void {
     if (extendDispute(ctx, depositEnds, { deposit: id }, disputeOf(ctx, id))) return;
     const record = ctx.require(coreDeposits, id);

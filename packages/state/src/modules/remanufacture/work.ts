@@ -29,7 +29,7 @@ import { readersOf } from "../../store/visibility.ts";
 import { postRoyalties, royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { compareMeasurements, measurements, requireCalibrated } from "../fabrication/inspection.ts";
 import { isOwnBackup } from "../identity/arbiters.ts";
-import { requireIndependent, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
+import { requireImpartial, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
 import { addLicence, granted as licenceGranted } from "../licences/module.ts";
 import { requireAuthorised } from "../meters/access.ts";
 import { HOLDING_CODES, takeHold } from "../payments/money.ts";
@@ -144,9 +144,9 @@ function completeWork(
   const arbiters = [arbiter, backupArbiter];
   for (const it of arbiters) {
     check(includesId(roster, it), "ROLE_MISSING", { role: "arbiter" });
-    requireIndependent(ctx, warrantor, it);
+    requireImpartial(ctx, it, warrantor);
   }
-  if (!isOwnBackup(ctx, arbiter, backupArbiter)) requireIndependent(ctx, arbiter, backupArbiter);
+  if (!isOwnBackup(ctx, arbiter, backupArbiter)) requireImpartial(ctx, arbiter, backupArbiter);
   if (fee !== undefined) {
     check(fee.amount > 0, "AMOUNT_ZERO");
     ctx.require(currencies, fee.currency);

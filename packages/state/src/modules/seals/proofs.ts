@@ -40,13 +40,19 @@ import { holds } from "../../records/payments.ts";
 import { attestations, type Seal, sealCases, sealId, seals } from "../../records/seals.ts";
 import { type Unit, units } from "../../records/units.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { type Dispute, extendDispute, requireArbiter, resetExtensions } from "../arbitration/disputes.ts";
+import {
+  deadlineExtended,
+  type Dispute,
+  extendDispute,
+  requireArbiter,
+  resetExtensions,
+} from "../arbitration/disputes.ts";
 import { hasOutsideArbiter } from "../arbitration/draws.ts";
 import { canArbitrate } from "../identity/arbiters.ts";
 import {
   closeObject,
   ESSENTIAL_OBJECTS,
-  isIndependent,
+  isImpartial,
   openObject,
   requireIndependent,
   requireRole,
@@ -390,7 +396,7 @@ function endCase(ctx: Context, id: Id<"seal">, outcome: CaseOutcome): void {
 function bondRecipient(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct"> {
   const { unit } = ctx.require(seals, id);
   const { owner } = holdersOf(ctx, ctx.require(units, unit ?? refuse("WRONG_STATUS")));
-  return isIndependent(ctx, owner, by, ctx.now) ? owner : fundAccount(ctx);
+  return isImpartial(ctx, owner, by, ctx.now) ? owner : fundAccount(ctx);
 }
 
 function disputeOf(ctx: Context, id: Id<"seal">): Dispute | undefined {
@@ -400,7 +406,7 @@ function disputeOf(ctx: Context, id: Id<"seal">): Dispute | undefined {
   const { by } = ctx.require(sealCases, id);
   // A report needs no arbiter, so it could otherwise block a unit for months on a chain that has none.
   if (!hasOutsideArbiter(ctx, { filer: by, respondent: owner })) return undefined;
-  return { id, sides: [owner, by], arbiter: undefined };
+  return { case: { kind: "seal", id }, sides: [owner, by], arbiter: undefined };
 }
 
 export const caseEnds = timer({
@@ -409,7 +415,7 @@ export const caseEnds = timer({
   fields: { seal: sealId },
   description:
     "Close a seal report that no arbiter decided in time (the `caseTerm` parameter). The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
-  events: [cleared, caseEnded],
+  events: [cleared, caseEnded, deadlineExtended],
   run(ctx, { seal: id }): void {
     if (extendDispute(ctx, caseEnds, { seal: id }, disputeOf(ctx, id))) return;
     const seal = ctx.require(seals, id);

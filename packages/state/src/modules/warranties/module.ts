@@ -27,7 +27,13 @@ import {
   warrantyClaimId,
   warrantyClaims,
 } from "../../records/warranties.ts";
-import { type Dispute, drawnDispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import {
+  deadlineExtended,
+  type Dispute,
+  drawnDispute,
+  extendDispute,
+  requireArbiter,
+} from "../arbitration/disputes.ts";
 import {
   advanceDraw,
   cancelDraw,
@@ -78,7 +84,7 @@ const claimEnds = timer({
   fields: { claim: warrantyClaimId },
   description:
     "Record an unanswered claim as unhonoured, or let an undisputed answer stand. Draw the arbiter of a dispute that has none. A dispute without a ruling passes to the backup arbiter, and then ends undecided. All stakes are returned.",
-  events: [claimEnded, claimReassigned, drawStarted, ...DRAW_EVENTS],
+  events: [claimEnded, claimReassigned, drawStarted, ...DRAW_EVENTS, deadlineExtended],
   run(ctx, { claim: id }): void {
     if (extendDispute(ctx, claimEnds, { claim: id }, disputeOf(ctx, id))) return;
     const record = ctx.require(warrantyClaims, id);

@@ -67,24 +67,30 @@ const DISPUTES: Readonly<Record<string, () => readonly [ledger: Ledger, arbiter:
   },
 };
 
-function sendForArbiters(ledger: Ledger, kind: "participant.suspend" | "participant.reinstate"): void {
-  for (const name of ARBITERS) {
-    plantAccount(ledger, ledger.id(name), { registrar: ledger.id("Reg") });
-    sendOk(ledger, "Reg", { kind, participant: ledger.id(name) });
-  }
-}
-
 function send(ledger: Ledger, by: string, op: Named): string {
   return codeOf(ledger.sendAny({ by, ops: [op] }));
 }
 
+function extensionsWithin(ledger: Ledger, duration: bigint): readonly Named[] {
+  const events = ledger.wait(duration).receipts.flatMap((it) => it.events);
+  return events.filter((it) => it.kind === "arbiter.deadlineExtended");
+}
+
+function affiliateFalsely(ledger: Ledger, a: string, b: string): void {
+  const pair = { participant: ledger.id(a), other: ledger.id(b) };
+  sendOk(ledger, "Reg", { kind: "participant.affiliate", ...pair, consent: undefined });
+}
+
+function suspend(ledger: Ledger, name: string): string {
+  plantAccount(ledger, ledger.id(name), { registrar: ledger.id("Reg") });
+  return send(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id(name) });
+}
+
 describe.each(Object.entries(DISPUTES))("%s disputes", (_, open) => {
-  test("AR-4 attack: a registrar's suspension stops no ruling, and uses none of the time for it", () => {
-    const [ledger, arbiter, ruling] = open();
-    ledger.wait(10n * DAY);
-    sendForArbiters(ledger, "participant.suspend");
-    ledger.wait(25n * DAY);
-    expect(send(ledger, arbiter, ruling)).toBe("ok");
+  test("AR-5 the sides get an event when their dispute is extended", () => {
+    const [ledger] = open();
+    for (const name of ARBITERS) plantAccount(ledger, ledger.id(name), { roles: [] });
+    expect(extensionsWithin(ledger, 50n * DAY).length).toBeGreaterThan(1);
   });
 
   test("AR-5 a dispute whose arbiters are dismissed waits, until another arbiter can take it over", () => {
@@ -110,16 +116,19 @@ describe.each(Object.entries(DISPUTES))("%s disputes", (_, open) => {
   });
 });
 
-test("AR-5 attack: after a reinstatement just before the deadline, the arbiter still gets a whole period", () => {
-  const it = new LaterLifeFixture();
-  const [deposit] = it.disputedCore();
-  sendForArbiters(it.ledger, "participant.suspend");
-  it.ledger.wait(RULING_TERM - DAY);
-  sendForArbiters(it.ledger, "participant.reinstate");
-  it.ledger.wait(RULING_TERM);
-  expect(it.coreDeposit(deposit).status).toBe("DISPUTED");
-  it.ledger.wait(3n * RULING_TERM);
-  expect(it.coreDeposit(deposit).status).toBe("REFUNDED");
+test("AR-4 attack: a registrar cannot suspend an arbiter", () => {
+  expect(suspend(new OrderFixture().ledger, "Arb")).toBe("WRONG_STATUS");
+});
+
+test("AR-5 each side and the successor get the event of a replacement", () => {
+  const it = new ContractFixture();
+  const [{ ledger }, id] = [it, it.disputed()];
+  const { provider, customer } = it.contract(id).terms;
+  const successor = ledger.id("Backup");
+  plantAccount(ledger, ledger.id("Arb"), { roles: [] });
+  expect(extensionsWithin(ledger, RULING_TERM + DAY)).toMatchObject(
+    [provider, customer, successor].map((party) => ({ case: { kind: "contract", id }, party, successor })),
+  );
 });
 
 test("AR-5 a seal's case is not extended on a chain without an outside arbiter", () => {
@@ -130,16 +139,35 @@ test("AR-5 a seal's case is not extended on a chain without an outside arbiter",
   expect(it.seal(seal).status).toBe("ACTIVE");
 });
 
-test("AR-5 attack: a suspension does not pass an order or a warranty to the backup", () => {
-  const [trade, service] = [new OrderFixture(), new LaterLifeFixture()];
-  for (const [ledger, ruling] of [
-    [trade.ledger, { kind: "order.rule", order: trade.disputed(), ruling: PAY_IN_FULL, digest }],
-    [service.ledger, { kind: "warranty.rule", claim: service.disputedClaim(), upheld: true, digest }],
-  ] as const) {
-    sendForArbiters(ledger, "participant.suspend");
-    ledger.wait(RULING_TERM + DAY);
-    expect(send(ledger, "Arb", ruling), ruling.kind).toBe("ok");
-  }
+test.each([
+  ["an order", () => new OrderFixture()],
+  ["a contract", () => new ContractFixture()],
+])("AR-1 attack: one registrar's affiliations do not keep an arbiter out of %s", (_, create) => {
+  const it = create();
+  affiliateFalsely(it.ledger, "Arb", "Cy");
+  affiliateFalsely(it.ledger, "Arb", "Backup");
+  expect(() => it.disputed()).not.toThrow();
+});
+
+test("A-10 attack: a registrar's suspension, even if it is lifted in time, does not cost the maker its bond", () => {
+  const it = new OrderFixture();
+  const [{ ledger }, order] = [it, it.accepted()];
+  expect(suspend(ledger, "Mia")).toBe("ok");
+  sendOk(ledger, "Reg", { kind: "participant.reinstate", participant: ledger.id("Mia") });
+  ledger.wait(21n * DAY);
+  expect(it.order(order).status).toBe("DISPUTED");
+  it.expectInvariants();
+});
+
+test("A-10 attack: a registrar that withdraws the maker's role for a time does not cost it its bond", () => {
+  const it = new OrderFixture();
+  const [{ ledger }, order] = [it, it.accepted()];
+  const role = { participant: ledger.id("Mia"), role: "maker" } as const;
+  plantAccount(ledger, role.participant, { registrar: ledger.id("Reg") });
+  sendOk(ledger, "Reg", { kind: "participant.withdraw", ...role });
+  sendOk(ledger, "Reg", { kind: "participant.grant", ...role, until: undefined });
+  ledger.wait(21n * DAY);
+  expect(it.order(order).status).toBe("DISPUTED");
 });
 
 test("AR-5 an extension does not move the due date of a late order", () => {

@@ -71,11 +71,29 @@ test("I-4 a registrar can affiliate two participants, and only a third-party reg
   expect(code(ledger, "Mia", separation(ledger, "Mia", "Ivo"))).toBe("ROLE_MISSING");
   expect(code(ledger, "Reg", separation(ledger, "Mia", "Max"))).toBe("NOT_FOUND");
   sendOk(ledger, "Reg2", separation(ledger, "Ivo", "Mia"));
+  expect(areIndependent(ledger, "Mia", "Ivo")).toBe(false);
+  sendOk(ledger, "Reg", separation(ledger, "Ivo", "Mia"));
   expect(areIndependent(ledger, "Mia", "Ivo")).toBe(true);
   sendOk(ledger, "Reg", byRegistrar(ledger, "Reg2", "Mia"));
   expect(code(ledger, "Reg2", separation(ledger, "Reg2", "Mia"))).toBe("NOT_INDEPENDENT");
   // A registrar that is one of the pair needs consent like any other participant.
   expect(code(ledger, "Reg2", byRegistrar(ledger, "Reg2", "Moe"))).toBe("CONSENT_UNPROVEN");
+  expectInvariants(ledger);
+});
+
+test("I-4 attack: one registrar cannot end a confirmed affiliation, or reuse an earlier request", () => {
+  const ledger = new Ledger();
+  for (const [first, second] of [
+    ["Reg", "Reg2"],
+    ["Reg2", "Reg"],
+  ] as const) {
+    sendOk(ledger, "Mia", affiliation(ledger, "Mia", "Arb", later(ledger, DAY)));
+    sendOk(ledger, first, separation(ledger, "Mia", "Arb"));
+    sendOk(ledger, first, separation(ledger, "Arb", "Mia"));
+    expect(areIndependent(ledger, "Mia", "Arb")).toBe(false);
+    sendOk(ledger, second, separation(ledger, "Mia", "Arb"));
+    expect(areIndependent(ledger, "Mia", "Arb")).toBe(true);
+  }
   expectInvariants(ledger);
 });
 

@@ -1,4 +1,4 @@
-An auditor cannot audit an affiliate, and only a registrar can end the affiliation
+An auditor cannot audit an affiliate, and one registrar can end only an affiliation that it recorded alone
 rules: I-4, Q-3
 after: certified-supplier.story
 
@@ -11,5 +11,7 @@ when | who    | action                                                          
      | expect | participant Sue affiliates=[Aud]                                  |
 +1 s | Aud    | audit.record programme=powder verdict=PASS digest=digest(friends) | NOT_INDEPENDENT
 +1 s | Sue    | participant.separate participant=Aud other=Sue                    | ROLE_MISSING
-+1 s | Reg    | participant.separate participant=Aud other=Sue                    | ok; participant.separated participant=Aud other=Sue
-     | expect | participant Sue affiliates=[]                                     |
++1 s | Reg    | participant.separate participant=Aud other=Sue                    | ok
++1 s | Reg    | participant.affiliate participant=Ivo other=Sue                   | ok
++1 s | Reg    | participant.separate participant=Ivo other=Sue                    | ok; participant.separated participant=Ivo other=Sue
+     | expect | participant Sue affiliates=[Aud]                                  |

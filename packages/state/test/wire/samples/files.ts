@@ -51,6 +51,7 @@ export const fileSamples: Samples = {
     { kind: "arbiter.drawn", ...draw, candidate: arbiter, until },
     { kind: "arbiter.rejected", ...draw, candidate: arbiter },
     { kind: "arbiter.appointed", ...draw, arbiter },
+    { kind: "arbiter.deadlineExtended", case: draw.case, party: mia, successor: arbiter, until },
     { kind: "file.granted", file, grantee: mia },
     { kind: "file.revoked", file, grantee: mia },
     { kind: "file.restricted", file, restriction },

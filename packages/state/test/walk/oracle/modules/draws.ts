@@ -4,8 +4,7 @@ import type { Named } from "../../../../src/engine/registry.ts";
 /** The parameter that sets the case's next period. Undefined if the timer neither continued a draw nor extended the case. */
 export function periodAfterDraw(events: readonly Named[], rulingTerm: string): string | undefined {
   const has = (kind: string) => events.some((it) => it.kind === kind);
-  // AR-5: an extension has no event of its own, and every other step has one.
-  if (events.every((it) => it.kind === "file.granted")) return "rulingTerm";
+  if (has("arbiter.deadlineExtended")) return "rulingTerm";
   if (has("arbiter.drawStarted")) return "caseAnswerTerm";
   if (has("arbiter.drawn")) return "drawRejectionTerm";
   return has("arbiter.appointed") ? rulingTerm : undefined;
