@@ -67,11 +67,11 @@ async function runTarget(target: Target, plan: Plan): Promise<void> {
 }
 
 /** V8 counts blocks only in code that it compiles afterwards, so `load` must import the targets. */
-export async function runPlan(load: () => Promise<readonly Target[]>): Promise<void> {
+export async function runPlan(load: (plan: Plan) => Promise<readonly Target[]>): Promise<void> {
   const plan: Plan = JSON.parse(process.argv[2] ?? "");
   session.connect();
   await session.post("Profiler.enable");
   await session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
-  for (const target of await load())
+  for (const target of await load(plan))
     if (plan.targets?.includes(target.name) ?? true) await runTarget(target, plan);
 }

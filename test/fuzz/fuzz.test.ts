@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import { sampleSize } from "../support/sample-size.ts";
 import { fuzz } from "./fuzz.ts";
 
-const SIZE = sampleSize({ quick: { cases: 40, bytes: 2 ** 12 }, full: { cases: 512, bytes: 2 ** 16 } });
+const SIZE = sampleSize({
+  quick: { cases: 32, bytes: 2 ** 12, isQuick: true },
+  full: { cases: 512, bytes: 2 ** 16, isQuick: false },
+});
 
 test("N-104 every parser accepts or rejects each input within the limits on work and memory", async () => {
   const results = await fuzz({ seed: 1, ...SIZE });

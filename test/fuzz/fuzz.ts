@@ -17,6 +17,8 @@ export interface Plan {
   readonly cases: number;
   /** The size of the enlarged inputs. */
   readonly bytes: number;
+  /** Leaves out the OPC UA library, which takes seconds to load. */
+  readonly isQuick?: boolean;
 }
 
 export interface Result {

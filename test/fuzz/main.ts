@@ -1,8 +1,9 @@
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
 import { fuzz } from "./fuzz.ts";
-import { TARGETS } from "./targets.ts";
+import { loadTargets } from "./targets.ts";
 
+const TARGETS = await loadTargets();
 const HELP = `Usage: pnpm fuzz [flags]
 
 Feeds mutated inputs to every decoder of untrusted bytes. A decoder must accept or reject

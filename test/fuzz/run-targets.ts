@@ -1,3 +1,3 @@
 import { runPlan } from "./cases.ts";
 
-await runPlan(async () => (await import("./targets.ts")).TARGETS);
+await runPlan(async (plan) => (await import("./targets.ts")).loadTargets(plan.isQuick));

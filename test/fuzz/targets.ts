@@ -3,13 +3,20 @@ import { GATEWAY_TARGETS } from "../../packages/gateway/test/fuzz-targets.ts";
 import { INTEGRATIONS_TARGETS } from "../../packages/integrations/test/fuzz-targets.ts";
 import { NODE_TARGETS } from "../../packages/operator/test/fuzz/targets.ts";
 import { STANDARDS_TARGETS } from "../../packages/standards/test/fuzz-targets.ts";
+import { FIELD_TARGETS } from "../../packages/tasks/test/fuzz-fields.ts";
 import { TASKS_TARGETS } from "../../packages/tasks/test/fuzz-targets.ts";
 
-export const TARGETS = [
+const TARGETS = [
   ...NODE_TARGETS,
   ...CLIENT_TARGETS,
   ...GATEWAY_TARGETS,
   ...INTEGRATIONS_TARGETS,
   ...STANDARDS_TARGETS,
   ...TASKS_TARGETS,
+  ...FIELD_TARGETS,
 ];
+
+export async function loadTargets(isQuick = false) {
+  if (isQuick) return TARGETS;
+  return [...TARGETS, (await import("../../packages/gateway/test/fuzz-opc-ua.ts")).OPC_UA_VALUE];
+}

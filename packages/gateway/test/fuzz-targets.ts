@@ -1,10 +1,12 @@
 import { Nanos } from "@touchmark/core";
 import { parseXml } from "@touchmark/standards";
-import { parser, type Target } from "../../../test/support/fuzz/target.ts";
+import { jsonIn, parser, type Target } from "../../../test/support/fuzz/target.ts";
 import { itemsOf } from "../src/inputs/mqtt/payload.ts";
 import { readDevices } from "../src/inputs/mtconnect/devices.ts";
 import { ShdrParser } from "../src/inputs/mtconnect/shdr.ts";
 import { readStreams } from "../src/inputs/mtconnect/streams.ts";
+import { OctoPrintApi } from "../src/inputs/octoprint/api.ts";
+import { followJobOrders, readJobOrders } from "../src/inputs/opc-ua/job-orders.ts";
 
 const TIME = "2027-01-31T12:00:00Z";
 const SUBSCRIPTION = { topic: "a", format: "json", name: undefined, timeField: "time" } as const;
@@ -16,7 +18,27 @@ const STREAMS = `<MTConnectStreams><Header instanceId="1" firstSequence="1" last
 
 const isValid = (it: { readonly kind: string }) => it.kind !== "malformed";
 
+const JOB_ORDERS = [3, 4].map((it) => ({ jobOrder: { jobOrderID: `J${it}` }, state: [{ stateNumber: it }] }));
+/** The members of all responses together. */
+const OCTOPRINT = {
+  state: { flags: { ready: true } },
+  job: { file: { origin: "local", path: "a" } },
+  temperature: { history: [{ time: 1, bed: { actual: 60 } }, { time: 2 }] },
+  files: [{ path: "a", prints: { success: 1 } }, { path: "b" }],
+};
+
+async function readOctoPrint(response: string) {
+  // The path of each request becomes a fragment, which `fetch` ignores.
+  const api = new OctoPrintApi(`data:,${encodeURIComponent(response)}#`, "key", new AbortController().signal);
+  return [await api.status(), await api.temperatures(1), await api.files()];
+}
+
 export const GATEWAY_TARGETS: readonly Target[] = [
+  parser("octoprint", [JSON.stringify(OCTOPRINT)], readOctoPrint),
+  parser("opc-ua-job-orders", [JSON.stringify(JOB_ORDERS)], (text) => {
+    const orders = readJobOrders(jsonIn(text));
+    return orders && followJobOrders("J4", orders, Nanos.of(1n));
+  }),
   parser("mqtt", [`{"time":"${TIME}","axes":[{"x":1},{"x":2}]}`], (_, payload) =>
     itemsOf(SUBSCRIPTION, { topic: "a", payload, receivedAt: Nanos.of(1n) }).every(isValid),
   ),

@@ -1,12 +1,18 @@
 import { bytesSource } from "@touchmark/client/files";
+import { secretKeyFromSeed, utf8ToBytes } from "@touchmark/core";
+import { nativeSigner } from "@touchmark/core/native";
+import { base64url } from "jose";
 import { PAYER_IBAN, statementXml, statusReportXml } from "../../../test/support/bank-files.ts";
-import { jsonIn, numbered, parser, type Target } from "../../../test/support/fuzz/target.ts";
+import { jsonIn, numbered, parser, type Target, UNUSED_TRUST } from "../../../test/support/fuzz/target.ts";
 import { readBankFile } from "../src/bank/bank-file.ts";
 import { parseIban } from "../src/bank/identifiers.ts";
 import { wantsLinkset } from "../src/digital-link/linkset.ts";
 import { parseEpcisQuery } from "../src/epcis/query.ts";
 import { verifyTapUrl } from "../src/ntag/tap-url.ts";
+import { JWS_HEADER } from "../src/passport/credential.ts";
 import { assertionKey, didDocument, didDocumentUrl, keyIdOf } from "../src/passport/did-web.ts";
+import { CLAIMS_VERSION } from "../src/passport/untp.ts";
+import { verifyCredential } from "../src/passport/verify-credential.ts";
 import { qifTolerances } from "../src/qif/qif-characteristics.ts";
 import { readQif } from "../src/qif/qif-document.ts";
 
@@ -36,7 +42,28 @@ const KEY_ID = await keyIdOf(DID, DID_KEY);
 const TAP_URL = "https://a.example/?picc_data=EF963FF7828658A599F3041510671E88&cmac=94EED9EE65337086";
 const TAG_KEYS = { metaReadKey: new Uint8Array(16), fileReadKey: () => new Uint8Array(16) };
 
+const ISSUER = nativeSigner(secretKeyFromSeed("ed25519", new Uint8Array(32)));
+const JWT_HEADER = JSON.stringify({ ...JWS_HEADER, kid: await keyIdOf(DID, ISSUER.publicKey) });
+const CLAIMS = JSON.stringify({
+  evidence: [{ ledgerProof: {}, claimsVersion: CLAIMS_VERSION }],
+  credentialSubject: { product: { id: "https://a.example/01/09521234000013/21/7" } },
+});
+
+/** Anyone can sign with a did:web, so each line becomes a signed part. True if only the ledger proof is wrong. */
+async function readJwt(lines: string) {
+  const signed = lines
+    .split("\n")
+    .map((it) => base64url.encode(it))
+    .join(".");
+  const jwt = `${signed}.${base64url.encode(ISSUER.sign(utf8ToBytes(signed)))}`;
+  const resolve = () => didDocument(DID, ISSUER.publicKey);
+  return await verifyCredential(jwt, { trusted: UNUSED_TRUST, resolve }).catch(
+    (error: unknown) => `${error}`.includes("ledger proof is invalid") || Promise.reject(error),
+  );
+}
+
 export const STANDARDS_TARGETS: readonly Target[] = [
+  parser("jwt", [`${JWT_HEADER}\n${CLAIMS}`], readJwt),
   parser(
     "qif",
     [qif(2)],

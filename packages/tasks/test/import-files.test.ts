@@ -2,6 +2,7 @@ import { bytesSource } from "@touchmark/client/files";
 import { expect, test } from "vitest";
 import { type Layout, readRows, type Source } from "../src/imports/mapping.ts";
 import { plainDate, plainNumber } from "../src/imports/notation.ts";
+import { parseCsv } from "../src/runtime/csv.ts";
 
 const LAYOUT: Layout = { kind: "stock", required: ["part"], optional: ["unit"] };
 
@@ -99,4 +100,16 @@ test.each([
   await expect(read(content, options).then(() => "accepted")).rejects.toThrow(
     new RegExp(`more than \\d+ ${noun}`),
   );
+});
+
+test("other work runs between the rows of a large file, and no character is split", async () => {
+  const part = "a😀".repeat(20_000);
+  const order: string[] = [];
+  const cast = (cell: string) => {
+    order.push("row");
+    setImmediate(() => order.push("other"));
+    return cell;
+  };
+  expect(await parseCsv(`part\n${part}`, { cast })).toMatchObject([{ cells: ["part"] }, { cells: [part] }]);
+  expect(order.slice(0, 3)).toEqual(["row", "other", "row"]);
 });

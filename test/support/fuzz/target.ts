@@ -1,5 +1,16 @@
 import { ClientError, InputError } from "@touchmark/client";
-import { isRejection, type Prng, utf8ToBytes } from "@touchmark/core";
+import { isValidatorKey } from "@touchmark/consensus";
+import {
+  decode,
+  Epoch,
+  isRejection,
+  type Json,
+  type Prng,
+  type Schema,
+  toJson,
+  utf8ToBytes,
+} from "@touchmark/core";
+import { randomEncoding } from "./inputs.ts";
 
 /** A parser or expander of untrusted bytes. */
 export interface Target {
@@ -48,4 +59,33 @@ export function jsonIn(text: string): unknown {
 
 export function numbered(count: number, textOf: (at: number) => string): string {
   return Array.from({ length: count }, (_, at) => textOf(at)).join("");
+}
+
+const KEYS: readonly Uint8Array[] = [new Uint8Array(32).fill(1)];
+/** No input is signed by this chain's validator. */
+export const UNUSED_TRUST = {
+  chainId: "fuzz-0011223344556677",
+  epoch: Epoch.of(0),
+  validators: KEYS.filter(isValidatorKey),
+};
+
+export function randomJson<T>(prng: Prng, schema: Schema<T>): Json {
+  const value = decode(schema, randomEncoding(prng, schema));
+  return isRejection(value) ? {} : toJson(schema, value);
+}
+
+/** Random values of large schemas are slow to generate. */
+export const JSON_FILE_WEIGHT = 4;
+
+/** For the checks that follow `fromJson`, which only an input of the right schema reaches. */
+export function jsonFile(
+  name: string,
+  sample: (prng: Prng) => Json,
+  read: (json: unknown) => unknown,
+): Target {
+  return {
+    ...parser(name, [], (text) => read(jsonIn(text))),
+    sample: (prng) => utf8ToBytes(JSON.stringify(sample(prng))),
+    weight: JSON_FILE_WEIGHT,
+  };
 }

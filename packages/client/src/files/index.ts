@@ -24,6 +24,7 @@ export {
 } from "./catalogue/metadata.ts";
 export {
   formatOf,
+  MODEL_BYTES_MAX,
   MODEL_FORMATS,
   MODEL_READ_SECONDS_MAX,
   type Model,

@@ -20,33 +20,28 @@ import {
 } from "@touchmark/api";
 import { ClientError, GenesisDraft, parseCursor, SseError, SseParser } from "@touchmark/client";
 import { verifyProofFile } from "@touchmark/client/light";
-import { isValidatorKey, setChange } from "@touchmark/consensus";
+import { setChange } from "@touchmark/consensus";
 import {
   assert,
   byteAt,
   concatBytes,
-  decode,
-  Epoch,
   fromJson,
   isRejection,
-  type Json,
   must,
   Nanos,
-  type Prng,
   type Schema,
   toJson,
   utf8ToBytes,
 } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
-import { randomEncoding } from "../../../../test/support/fuzz/inputs.ts";
-import type { Target } from "../../../../test/support/fuzz/target.ts";
+import {
+  JSON_FILE_WEIGHT,
+  randomJson,
+  type Target,
+  UNUSED_TRUST,
+} from "../../../../test/support/fuzz/target.ts";
 import { adminRequest } from "../../src/admin/admin-server.ts";
 import { dumpedChain } from "../../src/admin/debug.ts";
-
-function randomJson<T>(prng: Prng, schema: Schema<T>): Json {
-  const value = decode(schema, randomEncoding(prng, schema));
-  return isRejection(value) ? {} : toJson(schema, value);
-}
 
 function tryParseJson(bytes: Uint8Array): unknown {
   try {
@@ -137,9 +132,7 @@ function isParsed(run: () => void): boolean {
   }
 }
 
-const chainId = "fuzz-0011223344556677";
-const keys: readonly Uint8Array[] = [new Uint8Array(32).fill(1)];
-const trusted = { chainId, epoch: Epoch.of(0), validators: keys.filter(isValidatorKey) };
+const { chainId } = UNUSED_TRUST;
 
 const proofs: Target = {
   name: "proof-file",
@@ -148,7 +141,7 @@ const proofs: Target = {
     const [head, entry] = [randomJson(prng, proofResponse), randomJson(prng, proofResponse)];
     return utf8ToBytes(JSON.stringify({ chainId, changes, head, entry }));
   },
-  accepts: (bytes) => isParsed(() => verifyProofFile(trusted, tryParseJson(bytes))),
+  accepts: (bytes) => isParsed(() => verifyProofFile(UNUSED_TRUST, tryParseJson(bytes))),
 };
 
 const draft = GenesisDraft.create({
@@ -176,7 +169,7 @@ export const JSON_TARGETS: readonly Target[] = [
   json("submit", submitRequest),
   json("batch", batchRequest),
   json("admin", adminRequest),
-  json("genesis", genesisSchema),
+  { ...json("genesis", genesisSchema), weight: JSON_FILE_WEIGHT },
   json("dump", dumpedChain),
   responses,
   events,

@@ -79,7 +79,7 @@ const requestBody = tuple({
   node: optional(requestNode),
 });
 export type ChannelRequest = ValueOf<typeof requestBody>;
-const requestFile = tuple({ request: requestBody, signature });
+export const requestFile = tuple({ request: requestBody, signature });
 
 export interface ChannelRequestInput {
   readonly channel: string;

@@ -78,7 +78,7 @@ export function wantedField<Kind extends "vers" | "lot">(
   record: Field<Id<Kind>>,
 ) {
   const parse = async (text: string, context: FieldContext): Promise<Wanted<Kind>> => {
-    const [, name = text, amount] = /^(.+)=(.+)$/.exec(text) ?? [];
+    const [, name = text, amount] = /^(.+)=(.+)$/s.exec(text) ?? [];
     return {
       id: await record.kind.parse([name.trim()], context),
       quantity: amount === undefined ? undefined : parseMeasurement(amount),

@@ -56,7 +56,7 @@ const FORMAT_VERSION = 1;
 const ADVICE = "Do not use this file. Tell the other members, and ask its author for a correct one.";
 
 const envelopeContent = tuple({ secret: binary(LEDGER_SECRET_BYTES) });
-const networkSchema = tuple({
+export const networkSchema = tuple({
   version: integer(FORMAT_VERSION, FORMAT_VERSION),
   genesis: genesisSchema,
   peers: peerList,

@@ -58,7 +58,7 @@ const founderBody = tuple({ ...founderFields, accountKey: publicKey });
 type FounderTerms = ValueOf<typeof founderBody>;
 
 /** The request of a founder that operates no validator. */
-const founderFile = tuple({
+export const founderFile = tuple({
   version: integer(FORMAT_VERSION, FORMAT_VERSION),
   request: founderBody,
   proofs: tuple({ account: signature }),
@@ -79,7 +79,7 @@ const requestFields = {
 const requestBody = tuple(requestFields);
 export type OperatorTerms = ValueOf<typeof requestBody>;
 
-const requestFile = tuple({
+export const requestFile = tuple({
   version: integer(FORMAT_VERSION, FORMAT_VERSION),
   request: requestBody,
   /** The signatures that the ledger verifies: of the genesis entries (L-20), or of `operator.add` (G-7). */

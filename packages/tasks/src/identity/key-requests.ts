@@ -26,7 +26,7 @@ import type { TaskClient } from "../runtime/client.ts";
 
 const KEY_BYTES = 32;
 
-function keyRequestSchema() {
+export function keyRequestSchema() {
   const common = { chainId: text(1, 64), key: binary(KEY_BYTES), proof: binary(SIGNATURE_BYTES) };
   const applicant = {
     name: text(1, 64),

@@ -2,7 +2,7 @@
 import { ConfigSection, InputError } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import { DATE_ORDERS, DECIMAL_MARKS, type Notation } from "./notation.ts";
-import { type Cell, Row } from "./row.ts";
+import { type Cell, checkEach, Row } from "./row.ts";
 import { readTable, type Table, type TableRow } from "./table.ts";
 
 const KINDS = [
@@ -235,7 +235,7 @@ export async function readRows(layout: Layout, source: Source) {
     return [{ field, read }];
   });
 
-  const rows = table.rows.map((tableRow) => {
+  const rows = await checkEach(table.rows, (tableRow) => {
     const row = new Row(tableRow.number, notation);
     const problem = widthProblem(table, tableRow);
     if (problem !== undefined) row.reject("", `the row has ${problem}`);

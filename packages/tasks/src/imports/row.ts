@@ -2,6 +2,7 @@
 import { ClientError, InputError } from "@touchmark/client";
 import { timeFromText } from "@touchmark/client/text";
 import { type Nanos, utf8Length } from "@touchmark/core";
+import { yieldToEventLoop } from "../runtime/csv.ts";
 import { type Notation, plainDate, plainNumber } from "./notation.ts";
 
 export interface Cell {
@@ -17,6 +18,7 @@ export interface Finding {
 }
 
 const VALUE_BYTES_MAX = 2_048;
+const ROWS_PER_TURN = 1_000;
 
 /** Ends the checks of a row whose problem has been recorded. */
 class RowRejected extends Error {}
@@ -136,6 +138,7 @@ export async function checkEach<T, R>(
 ): Promise<R[]> {
   const results: R[] = [];
   for (const [at, item] of items.entries()) {
+    if ((at + 1) % ROWS_PER_TURN === 0) await yieldToEventLoop();
     if (item instanceof Row && item.problem !== undefined) continue;
     try {
       const result = await check(item, at);

@@ -2,6 +2,7 @@
 import { InputError, inputErrorFrom } from "@touchmark/client";
 import { type FileInput, readAllBytes } from "@touchmark/client/files";
 import { formatSize } from "@touchmark/client/text";
+import { parseCsv } from "../runtime/csv.ts";
 
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
 /** An empty line or cell takes one byte of a file, but far more memory. */
@@ -52,8 +53,7 @@ function separatorOf(text: string, headerRow: number): string {
   return SEPARATORS.reduce((best, it) => (countOf(it, header) > countOf(best, header) ? it : best));
 }
 
-async function parseRecords(name: string, content: string, headerRow: number): Promise<string[][]> {
-  const { parse, CsvError } = await import("csv-parse/browser/esm/sync");
+async function parseRecords(name: string, content: string, headerRow: number) {
   // Excel hides a first line that names the separator.
   const [directive = "", named] = /^sep=(.)\r?\n/.exec(content) ?? [];
   const text = content.slice(directive.length);
@@ -63,7 +63,7 @@ async function parseRecords(name: string, content: string, headerRow: number): P
   if (countOf(delimiter, text) > CELLS_MAX)
     throw new InputError(`${name} has more than ${CELLS_MAX} cells`, SPLIT);
   try {
-    return parse(text, {
+    return await parseCsv(text, {
       delimiter,
       record_delimiter: ["\r\n", "\n", "\r"],
       relax_column_count: true,
@@ -71,8 +71,8 @@ async function parseRecords(name: string, content: string, headerRow: number): P
       relax_quotes: true,
     });
   } catch (error) {
-    if (!(error instanceof CsvError)) throw error;
-    const row = Number(error["records"]) + 1;
+    if (!(error instanceof Error && "records" in error)) throw error;
+    const row = Number(error.records) + 1;
     throw inputErrorFrom(error, `${name}, row ${row}: ${error.message}`, SAVE_AS_CSV);
   }
 }
@@ -83,7 +83,7 @@ export async function readTable({ name, source }: FileInput, headerRow = 1): Pro
   const text = decodeText(await readAllBytes(source.stream(0)));
   if (text.includes("\0")) throw new InputError(`${name} is not a text file`, SAVE_AS_CSV);
   const [header, ...rows] = (await parseRecords(name, text, headerRow))
-    .map((cells, at) => ({ number: at + 1, cells: cells.map((it) => it.trim()) }))
+    .map(({ cells }, at) => ({ number: at + 1, cells: cells.map((it) => it.trim()) }))
     .filter(({ number, cells }) => number >= headerRow && cells.some((it) => it !== ""));
   if (header === undefined) throw new InputError(`${name} is empty`, "Its first row must name the columns.");
   return { name, header: header.cells, rows };

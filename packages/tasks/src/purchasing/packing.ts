@@ -14,6 +14,7 @@ import {
   toPositions,
 } from "@touchmark/state";
 import { expandSerials } from "../production/serials.ts";
+import { parseCsv } from "../runtime/csv.ts";
 import {
   CASES_MAX,
   type Content,
@@ -198,7 +199,6 @@ function fileError(place: string, cause: unknown): InputError {
 }
 
 export async function parsePackingFile(text: string, name: string): Promise<readonly PackingRow[]> {
-  const { parse } = await import("csv-parse/browser/esm/sync");
   const delimiter = /^.*;/.test(text) ? ";" : ",";
   const columnOf = (header: string) => {
     const column = COLUMNS.find((it) => it === header.toLowerCase());
@@ -206,13 +206,14 @@ export async function parsePackingFile(text: string, name: string): Promise<read
     return column;
   };
   try {
-    const rows = parse<PackingRow>(text, {
-      delimiter,
-      trim: true,
-      skipEmptyLines: true,
-      onRecord: (row: PackingRow, { lines }: { readonly lines: number }) => ({ ...row, line: lines }),
-      columns: (it: string[]) => it.map(columnOf),
-    });
+    const [header, ...records] = await parseCsv(text, { delimiter, trim: true, skipEmptyLines: true });
+    const columns = header?.cells.map(columnOf) ?? [];
+    const rows = records.map(
+      ({ cells, line }): PackingRow => ({
+        ...Object.fromEntries(columns.map((it, at) => [it, cells[at] ?? ""])),
+        line,
+      }),
+    );
     return delimiter === ","
       ? rows
       : rows.map((it) => ({ ...it, quantity: it.quantity?.replace(",", ".") ?? "" }));

@@ -72,7 +72,7 @@ async function parsePart(
   throw new InputError(`the order has no line ${number}`, "Name a part, or one of the order's lines.");
 }
 
-const LINE = /^(.+)=(.+?)(?: at (.+?))?(?: by (.+))?$/;
+const LINE = /^(.+)=(.+?)(?: at (.+?))?(?: by (.+))?$/s;
 
 /** Lines such as "R100K=5000 at 0.0042 by 2027-02-01". "line 2" instead of a part names an existing line. */
 export function linesField(hint: string, orderOf: (context: FieldContext) => Promise<OrderContext>) {

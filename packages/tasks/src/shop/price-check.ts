@@ -1,5 +1,6 @@
 /** A-14: the buyer states the price of a rate-card order, so the maker's client computes it again. */
 
+import { InputError } from "@touchmark/client";
 import {
   bytesSource,
   formatOf,
@@ -7,10 +8,12 @@ import {
   inMillimetres,
   LENGTH_UNITS,
   type LengthUnit,
+  MODEL_BYTES_MAX,
   MODEL_FORMATS,
   measureModel,
   readAllBytes,
 } from "@touchmark/client/files";
+import { formatSize } from "@touchmark/client/text";
 import { Amount, type Id, idToText } from "@touchmark/core";
 import {
   bpsOf,
@@ -22,7 +25,7 @@ import {
   royaltiesAndKitFee,
   type Terms,
 } from "@touchmark/state";
-import { fetchFile } from "../files/fetch-file.ts";
+import { fetchFile, liveFile } from "../files/fetch-file.ts";
 import { defaultFileName, resolveFile } from "../files/file-names.ts";
 import { type PartDetails, readPartDetails } from "../messages/order-details.ts";
 import { readMetadata } from "../records/design-metadata.ts";
@@ -134,6 +137,23 @@ export async function orderedFile(client: TaskClient, id: Id<"ordr">, { details 
   return { file, name: isModel ? name : await defaultFileName(client, file) };
 }
 
+/** The buyer chooses the size, and the whole file is held in memory. */
+export async function downloadModel(client: TaskClient, file: Id<"file">, run?: Run): Promise<Uint8Array> {
+  const { size } = (await liveFile(client, file)).record;
+  if (size > MODEL_BYTES_MAX)
+    throw new InputError(
+      `the file is too large to measure: it has ${formatSize(size)}, and the limit is ${formatSize(MODEL_BYTES_MAX)}`,
+      "Download it, and check it in your CAD program.",
+      "MODEL_INVALID",
+    );
+  let bytes: Uint8Array = new Uint8Array();
+  const save = async (plaintext: AsyncIterable<Uint8Array>) => {
+    bytes = await readAllBytes(plaintext);
+  };
+  await fetchFile(client, { file, save }, run);
+  return bytes;
+}
+
 /** Downloads the order's file, and measures it in the unit that its price was based on. */
 export async function measureOrderedFile(
   client: TaskClient,
@@ -142,11 +162,7 @@ export async function measureOrderedFile(
   part: OrderedPart,
 ): Promise<{ readonly geometry: Geometry; readonly isVolumeVerified: boolean }> {
   const { file, name } = await orderedFile(client, id, part);
-  let bytes: Uint8Array = new Uint8Array();
-  const save = async (plaintext: AsyncIterable<Uint8Array>) => {
-    bytes = await readAllBytes(plaintext);
-  };
-  await fetchFile(client, { file, save }, run);
+  const bytes = await downloadModel(client, file, run);
   const measured = await measureModel({ name, source: bytesSource(bytes) }, client.readModel);
   return {
     geometry: inMillimetres(measured, measured.unit ?? part.unit),

@@ -4,6 +4,7 @@ import {
   type FileInput,
   type FileSource,
   formatOf,
+  MODEL_BYTES_MAX,
   MODEL_FORMATS,
   MODEL_READ_SECONDS_MAX,
   type Model,
@@ -18,7 +19,6 @@ import { workerFactory } from "../network/workers.ts";
 import type { ExaminedModel, ModelRequest, ModelResponse } from "./model-messages.ts";
 import workerUrl from "./model-worker.ts?worker&url";
 
-export const MODEL_BYTES_MAX = 200 * 2 ** 20;
 const ADVICE = "Export the part again from your CAD program, as STL, 3MF or STEP.";
 
 const startWorker = workerFactory("model-worker", workerUrl);

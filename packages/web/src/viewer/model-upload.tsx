@@ -1,8 +1,8 @@
-import { formatOf, type Geometry, type LengthUnit } from "@touchmark/client/files";
+import { formatOf, type Geometry, type LengthUnit, MODEL_BYTES_MAX } from "@touchmark/client/files";
 import { formatSize } from "@touchmark/client/text";
 import licenceUrl from "occt-import-js/dist/license.occt.txt?url";
 import { useLayoutEffect, useState } from "preact/hooks";
-import { MODEL_BYTES_MAX, readModelInWorker, useModel } from "../models/examine-model.ts";
+import { readModelInWorker, useModel } from "../models/examine-model.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { fileInputOf } from "../records/file-input.ts";
 import { Button } from "../ui/button.tsx";

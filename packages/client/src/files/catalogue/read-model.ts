@@ -9,6 +9,8 @@ import { readStl } from "./stl.ts";
 
 /** The extensions of the files that can be measured. */
 export const MODEL_FORMATS: readonly string[] = ["stl", "3mf", "step", "stp"];
+/** The largest model that a host holds in memory. */
+export const MODEL_BYTES_MAX = 200 * 2 ** 20;
 /** A host that reads a model in a worker terminates it after this time. */
 export const MODEL_READ_SECONDS_MAX = 120;
 
