@@ -1,6 +1,7 @@
 import { field } from "../fields/field.ts";
 import { task } from "../runtime/task.ts";
 import { type FetchFileInput, fetchFile } from "./fetch-file.ts";
+import { requireMayDisclose } from "./file-access.ts";
 import { fileFields } from "./file-field.ts";
 
 export const downloadFile = task({
@@ -15,6 +16,9 @@ export const downloadFile = task({
     // A retry with another destination must resume the request, whose fee may have been paid.
     destination: field.provided<Omit<FetchFileInput, "file">>("Destination", () => undefined),
   },
-  execute: (client, { file, destination }, run) => fetchFile(client, { ...destination, file }, run),
+  async execute(client, { file, destination }, run) {
+    await requireMayDisclose(client, file);
+    return await fetchFile(client, { ...destination, file }, run);
+  },
   report: "Downloaded the file. It matches the digest on the ledger.",
 });

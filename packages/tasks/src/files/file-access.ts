@@ -6,14 +6,15 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type AccessReason,
-  certificateStatus,
   certificates,
+  certificateStatus,
   contests,
   currentArbiter,
   designVersions,
-  type FileRecord,
   fileOwner,
+  type FileRecord,
   fileRequests,
+  files,
   hasFileGrant,
   keys,
   type Licence,
@@ -181,5 +182,21 @@ export async function meetRestriction(
       ? "Run this on the certified machine, which has the encryption key that its certificate names."
       : `Ask a certifier for a certificate under ${code} for one of your machines.`,
     "RESTRICTION_UNMET",
+  );
+}
+
+/**
+ * No limit measures the worth of a stored design. The ledger cannot apply this rule, because it cannot distinguish
+ * such a file from a document that the same caller has just uploaded, for example for a dispute.
+ */
+export async function requireMayDisclose(client: TaskClient, id: Id<"file">): Promise<void> {
+  if (client.options.capsCost !== true) return;
+  const record = await client.require(files, id);
+  if (record.plainDigest === undefined || !equalBytes(await fileOwnerOf(client, record), await client.me()))
+    return;
+  throw new InputError(
+    "a key with a spending limit cannot share or download the company's encrypted files",
+    "Use a key without a limit.",
+    "COST_UNKNOWN",
   );
 }

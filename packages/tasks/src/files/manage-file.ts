@@ -21,7 +21,7 @@ import type { Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { liveFile } from "./fetch-file.ts";
-import { type FileRef, fileOwnerOf } from "./file-access.ts";
+import { fileOwnerOf, type FileRef, requireMayDisclose } from "./file-access.ts";
 import { fileField, fileFields } from "./file-field.ts";
 import { grantAccess } from "./store-file.ts";
 
@@ -92,6 +92,7 @@ export const grantFile = task({
   inbox: ["file.answer", "contest.answer"],
   async execute(client, { file, readers }, run) {
     await ownEncryptedFile(client, file);
+    await requireMayDisclose(client, file);
     await grantAccess(client, run, file, readers);
   },
   report: ({ input, shown }) => fileReport(input.file, `${shown.readers} can now read the file.`),
