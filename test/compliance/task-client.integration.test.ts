@@ -206,3 +206,12 @@ function expectedError(error: unknown): undefined {
     return undefined;
   throw error;
 }
+
+test("attack: a client without a confirm hook accepts only the terms that it names", async () => {
+  const { connect } = await start();
+  const confirm = (acceptTerms?: string) =>
+    connect({ acceptTerms }).confirmNow({ title: "Buy", lines: [], terms: "new" });
+  await expect(confirm()).rejects.toMatchObject({ code: "TERMS_REQUIRED" });
+  await expect(confirm("old")).rejects.toMatchObject({ code: "TERMS_CHANGED" });
+  await confirm("new");
+});

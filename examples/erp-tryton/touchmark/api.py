@@ -19,7 +19,7 @@ class Refused(Exception):
     """The request had no effect, and a person must act. Another attempt needs a new key."""
 
 
-def call(path, body=None, key=None):
+def call(path, body=None, key=None, refusals=REFUSAL_STATUSES):
     headers = {"Authorization": f"Bearer {os.environ['TOUCHMARK_API_KEY']}", "Content-Type": "application/json"}
     if key:
         headers["Idempotency-Key"] = key
@@ -33,11 +33,16 @@ def call(path, body=None, key=None):
     except (OSError, HTTPException, ValueError) as error:
         raise Unavailable(f"{URL}: {error}") from error
     reason = ": ".join(problem[name] for name in ("code", "field", "detail") if name in problem)
-    raise Refused(reason) if "request" in problem or status in REFUSAL_STATUSES else Unavailable(reason)
+    raise Refused(reason) if "request" in problem or status in refusals else Unavailable(reason)
 
 
 def read(kind, reference):
     return call(f"/v1/records/{kind}/{quote(reference, safe='')}")
+
+
+def current_terms(task, body):
+    """A dry run is not stored as a request, so only its status shows that the task refused it."""
+    return call(f"/v1/tasks/{task}?dryRun=true", body, "dry-run", REFUSAL_STATUSES | {422})["terms"]
 
 
 def run_task(task, body, key):

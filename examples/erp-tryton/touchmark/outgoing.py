@@ -91,11 +91,15 @@ def batch(production):
     lot, body = new_lot(production.outputs)
     # The material is already used. If a recall has arrived since, the ledger must extend it to this batch.
     body.update(consumed=used_lots(production.inputs), acknowledgeRecall=True)
+    if lot.product.touchmark_terms:
+        body["acceptTerms"] = lot.product.touchmark_terms
     return "production/batch/create", body, lot
 
 
 def confirmation(sale):
-    return "purchase/confirm", {"purchase": sale.touchmark_id}, None
+    task, body = "purchase/confirm", {"purchase": sale.touchmark_id}
+    # The sale was copied from the order with this id, and an order cannot change before it is confirmed.
+    return task, {**body, "acceptTerms": api.current_terms(task, body)}, None
 
 
 def despatch(shipment):

@@ -58,6 +58,7 @@
           <newline/>
           <label name="touchmark_id"/><field name="touchmark_id"/>
           <label name="touchmark_source"/><field name="touchmark_source"/>
+          <label name="touchmark_terms"/><field name="touchmark_terms"/>
         </xpath></data>
       ]]></field>
     </record>

@@ -21,7 +21,12 @@ public class Order {
         .payment(PurchaseCreateInput.PaymentEnum.RECEIPT)
         .addLinesItem(new PurchaseLine().part("max/NUT-6").quantity("500").price("0.12"));
     run(buying::purchaseCreate, "order-3001", order);
-    run(selling::purchaseConfirm, "confirm-3001", new PurchaseConfirmInput().purchase("PO3001"));
+    if (selling.getPurchase("PO3001").getRecord().getStatus().toString().equals("PLACED")) {
+      var confirmation = new PurchaseConfirmInput().purchase("PO3001");
+      // A real supplier checks seen.getSummary() first.
+      var seen = selling.purchaseConfirm("check-3001", confirmation, true, null);
+      run(selling::purchaseConfirm, "confirm-3001", confirmation.acceptTerms(seen.getTerms()));
+    }
 
     var batch = new ProductionBatchCreateInput().version("NUT-6").quantity("500").number("B3001");
     run(production::productionBatchCreate, "make-3001", batch);

@@ -28,7 +28,10 @@ run(parts.part_share, "share-bolt", tm.PartShareInput(parts=["BOLT-6"], var_with
 line = tm.PurchaseLine(part="max/BOLT-6", quantity="500", price="0.12")
 order = tm.PurchaseCreateInput(reference="PO2001", supplier="max", payment="receipt", lines=[line])
 run(buying.purchase_create, "order-2001", order)
-run(selling.purchase_confirm, "confirm-2001", tm.PurchaseConfirmInput(purchase="PO2001"))
+if selling.get_purchase("PO2001").record.status == "PLACED":
+    # A real supplier checks seen.summary first.
+    seen = selling.purchase_confirm("check-2001", tm.PurchaseConfirmInput(purchase="PO2001"), dry_run=True)
+    run(selling.purchase_confirm, "confirm-2001", tm.PurchaseConfirmInput(purchase="PO2001", accept_terms=seen.terms))
 
 batch = tm.ProductionBatchCreateInput(version="BOLT-6", quantity="500", number="B2001")
 run(production.production_batch_create, "make-2001", batch)

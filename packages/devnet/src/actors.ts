@@ -6,7 +6,7 @@ import { newKey } from "@touchmark/client/keys";
 import { type TrustPoint, trustGenesis } from "@touchmark/client/light";
 import { Journal, NATIVE_CRYPTO, nativeSignerOf, readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { equalBytes, type Id, idFromText, isRejection, type SecretKey, type Signer } from "@touchmark/core";
-import { memoryStore, TaskClient } from "@touchmark/tasks";
+import { acceptAnyTerms, memoryStore, TaskClient } from "@touchmark/tasks";
 import type { Devnet } from "./devnet-home.ts";
 import { BUSY_HOST_TIMEOUT_MS, nodeApi } from "./node-api.ts";
 
@@ -86,6 +86,7 @@ export class Actors {
       store,
       crypto: NATIVE_CRYPTO,
       preview: false,
+      confirm: acceptAnyTerms,
       timeoutMs: BUSY_HOST_TIMEOUT_MS,
     });
   }

@@ -5,7 +5,7 @@ import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
 import { type Id, idToText, must, Quantity } from "@touchmark/core";
 import { parseToken } from "@touchmark/state";
-import { type Input, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
+import { acceptAnyTerms, type Input, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { importParts } from "@touchmark/tasks/imports";
 import { createPart, setBill, sharePart } from "@touchmark/tasks/parts";
 import { createBatch, piecesOfLot } from "@touchmark/tasks/production";
@@ -26,7 +26,8 @@ const RECALL_POLLS_MAX = 480;
 export type Companies = Readonly<Record<"supplier" | "maker" | "buyer", TaskClient>>;
 
 export function connectCompanies(optionsOf: (company: keyof Companies) => TaskClientOptions): Companies {
-  const connect = (it: keyof Companies) => new TaskClient({ crypto: NATIVE_CRYPTO, ...optionsOf(it) });
+  const connect = (it: keyof Companies) =>
+    new TaskClient({ crypto: NATIVE_CRYPTO, confirm: acceptAnyTerms, ...optionsOf(it) });
   return { supplier: connect("supplier"), maker: connect("maker"), buyer: connect("buyer") };
 }
 

@@ -68,4 +68,4 @@ export {
   task,
   tasksIn,
 } from "./runtime/task.ts";
-export { requireAcceptedTerms, summaryLines } from "./runtime/terms.ts";
+export { acceptAnyTerms, requireAcceptedTerms, summaryLines } from "./runtime/terms.ts";

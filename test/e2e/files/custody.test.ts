@@ -27,7 +27,7 @@ import {
 import { equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { balances, fileCustody, fileRequests, files, keys, licences, standards } from "@touchmark/state";
-import { memoryStore, resolve, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
+import { acceptAnyTerms, memoryStore, resolve, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { fetchFile, fileAccessLog, releaseFileKey, resolveFile, storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
@@ -78,7 +78,7 @@ async function clientOf(name: string, options: Partial<TaskClientOptions> & { re
   const signer = signerOf(await readKeyFile(join(home, "keys", `${name}.json`), async () => ""));
   const api = new Api({ url: devnet.url, credentials: { signer }, fetch: options.fetch ?? fetch });
   const trusted = trustGenesis(JSON.parse(readFileSync(join(home, "genesis.json"), "utf8")));
-  return new TaskClient({ apis: [api], trusted, key: signer, ...options });
+  return new TaskClient({ apis: [api], trusted, key: signer, confirm: acceptAnyTerms, ...options });
 }
 
 function send(client: TaskClient, operation: Op) {

@@ -159,7 +159,7 @@ test("the server refuses the company's own key, also for bank transfers", async 
   await expect(devnet.failure("integrations serve --as sue")).resolves.toMatch(/own key.*integrations init/s);
   const config = scratchFile(
     "bank.yaml",
-    "bank: { currency: EUR, iban: DE02120300000000202051, holder: Issuer, inbox: in, outbox: out }",
+    "bank: { currency: EUR, iban: DE02120300000000202051, holder: Issuer, inbox: in, outbox: out, secret-file: secret }",
   );
   expect(await devnet.failure(`integrations serve --config ${config} --as bank`)).toContain(
     "must not sign with a participant's own key",
@@ -215,11 +215,14 @@ test("the quick start's curl calls go from a part to a received shipment, and re
   const before = await balance();
   const calls = quickStartBlocks("curl").flatMap((it) => it.split(/^(?=curl)/m));
   const writes = calls.slice(0, -1);
-  for (const write of [...writes, ...writes]) {
-    let response: { status: unknown };
-    do response = JSON.parse(await shell(write));
+  const isDryRun = (call: string) => call.includes("dryRun");
+  let terms = "";
+  for (const write of [...writes, ...writes.filter((it) => !isDryRun(it))]) {
+    let response: { status: unknown; terms?: string };
+    do response = JSON.parse(await shell(write.replace("TERMS", terms)));
     while (response.status === "running");
-    expect(response.status, JSON.stringify(response)).toBe("succeeded");
+    expect(response.status, JSON.stringify(response)).toBe(isDryRun(write) ? "dry_run" : "succeeded");
+    terms = response.terms ?? terms;
   }
   const { record } = JSON.parse(await shell(calls.at(-1) ?? ""));
   expect(record.lines).toMatchObject([{ partNumber: "PIN-8", received: "500" }]);

@@ -90,7 +90,7 @@ test("a supplier goes from a part to a received shipment with its own references
   expect(names[record.buyer]).toBe("mia");
   expect(new Date(record.placedAt).toISOString()).toBe(record.placedAt);
   await expectRead("/v1/inbox", { items: [{ action: "purchase.confirm" }] });
-  await max.task("purchase/confirm", { purchase: "PO/7" });
+  await max.task("purchase/confirm", await withTerms("purchase/confirm", { purchase: "PO/7" }));
   await max.task("production/batch/create", { version: "PIN-8", quantity: "500", number: "B200" });
   await expectRead("/v1/stock?part=WIRE", {
     items: [{ number: "W1", record: { left: "18.75", unit: "kg" } }],
@@ -189,6 +189,17 @@ test("the server reads its own hidden prices, and the other party's once that re
   const { items } = await expectRead("/v1/records/requests", { items: [{ record: { file } }] });
   await devnet.run(`file release ${items[0].id} --as mia`);
   await expectRead("/v1/records/purchases/H2", priced);
+});
+
+test("attack: a key with a limit shares its own upload, but cannot grant or download a stored file", async () => {
+  const key = await max.server.run("key create limited --scope tasks:write --limit 1");
+  const send = async (task: string, body: object) =>
+    (await post(task, body, { authorization: `Bearer ${key}` })).body;
+  const { file } = await max.task("file/create", { file: { name: "drawing.txt", text: "Confidential" } });
+  expect((await send("file/grant", { file, readers: ["mia"] })).code).toBe("COST_UNKNOWN");
+  expect((await send("file/download", { file })).code).toBe("COST_UNKNOWN");
+  const upload = { file: { name: "report.txt", text: "Passed" }, readers: ["mia"] };
+  expect((await send("file/create", upload)).status).toBe("succeeded");
 });
 
 test("a step is not returned unsigned if its document would never be stored", async () => {

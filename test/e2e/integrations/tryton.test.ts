@@ -1,6 +1,7 @@
 /** Mia runs Tryton. She buys pellets from Sue, moulds knobs and sells them to Max. */
 import { afterAll, beforeAll, expect, onTestFailed, test, vi } from "vitest";
-import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
+import { stl } from "../../support/guides/sample-files.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { eventually } from "./support/command.ts";
 import { Company } from "./support/company.ts";
@@ -108,16 +109,18 @@ async function receivePellets(): Promise<void> {
   await lot("P2");
 }
 
-async function makeKnobs(): Promise<void> {
-  const inputs = [
-    await move("OPENING", 0.6, "storage", "production"),
-    await move("P1", 1.5, "storage", "production"),
-  ];
+async function makeKnobs(
+  batch = "K1",
+  used: Record<string, number> = { OPENING: 0.6, P1: 1.5 },
+): Promise<void> {
+  const inputs = await Promise.all(
+    Object.entries(used).map(([number, kg]) => move(number, kg, "storage", "production")),
+  );
   const cost = { unit_price: 0, currency: await tryton.idOf("currency.currency", { code: "EUR" }) };
   const production = await tryton.create("production", {
     location: await location("production"),
     inputs: [["create", inputs]],
-    outputs: [["create", [{ ...(await move("K1", 100, "production", "storage")), ...cost }]]],
+    outputs: [["create", [{ ...(await move(batch, 100, "production", "storage")), ...cost }]]],
   });
   await tryton.press("production", production, "wait", "assign_force", "run", "do");
 }
@@ -189,6 +192,22 @@ test("stock agrees in Tryton and on the ledger after each side is killed midway"
     const parts = items.filter((it) => it.record.partNumber !== undefined);
     expect(parts.map((it) => `${it.number} ${it.record.left}`).toSorted()).toEqual(expected);
   });
+});
+
+test("a batch pays royalties only after a person has entered the digest of their terms", async () => {
+  const model = scratchFile("dial.stl", stl("dial"));
+  const { version } = await devnet.json(
+    `design create ${model} --title Dial --policy open --price 0.05 --as ada`,
+  );
+  const knob = await product("KNOB");
+  await tryton.call("product.product.write", [knob], { touchmark_id: version });
+  await tryton.create("stock.lot", { number: "K2", product: knob });
+  await makeKnobs("K2", { OPENING: 1 });
+  const error = String((await failures())[0]?.["error"]);
+  expect(error).toMatch(/TERMS_REQUIRED.*5\.00 EUR/);
+  await tryton.call("product.product.write", [knob], { touchmark_terms: error.split(" ").at(-1) });
+  await tryton.press(MESSAGE, await tryton.idOf(MESSAGE, { state: "failed" }), "retry");
+  expect(await failures()).toEqual([]);
 });
 
 test("the connector refuses a webhook with a wrong signature", async () => {

@@ -11,6 +11,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
 import { scratchDirectory, storyHome, TestDevnet, wordsOf } from "../../support/devnet.ts";
 import { createSampleFiles } from "../../support/guides/sample-files.ts";
+import { requireBoundTerms } from "./bound-terms.ts";
 import { type Attempt, repeatUntilFinished } from "./signed-once.ts";
 
 export interface StoryOptions {
@@ -133,16 +134,21 @@ export class Story extends TestDevnet {
 
   /**
    * Interrupts a command after each of its transactions has executed, before the command learns the outcome, and
-   * repeats it until it finishes. Fails if a step is signed twice. Returns the result of --json.
+   * repeats it until it finishes. Fails if a step is signed twice, or accepts terms without their digest.
+   * Returns the result of --json.
    */
   async interrupted<T = Fields>(line: string, beforeRetry: () => void = () => undefined): Promise<T> {
-    const { out } = await repeatUntilFinished(line, (earlier) => {
+    const attempts: Attempt[] = [];
+    const { out } = await repeatUntilFinished(line, async (earlier) => {
       if (earlier.length > 0) {
         beforeRetry();
         this.advanceMs(RETRY_DELAY_MS);
       }
-      return this.runUntilExecuted(`${line} --json`);
+      const attempt = await this.runUntilExecuted(`${line} --json`);
+      attempts.push(attempt);
+      return attempt;
     });
+    requireBoundTerms(line, attempts);
     return JSON.parse(out.trim().split("\n").at(-1) ?? "");
   }
 

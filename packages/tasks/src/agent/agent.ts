@@ -12,6 +12,7 @@ import { releaseFileKey } from "../files/release-key.ts";
 import { participantName } from "../records/names.ts";
 import { TaskClient, type TaskClientOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
+import { acceptAnyTerms } from "../runtime/terms.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
 import { considerRfq, followBid } from "./bidding.ts";
 import { Commitments } from "./commitments.ts";
@@ -88,7 +89,8 @@ export class Agent {
     const { policy, store, machineKeys, onEvent } = options;
     const unattended = {
       preview: false,
-      confirm: undefined,
+      // The policy decides which terms the agent accepts.
+      confirm: acceptAnyTerms,
       review: undefined,
       onProgress: undefined,
       idempotencyKey: undefined,

@@ -172,9 +172,9 @@ export const confirmPurchase = task({
       const order = await client.require(purchaseOrders, input.purchase);
       const title = `Confirm ${order.reference} from ${await participantName(client, order.buyer)}`;
       const draft = { ...order, title, lines: await readableLines(client, order) };
-      await client.confirm(
-        await summaryOf(client, draft, `No money is in escrow. ${await describeCredit(client, order.buyer)}`),
-      );
+      const note = `No money is in escrow. ${await describeCredit(client, order.buyer)}`;
+      // A placed order cannot change, but another buyer's order can take over its reference.
+      await client.confirm({ ...(await summaryOf(client, draft, note)), terms: termsDigest(input.purchase) });
       return op("purchase.confirm", input);
     }),
   fixes,

@@ -78,6 +78,7 @@ import { explainRefusal } from "./refusals.ts";
 import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
 import { StorageWatch } from "./storage-watch.ts";
 import { getOrCreate, memoryStore } from "./store.ts";
+import { requireAcceptedTerms } from "./terms.ts";
 
 /** A key that is unlocked only if something must be signed. */
 export interface LockedKey {
@@ -150,8 +151,10 @@ export interface TaskClientOptions {
   readonly spool?: Spool | undefined;
   /** The default cannot measure STEP files. In Node, `readModelInNode` can. */
   readonly readModel?: ModelReader | undefined;
-  /** Resolves to false to cancel. The default accepts everything, so a program uses `requireAcceptedTerms`. */
+  /** Resolves to false to cancel. The default refuses another party's terms, except those in `acceptTerms`. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
+  /** Without `confirm`, the `terms` of a summary that the caller has checked. */
+  readonly acceptTerms?: string | undefined;
   /**
    * Shows a step before it is signed, and throws to cancel it. It may return another key of the same
    * participant, such as a session's. If the step exceeds that key's scope, it is reviewed once more.
@@ -450,7 +453,9 @@ export class TaskClient {
   }
 
   private async show(summary: Summary): Promise<void> {
-    if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
+    const { confirm, acceptTerms, dryRun } = this.options;
+    if (confirm === undefined && dryRun !== true) requireAcceptedTerms(summary, acceptTerms, "acceptTerms");
+    if ((await confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
   }
 
   /** Call it in a step's `build` before an upload. It previews the step, and then shows the waiting summaries. */

@@ -32,3 +32,8 @@ export function requireAcceptedTerms(summary: Summary, accepted: string | undefi
       )
     : new InputError("the terms differ from those that you accepted", advice, "TERMS_CHANGED");
 }
+
+/** The `confirm` hook of a program that limits its costs in another way, or acts for all parties. */
+export function acceptAnyTerms(): Promise<boolean> {
+  return Promise.resolve(true);
+}

@@ -4,7 +4,7 @@ import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, type Digest, equalBytes, type Id } from "@touchmark/core";
 import { attachments, files } from "@touchmark/state";
-import { memoryStore, TaskClient } from "@touchmark/tasks";
+import { acceptAnyTerms, memoryStore, TaskClient } from "@touchmark/tasks";
 import { fetchFile } from "@touchmark/tasks/files";
 import { requireUsableMaterial, startJob } from "@touchmark/tasks/production";
 import type { Ledger, MachineJob } from "../../machine-data/input.ts";
@@ -75,7 +75,13 @@ async function fetchGcode(
 /** `machineKeys` open files that are restricted to certified machines. */
 export function ledgerJobSource(ledger: Ledger, machineKeys: readonly EncryptionKeyPair[]): JobSource {
   // Without a spool and a store on disk, a crash leaves neither the file nor its key behind.
-  const inMemory = new TaskClient({ ...ledger.client.options, store: memoryStore(), spool: undefined });
+  const inMemory = new TaskClient({
+    ...ledger.client.options,
+    store: memoryStore(),
+    spool: undefined,
+    // The ledger never lets a machine's key pay an access fee.
+    confirm: acceptAnyTerms,
+  });
   return {
     jobs: () => ledger.jobs(),
     async findGcode(job) {
