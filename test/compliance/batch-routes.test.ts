@@ -26,7 +26,7 @@ test("RC-13 a lot has a warning until the ledger has copied all recalls to it", 
   expect(kinds()).not.toContain("recallsPending");
 });
 
-test("RC-16 one issuer's recalls do not hide another issuer's from a unit's warnings", () => {
+test("RC-16 one issuer's recalls do not hide another's, and a maker's are not on the design's page", () => {
   const fixture = new RecallFixture();
   const unit = fixture.liveUnit();
   const source = { kind: "units", ids: [unit] } as const;
@@ -35,6 +35,8 @@ test("RC-16 one issuer's recalls do not hide another issuer's from a unit's warn
   const { view, now } = fixture.ledger;
   const warnings = findWarnings(view, memberViewer(view, undefined, now), [idToText("unit", unit)]);
   expect(warnings.map((it) => it.source)).toContain(real);
+  const page = findWarnings(view, memberViewer(view, undefined, now), [idToText("vers", fixture.version)]);
+  expect(page.map((it) => it.source)).toEqual([real]);
 });
 
 test("N-100 a node builds no tree of pieces for a caller that has used up its time meanwhile", async () => {

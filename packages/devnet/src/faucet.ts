@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { writeDurably } from "@touchmark/client/native";
-import { Amount, bytesToHex, type Id } from "@touchmark/core";
+import { Amount, bytesToHex, type Id, must } from "@touchmark/core";
 import { currencies, supplies } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { hashFile } from "@touchmark/tasks/files";
@@ -14,7 +14,7 @@ const SPARE_RESERVES = 1_000_000_000;
 /** Attests more reserves if they would not cover the amount, or if the attestation has expired. */
 export async function coverWithReserves(actors: Actors, amount: Amount, currency = CURRENCY): Promise<void> {
   const attestor = await actors.as("attestor");
-  const { supply } = await attestor.require(supplies, currency);
+  const { supply } = must(await attestor.get(supplies, currency), "the supply of a currency");
   const { attested, attestedUntil } = await attestor.require(currencies, currency);
   if (supply + amount <= attested && attestor.now() < attestedUntil) return;
   const reserves = Amount.of(Math.min(Amount.max, supply + amount + SPARE_RESERVES));

@@ -88,7 +88,7 @@ async function catchUp(): Promise<void> {
   };
   await expect.poll(pending, POLL).toEqual([]);
   const pool = await clients.main.get(channelPools, { channel: network.id, currency: "EUR" });
-  expect(pool?.amount).toBe((await clients.channel.require(supplies, "EUR")).supply);
+  expect(pool?.amount).toBe((await clients.channel.get(supplies, "EUR"))?.supply);
 }
 
 /** Runs `touchmark-node recover` on the first main-chain node, and returns its result. */

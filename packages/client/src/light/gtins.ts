@@ -1,5 +1,5 @@
 /** Proven GTIN lookups. An assignment that its company prefix no longer supports is treated as absent. */
-import { bytesToKey, type Id, idFromText, isRejection } from "@touchmark/core";
+import { bytesToKey, type Id, idFromText, isRejection, equalBytes } from "@touchmark/core";
 import {
   type ChainHasher,
   type CompanyPrefix,
@@ -129,7 +129,8 @@ async function readGtinProduct(
   const recalls: GtinProduct["recalls"][number][] = [];
   for (const id of versions)
     for await (const { record } of openRecallsOn(get, { kind: "product", id }))
-      recalls.push({ issuer: await provenName(chain, get, record.issuer), reason: record.reason });
+      if (!record.isByOtherMaker || brands.some((it) => equalBytes(it, record.issuer)))
+        recalls.push({ issuer: await provenName(chain, get, record.issuer), reason: record.reason });
   return { gtin, brand: await provenName(chain, get, prefix.holder), versions, recalls };
 }
 

@@ -103,7 +103,7 @@ export class SnapshotDownload {
     this.peers.progressed();
   }
 
-  /** Key hashes are uniformly distributed, so the next chunks are about as wide as the widest recent one. */
+  /** Key hashes are uniform within a region (T-20), so the next chunks are about as wide as the widest recent one. */
   private get expectedDepth(): number {
     return this.depths.length === 0 ? 0 : Math.min(...this.depths);
   }

@@ -18,8 +18,11 @@ export async function startServices(node: TouchmarkNode, host: HostMonitor): Pro
     view: () => nodeViewOf(node),
     metrics,
     openProofPort: () => executor.openProofPort(),
-    requestPeer: (to, name, body) =>
-      transport.request(to, name, body, PEER_REQUEST_MS).catch(() => undefined),
+    // N-148: a peer that the ledger does not name must learn nothing about files or mailboxes.
+    requestPeer: async (to, name, body) =>
+      transport.isSource(to)
+        ? undefined
+        : await transport.request(to, name, body, PEER_REQUEST_MS).catch(() => undefined),
     reportMissingFiles: (ids) => node.membership.duties?.reportMissingFiles(ids),
     log: (level, message, fields) => log[level](message, fields),
     internalError: (stack) => log.error("internal error in an API request", { stack }),

@@ -48,7 +48,8 @@ function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"uni
     .filter(
       ({ recall, isInPart }) => !unit || isInPart || state.get(remedies, { recall, unit })?.kind !== "repair",
     )
-    .map(({ recall }) => ({ id: recall, ...must(state.get(recalls, recall), "the recall of a mark") }));
+    .map(({ recall }) => ({ id: recall, ...must(state.get(recalls, recall), "the recall of a mark") }))
+    .filter((it) => subject.kind !== "product" || !it.isByOtherMaker);
   const byIssuer = [...Map.groupBy(notices, (it) => `${bytesToHex(it.issuer)} ${it.cause}`).values()];
   // The issuers alternate, because the caller shortens the list.
   const rounds = Array.from({ length: ISSUER_WARNINGS_MAX }, (_, round) =>

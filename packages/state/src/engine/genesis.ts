@@ -190,7 +190,11 @@ export function isSecretOf(
 }
 
 /** N-148: whether every node of the chain must restrict who reads the ledger. */
-export function isPrivateChain({ secretDigest, channel, parameters: overrides }: GenesisBody): boolean {
+export function isPrivateChain({
+  secretDigest,
+  channel,
+  parameters: overrides,
+}: Pick<GenesisBody, "secretDigest" | "channel" | "parameters">): boolean {
   const isOpen = overrides.some((it) => it.number === PARAMETERS.publicReads.number && it.value.value === 1);
   return channel !== undefined || (secretDigest !== undefined && !isOpen);
 }

@@ -16,7 +16,7 @@ import { keys, participants } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
-import { BlockWork, COMPANY_COST_MAX, companyOf } from "./limits/block-work.ts";
+import { BlockWork, COMPANY_COST_MAX, companyOf, registrarOf } from "./limits/block-work.ts";
 import { withRaise } from "./limits/budgets.ts";
 import { isSingleEssential } from "./limits/essential-operations.ts";
 import {
@@ -138,9 +138,7 @@ export class Runner {
   runTransaction(transaction: Transaction, time: Nanos, sendersLeft: () => readonly Uint8Array[]): Receipt {
     const { context, overlay, recent } = this.deps;
     if (this.work.needsShares)
-      this.work.divideAmong(
-        new Set(sendersLeft().map((it) => companyOf(this.participantOf(payerOf(overlay, it))))),
-      );
+      this.work.divideAmong(new Map(sendersLeft().map((it) => this.companyAndRegistrarOf(it))));
     const { txid, sender, at, validUntil } = transaction;
     // L-3: a transaction signed for another chain is not charged to its sender.
     if (transaction.chainId !== context.chain.chainId)
@@ -166,6 +164,12 @@ export class Runner {
     // L-4: refused transactions also leave a replay marker.
     recent.add({ txid, sender, at, validUntil, charged, group, cost: spent, time });
     return receipt;
+  }
+
+  private companyAndRegistrarOf(sender: Uint8Array): readonly [string, string] {
+    const charged = payerOf(this.deps.overlay, sender);
+    const participant = this.participantOf(charged);
+    return [companyOf(charged, participant), registrarOf(participant)];
   }
 
   /** L-24: the chip signatures that the transactions would verify if they ran now. Does not change the state. */
@@ -230,7 +234,7 @@ export class Runner {
     const isEssential = isSingleEssential(registry, ops);
     const minCost = this.minCostOf(transaction);
     if (usage.used + (isEssential ? 1 : minCost) > usage.max) return new Refusal("QUOTA", usage);
-    const company = companyOf(participant);
+    const company = companyOf(charged, participant);
     const blockAllowance = work.allowance(company, charged, isEssential);
     if (minCost > blockAllowance) return new Refusal("BLOCK_FULL", {});
     const allowance = isEssential

@@ -74,6 +74,8 @@ const recall = tuple({
   /** Whether the recall, or its withdrawal, has yet to reach some records. */
   isSpreading: boolean,
   status: choice(["OPEN", "WITHDRAWN"]),
+  /** RC-16: the issuer does not speak for the design, so only the pages of its own GTINs show the notice. */
+  isByOtherMaker: trailing(boolean),
 });
 export type Recall = ValueOf<typeof recall>;
 const noticeSpace = keyspace("recalls", 220, recallId, recall, {
@@ -264,7 +266,7 @@ const spreadTask = variant({
   /** RC-7: withdraws the issuer's first `left` recalls. */
   withdraw: [4, { issuer: acct, left: countSchema }],
   /** PC-9: shows the lot on the labels of its first `left` pages. */
-  labels: [5, { lot: lotId, left: countSchema }],
+  labels: [5, { lot: lotId, payer: acct, left: countSchema }],
 });
 export type SpreadTask = ValueOf<typeof spreadTask>;
 const taskKey = tuple({ account: acct, index: countSchema });

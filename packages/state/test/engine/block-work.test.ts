@@ -34,16 +34,15 @@ function runBlock(ledger: Ledger, ...sent: readonly (readonly Untimed[])[]) {
   };
 }
 
-test("L-99 a company with a large quota gets a limited part of a block, with all its keys and accounts", () => {
+test("L-99 a company with a large quota gets a limited part of a block, which an account with its legal digest cannot use", () => {
   const ledger = startLedger();
   sendOk(ledger, "Max", sessionGrant(ledger, ledger.id("Max"), "server"));
-  for (const name of ["Max", "Ben"]) change(ledger, name, { legalDigest: digestOf("one company") });
-  const keys = ["Max", "Ben", "server"];
+  for (const name of ["Max", "Cy"]) change(ledger, name, { legalDigest: digestOf("one company") });
+  const keys = ["Max", "server"];
   const block = runBlock(ledger, ...keys.map((it) => payments(ledger, it, 250)), payments(ledger, "Cy", 20));
-  expect(keys.map(block.costOf)).toEqual([10_100, 0, 100]);
-  expect(new Set(block.codesOf("Ben"))).toEqual(new Set(["BLOCK_FULL"]));
+  expect(keys.map(block.costOf)).toEqual([10_100, 100]);
   expect(new Set(block.codesOf("Cy"))).toEqual(new Set(["ok"]));
-  expect(runBlock(ledger, payments(ledger, "Ben", 1)).costOf("Ben")).toBe(50);
+  expect(runBlock(ledger, payments(ledger, "Max", 1)).costOf("Max")).toBe(50);
 });
 
 test("L-99 the companies that follow in a busy block get equal shares, however much each sends", () => {
@@ -61,6 +60,16 @@ test("L-99 after a stolen session has used its company's part, the key can still
   const rotate = { by: "Max", ops: [rotation(ledger, max, "new")] };
   const block = runBlock(ledger, payments(ledger, "stolen", 250), [rotate]);
   expect([block.codesOf("stolen").at(-1), block.codesOf("Max")]).toEqual(["BLOCK_FULL", ["ok"]]);
+});
+
+test("L-99 in a busy block, neither another registrar's companies nor a stolen session take a key's share", () => {
+  const ledger = startLedger();
+  const [max, shams] = [ledger.id("Max"), ["Ben", "Reg", "Otto"]];
+  for (const name of shams) change(ledger, name, { registrar: ledger.id("Reg2") });
+  sendOk(ledger, "Max", sessionGrant(ledger, max, "stolen"));
+  const spam = [...shams, "stolen"].map((it) => payments(ledger, it, 200));
+  const block = runBlock(ledger, ...spam, [{ by: "Max", ops: [rotation(ledger, max, "new")] }]);
+  expect([block.costOf("stolen"), block.codesOf("Max")]).toEqual([5_000, ["ok"]]);
 });
 
 test.each([1, 3])(

@@ -9,6 +9,7 @@ import {
   hexToBytes,
   idToText,
   toDigest,
+  must,
 } from "@touchmark/core";
 import { currencies, supplies } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -69,7 +70,7 @@ export const approveCredit = task({
   },
   execute: (client, { to, amount, currency, credit }, run) =>
     run.submitOnly(async () => {
-      const { supply } = await client.require(supplies, currency);
+      const { supply } = must(await client.get(supplies, currency), "the supply of a currency");
       await client.confirm({
         title: "Approve a bank credit",
         lines: [
@@ -103,7 +104,7 @@ export const mintMoney = task({
   execute: (client, { to, amount, currency }, run) =>
     run.submitOnly(async () => {
       const { attested, attestedUntil, attestor } = await client.require(currencies, currency);
-      const { supply } = await client.require(supplies, currency);
+      const { supply } = must(await client.get(supplies, currency), "the supply of a currency");
       const available = client.now() > attestedUntil ? 0 : Math.max(0, attested - supply);
       if (amount > available)
         throw new InputError(

@@ -107,8 +107,9 @@ export const reportBreach = task({
       (it, { isMe, now }) =>
         it.logger !== undefined &&
         it.breach === undefined &&
-        now - (it.endedAt ?? now) <= BREACH_REPORT_PERIOD &&
-        shipmentParties(it).some(isMe),
+        (it.endedAt === undefined
+          ? shipmentParties(it).some(isMe)
+          : isMe(it.receiver) && now - it.endedAt <= BREACH_REPORT_PERIOD),
       { mayHaveEnded: true },
     ),
     reading: field.textFile("Reading", "The JSON file from the logger", parseReading).positional(),

@@ -15,13 +15,24 @@ const BUSY_COST = 15_000;
 /** What the remaining transactions of a busy block share. It is one unit for each in the largest block. */
 const SHARED_COST = 10_000;
 
+/** Empty for an account of the genesis, and for one that registered itself. */
+export function registrarOf(participant: Participant | undefined): string {
+  return participant?.registrar === undefined ? "" : bytesToKey(participant.registrar);
+}
+
 /**
- * Identifies the accounts that share a limit. Only a verified legal identity counts, because anyone can claim one.
- * Free accounts are grouped as in `groupOf`.
+ * Identifies the accounts that share a limit. Free accounts are grouped as in `groupOf`. Legal digests are not used,
+ * because a registrar can register accounts under a victim's digest.
  */
-export function companyOf(participant: Participant | undefined): string {
-  const id = participant?.memberSince === undefined ? participant?.registrar : participant.legalDigest;
-  return id === undefined ? "" : bytesToKey(id);
+export function companyOf(charged: Charged, participant: Participant | undefined): string {
+  const isVerified = charged !== undefined && participant?.memberSince !== undefined;
+  return isVerified ? bytesToKey(charged.account) : `customers ${registrarOf(participant)}`;
+}
+
+interface Share {
+  left: number;
+  /** What the company's own key can use for essential operations, even if its other keys have used the share. */
+  forKey: number;
 }
 
 /** Lasts for one block, so neither a restart nor a discarded speculation has anything to restore. */
@@ -30,15 +41,20 @@ export class BlockWork {
   private readonly used = new Map<string, number>();
   private readonly reservesUsed = new Map<string, number>();
   /** The rest of each company's share, once the block is busy. */
-  private shares: Map<string, number> | undefined;
+  private shares: Map<string, Share> | undefined;
 
   get needsShares(): boolean {
     return this.total >= BUSY_COST && this.shares === undefined;
   }
 
-  divideAmong(companies: ReadonlySet<string>): void {
-    const share = Math.floor(SHARED_COST / companies.size);
-    this.shares = new Map([...companies].map((it) => [it, share]));
+  /** Divides by registrar first, so that one registrar's sham companies reduce no other registrar's shares. */
+  divideAmong(registrarByCompany: ReadonlyMap<string, string>): void {
+    const groups = Map.groupBy(registrarByCompany.keys(), (it) => registrarByCompany.get(it));
+    this.shares = new Map();
+    for (const companies of groups.values()) {
+      const share = Math.max(1, Math.floor(SHARED_COST / groups.size / companies.length));
+      for (const it of companies) this.shares.set(it, { left: share, forKey: Math.min(share, KEY_RESERVE) });
+    }
   }
 
   /** The cost at which the company's next transaction is stopped. */
@@ -51,7 +67,9 @@ export class BlockWork {
       rest >= KEY_RESERVE
         ? rest
         : Math.max(rest, KEY_RESERVE - (this.reservesUsed.get(reserveName(company, charged)) ?? 0));
-    return isBusy ? Math.min(own, this.shares?.get(company) ?? 0) : own;
+    if (!isBusy) return own;
+    const { left = 0, forKey = 0 } = this.shares?.get(company) ?? {};
+    return Math.min(own, isEssential && charged?.by === "key" ? Math.max(left, forKey) : left);
   }
 
   add(company: string, charged: Charged, cost: number): void {
@@ -61,7 +79,11 @@ export class BlockWork {
     const counted = Math.min(cost, Math.max(rest, KEY_RESERVE));
     this.total += counted;
     this.used.set(company, used + counted);
-    this.shares?.set(company, (this.shares.get(company) ?? 0) - counted);
+    const share = this.shares?.get(company);
+    if (share !== undefined) {
+      share.left -= counted;
+      if (charged?.by === "key") share.forKey -= counted;
+    }
     if (counted <= rest) return;
     const name = reserveName(company, charged);
     this.reservesUsed.set(name, (this.reservesUsed.get(name) ?? 0) + counted);

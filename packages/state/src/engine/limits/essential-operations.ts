@@ -95,7 +95,8 @@ function isEssentialOperation({ name, alwaysAllowed }: Operation): boolean {
 /** L-9: whether the transaction is one essential operation, alone or after its approval. Its format bounds its work. */
 export function isSingleEssential(registry: Registry, ops: readonly Named[]): boolean {
   const count = ops[0]?.kind === "approval.approve" ? 2 : 1;
-  const last = ops.length === count ? ops.at(-1) : undefined;
+  const isCapped = ops.length === count + 1 && ops[count]?.kind === "pay.cap";
+  const last = ops.length === count || isCapped ? ops[count - 1] : undefined;
   return last !== undefined && isEssentialOperation(registry.operation(last.kind));
 }
 

@@ -283,7 +283,7 @@ export const reportBreach = operation({
   fields: { ...readingFields, signature: binary(SIGNATURE_BYTES) },
   who: "The sender, the receiver or a carrier",
   description:
-    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them. Allowed until 7 days after the shipment ends.",
+    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them. The receiver can still report it for 7 days after the shipment ends.",
   codes: ["READING_UNSIGNED", "NOT_A_BREACH"],
   events: [breached, markAdded],
   alwaysAllowed: true,
@@ -293,6 +293,8 @@ export const reportBreach = operation({
     const shipment = ctx.require(shipments, id);
     const { despatchedAt, endedAt, status } = shipment;
     requireActing(ctx, ...shipmentParties(shipment));
+    // The sender chooses the logger and the carriers, and must not be able to mark goods that it has sold.
+    if (endedAt !== undefined) requireActing(ctx, shipment.receiver);
     check(endedAt === undefined || ctx.now - endedAt <= BREACH_REPORT_PERIOD, "DEADLINE_PASSED");
     check(shipment.breach === undefined, "WRONG_STATUS", { reason: "a breach is already on record" });
     const { key, limits } =

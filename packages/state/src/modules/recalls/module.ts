@@ -1,7 +1,8 @@
 /** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
 
+import { batches } from "../../records/materials.ts";
 import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
-import { requireActing, requireDistinct } from "../../engine/checks.ts";
+import { requireActing, requireDistinct, isSameId } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { certificateId } from "../../records/certification.ts";
@@ -21,6 +22,7 @@ import {
   type SpreadTask,
   spreadTurns,
   subjectsOfSource,
+  qualitySources,
 } from "../../records/recalls.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { fundAccount } from "../payments/money.ts";
@@ -68,8 +70,17 @@ const open = operation({
     const isEmpty = source.kind === "job" && ctx.require(jobs, source.id).made === 0;
     const product = isEmpty ? undefined : productOf(ctx, subjects);
     const version = product && isListed(ctx.require(designVersions, product)) ? product : undefined;
-    const recall = openRecall(ctx, source, { as, cause: "recall", version, reason, notice });
-    if (product && speaksForProduct(ctx, product)) applyRecall(ctx, recall, { kind: "product", id: product });
+    const isByOtherMaker = product !== undefined && !speaksForProduct(ctx, product);
+    const recall = openRecall(ctx, source, {
+      as,
+      cause: "recall",
+      version,
+      reason,
+      notice,
+      isByOtherMaker: version && isByOtherMaker,
+    });
+    // RC-16: on the page of a private design, a maker's recall would reveal who supplies the design's owner.
+    if (product && (version || !isByOtherMaker)) applyRecall(ctx, recall, { kind: "product", id: product });
     if (source.kind === "units")
       for (const unit of source.ids) emitUnitEvent(ctx, unitRecalled, { unit, recall });
   },
@@ -114,13 +125,21 @@ export function withdrawAllRecalls(ctx: Context, issuer: Id<"acct">): void {
   addTask(ctx, fundAccount(ctx), { kind: "withdraw", issuer, left: issued });
 }
 
+/** RC-7: an issuer must not lose the warnings on its own goods by provoking a vote against itself. */
+function isWithdrawnInBulk(ctx: Context, id: Id<"rcll">): boolean {
+  const { status, cause } = ctx.require(recalls, id);
+  if (status !== "OPEN") return false;
+  if (cause !== "failure") return cause === "recall";
+  const { originator, subjects } = ctx.require(qualitySources, id);
+  return !subjects.some((it) => it.kind === "lot" && isSameId(ctx.get(batches, it.id)?.maker, originator));
+}
+
 /** Takes one turn, and returns the steps left. */
 function advance(ctx: Context, task: SpreadTask, account: Id<"acct">): number {
   if (task.kind !== "withdraw") return advanceMarks(ctx, task, account);
   const index = task.left - 1;
   const id = ctx.require(issuedRecalls, { issuer: task.issuer, index });
-  const { status, cause } = ctx.require(recalls, id);
-  if (status === "OPEN" && cause !== "block") withdrawRecall(ctx, id, undefined);
+  if (isWithdrawnInBulk(ctx, id)) withdrawRecall(ctx, id, undefined);
   return index;
 }
 

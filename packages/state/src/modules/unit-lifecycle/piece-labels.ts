@@ -71,12 +71,12 @@ function showLotOnPage(ctx: Context, lot: Id<"lot">, index: number): void {
  * Call this when a warning starts at the lot. It covers every piece that was ever in the lot, because the pieces that
  * are left would show the owner's stock. It needs an acting participant, so a timer cannot call it.
  */
-export function showLotOnLabels(ctx: Context, lot: Id<"lot">): void {
+export function showLotOnLabels(ctx: Context, lot: Id<"lot">, payer: Id<"acct">): void {
   // Only serialised lots have a depth, and labels show the first lot from the start.
   if (ctx.get(lotDepths, lot) === undefined) return;
   let left = pagesOf(ctx.require(initialPositions, lot)).length;
   while (left > 0 && ctx.cost < LABEL_COST_MAX) showLotOnPage(ctx, lot, --left);
-  if (left > 0) addTask(ctx, ctx.acting, { kind: "labels", lot, left });
+  if (left > 0) addTask(ctx, ctx.acting, { kind: "labels", lot, payer, left });
 }
 
 /** One page takes a whole turn (RC-12). Returns the number of pages left. */

@@ -52,7 +52,7 @@ function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallS
     else releaseMark(ctx, recall, subject);
     followLater(ctx, recall, subject);
     if (subject.kind === "lot" && ctx.require(recalls, recall).status === "OPEN")
-      showLotOnLabels(ctx, subject.id);
+      showLotOnLabels(ctx, subject.id, originatorOf(ctx, recall));
   }
 }
 
@@ -113,7 +113,7 @@ export function openQualityNotice(
 export function openRecall(
   ctx: Context,
   source: RecallSource,
-  notice: Pick<Recall, "as" | "cause" | "version" | "reason" | "notice">,
+  notice: Pick<Recall, "as" | "cause" | "version" | "reason" | "notice" | "isByOtherMaker">,
 ): Id<"rcll"> {
   const issuer = ctx.acting;
   requireWithinLimits(ctx, issuer);
@@ -194,7 +194,7 @@ export function advanceMarks(
   task: Exclude<SpreadTask, { kind: "withdraw" }>,
   account: Id<"acct">,
 ): number {
-  if (task.kind === "labels") return advanceLabels(ctx, task.lot, task.left, account);
+  if (task.kind === "labels") return advanceLabels(ctx, task.lot, task.left, task.payer);
   if (task.kind === "copy") {
     advanceCopy(ctx, task, account);
     return 0;

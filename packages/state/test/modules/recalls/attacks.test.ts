@@ -199,8 +199,9 @@ test("RC-18 repairs do not clear a unit while a recall waits at its job", () => 
   expect(it.isAffected(unit)).toBe(true);
 });
 
-test("RC-16 a maker's recall of one unit of an open design is not on the product's page", () => {
-  expect(it.isMarked(it.recalled().recall, { kind: "product", id: it.version })).toBe(false);
+test("RC-16 the recall of a job without output is not on the product's page", () => {
+  const recall = it.recall("Mia", { kind: "job", id: it.running() });
+  expect(it.isMarked(recall, { kind: "product", id: it.version })).toBe(false);
 });
 
 test("RC-17 a certifier cannot recall a job that started after the machine's certificate expired", () => {
@@ -230,7 +231,7 @@ test("RC-9 a product made from a recalled lot gets no refund until the issuer in
     kind: "pay.transfer",
     to: it.ledger.id("Sue"),
     currency: "EUR",
-    amount: 2 * REFUND.amount,
+    amount: 100,
   });
   const codes = [false, true].map((includesProducts) => {
     it.mustSend("Sue", it.fundOp(key.recall, { units: 1, includesProducts }));

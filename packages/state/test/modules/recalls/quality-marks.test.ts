@@ -67,9 +67,10 @@ test("RC-6 the acknowledgement of a lot does not cover a later mark", () => {
   expect([receive(shipment, 1), receive(shipment, 2)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
 });
 
-test("RC-19 the notices are unlisted and name no company, and only a vote withdraws them", () => {
+test("RC-19 the notices are unlisted and name no company, and only a vote on each withdraws it", () => {
   const lot = ofLot(it.lotsOf(it.breached()).id);
   const { events } = it.mustSend("Mia", it.failOp());
+  expect(enact(it.ledger, { kind: "recall.withdrawAll", participant: it.ledger.id("Mia") })).toBe("EXECUTED");
   it.ledger.wait(DAY);
   expect(causesOn(lot)).toEqual(["breach", "failure"]);
   expect(events.map(({ kind }) => kind)).not.toContain("recall.opened");
@@ -97,6 +98,7 @@ test("SH-5 ending a shipment does not prevent the report of a breach for 7 days"
   const resale = it.despatched(it.portion(4, it.lotsOf(shipment).id));
   expect([it.trySend("Cy", it.breachOp(shipment)), it.trySend("Cy", report)]).toEqual(["NOT_A_BREACH", "ok"]);
   expect(receive(resale)).toBe("WARNING_UNACKNOWLEDGED");
+  expect(it.trySend("Mia", lateReport)).toBe("NOT_YOURS");
   it.ledger.wait(7n * DAY);
   expect(it.trySend("Cy", lateReport)).toBe("DEADLINE_PASSED");
 });

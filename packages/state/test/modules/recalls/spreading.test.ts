@@ -267,7 +267,7 @@ describe("marked lots", () => {
 });
 
 test.each([
-  ["open", ["maker", "designer"], ["designer"]],
+  ["open", ["maker", "designer"], ["maker", "designer"]],
   ["private", [], ["designer"]],
 ] as const)(
   "RC-16 if the design is %s, notices by %j name it, and its page has those by %j",

@@ -87,6 +87,7 @@ export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach
   if (shipment === undefined) return;
   const limit = shipment.logger?.limits.find((it) => it.measure === op.measure);
   const { endedAt, isBreached } = shipment;
+  ctx.check(endedAt === undefined || ctx.acting === shipment.receiver, "NOT_YOURS");
   ctx.check(!isBreached, "WRONG_STATUS");
   ctx.check(ctx.now - (endedAt ?? ctx.now) <= 7n * DAY, "DEADLINE_PASSED");
   ctx.check(limit !== undefined && (op.value < limit.min || op.value > limit.max), "NOT_A_BREACH");
