@@ -13,7 +13,7 @@ import {
 import { requireActing } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, type Module, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { acct } from "../../records/identity.ts";
+import { acct, participants } from "../../records/identity.ts";
 import {
   type Chip,
   chipSchema,
@@ -190,6 +190,7 @@ function requireOwnSeal(ctx: Context, id: Id<"seal">): OwnSeal {
   const record = ctx.require(units, unit);
   const { owner } = holdersOf(ctx, record);
   requireActing(ctx, owner, issuer);
+  if (!equalBytes(owner, ctx.acting)) requireRole(ctx, issuer, "sealIssuer");
   requireNotInDelivery(ctx, record);
   return { seal, unit, owner, order: record.order };
 }
@@ -216,7 +217,7 @@ const resume = operation({
   name: "seal.resume",
   number: 908,
   fields: { seal: sealId },
-  who: "The seal's issuer if it suspended the seal, and otherwise the unit's owner",
+  who: "The seal's issuer if it suspended the seal and still has its role, and otherwise the unit's owner",
   description: "Reactivate a suspended seal. Not allowed while its unit is in delivery.",
   codes: ["UNIT_IN_DELIVERY"],
   events: [resumed],
@@ -226,8 +227,9 @@ const resume = operation({
     const { suspendedBy, issuer } = seal;
     if (suspendedBy === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not suspended" });
     const by = ctx.acting;
-    const isRecalled = equalBytes(suspendedBy, issuer);
-    check(isRecalled === equalBytes(by, issuer), "NOT_YOURS");
+    // SE-7: a suspension must not outlast the withdrawal of the issuer's role. An expired role stays in the list.
+    const isWithdrawn = !ctx.require(participants, issuer).roles.some((it) => it.role === "sealIssuer");
+    check(isWithdrawn || equalBytes(suspendedBy, issuer) === equalBytes(by, issuer), "NOT_YOURS");
     ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "ACTIVE" });
     emitUnitEvent(ctx, resumed, { seal: id, unit, by });
   },

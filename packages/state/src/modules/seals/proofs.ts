@@ -34,7 +34,7 @@ import { postponeUntil } from "../../engine/timers/outages.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { countSchema, currencyCode } from "../../records/fields.ts";
 import { arbiterRoster } from "../../records/governance.ts";
-import { acct } from "../../records/identity.ts";
+import { acct, hasRole, participants } from "../../records/identity.ts";
 import { orderId, orders } from "../../records/orders.ts";
 import { holds } from "../../records/payments.ts";
 import { attestations, type Seal, sealCases, sealId, seals } from "../../records/seals.ts";
@@ -472,7 +472,9 @@ export const reportClone = operation({
 
 function mayReport(ctx: Context, { issuer }: Seal, unit: Unit): boolean {
   const { owner, custodian } = holdersOf(ctx, unit);
-  if (includesId([owner, custodian, issuer], ctx.acting)) return true;
+  if (includesId([owner, custodian], ctx.acting)) return true;
+  if (equalBytes(issuer, ctx.acting) && hasRole(ctx.require(participants, issuer), "sealIssuer", ctx.now))
+    return true;
   const order = unit.order === undefined ? undefined : ctx.require(orders, unit.order);
   const isShipped = order?.status === "SHIPPED" || order?.status === "DELIVERED";
   return isShipped && equalBytes(order.terms.buyer, ctx.acting);
@@ -512,7 +514,7 @@ export const clear = operation({
   fields: { seal: sealId, isGenuine: boolean, digest: digestSchema },
   who: "An arbiter appointed by governance",
   description:
-    "Decide whether a suspect seal is genuine. A genuine seal becomes active and the reporter loses the bond. Otherwise the seal is retired. The arbiter must be independent of owner and reporter.",
+    "Decide whether a suspect seal is genuine. A genuine seal becomes active and the reporter loses the bond. Otherwise the seal is retired. The arbiter must be independent of the reporter, the unit's owner and maker, and those who issued and attached the seal.",
   events: [cleared, sealRetired, caseEnded],
   alwaysAllowed: true,
   objects: (fields) => [fields.seal],
@@ -521,11 +523,20 @@ export const clear = operation({
     const seal = ctx.require(seals, id);
     const { unit, status } = seal;
     if (status !== "SUSPECT" || unit === undefined) return refuse("WRONG_STATUS", { status });
-    const { owner } = holdersOf(ctx, ctx.require(units, unit));
+    const record = ctx.require(units, unit);
     const reporter = ctx.get(sealCases, id)?.by;
-    check(canArbitrate(ctx, ctx.acting, [owner, reporter ?? owner]), "NOT_INDEPENDENT", {
-      reason: "the arbiter is not independent of the owner and the reporter",
-    });
+    const sides = [holdersOf(ctx, record).owner, record.maker, seal.issuer, seal.boundBy, reporter];
+    check(
+      canArbitrate(
+        ctx,
+        ctx.acting,
+        sides.filter((it) => it !== undefined),
+      ),
+      "NOT_INDEPENDENT",
+      {
+        reason: "the arbiter is not independent of the reporter and of all parties to the seal",
+      },
+    );
     endCase(ctx, id, isGenuine ? "genuine" : "counterfeit");
     if (isGenuine) restore(ctx, id, seal, ctx.acting);
     else retireSeal(ctx, id);

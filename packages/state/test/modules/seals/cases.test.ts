@@ -4,7 +4,7 @@ import { attestations, sealSlots } from "../../../src/records/seals.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { plantSameLegalEntity } from "../certification/world.ts";
+import { plantParticipant, plantSameLegalEntity } from "../certification/world.ts";
 import { TestChip } from "./chips.ts";
 import { clearOp, reportCloneOp, reportOp, SealFixture } from "./seal-fixture.ts";
 
@@ -257,3 +257,32 @@ test("SE-5 an attested chip's proof needs a threshold of matching attestations",
   expect([...readAll(fixture.ledger.store, attestations)]).toEqual([]);
   expect(fixture.code("Aud", attestation)).toBe("CHALLENGE_EXPIRED");
 });
+
+/** An active seal on a unit that Cy has bought. */
+function soldSeal() {
+  const fixture = new SealFixture();
+  const { order, unit, chip, seal } = fixture.shippedSealedOrder();
+  fixture.mustSend("Cy", { kind: "stub.take", order, unit });
+  expect(fixture.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
+  return { fixture, seal };
+}
+
+test("SE-7 an issuer whose role was withdrawn has no power over its seals, and the owner lifts its suspension", () => {
+  const { fixture, seal } = soldSeal();
+  fixture.mustSend("SealIss", { kind: "seal.suspend", seal });
+  plantParticipant(fixture.ledger, "SealIss", () => ({ roles: [] }));
+  expect(fixture.code("SealIss", { kind: "seal.retire", seal })).toBe("ROLE_MISSING");
+  fixture.mustSend("Cy", { kind: "seal.resume", seal });
+  expect(fixture.code("SealIss", { kind: "seal.suspend", seal })).toBe("ROLE_MISSING");
+  expect(fixture.code("SealIss", reportOp(seal))).toBe("NOT_YOURS");
+});
+
+test.each(["Mia", "SealIss"])(
+  "SE-6 an arbiter that belongs to %s cannot clear the seal of a sold unit",
+  (party) => {
+    const { fixture, seal } = soldSeal();
+    fixture.mustSend("Cy", reportOp(seal));
+    plantSameLegalEntity(fixture.ledger, "Arb", party);
+    expect(fixture.code("Arb", clearOp(seal, true))).toBe("NOT_INDEPENDENT");
+  },
+);
