@@ -6,7 +6,6 @@ import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "@touchmark/services/sch
 import { pieceSecret, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { ANONYMOUS, clientOf } from "../../packages/services/test/api/handlers.ts";
-import { memberViewer } from "../../packages/services/test/api/member-viewer.ts";
 import { idIn } from "../../packages/state/test/modules/certification/world.ts";
 import { LARGE_BUDGETS, RecallFixture } from "../../packages/state/test/modules/recalls/recall-fixture.ts";
 
@@ -16,10 +15,7 @@ test("RC-13 a lot has a warning until the ledger has copied all recalls to it", 
   fixture.spread();
   const part = idIn(fixture.sendAtOnce("Mia", fixture.splitOp(lot, 10)), "lot.split", "lot", "part");
   const kinds = () => {
-    const { view, now } = fixture.ledger;
-    return findWarnings(view, memberViewer(view, undefined, now), [idToText("lot", part)]).map(
-      (it) => it.kind,
-    );
+    return findWarnings(fixture.view, [idToText("lot", part)]).map((it) => it.kind);
   };
   expect(kinds()).toContain("recallsPending");
   fixture.spread();
@@ -32,8 +28,7 @@ test("RC-16 one issuer's recalls do not hide another issuer's from a unit's warn
   const source = { kind: "units", ids: [unit] } as const;
   fixture.flood("Mia", source);
   const real = idToText("rcll", fixture.recall("Ada", source));
-  const { view, now } = fixture.ledger;
-  const warnings = findWarnings(view, memberViewer(view, undefined, now), [idToText("unit", unit)]);
+  const warnings = findWarnings(fixture.view, [idToText("unit", unit)]);
   expect(warnings.map((it) => it.source)).toContain(real);
 });
 

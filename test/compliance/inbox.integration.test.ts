@@ -141,7 +141,7 @@ const CASES: readonly Case[] = [
   ["lot-offer-deadline", "lot.split", ["Mia lot.accept barrel due"]],
   ["machine-maintenance", "machine.rescind", ["Otto machine.accept sls"]],
   ["certified-supplier", "AUDIT_FAILED", ["Aud programme.audit powder"]],
-  ["certified-supplier", "audit=good", ["Cert programme.certify powder", "Cert2 programme.certify powder"]],
+  ["certified-supplier", "audit=good", ["Cert programme.certify powder"]],
   ["design-sold", "design.reprice", ["Cy design.accept d2 due"]],
   ["contests", "design.resolve", ["Ben contest.answer d2", "Arb contest.resolve d2"]],
   ["contest-undecided", "NOT_YOURS", ["Ben arbiter.reject d2", "Ben contest.answer d2"]],

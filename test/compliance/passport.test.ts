@@ -189,8 +189,9 @@ test("U-25 a passport names a supplier that has consented, and shows failed and 
   const terms = { lot, price: undefined };
   const to = fixture.ledger.id("Mia");
   fixture.mustSend("Sue", { kind: "lot.offer", ...terms, to, until: fixture.after(DAY) });
-  fixture.mustSend("Mia", { kind: "lot.accept", ...terms, quantity: quantity(50) });
-  const unit = must(fixture.produce(fixture.running(fixture.stock(), { lot }), 1)[0], "a unit");
+  fixture.mustSend("Mia", { kind: "lot.accept", ...terms, quantity: quantity(50), acknowledged: 1 });
+  const job = fixture.running(fixture.stock(), { lot, acknowledged: 1 });
+  const unit = must(fixture.produce(job, 1)[0], "a unit");
   const own = fixture.mustSend("Cert", {
     ...fixture.certificateOp(lot),
     subject: { kind: "unit", id: unit },

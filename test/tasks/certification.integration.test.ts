@@ -13,6 +13,10 @@ taskStories("certification", {
       record: { version: 2, status: "WITHDRAWN" },
     });
 
+    await story.example(certification.dismissAssessor);
+    const unasked = "certification certificate create machine mia-printer --verdict pass --as certifier";
+    expect(await story.failure(unasked)).toContain("NOT_APPOINTED");
+    await story.example(certification.appointAssessor);
     const { certificate = "" } = await story.example(certification.createCertificate);
     const recall = `service recall create --machine mia-printer --from 2026-01-01 --to 2026-01-02 --reason Drift --certificate ${certificate} --as certifier`;
     expect(await story.failure(recall)).toContain("has not accepted your certificate");

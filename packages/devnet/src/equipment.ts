@@ -8,6 +8,7 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, type Id } from "@touchmark/core";
 import type { Input, TaskClient } from "@touchmark/tasks";
 import {
+  appointAssessor,
   certifyProgramme,
   createAccreditation,
   createAudit,
@@ -65,8 +66,19 @@ export async function addGauge(actors: Actors, owner: string, standard: Id<"stnd
   return machine;
 }
 
+export async function appointAssessors(actors: Actors, company: string, ...names: readonly string[]) {
+  await Promise.all(
+    names.map(async (name) =>
+      appointAssessor(await actors.once(company, `${name} for ${company}`), {
+        assessor: actors.account(name),
+      }),
+    ),
+  );
+}
+
 /** Certifies Sue as a producer of the material. */
 export async function setUpProgramme(actors: Actors, standard: Id<"stnd">): Promise<Id<"prog">> {
+  await appointAssessors(actors, "sue", "auditor", "certifier");
   const application = { standard, material: MATERIAL, capacity: parseMeasurement("10000kg"), validFor: YEAR };
   const { programme } = await createProgramme(await actors.once("sue", "programme"), application);
   const { audit } = await createAudit(await actors.once("auditor", "programme"), {

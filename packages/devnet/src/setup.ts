@@ -10,6 +10,7 @@ import type { Actors } from "./actors.ts";
 import {
   addGauge,
   addPrinter,
+  appointAssessors,
   chipsNamed,
   setUpProgramme,
   setUpStandard,
@@ -32,6 +33,8 @@ export async function setUp(actors: Actors): Promise<void> {
     stockSeals(actors),
     confirmPrefixes(actors),
     equip(actors),
+    ...["mia", "max"].map((maker) => appointAssessors(actors, maker, "certifier", "ivo")),
+    ...["ada", "ben"].map((designer) => appointAssessors(actors, designer, "certifier")),
     ...WITH_MESSAGES.map(async (name) => setUpMessages(await actors.once(name, `messages of ${name}`), {})),
     addPrinter(actors, "mia", "DE-BY"),
     addPrinter(actors, "max", "NL"),

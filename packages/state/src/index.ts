@@ -129,6 +129,7 @@ export {
   type Supply,
   suppliedBy,
 } from "./modules/bills/matching.ts";
+export { isAppointed } from "./modules/certification/assessors.ts";
 export {
   type CertificateStatus,
   certificateStatus,

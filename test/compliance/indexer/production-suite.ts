@@ -20,6 +20,7 @@ const MAKERS = [
   machine("Moe", "idle", "FR", '"process:fdm"'),
   "+1 s | Moe | machine.suspend machine=idle | ok",
   "+1 s | Std | accreditation.grant standard=gauging holder=Otto office=lab until=@900 d | ok",
+  "+1 s | Max | assessor.appoint assessor=Otto | ok",
   "+1 s | Otto | certificate.issue subject={machine id=dutch} standard=gauging verdict=PASS values=[] digest=digest(r) until=+5 d -> cert good | ok",
   `+1 s | Cy | rfq.publish agreement=${AGREEMENT} maxUnitPrice=600 dueAt=@90 d eligibility={standards=[gauging] tags=["process:fdm"] regions=[] minCompleted=0 maxDisputedBps=10000 invited=[]} bidding={open tick=10} closesAt=@60 d -> rfq strict | ok`,
   "+1 s | Mia | rfq.bid rfq=strict unitPrice=500 dueAt=@80 d machine=bavarian qualifications=[] | NOT_ELIGIBLE criterion=standards",

@@ -44,7 +44,10 @@ when | who     | action | result
 =    | <Mia~Moe> | lot.accept lot=faulty quantity=500
 =    | Mia     | lot.split lot=powder quantities=[<100~150>] -> lot spare
 +1 s | Mia     | gtin.assignLot lot=spare gtin="09521234000020" batch=<B-1~B-2>
-=    | Otto    | certificate.issue subject={lot id=spare} standard=iso verdict=<PASS~FAIL> values=[] digest=digest(report)
+     | and     | assessor.appoint assessor=Otto
+     | and     | assessor.appoint assessor=<Aud~Std>
+     | and     | assessor.dismiss assessor=<Aud~Std>
+=    | Otto    | certificate.issue subject={lot id=spare} standard=iso verdict=<FAIL~PASS> values=[] digest=digest(report)
      | and     | certificate.issue subject={version id=secret} standard=iso verdict=<FAIL~PASS> values=[] digest=digest(report)
 =    | Mia     | licence.grant subject={version id=secret} grantee=Mia quota=9 scrap=0 tests=0 until=@300 d -> licn own
 

@@ -65,7 +65,7 @@ const WARNED_ID = "(?:vers|lot|unit)1[a-z0-9]{38}";
 export const listWarnings = get("/v1/warnings", {
   visibility: "filtered",
   description:
-    "Lists the open recalls, blocks, failed batches, transport breaches, and failed or revoked certificates of design versions, lots and units, up to 16 for each. A unit also has those of its version. Lots and units have the failed certificates of the source lots that the caller can trace. A full id grants access, as on a label.",
+    "Lists the open recalls, blocks, failed inspections, transport breaches, and failed or revoked certificates of design versions, lots and units, up to 16 for each. A unit also has those of its version. A full id grants access, as on a label.",
   query: {
     records: requiredText(
       `Up to ${WARNING_RECORDS_MAX} ids, separated by commas.`,

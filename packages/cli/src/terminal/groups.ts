@@ -6,6 +6,7 @@ import { TOP_LEVEL_SUMMARIES } from "./top-level.ts";
 /** The group of each of the ledger's nouns. */
 const NOUN_GROUPS: readonly string[] = [
   "certification accreditation",
+  "certification assessor",
   "certification audit",
   "certification certificate",
   "certification programme",

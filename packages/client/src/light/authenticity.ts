@@ -49,10 +49,7 @@ const REASONS = {
   PART_RECALLED: ["recalled", "An installed part is recalled."],
   RECALLS_PENDING: ["recalled", "The ledger is still copying recalls from the unit's material or parts."],
   LOT_BLOCKED: ["blocked material", "A certifier blocked a lot that supplied material."],
-  BATCH_FAILED: [
-    "quality warning",
-    "The item, a part or a material is from a batch that failed its inspection.",
-  ],
+  BATCH_FAILED: ["quality warning", "The item, a part or a material failed an inspection or a test."],
   TRANSPORT_BREACH: ["quality warning", "The item, a part or a material was outside its transport limits."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],

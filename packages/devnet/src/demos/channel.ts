@@ -14,7 +14,7 @@ import { installUnit, setNamingConsent } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
 import { CURRENCY } from "../devnet-home.ts";
-import { handOverLot, MATERIAL, setUpProgramme } from "../equipment.ts";
+import { appointAssessors, handOverLot, MATERIAL, setUpProgramme } from "../equipment.ts";
 import { fund } from "../faucet.ts";
 import { type BalanceWatch, watchBalances } from "./balances.ts";
 import { type Demo, formatCents, itemOf, mismatchError } from "./demo.ts";
@@ -139,6 +139,7 @@ async function buildWinch(actors: Actors, gearbox: Id<"unit">, lot: Id<"lot">): 
   await installUnit(mia, { unit: gearbox, into: unit, slot: "gearbox" });
   // A new part voids the earlier inspection.
   await inspectUnits(mia, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
+  await appointAssessors(actors, "mia", "certifier");
   await certifyUnits(actors, units, standard);
   await sealUnits(actors, units, serials.join());
   return unit;

@@ -4,10 +4,7 @@ import { bytesToHex, equalBytes, type Id, idFromText, idToText, isRejection, mus
 import {
   type Certificate,
   certificates,
-  type Keyspace,
-  lots,
   marksOf,
-  publicJobs,
   publicLots,
   publicUnits,
   type RecallSubject,
@@ -18,16 +15,10 @@ import {
   standards,
   subjectsOfUnit,
   unitCertificates,
-  unitDetails,
   versionCertificates,
   hasFailedInspection,
   type PublicUnit,
 } from "@touchmark/state";
-import type { Viewer } from "../access/viewer.ts";
-
-/** The lots that a lot or unit came from, and their failed certificates, that are examined. The nearest come first. */
-const SOURCE_LOTS_MAX = 32;
-const SOURCE_FAILURES_MAX = 32;
 
 /** The marks of one record that are examined. */
 const MARKS_MAX = 256;
@@ -94,26 +85,6 @@ function versionFindings(state: StateView, version: Id<"vers">): readonly Findin
   return certificateFindings(state, [...findings, ...passes]);
 }
 
-function visibleEntry<K, V>(state: StateView, viewer: Viewer, space: Keyspace<K, V>, key: K): V | undefined {
-  const value = state.get(space, key);
-  return viewer.canSeeEntry(space, key, value) ? value : undefined;
-}
-
-/**
- * The failures of these lots and of their ancestors, which can be later than the split or the job. A certificate
- * names its lot, so the search follows only the records that the viewer can read.
- */
-function sourceFindings(state: StateView, viewer: Viewer, nearest: readonly Id<"lot">[]): readonly Finding[] {
-  const sources = nearest.slice(0, SOURCE_LOTS_MAX);
-  for (const lot of sources)
-    for (const parent of visibleEntry(state, viewer, lots, lot)?.parents ?? [])
-      if (sources.length < SOURCE_LOTS_MAX && !sources.some((it) => equalBytes(it, parent)))
-        sources.push(parent);
-  const failures = sources.flatMap((it) => state.get(publicLots, it)?.findings ?? []);
-  const distinct = new Map(failures.map((it) => [bytesToHex(it), it]));
-  return certificateFindings(state, [...distinct.values()].slice(0, SOURCE_FAILURES_MAX));
-}
-
 function inspectionFindings(state: StateView, unit: PublicUnit, source: string): readonly Finding[] {
   if (!hasFailedInspection(state, unit)) return [];
   return [
@@ -125,7 +96,7 @@ function inspectionFindings(state: StateView, unit: PublicUnit, source: string):
   ];
 }
 
-function findingsOf(state: StateView, viewer: Viewer, text: string): readonly Finding[] {
+function findingsOf(state: StateView, text: string): readonly Finding[] {
   const [version, lot, unit] = [idFromText("vers", text), idFromText("lot", text), idFromText("unit", text)];
   if (!isRejection(version))
     return [
@@ -139,32 +110,24 @@ function findingsOf(state: StateView, viewer: Viewer, text: string): readonly Fi
       ...pendingFindings(state, { kind: "lot", id: lot }, text),
       ...recallFindings(state, { kind: "lot", id: lot }),
       ...certificateFindings(state, [...findings, ...passes]),
-      ...sourceFindings(state, viewer, visibleEntry(state, viewer, lots, lot)?.parents ?? []),
     ];
   }
   if (isRejection(unit)) return [];
   const record = state.get(publicUnits, unit);
   if (record === undefined) return [];
-  const details = visibleEntry(state, viewer, unitDetails, unit);
-  const job = details && visibleEntry(state, viewer, publicJobs, details.job);
   return [
     ...pendingFindings(state, { kind: "unit", id: unit }, text),
     ...subjectsOfUnit(unit, record).flatMap((it) => recallFindings(state, it, unit)),
     ...inspectionFindings(state, record, text),
     ...certificateFindings(state, [...record.findings, ...(state.get(unitCertificates, unit) ?? [])]),
     ...versionFindings(state, record.version),
-    ...sourceFindings(state, viewer, job?.lots ?? []),
   ];
 }
 
-export function findWarnings(
-  state: StateView,
-  viewer: Viewer,
-  records: readonly string[],
-): readonly Warning[] {
+export function findWarnings(state: StateView, records: readonly string[]): readonly Warning[] {
   const warnings: Warning[] = [];
   for (const record of new Set(records)) {
-    const found = findingsOf(state, viewer, record);
+    const found = findingsOf(state, record);
     const distinct = found.filter(({ source }, at) => found.findIndex((it) => it.source === source) === at);
     warnings.push(...distinct.slice(0, RECORD_WARNINGS_MAX).map((it) => ({ record, ...it })));
   }

@@ -13,12 +13,13 @@ import {
   optional,
   Quantity,
   text,
+  trailing,
   tuple,
   type ValueOf,
   variant,
 } from "@touchmark/core";
 import { keyspace, type Member, type Parties } from "../store/keyspace.ts";
-import { isAmong, recordParties } from "../store/visibility.ts";
+import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, encryptionKeySchema, measureSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -86,6 +87,16 @@ export const accreditationHolders = keyspace(
   tuple({ standard: standardId, holder: acct, office: officeSchema }),
   accreditationId,
   "public",
+);
+
+/** Q-5: the laboratories, auditors and certifiers that a company has appointed. */
+export const assessors = keyspace(
+  "assessors",
+  38,
+  tuple({ company: acct, assessor: acct }),
+  tuple({ dismissedAt: optional(Nanos.schema) }),
+  keyParties("The company and the assessor", (key) => [key.company, key.assessor]),
+  "blinded",
 );
 
 const programme = tuple({
@@ -205,6 +216,8 @@ export const certificateSchema = tuple({
   revokedBy: optional(acct),
   /** F-6: the key of a certified machine, to which files that are restricted to machines are released. */
   encryptionKey: optional(encryptionKeySchema),
+  /** RC-19: the notice that spreads the verdict FAIL of a lot or unit. */
+  failure: trailing(idSchema("rcll")),
 });
 export type Certificate = ValueOf<typeof certificateSchema>;
 
@@ -236,6 +249,7 @@ export const certificationManifest = {
     standardCodes,
     accreditations,
     accreditationHolders,
+    assessors,
     programmes,
     usedCapacity,
     failedAudits,
@@ -246,6 +260,7 @@ export const certificationManifest = {
   commands: {
     standard: "Publish versioned standards",
     accreditation: "Accredit certifiers, auditors and laboratories",
+    assessor: "Appoint the laboratories, auditors and certifiers that may assess you",
     programme: "Manage certified production programmes",
     audit: "Record programme audits, or audit the transaction order",
   },
@@ -271,5 +286,10 @@ export const certificationManifest = {
     PROGRAMME_MISMATCH: [210, "Material differs from the programme", "Use the programme's class and unit."],
     NOT_IN_PERIOD: [211, "Outside the programme's period", "Check the programme's `from` and `to`."],
     LIST_FULL: [212, "List has reached its maximum length", "Remove an item or use fewer."],
+    NOT_APPOINTED: [
+      213,
+      "The company has not appointed you as its assessor",
+      "Ask the producer or owner to appoint you. For a meter under a contract, ask the customer.",
+    ],
   },
 } as const satisfies Manifest;

@@ -77,7 +77,7 @@ const GOODS: Area = {
       "offerSales",
     ],
     ...["partNumbers", "partShares", "partSources", "partOutputs", "partMappings"],
-    ...["fileRequestCounts", "openJobCounts", "usedCapacity", "audits"],
+    ...["fileRequestCounts", "openJobCounts", "usedCapacity", "audits", "assessors"],
   ],
   events: [
     "unit",
@@ -92,6 +92,7 @@ const GOODS: Area = {
     "file",
     "offer",
     "certificate",
+    "assessor",
   ],
 };
 

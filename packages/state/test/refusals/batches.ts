@@ -102,6 +102,12 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     },
   },
   "batch.inspect": {
+    NOT_APPOINTED: (it) => {
+      const batch = it.imported();
+      it.accredit("Moe", "lab");
+      const sampleLot = it.pass(it.split(batch, 1), "Mia", "Moe");
+      it.trySend("Moe", it.sampleOp(batch, 2, { standard: it.standard, sampleLot }));
+    },
     ok: (it) => it.trySend("Mia", it.sampleOp(it.make(), 0, { instrument: it.calliper })),
     NOT_ACCREDITED: (it) => it.trySend("Max", it.sampleOp(it.imported())),
     NOT_CALIBRATED: (it) => it.trySend("Mia", it.sampleOp(it.make())),

@@ -178,7 +178,17 @@ const PROGRAMMES = casesOf(setup, {
       it.code("Sue", it.applyOp({ from: Nanos.of(it.ledger.now - 5n), to: it.ledger.now })),
     TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Sue"), it.code("Sue", it.applyOp())],
   },
+  "assessor.appoint": {
+    ok: (it) => it.code("Cy", it.assessorOp("appoint", "Otto")),
+    SAME_PARTY: (it) => it.code("Otto", it.assessorOp("appoint", "Otto")),
+    NOT_VERIFIED: (it) => [unverify(it.ledger, "Otto"), it.code("Cy", it.assessorOp("appoint", "Otto"))],
+  },
+  "assessor.dismiss": {
+    ok: (it) => it.dismiss("Sue", "Otto"),
+    WRONG_STATUS: (it) => it.code("Cy", it.assessorOp("dismiss", "Otto")),
+  },
   "audit.record": {
+    NOT_APPOINTED: (it) => it.code("Aud", it.auditOp(it.apply({}, "Moe"))),
     ok: (it) => it.code("Aud", it.auditOp(it.apply())),
     NOT_FOUND: (it) => it.code("Aud", it.auditOp(NO_PROGRAMME)),
     WRONG_STATUS: (it) => {
@@ -193,6 +203,7 @@ const PROGRAMMES = casesOf(setup, {
     ],
   },
   "programme.certify": {
+    NOT_APPOINTED: (it) => [it.dismiss("Sue", "Cert"), it.code("Cert", pendingCertification(it))],
     ok: (it) => it.code("Cert", pendingCertification(it)),
     NOT_FOUND: (it) => it.code("Cert", { ...pendingCertification(it), programme: NO_PROGRAMME }),
     WRONG_STATUS: (it) => {
@@ -316,6 +327,7 @@ const TIMERS = casesOf(setup, {
 
 const CERTIFICATES = casesOf(setup, {
   "certificate.issue": {
+    NOT_APPOINTED: (it) => [it.dismiss("Sue", "Otto"), it.code("Otto", it.certificateOp(it.register(1)))],
     ok: (it) => it.code("Otto", it.certificateOp(it.register(1))),
     NOT_FOUND: (it) => it.code("Otto", { ...it.certificateOp(it.register(1)), standard: NO_STANDARD }),
     STANDARD_NOT_CURRENT: (it) => [

@@ -13,7 +13,7 @@ import {
   underContract,
 } from "../modules/contracts/contract-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
-import { digestOf } from "../support/parties.ts";
+import { digestOf, keyOf } from "../support/parties.ts";
 import { type Case, casesOf, dropRoles, exhaustOpenObjects, mergeLegalEntities, unverify } from "./cases.ts";
 import { freeze, pause } from "./orders.ts";
 
@@ -202,7 +202,24 @@ function locked(opOf: (it: World) => Named) {
   return { UNIT_UNDER_CONTRACT: (it: World) => it.trySend("Mia", opOf(it)) };
 }
 
+/** SC-5: only the provider has chosen this certifier. */
+function changeMeter(it: ContractFixture, op: Named): void {
+  it.started();
+  const [unit, organisation] = [it.engine, it.ledger.id("Cert2")];
+  it.mustSend("Mia", { kind: "service.authorise", unit, organisation, until: it.after(DAY) });
+  it.trySend("Cert2", { ...op, unit });
+}
+
+const INFLATED = [{ meter: "hours", value: 9_000 }];
+
 const LOCKED_UNITS = casesOf(setUp, {
+  "meter.bind": {
+    NOT_APPOINTED: (it) => changeMeter(it, { kind: "meter.bind", key: keyOf("fast"), values: INFLATED }),
+  },
+  "meter.certify": {
+    NOT_APPOINTED: (it) =>
+      changeMeter(it, { kind: "meter.certify", totals: INFLATED, evidence: digestOf("log") }),
+  },
   "unit.offer": locked((it) => it.offerOp(underContract(it))),
   "unit.accept": {
     // No sale can be pending under a contract, so the lock has to be planted.

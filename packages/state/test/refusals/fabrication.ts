@@ -150,6 +150,10 @@ const PRODUCTION = casesOf(setUp, {
     },
   },
   "job.inspect": {
+    NOT_APPOINTED: (it) => {
+      it.dismiss("Mia", "Otto");
+      inspect(it, { instrument: it.calibrated("Otto", "scale"), standard: it.standard }, "Otto");
+    },
     ok: (it) => inspect(it),
     NOT_FOUND: (it) => inspect(it, { unit: NO_UNIT }),
     NOT_YOURS: (it) => inspect(it, { instrument: it.gauge }),

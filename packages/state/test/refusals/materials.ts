@@ -197,6 +197,11 @@ const OFFERS = casesOf(setup, {
 const BLOCKS = casesOf(setup, {
   "lot.offerExpires": { ok: (it) => [offered(it), it.ledger.wait(2n * DAY)] },
   "lot.block": {
+    NOT_ACCREDITED: (it) => {
+      const lot = certified(it);
+      it.revokeAccreditation("Cert");
+      it.code("Cert", block(lot));
+    },
     ok: (it) => it.code("Cert", block(certified(it))),
     NOT_FOUND: (it) => it.code("Cert", block(NO_LOT)),
     NOT_YOURS: (it) => it.code("Cert2", block(certified(it))),
@@ -213,6 +218,11 @@ const BLOCKS = casesOf(setup, {
     WRONG_STATUS: (it) => it.code("Cert", block(blocked(it))),
   },
   "lot.unblock": {
+    NOT_ACCREDITED: (it) => {
+      const lot = blocked(it);
+      it.revokeAccreditation("Cert");
+      it.code("Cert", unblock(lot));
+    },
     ok: (it) => it.code("Cert", unblock(blocked(it))),
     NOT_FOUND: (it) => it.code("Cert", unblock(NO_LOT)),
     NOT_YOURS: (it) => it.code("Cert2", unblock(blocked(it))),

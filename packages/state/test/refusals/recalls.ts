@@ -89,6 +89,9 @@ const RECALLS = casesOf(setUp, {
   "recall.spread": {
     ok: (it) => [it.recall("Sue", { kind: "lot", id: it.certifiedLot().root }), it.spread()],
   },
+  "certificate.issue": {
+    RECALL_LIMIT: (it) => exceedLimit(it, (lot) => it.certificateOp(lot, "FAIL")),
+  },
   "lot.block": {
     RECALL_LIMIT: (it) => exceedLimit(it, (lot) => ({ kind: "lot.block", lot, reason: REASON })),
   },

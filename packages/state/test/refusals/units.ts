@@ -270,6 +270,7 @@ const ANNOTATIONS = casesOf(setUp, {
     DEADLINE_OUT_OF_BOUNDS: (it) => it.trySend("reader", conditionOp(it, { to: Nanos.of(0n) })),
   },
   "unit.fingerprint": {
+    NOT_APPOINTED: (it) => [it.dismiss("Mia", "Cert"), it.trySend("Cert", fingerprintOp(it.liveUnit()))],
     ok: (it) => it.trySend("Mia", fingerprintOp(it.liveUnit())),
     NOT_FOUND: (it) => it.trySend("Mia", fingerprintOp(NO_UNIT)),
     NOT_YOURS: (it) => it.trySend("Max", fingerprintOp(it.liveUnit())),
@@ -288,6 +289,7 @@ const ANNOTATIONS = casesOf(setUp, {
   },
   "passport.consent": { ok: (it) => it.trySend("Mia", { kind: "passport.consent", isGiven: true }) },
   "unit.note": {
+    NOT_APPOINTED: (it) => [it.dismiss("Mia", "Cert"), it.trySend("Cert", noteOp(it.liveUnit()))],
     ok: (it) => it.trySend("Mia", noteOp(it.liveUnit(), 0)),
     NOT_FOUND: (it) => it.trySend("Mia", noteOp(it.liveUnit(), 9)),
     NOT_YOURS: (it) => it.trySend("Max", noteOp(it.liveUnit())),

@@ -163,9 +163,13 @@ export class Ledger {
 
   /** Writes a state entry directly, for setups that no operation can produce. */
   plant<K, V>(space: Keyspace<K, V>, key: K, value: V): void {
-    const write = { key: storeKey(space, key), value: encode(space.value, value) };
-    this.store.write([write]);
-    this.commitment.update([write]);
+    this.plantAll(space, [key], value);
+  }
+
+  plantAll<K, V>(space: Keyspace<K, V>, entryKeys: readonly K[], value: V): void {
+    const writes = entryKeys.map((key) => ({ key: storeKey(space, key), value: encode(space.value, value) }));
+    this.store.write(writes);
+    this.commitment.update(writes);
     this.restart();
   }
 

@@ -160,7 +160,7 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   governance: new ActionPicker(governanceActions),
   materials: new ActionPicker(
     materialActions,
-    actionsMatching(/^(?:programme\.|audit\.|certificate\.|accreditation\.grant)/),
+    actionsMatching(/^(?:programme\.|assessor\.|audit\.|certificate\.|accreditation\.grant)/),
   ),
   payments: new ActionPicker(paymentActions),
   channels: MAIN_CHAIN_THEME,
@@ -184,6 +184,10 @@ export const PRELUDE: readonly Op["kind"][] = [
   "programme.apply",
   "audit.record",
   "audit.record",
+  "audit.record",
+  "audit.record",
+  "programme.certify",
+  "programme.certify",
   "programme.certify",
   "programme.certify",
 ];

@@ -5,6 +5,7 @@ export {
   revokeAccreditation,
   suspendAccreditation,
 } from "./accreditations.ts";
+export * from "./assessors.ts";
 export * from "./certificate-page.ts";
 export { acceptCertificate, createCertificate, revokeCertificate } from "./certificates.ts";
 export * from "./programmes.ts";

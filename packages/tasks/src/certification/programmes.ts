@@ -74,7 +74,10 @@ export const createProgramme = task({
     return {
       message: `Applied for a programme for ${input.material}.`,
       fields: { programme },
-      next: [{ ...suggest("certification.audit.create", programme), by: "an auditor" }],
+      next: [
+        suggest("certification.assessor.appoint"),
+        { ...suggest("certification.audit.create", programme), by: "an auditor" },
+      ],
     };
   },
 });

@@ -37,6 +37,7 @@ const AUDIENCES: readonly (readonly [Audience, readonly string[]])[] = [
       ...under("shop", "buy receive report review"),
       ...under("unit", "code.check seal.scan"),
       ...under("service", "recall.accept warranty.create warranty.close warranty.dispute"),
+      "certification.assessor",
       "message",
     ],
   ],

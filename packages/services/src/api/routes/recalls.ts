@@ -28,8 +28,8 @@ async function readerOf(service: Service, viewer: Viewer, recall: Id<"rcll">): P
 }
 
 export const RECALL_ROUTES: readonly Route[] = [
-  route(listWarnings, ({ chain }, { query, viewer }) => ({
-    items: findWarnings(chain.view, viewer, query.records.split(",")),
+  route(listWarnings, ({ chain }, { query }) => ({
+    items: findWarnings(chain.view, query.records.split(",")),
   })),
   route(listRecalledLots, async (service, { path: { id }, query, viewer }) =>
     findRecalledLots(await readerOf(service, viewer, id), id, query),

@@ -3,6 +3,7 @@ import {
   type Audit,
   accreditationOf,
   failedAudits,
+  isAppointed,
   isIndependent,
   isInGoodStanding,
   type Office,
@@ -20,6 +21,7 @@ export function* programmeEntries(
   const { standard, producer, status, lapsesAt } = programme;
   const { acting: holder, now } = ctx;
   if (status !== "APPLIED" || !isIndependent(ctx, holder, producer, now)) return;
+  if (!isAppointed(ctx, producer, holder)) return;
   const holds = (office: Office) => accreditationOf(ctx, { standard, holder, office }, now) !== undefined;
   const { auditMaxAge, status: edition } = ctx.require(standards, standard);
   if (edition !== "CURRENT") return;

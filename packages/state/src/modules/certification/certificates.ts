@@ -25,14 +25,18 @@ import { encryptionKeySchema, isUsableEncryptionKey } from "../../records/fields
 import { acct, machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { CERTIFICATES_MAX, lotProducers, lots } from "../../records/materials.ts";
+import { orders } from "../../records/orders.ts";
+import { linkCounts, recalls } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
-import { requireAccredited, requireIndependent } from "../identity/guards.ts";
+import { isImpartial, requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
-import { showLotOnLabels } from "../unit-lifecycle/piece-labels.ts";
+import { MARK_EVENTS, markAdded, recallWithdrawn } from "../unit-lifecycle/recall-events.ts";
+import { countOpening, endRecall, openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
 import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
+import { requireAppointed } from "./assessors.ts";
 import { requireStandardsBody } from "./guards.ts";
 
 const certificateIssued = event(
@@ -68,17 +72,26 @@ export const issue = operation({
     until: optional(Nanos.schema),
     encryptionKey: optional(encryptionKeySchema),
   },
-  who: "An accredited certifier or laboratory",
+  who: "An accredited certifier or laboratory that the subject's owner or producer has appointed",
   description:
-    "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
-  codes: ["NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "LIST_FULL", ...SERVICEABLE_CODES],
-  events: [certificateIssued, certified],
+    "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
+  codes: [
+    "NOT_ACCREDITED",
+    "NOT_APPOINTED",
+    "RECALL_LIMIT",
+    "STANDARD_NOT_CURRENT",
+    "LIST_FULL",
+    ...SERVICEABLE_CODES,
+  ],
+  events: [certificateIssued, certified, markAdded],
   objects: (fields) => [fields.subject.id],
   run(ctx, { subject, standard, verdict: result, values, digest, until, encryptionKey }) {
     check(ctx.require(standards, standard).status !== "WITHDRAWN", "STANDARD_NOT_CURRENT");
     const accreditation = requireAccredited(ctx, standard, "certifier", "lab");
     const issuer = ctx.acting;
     for (const party of partiesOf(ctx, subject)) requireIndependent(ctx, issuer, party);
+    if (subject.kind === "unit") requireNotBuyer(ctx, subject.id);
+    requireConsent(ctx, subject, result);
     requireDistinct(values.map((it) => it.code));
     check(until === undefined || until > ctx.now, "DEADLINE_PASSED");
     if (encryptionKey !== undefined)
@@ -86,7 +99,14 @@ export const issue = operation({
     const certificate = ctx.newId("cert");
     const statement = { subject, standard, issuer, verdict: result, values, digest, until, encryptionKey };
     const issuedAt = ctx.now;
-    ctx.put(certificates, certificate, { ...statement, accreditation, issuedAt, revokedBy: undefined });
+    const failure = result === "FAIL" ? markFailure(ctx, subject) : undefined;
+    ctx.put(certificates, certificate, {
+      ...statement,
+      accreditation,
+      issuedAt,
+      revokedBy: undefined,
+      failure,
+    });
     attachCertificate(ctx, statement, certificate);
     ctx.emit(certificateIssued, { certificate, subject, standard, issuer, verdict: result, digest, until });
   },
@@ -97,8 +117,8 @@ export const revoke = operation({
   number: 231,
   fields: { certificate: certificateId, reason: digestSchema },
   who: "The certificate's issuer or the standards body",
-  description: "Revoke a certificate permanently.",
-  events: [certificateRevoked],
+  description: "Revoke a certificate permanently, and remove the marks of its failure.",
+  events: [certificateRevoked, recallWithdrawn, ...MARK_EVENTS],
   objects: (fields) => [fields.certificate],
   run(ctx, { certificate: id, reason }) {
     const record = ctx.require(certificates, id);
@@ -107,8 +127,51 @@ export const revoke = operation({
     check(record.revokedBy === undefined, "WRONG_STATUS", { reason: "the certificate is already revoked" });
     ctx.put(certificates, id, { ...record, revokedBy: ctx.acting });
     ctx.emit(certificateRevoked, { certificate: id, subject: record.subject, by: ctx.acting, reason });
+    // A vote may have withdrawn the notice (RC-7).
+    if (record.failure !== undefined && ctx.require(recalls, record.failure).status === "OPEN")
+      endRecall(ctx, record.failure, undefined);
   },
 });
+
+/** RC-19: an issuer can revoke and issue again without end, so the limits of recalls apply. */
+function markFailure(ctx: Context, subject: CertificateSubject): Id<"rcll"> | undefined {
+  if (subject.kind !== "lot" && subject.kind !== "unit") return undefined;
+  countOpening(ctx, ctx.acting);
+  return openQualityNotice(ctx, "failure", ctx.acting, [subject]);
+}
+
+/** The buyer gains the bond if the unit cannot ship. It must not exclude a laboratory by naming it as an affiliate. */
+function requireNotBuyer(ctx: Context, unit: Id<"unit">): void {
+  const id = ctx.require(units, unit).order;
+  const order = id && ctx.require(orders, id);
+  if (order === undefined || order.status === "SETTLED" || order.status === "CANCELLED") return;
+  check(isImpartial(ctx, ctx.acting, order.terms.buyer, ctx.now), "NOT_INDEPENDENT", {
+    reason: "the issuer is not independent of the unit's buyer",
+  });
+}
+
+/** Q-5: the producers of goods count too, so that selling the goods prevents no failure. */
+function requireConsent(ctx: Context, subject: CertificateSubject, result: Certificate["verdict"]): void {
+  if (subject.kind === "unit") {
+    const unit = ctx.require(units, subject.id);
+    requireAppointed(ctx, [unit.maker, holdersOf(ctx, unit).owner], result, unit.madeOn);
+  } else if (subject.kind === "lot") {
+    const { owner, transferred, registeredAt } = ctx.require(lots, subject.id);
+    const producers = ctx.require(lotProducers, subject.id);
+    // The buyer of a lot's remainder could otherwise mark all that the seller took from the lot before.
+    const reachesOthers = result === "FAIL" && transferred && ctx.get(linkCounts, subject) !== undefined;
+    requireAppointed(ctx, reachesOthers ? producers : [owner, ...producers], result, registeredAt);
+  } else requireAppointed(ctx, [ownerOf(ctx, subject)], result);
+}
+
+function ownerOf(
+  ctx: Context,
+  { kind, id }: Exclude<CertificateSubject, { kind: "lot" | "unit" }>,
+): Id<"acct"> {
+  if (kind === "machine") return ctx.require(machines, id).owner;
+  if (kind === "kit") return ctx.require(kits, id).author;
+  return ctx.require(designs, ctx.require(designVersions, id).design).owner;
+}
 
 /** The subject's owner, makers and authors. The issuer must be independent of all of them. */
 function partiesOf(ctx: Context, subject: CertificateSubject): readonly Id<"acct">[] {
@@ -116,13 +179,13 @@ function partiesOf(ctx: Context, subject: CertificateSubject): readonly Id<"acct
     case "lot":
       return [ctx.require(lots, subject.id).owner, ...ctx.require(lotProducers, subject.id)];
     case "machine":
-      return [ctx.require(machines, subject.id).owner];
-    case "version": {
-      const { design, authors } = ctx.require(designVersions, subject.id);
-      return [ctx.require(designs, design).owner, ...authors.map((it) => it.payee)];
-    }
     case "kit":
-      return [ctx.require(kits, subject.id).author];
+      return [ownerOf(ctx, subject)];
+    case "version":
+      return [
+        ownerOf(ctx, subject),
+        ...ctx.require(designVersions, subject.id).authors.map((it) => it.payee),
+      ];
     case "unit": {
       const unit = ctx.require(units, subject.id);
       const { owner, custodian } = holdersOf(ctx, unit);
@@ -156,7 +219,6 @@ function attachCertificate(
   const lot = ctx.require(lots, subject.id);
   check(lot.status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the lot is withdrawn" });
   ctx.put(lots, subject.id, { ...lot, [list]: withCertificate(ctx, lot[list], id) });
-  if (result === "FAIL") showLotOnLabels(ctx, subject.id);
 }
 
 /** Appends `id`. A full list first drops revoked certificates, so that they cannot block new ones. */

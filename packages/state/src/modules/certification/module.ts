@@ -1,5 +1,6 @@
 import type { Module } from "../../engine/module.ts";
 import * as accreditations from "./accreditations.ts";
+import * as assessors from "./assessors.ts";
 import * as certificates from "./certificates.ts";
 import * as programmes from "./programmes.ts";
 
@@ -14,6 +15,8 @@ export const certificationModule = {
     "accreditation.suspend": accreditations.suspend,
     "accreditation.reinstate": accreditations.reinstate,
     "accreditation.revoke": accreditations.revoke,
+    "assessor.appoint": assessors.appoint,
+    "assessor.dismiss": assessors.dismiss,
     "programme.apply": programmes.apply,
     "audit.record": programmes.recordAudit,
     "programme.certify": programmes.certify,

@@ -34,6 +34,7 @@ import {
   requireIndependent,
   requireVerified,
 } from "../identity/guards.ts";
+import { requireAppointed } from "./assessors.ts";
 import { requireOverseer } from "./guards.ts";
 import { isInGoodStanding, programmeStatus } from "./standing.ts";
 
@@ -152,7 +153,7 @@ export const apply = operation({
  * programmes. Such a certifier can still suspend a programme, which the standards body can undo. An
  * accreditation that merely expired passes this check.
  */
-function requireGoodStanding(ctx: Context, standard: Id<"stnd">): void {
+export function requireGoodStanding(ctx: Context, standard: Id<"stnd">): void {
   const key = { standard, holder: ctx.acting, office: "certifier" } as const;
   const id = ctx.get(accreditationHolders, key);
   check(id !== undefined && isInGoodStanding(ctx, id), "NOT_ACCREDITED");
@@ -180,10 +181,10 @@ export const certify = operation({
   name: "programme.certify",
   number: 222,
   fields: { programme: programmeId, audit: auditId },
-  who: "An accredited certifier",
+  who: "An accredited certifier that the producer has appointed",
   description:
     "Certify a programme application under a current standard. Requires a passed audit no older than the standard's `auditMaxAge`, and no later failed audit. Certifier, auditor and producer must be independent of each other.",
-  codes: [...AUDIT_CODES, "STANDARD_NOT_CURRENT"],
+  codes: [...AUDIT_CODES, "STANDARD_NOT_CURRENT", "NOT_APPOINTED"],
   events: [programmeCertified],
   objects: (fields) => [fields.programme],
   run(ctx, { programme: id, audit }) {
@@ -193,6 +194,7 @@ export const certify = operation({
     check(ctx.require(standards, programme.standard).status === "CURRENT", "STANDARD_NOT_CURRENT");
     requireVerified(ctx, programme.producer);
     requireUsableAudit(ctx, id, programme, audit);
+    requireAppointed(ctx, [programme.producer]);
     ctx.cancelTimer(programmeLapses, programme.lapsesAt, { programme: id });
     ctx.setTimer(programmeEnds, programme.to, { programme: id });
     const certifier = ctx.acting;
@@ -315,10 +317,10 @@ export const recordAudit = operation({
   name: "audit.record",
   number: 221,
   fields: { programme: programmeId, verdict, digest: digestSchema },
-  who: "An accredited auditor",
+  who: "An accredited auditor that the producer or its certifier has appointed",
   description:
     "Record the result of auditing a programme that is applied for, active or suspended. You must be independent of the producer.",
-  codes: ["NOT_ACCREDITED"],
+  codes: ["NOT_ACCREDITED", "NOT_APPOINTED"],
   events: [auditRecorded],
   objects: (fields) => [fields.programme],
   run(ctx, { programme: id, verdict: result, digest }) {
@@ -330,6 +332,7 @@ export const recordAudit = operation({
     const accreditation = requireAccredited(ctx, programme.standard, "auditor");
     const auditor = ctx.acting;
     requireIndependent(ctx, auditor, programme.producer);
+    requireAppointed(ctx, [programme.producer, programme.certifier ?? programme.producer], result);
     const audit = ctx.newId("audt");
     ctx.put(audits, audit, { programme: id, auditor, accreditation, verdict: result, digest, at: ctx.now });
     if (result === "FAIL") ctx.put(failedAudits, id, ctx.now);

@@ -24,6 +24,7 @@ import { batches, lotId, lots } from "../../records/materials.ts";
 import { orders } from "../../records/orders.ts";
 import { defectText, type Unit, unitId, units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
+import { requireAppointed } from "../certification/assessors.ts";
 import { requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { changeJob, extendJobThread } from "../job-lifecycle/transitions.ts";
 import { lotQuarantined, quarantineLot } from "../materials/stock.ts";
@@ -57,16 +58,16 @@ export const inspect = operation({
     /** F-15: replaces `values` and `defect` with a verdict, and the salted digest of a document that has them. */
     stated: trailing(tuple({ verdict: choice(["PASS", "FAIL"]), digest: digestSchema })),
   },
-  who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory",
+  who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory that it has appointed",
   description:
     "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance and you report no `defect`, which is a public description. To keep both off the ledger, give the verdict in `stated` instead. The maker must still own the unit and must not have shipped it.",
-  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "MEASUREMENTS_MISMATCH"],
+  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "MEASUREMENTS_MISMATCH"],
   events: [inspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id, instrument, values, digest, standard, defect, stated }) {
     const unit = ctx.require(units, id);
     const inspector = ctx.acting;
-    requireInspector(ctx, unit, standard);
+    const role = requireInspector(ctx, unit, standard);
     requireInspectable(ctx, unit);
     requireNotInTransit(unit);
     requireCalibrated(ctx, instrument);
@@ -74,6 +75,7 @@ export const inspect = operation({
     const { verdict: byTolerances, measured } = compareMeasurements(stated ? [] : characteristics, values);
     check(stated === undefined || defect === undefined, "MEASUREMENTS_MISMATCH");
     const verdict = stated?.verdict ?? (defect === undefined ? byTolerances : "FAIL");
+    if (role === "lab") requireAppointed(ctx, [unit.maker], verdict, unit.madeOn);
     changeUnit(ctx, id, { quality: verdict, isVerdictStated: stated !== undefined });
     const job = ctx.require(jobs, unit.job);
     changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });
@@ -111,13 +113,14 @@ function requireInspector(
   ctx: Context,
   { order, maker }: Pick<Unit, "order" | "maker">,
   standard: Id<"stnd"> | undefined,
-): void {
+): "party" | "lab" {
   const appointed = order === undefined ? undefined : ctx.require(orders, order).terms.inspector;
-  if (equalBytes(appointed ?? maker, ctx.acting)) return;
+  if (equalBytes(appointed ?? maker, ctx.acting)) return "party";
   // L-95: only the maker and laboratories learn whether the order names an inspector.
   if (!equalBytes(maker, ctx.acting)) requireAccredited(ctx, standard ?? refuse("NOT_ACCREDITED"), "lab");
   check(appointed === undefined, "NOT_YOURS");
   requireIndependent(ctx, maker, ctx.acting);
+  return "lab";
 }
 
 export function requireCalibrated(ctx: Context, id: Id<"mach">): void {
@@ -181,23 +184,24 @@ export const inspectBatch = operation({
     /** A laboratory's own lot, which the maker split off the batch's first lot. */
     sampleLot: trailing(lotId),
   },
-  who: "The batch's maker, or an independent accredited laboratory that owns a sample lot",
+  who: "The batch's maker, or an independent accredited laboratory that it has appointed and that owns a sample lot",
   description:
     "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. A failure is final. It puts the first lot in quarantine, and marks everything that came from the batch.",
-  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "SAMPLE_INVALID"],
+  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "SAMPLE_INVALID"],
   events: [batchInspected, markAdded, lotQuarantined],
   objects: (fields) => [fields.batch],
   run(ctx, { batch: id, result, instrument, standard, digest, sampleLot }) {
     const batch = ctx.require(batches, id);
     const { maker } = batch;
-    requireInspector(ctx, { order: undefined, maker }, standard);
-    if (!equalBytes(maker, ctx.acting)) requireSampleLot(ctx, id, sampleLot);
+    const role = requireInspector(ctx, { order: undefined, maker }, standard);
+    if (role === "lab") requireSampleLot(ctx, id, sampleLot);
     const { status } = ctx.require(lots, id);
     // BA-6: the maker could otherwise draw samples until one passes.
     check(batch.verdict !== "FAIL", "WRONG_STATUS", { reason: "the batch has already failed" });
     if (instrument !== undefined) requireCalibrated(ctx, instrument);
     else check(ctx.require(designVersions, batch.version).characteristics.length === 0, "NOT_CALIBRATED");
     const verdict = result.kind === "stated" ? result.verdict : verdictOfSample(result.sample);
+    if (role === "lab") requireAppointed(ctx, [maker], verdict, batch.madeOn);
     // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
     if (verdict === "PASS")
       check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });

@@ -42,7 +42,12 @@ import { lotBlocks, recallAcknowledgement } from "../../records/recalls.ts";
 import type { MaterialQuantity } from "../../records/remanufacture.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { requireOverseer } from "../certification/guards.ts";
-import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
+import {
+  CAPACITY_CODES,
+  drawCapacity,
+  requireGoodStanding,
+  returnCapacity,
+} from "../certification/programmes.ts";
 import { closeObject, requireNotClosed, requireRole } from "../identity/guards.ts";
 import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
@@ -343,14 +348,15 @@ const block = operation({
   who: "The certifier of the lot's programme",
   description:
     "Block a lot, even an EXHAUSTED one, and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged. The block spreads like a recall: no job can use a lot that it reaches, and no unit that it reaches is reported as genuine.",
-  codes: ["RECALL_LIMIT"],
+  codes: ["RECALL_LIMIT", "NOT_ACCREDITED"],
   events: [lotBlocked, recallOpened, markAdded, lotRescinded, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, reason }) {
     const lot = requireLot(ctx, id);
-    const { certifier } = programmeOf(ctx, lot);
+    const { certifier, standard } = programmeOf(ctx, lot);
     requireActing(ctx, certifier);
     requireRole(ctx, ctx.acting, "certifier");
+    requireGoodStanding(ctx, standard);
     check(!lot.isBlocked && lot.status !== "WITHDRAWN", "WRONG_STATUS", {
       reason: "the lot is already blocked or withdrawn",
     });
@@ -373,11 +379,13 @@ const unblock = operation({
   // The standards body is included so that an absent certifier cannot leave a lot blocked forever.
   who: "The certifier of the lot's programme, or the standards body",
   description: "Unblock a blocked lot, and remove this block from everything that was made from it.",
+  codes: ["NOT_ACCREDITED"],
   events: [lotUnblocked, recallWithdrawn, markAdded, markCleared, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id }) {
     const lot = requireLot(ctx, id);
-    requireOverseer(ctx, programmeOf(ctx, lot));
+    const programme = programmeOf(ctx, lot);
+    if (requireOverseer(ctx, programme) === "certifier") requireGoodStanding(ctx, programme.standard);
     check(lot.isBlocked, "WRONG_STATUS", { reason: "the lot is not blocked" });
     ctx.put(lots, id, { ...lot, isBlocked: false, status: lot.status === "BLOCKED" ? "OPEN" : lot.status });
     ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });

@@ -3,6 +3,7 @@ import { Duration, digestSchema, durationBetween, type Id, must } from "@touchma
 import { requireDistinct, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { contracts } from "../../records/contracts.ts";
 import { keys, publicKey } from "../../records/identity.ts";
 import {
   faultsOf,
@@ -17,6 +18,7 @@ import {
   usageChainOf,
 } from "../../records/meters.ts";
 import { installedParts, unitId } from "../../records/units.ts";
+import { requireAppointed } from "../certification/assessors.ts";
 import { requireIndependent, requireRole } from "../identity/guards.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { meterBound, meterCertified, meterRead } from "../unit-lifecycle/meter-events.ts";
@@ -35,13 +37,18 @@ import { requireAuthorised, requireInService } from "./access.ts";
 import { meterReadingDigest, signedReadingFields } from "./reading-digest.ts";
 
 const CERTIFIER =
-  "A certifier that the owner has authorised, and that is independent of the owner and custodian";
+  "A certifier that the owner has authorised, and that is independent of the owner and custodian. During a metered contract, the customer must have appointed it";
 
 function requireMeterCertifier(ctx: Context, id: Id<"unit">): void {
-  const { owner, custodian } = holdersOf(ctx, requireInService(ctx, id));
+  const unit = requireInService(ctx, id);
+  const { owner, custodian } = holdersOf(ctx, unit);
   requireRole(ctx, ctx.acting, "certifier");
   requireAuthorised(ctx, id);
   for (const party of [owner, custodian]) requireIndependent(ctx, ctx.acting, party);
+  // SC-5: a new total or device sets the customer's bill.
+  const contract = unit.contract && ctx.require(contracts, unit.contract);
+  if (contract?.terms.meter !== undefined && contract.status !== "OFFERED")
+    requireAppointed(ctx, [contract.terms.customer]);
 }
 
 function valueFor(values: MeterValues, meter: Meter): number | undefined {
@@ -72,7 +79,7 @@ export const bind = operation({
   who: CERTIFIER,
   description:
     "Bind a device's Ed25519 key to a unit, or replace its device. `values` are what the device shows now. Totals carry forward, and a first device raises them to its values. The time since the previous reading counts as unmetered.",
-  codes: ["METER_MISMATCH", "SERVICE_NOT_AUTHORISED"],
+  codes: ["METER_MISMATCH", "SERVICE_NOT_AUTHORISED", "NOT_APPOINTED"],
   events: [meterBound],
   objects: (fields) => [fields.unit],
   run(ctx, { unit, key, values }) {
@@ -194,7 +201,7 @@ export const certify = operation({
   who: CERTIFIER,
   description:
     "Certify a unit's totals, to correct a wrong reading or to establish a life that is unknown. Its parts inherit an increase, but not a decrease. A part whose own life is unknown needs its own certification.",
-  codes: ["SERVICE_NOT_AUTHORISED"],
+  codes: ["SERVICE_NOT_AUTHORISED", "NOT_APPOINTED"],
   events: [meterCertified],
   objects: (fields) => [fields.unit],
   run(ctx, { unit, totals, evidence }) {

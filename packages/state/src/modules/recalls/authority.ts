@@ -62,7 +62,7 @@ const certificateAccepted = event(
   named("producer", "certifier"),
 );
 
-/** RC-17: a certifier can issue a certificate unasked, so the certificate alone gives it no authority. */
+/** RC-17: a later owner can also ask for a certificate, so the certificate alone gives it no authority. */
 export const acceptCertificate = operation({
   name: "certificate.accept",
   number: 232,

@@ -56,11 +56,13 @@ function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallS
   }
 }
 
-function requireWithinLimits(ctx: Context, issuer: Id<"acct">): void {
+/** RC-12: refuses a new notice of an issuer that is at a limit. */
+export function countOpening(ctx: Context, issuer: Id<"acct">): void {
   const { spreading, openedAt } = queueOf(ctx, issuer);
   check(spreading < SPREADING_RECALLS_MAX, "RECALL_LIMIT", {
     reason: `${SPREADING_RECALLS_MAX} of your recalls are still spreading`,
   });
+  changeQueue(ctx, issuer, { openedAt: ctx.now });
   if (openedAt === undefined || ctx.now - openedAt >= DEBT_LIMIT.interval) return;
   const level = budgetLevel(ctx, budgetOf(ctx, { account: issuer, by: "key" }), ctx.now);
   check(level <= DEBT_LIMIT.level, "RECALL_LIMIT", {
@@ -82,7 +84,7 @@ function addNotice(
 }
 
 const QUALITY_REASONS = {
-  failure: "These goods, or their material, are from a batch that failed its inspection",
+  failure: "These goods, or their material, failed an inspection or a test",
   breach: "These goods, or their material, were outside their transport limits",
 } as const;
 
@@ -116,8 +118,7 @@ export function openRecall(
   notice: Pick<Recall, "as" | "cause" | "version" | "reason" | "notice">,
 ): Id<"rcll"> {
   const issuer = ctx.acting;
-  requireWithinLimits(ctx, issuer);
-  changeQueue(ctx, issuer, { openedAt: ctx.now });
+  countOpening(ctx, issuer);
   const recall = addNotice(ctx, issuer, { ...notice, issuer });
   ctx.put(recallSources, recall, source);
   ctx.emit(recallOpened, { recall, issuer, version: notice.version, reason: notice.reason });

@@ -38,6 +38,7 @@ import {
   unitId,
   units,
 } from "../../records/units.ts";
+import { requireAppointed } from "../certification/assessors.ts";
 import { royaltiesPaid, royaltiesWithheld, royaltyPerUnit } from "../designs/royalty-split.ts";
 import { requireRole } from "../identity/guards.ts";
 import { payDues } from "../job-lifecycle/transitions.ts";
@@ -620,18 +621,20 @@ const condition = operation({
 
 function requireWitness(ctx: Context, unit: Unit): void {
   const by = ctx.acting;
-  const isMakerOrCustodian = equalBytes(unit.maker, by) || equalBytes(holdersOf(ctx, unit).custodian, by);
-  check(isMakerOrCustodian || hasRole(ctx.require(participants, by), "certifier", ctx.now), "NOT_YOURS");
+  const { owner, custodian } = holdersOf(ctx, unit);
+  if (includesId([unit.maker, custodian], by)) return;
+  check(hasRole(ctx.require(participants, by), "certifier", ctx.now), "NOT_YOURS");
+  requireAppointed(ctx, [unit.maker, owner]);
 }
 
 const fingerprint = operation({
   name: "unit.fingerprint",
   number: 815,
   fields: { unit: unitId, fingerprint: digestSchema },
-  who: "The unit's custodian or maker, or a certifier",
+  who: "The unit's custodian or maker, or a certifier that its maker or owner has appointed",
   description:
     "Add a new physical fingerprint to a unit, up to 4 in total. The unit must not be retired or scrapped.",
-  codes: ["LIST_FULL"],
+  codes: ["LIST_FULL", "NOT_APPOINTED"],
   events: [fingerprinted],
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id, fingerprint: added }) {
@@ -649,9 +652,10 @@ const note = operation({
   name: "unit.note",
   number: 816,
   fields: { unit: unitId, digest: digestSchema, corrects: optional(countSchema) },
-  who: "The unit's custodian or maker, or a certifier",
+  who: "The unit's custodian or maker, or a certifier that its maker or owner has appointed",
   description:
     "Add a note to a unit's digital thread. To correct an earlier event, set `corrects` to that event's index.",
+  codes: ["NOT_APPOINTED"],
   events: [noted],
   objects: (fields) => [fields.unit],
   run(ctx, { unit: id, digest, corrects }) {

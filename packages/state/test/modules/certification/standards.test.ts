@@ -148,6 +148,7 @@ function withExpiredAccreditation(blockTimersMax: number | undefined, suspended:
   const world = new CertificationWorld(blockTimersMax === undefined ? {} : { blockTimersMax });
   const until = world.after(DAY);
   const accreditation = world.accredit("Mia", "lab", until);
+  expect(world.code("Sue", world.assessorOp("appoint", "Mia"))).toBe("ok");
   const lot = world.register(10);
   const certificate = world.issue(lot, "PASS", "Mia");
   if (suspended)

@@ -12,7 +12,13 @@ import {
 } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
-import { accreditations, programmes, standards, usedCapacity } from "../../../src/records/certification.ts";
+import {
+  accreditations,
+  assessors,
+  programmes,
+  standards,
+  usedCapacity,
+} from "../../../src/records/certification.ts";
 import { accountUsage, type Role } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
@@ -74,12 +80,21 @@ export function plantSameLegalEntity(ledger: Ledger, name: string, other: string
   plantParticipant(ledger, name, () => ({ legalDigest }));
 }
 
+/** Q-5: each of the companies appoints each of the named assessors. */
+function plantAssessors(ledger: Ledger, companies: readonly string[], names: readonly string[]): void {
+  const pairs = companies.flatMap((company) =>
+    names.map((name) => ({ company: ledger.id(company), assessor: ledger.id(name) })),
+  );
+  ledger.plantAll(assessors, pairs, { dismissedAt: undefined });
+}
+
 export const REASON = digestOf("reason");
 export const YEAR = 365n * DAY;
 
 /**
  * A ledger with one standard published by Std. Cert and Cert2 are accredited as certifiers, Aud and Ivo as
- * auditors, and Otto as a laboratory. Methods ending in `Op` build an operation without sending it.
+ * auditors, and Otto as a laboratory. Sue, Mia, Max and Ada have appointed them all.
+ * Methods ending in `Op` build an operation without sending it.
  */
 export class CertificationWorld {
   readonly ledger: Ledger;
@@ -96,6 +111,7 @@ export class CertificationWorld {
       Ivo: this.accredit("Ivo", "auditor"),
       Otto: this.accredit("Otto", "lab"),
     };
+    plantAssessors(this.ledger, ["Sue", "Mia", "Max", "Ada"], Object.keys(this.accreditations));
   }
 
   get view(): StateView {
@@ -125,6 +141,19 @@ export class CertificationWorld {
   accredit(holder: string, office: "certifier" | "auditor" | "lab", until?: Nanos): Id<"accr"> {
     const receipt = this.ledger.send("Std", this.grantOp(holder, office, until));
     return idIn(receipt, "accreditation.granted", "accr", "accreditation");
+  }
+
+  assessorOp(action: "appoint" | "dismiss", name: string) {
+    return { kind: `assessor.${action}`, assessor: this.ledger.id(name) } as const;
+  }
+
+  dismiss(company: string, name: string): void {
+    expect(this.code(company, this.assessorOp("dismiss", name))).toBe("ok");
+  }
+
+  revokeAccreditation(holder: string): void {
+    const accreditation = must(this.accreditations[holder], holder);
+    expect(this.code("Std", { kind: "accreditation.revoke", accreditation, reason: REASON })).toBe("ok");
   }
 
   applyOp(

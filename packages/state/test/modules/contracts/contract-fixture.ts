@@ -74,6 +74,7 @@ export class ContractFixture extends FabricationFixture {
     };
     this.mustSend("Ada", { kind: "service.plan", version: this.version, meters: [hours], ...rest });
     const until = this.after(365n * DAY);
+    this.mustSend("Cy", this.assessorOp("appoint", "Cert"));
     this.mustSend("Mia", { kind: "service.authorise", unit, organisation: this.ledger.id("Cert"), until });
     this.mustSend("Cert", {
       kind: "meter.bind",

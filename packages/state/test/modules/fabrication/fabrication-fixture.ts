@@ -42,6 +42,7 @@ interface OpenOptions {
   readonly qty?: number;
   readonly lot?: Id<"lot">;
   readonly passport?: Unit["passport"];
+  readonly acknowledged?: number;
   readonly reserve?: number;
   readonly dueBy?: Nanos;
   readonly machine?: Id<"mach">;
@@ -166,6 +167,7 @@ export class FabricationFixture extends CertificationWorld {
       settingsDigest: SETTINGS,
       dueBy,
       passport: opening.passport,
+      acknowledged: opening.acknowledged,
     };
   }
 

@@ -109,6 +109,7 @@ export class FileFixture extends RoyaltyFixture {
     });
     const { machine } = must(ledger.view.get(jobs, this.testJob("Mia", this.subject.id, digest)), "a job");
     const statement = { standard, verdict: "PASS", values: [], digest, until: undefined } as const;
+    ledger.send("Mia", { kind: "assessor.appoint", assessor: ledger.id("Cy") });
     const issued = ledger.send("Cy", {
       kind: "certificate.issue",
       subject: { kind: "machine", id: must(machine, "a machine") },

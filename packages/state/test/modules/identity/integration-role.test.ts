@@ -15,6 +15,7 @@ const DENIED = {
   accreditation: "grant reinstate revoke suspend",
   approval: "approve",
   arbiter: "reject",
+  assessor: "appoint dismiss",
   audit: "record",
   certificate: "accept issue revoke",
   channel:

@@ -184,6 +184,8 @@ test("R-2 each standard needs an active programme or a valid machine certificate
     ["Aud", "auditor"],
   ] as const)
     fixture.mustSend("Std", { kind: "accreditation.grant", standard, holder: ledger.id(who), office, until });
+  for (const who of ["Cert", "Aud"])
+    fixture.mustSend("Mia", { kind: "assessor.appoint", assessor: ledger.id(who) });
   const goods = { class: "brackets", unit: "pcs", capacity: quantity(9) };
   const period = { from: ledger.now, to: fixture.after(30n * DAY) };
   const applied = fixture.mustSend("Mia", { kind: "programme.apply", standard, ...goods, ...period });

@@ -6,6 +6,7 @@ times: end = @100 d
 when  | who    | action                                                                               | result
 first | Std    | accreditation.grant standard=iso holder=Mia office=lab until=end -> accr short       | ok
 =     | Std    | accreditation.grant standard=iso holder=Ivo office=auditor until=end -> accr doubted | ok
+=     | Sue    | assessor.appoint assessor=Mia | ok
 +1 s  | Sue    | lot.register class=PA12 unit=mg quantity=10 programme=powder producedAt=first digest=digest(a) -> lot drum | ok
 +1 s  | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) -> cert dry | ok
 +1 s  | Std    | accreditation.grant standard=iso holder=Mia office=lab until=end                     | DUPLICATE

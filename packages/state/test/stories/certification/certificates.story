@@ -1,5 +1,5 @@
 A laboratory certifies a lot, and its certificates are flagged while its accreditation is suspended
-rules: Q-2, Q-4
+rules: Q-2, Q-4, Q-5
 after: certified-supplier.story
 
 when  | who    | action                                                           | result
@@ -22,3 +22,5 @@ first | Sue    | lot.register class=PA12 unit=mg quantity=10 programme=powder pr
 +1 ns | Otto   | certificate.revoke certificate=wet reason=digest(wrong drum)     | ok; certificate.revoked by=Otto
       | expect | certificate dry effectiveStatus=EXPIRED                          |
       | expect | certificate wet effectiveStatus=REVOKED revokedBy=Otto           |
++1 s  | Sue    | assessor.dismiss assessor=Otto                                   | ok; assessor.dismissed company=Sue
++1 s  | Otto   | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) | NOT_APPOINTED

@@ -12,6 +12,9 @@ when | who    | action                                                          
 =    | Std    | accreditation.grant standard=iso holder=Aud office=auditor until=@1000 d -> accr ofAud       | ok
 =    | Std    | accreditation.grant standard=iso holder=Otto office=lab until=@1000 d -> accr ofOtto         | ok;
                 ... accreditation.granted holder=Otto office=lab
+=    | Sue    | assessor.appoint assessor=Aud | ok
+=    | Sue    | assessor.appoint assessor=Cert | ok
+=    | Sue    | assessor.appoint assessor=Otto | ok
 +1 s | Std    | accreditation.grant standard=iso holder=Mia office=auditor until=@1000 d                     | ROLE_MISSING
 +1 s | Sue    | programme.apply standard=iso class=PA12 unit=mg capacity=1000 from=first to=last -> prog powder
                 ... | ok; programme.applied producer=Sue capacity=1000

@@ -7,6 +7,7 @@ when  | who    | action                                                         
                  ... proof=possession(machine, press, Mia) -> mach press | ok
 +1 s  | Std    | standard.publish code="VDI 2617" version=1 digest=digest(the text) auditMaxAge=180 d -> stnd gauging | ok
 +1 s  | Std    | accreditation.grant standard=gauging holder=Ivo office=lab until=@900 d          | ok
+=     | Mia    | assessor.appoint assessor=Ivo | ok
 +1 s  | Ivo    | certificate.issue subject={machine id=press} standard=gauging verdict=PASS values=[] digest=digest(audit)
                  ... encryptionKey=key(sealed in the press) -> cert approved | ok
 +1 s  | Ada    | file.restrict file=plan restriction={machine standard=gauging}                   | ok; file.restricted

@@ -1,9 +1,11 @@
 import { DAY, Duration, type Id, Nanos, Quantity } from "@touchmark/core";
+import type { Op } from "../../../src/modules/all.ts";
 import type { certificationModule } from "../../../src/modules/certification/module.ts";
 import { certificates } from "../../../src/records/certificates.ts";
 import {
   type Accreditation,
   accreditations,
+  assessors,
   audits,
   OFFICES,
   type Office,
@@ -35,6 +37,21 @@ export function accreditedHolder(
     it.status === "ACTIVE" &&
     world.now <= it.until;
   return world.pickMatching(accreditations, matches)?.[1].holder;
+}
+
+/** usually has the company appoint the assessor first, if it has not. */
+export function byAssessor(
+  world: World,
+  company: Id<"acct"> | undefined,
+  assessor: Id<"acct">,
+  op: Op,
+): WalkAction {
+  if (company === undefined) return world.by(assessor, op);
+  const record = world.find(assessors, { company, assessor });
+  const isAppointed = record !== undefined && record.dismissedAt === undefined;
+  return isAppointed || world.chance(0.1)
+    ? world.by(assessor, op)
+    : world.by(company, { kind: "assessor.appoint", assessor });
 }
 
 function bodyOf(world: World, standard: Id<"stnd">): Id<"acct"> {
@@ -116,7 +133,12 @@ function recordAudit(world: World): WalkAction | undefined {
   if (found === undefined) return undefined;
   const auditor = accreditedHolder(world, found[1].standard, "auditor") ?? world.withRole("auditor");
   const verdict = world.chance(0.75) ? "PASS" : "FAIL";
-  return world.by(auditor, { kind: "audit.record", programme: found[0], verdict, digest: world.digest() });
+  return byAssessor(world, found[1].producer, auditor, {
+    kind: "audit.record",
+    programme: found[0],
+    verdict,
+    digest: world.digest(),
+  });
 }
 
 /** The programme's newest passed audit. Sometimes a failed audit, or an audit of any programme. */
@@ -139,7 +161,11 @@ function certifyProgramme(world: World): WalkAction | undefined {
   const audit = found && auditFor(world, found[0]);
   if (found === undefined || audit === undefined) return undefined;
   const certifier = accreditedHolder(world, found[1].standard, "certifier") ?? world.withRole("certifier");
-  return world.by(certifier, { kind: "programme.certify", programme: found[0], audit });
+  return byAssessor(world, found[1].producer, certifier, {
+    kind: "programme.certify",
+    programme: found[0],
+    audit,
+  });
 }
 
 /** Picks the programme's certifier or its standards body. */
@@ -196,9 +222,10 @@ function certificate(world: World): WalkAction | undefined {
   if (subjects.length === 0) return undefined;
   const issuer = accreditedHolder(world, found[0], "lab", "certifier") ?? world.anyParticipant();
   const value = { code: "melt", value: world.prng.between(-500, 500), unit: "C" };
-  return world.by(issuer, {
+  const subject = world.pick(subjects);
+  return byAssessor(world, (subject.kind === "lot" ? lot : machine)?.[1].owner, issuer, {
     kind: "certificate.issue",
-    subject: world.pick(subjects),
+    subject,
     standard: found[0],
     verdict: world.chance(0.8) ? "PASS" : "FAIL",
     values: world.pick([[], [value], [value], [value, value]]),
@@ -273,6 +300,18 @@ export const certificationActions: ActionTable<keyof (typeof certificationModule
         }),
       ),
   ],
+  "assessor.appoint": [
+    0.5,
+    (world) =>
+      world.by(world.anyParticipant(), { kind: "assessor.appoint", assessor: world.withRole("certifier") }),
+  ],
+  "assessor.dismiss": [
+    0.5,
+    (world) => {
+      const [key] = world.pickLikely(assessors, (it) => it.dismissedAt === undefined) ?? [];
+      return key && world.by(key.company, { kind: "assessor.dismiss", assessor: key.assessor });
+    },
+  ],
   "programme.apply": [3, applyForProgramme],
   "audit.record": [4, recordAudit],
   "programme.certify": [5, certifyProgramme],
@@ -301,7 +340,7 @@ export const certificationActions: ActionTable<keyof (typeof certificationModule
         reason: world.digest(),
       })),
   ],
-  "certificate.issue": [4, certificate],
+  "certificate.issue": [6, certificate],
   "certificate.revoke": [
     1,
     (world) => {

@@ -3,6 +3,7 @@ import type { metersModule } from "../../../src/modules/meters/module.ts";
 import { meterReadingDigest } from "../../../src/modules/meters/reading-digest.ts";
 import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { standards } from "../../../src/records/certification.ts";
+import { contracts } from "../../../src/records/contracts.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { hasRole } from "../../../src/records/identity.ts";
 import {
@@ -16,6 +17,7 @@ import { installedParts, serviceAuthorisations, type Unit, units } from "../../.
 import { signerOf } from "../keys.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { makeSimpleStock } from "./bills.ts";
+import { byAssessor } from "./certification.ts";
 
 type UnitEntry = Entry<Id<"unit">, Unit>;
 
@@ -67,7 +69,8 @@ function byCertifier(world: World, found: UnitEntry, op: WalkAction["op"]): Walk
     ?.find(
       (it) => world.now <= it.until && hasRole(world.participant(it.organisation), "certifier", world.now),
     );
-  if (authorised !== undefined) return world.by(authorised.organisation, op);
+  const customer = found[1].contract && world.find(contracts, found[1].contract)?.terms.customer;
+  if (authorised !== undefined) return byAssessor(world, customer, authorised.organisation, op);
   const certifier = world.withRole("certifier");
   return world.chance(0.9) ? authorise(world, found, certifier) : world.by(certifier, op);
 }

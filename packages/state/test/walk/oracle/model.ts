@@ -335,6 +335,8 @@ export class Model {
   escrowAmounts = new Map<string, bigint>();
   /** Keyed by timer kind and entity. */
   timers = new Map<string, ModelTimer>();
+  /** each current appointment, as "COMPANY ASSESSOR". */
+  assessors = new Set<string>();
   /** Ids of revoked certificates. */
   revokedCertificates = new Set<string>();
   /**
@@ -393,6 +395,7 @@ export class Model {
     copy.stakes = new Map(this.stakes);
     copy.escrowAmounts = new Map(this.escrowAmounts);
     copy.timers = new Map(this.timers);
+    copy.assessors = new Set(this.assessors);
     copy.revokedCertificates = new Set(this.revokedCertificates);
     copy.limits = new Map(this.limits);
     copy.participants = new Set(this.participants);

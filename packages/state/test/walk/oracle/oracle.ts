@@ -120,6 +120,7 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "unit.release",
   "meter.submit",
   "service.revoke",
+  "assessor.dismiss",
   "proposal.memberVote",
   "validator.ready",
   "validator.rotate",

@@ -46,6 +46,9 @@ const PURCHASE = ["NOT_FOUND", "CLOSED", "OVERFLOW", "IN_DEFAULT"] as const;
 const SHIPMENT = ["NOT_FOUND", "CLOSED", "UNIT_FLAGGED", "UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"] as const;
 
 const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
+  "assessor.appoint": ["NOT_FOUND"],
+  "lot.block": ["NOT_ACCREDITED"],
+  "lot.unblock": ["NOT_ACCREDITED"],
   "programme.apply": ["NOT_FOUND", "STANDARD_NOT_CURRENT"],
   "programme.certify": [...AUDIT, "STANDARD_NOT_CURRENT"],
   "programme.amend": AUDIT,
@@ -95,7 +98,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   // The model does not spread blocks to other lots.
   "lot.accept": ["WRONG_STATUS"],
   "lot.withdraw": ["LOT_ALREADY_USED"],
-  "batch.inspect": ["NOT_YOURS", "NOT_ACCREDITED", "NOT_CALIBRATED"],
+  "batch.inspect": ["NOT_APPOINTED", "NOT_YOURS", "NOT_ACCREDITED", "NOT_CALIBRATED"],
   // The oracle does not verify the proof of the serial number.
   "piece.convert": ["PIECES_MISMATCH"],
   "purchase.create": [...PURCHASE, "DEADLINE_OUT_OF_BOUNDS"],
@@ -126,6 +129,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
     "CLOSED",
   ],
   "certificate.issue": [
+    "NOT_APPOINTED",
     "NOT_FOUND",
     "NOT_ACCREDITED",
     "STANDARD_NOT_CURRENT",

@@ -41,6 +41,8 @@ export const certificationSamples: Samples = {
     { kind: "programme.revoke", programme, reason },
     { kind: "certificate.issue", ...certificateFields, values, encryptionKey: new Uint8Array(32).fill(7) },
     { kind: "certificate.revoke", certificate, reason },
+    { kind: "assessor.appoint", assessor: who },
+    { kind: "assessor.dismiss", assessor: who },
   ],
   timers: [
     { kind: "accreditation.expires", accreditation },
@@ -67,5 +69,7 @@ export const certificationSamples: Samples = {
     { kind: "programme.ended", programme },
     { kind: "certificate.issued", certificate, issuer: who, ...certificateFields },
     { kind: "certificate.revoked", certificate, subject: certificateFields.subject, by, reason },
+    { kind: "assessor.appointed", company: sampleId("acct", 11), assessor: who },
+    { kind: "assessor.dismissed", company: sampleId("acct", 11), assessor: who },
   ],
 };

@@ -403,6 +403,7 @@ function certify(ctx: OracleContext, op: OpOf<"certificate.issue">): Effect {
   ctx.check(retained.length < LIST_MAX, "LIST_FULL");
   return () => {
     const ids = [...retained, ctx.newId("cert")];
+    if (op.verdict === "FAIL") ctx.newId("rcll");
     model.lots.set(id, {
       ...lot,
       ...(op.verdict === "PASS" ? { certificates: ids } : { findings: ids }),

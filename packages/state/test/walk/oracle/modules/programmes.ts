@@ -59,6 +59,7 @@ function certify(ctx: OracleContext, op: OpOf<"programme.certify">): Effect {
   if (programme === undefined) return undefined;
   ctx.check(statusAt(programme, ctx.now) === "APPLIED", "WRONG_STATUS");
   ctx.check(programme.to > ctx.now, "DEADLINE_PASSED");
+  ctx.check(model.assessors.has(`${programme.producer} ${certifier}`), "NOT_APPOINTED");
   return () => {
     model.programmes.set(id, { ...programme, certifier, status: "ACTIVE" });
     model.cancelTimer("programme.lapses", id);
@@ -125,6 +126,14 @@ function decide(ctx: OracleContext, op: Decision, bodies: StandardsBodies): Effe
 
 export function programmeEffect(ctx: OracleContext, op: Op, bodies: StandardsBodies): Effect | "other" {
   switch (op.kind) {
+    case "assessor.appoint":
+      ctx.check(ctx.acting !== show(op.assessor), "SAME_PARTY");
+      return () => void ctx.model.assessors.add(`${ctx.acting} ${show(op.assessor)}`);
+    case "assessor.dismiss": {
+      const pair = `${ctx.acting} ${show(op.assessor)}`;
+      ctx.check(ctx.model.assessors.has(pair), "WRONG_STATUS");
+      return () => void ctx.model.assessors.delete(pair);
+    }
     case "programme.apply":
       return apply(ctx, op);
     case "programme.certify":
