@@ -105,7 +105,7 @@ taskStories("recalls", {
       'shop receive "Hose clamp" --as cy',
       `service recall create --lot ${lot} --reason Brittle --as sue`,
       "production lot transfer PVDF --quantity 100g --to otto --as max",
-      "production lot accept PVDF --as otto",
+      "production lot accept PVDF --acknowledge-warnings --as otto",
     ])
       await story.run(line);
     for (const holder of ["max", "mia", "cy", "otto"])
@@ -134,8 +134,9 @@ taskStories("recalls", {
 
     // The lot fails after the split and the job.
     await story.run(`certification certificate create lot ${lot} --verdict fail --as certifier`);
+    story.advance("1m");
     for (const line of ["production lot show PVDF --as mia", 'order show "Hose clamp" --as cy'])
-      await expect.poll(() => story.run(line)).toContain("Failed inspection");
+      expect(await story.run(line), line).toContain("Failed inspection");
     expect(await story.run('order show "Hose clamp" --as cy')).not.toContain("Failed certification");
   },
 
