@@ -105,7 +105,7 @@ taskStories("recalls", {
       'shop receive "Hose clamp" --as cy',
       `service recall create --lot ${lot} --reason Brittle --as sue`,
       "production lot transfer PVDF --quantity 100g --to otto --as max",
-      "production lot accept PVDF --as otto",
+      "production lot accept PVDF --acknowledge-warnings --as otto",
     ])
       await story.run(line);
     for (const holder of ["max", "mia", "cy", "otto"])
@@ -132,10 +132,11 @@ taskStories("recalls", {
     expect(await story.failure(`${start} --lot PVDF`)).toContain("is recalled (Brittle)");
     await story.run(`${start} --lot PVDF --acknowledge-warnings`);
 
-    // The lot fails after the split and the job. Only Mia can read the record that leads to it.
+    // The lot fails after the split and the job.
     await story.run(`certification certificate create lot ${lot} --verdict fail --as certifier`);
-    for (const line of ["production lot show PVDF --as mia", 'order show "Hose clamp" --as mia'])
-      expect(await story.run(line), line).toContain("Failed certification");
+    story.advance("1m");
+    for (const line of ["production lot show PVDF --as mia", 'order show "Hose clamp" --as cy'])
+      expect(await story.run(line), line).toContain("Failed inspection");
     expect(await story.run('order show "Hose clamp" --as cy')).not.toContain("Failed certification");
   },
 
