@@ -240,6 +240,12 @@ const FULFILMENT = casesOf(setUp, {
     NOT_FOUND: (it) => it.code("Cy", onOrder("order.confirm")(NO_ORDER)),
     NOT_YOURS: (it) => it.code("Mia", onOrder("order.confirm")(it.delivered())),
     WRONG_STATUS: (it) => it.code("Cy", onOrder("order.confirm")(it.shipped())),
+    WARNING_UNACKNOWLEDGED: (it) => {
+      const order = it.ready({ releaseInspection: false }, ["FAIL"]);
+      it.mustSend("Mia", onOrder("order.ship")(order));
+      it.take(order, 3);
+      it.code("Cy", onOrder("order.confirm")(order));
+    },
   },
   "order.windowEnds": { ok: (it) => [it.delivered(), it.ledger.wait(3n * DAY)] },
   "order.dispute": {

@@ -333,8 +333,11 @@ export const receivePurchase = task({
   examples: ['"Wheel hub" --as cy'],
   inbox: ["shop.receive"],
   usesChips: true,
-  input: { order: purchaseField(ORDER_ACTIONS.receive) },
-  execute: (client, { order }, run) => receiveOrder.execute(client, { order, isCustodyOnly: false }, run),
+  input: {
+    order: purchaseField(ORDER_ACTIONS.receive),
+    acknowledgeWarnings: receiveOrder.input.acknowledgeWarnings,
+  },
+  execute: (client, input, run) => receiveOrder.execute(client, { ...input, isCustodyOnly: false }, run),
   report: ({ client, input }) => orderReport(client, input.order, "Thank you. The maker has been paid."),
 });
 

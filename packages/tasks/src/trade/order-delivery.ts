@@ -1,8 +1,9 @@
 /** A-5, A-6: shipping, delivery and receipt. */
 
-import { InputError, op } from "@touchmark/client";
+import { InputError, op, type Suggestion } from "@touchmark/client";
 import { addNanos, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  acknowledgementOfUnit,
   type Op,
   type Order,
   orders,
@@ -14,12 +15,15 @@ import {
 } from "@touchmark/state";
 import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
+import { acknowledgementFor, acknowledgeWarningsField } from "../recalls/recall-remedies.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { termsDigest } from "../runtime/terms.ts";
 import { requireAssembled } from "./bills.ts";
 import {
   ORDER_ACTIONS,
@@ -174,6 +178,32 @@ export const deliverOrder = task({
   report: ({ client, input }) => orderReport(client, input.order, "Delivered the order."),
 });
 
+/** A-6: the operation that releases the payment. Throws if the caller must acknowledge a warning. */
+async function confirmationOf(
+  client: TaskClient,
+  id: Id<"ordr">,
+  order: Order,
+  acknowledgeWarnings: boolean,
+  retry: Suggestion,
+): Promise<Op> {
+  const entries = new Map<string, Uint8Array | undefined>();
+  const acknowledged: { readonly unit: Id<"unit">; readonly marks: number }[] = [];
+  for (const unit of order.units) {
+    // This avoids verifying the passport of each unit that has no warning.
+    const count = await withProvenState(client, (state) => acknowledgementOfUnit(state, unit), { entries });
+    if (count === undefined) continue;
+    const marks = await acknowledgementFor(client, unit, acknowledgeWarnings, retry);
+    if (marks !== undefined) acknowledged.push({ unit, marks });
+  }
+  if (acknowledged.length === 0) return op("order.confirm", { order: id });
+  await client.confirm({
+    title: "Pay despite the warnings",
+    lines: [],
+    terms: termsDigest(id, acknowledged),
+  });
+  return op("order.confirm", { order: id, acknowledged });
+}
+
 export const receiveOrder = task({
   name: "order.receive",
   usesChips: true,
@@ -190,8 +220,9 @@ export const receiveOrder = task({
         "Accept the units but keep the payment in escrow, so that you can still dispute",
       )
       .flag("custody-only"),
+    acknowledgeWarnings: acknowledgeWarningsField,
   },
-  async execute(client, { order: id, isCustodyOnly }, run) {
+  async execute(client, { order: id, isCustodyOnly, acknowledgeWarnings }, run) {
     const { status } = await requireOwnOrder(client, id, ["buyer"]);
     const isResumed = await run.hasEffects();
     if (isResumed) client.reportResumed();
@@ -219,6 +250,8 @@ export const receiveOrder = task({
         client.warn(
           `The NFC tag of ${seal.serial} is not checked here. Tap it before you release the payment.`,
         );
+    const retry = suggest("order.receive", idToText("ordr", id));
+    const confirmation = await confirmationOf(client, id, order, acknowledgeWarnings, retry);
     await confirmRelease(
       client,
       order,
@@ -233,7 +266,7 @@ export const receiveOrder = task({
     const isOpen = async () => (await outcomeOf(client, id)).status === "DELIVERED";
     if (order.terms.releaseSeal && (await isOpen()))
       await scanSeals(client, run, { ...scan, purpose: { kind: "receive", order: id } });
-    if (await isOpen()) await run.submit("confirm", () => op("order.confirm", { order: id }));
+    if (await isOpen()) await run.submit("confirm", () => confirmation);
     return await outcomeOf(client, id);
   },
   report: ({ client, input, result }) =>
@@ -318,11 +351,15 @@ export const confirmOrder = task({
     order: orderField(ORDER_ACTIONS.confirm, {
       where: (it) => it.received.length === it.units.length,
     }).positional(),
+    acknowledgeWarnings: acknowledgeWarningsField,
   },
-  execute: (client, { order: id }, run) =>
+  execute: (client, { order: id, acknowledgeWarnings }, run) =>
     run.submitOnly(async () => {
-      await confirmRelease(client, await requireOrderFor(client, id, ORDER_ACTIONS.confirm));
-      return op("order.confirm", { order: id });
+      const order = await requireOrderFor(client, id, ORDER_ACTIONS.confirm);
+      const retry = suggest("order.confirm", idToText("ordr", id));
+      const confirmation = await confirmationOf(client, id, order, acknowledgeWarnings, retry);
+      await confirmRelease(client, order);
+      return confirmation;
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Released the payment."),
 });

@@ -95,7 +95,8 @@ function Receive({ order, production }: OrderProps) {
         <TaskButton
           variant="primary"
           task={receiveOrder}
-          fixed={{ order: idToText("ordr", order), isCustodyOnly: "" }}
+          // The confirmation lists each warning.
+          fixed={{ order: idToText("ordr", order), isCustodyOnly: "", acknowledgeWarnings: "true" }}
         >
           {seals.length === 0 ? "Receive and pay" : "Scan, receive and pay"}
         </TaskButton>
@@ -107,7 +108,10 @@ function Receive({ order, production }: OrderProps) {
 
 function TakeCustody({ order }: Pick<OrderProps, "order">) {
   return (
-    <TaskButton task={receiveOrder} fixed={{ order: idToText("ordr", order), isCustodyOnly: "true" }}>
+    <TaskButton
+      task={receiveOrder}
+      fixed={{ order: idToText("ordr", order), isCustodyOnly: "true", acknowledgeWarnings: "" }}
+    >
       Take custody only
     </TaskButton>
   );

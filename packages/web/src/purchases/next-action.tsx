@@ -159,7 +159,13 @@ function BuyerStage({ view }: ActionProps) {
     );
   const actions = (
     <>
-      <OrderTask view={view} task={shop.receivePurchase} variant="primary" />
+      {/* The confirmation lists each warning. */}
+      <OrderTask
+        view={view}
+        task={shop.receivePurchase}
+        fixed={{ acknowledgeWarnings: "true" }}
+        variant="primary"
+      />
       <OrderTask view={view} task={shop.reportPurchaseProblem} />
     </>
   );

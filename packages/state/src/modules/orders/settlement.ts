@@ -94,6 +94,7 @@ import {
 import { isPartOrder } from "./part-licences.ts";
 import { lacksParts, mayBeDeniedParts, stopProduction } from "./sub-orders.ts";
 import { type Division, dividePayment } from "./terms.ts";
+import { hasWarnings, isVoidedByMark } from "./warnings.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
 export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
@@ -292,7 +293,9 @@ export const rulingTermEnds = timer({
       changeOrder(ctx, id, { dispute: { ...current, isBackup: true }, until });
       return;
     }
-    const voidUnits = order.units.filter((unit) => !isPayableByDefault(ctx, order, unit));
+    const voidUnits = order.units.filter(
+      (unit) => !isPayableByDefault(ctx, order, unit) || isVoidedByMark(ctx, order, unit),
+    );
     settle(ctx, id, { ...PAY_IN_FULL, voidUnits });
   },
   postpone: postponeOrder,
@@ -357,7 +360,7 @@ export const productionEnds = timer({
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
-    if (isPresumedDelivered(ctx, order)) settle(ctx, id, PAY_IN_FULL);
+    if (isPresumedDelivered(ctx, order) && !hasWarnings(ctx, order)) settle(ctx, id, PAY_IN_FULL);
     else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
     else if (mayBeDeniedParts(ctx, order) || mayBeDeniedKey(ctx, order)) {
       stopProduction(ctx, id, order);

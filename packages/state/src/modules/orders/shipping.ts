@@ -3,13 +3,33 @@
  * meaning handed or offered to the buyer. An order's `lines` are payments to third parties, such as freight.
  */
 
-import { addNanos, bytesToKey, DAY, Duration, type Id, type Nanos } from "@touchmark/core";
+import {
+  addNanos,
+  bytesToKey,
+  DAY,
+  Duration,
+  type Id,
+  list,
+  type Nanos,
+  trailing,
+  tuple,
+} from "@touchmark/core";
 import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { type Order, orderId, orders, type Purchase, type Terms } from "../../records/orders.ts";
-import { units } from "../../records/units.ts";
+import { countSchema } from "../../records/fields.ts";
+import {
+  ORDER_UNITS_MAX,
+  type Order,
+  orderId,
+  orders,
+  type Purchase,
+  type Terms,
+} from "../../records/orders.ts";
+import { unitId, units } from "../../records/units.ts";
 import { CUSTODY_EVENTS } from "../unit-lifecycle/events.ts";
+import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
+import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
 import { isHeldBy, offerCustody } from "../unit-lifecycle/transitions.ts";
 import {
   CANCELLATION_EVENTS,
@@ -25,6 +45,7 @@ import {
   TIMERS,
 } from "./lifecycle.ts";
 import { isEvidenceComplete, openDispute, PAY_IN_FULL, settle, shippingObstacles } from "./settlement.ts";
+import { hasWarnings } from "./warnings.ts";
 
 /** A-20: the maker writes the terms, so it could otherwise be paid before the buyer has missed the parcel. */
 const REPORTING_PERIOD_MIN = Duration.of(14n * DAY);
@@ -100,7 +121,8 @@ export function advanceDelivery(ctx: Context, id: Id<"ordr">): void {
   const before = ctx.require(orders, id);
   if (isInTransit(before) && before.received.length === before.units.length) markDelivered(ctx, id);
   const order = ctx.require(orders, id);
-  if (order.status === "DELIVERED" && isEvidenceComplete(ctx, id, order)) settle(ctx, id, PAY_IN_FULL);
+  if (order.status === "DELIVERED" && isEvidenceComplete(ctx, id, order) && !hasWarnings(ctx, order))
+    settle(ctx, id, PAY_IN_FULL);
 }
 
 export const deliver = operation({
@@ -126,16 +148,22 @@ export const deliver = operation({
 export const confirm = operation({
   name: "order.confirm",
   number: 616,
-  fields: { order: orderId },
+  fields: {
+    order: orderId,
+    acknowledged: trailing(list(tuple({ unit: unitId, marks: countSchema }), 1, ORDER_UNITS_MAX)),
+  },
   who: "The order's buyer",
   description:
-    "Confirm a delivered order within its review window. The order settles and all units are paid for.",
-  events: SETTLEMENT_EVENTS,
+    "Confirm a delivered order within its review window. The order settles and all units are paid for. `acknowledged` must list each unit that has a warning.",
+  codes: ["WARNING_UNACKNOWLEDGED"],
+  events: [...SETTLEMENT_EVENTS, recallAcknowledged],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  run(ctx, { order: id }) {
-    const { terms } = requireOwnOrder(ctx, id, "DELIVERED");
+  run(ctx, { order: id, acknowledged = [] }) {
+    const { terms, units: made } = requireOwnOrder(ctx, id, "DELIVERED");
     requireActing(ctx, terms.buyer);
+    const marks = new Map(acknowledged.map((it) => [bytesToKey(it.unit), it.marks]));
+    for (const unit of made) requireAcknowledged(ctx, unit, marks.get(bytesToKey(unit)));
     settle(ctx, id, PAY_IN_FULL);
   },
 });
@@ -144,13 +172,14 @@ export const windowEnds = timer({
   ...TIMERS.windowEnds,
   number: 612,
   description:
-    "Settle a delivered order in full when its review window ends. If a unit is back with the maker, open a dispute instead.",
+    "Settle a delivered order in full when its review window ends. If a unit has a warning or is back with the maker, open a dispute instead.",
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
-    const { units: made, terms } = ctx.require(orders, id);
+    const order = ctx.require(orders, id);
+    const { units: made, terms } = order;
     // The ledger cannot distinguish a rejected unit from one sent back for repair, so an arbiter must decide.
     const hasReturnedUnit = made.some((unit) => isHeldBy(ctx.require(units, unit), terms.maker));
-    if (hasReturnedUnit) openDispute(ctx, id);
+    if (hasReturnedUnit || hasWarnings(ctx, order)) openDispute(ctx, id);
     else settle(ctx, id, PAY_IN_FULL);
   },
   postpone: postponeOrder,

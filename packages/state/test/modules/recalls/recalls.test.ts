@@ -198,7 +198,7 @@ describe("acknowledgement", () => {
     }
   });
 
-  test("RC-6 a recalled order is shipped, received and settled without an acknowledgement", () => {
+  test("RC-6 a recalled order is shipped and received without an acknowledgement, and settled with one", () => {
     const it = new RecallFixture();
     const free = { unitPrice: amount(0), table: [{ version: it.version, amount: amount(0) }] };
     const order = it.plantOrder({}, { releaseInspection: false, inspector: undefined, ...free });
@@ -209,7 +209,11 @@ describe("acknowledgement", () => {
     it.recall("Ada", { kind: "version", id: it.version });
     it.mustSend("Mia", { kind: "order.ship", order });
     for (const unit of made) it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
-    it.mustSend("Cy", { kind: "order.confirm", order });
+    it.mustSend("Cy", {
+      kind: "order.confirm",
+      order,
+      acknowledged: made.map((unit) => ({ unit, marks: 2 })),
+    });
     expect(made.map((unit) => [it.unit(unit).status, it.isAffected(unit)])).toEqual([
       ["LIVE", true],
       ["LIVE", true],

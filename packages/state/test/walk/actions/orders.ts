@@ -23,6 +23,7 @@ import { balances } from "../../../src/records/payments.ts";
 import { rateCards } from "../../../src/records/rate-cards.ts";
 import { type Keyspace, SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
+import { acknowledgementOf } from "./recalls.ts";
 
 type Agreement = Offer["agreement"];
 type OrderEntry = Entry<Id<"ordr">, Order>;
@@ -492,7 +493,13 @@ export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]
     orderAction(
       ["DELIVERED"],
       (it) => it.buyer,
-      (order) => ({ kind: "order.confirm", order }),
+      (order, { units }, world) => {
+        const acknowledged = units.flatMap((unit) => {
+          const marks = acknowledgementOf(world, unit).acknowledged;
+          return marks === undefined ? [] : [{ unit, marks }];
+        });
+        return { kind: "order.confirm", order, ...(acknowledged.length > 0 && { acknowledged }) };
+      },
     ),
   ],
   "order.dispute": [

@@ -1,0 +1,61 @@
+import { DAY, type Id } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { orderOutcomes } from "../../../src/records/orders.ts";
+import { OrderFixture } from "./order-fixture.ts";
+import { PurchaseFixture } from "./purchase-fixture.ts";
+
+/** Recalls the order's first unit. */
+function recall(it: OrderFixture, order: Id<"ordr">, by = "Ben"): void {
+  it.plantDesign(by);
+  const source = { kind: "units", ids: it.order(order).units.slice(0, 1) };
+  it.mustSend(by, { kind: "recall.open", source, reason: "May crack", notice: undefined, certificates: [] });
+}
+
+test("A-6 attack: a recalled unit is paid for only once the buyer has acknowledged all its marks", () => {
+  const it = new OrderFixture();
+  const order = it.shipped();
+  recall(it, order);
+  it.take(order, 3);
+  const [unit] = it.order(order).units;
+  const confirm = (marks: number) =>
+    it.code("Cy", { kind: "order.confirm", order, acknowledged: [{ unit, marks }] });
+  expect(it.code("Cy", { kind: "order.confirm", order })).toBe("WARNING_UNACKNOWLEDGED");
+  recall(it, order);
+  expect([confirm(1), confirm(2)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
+  it.expectInvariants();
+});
+
+test("A-6 attack: a failed unit goes to the arbiter when the review window ends", () => {
+  const it = new OrderFixture();
+  const order = it.ready({ releaseInspection: false }, ["FAIL"]);
+  it.mustSend("Mia", { kind: "order.ship", order });
+  it.take(order, 3);
+  it.ledger.wait(3n * DAY);
+  expect(it.order(order).status).toBe("DISPUTED");
+});
+
+test("A-20 attack: a silent buyer does not pay for a recalled unit", () => {
+  const it = new PurchaseFixture();
+  const order = it.ship(it.bought());
+  recall(it, order);
+  it.ledger.wait(29n * DAY);
+  expect(it.order(order).status).toBe("DISPUTED");
+});
+
+test.each([
+  ["Ben", "before", 2],
+  ["Mia", "after", 2],
+  ["Cy", "before", 3],
+  ["Ben", "after", 3],
+])("A-7 attack: if %s recalls a unit %s shipping and no arbiter rules, Cy pays for %i", (by, when, units) => {
+  const it = new OrderFixture();
+  const order = it.ready();
+  if (when === "before") recall(it, order, by);
+  it.mustSend("Mia", { kind: "order.ship", order });
+  if (when === "after") recall(it, order, by);
+  it.take(order, 3);
+  it.ledger.wait(100n * DAY);
+  expect(it.order(order).dispute).toBeDefined();
+  expect(it.ledger.view.get(orderOutcomes, order)).toMatchObject({ units });
+  it.expectInvariants();
+});
