@@ -23,7 +23,7 @@ import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { lotId } from "./materials.ts";
-import { unitId, units } from "./units.ts";
+import { partChangesField, unitId, units } from "./units.ts";
 
 export const recallId = idSchema("rcll");
 const machineId = idSchema("mach");
@@ -361,7 +361,7 @@ export const remedyOffers = keyspace(
   "remedyOffers",
   227,
   remedyKey,
-  tuple({ remedy: recallRemedy, until: Nanos.schema }),
+  tuple({ remedy: recallRemedy, until: Nanos.schema, ...partChangesField }),
   {
     who: "The recall's issuer, and the readers of the unit",
     includes: (member, { key }) =>

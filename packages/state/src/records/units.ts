@@ -49,6 +49,9 @@ const coreCharge = tuple({ currency: currencyCode, amount: Amount.schema, term: 
 export type CoreCharge = ValueOf<typeof coreCharge>;
 export const coreChargeField = { coreCharge: trailing(coreCharge) } as const;
 
+/** U-2: how often a unit's parts have changed. A receiver repeats the number, because it cannot see hidden parts. */
+export const partChangesField = { partChanges: trailing(countSchema) } as const;
+
 export const PASSPORT_KINDS = ["open", "restricted"] as const;
 export const passportKind = choice(PASSPORT_KINDS);
 const unitFlag = choice(["none", "stolen", "lost"]);
@@ -160,6 +163,7 @@ const unit = tuple({
   /** SH-1: set while the unit is in a shipment. */
   isInTransit: trailing(boolean),
   ...reworkField,
+  ...partChangesField,
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

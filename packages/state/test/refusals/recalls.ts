@@ -214,6 +214,11 @@ const REMEDIES = casesOf(setUp, {
       it.ledger.wait(DAY);
       it.trySend("Cy", it.acceptRemedyOp(recalled, REPAIR));
     },
+    TERMS_CHANGED: (it) => {
+      const [recalled, remedy] = [it.recalledFromCy(), { kind: "replacement", unit: it.liveUnit() } as const];
+      it.mustSend("Mia", it.offerRemedyOp(recalled, remedy));
+      it.trySend("Cy", { ...it.acceptRemedyOp(recalled, remedy), partChanges: 1 });
+    },
     SAME_PARTY: (it) => {
       const [recalled, remedy] = [it.recalled(), { kind: "replacement", unit: it.liveUnit() } as const];
       it.trySend("Mia", it.offerRemedyOp(recalled, remedy), it.acceptRemedyOp(recalled, remedy));

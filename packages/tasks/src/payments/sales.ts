@@ -8,16 +8,17 @@ import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { termsDigest } from "../runtime/terms.ts";
 
-/** Asks the recipient of an offer to agree to its price and its core deposit, if it has either. Returns `acceptance`. */
+/** Asks the recipient of an offer to agree to its price, core deposit and warnings, if it has any. Returns `acceptance`. */
 export async function confirmPurchase(
   client: TaskClient,
   goods: string,
   seller: Id<"acct">,
   acceptance: Extract<Op, { kind: "lot.accept" | "unit.accept" }>,
 ): Promise<Op> {
-  const { price } = acceptance;
+  const { price, acknowledged } = acceptance;
   const charge = acceptance.kind === "unit.accept" ? acceptance.coreCharge : undefined;
-  if (price === undefined && charge === undefined) return acceptance;
+  const isFree = price === undefined && charge === undefined;
+  if (isFree && acknowledged === undefined) return acceptance;
   const name = await participantName(client, seller);
   const lines: SummaryLine[] = [];
   for (const [label, it] of [
@@ -29,7 +30,12 @@ export async function confirmPurchase(
     charge &&
     `${name} keeps the deposit unless you return a used unit of this design within ${durationInWords(charge.term)}.`;
   const terms = termsDigest(seller, acceptance);
-  await client.confirm({ title: `Buy ${goods} from ${name}`, lines, terms, ...(note && { notes: [note] }) });
+  await client.confirm({
+    title: `${isFree ? "Accept" : "Buy"} ${goods} from ${name}`,
+    lines,
+    terms,
+    ...(note && { notes: [note] }),
+  });
   return acceptance;
 }
 

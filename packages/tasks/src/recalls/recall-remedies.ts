@@ -251,14 +251,19 @@ export const acceptRemedy = task({
     run.submitOnly(async () => {
       const { serial } = await client.require(units, input.unit);
       const { recall, remedy } = await chooseRemedy(client, input, serial);
+      const offer =
+        remedy.kind === "replacement"
+          ? await client.get(remedyOffers, { recall, unit: input.unit })
+          : undefined;
+      const partChanges = offer?.partChanges;
       const notes = [CONSEQUENCES[remedy.kind], "A unit gets one remedy per recall."];
       await client.confirm({
-        terms: termsDigest(recall, input.unit, remedy),
+        terms: termsDigest(recall, input.unit, remedy, partChanges),
         title: `Accept ${await describeRemedy(client, remedy)} for ${serial}`,
         lines: [],
         notes,
       });
-      return op("recall.acceptRemedy", { recall, unit: input.unit, remedy });
+      return op("recall.acceptRemedy", { recall, unit: input.unit, remedy, partChanges });
     }),
   report: ({ shown }) => `Accepted the remedy for ${shown.unit}.`,
 });

@@ -75,7 +75,7 @@ export const acceptUnit = task({
   inbox: ["unit.accept"],
   execute: (client, { unit, acknowledgeWarnings }, run) =>
     run.submitOnly(async () => {
-      const { serial, offer, owner, custodian } = await client.require(units, unit);
+      const { serial, offer, owner, custodian, partChanges = 0 } = await client.require(units, unit);
       const seller = offer?.what === "custody" ? custodian : owner;
       if (offer === undefined || seller === undefined)
         throw new InputError(
@@ -88,7 +88,7 @@ export const acceptUnit = task({
       const acknowledged =
         what === "custody" ? undefined : await acknowledgementFor(client, unit, acknowledgeWarnings, retry);
       const goods = what === "both" ? serial : `the ${what} of ${serial}`;
-      const acceptance = op("unit.accept", { unit, acknowledged, what, price, coreCharge });
+      const acceptance = op("unit.accept", { unit, acknowledged, what, price, coreCharge, partChanges });
       return await confirmPurchase(client, goods, seller, acceptance);
     }),
   report: ({ input, shown }) => ({

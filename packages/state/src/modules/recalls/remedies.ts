@@ -20,7 +20,7 @@ import {
   repairCounts,
   subjectsOfSource,
 } from "../../records/recalls.ts";
-import { type Unit, unitId, units } from "../../records/units.ts";
+import { partChangesField, type Unit, unitId, units } from "../../records/units.ts";
 import { hasPosition } from "../materials/positions.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
@@ -32,6 +32,7 @@ import { acknowledgementOfUnit, hasReachedUnit } from "../unit-lifecycle/recalls
 import {
   holdersOf,
   isEndOfLife,
+  requireSameParts,
   requireSellable,
   requireUnit,
   SELLABLE_CODES,
@@ -91,14 +92,15 @@ export const offerRemedy = operation({
     requireActing(ctx, recall.issuer);
     const key = { recall: id, unit };
     requireRemediable(ctx, key, remedy);
-    if (remedy.kind === "replacement") requireReplacement(ctx, remedy.unit, recall);
+    const replacement =
+      remedy.kind === "replacement" ? requireReplacement(ctx, remedy.unit, recall) : undefined;
     if (remedy.kind === "refund") requireFunded(ctx, id, remedy);
     check(ctx.now < requested, "DEADLINE_PASSED");
     requireWithin(ctx, requested, "deadlineMax");
     // The issuer could otherwise empty this fund, or a later one, by offering refunds for its own new units.
     const latest = remedy.kind === "refund" ? addOfferedRefund(ctx, id, recall.issuer) : requested;
     const until = latest < requested ? latest : requested;
-    ctx.put(remedyOffers, key, { remedy, until });
+    ctx.put(remedyOffers, key, { remedy, until, partChanges: replacement?.partChanges });
     emitUnitEvent(ctx, remedyOffered, { ...key, issuer: recall.issuer, remedy: remedy.kind, until });
   },
 });
@@ -146,10 +148,11 @@ function isOffered(ctx: Context, key: RemedyKey, remedy: Remedy): boolean {
   return equalBytes(encode(recallRemedy, offer.remedy), encode(recallRemedy, remedy));
 }
 
-function transferReplacement(ctx: Context, id: Id<"unit">, recall: Recall): void {
+function transferReplacement(ctx: Context, id: Id<"unit">, recall: Recall, partChanges = 0): void {
   const [from, to] = [recall.issuer, ctx.acting];
   const unit = requireReplacement(ctx, id, recall);
   check(!equalBytes(from, to), "SAME_PARTY");
+  requireSameParts(unit, partChanges);
   changeUnit(ctx, id, { owner: to });
   emitUnitEvent(ctx, accepted, { unit: id, what: "ownership", from, to, price: undefined });
   startWarrantyOnSale(ctx, id, unit);
@@ -167,16 +170,16 @@ function countRepair(ctx: Context, unit: Id<"unit">, { issuer }: Recall): void {
 export const acceptRemedy = operation({
   name: "recall.acceptRemedy",
   number: 1306,
-  fields: { recall: recallId, unit: unitId, remedy: recallRemedy },
+  fields: { recall: recallId, unit: unitId, remedy: recallRemedy, ...partChangesField },
   who: "The unit's owner",
   description:
-    "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for, its job made its last unit before the recall opened, and it belongs to the recall's source. Only a repair clears the recall from the unit.",
-  codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", "SAME_PARTY"],
+    "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for, its job made its last unit before the recall opened, and it belongs to the recall's source. For a replacement, repeat the offer's `partChanges`. Only a repair clears the recall from the unit.",
+  codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", "SAME_PARTY", "TERMS_CHANGED"],
   events: [remedied, refunded, accepted, warrantyStarted, ...MARK_EVENTS, offerLapsed],
   // A suspension must not make the owner miss the fund's deadline.
   alwaysAllowed: true,
   objects: ({ recall, unit }) => [recall, unit],
-  run(ctx, { recall: id, unit: recalled, remedy }) {
+  run(ctx, { recall: id, unit: recalled, remedy, partChanges }) {
     const recall = requireOpenRecall(ctx, id);
     const key = { recall: id, unit: recalled };
     const unit = requireRemediable(ctx, key, remedy);
@@ -184,7 +187,7 @@ export const acceptRemedy = operation({
     const isClaim = remedy.kind === "refund" && isRefundable(ctx, key, unit, recall);
     check(isClaim || isOffered(ctx, key, remedy), "REMEDY_NOT_OFFERED");
     if (remedy.kind === "repair") countRepair(ctx, recalled, recall);
-    if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall);
+    if (remedy.kind === "replacement") transferReplacement(ctx, remedy.unit, recall, partChanges);
     if (remedy.kind === "refund") {
       requireFunded(ctx, id, remedy);
       payRefund(ctx, id, recalled, ctx.acting);

@@ -90,7 +90,8 @@ export function changeParts(
   if (hidden.length > 0) ctx.put(hiddenParts, id, hidden);
   else if (ctx.get(hiddenParts, id) !== undefined) ctx.remove(hiddenParts, id);
   const children = parts.map(({ isShown, ...it }) => (isShown ? it : { ...it, unit: undefined }));
-  changeUnit(ctx, id, { ...change, children });
+  const partChanges = (ctx.require(units, id).partChanges ?? 0) + 1;
+  changeUnit(ctx, id, { ...change, children, partChanges });
 }
 
 export function addUnit(ctx: Context, id: Id<"unit">, unit: Unit): void {

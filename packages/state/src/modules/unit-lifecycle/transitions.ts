@@ -132,6 +132,11 @@ export function offerCustody(ctx: Context, id: Id<"unit">, to: Id<"acct">, until
   emitUnitEvent(ctx, offered, { unit: id, by, ...terms });
 }
 
+/** U-2: a seller could otherwise remove parts after the receiver has signed, and make the same offer again. */
+export function requireSameParts({ partChanges = 0 }: Unit, expected: number): void {
+  check(partChanges === expected, "TERMS_CHANGED", { reason: "the unit's parts have changed" });
+}
+
 /** Marks the units PAID and LIVE and sets their owner. Custody and pending custody offers are unchanged. */
 export function markUnitsPaid(ctx: Context, ids: readonly Id<"unit">[], owner: Id<"acct">): void {
   for (const id of ids) {

@@ -33,6 +33,7 @@ import {
   MADE_CHILDREN_MAX,
   namingConsents,
   offeredRight,
+  partChangesField,
   slotName,
   type Unit,
   unitId,
@@ -90,6 +91,7 @@ import {
   releaseParts,
   requireNotInTransit,
   requireOwnUnit,
+  requireSameParts,
   requireSellable,
   requireUnit,
   retireSeals,
@@ -161,10 +163,11 @@ export const accept = operation({
     price: priceSchema,
     ...coreChargeField,
     acknowledged: recallAcknowledgement,
+    ...partChangesField,
   },
   who: "The offer's receiver",
   description:
-    "Accept an offered unit, and pay its price if the offer has one. `what`, `price` and `coreCharge` must match the offer. Taking ownership of a recalled unit needs `acknowledged`. When a buyer accepts an order's last unit, the order is delivered.",
+    "Accept an offered unit, and pay its price if the offer has one. `what`, `price` and `coreCharge` must match the offer. `partChanges`, if set, must match the unit. Taking ownership of a recalled unit needs `acknowledged`. When a buyer accepts an order's last unit, the order is delivered.",
   // AMOUNT_ZERO is not listed, because `unit.offer` refuses a price of zero.
   codes: ["TERMS_CHANGED", "WARNING_UNACKNOWLEDGED", ...SELLABLE_CODES, ...HOLDING_CODES],
   events: [
@@ -178,7 +181,7 @@ export const accept = operation({
   ],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
-  run(ctx, { unit: id, what, price, coreCharge, acknowledged }) {
+  run(ctx, { unit: id, what, price, coreCharge, acknowledged, partChanges }) {
     const unit = requireUnit(ctx, id);
     requireUnitParty(ctx, unit);
     const { offer: terms } = unit;
@@ -187,6 +190,7 @@ export const accept = operation({
     requireActing(ctx, terms.to);
     check(isSamePrice(price, terms.price) && what === terms.what, "TERMS_CHANGED");
     check(isSameCoreCharge(coreCharge, terms.coreCharge), "TERMS_CHANGED");
+    if (partChanges !== undefined) requireSameParts(unit, partChanges);
     // The unit may have been flagged or pledged since the offer.
     if (what !== "custody" || price !== undefined) requireSellable(unit);
     if (what !== "custody") requireAcknowledged(ctx, id, acknowledged);

@@ -178,3 +178,25 @@ test("RC-9 attack: a refund that was offered under one fund cannot be taken from
   it.mustSend("Sue", it.fundOp(made.recall, { units: 1 }));
   expect(it.trySend("Mia", it.acceptRemedyOp(made, REFUND))).toBe("REMEDY_NOT_OFFERED");
 });
+
+test("U-2 attack: an acceptance does not apply to an assembly that was stripped and offered again", () => {
+  const it = new RecallFixture();
+  const [unit, part] = [it.liveUnit(), it.liveUnit()];
+  it.mustSend("Mia", it.installOp(part, unit), it.offerOp(unit));
+  it.mustSend("Mia", { kind: "unit.rescind", unit }, { kind: "unit.remove", unit: part }, it.offerOp(unit));
+  const accept = (partChanges: number) => it.trySend("Cy", it.acceptOp(unit, { partChanges }));
+  expect([accept(1), accept(2)]).toEqual(["TERMS_CHANGED", "ok"]);
+});
+
+test("RC-9 attack: an acceptance does not apply to a stripped replacement, even if it is offered again", () => {
+  const it = new RecallFixture();
+  const [recalled, unit, part] = [it.recalledFromCy(), it.liveUnit(), it.liveUnit()];
+  const remedy = { kind: "replacement", unit } as const;
+  const accept = (partChanges?: number) =>
+    it.trySend("Cy", { ...it.acceptRemedyOp(recalled, remedy), partChanges });
+  it.mustSend("Mia", it.installOp(part, unit), it.offerRemedyOp(recalled, remedy));
+  it.mustSend("Mia", { kind: "unit.remove", unit: part });
+  expect([accept(), accept(1)]).toEqual(["TERMS_CHANGED", "TERMS_CHANGED"]);
+  it.mustSend("Mia", it.offerRemedyOp(recalled, remedy));
+  expect([accept(1), accept(2)]).toEqual(["TERMS_CHANGED", "ok"]);
+});

@@ -112,7 +112,7 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "unit.regularise": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
   "recall.open": ["NOT_FOUND", "NOT_YOURS", "NOT_ACCREDITED", "DUPLICATE", "DEADLINE_OUT_OF_BOUNDS"],
   "recall.offerRemedy": [...REMEDY, "DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS"],
-  "recall.acceptRemedy": REMEDY,
+  "recall.acceptRemedy": [...REMEDY, "TERMS_CHANGED"],
   "programme.revoke": ["NOT_ACCREDITED"],
   "unit.accept": [
     "NOT_YOURS",
