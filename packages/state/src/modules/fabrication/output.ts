@@ -14,6 +14,7 @@ import {
 } from "../../records/designs.ts";
 import { type Job, jobs, type LotQuantities } from "../../records/fabrication.ts";
 import { acct } from "../../records/identity.ts";
+import { orders } from "../../records/orders.ts";
 import { named } from "../../store/visibility.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { recordJobOutput } from "../job-lifecycle/periods.ts";
@@ -24,6 +25,7 @@ import { addQuantities, consumeLot, lotConsumed, PIECE_CODES, STOCK_CODES } from
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { requireUsableLot } from "../unit-lifecycle/recalls.ts";
 import { checkMass } from "./mass-balance.ts";
+import { hasConsentForOrder } from "./plans.ts";
 
 const partMade = event(
   "part.made",
@@ -65,14 +67,19 @@ export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: 
   const open = job.qty - job.made;
   if (quantity > open) refuse("QUANTITY_EXCEEDED", { open, count: quantity });
   const { requiredSteps, part } = ctx.require(designVersions, job.version);
-  // PT-3: an order or a licence states its quantity. A consent does not, so it must still be in force.
-  if (part !== undefined && job.order === undefined && job.licence === undefined)
-    check(mayMakePart(ctx, job.version, job.maker), "NOT_YOURS", {
-      reason: "the part's owner has withdrawn its consent",
-    });
+  if (part !== undefined && job.licence === undefined) requireConsent(ctx, job);
   for (const name of requiredSteps) check(job.stepsDone.includes(name), "STEPS_MISSING");
   checkMass(ctx, job.version, consumed, total);
   recordOutput(ctx, id, job, output);
+}
+
+/** PT-3: a licence states its quantity. A consent does not, so it must still be in force. */
+function requireConsent(ctx: Context, { order, version, maker }: Job): void {
+  const hasConsent =
+    order === undefined
+      ? mayMakePart(ctx, version, maker)
+      : hasConsentForOrder(ctx, ctx.require(orders, order));
+  check(hasConsent, "NOT_YOURS", { reason: "the part's owner has withdrawn its consent" });
 }
 
 export function recordOutput(

@@ -13,7 +13,7 @@ import { isSameId, requireActing, requireDistinct } from "../../engine/checks.ts
 import { EMPTY_THREAD } from "../../engine/digital-thread.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { designVersions, mayMakePart, partShares, versionId } from "../../records/designs.ts";
+import { designVersions, mayMakePart, ownerOfVersion, partShares, versionId } from "../../records/designs.ts";
 import { JOB_UNITS_MAX, type Job, type LotQuantities, STOCK_PIECES_MAX } from "../../records/fabrication.ts";
 import { kits } from "../../records/kits.ts";
 import { licences } from "../../records/licences.ts";
@@ -97,11 +97,18 @@ export function orderPlan(ctx: Context, id: Id<"ordr">): Plan {
   return { order: id, version, priceSeq, currency, table, kit, fee, licence: order.licence };
 }
 
-/** PT-3: a part's owner could otherwise stop its own order by withdrawing its consent, and take the maker's bond. */
-function hasConsentForOrder(ctx: Context, { terms: { version, maker }, committedAt }: Order): boolean {
+/**
+ * PT-3: a part's owner cannot stop its own order by withdrawing its consent. Any other buyer may be the maker's
+ * accomplice, so its order needs a consent that is in force.
+ */
+export function hasConsentForOrder(
+  ctx: Context,
+  { terms: { version, maker, buyer }, committedAt }: Order,
+): boolean {
   if (mayMakePart(ctx, version, maker)) return true;
   const withdrawnAt = ctx.get(partShares, { version, with: maker })?.withdrawnAt;
-  return withdrawnAt !== undefined && committedAt !== undefined && committedAt <= withdrawnAt;
+  const hadConsent = withdrawnAt !== undefined && committedAt !== undefined && committedAt <= withdrawnAt;
+  return hadConsent && isSameId(ownerOfVersion(ctx, version), buyer);
 }
 
 /** Omitting a kit from the order does not avoid its fee, unless the price was fixed before the kit existed. */

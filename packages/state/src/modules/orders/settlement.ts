@@ -21,7 +21,7 @@ import { bpsOf } from "../../engine/split.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
 import { certificates } from "../../records/certificates.ts";
 import { unitCertificates } from "../../records/certification.ts";
-import { designs, designVersions } from "../../records/designs.ts";
+import { designs, designVersions, ownerOfVersion, partShares } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import {
   attachments,
@@ -362,7 +362,7 @@ export const productionEnds = timer({
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
     if (isPresumedDelivered(ctx, order) && !hasWarnings(ctx, order)) settle(ctx, id, PAY_IN_FULL);
     else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
-    else if (mayBeDeniedParts(ctx, order) || mayBeDeniedKey(ctx, order)) {
+    else if (hasLostConsent(ctx, order) || mayBeDeniedParts(ctx, order) || mayBeDeniedKey(ctx, order)) {
       stopProduction(ctx, id, order);
       openDispute(ctx, id);
     } else cancelForDefault(ctx, id);
@@ -399,6 +399,14 @@ function mayBeDeniedKey(ctx: Context, { status, terms }: Order): boolean {
   const id = status === "ACCEPTED" || status === "MAKING" ? designFileOf(ctx, terms.version) : undefined;
   const file = id && ctx.require(files, id);
   return file?.isDirect === true && isIndependent(ctx, fileOwner(ctx, file), terms.maker, ctx.now);
+}
+
+/** PT-3: a withdrawal stops another buyer's order even during production, which must not cost the maker its bond. */
+function hasLostConsent(ctx: Context, order: Order): boolean {
+  const { version, maker, buyer } = order.terms;
+  const withdrawnAt = ctx.get(partShares, { version, with: maker })?.withdrawnAt;
+  if (withdrawnAt === undefined || withdrawnAt < commitTime(order)) return false;
+  return !isSameId(ownerOfVersion(ctx, version), buyer);
 }
 
 function designFileOf(ctx: Context, id: Id<"vers">): Id<"file"> | undefined {

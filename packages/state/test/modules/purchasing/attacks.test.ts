@@ -1,11 +1,11 @@
 /** Attacks that combine parts, batches and shipments with other modules. */
-import { Amount, DAY, type Id, Quantity } from "@touchmark/core";
+import { Amount, DAY, Duration, type Id, Quantity, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { invoices } from "../../../src/records/finance.ts";
 import { purchaseTotal } from "../../../src/records/purchasing.ts";
 import { change } from "../../refusals/cases.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";
-import { idIn, REASON } from "../certification/world.ts";
+import { idIn, plantRole, REASON } from "../certification/world.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";
 import { NET_60 } from "../finance/finance-fixture.ts";
 import { Company } from "../identity/staff-world.ts";
@@ -24,17 +24,47 @@ test("BM-7 a company that only knows a part's id cannot fix its bill", () => {
   expect([it.code("Cy", place), it.setBill(part, [])]).toEqual(["ok", "BILL_FIXED"]);
 });
 
-test("PT-3 a part's owner cannot stop an accepted order by withdrawing its consent", () => {
+test("PT-3 a part's owner cannot stop its own accepted order by withdrawing its consent", () => {
   const it = new BillFixture();
-  const part = it.numberedPart("Max");
-  it.send("Max", shareOp(it, part, "Mia", true), shareOp(it, part, "Cy", false));
-  const withdraw = () => it.send("Max", shareOp(it, part, "Mia", false));
+  plantRole(it.ledger, "Cy", "designer");
+  const part = it.numberedPart("Cy");
+  it.send("Cy", shareOp(it, part, "Mia", true));
+  const withdraw = () => it.send("Cy", shareOp(it, part, "Mia", false));
   const earlier = it.accepted(part);
   withdraw();
   const later = it.accepted(part);
   withdraw();
   it.make(earlier);
   expect(() => it.make(later)).toThrow("LICENCE_MISMATCH");
+});
+
+test("PT-3 attack: another buyer's orders make nothing after the consent ends, and cost the maker no bond", () => {
+  const it = new BillFixture();
+  const part = it.numberedPart("Max");
+  it.send("Max", shareOp(it, part, "Mia", true), shareOp(it, part, "Cy", false));
+  const published = it.send("Mia", {
+    kind: "offer.publish",
+    ...{
+      agreement: it.agreement(part, 1),
+      kit: undefined,
+      licence: undefined,
+      machineModel: "P",
+      region: "",
+    },
+    ...{ unitPrice: Amount.of(500), leadTime: Duration.of(DAY), qty: 2, firm: true, until: it.after(DAY) },
+  });
+  const offer = idIn(published, "offer.published", "offr", "offer");
+  const take = { kind: "offer.take", offer, qty: 1, configDigest: undefined } as const;
+  const earlier = it.accepted(part);
+  const job = it.openJob({ kind: "order", order: earlier }, 1);
+  it.send("printer", { kind: "job.start", job, content: ZERO_DIGEST });
+  it.send("Max", shareOp(it, part, "Mia", false));
+  const later = idIn(it.send("Cy", take), "order.placed", "ordr", "order");
+  expect(() => it.make(later)).toThrow("LICENCE_MISMATCH");
+  const units = [{ serial: "1", fingerprints: [], bestBefore: undefined }];
+  expect(it.code("printer", { kind: "job.produce", job, units, scrap: 0, consumed: [] })).toBe("NOT_YOURS");
+  it.ledger.wait(12n * DAY);
+  expect([it.order(earlier).status, it.order(later).status]).toEqual(["DISPUTED", "DISPUTED"]);
 });
 
 test("PO-1 staff cannot give stock away by confirming an accomplice's free order", () => {
