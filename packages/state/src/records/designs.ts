@@ -384,12 +384,12 @@ export const lapsedContests = keyspace(
   "blinded",
 );
 
-/** Designers who may derive from a version whose `remix` is `approval`. */
+/** Designers who may derive from a version whose `remix` is `approval`, while `by` owns the design. */
 export const remixApprovals = keyspace(
   "remixApprovals",
   85,
   tuple({ version: versionId, designer: acct }),
-  tuple({ at: Nanos.schema }),
+  tuple({ at: Nanos.schema, by: acct }),
   {
     who: "The designer and the design's owner",
     includes: (member, { key }) => isAmong(member, [key.designer, ownerOfVersion(member.state, key.version)]),

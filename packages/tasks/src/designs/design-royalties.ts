@@ -88,12 +88,11 @@ export async function deriveFrom(
 /** Whether a version's remix rule admits the caller. */
 export async function mayRemix(client: TaskClient, id: Id<"vers">, parent: Version): Promise<boolean> {
   const me = await client.me();
-  if (parent.remix === "open" || equalBytes((await client.require(designs, parent.design)).owner, me))
-    return true;
-  return (
-    parent.remix === "approval" &&
-    (await client.get(remixApprovals, { version: id, designer: me })) !== undefined
-  );
+  if (parent.remix === "open") return true;
+  const { owner } = await client.require(designs, parent.design);
+  if (equalBytes(owner, me)) return true;
+  const approval = await client.get(remixApprovals, { version: id, designer: me });
+  return approval !== undefined && equalBytes(approval.by, owner);
 }
 
 async function requireRemixable(client: TaskClient, id: Id<"vers">, parent: Version, title: string) {

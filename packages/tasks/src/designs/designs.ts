@@ -65,15 +65,13 @@ export const approveRemix = task({
   examples: ['"Wheel hub" --designer ben --as ada'],
   input: {
     version: ownDesignField((it) => it.remix === "approval"),
-    designer: field.participant(
-      "Designer",
-      "The designer who may remix it. You cannot take an approval back",
-      "designer",
-    ),
+    designer: field.participant("Designer", "The designer who may remix it while you own it", "designer"),
+    isWithdrawn: field.flag("Withdraw the approval", "Existing remixes are not affected").flag("withdraw"),
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      if ((await client.get(remixApprovals, input)) !== undefined)
+      const approval = await client.get(remixApprovals, { version: input.version, designer: input.designer });
+      if (!input.isWithdrawn && approval !== undefined && equalBytes(approval.by, await client.me()))
         throw new InputError(
           `${await participantName(client, input.designer)} may already remix ${await quotedTitle(client, input.version)}`,
           "No further approval is needed.",
@@ -82,13 +80,15 @@ export const approveRemix = task({
       return op("design.approveRemix", input);
     }),
   report: ({ input, shown }) => ({
-    message: `${shown.designer} may now remix ${shown.version}.`,
-    next: [
-      {
-        ...suggest("design.create", undefined, { parents: shortId("vers", input.version) }),
-        by: shown.designer,
-      },
-    ],
+    message: `${shown.designer} may ${input.isWithdrawn ? "no longer" : "now"} remix ${shown.version}.`,
+    next: input.isWithdrawn
+      ? []
+      : [
+          {
+            ...suggest("design.create", undefined, { parents: shortId("vers", input.version) }),
+            by: shown.designer,
+          },
+        ],
   }),
 });
 

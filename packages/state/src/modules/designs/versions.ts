@@ -9,6 +9,7 @@
 import {
   Amount,
   addNanos,
+  boolean,
   bytesToKey,
   compareBytes,
   concatBytes,
@@ -24,7 +25,7 @@ import {
   tuple,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { fromNow, requireActing, requireDistinct } from "../../engine/checks.ts";
+import { fromNow, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
@@ -110,15 +111,11 @@ const representationAdded = event(
   { version: versionId, digest: digestSchema },
   versionParties("public"),
 );
-const remixApproved = event(
-  "design.remixApproved",
-  405,
-  { version: versionId, designer: acct },
-  {
-    who: "`designer`, the design's owner",
-    includes: (member, it) => isAmong(member, [it.designer, ownerOfVersion(member.state, it.version)]),
-  },
-);
+const remixApprovalFields = { version: versionId, designer: acct, isWithdrawn: trailing(boolean) } as const;
+const remixApproved = event("design.remixApproved", 405, remixApprovalFields, {
+  who: "`designer`, the design's owner",
+  includes: (member, it) => isAmong(member, [it.designer, ownerOfVersion(member.state, it.version)]),
+});
 const retired = event("design.retired", 407, { version: versionId }, versionParties("public"));
 export const offerLapsed = event("design.offerLapsed", 423, { design: designId }, designOwner);
 
@@ -296,9 +293,10 @@ function requireRemixable(ctx: Context, id: Id<"vers">): Version {
   check(parent.status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   requireNotPart(parent);
   if (parent.remix === "open") return parent;
-  const isOwn = equalBytes(ctx.require(designs, parent.design).owner, ctx.acting);
+  const { owner } = ctx.require(designs, parent.design);
+  const isOwn = equalBytes(owner, ctx.acting);
   const approval = { version: id, designer: ctx.acting };
-  const isApproved = parent.remix === "approval" && ctx.get(remixApprovals, approval) !== undefined;
+  const isApproved = parent.remix === "approval" && isSameId(ctx.get(remixApprovals, approval)?.by, owner);
   check(isOwn || isApproved, "REMIX_REFUSED");
   return parent;
 }
@@ -349,21 +347,28 @@ export const addRepresentation = operation({
 export const approveRemix = operation({
   name: "design.approveRemix",
   number: 405,
-  fields: { version: versionId, designer: acct },
+  fields: remixApprovalFields,
   who: "The design's owner",
-  description: "Allow a designer to derive from a LIVE version whose `remix` setting is `approval`.",
+  description:
+    "Allow a designer to derive from a LIVE version whose `remix` setting is `approval`, for as long as you own the design. `isWithdrawn` ends the approval, and leaves existing remixes unchanged.",
   events: [remixApproved, offerLapsed],
   objects: (fields) => [fields.version],
-  run(ctx, { version: id, designer }) {
+  run(ctx, { version: id, designer, isWithdrawn }) {
     const version = requireOwnVersion(ctx, id);
     check(version.remix === "approval", "WRONG_STATUS", {
       reason: "remixes of the version need no approval",
     });
     ctx.require(participants, designer);
     const approval = { version: id, designer };
-    check(ctx.get(remixApprovals, approval) === undefined, "DUPLICATE");
-    ctx.put(remixApprovals, approval, { at: ctx.now });
-    ctx.emit(remixApproved, approval);
+    const isApproved = isSameId(ctx.get(remixApprovals, approval)?.by, ctx.acting);
+    if (isWithdrawn === true) {
+      check(isApproved, "WRONG_STATUS", { reason: "the designer has no approval" });
+      ctx.remove(remixApprovals, approval);
+    } else {
+      check(!isApproved, "DUPLICATE");
+      ctx.put(remixApprovals, approval, { at: ctx.now, by: ctx.acting });
+    }
+    ctx.emit(remixApproved, { ...approval, isWithdrawn });
   },
 });
 
@@ -492,8 +497,13 @@ export function requireDesign(ctx: Context, id: Id<"dsgn">): Design {
 export function requireOwnDesign(ctx: Context, id: Id<"dsgn">): Design {
   const design = requireDesign(ctx, id);
   requireActing(ctx, design.owner);
-  check(ctx.get(designOffers, id) === undefined, "WRONG_STATUS", { reason: "the design is on offer" });
+  requireNotOffered(ctx, id);
   return design;
+}
+
+export function requireNotOffered(ctx: Context, id: Id<"dsgn">): void {
+  const offer = ctx.get(designOffers, id);
+  check(offer === undefined || ctx.now > offer.until, "WRONG_STATUS", { reason: "the design is on offer" });
 }
 
 /** PT-2: a part has no authorship or price, and its number belongs to its owner. */

@@ -14,6 +14,7 @@ import {
 } from "../../records/designs.ts";
 import { type Job, jobs, type LotQuantities } from "../../records/fabrication.ts";
 import { acct } from "../../records/identity.ts";
+import { licences } from "../../records/licences.ts";
 import { orders } from "../../records/orders.ts";
 import { named } from "../../store/visibility.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
@@ -68,6 +69,7 @@ export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: 
   if (quantity > open) refuse("QUANTITY_EXCEEDED", { open, count: quantity });
   const { requiredSteps, part } = ctx.require(designVersions, job.version);
   if (part !== undefined && job.licence === undefined) requireConsent(ctx, job);
+  if (job.order === undefined && job.licence !== undefined) requireBindingLicence(ctx, job.licence);
   for (const name of requiredSteps) check(job.stepsDone.includes(name), "STEPS_MISSING");
   checkMass(ctx, job.version, consumed, total);
   recordOutput(ctx, id, job, output);
@@ -80,6 +82,14 @@ function requireConsent(ctx: Context, { order, version, maker }: Job): void {
       ? mayMakePart(ctx, version, maker)
       : hasConsentForOrder(ctx, ctx.require(orders, order));
   check(hasConsent, "NOT_YOURS", { reason: "the part's owner has withdrawn its consent" });
+}
+
+/** D-10: a design's seller could otherwise reserve any quantity before the sale, which its buyer could never stop. */
+function requireBindingLicence(ctx: Context, id: Id<"licn">): void {
+  const { status, grantor, version } = ctx.require(licences, id);
+  check(status === "ACTIVE" || isSameId(ownerOfVersion(ctx, version), grantor), "NOT_YOURS", {
+    reason: "the licence has ended, and the design has a new owner",
+  });
 }
 
 export function recordOutput(

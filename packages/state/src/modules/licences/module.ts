@@ -23,7 +23,7 @@ import { kits } from "../../records/kits.ts";
 import { type Licence, licenceId, licenceSubject, licences } from "../../records/licences.ts";
 import { orders } from "../../records/orders.ts";
 import { readersOf } from "../../store/visibility.ts";
-import { requireAvailableVersion } from "../designs/versions.ts";
+import { requireAvailableVersion, requireNotOffered } from "../designs/versions.ts";
 import { closeObject, openObject, requireNotClosed, requireRole } from "../identity/guards.ts";
 
 /** `taken` is true if the grantee issued the licence itself with `licence.take`. */
@@ -130,7 +130,8 @@ const grant = operation({
     const version = subject.kind === "kit" ? requireLiveKitVersion(ctx, subject.id) : subject.id;
     if (subject.kind === "kit") check(!hasUnits && scrap === 0, "LICENCE_MISMATCH");
     else check(hasUnits, "QUANTITY_ZERO");
-    requireLicensable(ctx, version, order);
+    const { design } = requireLicensable(ctx, version, order);
+    if (subject.kind === "version") requireNotOffered(ctx, design);
     const restrictions = { machine, order, until };
     addLicence(ctx, { subject, version, grantor, grantee, taken: false, ...counts, ...restrictions });
   },
@@ -186,7 +187,8 @@ const revoke = operation({
   number: 453,
   fields: { licence: licenceId },
   who: "The design's owner, the kit's author or the grantee",
-  description: "End an active licence. Units that are already reserved can still be made.",
+  description:
+    "End an active licence. Units that are already reserved can still be made, except for stock under a former owner's licence.",
   events: [licenceEnded],
   objects: (fields) => [fields.licence],
   run(ctx, { licence: id }) {

@@ -18,6 +18,7 @@ import {
   usageChainOf,
 } from "../../records/meters.ts";
 import { AUTHORISATIONS_MAX, serviceAuthorisations, unitId, units } from "../../records/units.ts";
+import { requireNotOffered } from "../designs/versions.ts";
 import { requireVerified } from "../identity/guards.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import {
@@ -55,6 +56,7 @@ const plan = operation({
     // MT-1: the plan is immutable, because assemblies store limits that were derived from it.
     const { design, wrongful } = ctx.require(designVersions, version);
     requireActing(ctx, ctx.require(designs, design).owner);
+    requireNotOffered(ctx, design);
     check(!wrongful, "WRONG_STATUS", { reason: "a contest of the version was upheld" });
     check(ctx.get(servicePlans, version) === undefined, "DUPLICATE");
     requireDistinct(meters.map((it) => it.meter));

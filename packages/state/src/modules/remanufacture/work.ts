@@ -27,6 +27,7 @@ import { type WarrantyTerms, warrantyTermRange, warrantyTerms } from "../../reco
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { postRoyalties, royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
+import { requireNotOffered } from "../designs/versions.ts";
 import { compareMeasurements, measurements, requireCalibrated } from "../fabrication/inspection.ts";
 import { isOwnBackup } from "../identity/arbiters.ts";
 import { requireIndependent, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
@@ -79,6 +80,7 @@ export const grant = operation({
   run(ctx, { version, grantee, quota, period, royalty, until }) {
     const { design, currency, wrongful } = ctx.require(designVersions, version);
     requireActing(ctx, ctx.require(designs, design).owner);
+    requireNotOffered(ctx, design);
     // Otherwise the loser of a contest could hand out the rightful author's files.
     check(!wrongful, "WRONG_STATUS", { reason: "a contest of the version was upheld" });
     requireNotClosed(ctx, grantee);
