@@ -168,6 +168,11 @@ const BIDDING = casesOf(setUp, {
     ok: (it) => it.code("Cy", cancel(it.publish())),
     NOT_FOUND: (it) => it.code("Cy", cancel(NO_RFQ)),
     NOT_YOURS: (it) => it.code("Mia", cancel(it.publish())),
+    TERMS_CHANGED: (it) => {
+      const rfq = it.publish();
+      it.commit("Mia", rfq, FAIR);
+      it.code("Cy", { ...cancel(rfq), isFree: true });
+    },
     WRONG_STATUS: (it) => {
       const rfq = it.publish();
       it.passDeadline(rfq);

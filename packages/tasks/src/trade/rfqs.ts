@@ -382,16 +382,18 @@ export const cancelRfq = task({
       const rfq = await client.require(rfqs, input.rfq);
       const { agreement, maxUnitPrice: unitPrice } = rfq;
       const { currency, bond, arbiterFee } = agreement;
-      const lost = rfq.bids.length === 0 ? 0 : bond;
+      const isFree = rfq.bids.length === 0;
+      const lost = isFree ? 0 : bond;
       const held = orderTotal({ ...agreement, unitPrice }) + arbiterFee + bond + (rfq.bonus?.amount ?? 0);
       await client.confirm({
+        ...(!isFree && { terms: termsDigest(input.rfq, lost) }),
         title: `Cancel the RFQ for ${await describeGoods(client, agreement)}`,
         lines: [
           await moneyLine(client, "Back to you", held - lost, currency),
           await moneyLine(client, `Divided among the bidders (${rfq.bids.length} so far)`, lost, currency),
         ],
       });
-      return op("rfq.cancel", input);
+      return op("rfq.cancel", { rfq: input.rfq, isFree });
     }),
   fixes: { WRONG_STATUS: "trade.rfq.show" },
   report: "Cancelled the RFQ.",

@@ -4,6 +4,7 @@ import {
   Amount,
   addNanos,
   binary,
+  boolean,
   type Digest,
   digestSchema,
   encode,
@@ -177,17 +178,19 @@ const publish = operation({
 export const cancel = operation({
   name: "rfq.cancel",
   number: 666,
-  fields: { rfq: rfqId },
+  fields: { rfq: rfqId, isFree: trailing(boolean) },
   who: "The RFQ's buyer",
   description:
-    "Cancel an RFQ before bidding closes. Bidders get their deposits back and share the buyer's deposit.",
+    "Cancel an RFQ before bidding closes. Bidders get their deposits back and share the buyer's deposit. With `isFree`, it is refused if there is a bid.",
+  codes: ["TERMS_CHANGED"],
   events: DECISION_EVENTS,
   objects: (fields) => [fields.rfq],
-  run(ctx, { rfq: id }) {
+  run(ctx, { rfq: id, isFree }) {
     const { buyer, until, status, bids: ids } = ctx.require(rfqs, id);
     requireActing(ctx, buyer);
     check(status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
     check(until !== undefined && ctx.now <= until, "DEADLINE_PASSED");
+    check(isFree !== true || ids.length === 0, "TERMS_CHANGED", { reason: "the RFQ now has a bid" });
     if (ids.length === 0) endRfq(ctx, id, "CANCELLED");
     else cancelWithCompensation(ctx, id);
   },

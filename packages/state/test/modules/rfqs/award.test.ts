@@ -299,6 +299,16 @@ describe("cancelling", () => {
     fixture.expectInvariants();
   });
 
+  test("R-5 attack: a bid just before a free cancellation does not take the deposit", () => {
+    const fixture = new RfqFixture({ buyerCash: 60_000 });
+    const [idle, withBid] = [fixture.publish(), fixture.publish()];
+    fixture.commit("Mia", withBid, MIA);
+    const results = [idle, withBid].map((rfq) =>
+      fixture.code("Cy", { kind: "rfq.cancel", rfq, isFree: true }),
+    );
+    expect(results).toEqual(["ok", "TERMS_CHANGED"]);
+  });
+
   test("R-5 cancelling one nanosecond after bidding closes is refused", () => {
     const fixture = new RfqFixture();
     const rfq = fixture.publish();
