@@ -167,7 +167,11 @@ export const verifyParticipant = task({
   details:
     "A verified participant can vote and claim rewards. Check that the person has no other verified account.",
   examples: ["acct1… --as registrar"],
-  input: { participant: managedParticipant((it) => it.status === "UNVERIFIED" || it.status === "ADMITTED") },
+  input: {
+    participant: managedParticipant(
+      (it, { isMe }) => it.status === "UNVERIFIED" || (it.status === "ADMITTED" && isMe(it.registrar)),
+    ),
+  },
   inbox: ["participant.verify"],
   execute: (_, input, run) => run.submitOnly(() => op("participant.verify", input)),
   report: async ({ client, input }) => `Verified ${await participantName(client, input.participant)}.`,

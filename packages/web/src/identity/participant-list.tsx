@@ -43,7 +43,7 @@ function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
       {(isMine || status === "UNVERIFIED") && (
         <TaskButton small variant="quiet" label={`${task.title} ${nameOf(row)}`} task={task} fixed={fixed} />
       )}
-      {status === "ADMITTED" && (
+      {isMine && status === "ADMITTED" && (
         <TaskButton small label={`Verify ${nameOf(row)}`} task={verifyParticipant} fixed={fixed} />
       )}
       {status === "VERIFIED" && (

@@ -115,15 +115,17 @@ export const verifyParticipant = operation({
   fields: { participant: acct },
   who: "A registrar",
   description:
-    "Verify a self-registered participant or an admitted customer, and become its registrar. You must be independent of the participant.",
+    "Verify a self-registered participant and become its registrar, or verify a customer that you admitted. You must be independent of the participant.",
   events: [participantVerified],
   by: ["key"],
   run(ctx, { participant: id }) {
     const registrar = requireRole(ctx, ctx.acting, "registrar");
-    const { status, legalDigest, name } = ctx.require(participants, id);
+    const { status, legalDigest, name, registrar: admittedBy } = ctx.require(participants, id);
     check(status === "UNVERIFIED" || status === "ADMITTED", "WRONG_STATUS", {
       expected: "UNVERIFIED or ADMITTED",
     });
+    // I-17: another registrar would gain the power to suspend the customer, and to recover it without proof (I-28).
+    if (status === "ADMITTED") requireActing(ctx, admittedBy);
     requireIndependent(ctx, ctx.acting, id);
     // The independence check ignores unverified legal digests, so compare this one directly.
     check(!equalBytes(legalDigest, registrar.legalDigest), "NOT_INDEPENDENT");

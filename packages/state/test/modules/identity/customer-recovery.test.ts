@@ -105,3 +105,9 @@ test("L-94 attack: a registrar cannot test a customer's balance by paying it bef
   expect(code(ledger, "Reg", { kind: "pay.transfer", ...money(1) }, recovery)).toBe(UNPROVEN);
   expect(code(ledger, "Reg", recovery)).toBe("ok");
 });
+
+test("I-17 attack: another registrar cannot verify a customer, and so suspend or recover it", () => {
+  const { ledger, participant, recover } = setUp();
+  expect(code(ledger, "Reg2", { kind: "participant.verify", participant })).toBe("NOT_YOURS");
+  expect(recover("new")).toBe(UNPROVEN);
+});
