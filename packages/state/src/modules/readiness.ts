@@ -6,7 +6,7 @@ import { arbiterRoster } from "../records/governance.ts";
 import { hasRole, participants, type Role, servers } from "../records/identity.ts";
 import type { Currency } from "../records/payments.ts";
 import { SINGLETON_KEY, type StateView } from "../store/keyspace.ts";
-import { isIndependent } from "./identity/guards.ts";
+import { isImpartial, isIndependent } from "./identity/guards.ts";
 
 const MESSAGE_BYTES_MAX = 8_192;
 
@@ -72,7 +72,7 @@ function* currencyGaps(ledger: Ledger): Iterable<TradeGap> {
       !paused &&
       holds(ledger, issuer, "issuer") &&
       holds(ledger, attestor, "attestor") &&
-      isIndependent(state, issuer, attestor, now),
+      isImpartial(state, attestor, issuer, now),
   );
   if (usable.length === 0)
     yield required(

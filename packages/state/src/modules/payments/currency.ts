@@ -25,7 +25,7 @@ import {
 import { either, named } from "../../store/visibility.ts";
 import { recordPayingCustomer } from "../identity/customer-limits.ts";
 import { recordPayer } from "../identity/customer-recovery.ts";
-import { addDependent, requireIndependent, requireRole } from "../identity/guards.ts";
+import { addDependent, isImpartial, requireIndependent, requireRole } from "../identity/guards.ts";
 import { changeSupply, credit, DEBIT_CODES, debit, moneyFields } from "./money.ts";
 
 const attestation = {
@@ -66,7 +66,10 @@ function requireAttestor(ctx: Context, code: string): Currency {
   const currency = ctx.require(currencies, code);
   requireActing(ctx, currency.attestor);
   requireRole(ctx, ctx.acting, "attestor");
-  requireIndependent(ctx, currency.issuer, ctx.acting);
+  // I-4: one registrar must not be able to stop all minting with an affiliation.
+  check(isImpartial(ctx, ctx.acting, currency.issuer, ctx.now), "NOT_INDEPENDENT", {
+    reason: "the attestor is linked to the issuer",
+  });
   return currency;
 }
 

@@ -166,3 +166,13 @@ test("BK-10 bank credits share a daily limit, and an approval covers exactly one
   ledger.wait(3n * DAY);
   expect([credit("D", 100), credit("E", 1)]).toEqual(["ok", "CREDIT_NOT_APPROVED"]);
 });
+
+test("I-4 attack: an affiliation stops attestations only once it is confirmed", () => {
+  const ledger = new Ledger();
+  const pair = { participant: ledger.id("Att"), other: ledger.id("Iss"), consent: undefined };
+  const results = ["Reg", "Reg2"].map((registrar) => {
+    ledger.send(registrar, { kind: "participant.affiliate", ...pair });
+    return codeOf(ledger.send("Att", attest(ledger, 1)));
+  });
+  expect(results).toEqual(["ok", "NOT_INDEPENDENT"]);
+});
