@@ -24,8 +24,8 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
+import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { acknowledgeReceivedLots } from "../production/lot-recalls.ts";
-import { acknowledgementFor, acknowledgeWarningsField } from "../recalls/recall-remedies.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";

@@ -1,20 +1,10 @@
-/** What a recall means for the holder of a unit: acknowledging it, and getting a remedy. */
+/** Offering and accepting the remedy for a recalled unit. */
 
-import { namedUnits } from "../records/production-names.ts";
-import { InputError, op, type Suggestion } from "@touchmark/client";
-import { isUnrepaired, type UnitRecall, verifyAuthenticity } from "@touchmark/client/light";
+import { InputError, op } from "@touchmark/client";
+import { type UnitRecall, verifyAuthenticity } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  acknowledgementOfUnit,
-  publicUnits,
-  type Remedy,
-  recallFunds,
-  recalls,
-  remedyOffers,
-  units,
-  hasFailedInspection,
-} from "@touchmark/state";
+import { publicUnits, type Remedy, recallFunds, recalls, remedyOffers, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";
@@ -23,47 +13,9 @@ import { onlyChoice } from "../records/related.ts";
 import { readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { OWN_RECALL } from "./recalls.ts";
-
-export const acknowledgeWarningsField = field.flag(
-  "Acknowledge warnings",
-  "Proceed even if the goods have a recall, a failed inspection or a transport breach",
-);
-
-/** RC-6: the `acknowledged` field for buying or installing a unit. Throws if the caller must acknowledge a warning. */
-export async function acknowledgementFor(
-  client: TaskClient,
-  unit: Id<"unit">,
-  acknowledgeWarnings: boolean,
-  retry: Suggestion,
-): Promise<number | undefined> {
-  // The number is read first, so that it covers no recall that the user is not shown.
-  const record = await client.require(namedUnits, unit);
-  const { marks, hasFailed } = await withProvenState(client, (state) => ({
-    marks: acknowledgementOfUnit(state, unit, record),
-    hasFailed: hasFailedInspection(state, record),
-  }));
-  const { recalls: found, reasons, checked } = await verifyAuthenticity(client.light, { unit });
-  const { serial } = record;
-  const recalled = found.filter(isUnrepaired).map((it) => `${it.serial}: ${it.record.reason}`);
-  const others = reasons.filter((it) => it.result === "blocked material" || it.result === "quality warning");
-  const notes = [...recalled, ...new Set(others.map((it) => it.message))];
-  if (hasFailed) notes.push(`${serial}, its batch or one of its parts failed an inspection.`);
-  // The ledger can still ask for an acknowledgement after every recall was withdrawn.
-  if (notes.length === 0 && (marks === undefined || checked.length > 0)) return marks;
-  if (!acknowledgeWarnings)
-    throw new InputError(
-      `${serial} ${recalled.length > 0 ? "is recalled or contains a recalled part" : "has a warning"}`,
-      [...notes, "To take it anyway, repeat the request and acknowledge the warnings."].join("\n"),
-      "WARNING_UNACKNOWLEDGED",
-      { fix: { ...retry, values: { ...retry.values, acknowledgeWarnings: "true" } } },
-    );
-  await client.confirm({ title: `Acknowledge the warnings of ${serial}`, lines: [], notes });
-  return marks;
-}
 
 /** For example "a refund of 12.00 EUR". */
 export async function describeRemedy(client: TaskClient, remedy: Remedy): Promise<string> {

@@ -15,7 +15,7 @@ import {
 } from "@touchmark/state";
 import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
-import { acknowledgementFor, acknowledgeWarningsField } from "../recalls/recall-remedies.ts";
+import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";

@@ -6,7 +6,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
-import { acknowledgementFor, acknowledgeWarningsField } from "../recalls/recall-remedies.ts";
+import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";

@@ -6,8 +6,8 @@ import { jobs, type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { priceField, TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
+import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { confirmPurchase, dueLines } from "../payments/sales.ts";
-import { acknowledgementFor, acknowledgeWarningsField } from "../recalls/recall-remedies.ts";
 import { requireLive } from "../records/live-units.ts";
 import { suggest, task } from "../runtime/task.ts";
 

@@ -1,0 +1,47 @@
+/** Acknowledging the warnings of goods. */
+
+import { InputError, type Suggestion } from "@touchmark/client";
+import { isUnrepaired, verifyAuthenticity } from "@touchmark/client/light";
+import type { Id } from "@touchmark/core";
+import { acknowledgementOfUnit, hasFailedInspection } from "@touchmark/state";
+import { namedUnits } from "../records/production-names.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import { field } from "./field.ts";
+
+export const acknowledgeWarningsField = field.flag(
+  "Acknowledge warnings",
+  "Proceed even if the goods have a recall, a failed inspection or a transport breach",
+);
+
+/** RC-6: the `acknowledged` field for buying or installing a unit. Throws if the caller must acknowledge a warning. */
+export async function acknowledgementFor(
+  client: TaskClient,
+  unit: Id<"unit">,
+  acknowledgeWarnings: boolean,
+  retry: Suggestion,
+): Promise<number | undefined> {
+  // The number is read first, so that it covers no recall that the user is not shown.
+  const record = await client.require(namedUnits, unit);
+  const { marks, hasFailed } = await withProvenState(client, (state) => ({
+    marks: acknowledgementOfUnit(state, unit, record),
+    hasFailed: hasFailedInspection(state, record),
+  }));
+  const { recalls: found, reasons, checked } = await verifyAuthenticity(client.light, { unit });
+  const { serial } = record;
+  const recalled = found.filter(isUnrepaired).map((it) => `${it.serial}: ${it.record.reason}`);
+  const others = reasons.filter((it) => it.result === "blocked material" || it.result === "quality warning");
+  const notes = [...recalled, ...new Set(others.map((it) => it.message))];
+  if (hasFailed) notes.push(`${serial}, its batch or one of its parts failed an inspection.`);
+  // The ledger can still ask for an acknowledgement after every recall was withdrawn.
+  if (notes.length === 0 && (marks === undefined || checked.length > 0)) return marks;
+  if (!acknowledgeWarnings)
+    throw new InputError(
+      `${serial} ${recalled.length > 0 ? "is recalled or contains a recalled part" : "has a warning"}`,
+      [...notes, "To take it anyway, repeat the request and acknowledge the warnings."].join("\n"),
+      "WARNING_UNACKNOWLEDGED",
+      { fix: { ...retry, values: { ...retry.values, acknowledgeWarnings: "true" } } },
+    );
+  await client.confirm({ title: `Acknowledge the warnings of ${serial}`, lines: [], notes });
+  return marks;
+}
