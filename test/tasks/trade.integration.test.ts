@@ -129,6 +129,18 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: -1_200 });
   },
 
+  async "a buyer pays for recalled units only with an acknowledgement"(story) {
+    await createHub(story);
+    await story.run('order create "Wheel hub" --maker mia --qty 2 --price 12.00 --as cy');
+    await story.run('order accept "Wheel hub" --as mia');
+    await make(story);
+    await story.run('order ship "Wheel hub" --as mia');
+    await story.run('service recall create --design "Wheel hub" --reason "Spokes fail" --as ada');
+    const receive = 'order receive "Wheel hub" --as cy';
+    expect((await story.attempt(`${receive} --yes`)).err).toMatch(/Spokes fail.*--acknowledge-warnings/s);
+    expect(await story.interrupted(`${receive} --acknowledge-warnings`)).toMatchObject({ status: "SETTLED" });
+  },
+
   async "a sealed bid wins when it is revealed, and a cancelled request without bids costs nothing"(story) {
     await createHub(story);
     const changes = await story.watchBalances("cy");

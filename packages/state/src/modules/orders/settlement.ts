@@ -60,6 +60,7 @@ import { postKitFee } from "../kits/module.ts";
 import { isLicenceFree } from "../licences/module.ts";
 import { fundAccount } from "../payments/money.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
+import { hasFailedInspection } from "../unit-lifecycle/recalls.ts";
 import {
   hasReceiptProof,
   isHeldBy,
@@ -304,9 +305,9 @@ export const rulingTermEnds = timer({
 
 /** Whether the buyer pays for this unit when no arbiter rules. */
 function isPayableByDefault(ctx: Context, { terms, received }: Order, unit: Id<"unit">): boolean {
-  const { quality } = ctx.require(units, unit);
-  const lacksInspection = quality === "NONE" && terms.releaseInspection;
-  return includesId(received, unit) && quality !== "FAIL" && !lacksInspection;
+  const record = ctx.require(units, unit);
+  const lacksInspection = record.quality === "NONE" && terms.releaseInspection;
+  return includesId(received, unit) && !hasFailedInspection(ctx, record) && !lacksInspection;
 }
 
 export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {

@@ -1,4 +1,4 @@
-import { DAY, type Id } from "@touchmark/core";
+import { DAY, type Id, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { OrderFixture } from "./order-fixture.ts";
@@ -32,6 +32,16 @@ test("A-6 attack: a failed unit goes to the arbiter when the review window ends"
   it.take(order, 3);
   it.ledger.wait(3n * DAY);
   expect(it.order(order).status).toBe("DISPUTED");
+});
+
+test("A-7 attack: a rework without a new inspection does not make a failed unit payable by default", () => {
+  const it = new OrderFixture();
+  const order = it.ready({ releaseInspection: false }, ["FAIL"]);
+  const [unit] = it.order(order).units;
+  it.mustSend("Mia", { kind: "unit.rework", unit, digest: ZERO_DIGEST }, { kind: "order.ship", order });
+  it.take(order, 3);
+  it.ledger.wait(100n * DAY);
+  expect(it.ledger.view.get(orderOutcomes, order)).toMatchObject({ units: 2 });
 });
 
 test("A-20 attack: a silent buyer does not pay for a recalled unit", () => {
