@@ -105,7 +105,7 @@ taskStories("recalls", {
       'shop receive "Hose clamp" --as cy',
       `service recall create --lot ${lot} --reason Brittle --as sue`,
       "production lot transfer PVDF --quantity 100g --to otto --as max",
-      "production lot accept PVDF --as otto",
+      "production lot accept PVDF --acknowledge-warnings --as otto",
     ])
       await story.run(line);
     for (const holder of ["max", "mia", "cy", "otto"])

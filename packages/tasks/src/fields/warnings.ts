@@ -5,7 +5,7 @@ import { isUnrepaired, verifyAuthenticity } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
 import { acknowledgementOfUnit, hasFailedInspection } from "@touchmark/state";
 import { namedUnits } from "../records/production-names.ts";
-import type { TaskClient } from "../runtime/client.ts";
+import type { Summary, TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { field } from "./field.ts";
 
@@ -20,6 +20,7 @@ export async function acknowledgementFor(
   unit: Id<"unit">,
   acknowledgeWarnings: boolean,
   retry: Suggestion,
+  show: (summary: Summary) => unknown = (summary) => client.confirm(summary),
 ): Promise<number | undefined> {
   // The number is read first, so that it covers no recall that the user is not shown.
   const record = await client.require(namedUnits, unit);
@@ -42,6 +43,6 @@ export async function acknowledgementFor(
       "WARNING_UNACKNOWLEDGED",
       { fix: { ...retry, values: { ...retry.values, acknowledgeWarnings: "true" } } },
     );
-  await client.confirm({ title: `Acknowledge the warnings of ${serial}`, lines: [], notes });
+  await show({ title: `Acknowledge the warnings of ${serial}`, lines: [], notes });
   return marks;
 }

@@ -186,19 +186,24 @@ async function confirmationOf(
   acknowledgeWarnings: boolean,
   retry: Suggestion,
 ): Promise<Op> {
+  // One question covers all units.
+  const notes = new Set<string>();
   const entries = new Map<string, Uint8Array | undefined>();
   const acknowledged: { readonly unit: Id<"unit">; readonly marks: number }[] = [];
   for (const unit of order.units) {
     // This avoids verifying the passport of each unit that has no warning.
     const count = await withProvenState(client, (state) => acknowledgementOfUnit(state, unit), { entries });
     if (count === undefined) continue;
-    const marks = await acknowledgementFor(client, unit, acknowledgeWarnings, retry);
+    const marks = await acknowledgementFor(client, unit, acknowledgeWarnings, retry, (summary) => {
+      for (const note of summary.notes ?? []) notes.add(note);
+    });
     if (marks !== undefined) acknowledged.push({ unit, marks });
   }
   if (acknowledged.length === 0) return op("order.confirm", { order: id });
   await client.confirm({
     title: "Pay despite the warnings",
     lines: [],
+    notes: [...notes],
     terms: termsDigest(id, acknowledged),
   });
   return op("order.confirm", { order: id, acknowledged });
