@@ -21,7 +21,7 @@ import { bpsOf } from "../../engine/split.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
 import { certificates } from "../../records/certificates.ts";
 import { unitCertificates } from "../../records/certification.ts";
-import { designs, designVersions } from "../../records/designs.ts";
+import { designs, designVersions, ownerOfVersion, partShares } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import {
   attachments,
@@ -61,6 +61,7 @@ import { postKitFee } from "../kits/module.ts";
 import { isLicenceFree } from "../licences/module.ts";
 import { fundAccount } from "../payments/money.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
+import { hasFailedInspection } from "../unit-lifecycle/recalls.ts";
 import {
   hasReceiptProof,
   isHeldBy,
@@ -95,6 +96,7 @@ import {
 import { isPartOrder } from "./part-licences.ts";
 import { lacksParts, mayBeDeniedParts, stopProduction } from "./sub-orders.ts";
 import { type Division, dividePayment } from "./terms.ts";
+import { hasWarnings, isVoidedByMark } from "./warnings.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
 export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
@@ -293,7 +295,9 @@ export const rulingTermEnds = timer({
       changeOrder(ctx, id, { dispute: { ...current, isBackup: true }, until });
       return;
     }
-    const voidUnits = order.units.filter((unit) => !isPayableByDefault(ctx, order, unit));
+    const voidUnits = order.units.filter(
+      (unit) => !isPayableByDefault(ctx, order, unit) || isVoidedByMark(ctx, order, unit),
+    );
     settle(ctx, id, { ...PAY_IN_FULL, voidUnits });
   },
   postpone: postponeOrder,
@@ -302,9 +306,9 @@ export const rulingTermEnds = timer({
 
 /** Whether the buyer pays for this unit when no arbiter rules. */
 function isPayableByDefault(ctx: Context, { terms, received }: Order, unit: Id<"unit">): boolean {
-  const { quality } = ctx.require(units, unit);
-  const lacksInspection = quality === "NONE" && terms.releaseInspection;
-  return includesId(received, unit) && quality !== "FAIL" && !lacksInspection;
+  const record = ctx.require(units, unit);
+  const lacksInspection = record.quality === "NONE" && terms.releaseInspection;
+  return includesId(received, unit) && !hasFailedInspection(ctx, record) && !lacksInspection;
 }
 
 export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {
@@ -358,9 +362,9 @@ export const productionEnds = timer({
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
-    if (isPresumedDelivered(ctx, order)) settle(ctx, id, PAY_IN_FULL);
+    if (isPresumedDelivered(ctx, order) && !hasWarnings(ctx, order)) settle(ctx, id, PAY_IN_FULL);
     else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
-    else if (mayBeDeniedParts(ctx, order) || mayBeDeniedKey(ctx, order) || wasRestricted(ctx, order)) {
+    else if ([mayBeDeniedParts, mayBeDeniedKey, wasRestricted, hasLostConsent].some((it) => it(ctx, order))) {
       stopProduction(ctx, id, order);
       openDispute(ctx, id);
     } else cancelForDefault(ctx, id);
@@ -403,6 +407,14 @@ function mayBeDeniedKey(ctx: Context, { status, terms }: Order): boolean {
   const id = status === "ACCEPTED" || status === "MAKING" ? designFileOf(ctx, terms.version) : undefined;
   const file = id && ctx.require(files, id);
   return file?.isDirect === true && isImpartial(ctx, terms.maker, fileOwner(ctx, file), ctx.now);
+}
+
+/** PT-3: a withdrawal stops another buyer's order even during production, which must not cost the maker its bond. */
+function hasLostConsent(ctx: Context, order: Order): boolean {
+  const { version, maker, buyer } = order.terms;
+  const withdrawnAt = ctx.get(partShares, { version, with: maker })?.withdrawnAt;
+  if (withdrawnAt === undefined || withdrawnAt < commitTime(order)) return false;
+  return !isSameId(ownerOfVersion(ctx, version), buyer);
 }
 
 function designFileOf(ctx: Context, id: Id<"vers">): Id<"file"> | undefined {
