@@ -30,7 +30,7 @@ test("RC-16 one issuer's recalls do not hide another's, and a maker's are not on
   const real = idToText("rcll", fixture.recall("Ada", source));
   const warnings = findWarnings(fixture.view, [idToText("unit", unit)]);
   expect(warnings.map((it) => it.source)).toContain(real);
-  const page = findWarnings(view, memberViewer(view, undefined, now), [idToText("vers", fixture.version)]);
+  const page = findWarnings(fixture.view, [idToText("vers", fixture.version)]);
   expect(page.map((it) => it.source)).toEqual([real]);
 });
 

@@ -1,7 +1,7 @@
 /** Tests of the recall routes and of the inbox. They run on both databases. */
 import { diversionReport, recalledUnits, recallProgress } from "@touchmark/api";
 import { bytesToHex, fromJson, type Id, idToText, isRejection, must, type Schema } from "@touchmark/core";
-import { designVersions, acknowledgementOfUnit, participants } from "@touchmark/state";
+import { acknowledgementOfUnit, designVersions, participants } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import type { IndexedNode, RouteCall } from "../../../packages/services/test/indexer/indexed-node.ts";

@@ -215,7 +215,7 @@ test("the quick start's curl calls go from a part to a received shipment, and re
   const before = await balance();
   const calls = quickStartBlocks("curl").flatMap((it) => it.split(/^(?=curl)/m));
   const writes = calls.slice(0, -1);
-  const isDryRun = (call: string) => call.includes("dryRun");
+  const isDryRun = (line: string) => line.includes("dryRun");
   let terms = "";
   for (const write of [...writes, ...writes.filter((it) => !isDryRun(it))]) {
     let response: { status: unknown; terms?: string };

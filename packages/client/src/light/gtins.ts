@@ -1,5 +1,5 @@
 /** Proven GTIN lookups. An assignment that its company prefix no longer supports is treated as absent. */
-import { bytesToKey, type Id, idFromText, isRejection, equalBytes } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, idFromText, isRejection } from "@touchmark/core";
 import {
   type ChainHasher,
   type CompanyPrefix,

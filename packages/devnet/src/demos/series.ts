@@ -8,7 +8,16 @@ import { acceptLot, releaseLot, transferLot } from "@touchmark/tasks/production"
 import { handOverShipment, receiveShipment, reportBreach } from "@touchmark/tasks/purchasing";
 import { CURRENCY } from "../devnet-home.ts";
 import { PREFIXES } from "../gtins.ts";
-import { agreeSupply, despatchLot, makeBatch, passportResult, randomPiece, recallAndWatch, receiveLot, type Supply } from "../series.ts";
+import {
+  agreeSupply,
+  despatchLot,
+  makeBatch,
+  passportResult,
+  randomPiece,
+  recallAndWatch,
+  receiveLot,
+  type Supply,
+} from "../series.ts";
 import { type Demo, expectEqual, expectRefusal } from "./demo.ts";
 
 const [ORDERED, MADE, PER_PALLET] = [1_000, 600, 200];

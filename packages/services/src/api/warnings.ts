@@ -4,7 +4,9 @@ import { bytesToHex, equalBytes, type Id, idFromText, idToText, isRejection, mus
 import {
   type Certificate,
   certificates,
+  hasFailedInspection,
   marksOf,
+  type PublicUnit,
   publicLots,
   publicUnits,
   type RecallSubject,
@@ -16,8 +18,6 @@ import {
   subjectsOfUnit,
   unitCertificates,
   versionCertificates,
-  hasFailedInspection,
-  type PublicUnit,
 } from "@touchmark/state";
 
 /** The marks of one record that are examined. */

@@ -1,6 +1,7 @@
 /** Purchase orders and shipments between companies that need no escrow. */
 import {
   Amount,
+  DAY,
   digestSchema,
   type Id,
   idSchema,
@@ -15,7 +16,6 @@ import {
   type ValueOf,
   variant,
   where,
-  DAY,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";

@@ -203,11 +203,11 @@ function locked(opOf: (it: World) => Named) {
 }
 
 /** SC-5: only the provider has chosen this certifier. */
-function changeMeter(it: ContractFixture, op: Named): void {
+function changeMeter(it: ContractFixture, request: Named): void {
   it.started();
   const [unit, organisation] = [it.engine, it.ledger.id("Cert2")];
   it.mustSend("Mia", { kind: "service.authorise", unit, organisation, until: it.after(DAY) });
-  it.trySend("Cert2", { ...op, unit });
+  it.trySend("Cert2", { ...request, unit });
 }
 
 const INFLATED = [{ meter: "hours", value: 9_000 }];

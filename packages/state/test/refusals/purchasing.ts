@@ -1,11 +1,10 @@
 import { DAY, must } from "@touchmark/core";
-import { idIn } from "../modules/certification/world.ts";
 import { SHIPPED_RANGES_MAX } from "../../src/modules/materials/pieces.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { POSITION_RANGES_MAX } from "../../src/records/materials.ts";
 import { SHIPMENT_CARRIERS_MAX } from "../../src/records/purchasing.ts";
 import { type Unit, units } from "../../src/records/units.ts";
-import { quantity } from "../modules/certification/world.ts";
+import { idIn, quantity } from "../modules/certification/world.ts";
 import {
   type Changes,
   difference,

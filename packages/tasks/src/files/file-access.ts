@@ -6,13 +6,13 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type AccessReason,
-  certificates,
   certificateStatus,
+  certificates,
   contests,
   currentArbiter,
   designVersions,
-  fileOwner,
   type FileRecord,
+  fileOwner,
   fileRequests,
   files,
   hasFileGrant,

@@ -21,7 +21,7 @@ import type { Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { liveFile } from "./fetch-file.ts";
-import { fileOwnerOf, type FileRef, requireMayDisclose } from "./file-access.ts";
+import { type FileRef, fileOwnerOf, requireMayDisclose } from "./file-access.ts";
 import { fileField, fileFields } from "./file-field.ts";
 import { grantAccess } from "./store-file.ts";
 

@@ -8,8 +8,8 @@ import {
   Duration,
   hexToBytes,
   idToText,
-  toDigest,
   must,
+  toDigest,
 } from "@touchmark/core";
 import { currencies, supplies } from "@touchmark/state";
 import { field } from "../fields/field.ts";

@@ -12,6 +12,7 @@ import {
   tuple,
 } from "@touchmark/core";
 import {
+  BREACH_REPORT_PERIOD,
   isSscc,
   lineAmount,
   loggerReadingFields,
@@ -20,7 +21,6 @@ import {
   type Shipment,
   shipmentParties,
   shipments,
-  BREACH_REPORT_PERIOD,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";

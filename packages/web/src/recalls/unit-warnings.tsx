@@ -1,6 +1,5 @@
 /** The warnings of a unit in the workspace, and the remedies that its owner can accept. */
 
-import { type Unit } from "@touchmark/state";
 import {
   type Authenticity,
   isUnrepaired,
@@ -8,6 +7,7 @@ import {
   verifyAuthenticity,
 } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
+import type { Unit } from "@touchmark/state";
 import { acceptRemedy, availableRemedies } from "@touchmark/tasks/recalls";
 import { useClient } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";

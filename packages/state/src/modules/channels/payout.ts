@@ -26,7 +26,7 @@ import {
 } from "../../records/channels.ts";
 import { choice } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { deadlineExtended, type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { removeDependent } from "../identity/guards.ts";
 import { credit, moneyFields, payeeOrFund } from "../payments/money.ts";
 import { isUnanimous, requireChannel, requireMember } from "./guards.ts";

@@ -7,7 +7,7 @@ import { postponeUntil } from "../../engine/timers/outages.ts";
 import { type Contract, type ContractOutcome, contracts, rightsOfUse } from "../../records/contracts.ts";
 import { choice } from "../../records/fields.ts";
 import { units } from "../../records/units.ts";
-import { deadlineExtended, type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { granted } from "../file-lifecycle/grants.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
 import { postHold, releaseHold } from "../payments/money.ts";

@@ -38,8 +38,8 @@ import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
 import {
-  deadlineExtended,
   type Dispute,
+  deadlineExtended,
   drawnDispute,
   extendDispute,
   requireArbiter,

@@ -37,8 +37,8 @@ import { acct } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
 import { readersOf } from "../../store/visibility.ts";
 import {
-  deadlineExtended,
   type Dispute,
+  deadlineExtended,
   drawnDispute,
   extendDispute,
   requireArbiter,

@@ -3,7 +3,6 @@
  * and transfers.
  */
 
-import { countsOf } from "../unit-lifecycle/recall-marks.ts";
 import {
   bytesToKey,
   compareBytes,
@@ -53,6 +52,7 @@ import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 import { voidLabels } from "../unit-lifecycle/piece-labels.ts";
 import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../unit-lifecycle/recall-events.ts";
+import { countsOf } from "../unit-lifecycle/recall-marks.ts";
 import { endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
 import { movePieces, requireFewRanges } from "./pieces.ts";

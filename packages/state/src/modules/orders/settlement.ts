@@ -49,7 +49,7 @@ import type { Side } from "../../records/reputation.ts";
 import type { Seal } from "../../records/seals.ts";
 import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { deadlineExtended, type Dispute, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
+import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { certificateStatus } from "../certification/standing.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
 import { shareVersion } from "../designs/versions.ts";

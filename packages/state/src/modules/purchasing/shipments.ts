@@ -23,6 +23,7 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { acct, keys } from "../../records/identity.ts";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
 import {
+  BREACH_REPORT_PERIOD,
   itemIndex,
   lineIndex,
   loggerReadingFields,
@@ -46,7 +47,6 @@ import {
   toSsccBlocks,
   tradeReference,
   usedSsccs,
-  BREACH_REPORT_PERIOD,
 } from "../../records/purchasing.ts";
 import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";

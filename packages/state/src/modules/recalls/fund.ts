@@ -8,12 +8,12 @@ import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import {
+  productCoverage,
   type Recall,
   type RecallFund,
   recallFunds,
   recallId,
   recalls,
-  productCoverage,
 } from "../../records/recalls.ts";
 import { named } from "../../store/visibility.ts";
 import {

@@ -1,16 +1,17 @@
 /** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
 
-import { batches } from "../../records/materials.ts";
 import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
-import { requireActing, requireDistinct, isSameId } from "../../engine/checks.ts";
+import { isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { certificateId } from "../../records/certification.ts";
 import { designVersions, isListed } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
+import { batches } from "../../records/materials.ts";
 import {
   isQualityCause,
   issuedRecalls,
+  qualitySources,
   RECALL_UNITS_MAX,
   recallBacklog,
   recallFunds,
@@ -22,7 +23,6 @@ import {
   type SpreadTask,
   spreadTurns,
   subjectsOfSource,
-  qualitySources,
 } from "../../records/recalls.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { fundAccount } from "../payments/money.ts";

@@ -28,8 +28,8 @@ import { choice } from "../../records/fields.ts";
 import { type CoreDeposit, coreDepositId, coreDeposits } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
 import {
-  deadlineExtended,
   type Dispute,
+  deadlineExtended,
   drawnDispute,
   extendDispute,
   requireArbiter,

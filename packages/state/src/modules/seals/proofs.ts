@@ -41,8 +41,8 @@ import { attestations, type Seal, sealCases, sealId, seals } from "../../records
 import { type Unit, units } from "../../records/units.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import {
-  deadlineExtended,
   type Dispute,
+  deadlineExtended,
   extendDispute,
   requireArbiter,
   resetExtensions,

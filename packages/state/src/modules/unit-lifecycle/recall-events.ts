@@ -9,8 +9,8 @@ import {
   recallId,
   recallReason,
   recallSubject,
-  remedyKind,
   recalls,
+  remedyKind,
 } from "../../records/recalls.ts";
 import { unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";

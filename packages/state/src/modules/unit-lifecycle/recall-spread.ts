@@ -1,14 +1,15 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
-import { batches } from "../../records/materials.ts";
 import { DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
 import { budgetLevel, budgetOf } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
+import { batches } from "../../records/materials.ts";
 import {
   forwardLinks,
   ISSUER_MARKS_MAX,
+  isQualityCause,
   issuedRecalls,
   jobPeriods,
   qualitySources,
@@ -22,7 +23,6 @@ import {
   type SpreadTask,
   spreadProgress,
   subjectsOfSource,
-  isQualityCause,
 } from "../../records/recalls.ts";
 import { fundAccount } from "../payments/money.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";

@@ -1,9 +1,10 @@
 /** What marks mean when a record is created, used, sold or installed. See docs/spec/modules/recalls.md. */
-import { batches } from "../../records/materials.ts";
+
 import type { Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
+import { batches } from "../../records/materials.ts";
 import {
   forwardLinks,
   INHERITED_MARKS_MAX,
@@ -15,7 +16,7 @@ import {
   subjectsOfUnit,
   VERSION_MARKS_MAX,
 } from "../../records/recalls.ts";
-import { units, type PublicUnit } from "../../records/units.ts";
+import { type PublicUnit, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
 import { copyMarks, updatePending } from "./recall-copies.ts";

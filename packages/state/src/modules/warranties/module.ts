@@ -28,8 +28,8 @@ import {
   warrantyClaims,
 } from "../../records/warranties.ts";
 import {
-  deadlineExtended,
   type Dispute,
+  deadlineExtended,
   drawnDispute,
   extendDispute,
   requireArbiter,

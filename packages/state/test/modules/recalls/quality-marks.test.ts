@@ -1,11 +1,12 @@
 /** Attempts to pass on goods after a failed inspection or a transport breach without a warning. */
-import { digestOf } from "../../support/parties.ts";
-import { batches } from "../../../src/records/materials.ts";
+
 import { DAY, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { batches } from "../../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../../src/records/recalls.ts";
 import { audienceOf } from "../../../src/store/visibility.ts";
+import { digestOf } from "../../support/parties.ts";
 import { enact } from "../governance/support.ts";
 import { difference, LOGGED, PurchasingFixture } from "../purchasing/purchasing-fixture.ts";
 

@@ -1,4 +1,3 @@
-import { pickRecall } from "./recalls.ts";
 import { Amount, DAY, Duration, equalBytes, Height, type Id } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
 import { type Member, readMembers } from "../../../src/engine/validators.ts";
@@ -18,6 +17,7 @@ import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { signerOfKey } from "../keys.ts";
 import type { World } from "../world.ts";
 import { drawMemberAddition, drawMemberRemoval } from "./channels.ts";
+import { pickRecall } from "./recalls.ts";
 
 /** All validators, including those that are still joining. */
 export function members(world: World): readonly Member[] {
